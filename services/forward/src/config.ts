@@ -32,14 +32,14 @@ const target = z
       })
       .refine(({ cert_file, key_file }) => (cert_file === undefined) === (key_file === undefined), {
         path: ['cert_file'],
-        message: 'expected cert_file and key_file together',
+        error: 'expected cert_file and key_file together',
       })
       .optional()
       .describe('How the target is verified, and what it is shown.'),
   })
   .refine(({ basic_auth, bearer_token_file }) => basic_auth === undefined || bearer_token_file === undefined, {
     path: ['bearer_token_file'],
-    message: 'expected one way of authentication: basic_auth or bearer_token_file',
+    error: 'expected one way of authentication: basic_auth or bearer_token_file',
   });
 
 /** Keys of `forward` in the configuration. */
@@ -49,7 +49,7 @@ export const forwardSection = section({
     .default([])
     .describe('Where the deduplicated stream goes: any number of remote-write targets.')
     .refine((targets) => new Set(targets.map(({ name }) => name)).size === targets.length, {
-      message: 'expected a different name for each target',
+      error: 'expected a different name for each target',
     }),
   commit_interval: duration({ min: '50ms', max: '1m' })
     .default(1000)

@@ -26,10 +26,10 @@ const credential = z
       ),
   })
   .refine(({ username, bearer_token_file: file }) => (username === undefined) !== (file === undefined), {
-    message: 'expected one of username and bearer_token_file',
+    error: 'expected one of username and bearer_token_file',
   })
   .refine(({ tenant, any_tenant: any }) => (tenant === undefined) === any, {
-    message: 'expected one of tenant and any_tenant',
+    error: 'expected one of tenant and any_tenant',
   });
 
 /** Keys of `ingest` in the configuration. */

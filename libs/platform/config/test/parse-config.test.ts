@@ -35,7 +35,7 @@ const schema = section({
     max_clusters: z.int().default(0),
   }).refine((dedup) => dedup.update_timeout < dedup.failover_timeout, {
     path: ['update_timeout'],
-    message: 'must be shorter than failover_timeout',
+    error: 'must be shorter than failover_timeout',
   }),
   forward: section({
     targets: z

@@ -140,7 +140,8 @@ export class ClusterLane implements Lane {
   /** Whether no seam is open at a log time, Unix ms, though the lane may not have come so far. */
   isPast(timestampMs: number): boolean {
     const last = this.#seams.at(-1);
-    return last === undefined || last.forerunnerHeardAtMs === null || this.#isClosed(last, timestampMs);
+    if (last === undefined) return true;
+    return last.forerunnerHeardAtMs === null || this.#isClosed(last, timestampMs);
   }
 
   ready(): Promise<unknown> {

@@ -32,10 +32,10 @@ export const leaseSection = section({
   .refine(
     ({ driver, redis }) =>
       driver !== 'redis' || redis.url !== undefined || redis.sentinels.length > 0 || redis.cluster_nodes.length > 0,
-    { path: ['redis', 'url'], message: 'expected url, sentinels or cluster_nodes with lease.driver redis' },
+    { path: ['redis', 'url'], error: 'expected url, sentinels or cluster_nodes with lease.driver redis' },
   )
   .refine(
     ({ redis }) =>
       [redis.url !== undefined, redis.sentinels.length > 0, redis.cluster_nodes.length > 0].filter(Boolean).length <= 1,
-    { path: ['redis', 'url'], message: 'expected one of url, sentinels and cluster_nodes' },
+    { path: ['redis', 'url'], error: 'expected one of url, sentinels and cluster_nodes' },
   );

@@ -24,7 +24,7 @@ const saslSection = section({
   ({ mechanism, username, password }) => mechanism === undefined || (username !== undefined && password !== undefined),
   {
     path: ['mechanism'],
-    message: 'expected username and password (or password_file) beside it',
+    error: 'expected username and password (or password_file) beside it',
   },
 );
 
@@ -76,5 +76,5 @@ export const streamSection = section({
   kafka: kafkaSection,
 }).refine(({ driver, kafka }) => driver !== 'kafka' || kafka.brokers.length > 0, {
   path: ['kafka', 'brokers'],
-  message: 'expected at least one broker with stream.driver kafka',
+  error: 'expected at least one broker with stream.driver kafka',
 });

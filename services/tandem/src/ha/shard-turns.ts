@@ -71,7 +71,8 @@ function electedBefore(
 
 /** The election that stands: the record of it may no longer be kept. */
 function standingElection(standing: ClusterStanding | undefined): readonly Election[] {
-  if (standing === undefined || standing.replica === null || standing.electedAtMs === null) return [];
+  if (standing === undefined) return [];
+  if (standing.replica === null || standing.electedAtMs === null) return [];
   const { tenant, cluster, epoch, replica, electedAtMs, fromTimestampMs, partition, sourceOffset } = standing;
   const previous = { previousReplica: null, previousReceivedAtMs: null, previousHighTimestampMs: null };
   const place = { sourcePartition: partition, sourceOffset };
