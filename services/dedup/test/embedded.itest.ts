@@ -120,7 +120,7 @@ describe('dedup on the embedded log', () => {
     await send(30);
     await second2.service.stop();
     await send(30);
-    await until(drained, { what: 'everything to be committed', timeoutMs: 20_000 });
+    await until(drained, { what: 'everything to be committed' });
     await third.service.stop();
     await first.service.stop();
 

@@ -190,7 +190,7 @@ describe('exactly once', () => {
       }),
       { numRuns: 300 },
     );
-  }, 60_000);
+  });
 
   test('S4: outputs and elections are the same bytes, whatever the batches and the crashes', async () => {
     await fc.assert(
@@ -203,7 +203,7 @@ describe('exactly once', () => {
       }),
       { numRuns: 200 },
     );
-  }, 60_000);
+  });
 
   test('L1, L2: the ledger has every sample once, whatever the batches and the crashes', async () => {
     await fc.assert(
@@ -221,7 +221,7 @@ describe('exactly once', () => {
       }),
       { numRuns: 200, endOnFailure: true },
     );
-  }, 60_000);
+  });
 
   test('C6: replaying the log decides the same, whatever configurations its instances had and wherever they died', async () => {
     const life = fc.record({
@@ -241,7 +241,7 @@ describe('exactly once', () => {
       }),
       { numRuns: 200 },
     );
-  }, 60_000);
+  });
 
   test('O1, O3, S4: with samples out of order that go on, it is the same bytes too, and nothing comes out twice', async () => {
     const settings: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
@@ -254,5 +254,5 @@ describe('exactly once', () => {
       }),
       { numRuns: 200 },
     );
-  }, 60_000);
+  });
 });

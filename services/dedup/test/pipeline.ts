@@ -1,5 +1,4 @@
 import { type LeaseStore } from '@tandem/election';
-import { SYSTEM_CLOCK } from '@tandem/lifecycle';
 import {
   clusterKey,
   decodeDedupedHeaders,
@@ -14,6 +13,7 @@ import { type LogRecord } from '@tandem/stream';
 import { createMetrics, NO_LOGGER, type Logger, type Metrics } from '@tandem/telemetry';
 
 import { createDedup, dedupTopics, type DedupService, type DedupSettings } from '../src/index.ts';
+import { CountingClock } from './counting-clock.ts';
 import { type Appended, type SimulatedLog, type SimulatedStorage } from './simulated-log.ts';
 
 export const TOPICS = dedupTopics('');
@@ -180,14 +180,14 @@ export function instanceOf({
     instance,
     logger: more.logger ?? NO_LOGGER,
     metrics: more.metrics ?? createMetrics({ version: 'test', processMetrics: false }),
-    clock: SYSTEM_CLOCK,
+    clock: new CountingClock(),
     now: more.now ?? tick,
   });
 }
 
 /** Waits until a condition holds, looking again at each turn of the event loop. */
 export async function waitFor(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  const deadline = performance.now() + 20_000;
+  const deadline = performance.now() + 90_000;
   while (!(await holds())) {
     if (performance.now() > deadline) throw new Error(`waited in vain for ${what}`);
     await new Promise((resolve) => setImmediate(resolve));

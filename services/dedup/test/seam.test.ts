@@ -163,6 +163,21 @@ describe('a seam', () => {
     expect(clusters.lastIndexOf('c')).toBeLessThan(clusters.length - 1000);
   });
 
+  test('S7: another cluster goes on while a seam is read again', async () => {
+    // The record of b at 74 elects it, and is the last of its cluster; the other cluster sends right behind it.
+    const standby = Array.from({ length: 300 }, (_, i) => scrape('b', 40 + i / 10, { cluster: 'c' }));
+    const failover = [
+      scrape('a', 39, { cluster: 'c' }),
+      scrape('a', 40, { cluster: 'c' }),
+      ...standby,
+      scrape('b', 73, { cluster: 'c' }),
+    ];
+    const { storage } = await outcomeOf([...failover, scrape('x', 74, { cluster: 'd' })], { batchRecords: () => 1 });
+    const clusters = bodiesOf(storage).map(({ headers }) => headers['cluster']);
+    expect(clusters).toContain('d');
+    expect(clusters.lastIndexOf('c') - clusters.indexOf('d')).toBeGreaterThan(standby.length / 2);
+  });
+
   test('it is logged, with who took over', async () => {
     const lines: (readonly [LogFields, string])[] = [];
     const logger: Logger = { ...NO_LOGGER, info: (fields, message) => lines.push([fields, message]) };

@@ -83,12 +83,16 @@ const STORY: readonly Appended[] = [
   ]),
 ];
 
-async function played(records: readonly Appended[], lives: readonly ClientOptions[] = [{}]): Promise<SimulatedStorage> {
+async function played(
+  records: readonly Appended[],
+  lives: readonly ClientOptions[] = [{}],
+  settings = SPREAD,
+): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, records);
   for (const options of lives) {
     const log = new SimulatedLog(storage, options);
-    await runToEnd(storage, instanceOf({ log, leases: new ScriptedLeases(), settings: SPREAD }), log);
+    await runToEnd(storage, instanceOf({ log, leases: new ScriptedLeases(), settings }), log);
     if (!log.dead && log.errors.length > 0) throw new Error('the service failed', { cause: log.errors[0] });
   }
   return storage;
@@ -174,7 +178,8 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
   });
 
   test('is written down at least every update timeout, with what is known of its targets (P13)', async () => {
-    const storage = await played(STORY, [{ batchRecords: () => 1 }]);
+    // A transaction keeps only the newest state of a shard, so each record gets a transaction of its own.
+    const storage = await played(STORY, [{ batchRecords: () => 1 }], { ...SPREAD, commitBytes: 1 });
     const written = storage
       .records(TOPICS.clusters, 0)
       .filter(({ headers }) => shardRecord.is(headers))
