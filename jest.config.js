@@ -1,7 +1,11 @@
-/** All packages in one run; `npm test` picks the lanes (tools/test.mjs). */
+import preset from './jest.preset.js';
+
+/** All packages in one run; `npm test` picks the lanes (test/check). */
 export default {
-  // For machines under load; no test asserts by it how fast something is.
-  testTimeout: 60_000,
+  testTimeout: preset.testTimeout,
+  // Node 20 never frees the ES modules of a finished file, so a worker is replaced before its heap slows it down.
+  workerIdleMemoryLimit: '600MB',
+  testSequencer: '<rootDir>/tools/jest/sequencer.js',
   projects: [
     '<rootDir>/libs/{domain,codec,platform,adapters}/*/jest.config.js',
     '<rootDir>/libs/testing/jest.config.js',

@@ -15,18 +15,21 @@ export {
   LaunchedProcess,
   type LaunchOptions,
   runToEnd,
+  typeScriptArgs,
   type WaitForLine,
 } from './launch/process.ts';
 export { type Availability, availability, isMandatory, type Requirement } from './launch/requirement.ts';
 export { seenBy, smallFileSystem, withSmallFileSystem } from './launch/small-file-system.ts';
 export { TcpBalancer, type TcpBalancerOptions } from './launch/tcp-balancer.ts';
 export { tempDir, type TempDir } from './launch/temp-dir.ts';
-export { delay, until, UntilError, type UntilOptions } from './launch/until.ts';
-export { acquireKafka, kafka, type Kafka, kafkaProcess } from './kafka/acquire.ts';
+export { delay, settlesWithin, until, UntilError, type UntilOptions } from './launch/until.ts';
+export { describeMachine, type Machine, machineText } from './machine.ts';
+export { Random, testSeed } from './random.ts';
+export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
 export { KAFKA_VERSIONS, type KafkaVersion } from './kafka/artifacts.ts';
 export { type KafkaOptions, KafkaProcess, startKafka } from './kafka/process.ts';
 export { type KafkaSecurity, type SaslMechanism, type SecuredListener } from './kafka/security.ts';
-export { alertmanager34, type AlertmanagerOptions, launchAlertmanager } from './peers/alertmanager.ts';
+export { alertmanager34, type AlertmanagerOptions, amtool34, launchAlertmanager } from './peers/alertmanager.ts';
 export { launchNodeExporter, nodeExporter } from './peers/node-exporter.ts';
 export { type Peer, type PeerOptions, programVersion } from './peers/peer.ts';
 export {

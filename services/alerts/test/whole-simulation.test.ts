@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { testSeed } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { play, world, type Played, type World } from './simulated-worlds.ts';
@@ -6,7 +7,7 @@ import { doubles, isRecordedLate, isUncertainEnd, lateFor, toldOpenly, unresolve
 import { type Process } from './whole-world.ts';
 
 /** Worlds of these seeds are played each time; whoever changes the service plays others as well. */
-const SEEDS = [-1061833557, 5, 21] as const;
+const SEEDS = [-1061833557, 5, 20 + testSeed()] as const;
 const WORLDS_PER_SEED = 20;
 
 /** What an instance ended with: all are to have the same. */
@@ -55,6 +56,5 @@ describe('whatever happens to whole instances, their log and their receiver', ()
       expect(seen.deliveries).toBeGreaterThan(WORLDS_PER_SEED);
       expect(seen.calm).toBeGreaterThan(0);
     },
-    120_000,
   );
 });

@@ -6,14 +6,15 @@ import { buildRoutes, matchRoutes } from '@tandem/alerting';
 import { formatAlertmanagerConfig, readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager-config';
 import {
   acquireBinary,
+  alertmanager34,
+  amtool34,
   freePort,
   launch,
-  program,
+  type LaunchedProcess,
   runTandem,
   runToEnd,
   tempDir,
   until,
-  type LaunchedProcess,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
@@ -37,7 +38,7 @@ function write(name: string, text: string): string {
   return file;
 }
 
-const describeWithAmtool = await requires(program(AMTOOL));
+const describeWithAmtool = await requires(amtool34);
 
 describeWithAmtool('amtool and Tandem agree', () => {
   let command = '';
@@ -64,7 +65,7 @@ describeWithAmtool('amtool and Tandem agree', () => {
       expect([name, said[index]?.includes('  SUCCESS')]).toEqual([name, false]);
       expect([name, readAlertmanagerConfig(text).ok]).toEqual([name, false]);
     }
-  }, 60_000);
+  });
 
   it('that these files are good', async () => {
     const said = await verdicts('good', GOOD_FILES);
@@ -73,7 +74,7 @@ describeWithAmtool('amtool and Tandem agree', () => {
       expect([name, said[index]]).toEqual([name, expect.stringContaining('  SUCCESS')]);
       expect([name, readAlertmanagerConfig(text).ok]).toEqual([name, true]);
     }
-  }, 60_000);
+  });
 
   describe('where alerts go', () => {
     const outcome = readAlertmanagerConfig(ROUTING);
@@ -98,7 +99,7 @@ describeWithAmtool('amtool and Tandem agree', () => {
   });
 });
 
-const describeWithAlertmanager = await requires(program(ALERTMANAGER));
+const describeWithAlertmanager = await requires(alertmanager34);
 
 describeWithAlertmanager('a running Alertmanager and Tandem print a configuration alike', () => {
   let server: LaunchedProcess | undefined;
@@ -119,8 +120,8 @@ describeWithAlertmanager('a running Alertmanager and Tandem print a configuratio
         '--cluster.listen-address=',
       ],
     });
-    await until(async () => (await fetch(`${url}/-/ready`)).ok, { what: 'Alertmanager', timeoutMs: 20_000 });
-  }, 60_000);
+    await until(async () => (await fetch(`${url}/-/ready`)).ok, { what: 'Alertmanager' });
+  });
   afterAll(async () => {
     await server?.stop();
   });
@@ -150,7 +151,7 @@ describe('tandem check alerts', () => {
     expect(output).toContain(`Checking '${file()}'  SUCCESS\nFound:\n - global config\n - route\n`);
     expect(output).toContain(`${bad}:1:8: root route must specify a default receiver`);
     expect(output).toContain('tandem: 1 of 2 files refused');
-  }, 30_000);
+  });
 
   it('tests a route, and ends with 1 when other receivers were expected', async () => {
     const args = ['check', 'alerts', file(), '--route', 'owner=team-B', '--at', '2026-11-20T12:00:00Z', '--verify'];
@@ -160,7 +161,7 @@ describe('tandem check alerts', () => {
     const wrong = await runTandem([...args, 'bc']);
     expect(wrong.exit.code).toBe(1);
     expect(wrong.output).toContain('expected the receivers bc, got bc,last');
-  }, 30_000);
+  });
 
   it.each([
     [['--verify', 'x'], '--verify and --at go with --route'],
@@ -168,20 +169,16 @@ describe('tandem check alerts', () => {
     [['--route', 'a=b', '--at', 'noon'], '--at: expected RFC 3339 or Unix seconds, got "noon"'],
     [['--enable-feature', 'fast'], '--enable-feature: expected classic-mode or utf8-strict-mode, got "fast"'],
     [['--tree', 'second.yml'], '--route, --tree and --print take one file'],
-  ])(
-    'ends with 2 on %j',
-    async (flags, said) => {
-      const { exit, output } = await runTandem(['check', 'alerts', file(), ...flags]);
-      expect(exit.code).toBe(2);
-      expect(output).toContain(said);
-    },
-    30_000,
-  );
+  ])('ends with 2 on %j', async (flags, said) => {
+    const { exit, output } = await runTandem(['check', 'alerts', file(), ...flags]);
+    expect(exit.code).toBe(2);
+    expect(output).toContain(said);
+  });
 
   it('prints the configuration as it is in effect', async () => {
     const { exit, output } = await runTandem(['check', 'alerts', file(), '--print']);
     expect(exit.code).toBe(0);
     expect(readAlertmanagerConfig(output)).toMatchObject({ ok: true });
     expect(output).toContain('resolve_timeout: 5m');
-  }, 30_000);
+  });
 });

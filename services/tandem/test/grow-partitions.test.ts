@@ -82,7 +82,7 @@ describe('adding partitions', () => {
     expect(await laidOut(log, CONFIG).partitions(topic('samples'))).toBe(4);
     // Whoever goes by the old layout is refused for ever.
     await expect(log.append([sample(clusterKey('t', 'c'))])).rejects.toMatchObject({ reason: 'unavailable' });
-  }, 20_000);
+  });
 
   test('that is given up leaves the old layout in force, and takes from senders again', async () => {
     const log = await newLog();
@@ -120,7 +120,7 @@ describe('adding partitions', () => {
       ];
       expect(await keysIn(log, partition)).toEqual(expected.sort());
     }
-  }, 20_000);
+  });
 
   test('can be done again and again', async () => {
     const log = await newLog();
@@ -129,7 +129,7 @@ describe('adding partitions', () => {
     expect(await laidOut(log, CONFIG).partitions(topic('deduped'))).toBe(8);
     expect(await laidOut(log, CONFIG).partitions(topic('rollups'))).toBe(2);
     expect(await laidOut(log, CONFIG).partitions(topic('silences'))).toBe(2);
-  }, 20_000);
+  });
 
   test('does not wait for a target that was added between two times, and has nothing to read in a partition', async () => {
     const log = await newLog();
@@ -137,7 +137,7 @@ describe('adding partitions', () => {
     await log.append([deduped]);
     await growing(log, 4, configFromText('stream: { partitions: 2 }')).grown;
     await expect(growing(log, 8).grown).resolves.toMatchObject({ version: 2 });
-  }, 20_000);
+  });
 
   test('is refused in a log from before there were layouts, before anything is closed', async () => {
     const log = new MemoryLog(new MemoryLogStorage());
@@ -161,7 +161,7 @@ describe('adding partitions', () => {
     await expect(grown).rejects.toThrow('enough');
     expect(tries).toBe(3);
     await expect(log.append([sample(key)])).resolves.toHaveLength(1);
-  }, 20_000);
+  });
 
   test('says what opens the topics where even that is given up', async () => {
     const log = await newLog();
@@ -172,22 +172,18 @@ describe('adding partitions', () => {
     await toldOf(told, 'senders are to be taken from again');
     abandon.abort();
     await expect(grown).rejects.toThrow('senders wait until "tandem topics open"');
-  }, 20_000);
+  });
 
   test.each([
     [4, 8],
     [4, 4],
-  ])(
-    'to %i and to %i at once happens one after the other',
-    async (first, second) => {
-      const log = await newLog();
-      await Promise.all([growing(log, first).grown, growing(log, second).grown]);
-      const layout = await currentLayout(log, CONFIG);
-      expect(layout).toMatchObject({ partitions: second, version: second / first });
-      await expect(laidOut(log, CONFIG).append([{ ...sample(clusterKey('t', 'c')) }])).resolves.toHaveLength(1);
-    },
-    20_000,
-  );
+  ])('to %i and to %i at once happens one after the other', async (first, second) => {
+    const log = await newLog();
+    await Promise.all([growing(log, first).grown, growing(log, second).grown]);
+    const layout = await currentLayout(log, CONFIG);
+    expect(layout).toMatchObject({ partitions: second, version: second / first });
+    await expect(laidOut(log, CONFIG).append([{ ...sample(clusterKey('t', 'c')) }])).resolves.toHaveLength(1);
+  });
 
   test('cannot be cut across by a command that opens the topics', async () => {
     const log = await newLog();
@@ -200,7 +196,7 @@ describe('adding partitions', () => {
     await grown;
     await opened;
     await expect(log.append([sample(key)])).rejects.toMatchObject({ reason: 'unavailable' });
-  }, 20_000);
+  });
 
   test('lets an election through that cannot be written while the topics are closed', async () => {
     const log = await newLog();
@@ -216,7 +212,7 @@ describe('adding partitions', () => {
     await expect(log.append([sample(key)])).rejects.toMatchObject({ reason: 'unavailable' });
     await readAll(log, 'tandem.dedup', [topic('samples')]);
     await expect(grown).resolves.toMatchObject({ partitions: 4 });
-  }, 20_000);
+  });
 
   test('is done once where the answer to the last step was lost', async () => {
     const log = await newLog();
@@ -240,7 +236,7 @@ describe('adding partitions', () => {
     await expect(growing(log, 4).grown).resolves.toMatchObject({ version: 1 });
     expect(answers).toBe(1);
     expect(await currentLayout(log, CONFIG)).toMatchObject({ version: 1, partitions: 4 });
-  }, 20_000);
+  });
 
   test('keeps the list of spread clusters in force, whatever the configuration says; another one is put in force by itself', async () => {
     const log = await newLog();
@@ -253,7 +249,7 @@ describe('adding partitions', () => {
     const signal = new AbortController().signal;
     await growPartitions({ log, config: CONFIG, spread: [], tell: () => undefined, signal, quietMs: 50 });
     expect(await currentLayout(log, CONFIG)).toMatchObject({ version: 3, partitions: 8, spread: [] });
-  }, 20_000);
+  });
 
   test('leaves clusters the shards they have where no list is in force yet', async () => {
     const log = await newLog();
@@ -261,7 +257,7 @@ describe('adding partitions', () => {
     await log.append([clusterOutput({ ...name, shards: 4 }, partitionOf(clusterKey(name.tenant, name.cluster), 2))]);
     await growing(log, 4).grown;
     expect(await currentLayout(log, CONFIG)).toMatchObject({ spread: [{ ...name, shards: 4 }], past: [{ moved: [] }] });
-  }, 20_000);
+  });
 });
 
 test('nobody counts as quiet for the time in which the log was away', async () => {

@@ -8,12 +8,13 @@ import {
   acquireKafka,
   freePort,
   kafka,
+  type Kafka,
   launchTandem,
   runTandem,
-  tempDir,
-  until,
-  type Kafka,
   type TandemPeer,
+  tempDir,
+  uniquePrefix,
+  until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
@@ -56,13 +57,13 @@ describe('tandem ha on the data directory of tandem up', () => {
         const { output } = await ha('list', '--json');
         return output.includes('"elected": "b"');
       },
-      { what: 'a failover to replica b', timeoutMs: 30_000 },
+      { what: 'a failover to replica b' },
     );
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   async function expectWhatHappened(): Promise<void> {
     expect(await json('list')).toMatchObject([
@@ -95,7 +96,7 @@ describe('tandem ha on the data directory of tandem up', () => {
       what_if: { failover_timeout_seconds: 3600, elections: 1, newest_elections: [{ to: 'a' }] },
       difference: { elections: -1, flaps: 0 },
     });
-  }, 60_000);
+  });
 
   interface Explained {
     readonly copies: readonly { readonly replica: string; readonly verdict: string; readonly epoch: number }[];
@@ -110,7 +111,7 @@ describe('tandem ha on the data directory of tandem up', () => {
   test('explain: says of every sample around the failover what came out, and at which seam', async () => {
     const isRead = async (): Promise<boolean> =>
       (await explain()).copies.every(({ verdict }) => verdict === 'emitted' || verdict === 'read-again');
-    await until(isRead, { what: 'the seam to be read', timeoutMs: 30_000 });
+    await until(isRead, { what: 'the seam to be read' });
     const { copies, conclusion } = await explain();
     expect(copies[0]).toMatchObject({ replica: 'a', verdict: 'emitted', epoch: 1 });
     expect(copies[1]).toMatchObject({ replica: 'b', verdict: 'read-again', epoch: 2 });
@@ -119,13 +120,13 @@ describe('tandem ha on the data directory of tandem up', () => {
       /: 1 of a \(epoch 1\), \d+ of b \(epoch 2, read again at its seam\), \d+ of b \(epoch 2\)\. /,
     );
     expect(conclusion).toMatch(/ b was elected at 20\S+Z \(epoch 2, failover: a had been silent for \d+\.\ds\)\.$/);
-  }, 60_000);
+  });
 
   test('says what happened beside the running process, which goes on', async () => {
     await expectWhatHappened();
     await send(tandem.url, 'team1', 'b');
     expect((await fetch(`${tandem.url}/-/ready`)).status).toBe(200);
-  }, 60_000);
+  });
 
   test('says the same when nothing runs', async () => {
     await tandem.process.stop();
@@ -135,7 +136,7 @@ describe('tandem ha on the data directory of tandem up', () => {
       /^TENANT +CLUSTER +ELECTED +EPOCH +ELECTED-SINCE +LAST-HEARD +FAILOVER-TIMEOUT +PARTITION +SENDERS$/m,
     );
     expect(output).toMatch(/^anonymous +team1 +b +2 +20\S+Z \(\d+\w ago\) +20\S+Z \(\d+\w ago\) +2\.0s +\d+ +\S.*$/m);
-  }, 60_000);
+  });
 
   test('ends with 1 and the nearest name for a cluster that is not there', async () => {
     const { exit, output } = await ha('show', 'taem1');
@@ -177,7 +178,7 @@ describe('tandem ha on the data directory of tandem up', () => {
 
 describeWithKafka('tandem ha on Kafka', () => {
   const folder = tempDir('tandem-ha-kafka');
-  const prefix = `ha-${Date.now().toString(36)}.`;
+  const prefix = uniquePrefix('ha');
   let broker: Kafka;
   let tandem: TandemPeer | undefined;
   const run = (...args: readonly string[]): ReturnType<typeof runTandem> =>
@@ -192,12 +193,12 @@ describeWithKafka('tandem ha on Kafka', () => {
     await run('topics', 'create');
     tandem = await launchTandem({ command: 'up', config, dir: folder.path });
     await send(tandem.url, 'team1', 'a');
-  }, 120_000);
+  });
   afterAll(async () => {
     await tandem?.stop();
     await broker.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   test('lists what was elected, and its elections', async () => {
     await until(async () => (await run('ha', 'list')).output.includes('team1'), { what: 'the cluster' });
@@ -206,7 +207,7 @@ describeWithKafka('tandem ha on Kafka', () => {
       { kind: 'settings', outcome: 'first' },
       { kind: 'election', epoch: 1, replica: 'a', reason: 'first-seen', offset: 0 },
     ]);
-  }, 60_000);
+  });
 
   test('whatif and explain read it too', async () => {
     const isOut = async (): Promise<boolean> => {
@@ -214,11 +215,11 @@ describeWithKafka('tandem ha on Kafka', () => {
       const { output } = await run('ha', 'explain', 'up{cluster="team1"}', now, '--window=10m');
       return /^20\S+Z +1 +a +20\S+Z +\d+\/0 +emitted under epoch 1: deduped \d+\/0$/m.test(output);
     };
-    await until(isOut, { what: 'the sample to come out', timeoutMs: 30_000 });
+    await until(isOut, { what: 'the sample to come out' });
     const { exit, output } = await run('ha', 'whatif', 'team1', '--failover-timeout=1m');
     expect(output).toMatch(/^elections +1 +1 +-$/m);
     expect(exit.code).toBe(0);
-  }, 60_000);
+  });
 
   test('says which topic is missing, makes none, and ends with 1', async () => {
     for (let again = 0; again < 2; again++) {
@@ -226,13 +227,13 @@ describeWithKafka('tandem ha on Kafka', () => {
       expect(output).toContain('cannot read topic "other.clusters": the log does not have it');
       expect(exit.code).toBe(1);
     }
-  }, 60_000);
+  });
 
-  test('ends with 1 when no broker answers, in about the request timeout', async () => {
+  test('ends with 1 when no broker answers', async () => {
     const nobody = `127.0.0.1:${await freePort()}`;
     const flags = ['--stream.driver=kafka', `--stream.kafka.brokers=${nobody}`, '--stream.kafka.request-timeout=1s'];
-    const { exit, output } = await runTandem(['ha', 'list', ...flags], { cwd: folder.path, timeoutMs: 30_000 });
+    const { exit, output } = await runTandem(['ha', 'list', ...flags], { cwd: folder.path });
     expect(output).toMatch(/^tandem: .*ECONNREFUSED/m);
     expect(exit.code).toBe(1);
-  }, 60_000);
+  });
 });

@@ -97,7 +97,7 @@ describe('a log whose partitions became more', () => {
       const expected = own.flatMap((name) => [1, 2, 3, 4].map((value) => `${name} ${value}`));
       expect(found.toSorted()).toEqual(expected.map((one) => `${one} ${places.get(one)}`).toSorted());
     }
-  }, 30_000);
+  });
 
   test('leaves series of no pair where they are, and watermarks to each partition, as those of its past', async () => {
     const log = await newLog();
@@ -111,7 +111,7 @@ describe('a log whose partitions became more', () => {
     for await (const { records } of laidOut(log, CONFIG).read({ topic: DEDUPED, partition: 3, from: 0, until: 2 })) {
       for (const { headers } of records) expect(watermarkOf(headers)).toBeUndefined();
     }
-  }, 20_000);
+  });
 
   test('lets groups go on behind what they had read, also those that would begin at the end', async () => {
     const log = await newLog();
@@ -142,7 +142,7 @@ describe('a log whose partitions became more', () => {
         expect(unread).toHaveLength(KEYS.filter((key) => partitionOf(key, 4) === partition).length);
       }
     }
-  }, 20_000);
+  });
 
   test('gives a target that was not waited for what it had not read, however often it begins anew before that is done', async () => {
     const log = await newLog();
@@ -167,7 +167,7 @@ describe('a log whose partitions became more', () => {
     await eachClaim(log, 4, async ({ partition, position }) => {
       expect(await contents(log, partition, { from: position })).toEqual([]);
     });
-  }, 20_000);
+  });
 
   test('has an end of its past for who reads it, also where the last offsets have no record', async () => {
     const log = await newLog();
@@ -188,7 +188,7 @@ describe('a log whose partitions became more', () => {
       await claim.commit(5);
     });
     expect(await view.committed(GROUP, DEDUPED, partition)).toBe(5);
-  }, 10_000);
+  });
 
   test('is right for a configuration with a number from before, and wrong for any other', async () => {
     const log = await newLog();
@@ -199,7 +199,7 @@ describe('a log whose partitions became more', () => {
     }
     const [mismatch] = await view.checkTopics(topicSettings({ prefix: PREFIX, partitions: 8 }));
     expect(mismatch).toMatchObject({ setting: 'partitions', expected: '8', actual: '4' });
-  }, 20_000);
+  });
 
   test('tells whoever goes by the layout before that there is another one', async () => {
     const log = await newLog();

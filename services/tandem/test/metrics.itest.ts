@@ -66,16 +66,15 @@ ${more}`;
     const all = ['/apart/write', '/up/write', '/apart/alerts', '/up/alerts'];
     await until(() => all.every((each) => reached.has(each)), {
       what: 'samples and alerts at the end',
-      timeoutMs: 60_000,
       detail: () => `reached: ${[...reached].join(' ')}`,
     });
-  }, 180_000);
+  });
   afterAll(async () => {
     await Promise.all([...told.values()].map(({ process }) => process.stop()));
     receiver.closeAllConnections();
     receiver.close();
     await folder.remove();
-  }, 60_000);
+  });
 
   const urlOf = (command: string): string => told.get(command)?.url ?? '';
 

@@ -92,7 +92,7 @@ test('the last samples of a cluster that is spread are in its shards, and what h
     expect([...found.keys()].sort()).toEqual([...SERIES].sort());
     expect(new Set(found.values())).toEqual(new Set(['0', '1', '2', '3']));
   }
-}, 20_000);
+});
 
 test('a target that was not waited for finds what had come out of such a cluster, and nobody else does', async () => {
   const config = configFromText('stream: { partitions: 2, spread: [{ cluster: prod, shards: 4 }] }');
@@ -116,7 +116,7 @@ test('a target that was not waited for finds what had come out of such a cluster
     return bodies;
   };
   expect([await bodiesIn(true), await bodiesIn(false)]).toEqual([1, 0]);
-}, 20_000);
+});
 
 test('whoever is elected in a cluster that is spread stays, and its shards follow', () => {
   const {

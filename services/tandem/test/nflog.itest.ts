@@ -8,7 +8,16 @@ import { DecisionTopic, type FoundDecisions } from '@tandem/alerts';
 import { notificationDecisionRecord } from '@tandem/records';
 import { type Log } from '@tandem/stream';
 import { createLogger, createMetrics } from '@tandem/telemetry';
-import { acquireKafka, kafka, LaunchedProcess, runTandem, tempDir, until, type Kafka } from '@tandem/testing';
+import {
+  acquireKafka,
+  kafka,
+  type Kafka,
+  LaunchedProcess,
+  runTandem,
+  tempDir,
+  uniquePrefix,
+  until,
+} from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { openLog } from '../src/compose/drivers.ts';
@@ -40,7 +49,7 @@ async function everything(topic: DecisionTopic): Promise<FoundDecisions> {
       const found = await topic.search({ filter: {}, limit: 100_000 });
       return found !== 'log-away' && found.complete && found;
     },
-    { what: 'the index to be complete', timeoutMs: 30_000 },
+    { what: 'the index to be complete' },
   );
 }
 
@@ -49,7 +58,7 @@ describe('decisions on the embedded log', () => {
   const path = join(folder.path, 'data', 'log');
   const acknowledged = new Map<string, number>();
   const nflog = (...args: readonly string[]): ReturnType<typeof runTandem> =>
-    runTandem(['nflog', ...args], { cwd: folder.path, timeoutMs: 60_000 });
+    runTandem(['nflog', ...args], { cwd: folder.path });
 
   function writerOf(name: string): LaunchedProcess {
     return new LaunchedProcess({ name, command: process.execPath, args: [WRITER, path, name] });
@@ -61,7 +70,7 @@ describe('decisions on the embedded log', () => {
   async function writeAndKill(name: string): Promise<void> {
     const writer = writerOf(name);
     await writer.start();
-    await until(() => writtenBy(writer) >= 100, { what: `decisions of ${name}`, timeoutMs: 60_000 });
+    await until(() => writtenBy(writer) >= 100, { what: `decisions of ${name}` });
     await writer.kill();
     acknowledged.set(name, writtenBy(writer));
   }
@@ -69,7 +78,7 @@ describe('decisions on the embedded log', () => {
   beforeAll(async () => {
     await writeAndKill('first');
     await writeAndKill('second');
-  }, 150_000);
+  });
   afterAll(() => folder.remove());
 
   test('D5, D7: each that was acknowledged before kill -9 is in an index that begins anew, once', async () => {
@@ -88,14 +97,14 @@ describe('decisions on the embedded log', () => {
       topic.stop();
       await log.close();
     }
-  }, 60_000);
+  });
 
   test('search: finds one of them by a label, from the log alone', async () => {
     const { exit, output } = await nflog('search', '--filter=alertname="second-7"', '--outcome', 'suppressed');
     expect(output).toMatch(/suppressed +team +\{alertname="second-7"\} +a +not told: silenced; 1 alert kept back/);
     expect(output.trim().split('\n')).toHaveLength(2);
     expect(exit.code).toBe(0);
-  }, 60_000);
+  });
 
   test('why: says that a silence stood against it', async () => {
     const now = String(Date.now() / 1000);
@@ -105,7 +114,7 @@ describe('decisions on the embedded log', () => {
     expect(exit.code).toBe(0);
     const other = await nflog('why', 'alertname="none"', now);
     expect(other.output).toContain('nothing was decided about such alerts\nthe log has no such alert');
-  }, 60_000);
+  });
 
   test('tail: shows what another process decides, until it is told to stop', async () => {
     const tail = new LaunchedProcess({
@@ -116,9 +125,9 @@ describe('decisions on the embedded log', () => {
     });
     const writer = writerOf('third');
     await tail.start();
-    await until(() => tail.output.text.includes('second-'), { what: 'what was before', timeoutMs: 30_000 });
+    await until(() => tail.output.text.includes('second-'), { what: 'what was before' });
     await writer.start();
-    await until(() => tail.output.text.includes('third-20'), { what: 'what is new', timeoutMs: 60_000 });
+    await until(() => tail.output.text.includes('third-20'), { what: 'what is new' });
     await writer.kill();
     const exit = await tail.stop();
     expect(exit.code).toBe(0);
@@ -128,7 +137,7 @@ describe('decisions on the embedded log', () => {
     );
     expect(shown.filter((name) => !name.startsWith('third-'))).toHaveLength(3);
     expect(new Set(shown).size).toBe(shown.length);
-  }, 120_000);
+  });
 
   test.each([
     [['search', '--limit=none'], '--limit: expected a whole number'],
@@ -136,24 +145,20 @@ describe('decisions on the embedded log', () => {
     [['why', 'alertname="X"'], "missing required argument 'time'"],
     [['why', 'a', '03:12'], 'cannot read ALERTS'],
     [['why', 'a="b"', 'noon'], 'TIME: expected RFC 3339'],
-  ])(
-    'ends with 2 for %j',
-    async (args, message) => {
-      const { exit, output } = await nflog(...args);
-      expect(output).toContain(message);
-      expect(exit.code).toBe(2);
-    },
-    60_000,
-  );
+  ])('ends with 2 for %j', async (args, message) => {
+    const { exit, output } = await nflog(...args);
+    expect(output).toContain(message);
+    expect(exit.code).toBe(2);
+  });
 });
 
 describeWithKafka('decisions on Kafka', () => {
   const folder = tempDir('tandem-nflog-kafka');
-  const prefix = `nflog-${Date.now().toString(36)}.`;
+  const prefix = uniquePrefix('nflog');
   let broker: Kafka;
   let log: Log;
   const run = (...args: readonly string[]): ReturnType<typeof runTandem> =>
-    runTandem([...args, '--config.file=kafka.yaml'], { cwd: folder.path, timeoutMs: 60_000 });
+    runTandem([...args, '--config.file=kafka.yaml'], { cwd: folder.path });
 
   beforeAll(async () => {
     broker = await acquireKafka();
@@ -188,24 +193,24 @@ describeWithKafka('decisions on Kafka', () => {
       });
       await log.append([{ topic: `${prefix}notifications`, partition: sequence % 2, key: null, ...record }]);
     }
-  }, 120_000);
+  });
   afterAll(async () => {
     await log.close();
     await broker.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   test('the index finds them, the newest first', async () => {
     const topic = openTopic(log, `${prefix}notifications`);
     const { decisions } = await everything(topic);
     topic.stop();
     expect(decisions.map(({ reason }) => reason)).toEqual(Array.from({ length: 40 }, (_, n) => String(40 - n)));
-  }, 60_000);
+  });
 
   test('search reads them too', async () => {
     const { exit, output } = await run('nflog', 'search', '--receiver=team', '--limit=2', '--json');
     expect(exit.code).toBe(0);
     const [json = ''] = output.split('\nthe newest');
     expect(JSON.parse(json)).toMatchObject([{ reason: '39' }, { reason: '40' }]);
-  }, 60_000);
+  });
 });

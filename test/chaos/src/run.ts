@@ -1,9 +1,9 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { topicName, type Log, type TopicId } from '@tandem/stream';
-import { until } from '@tandem/testing';
+import { Random, testSeed, until } from '@tandem/testing';
 
 import { auditDeduped } from './audit/audit-deduped.ts';
 import { auditDelivery } from './audit/audit-delivery.ts';
@@ -14,7 +14,6 @@ import { Findings } from './audit/findings.ts';
 import { Oracle, type ExpectedElection } from './audit/oracle.ts';
 import { takeAll, withEnd } from './ending.ts';
 import { Load } from './load/load.ts';
-import { Random } from './random.ts';
 import { type Backend, type BackendSource, PARTITIONS } from './stage/backend.ts';
 import { Fleet, type FleetSize } from './stage/fleet.ts';
 import { Receiver } from './stage/receiver.ts';
@@ -23,7 +22,6 @@ import { rollupConfig } from './stage/rules.ts';
 
 /** As short as the settings of elections allow. */
 const FAILOVER_TIMEOUT_MS = 3000;
-const SETTLE_TIMEOUT_MS = 90_000;
 const TARGET = 'receiver';
 
 /** How a run is made. */
@@ -33,6 +31,8 @@ export interface RunOptions {
   readonly source: BackendSource;
   readonly size: FleetSize;
   readonly clusters: readonly string[];
+  /** The least time between two requests of a sender. The default of 25 keeps two cores busy. */
+  readonly intervalMs?: number;
   /** Default: 3000, as short as the settings of elections allow. */
   readonly failoverTimeoutMs?: number;
 }
@@ -80,12 +80,10 @@ export class ChaosRun {
 
   /** Starts everything; load flows when it resolves. */
   static async start(options: RunOptions): Promise<ChaosRun> {
-    const { title, source, size, clusters } = options;
-    const seed = chosenSeed();
+    const { title, source, size, clusters, intervalMs = 25 } = options;
+    const seed = testSeed();
     const random = new Random(seed);
-    const outputDir = join(tmpdir(), `tandem-chaos-${source.name}-${title.replaceAll(' ', '-')}-${seed}`);
-    rmSync(outputDir, { recursive: true, force: true });
-    mkdirSync(outputDir);
+    const outputDir = mkdtempSync(join(tmpdir(), `tandem-chaos-${source.name}-${title.replaceAll(' ', '-')}-`));
     const backend = await source.open();
     const ends: (() => Promise<unknown>)[] = [() => backend.remove()];
     try {
@@ -96,7 +94,7 @@ export class ChaosRun {
       const fleet = await Fleet.launch({ config, dir: backend.dir }, outputDir, size);
       ends.unshift(() => fleet.stop());
       const ports = fleet.of('ingest').map(({ port }) => port);
-      const load = await Load.open({ clusters, random: random.fork(), ports });
+      const load = await Load.open({ clusters, random: random.fork(), ports, intervalMs });
       load.start();
       return new ChaosRun(options, { seed, random, receiver, backend, fleet, load, outputDir });
     } catch (error) {
@@ -119,7 +117,7 @@ export class ChaosRun {
     try {
       await this.#settled(log);
       if (this.fleet.of('rollup').length > 0) await this.#rolledUp(log);
-      const contents = await readContents(log, this.backend.prefix);
+      const contents = await this.#readWhenWhole(log);
       await this.#arrived(contents);
       await this.fleet.stop();
       return this.#judge(contents);
@@ -145,7 +143,7 @@ export class ChaosRun {
     const { seed, outputDir, receiver } = this.#parts;
     const { source, title } = this.options;
     return [
-      `chaos: ${source.name}, ${title}: TANDEM_CHAOS_SEED=${seed}, output of the processes in ${outputDir}`,
+      `chaos: ${source.name}, ${title}: TANDEM_SEED=${seed}, output of the processes in ${outputDir}`,
       `${ledger.acknowledgedRequests} requests acknowledged, ${ledger.repeatedRequests} sent again, ${lostAnswers} answers lost, ${receiver.deliveries.length} delivered`,
       `story: ${this.#story.join('; ')}`,
     ].join('\n');
@@ -178,11 +176,25 @@ export class ChaosRun {
         (await log.committed(`${this.backend.prefix}dedup`, topic, partition)) ?? 0;
       await until(async () => (await position()) >= end, {
         what: `dedup at the end (${end}) of partition ${partition}`,
-        timeoutMs: SETTLE_TIMEOUT_MS,
         intervalMs: 100,
         detail: () => this.describe(),
       });
     }
+  }
+
+  /**
+   * Reads the log once `deduped` is as expected, or the patience is over and the audit will say what is wrong. Dedup's
+   * position can be at the end before that: a seam may still be read again, and Kafka makes a transaction visible
+   * partition by partition.
+   */
+  async #readWhenWhole(log: Log): Promise<Contents> {
+    const read = (): Promise<Contents> => readContents(log, this.backend.prefix);
+    const whole = async (): Promise<Contents | false> => {
+      const [contents, findings] = [await read(), new Findings()];
+      auditDeduped(contents, new Oracle(failoverTimeout(this.options)).judge(contents.samples), findings);
+      return findings.lines.length === 0 && contents;
+    };
+    return until(whole, { what: 'all of deduped', intervalMs: 2000 }).catch(read);
   }
 
   /** Everything that is due is recorded. */
@@ -191,7 +203,6 @@ export class ChaosRun {
     const dueMs = await progress.dueMs();
     await until(async () => (await progress.recordedMs()) >= dueMs, {
       what: `the evaluation at ${dueMs} in rollups`,
-      timeoutMs: SETTLE_TIMEOUT_MS,
       intervalMs: 100,
       detail: () => this.describe(),
     });
@@ -202,7 +213,6 @@ export class ChaosRun {
     const records = forwarded(contents);
     await until(() => records.every(({ samples }) => samples.every((sample) => this.#parts.receiver.has(sample))), {
       what: 'everything of deduped and rollups at the target',
-      timeoutMs: SETTLE_TIMEOUT_MS,
       intervalMs: 200,
       detail: () => this.describe(),
     });
@@ -234,12 +244,6 @@ forward:
 
 function failoverTimeout({ failoverTimeoutMs = FAILOVER_TIMEOUT_MS }: RunOptions): number {
   return failoverTimeoutMs;
-}
-
-/** The seed of a run: `TANDEM_CHAOS_SEED`, or a new one. */
-export function chosenSeed(): number {
-  const given = process.env['TANDEM_CHAOS_SEED'];
-  return given === undefined ? Math.floor(Math.random() * 1_000_000) : Number(given);
 }
 
 /** Makes a run, has a scenario happen to it, and tells what the audit says. */

@@ -101,11 +101,11 @@ ingest: { max_body_size: ${MAX_BODY_BYTES}B, max_inflight_size: 1MiB }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `,
     });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await target.stop();
-  }, 60_000);
+  });
 
   test.each(REFUSALS)(
     '$title is answered $status, in words, and not with 2xx',

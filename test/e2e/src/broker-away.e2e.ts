@@ -13,6 +13,7 @@ import {
   type Peer,
   prometheus,
   type PrometheusPeer,
+  runTandem,
   startKafka,
   type TandemPeer,
   until,
@@ -22,12 +23,14 @@ import { requires } from '@tandem/testing/suites';
 import { type LoggedSamples, loggedSamples } from './logged-samples.ts';
 import { scrapedSamples } from './query.ts';
 import { ALIKE, compare, countOf, within } from './samples.ts';
-import { metric } from './tandem-api.ts';
-import { type Answer, bodyOf, post } from './write-request.ts';
+import { metric, readiness } from './tandem-api.ts';
+import { type Answer, bodyOf, post, write } from './write-request.ts';
 
+const QUICK_TIMEOUT = '--stream.kafka.request-timeout=3s';
 const AWAY_MS = 60_000;
 const CLUSTER = 'shop';
 const PREFIX = 'away.';
+const REQUEST = { metric: 'good', cluster: 'team1', replica: 'a', timestampsMs: [Date.now()] };
 const MIB = 1_048_576;
 /** So many send requests of 400 kB again and again: 150 MB in a minute, which would be seen in the memory were they kept. */
 const IMPATIENT = 20;
@@ -36,34 +39,59 @@ const MAX_REPEATS = 2;
 
 const describeWith = await requires(kafkaProcess, prometheus, nodeExporter);
 
-describeWith('a broker that is away for a minute, under the load of a real Prometheus', () => {
+describeWith('tandem ingest whose broker is away', () => {
   let broker: KafkaProcess;
   let exporter: Peer;
   let ingest: TandemPeer;
-  let replica: PrometheusPeer;
+  let replica: PrometheusPeer | undefined;
 
   beforeAll(async () => {
     [broker, exporter] = await Promise.all([startKafka(), launchNodeExporter()]);
     const brokers = JSON.stringify(broker.brokers);
     const config = `
-stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_prefix: ${PREFIX}, request_timeout: 3s } }
+stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_prefix: ${PREFIX} } }
 `;
     await createTopics(config);
-    ingest = await launchTandem({ command: 'ingest', config });
-    replica = await launchPrometheus({ config: prometheusConfig(exporter.port, `${ingest.url}/api/v1/write`) });
-  }, 120_000);
+    await broker.kill();
+    ingest = await launchTandem({ command: 'ingest', config, flags: [QUICK_TIMEOUT], untilReady: false });
+  });
   afterAll(async () => {
-    await replica.stop();
+    await replica?.stop();
     await ingest.stop();
     await Promise.all([broker.stop(), exporter.stop()]);
-  }, 60_000);
+  });
 
   const newestLoggedMs = async (): Promise<number> =>
     1000 * (await metric(ingest.url, 'tandem_ingest_newest_sample_timestamp_seconds', { cluster: CLUSTER }));
   const untilLogged = (afterMs: number): Promise<unknown> =>
-    until(async () => (await newestLoggedMs()) > afterMs, { what: 'newer scrapes in the log', timeoutMs: 60_000 });
+    until(async () => (await newestLoggedMs()) > afterMs, { what: 'newer scrapes in the log' });
 
-  test('senders are told to come again, memory stays flat, and afterwards every scrape is in the log once', async () => {
+  const untilReady = (): Promise<unknown> =>
+    until(async () => (await readiness(ingest.url)).status === 200, { what: 'ingest ready' });
+
+  test('it starts, is healthy, and says why it is not ready', async () => {
+    expect((await fetch(`${ingest.url}/-/healthy`)).status).toBe(200);
+    const { status, text } = await readiness(ingest.url);
+    expect(status).toBe(503);
+    expect(text).toMatch(/^log: cannot reach Kafka: .*ECONNREFUSED 127\.0\.0\.1/m);
+  });
+
+  test('a request is answered 503 with Retry-After, so that its sender keeps it', async () => {
+    const answer = await write(ingest.url, REQUEST);
+    expect(answer.status).toBe(503);
+    expect(Number(answer.headers.get('retry-after'))).toBeGreaterThan(0);
+    expect(answer.text).toContain('the log cannot take the request now');
+  });
+
+  test('it takes requests once the broker is there', async () => {
+    await broker.restart();
+    await untilReady();
+    await until(async () => (await write(ingest.url, REQUEST)).status === 204, { what: 'a request to be taken' });
+    expect(ingest.process.running).toBe(true);
+  });
+
+  test('for a minute senders are told to come again, memory stays flat, and afterwards every scrape is in the log once', async () => {
+    replica = await launchPrometheus({ config: prometheusConfig(exporter.port, `${ingest.url}/api/v1/write`) });
     await untilLogged(0);
     const fromMs = await newestLoggedMs();
 
@@ -74,8 +102,10 @@ stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_pref
     const [early, late] = [memoryBytes.slice(0, IMPATIENT), memoryBytes.slice(-IMPATIENT)];
     expect(Math.min(...late) - Math.max(...early)).toBeLessThan(32 * MIB);
     expect(Math.max(...memoryBytes)).toBeLessThan(256 * MIB);
+    expect((await readiness(ingest.url)).status).toBe(503);
 
     await broker.restart();
+    await untilReady();
     const span = { fromMs, toMs: Date.now() };
     await untilLogged(span.toMs);
     const scraped = within(await scrapedSamples(replica.url), span);
@@ -83,7 +113,14 @@ stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_pref
     expect(countOf(scraped)).toBeGreaterThan(10_000);
     expect(compare(within(samples, span), scraped)).toEqual(ALIKE);
     expect(repeats).toBeLessThanOrEqual(MAX_REPEATS);
-  }, 240_000);
+  });
+});
+
+test('tandem topics create fails without a broker, and names it', async () => {
+  const flags = ['--stream.driver=kafka', '--stream.kafka.brokers=127.0.0.1:1', QUICK_TIMEOUT];
+  const { exit, output } = await runTandem(['topics', 'create', ...flags]);
+  expect(exit.code).toBe(1);
+  expect(output).toContain('127.0.0.1:1');
 });
 
 /** Scrapes one machine as if it were six. One shard: a Prometheus that changes their number drops what it cannot send in a minute. */

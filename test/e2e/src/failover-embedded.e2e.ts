@@ -14,11 +14,11 @@ describeWith('a pair before tandem up, on the embedded log', () => {
   beforeAll(async () => {
     surroundings = await launchSurroundings();
     tandem = await launchTandem({ command: 'up', config: `stream: { ${SPREAD} }${pipelineConfig(surroundings)}` });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await surroundings.stop();
-  }, 60_000);
+  });
   const stage = (): Stage => ({ ...surroundings, ingest: tandem, dedup: tandem });
 
   describeFailovers(

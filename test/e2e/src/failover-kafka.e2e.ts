@@ -42,11 +42,11 @@ describeWith('a pair before ingest, dedup and forward as processes of their own,
     const forward = await launchTandem({ command: 'forward', config });
     ingest = await launchTandem({ command: 'ingest', config });
     running.push(ingest, dedup, forward);
-  }, 180_000);
+  });
   afterAll(async () => {
     for (const process of running) await process.stop();
     await Promise.all([surroundings.stop(), broker.stop(), leases.close(), folder.remove()]);
-  }, 60_000);
+  });
 
   test('tandem topics create creates the topics and finds nothing wrong with them', () => {
     expect(created.output).toMatch(/^created +\S*samples$/m);

@@ -12,7 +12,6 @@ import { clusterStatus, metric } from './tandem-api.ts';
 const WATCHED_MS = 3000;
 /** Widest distance of two samples of a series: one and a half scrape intervals, and what scrapes are late by. */
 const SPACING_MS = 1500 + 150;
-const TEST_TIMEOUT_MS = 90_000;
 
 /** A kind of pair; the stage says where it writes. */
 interface Scenario extends Omit<PairOptions, 'exporterPort' | 'writeUrl'> {
@@ -28,45 +27,40 @@ interface Expectation extends Span {
  * The lives of pairs of real Prometheus servers before a running pipeline, as tests: one copy of both, the failover, the
  * return of the one that was killed.
  */
-// eslint-disable-next-line jest/no-export -- a suite is a library of tests
 export function describeFailovers(scenarios: readonly Scenario[], stage: () => Stage): void {
   describe('pairs of Prometheus servers', () => {
     const lives = scenarios.map((scenario) => new PairLife(scenario, stage));
     beforeAll(async () => {
       await Promise.all(lives.map((life) => life.begin()));
-    }, TEST_TIMEOUT_MS);
+    });
     afterAll(async () => {
       await Promise.all(lives.map((life) => life.end()));
-    }, TEST_TIMEOUT_MS);
+    });
 
-    describePhases(
-      lives,
-      [
-        {
-          title: 'every sample of the elected replica is in the store once, and none of the other one',
-          play: expectOneCopy,
-        },
-        {
-          title: 'every series of the scrape is in the store, none with the replica label',
-          play: expectEverySeries,
-        },
-        {
-          title: 'the elected replica is killed: the other one takes over after the failover timeout, and not before',
-          play: killElected,
-        },
-        {
-          title: 'no scrape is missing where the copy changes, and no counter falls',
-          play: expectNoGap,
-        },
-        { title: 'the killed replica comes back: it stays dropped', play: returnKilled },
-        {
-          title:
-            'the elected replica is paused and goes on: the other one fills the pause, what it held back changes nothing',
-          play: pauseElected,
-        },
-      ],
-      TEST_TIMEOUT_MS,
-    );
+    describePhases(lives, [
+      {
+        title: 'every sample of the elected replica is in the store once, and none of the other one',
+        play: expectOneCopy,
+      },
+      {
+        title: 'every series of the scrape is in the store, none with the replica label',
+        play: expectEverySeries,
+      },
+      {
+        title: 'the elected replica is killed: the other one takes over after the failover timeout, and not before',
+        play: killElected,
+      },
+      {
+        title: 'no scrape is missing where the copy changes, and no counter falls',
+        play: expectNoGap,
+      },
+      { title: 'the killed replica comes back: it stays dropped', play: returnKilled },
+      {
+        title:
+          'the elected replica is paused and goes on: the other one fills the pause, what it held back changes nothing',
+        play: pauseElected,
+      },
+    ]);
   });
 }
 
@@ -127,16 +121,13 @@ class PairLife {
   }
 
   async untilElected(name: string): Promise<void> {
-    await until(async () => (await this.status())?.elected?.replica === name, {
-      what: `replica ${name} elected`,
-      timeoutMs: 30_000,
-    });
+    await until(async () => (await this.status())?.elected?.replica === name, { what: `replica ${name} elected` });
   }
 
   async untilHeard(name: string, afterMs: number): Promise<void> {
     const isHeard = async (): Promise<boolean | undefined> =>
       (await this.status())?.replicas.some(({ replica, lastRecordMs }) => replica === name && lastRecordMs > afterMs);
-    await until(isHeard, { what: `replica ${name} heard again`, timeoutMs: 30_000 });
+    await until(isHeard, { what: `replica ${name} heard again` });
   }
 }
 

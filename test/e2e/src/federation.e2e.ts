@@ -48,7 +48,6 @@ const PAIR = 'prod-0';
 const FAILOVER_TIMEOUT_MS = 8000;
 /** Sums in another order have other last digits; VictoriaMetrics keeps twelve. */
 const PRECISION = { prometheus: 1e-12, victoriaMetrics: 1e-11 };
-const TIMEOUT_MS = 120_000;
 
 const describeWith = await requires(prometheus3, victoriaMetrics);
 
@@ -124,42 +123,37 @@ forward: { targets: [{ name: store, url: "${store.writeUrl}" }] }
       launchFleet(baseConfig(targets)),
     ]);
     completeMs = Date.now();
-  }, TIMEOUT_MS);
+  });
   afterAll(async () => {
     for (const one of running.toReversed()) await one.stop();
-  }, TIMEOUT_MS);
+  });
 
   const recorded = (url: string | undefined, span: Span): Promise<Recorded> =>
     recordedOf(url ?? '', Object.keys({ ...RULES, ...AGGREGATED }), { ...span, intervalMs: STEP_MS });
 
-  test(
-    'what rules record over all pairs is what that one records: in the store and in the global server, also when a replica is killed',
-    async () => {
-      const pair = () => clusterStatus(tandem.url, PAIR);
-      await until(async () => (await pair())?.replicas.length === 2, { what: 'both replicas', timeoutMs: 30_000 });
-      await fleet.get(`0-${(await pair())?.elected?.replica ?? ''}`)?.process.kill();
-      await until(async () => (await pair())?.epoch === 2, { what: 'the other replica elected', timeoutMs: 60_000 });
+  test('what rules record over all pairs is what that one records: in the store and in the global server, also when a replica is killed', async () => {
+    const pair = () => clusterStatus(tandem.url, PAIR);
+    await until(async () => (await pair())?.replicas.length === 2, { what: 'both replicas' });
+    await fleet.get(`0-${(await pair())?.elected?.replica ?? ''}`)?.process.kill();
+    await until(async () => (await pair())?.epoch === 2, { what: 'the other replica elected' });
 
-      // From the first full window on until the change is in none any more.
-      const span = { fromMs: completeMs + WINDOW_MS, toMs: Date.now() + WINDOW_MS };
-      const global = fleet.get('global')?.url;
-      for (const url of [single.url, store.url, global]) {
-        await until(async () => (await recorded(url, { fromMs: span.toMs, toMs: Infinity })).size > 0, {
-          what: `evaluations after the change at ${url ?? ''}`,
-          timeoutMs: 60_000,
-          intervalMs: 200,
-        });
-      }
-      const expected = await recorded(single.url, span);
-      expect(differences(await recorded(store.url, span), expected, PRECISION.victoriaMetrics)).toEqual([]);
-      // Of evaluations that were recorded at once, as after the change, a scrape finds the newest.
-      const scraped = await recorded(global, span);
-      const found = new Map([...expected].filter(([place]) => scraped.has(place)));
-      expect(differences(scraped, found, PRECISION.prometheus)).toEqual([]);
-      expect(found.size).toBeGreaterThan(expected.size / 3);
-      expect(new Set([...expected.keys()].map((place) => place.slice(place.lastIndexOf('@')))).size).toBeGreaterThan(2);
-      expect(await getJson(`${store.url}/api/v1/label/worker/values`)).toMatchObject({ data: ['0', '1'] });
-    },
-    TIMEOUT_MS,
-  );
+    // From the first full window on until the change is in none any more.
+    const span = { fromMs: completeMs + WINDOW_MS, toMs: Date.now() + WINDOW_MS };
+    const global = fleet.get('global')?.url;
+    for (const url of [single.url, store.url, global]) {
+      await until(async () => (await recorded(url, { fromMs: span.toMs, toMs: Infinity })).size > 0, {
+        what: `evaluations after the change at ${url ?? ''}`,
+        intervalMs: 200,
+      });
+    }
+    const expected = await recorded(single.url, span);
+    expect(differences(await recorded(store.url, span), expected, PRECISION.victoriaMetrics)).toEqual([]);
+    // Of evaluations that were recorded at once, as after the change, a scrape finds the newest.
+    const scraped = await recorded(global, span);
+    const found = new Map([...expected].filter(([place]) => scraped.has(place)));
+    expect(differences(scraped, found, PRECISION.prometheus)).toEqual([]);
+    expect(found.size).toBeGreaterThan(expected.size / 3);
+    expect(new Set([...expected.keys()].map((place) => place.slice(place.lastIndexOf('@')))).size).toBeGreaterThan(2);
+    expect(await getJson(`${store.url}/api/v1/label/worker/values`)).toMatchObject({ data: ['0', '1'] });
+  });
 });

@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- a suite is a library of tests */
 import { afterAll, beforeAll, describe, expect } from '@jest/globals';
 import {
   launchTandem,
@@ -32,12 +31,11 @@ const DEFAULT_TENANT = 'anonymous';
 const JOB = 'guarded';
 /** How long each phase is watched, and the target is refused, ms of sample time. */
 const WATCHED_MS = 3000;
-const REFUSED_MS = 5000;
+const REFUSED_MS = 6000;
+/** Prometheus stamps a scrape when it begins, up to this long before the target serves or refuses it. */
+const SCRAPE_TIMEOUT_MS = 1000;
 /** Widest distance of two samples of a series: one and a half scrape intervals, and what scrapes are late by. */
 const SPACING_MS = 1500 + 150;
-/** A fill stays open for two intervals and ten seconds; shards, and a busy machine. */
-const CLOSED_AFTER_MS = 40_000;
-const TEST_TIMEOUT_MS = 90_000;
 
 /** A kind of pair. */
 export interface FillScenario extends Pick<FillPairOptions, 'packaged' | 'protobufMessage'> {
@@ -63,39 +61,35 @@ export function describeFills(scenarios: readonly FillScenario[]): void {
     const lives = scenarios.map((scenario) => new FillLife(scenario));
     beforeAll(async () => {
       await Promise.all(lives.map((life) => life.begin()));
-    }, TEST_TIMEOUT_MS);
+    });
     afterAll(async () => {
       await Promise.all(lives.map((life) => life.end()));
-    }, TEST_TIMEOUT_MS);
+    });
 
-    describePhases(
-      lives,
-      [
-        {
-          title: 'while the target refuses the elected replica, the standby’s samples go on, and who is elected stays',
-          play: refuseElected,
-        },
-        { title: 'when the target serves it again, it is handed back, and the fill ends', play: serveAgain },
-        {
-          title:
-            'no interval is missing and none is there twice, each sample is one of the replicas’, no counter falls, nothing ends',
-          play: expectWhole,
-        },
-        {
-          title: 'up is the elected replica’s, 0 while it is refused; with fill_up: any it is 1 but for once',
-          play: expectUp,
-        },
-        {
-          title: 'where fills are off for the tenant the gap remains, begun by one stale marker of each series',
-          play: expectGap,
-        },
-        {
-          title: 'what both replicas cannot scrape ends, with one stale marker of each series, and goes on',
-          play: refuseBoth,
-        },
-      ],
-      TEST_TIMEOUT_MS,
-    );
+    describePhases(lives, [
+      {
+        title: 'while the target refuses the elected replica, the standby’s samples go on, and who is elected stays',
+        play: refuseElected,
+      },
+      { title: 'when the target serves it again, it is handed back, and the fill ends', play: serveAgain },
+      {
+        title:
+          'no interval is missing and none is there twice, each sample is one of the replicas’, no counter falls, nothing ends',
+        play: expectWhole,
+      },
+      {
+        title: 'up is the elected replica’s, 0 while it is refused; with fill_up: any it is 1 but for once',
+        play: expectUp,
+      },
+      {
+        title: 'where fills are off for the tenant the gap remains, begun by one stale marker of each series',
+        play: expectGap,
+      },
+      {
+        title: 'what both replicas cannot scrape ends, with one stale marker of each series, and goes on',
+        play: refuseBoth,
+      },
+    ]);
   });
 }
 
@@ -162,12 +156,11 @@ async function serveAgain(life: FillLife): Promise<void> {
   const isOpen = async (cluster: string): Promise<boolean> => (await clusterStatus(url, cluster))?.fill !== undefined;
   await until(async () => !(await isOpen(FILLED)) && !(await isOpen(FILLED_ANY)), {
     what: 'the fills to end',
-    timeoutMs: CLOSED_AFTER_MS,
     intervalMs: 200,
   });
   await untilArrived(life.stage, Date.now() + WATCHED_MS, [FILLED, FILLED_ANY, UNFILLED]);
   for (const cluster of [FILLED, FILLED_ANY]) {
-    const during = { fromMs: life.refusedMs + SPACING_MS, toMs: life.servedMs };
+    const during = { fromMs: life.refusedMs + SPACING_MS, toMs: life.servedMs - SCRAPE_TIMEOUT_MS };
     expect(new Set(life.readerOf(cluster, during))).toEqual(new Set([READERS['b']]));
     const after = { fromMs: life.servedMs + 2 * SPACING_MS, toMs: Infinity };
     expect(new Set(life.readerOf(cluster, after))).toEqual(new Set([READERS['a']]));
@@ -206,13 +199,15 @@ async function expectGap(life: FillLife): Promise<void> {
   const samples = life.copy(UNFILLED);
   expect(compare(samples, within(ofTarget(await scrapedSamples(a.url, JOB)), life.span()))).toEqual(ALIKE);
   for (const [series, list] of samples) {
-    expect(`${series}: ${widestMs(list) >= life.servedMs - life.refusedMs}`).toBe(`${series}: true`);
+    expect(`${series}: ${widestMs(list) >= life.servedMs - life.refusedMs - SCRAPE_TIMEOUT_MS}`).toBe(
+      `${series}: true`,
+    );
   }
   const markers = markersOf(recorder, UNFILLED);
   expect(markers.map(([series]) => series).toSorted()).toEqual([...samples.keys()].toSorted());
   for (const [, times] of markers) {
     expect(times).toHaveLength(1);
-    expect(times[0]).toBeGreaterThan(life.refusedMs);
+    expect(times[0]).toBeGreaterThan(life.refusedMs - SCRAPE_TIMEOUT_MS);
     expect(times[0]).toBeLessThan(life.servedMs);
   }
 }
@@ -222,7 +217,6 @@ async function refuseBoth(life: FillLife): Promise<void> {
   guarded.refuse('a', 'b');
   await until(() => [FILLED, FILLED_ANY].every((cluster) => markersOf(recorder, cluster).length > 0), {
     what: 'the series to end',
-    timeoutMs: CLOSED_AFTER_MS,
   });
   guarded.serve();
   await untilArrived(life.stage, Date.now() + WATCHED_MS, [FILLED, FILLED_ANY, UNFILLED]);
@@ -297,7 +291,7 @@ async function untilArrived({ store, recorder }: Stage, afterMs: number, cluster
       await store.flush();
       return (await Promise.all(clusters.map(hasArrived))).every(Boolean);
     },
-    { what: `samples after ${new Date(afterMs).toISOString()}`, timeoutMs: 30_000, intervalMs: 200 },
+    { what: `samples after ${new Date(afterMs).toISOString()}`, intervalMs: 200 },
   );
 }
 

@@ -40,11 +40,11 @@ storage: { path: data }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `,
     });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await Promise.all([target.stop(), folder.remove()]);
-  }, 60_000);
+  });
 
   test('senders are told to come again until there is room, and what was acknowledged comes out, in order, and nothing else', async () => {
     const ballast = join(seenBy(tandem.process.pid, data), 'ballast');
@@ -65,11 +65,11 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
       const arrivedMs = (): readonly number[] =>
         [...target.samples(cluster).values()].flat().map(({ timestampMs }) => timestampMs);
       const last = acknowledgedMs.at(-1) ?? 0;
-      await until(() => arrivedMs().includes(last), { what: `the last sample of ${cluster}`, timeoutMs: 60_000 });
+      await until(() => arrivedMs().includes(last), { what: `the last sample of ${cluster}` });
       // Where forward could not commit its position, the target gets the requests since the last one again.
       expect([...new Set(arrivedMs())]).toEqual(acknowledgedMs);
     }
-  }, 180_000);
+  });
 });
 
 /** Sends one sample after the other, none of them again, whatever is answered. */

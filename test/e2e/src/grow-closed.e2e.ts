@@ -38,21 +38,18 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `;
     configFile = await writeConfig(folder, config);
     await runTandem(['topics', 'create', `--config.file=${configFile}`]);
-  }, 180_000);
+  });
   afterAll(async () => {
     for (const process of running.toReversed()) await process.stop();
     await Promise.all([target.stop(), broker.stop(), folder.remove()]);
-  }, 60_000);
+  });
 
   test('let dedup start, elect in a spread cluster, and read what is left', async () => {
     const sender = new SteadySender({ url: await launch('ingest'), cluster: 'big', replica: 'a', intervalMs: 100 });
     sender.start();
-    await until(() => sender.sent.length > 10, { what: 'samples nobody has read', timeoutMs: 30_000 });
-    const growing = runTandem(['topics', 'grow', '--to=8', `--config.file=${configFile}`], {
-      cwd: folder.path,
-      timeoutMs: 120_000,
-    });
-    await until(() => sender.refusals > 0, { what: 'the topics to be closed', timeoutMs: 30_000 });
+    await until(() => sender.sent.length > 10, { what: 'samples nobody has read' });
+    const growing = runTandem(['topics', 'grow', '--to=8', `--config.file=${configFile}`], { cwd: folder.path });
+    await until(() => sender.refusals > 0, { what: 'the topics to be closed' });
     await launch('dedup');
     await launch('forward');
     const grown = await growing;
@@ -60,10 +57,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     expect(grown).toMatchObject({ exit: { code: 0 } });
     await sender.stop();
     const arrived = () => target.samples('big').get('{"__name__":"steady"}') ?? [];
-    await until(() => arrived().at(-1)?.timestampMs === sender.sent.at(-1)?.timestampMs, {
-      what: 'the last sample',
-      timeoutMs: 60_000,
-    });
+    await until(() => arrived().at(-1)?.timestampMs === sender.sent.at(-1)?.timestampMs, { what: 'the last sample' });
     expect(compare(target.samples('big'), new Map([['{"__name__":"steady"}', sender.sent]]))).toEqual(ALIKE);
-  }, 240_000);
+  });
 });

@@ -30,12 +30,12 @@ rollup: { rule_files: ["${rules}"], evaluation_interval: 1s }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `,
     });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await target.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   describeGrowth(() => ({
     ingestUrl: tandem.url,
@@ -52,7 +52,6 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     const lastMs = Math.floor((steady.at(-1)?.timestampMs ?? 0) / 1000) * 1000;
     await until(() => (recorded('steady:samples', 'c0').at(-1)?.timestampMs ?? 0) >= lastMs, {
       what: 'the last evaluation',
-      timeoutMs: 90_000,
     });
     for (const cluster of ['c0', 'c1', 'c2', 'c3', 'c4', 'c5', 'c6', 'c7']) {
       const samples = target.samples(cluster).get(JSON.stringify({ __name__: 'steady' })) ?? [];
@@ -74,5 +73,5 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     // It grows with the clusters, and never again falls or rises.
     expect(counts).toEqual(counts.toSorted((a, b) => a - b));
     expect(target.disorder).toEqual([]);
-  }, 120_000);
+  });
 });

@@ -24,11 +24,11 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     configFile = await writeConfig(folder, config);
     await runTandem(['topics', 'create', `--config.file=${configFile}`]);
     for (const command of ['dedup', 'forward', 'ingest']) running.push(await launchTandem({ command, config }));
-  }, 180_000);
+  });
   afterAll(async () => {
     for (const process of running.toReversed()) await process.stop();
     await Promise.all([target.stop(), broker.stop(), folder.remove()]);
-  }, 60_000);
+  });
 
   describeGrowth(() => ({
     ingestUrl: running[2]?.url ?? '',

@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- a suite is a library of tests */
 import { afterAll, expect, test } from '@jest/globals';
 import { runTandem, until } from '@tandem/testing';
 
@@ -47,50 +46,41 @@ export function describeGrowth(stage: () => GrowStage): void {
   test('partitions are added while senders send: every sample comes out once, in order, of the replica elected before', async () => {
     for (const cluster of [...CLUSTERS, BEREFT]) {
       start(cluster, 'a');
-      await until(async () => (await elected(cluster)) === 'a 1', {
-        what: `${cluster} to be elected`,
-        timeoutMs: 30_000,
-      });
+      await until(async () => (await elected(cluster)) === 'a 1', { what: `${cluster} to be elected` });
       start(cluster, 'b');
     }
-    await until(() => arrived(BEREFT).length > 10, { what: 'samples at the target', timeoutMs: 30_000 });
+    await until(() => arrived(BEREFT).length > 10, { what: 'samples at the target' });
     await senders.get(`${BEREFT} a`)?.stop();
     start(ECHO, 'a');
-    await until(() => arrived(ECHO).length > 10, { what: 'samples to be repeated', timeoutMs: 30_000 });
+    await until(() => arrived(ECHO).length > 10, { what: 'samples to be repeated' });
     await senders.get(`${ECHO} a`)?.stop();
     const { configFile, folder } = stage();
-    const grown = await runTandem(['topics', 'grow', '--to=12', `--config.file=${configFile}`], {
-      cwd: folder,
-      timeoutMs: 120_000,
-    });
+    const grown = await runTandem(['topics', 'grow', '--to=12', `--config.file=${configFile}`], { cwd: folder });
     expect(grown.output).toContain('there are 12 partitions');
     expect(grown.exit.code).toBe(0);
     const counts = CLUSTERS.map((cluster) => arrived(cluster).length);
     await until(() => CLUSTERS.every((cluster, index) => arrived(cluster).length > (counts[index] ?? 0) + 10), {
       what: 'samples of all clusters behind the growth',
-      timeoutMs: 60_000,
     });
     // As if the answers to all of them had been lost.
     await senders.get(`${ECHO} a`)?.repeat();
     senders.get(`${ECHO} a`)?.start();
-    await until(async () => (await elected(BEREFT)) === 'b 2', { what: 'the failover', timeoutMs: 60_000 });
+    await until(async () => (await elected(BEREFT)) === 'b 2', { what: 'the failover' });
     await Promise.all([...senders.values()].map((sender) => sender.stop()));
     for (const cluster of [...CLUSTERS, ECHO]) {
       await until(() => arrived(cluster).at(-1)?.timestampMs === sent(cluster, 'a').at(-1)?.timestampMs, {
         what: `the last sample of ${cluster}`,
-        timeoutMs: 30_000,
       });
       expect(await elected(cluster)).toBe('a 1');
       expect(compare(stage().target.samples(cluster), new Map([[SERIES, sent(cluster, 'a')]]))).toEqual(ALIKE);
     }
     expect([...senders.values()].some(({ refusals }) => refusals > 0)).toBe(true);
     expect(stage().target.disorder).toEqual([]);
-  }, 300_000);
+  });
 
   test('a failover behind the growth is filled with what the standby had sent before it', async () => {
     await until(() => arrived(BEREFT).at(-1)?.timestampMs === sent(BEREFT, 'b').at(-1)?.timestampMs, {
       what: 'the last sample of the successor',
-      timeoutMs: 30_000,
     });
     const ofA = sent(BEREFT, 'a');
     const lastOfA = ofA.at(-1)?.timestampMs ?? 0;
@@ -98,5 +88,5 @@ export function describeGrowth(stage: () => GrowStage): void {
     const times = new Set(arrived(BEREFT).map(({ timestampMs }) => timestampMs));
     expect([...ofA, ...next].filter(({ timestampMs }) => !times.has(timestampMs))).toEqual([]);
     expect(times.size).toBe(arrived(BEREFT).length);
-  }, 60_000);
+  });
 }

@@ -19,11 +19,11 @@ dedup: { failover_timeout: 8s, update_timeout: 1s, update_timeout_jitter: 0s }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `,
     });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await target.stop();
-  }, 60_000);
+  });
 
   describeRenewal(() => ({
     ingestUrl: tandem.url,

@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- a suite is a library of tests */
 import { readFile, writeFile } from 'node:fs/promises';
 
 import { afterAll, expect, test } from '@jest/globals';
@@ -48,44 +47,40 @@ export function describeRenewal(stage: () => RenewStage): void {
   test('they go on: nobody is elected anew, and what is sent again is known', async () => {
     for (const cluster of ['big', 'bereft', 'more', 'less']) {
       start(cluster, 'a');
-      await until(async () => (await elected(cluster))?.startsWith('a 1'), { what: cluster, timeoutMs: 30_000 });
+      await until(async () => (await elected(cluster))?.startsWith('a 1'), { what: cluster });
       start(cluster, 'b');
     }
-    await until(() => oldestEnd('bereft') > 0, { what: 'all series', timeoutMs: 30_000 });
+    await until(() => oldestEnd('bereft') > 0, { what: 'all series' });
     await senders.get('bereft a')?.stop();
     start('echo', 'a');
-    await until(() => oldestEnd('echo') > 0, { what: 'samples to be repeated', timeoutMs: 30_000 });
+    await until(() => oldestEnd('echo') > 0, { what: 'samples to be repeated' });
     await senders.get('echo a')?.stop();
     for (const file of stage().configFiles) {
       await writeFile(file, (await readFile(file, 'utf8')).replace(SPREAD_BEFORE, SPREAD_AFTER));
     }
     const { folder, configFile } = stage();
-    const renewed = await runTandem(['topics', 'renew', `--config.file=${configFile}`], {
-      cwd: folder,
-      timeoutMs: 60_000,
-    });
+    const renewed = await runTandem(['topics', 'renew', `--config.file=${configFile}`], { cwd: folder });
     expect(renewed).toMatchObject({ exit: { code: 0 } });
     const renewedMs = Date.now();
     await until(() => ['big', 'more', 'less'].every((cluster) => oldestEnd(cluster) > renewedMs + 2000), {
       what: 'samples of all series behind it',
-      timeoutMs: 60_000,
     });
     expect(await Promise.all(['big', 'more', 'less'].map(elected))).toEqual(['a 1 4', 'a 1 4', 'a 1 1']);
     // As if the answers to all of them had been lost.
     await senders.get('echo a')?.repeat();
     senders.get('echo a')?.start();
-    await until(async () => (await elected('bereft')) === 'b 2 4', { what: 'the failover', timeoutMs: 60_000 });
+    await until(async () => (await elected('bereft')) === 'b 2 4', { what: 'the failover' });
     await Promise.all([...senders.values()].map((sender) => sender.stop()));
     for (const cluster of ['big', 'echo', 'more', 'less']) {
       const last = sent(cluster, 'a').at(-1)?.timestampMs;
-      await until(() => oldestEnd(cluster) === last, { what: 'the last samples', timeoutMs: 30_000 });
+      await until(() => oldestEnd(cluster) === last, { what: 'the last samples' });
       const expected = new Map(
         Array.from(stage().target.samples(cluster).keys(), (series) => [series, sent(cluster, 'a')]),
       );
       expect(compare(stage().target.samples(cluster), expected)).toEqual(ALIKE);
     }
     expect(stage().target.disorder).toEqual([]);
-  }, 240_000);
+  });
 
   test('a failover behind it is filled with what the standby had sent before', async () => {
     await until(() => oldestEnd('bereft') === sent('bereft', 'b').at(-1)?.timestampMs, { what: 'the last samples' });
@@ -95,5 +90,5 @@ export function describeRenewal(stage: () => RenewStage): void {
       const times = new Set(list.map(({ timestampMs }) => timestampMs));
       expect([...sent('bereft', 'a'), ...next].filter(({ timestampMs }) => !times.has(timestampMs))).toEqual([]);
     }
-  }, 60_000);
+  });
 }

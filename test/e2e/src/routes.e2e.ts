@@ -28,8 +28,8 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   let tandem: TandemPeer;
   beforeAll(async () => {
     tandem = await launchTandem({ command, config: '' });
-  }, 60_000);
-  afterAll(() => tandem.stop(), 30_000);
+  });
+  afterAll(() => tandem.stop());
 
   const answers = ({ by }: DocumentedRoute): boolean => by === 'all' || services.includes(by);
   const statusOf = async (method: string, path: string): Promise<number> => {
@@ -64,5 +64,9 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
     for (const service of ['ingest', 'dedup', 'forward']) {
       expect(text.includes(`# HELP tandem_${service}_`)).toBe(services.includes(service));
     }
+  });
+
+  test('ends with 0 at SIGTERM', async () => {
+    expect(await tandem.stop()).toEqual({ code: 0, signal: null });
   });
 });

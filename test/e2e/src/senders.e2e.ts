@@ -30,45 +30,41 @@ describeWith('what senders write comes out as they sent it', () => {
     target = await new Recorder().start();
     const forward = `forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }`;
     tandem = await launchTandem({ command: 'up', config: `${forward}\n` });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await target.stop();
-  }, 60_000);
+  });
 
   test.concurrent.each([
     ['a Prometheus with remote write 1.0', { message: 'prometheus.WriteRequest', agent: false }],
     ['a Prometheus with remote write 2.0', { message: V2, agent: false }],
     ['a Prometheus agent', { message: V2, agent: true }],
-  ])(
-    '%s',
-    async (name, { message, agent }) => {
-      const own = await new Recorder().start();
-      const writeTo = (url: string): string =>
-        `{ url: "${url}", protobuf_message: ${message}, queue_config: { batch_send_deadline: 200ms } }`;
-      const sender = await launchPrometheus({
-        name: name.replaceAll(/[^a-z0-9]+/gi, '-'),
-        agent,
-        config: (port) => `
+  ])('%s', async (name, { message, agent }) => {
+    const own = await new Recorder().start();
+    const writeTo = (url: string): string =>
+      `{ url: "${url}", protobuf_message: ${message}, queue_config: { batch_send_deadline: 200ms } }`;
+    const sender = await launchPrometheus({
+      name: name.replaceAll(/[^a-z0-9]+/gi, '-'),
+      agent,
+      config: (port) => `
 global: { scrape_interval: 1s, external_labels: { cluster: "${name}", __replica__: a } }
 remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)}]
 scrape_configs: [{ job_name: self, static_configs: [{ targets: ['127.0.0.1:${port}'] }] }]
 `,
-      });
-      const arrived = (recorder: Recorder, toMs: number): Promise<unknown> =>
-        until(() => recorder.newestScrapeMs(name) > toMs, { what: `scrapes of ${name}`, timeoutMs: 30_000 });
-      await arrived(own, 0);
-      const fromMs = own.newestScrapeMs(name);
-      const span = { fromMs, toMs: fromMs + WATCHED_MS };
-      await Promise.all([arrived(target, span.toMs), arrived(own, span.toMs)]);
-      const expected = within(own.samples(name), span);
-      expect(countOf(expected)).toBeGreaterThan(100);
-      expect(compare(within(target.samples(name), span), expected)).toEqual(ALIKE);
-      await sender.stop();
-      await own.stop();
-    },
-    90_000,
-  );
+    });
+    const arrived = (recorder: Recorder, toMs: number): Promise<unknown> =>
+      until(() => recorder.newestScrapeMs(name) > toMs, { what: `scrapes of ${name}` });
+    await arrived(own, 0);
+    const fromMs = own.newestScrapeMs(name);
+    const span = { fromMs, toMs: fromMs + WATCHED_MS };
+    await Promise.all([arrived(target, span.toMs), arrived(own, span.toMs)]);
+    const expected = within(own.samples(name), span);
+    expect(countOf(expected)).toBeGreaterThan(100);
+    expect(compare(within(target.samples(name), span), expected)).toEqual(ALIKE);
+    await sender.stop();
+    await own.stop();
+  });
 
   test('promtool push metrics', async () => {
     const dir = tempDir('pushed');
@@ -78,8 +74,8 @@ scrape_configs: [{ job_name: self, static_configs: [{ targets: ['127.0.0.1:${por
     const labels = ['--label', `cluster=${cluster}`, '--label', '__replica__=a'];
     const { exitCode, output } = await runPromtool('push', 'metrics', tandem.url, file, ...labels);
     expect({ exitCode, output }).toMatchObject({ exitCode: 0 });
-    await until(() => countOf(target.samples(cluster)) === 2, { what: 'what was pushed', timeoutMs: 30_000 });
+    await until(() => countOf(target.samples(cluster)) === 2, { what: 'what was pushed' });
     expect([...target.samples(cluster).values()].flat().map(({ value }) => value)).toEqual([12.5, 3]);
     await dir.remove();
-  }, 60_000);
+  });
 });

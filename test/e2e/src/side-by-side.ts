@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- a suite is a library of tests */
 import { beforeAll, describe, test } from '@jest/globals';
 
 /** What happens to each of several lives. */
@@ -15,16 +14,15 @@ export interface Phase<T> {
 export function describePhases<T extends { readonly title: string }>(
   lives: readonly T[],
   phases: readonly Phase<T>[],
-  timeoutMs: number,
 ): void {
   describe.each(phases)('$title:', ({ play }) => {
     const outcomes = new Map<string, Promise<void>>();
     beforeAll(async () => {
       for (const life of lives) outcomes.set(life.title, play(life));
       await Promise.allSettled(outcomes.values());
-    }, timeoutMs);
+    });
 
-    // eslint-disable-next-line jest/expect-expect -- what it waits for has them
+    // oxlint-disable-next-line jest/expect-expect -- what it waits for has them
     test.each(lives.map(({ title }) => title))('%s', (title) => outcomes.get(title));
   });
 }

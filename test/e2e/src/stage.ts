@@ -11,8 +11,8 @@ import { Recorder } from './recorder.ts';
 import { completeUntil } from './samples.ts';
 import { storedSamples } from './query.ts';
 
-/** As short as the settings of elections allow, so that a failover takes seconds. */
-export const FAILOVER_TIMEOUT_MS = 3000;
+/** A failover takes seconds, but a replica that waits for the CPU does not count as dead. */
+export const FAILOVER_TIMEOUT_MS = 8000;
 
 /** A cluster whose series are spread over four shards, where a stage is told of it. */
 export const SPREAD_CLUSTER = 'spread';
@@ -71,17 +71,10 @@ export async function untilDelivered(
 ): Promise<void> {
   const what = (target: string): string =>
     `a scrape of ${cluster} after ${new Date(afterMs).toISOString()} at ${target}`;
-  await until(() => completeUntil(recorder.samples(cluster)) > afterMs, {
-    what: what('the recorder'),
-    timeoutMs: 30_000,
-  });
+  await until(() => completeUntil(recorder.samples(cluster)) > afterMs, { what: what('the recorder') });
   const newestStoredMs = async (): Promise<number> => {
     await store.flush();
     return completeUntil(await storedSamples(store.url, cluster));
   };
-  await until(async () => (await newestStoredMs()) > afterMs, {
-    what: what('the store'),
-    timeoutMs: 30_000,
-    intervalMs: 200,
-  });
+  await until(async () => (await newestStoredMs()) > afterMs, { what: what('the store'), intervalMs: 200 });
 }

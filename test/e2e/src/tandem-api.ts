@@ -26,3 +26,9 @@ export async function metric(
     .filter((line) => wanted.every((pair) => line.includes(pair)))
     .reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(' ') + 1)), 0);
 }
+
+/** Asks `/-/ready`. */
+export async function readiness(url: string): Promise<{ readonly status: number; readonly text: string }> {
+  const response = await fetch(`${url}/-/ready`);
+  return { status: response.status, text: await response.text() };
+}

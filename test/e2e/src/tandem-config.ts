@@ -1,11 +1,10 @@
-import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { type Kafka, type RedisEndpoint, type TempDir } from '@tandem/testing';
+import { type Kafka, type RedisEndpoint, type TempDir, uniquePrefix } from '@tandem/testing';
 
 /**
- * The section `stream` for Kafka, with names of its own: the brokers may be shared. What waits for brokers does so for 3 s.
+ * The section `stream` for Kafka, with names of its own: the brokers may be shared.
  *
  * @param more another key of the section
  */
@@ -14,7 +13,7 @@ export function kafkaConfig({ brokers }: Pick<Kafka, 'brokers'>, more = ''): str
 stream:
   driver: kafka
   partitions: 4
-  kafka: { brokers: ${JSON.stringify(brokers)}, topic_prefix: ${uniqueName()}., request_timeout: 3s }
+  kafka: { brokers: ${JSON.stringify(brokers)}, topic_prefix: ${uniquePrefix('e2e')} }
   ${more}
 `;
 }
@@ -24,12 +23,8 @@ export function redisConfig({ url }: Pick<RedisEndpoint, 'url'>): string {
   return `
 lease:
   driver: redis
-  redis: { url: "${url}", key_prefix: ${uniqueName()} }
+  redis: { url: "${url}", key_prefix: ${uniquePrefix('e2e')} }
 `;
-}
-
-function uniqueName(): string {
-  return `e2e-${randomBytes(4).toString('hex')}`;
 }
 
 /** Writes a configuration into a folder and returns its path. */

@@ -39,12 +39,12 @@ web: { enable_lifecycle: true }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `;
     tandem = await launchTandem({ command: 'up', dir: folder.path, config });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await target.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   test('has one copy without the replica label from the first request behind the reload on', async () => {
     await send('before', 'a');
@@ -64,7 +64,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
       { __name__: 'before', prom: 'b', zone: 'prod' },
       { __name__: 'behind', zone: 'prod' },
     ]);
-  }, 60_000);
+  });
 
   test('has no replica label go on from the first request behind a restart with another one', async () => {
     await tandem.stop();
@@ -74,5 +74,5 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     await sendAs('restarted', { server: 'a' });
     await until(() => arrived().length > 3, { what: 'the sample' });
     expect(arrived().at(-1)).toEqual({ __name__: 'restarted', zone: 'prod' });
-  }, 60_000);
+  });
 });

@@ -42,7 +42,7 @@ ingest:
 dedup:
   update_timeout: 1s
   update_timeout_jitter: 0s
-  failover_timeout: 3s
+  failover_timeout: 8s
   overrides: [{ tenant: team-b, cluster_label: k8s_cluster, replica_label: prometheus_replica }]
 `;
 
@@ -83,7 +83,6 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
   const untilElected = (team: Team, wanted: string): Promise<unknown> =>
     until(async () => (await status(team))?.elected?.replica === wanted, {
       what: `replica ${wanted} of ${team.tenant} elected`,
-      timeoutMs: 30_000,
     });
   /** What the recorders file series under: the value of the label `cluster`. */
   const filed = ({ clusterLabel }: Team): string => (clusterLabel === 'cluster' ? CLUSTER : '');
@@ -91,7 +90,7 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
   const expectOneCopyOf = async (team: Team, { own }: Replica, fromMs: number): Promise<void> => {
     const toMs = fromMs + WATCHED_MS;
     const arrived = (recorder: Recorder): Promise<unknown> =>
-      until(() => recorder.newestScrapeMs(filed(team)) > toMs, { what: 'the scrapes', timeoutMs: 30_000 });
+      until(() => recorder.newestScrapeMs(filed(team)) > toMs, { what: 'the scrapes' });
     await Promise.all([arrived(target), arrived(own)]);
     const expected = within(own.samples(filed(team)), { fromMs, toMs });
     expect(countOf(expected)).toBeGreaterThan(100);
@@ -103,13 +102,13 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
     for (const { tenant } of TEAMS) writeFileSync(path.join(folder.path, `${tenant}.token`), `token-of-${tenant}\n`);
     const forward = `forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }`;
     tandem = await launchTandem({ command: 'up', dir: folder.path, config: `${CONFIG}${forward}\n` });
-  }, 60_000);
+  });
   afterAll(async () => {
     await Promise.all(replicas.map(({ peer }) => peer.stop()));
     await tandem.stop();
     await Promise.all([exporter.stop(), target.stop(), ...replicas.map(({ own }) => own.stop())]);
     await folder.remove();
-  }, 60_000);
+  });
 
   /** One copy while both live, none with a replica label, and no gap when the elected one is killed. */
   const live = async (team: Team): Promise<void> => {
@@ -134,7 +133,7 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
     expect(target.labels).toEqual(expect.arrayContaining(['cluster', 'k8s_cluster']));
     expect(target.labels.filter((label) => label.includes('replica'))).toEqual([]);
     expect(target.disorder).toEqual([]);
-  }, 120_000);
+  });
 
   test('are explained by the labels of their tenant', async () => {
     const now = String(Math.floor(Date.now() / 1000));
@@ -147,5 +146,5 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
     expect(tenant).toBe('team-b');
     const verdicts = new Set(copies.map(({ replica, verdict }) => `${replica} ${verdict}`));
     expect([...verdicts]).toEqual(expect.arrayContaining(['a emitted', 'b standby', 'b read-again', 'b emitted']));
-  }, 60_000);
+  });
 });

@@ -66,15 +66,12 @@ scrape_configs: [{ job_name: node, static_configs: [{ targets: ['127.0.0.1:${exp
   };
   const status = () => clusterStatus(tandem.url, CLUSTER);
   const untilElected = (wanted: string) =>
-    until(async () => (await status())?.elected?.replica === wanted, {
-      what: `replica ${wanted} elected`,
-      timeoutMs: 30_000,
-    });
+    until(async () => (await status())?.elected?.replica === wanted, { what: `replica ${wanted} elected` });
   /** Waits until the target and the agent's own recorder have everything up to then, and compares. */
   const expectOneCopyOf = async ({ own }: Agent, fromMs: number): Promise<void> => {
     const toMs = fromMs + WATCHED_MS;
     const arrived = (recorder: Recorder) =>
-      until(() => recorder.newestScrapeMs(CLUSTER) > toMs, { what: 'the scrapes', timeoutMs: 30_000 });
+      until(() => recorder.newestScrapeMs(CLUSTER) > toMs, { what: 'the scrapes' });
     await Promise.all([arrived(target), arrived(own)]);
     const expected = within(own.samples(CLUSTER), { fromMs, toMs });
     expect(countOf(expected)).toBeGreaterThan(100);
@@ -86,16 +83,16 @@ scrape_configs: [{ job_name: node, static_configs: [{ targets: ['127.0.0.1:${exp
     tandem = await launchTandem({
       command: 'up',
       config: `
-dedup: { replica_label: replica, update_timeout: 1s, update_timeout_jitter: 0s, failover_timeout: 3s }
+dedup: { replica_label: replica, update_timeout: 1s, update_timeout_jitter: 0s, failover_timeout: 8s }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `,
     });
-  }, 60_000);
+  });
   afterAll(async () => {
     await Promise.all(agents.map((agent) => agent.stop()));
     await tandem.stop();
     await Promise.all([exporter.stop(), target.stop()]);
-  }, 60_000);
+  });
 
   test('the elected one passes, the other one does not, and takes over when the first is killed', async () => {
     const a = await launchAgent('a');
@@ -110,5 +107,5 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     expect(target.labels).toContain('cluster');
     expect(target.labels).not.toContain('replica');
     expect(target.disorder).toEqual([]);
-  }, 90_000);
+  });
 });

@@ -105,7 +105,7 @@ export class EmbeddedLeaseStore implements LeaseStore {
   }
 
   // Asynchronous by the port: a failure must be a rejection.
-  // eslint-disable-next-line @typescript-eslint/require-await
+  // oxlint-disable-next-line typescript/require-await
   async #read<T>(what: string, read: (directory: LeaseDirectory) => T): Promise<T> {
     this.#checkOpen(what);
     try {

@@ -18,5 +18,5 @@ describeWith('leases on a file system that is full', () => {
       /^LeaseStoreError: cannot change a lease: (?:No space left on device|Input\/output error)/,
     );
     expect({ exit, said }).toEqual({ exit: { code: 0, signal: null }, said: [refusal, refusal, refusal, 'granted'] });
-  }, 60_000);
+  });
 });

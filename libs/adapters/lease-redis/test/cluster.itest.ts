@@ -15,7 +15,7 @@ describeWith('a Redis Cluster', () => {
       started = await startRedisCluster();
     },
     // One node is enough to find the others; which of them has the leases depends on the key prefix.
-    open: opener(() => ({ clusterNodes: started?.addresses.slice(0, 1) ?? [] })),
+    open: opener(() => ({ clusterNodes: started?.addresses.slice(0, 1) ?? [], timeoutMs: TIMEOUT_MS })),
     now: async () => Math.max(...(await Promise.all(servers().map(({ address }) => serverTimeMs(address))))),
     outage: { begin: () => all((server) => server.pause()), end: () => all((server) => server.resume()) },
     answersWithinMs: TIMEOUT_MS + 1000,

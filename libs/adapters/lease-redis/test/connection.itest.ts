@@ -7,8 +7,7 @@ import { TIMEOUT_MS } from './harness.ts';
 
 const describeWith = await requires(redisServer);
 const claim = { cluster: 't/eu', replica: 'a', epoch: 1, owner: 'x', electedAtMs: 1, receivedAtMs: 1 };
-const answers = (store: RedisLeaseStore) =>
-  until(() => store.ping().then(() => true), { what: 'the store to answer', timeoutMs: 20_000 });
+const answers = (store: RedisLeaseStore) => until(() => store.ping().then(() => true), { what: 'the store to answer' });
 
 describeWith('a store of a Redis that is running', () => {
   let server: RedisServer;
@@ -18,11 +17,11 @@ describeWith('a store of a Redis that is running', () => {
     // No look at everything within the test: what is heard comes by messages, or because a connection was lost.
     const url = `redis://127.0.0.1:${server.port}`;
     store = openRedisLeaseStore({ url, timeoutMs: TIMEOUT_MS, resyncMs: 600_000 });
-  }, 30_000);
+  });
   afterAll(async () => {
     await store.close();
     await server.close();
-  }, 30_000);
+  });
 
   test('brings its script again after the server forgot it', async () => {
     await store.acquire(claim, 60_000);
@@ -54,10 +53,10 @@ describeWith('a store of a Redis that is running', () => {
     for (const epoch of [1, 2, 3, 4, 5]) {
       await redisCommand(server.address, 'CLIENT', 'KILL', 'TYPE', 'pubsub');
       await store.acquire({ ...watched, epoch }, 60_000);
-      await until(() => heard.at(-1) === epoch, { what: `election ${epoch}`, timeoutMs: 10_000 });
+      await until(() => heard.at(-1) === epoch, { what: `election ${epoch}` });
     }
     expect(heard).toEqual([1, 2, 3, 4, 5]);
-  }, 30_000);
+  });
 
   test('of a wrong type of key is a clear error, and stays usable', async () => {
     await redisCommand(server.address, 'SET', '{other}:leases', 'text');
@@ -78,12 +77,11 @@ describeWith('a store opened while Redis is away', () => {
   ] as const;
 
   test.each(kinds)('rejects at once, and says why: %s', async (_kind, why, options) => {
-    const store = openRedisLeaseStore({ ...options(`127.0.0.1:${await freePort()}`), timeoutMs: TIMEOUT_MS });
-    const began = performance.now();
+    // A call that waited for this timeout would outlast the test.
+    const store = openRedisLeaseStore({ ...options(`127.0.0.1:${await freePort()}`), timeoutMs: 3_600_000 });
     await expect(store.ping()).rejects.toThrow(LeaseStoreError);
     await expect(store.acquire(claim, 1000)).rejects.toThrow(why);
     await expect(store.watch(() => undefined, new AbortController().signal)).rejects.toThrow(/^cannot watch leases: /);
-    expect(performance.now() - began).toBeLessThan(TIMEOUT_MS);
     await store.close();
   });
 
@@ -96,7 +94,7 @@ describeWith('a store opened while Redis is away', () => {
     await expect(store.acquire(claim, 1000)).resolves.toMatchObject({ outcome: 'granted' });
     await store.close();
     await server.close();
-  }, 60_000);
+  });
 
   test('is connected when the cluster comes', async () => {
     const port = await freePort();
@@ -109,5 +107,5 @@ describeWith('a store opened while Redis is away', () => {
     await expect(store.acquire(claim, 1000)).resolves.toMatchObject({ outcome: 'granted' });
     await store.close();
     await server.close();
-  }, 60_000);
+  });
 });

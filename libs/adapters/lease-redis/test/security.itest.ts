@@ -11,7 +11,7 @@ import {
 } from '@tandem/testing';
 import { describeLeaseContract, requires } from '@tandem/testing/suites';
 import { openRedisLeaseStore, type RedisLeaseOptions } from '../src/index.ts';
-import { serverTimeMs, TIMEOUT_MS } from './harness.ts';
+import { PATIENT, serverTimeMs, TIMEOUT_MS } from './harness.ts';
 
 const describeWith = await requires(redisServer);
 
@@ -20,7 +20,7 @@ const ACL =
   '~{tandem}:leases &{tandem}:leases:changes +eval +evalsha +hget +hset +hdel +hvals +hlen +time +publish +subscribe +ping';
 
 const open = (options: RedisLeaseOptions) =>
-  Promise.resolve(openRedisLeaseStore({ timeoutMs: TIMEOUT_MS, ...options }));
+  Promise.resolve(openRedisLeaseStore({ ...PATIENT, timeoutMs: TIMEOUT_MS, ...options }));
 
 describeWith('an ACL user with exactly the permissions of the README', () => {
   let server: RedisWithUser | undefined;
@@ -39,8 +39,8 @@ describeWith('credentials', () => {
   let server: RedisWithUser;
   beforeAll(async () => {
     server = await startRedisWithUser(ACL.split(' '));
-  }, 30_000);
-  afterAll(() => server.close(), 30_000);
+  });
+  afterAll(() => server.close());
 
   const failureOf = async (options: RedisLeaseOptions) => {
     const logged: unknown[] = [];
@@ -100,8 +100,8 @@ describeWith('TLS with client certificates', () => {
   let server: RedisWithTls;
   beforeAll(async () => {
     server = await startRedisWithTls({ mutual: true });
-  }, 30_000);
-  afterAll(() => server.close(), 30_000);
+  });
+  afterAll(() => server.close());
   const pinging = async (tls: NonNullable<RedisLeaseOptions['tls']>, host = '127.0.0.1') => {
     const store = await open({ url: `rediss://${host}:${server.port}`, tls });
     return store.ping().finally(() => store.close());

@@ -5,7 +5,6 @@ import { openRedisLeaseStore } from '../src/index.ts';
 import { opener, serverTimeMs, TIMEOUT_MS } from './harness.ts';
 
 const describeWith = await requires(redisServer);
-const FAILOVER_MS = 30_000;
 
 describeWith('a primary with Sentinels', () => {
   let group: RedisSentinels | undefined;
@@ -46,16 +45,14 @@ describeWith('a failover by Sentinels', () => {
         const renewed = async () => (await store.renew({ ...claim, receivedAtMs: 2 }, 600_000)).outcome === 'granted';
         await until(async () => (await renewed()) && (await group.primary()).port === second.port, {
           what: 'the lease to be renewed with the new primary',
-          timeoutMs: FAILOVER_MS,
         });
         await store.handOver({ ...claim, epoch: 2, replica: 'b' }, 600_000);
-        await until(() => heard.at(-1) === 2, { what: 'the watcher to hear of it', timeoutMs: FAILOVER_MS });
+        await until(() => heard.at(-1) === 2, { what: 'the watcher to hear of it' });
         expect(await other.list()).toMatchObject([{ epoch: 2, replica: 'b' }]);
       } finally {
         await Promise.all([store.close(), other.close()]);
         await group.close();
       }
     },
-    90_000,
   );
 });

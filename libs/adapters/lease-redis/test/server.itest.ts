@@ -18,7 +18,7 @@ const suites = (
     start: async () => {
       started = await startRedisServer({ name: 'redis' });
     },
-    open: opener(() => ({ url: `redis://127.0.0.1:${server().port}` })),
+    open: opener(() => ({ url: `redis://127.0.0.1:${server().port}`, timeoutMs: TIMEOUT_MS })),
     now: () => serverTimeMs(server().address),
     outage: outage(server),
     outageLosesData,

@@ -10,5 +10,5 @@ describeTraced('the embedded log, its system calls watched', () => {
     const { acknowledged, proven, evidence } = await stracedDurability('strace').prove();
     expect(acknowledged).toBeGreaterThanOrEqual(20);
     expect({ proven, evidence }).toEqual({ proven: acknowledged, evidence });
-  }, 60_000);
+  });
 });

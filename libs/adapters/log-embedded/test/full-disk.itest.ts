@@ -18,5 +18,5 @@ describeWith('a file system that is full', () => {
     expect(acknowledged.length).toBeGreaterThan(100);
     expect(said('kept').map((line) => line.slice('kept '.length))).toEqual(acknowledged);
     expect(exit).toEqual({ code: 0, signal: null });
-  }, 60_000);
+  });
 });

@@ -17,6 +17,7 @@ const SLOW_COMMIT = slowed('pwrite64', 400);
 /** Nobody commits most of the time, so that what an opening process has written is what the next one finds. */
 const PAUSE_MS = '20';
 const OPENS = 4;
+const HOUR_MS = 3_600_000;
 
 const slowReads: Requirement = {
   name: 'strace',
@@ -68,16 +69,16 @@ describeWith('a log whose calls to the system are slow', () => {
     expect([...acknowledged]).toEqual([]);
     await log.close();
     await directory.remove();
-  }, 120_000);
+  });
 
   test('tells a reader of an append that was under way when it looked', async () => {
     const directory = tempDir('log-tail');
-    const log = await openEmbeddedLog({ path: directory.path });
+    // Neither housekeeping nor a second append may be what wakes the reader.
+    const log = await openEmbeddedLog({ path: directory.path, housekeepingMs: HOUR_MS });
     await log.createTopics([{ name: TOPIC, partitions: 1, policy: 'delete', maxRecordBytes: 100_000 }]);
-    const ONCE = '60000';
-    const args = [...SLOW_COMMIT, process.execPath, ...childArgs(directory.path, 'append', TOPIC, ONCE)];
+    const args = [...SLOW_COMMIT, process.execPath, ...childArgs(directory.path, 'append', TOPIC, String(HOUR_MS))];
     const appender = await launch({ name: 'append', command: 'strace', args });
-    const signal = AbortSignal.timeout(8000);
+    const signal = AbortSignal.timeout(90_000);
     let heard = 0;
     for await (const { nextOffset } of log.read({ topic: TOPIC, partition: 0, from: 0, signal })) {
       heard = nextOffset;
@@ -87,5 +88,5 @@ describeWith('a log whose calls to the system are slow', () => {
     await log.close();
     await directory.remove();
     expect(heard).toBe(8);
-  }, 30_000);
+  });
 });

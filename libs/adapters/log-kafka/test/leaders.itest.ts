@@ -3,9 +3,9 @@ import { type Log, LogError } from '@tandem/stream';
 import { type KafkaProcess, kafkaProcess, startKafka, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { KafkaLog } from '../src/kafka-log.ts';
+import { values } from './support/copy-topics.ts';
 
 const describeWith = await requires(kafkaProcess);
-const START_MS = 180_000;
 const PARTITIONS = 6;
 const NAMES = { input: 'moving', output: 'moved', group: 'movers' } as const;
 
@@ -26,7 +26,7 @@ describeWith('in a cluster of three brokers', () => {
     for (const nodeId of [2, 3]) {
       brokers.push(await startKafka({ properties: REPLICATED, join: { first, nodeId } }));
     }
-  }, START_MS);
+  });
 
   afterAll(async () => {
     await Promise.all(opened.map((log) => log.close()));
@@ -38,15 +38,6 @@ describeWith('in a cluster of three brokers', () => {
     const log = new KafkaLog({ brokers: addresses, clientId: 'test', sessionTimeoutMs: 3000 });
     opened.push(log);
     return log;
-  }
-
-  async function values(log: Log, topic: string, partition: number): Promise<string[]> {
-    const { start, end } = await log.bounds(topic, partition);
-    const all: string[] = [];
-    for await (const batch of log.read({ topic, partition, from: start, until: end })) {
-      all.push(...batch.records.map((one) => String(one.value)));
-    }
-    return all;
   }
 
   test('leaders and coordinators move: nothing acknowledged is lost or reordered, each record is copied once', async () => {
@@ -88,7 +79,7 @@ describeWith('in a cluster of three brokers', () => {
     const more = async (): Promise<void> => {
       const before = acknowledged.map((kept) => kept.length);
       const grown = (): boolean => acknowledged.every((kept, i) => kept.length > (before[i] ?? 0) + 50);
-      await until(grown, { what: 'every partition to take appends', timeoutMs: 60_000 });
+      await until(grown, { what: 'every partition to take appends' });
     };
     for (const broker of brokers.slice(1)) {
       await more();
@@ -111,9 +102,8 @@ describeWith('in a cluster of three brokers', () => {
       Promise.all(inputs.map((_, partition) => values(log, NAMES.output, partition)));
     await until(async () => (await outputs()).flat().length >= inputs.flat().length, {
       what: 'everything to be copied',
-      timeoutMs: 60_000,
       intervalMs: 500,
     });
     expect(await outputs()).toEqual(inputs);
-  }, 240_000);
+  });
 });

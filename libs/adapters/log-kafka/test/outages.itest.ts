@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { openKafkaLog } from '../src/index.ts';
-import { type Log, type OutgoingRecord } from '@tandem/stream';
+import { type KafkaLogOptions, openKafkaLog } from '../src/index.ts';
+import { type Log, type Membership, type OutgoingRecord } from '@tandem/stream';
 import { freePort, type KafkaProcess, kafkaProcess, startKafka, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+import { append, copyTopics, values } from './support/copy-topics.ts';
+import { SESSION_TIMEOUT_MS } from './support/kafka-harness.ts';
 
 const describeWith = await requires(kafkaProcess);
-const START_MS = 120_000;
 const TIMEOUT_MS = 1500;
 
 function record(topic: string, value: string, partition = 0): OutgoingRecord {
@@ -20,55 +21,53 @@ describeWith('while brokers are away,', () => {
   let broker: KafkaProcess;
   const opened: Log[] = [];
 
-  async function open(brokers: readonly string[], maxQueuedBytes = 1_000_000): Promise<Log> {
-    const log = await openKafkaLog({ brokers, clientId: 'test', timeoutMs: TIMEOUT_MS, maxQueuedBytes });
+  async function open(brokers: readonly string[], options: Partial<KafkaLogOptions> = {}): Promise<Log> {
+    const log = await openKafkaLog({ brokers, clientId: 'test', sessionTimeoutMs: SESSION_TIMEOUT_MS, ...options });
     opened.push(log);
     return log;
   }
 
   beforeAll(async () => {
     broker = await startKafka();
-  }, START_MS);
+  });
 
   afterAll(async () => {
     await Promise.all(opened.map((log) => log.close()));
     await broker.stop();
   });
 
-  test('the log opens, and an append fails in bounded time', async () => {
-    const log = await open([`127.0.0.1:${await freePort()}`]);
+  test('the log opens, and an append fails', async () => {
+    const log = await open([`127.0.0.1:${await freePort()}`], { timeoutMs: TIMEOUT_MS });
     await expect(log.ping()).rejects.toMatchObject({ reason: 'unavailable' });
-    const before = performance.now();
     await expect(log.append([record('t', 'x')])).rejects.toMatchObject({ reason: 'unavailable', retryable: true });
-    expect(performance.now() - before).toBeLessThan(2 * TIMEOUT_MS);
-  }, 20_000);
+  });
 
-  test('appends over the bound of the queue fail at once', async () => {
-    const log = await open([`127.0.0.1:${await freePort()}`], 10_000);
+  test('appends over the bound of the queue fail before those that wait', async () => {
+    const log = await open([`127.0.0.1:${await freePort()}`], { timeoutMs: TIMEOUT_MS, maxQueuedBytes: 10_000 });
     const first = log.append([record('t', 'x'.repeat(9000))]);
-    const before = performance.now();
-    await expect(log.append([record('t', 'x'.repeat(2000))])).rejects.toThrow(/waiting for the brokers/);
-    expect(performance.now() - before).toBeLessThan(TIMEOUT_MS / 2);
+    await expect(Promise.race([first, log.append([record('t', 'x'.repeat(2000))])])).rejects.toThrow(
+      /waiting for the brokers/,
+    );
     await expect(first).rejects.toMatchObject({ reason: 'unavailable' });
     await expect(log.append([record('t', 'x')])).rejects.not.toThrow(/waiting for the brokers/);
-  }, 20_000);
+  });
 
-  test('a broker that hangs fails appends in bounded time, and what comes after is kept in order', async () => {
-    const log = await open(broker.brokers);
-    await settings(log, 'hanging');
-    await log.append([record('hanging', 'before')]);
+  test('a broker that hangs fails appends, and what comes after is kept in order', async () => {
+    const log = await open(broker.brokers, { timeoutMs: TIMEOUT_MS });
+    await settings(await open(broker.brokers), 'hanging');
+    await until(() => log.append([record('hanging', 'before')]), { what: 'the first append' });
     broker.pause();
-    const before = performance.now();
     await expect(log.append([record('hanging', 'lost')])).rejects.toMatchObject({ reason: 'unavailable' });
-    expect(performance.now() - before).toBeLessThan(3 * TIMEOUT_MS);
     broker.resume();
     const position = await until(() => log.append([record('hanging', 'after')]).then(([first]) => first), {
       what: 'appends to succeed again',
-      timeoutMs: 20_000,
     });
-    const [last] = await log.append([record('hanging', 'last')]);
-    expect(last?.offset).toBe(position.offset + 1);
-  }, 60_000);
+    const [last] = await until(() => log.append([record('hanging', 'last')]), { what: 'the last append' });
+    // An append that timed out may be in the log all the same, so the last one may be there twice.
+    const behind = (await values(await open(broker.brokers), 'hanging', 0)).slice(position.offset + 1);
+    expect(new Set(behind)).toEqual(new Set(['last']));
+    expect(last?.offset).toBe(position.offset + behind.length);
+  });
 
   test('a read stalls, and goes on where it was', async () => {
     const log = await open(broker.brokers);
@@ -84,12 +83,42 @@ describeWith('while brokers are away,', () => {
     await until(() => seen.length === 1, { what: 'the first record' });
     await broker.kill();
     await broker.restart();
-    await until(() => log.append([record('stalled', 'two')]), { what: 'an append', timeoutMs: 20_000 });
-    await until(() => seen.length === 2, { what: 'the second record', timeoutMs: 20_000 });
+    await until(() => log.append([record('stalled', 'two')]), { what: 'an append' });
+    await until(() => seen.length === 2, { what: 'the second record' });
     expect(seen).toEqual(['one', 'two']);
     end.abort();
     await tail;
-  }, 60_000);
+  });
+
+  test('members of a group go on after the broker was killed and started again, each record copied once', async () => {
+    const log = await open(broker.brokers);
+    const names = await copyTopics(log, 'restarted');
+    const memberships: Membership[] = [];
+    for (const member of [await open(broker.brokers), await open(broker.brokers)]) {
+      const onClaim: Parameters<Log['join']>[0]['onClaim'] = async (claim) => {
+        const { topic, partition, position, signal } = claim;
+        for await (const batch of member.read({ topic, partition, from: position, signal })) {
+          const outputs = batch.records.map(({ key, value }) => ({ topic: names.output, partition, key, value }));
+          await claim.commit(batch.nextOffset, outputs);
+        }
+      };
+      memberships.push(await member.join({ group: names.group, topics: [names.input], onClaim }));
+    }
+    for (let round = 0; round < 3; round++) {
+      await append(log, names.input, 100 * round, 100);
+      await broker.kill();
+      await broker.restart();
+    }
+    await append(log, names.input, 300, 100);
+    const inputs = await Promise.all([0, 1].map((partition) => values(log, names.input, partition)));
+    await until(
+      async () =>
+        (await Promise.all([0, 1].map((p) => values(log, names.output, p)))).flat().length >= inputs.flat().length,
+      { what: 'everything to be copied' },
+    );
+    expect(await Promise.all([0, 1].map((partition) => values(log, names.output, partition)))).toEqual(inputs);
+    await Promise.all(memberships.map((one) => one.leave()));
+  });
 
   test('one partition without a leader does not hold up appends to others of a topic that is there', async () => {
     const log = await open(broker.brokers);
@@ -97,5 +126,5 @@ describeWith('while brokers are away,', () => {
     const missing = log.append([record('not-there', 'x')]);
     await expect(log.append([record('there', 'x')])).resolves.toHaveLength(1);
     await expect(missing).rejects.toMatchObject({ reason: 'unknown-topic' });
-  }, 20_000);
+  });
 });

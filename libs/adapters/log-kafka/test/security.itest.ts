@@ -1,10 +1,16 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { openKafkaLog, type KafkaLogOptions } from '../src/index.ts';
-import { type KafkaProcess, kafkaProcess, type KafkaSecurity, type SecuredListener, startKafka } from '@tandem/testing';
+import {
+  KAFKA_VERSIONS,
+  type KafkaProcess,
+  kafkaProcess,
+  type KafkaSecurity,
+  type SecuredListener,
+  startKafka,
+} from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 const describeWith = await requires(kafkaProcess);
-const START_MS = 120_000;
 
 const LISTENERS: readonly [string, KafkaSecurity][] = [
   ['TLS', { tls: 'server' }],
@@ -13,6 +19,7 @@ const LISTENERS: readonly [string, KafkaSecurity][] = [
   ['SCRAM-SHA-256', { sasl: 'SCRAM-SHA-256' }],
   ['SCRAM-SHA-512 over TLS with client certificates', { tls: 'mutual', sasl: 'SCRAM-SHA-512' }],
 ];
+const SECURITIES = LISTENERS.map(([, security]) => security);
 
 const WRONG_PASSWORD = 'wrong-horse';
 
@@ -52,47 +59,51 @@ function recorder(): { readonly text: () => string; readonly logger: NonNullable
 }
 
 describeWith('a protected listener', () => {
-  describe.each(LISTENERS)('with %s', (_name, security) => {
+  describe.each(KAFKA_VERSIONS)('of Kafka %s', (version) => {
     let broker: KafkaProcess;
-
     beforeAll(async () => {
-      broker = await startKafka({ security });
-    }, START_MS);
-
+      broker = await startKafka({ version, security: SECURITIES });
+    });
     afterAll(async () => broker.stop());
 
-    function options(more: Partial<KafkaLogOptions> = {}): KafkaLogOptions {
-      const { brokers = [], tls, sasl } = broker.secured ?? {};
-      return {
-        brokers,
-        clientId: 'test',
-        timeoutMs: 5000,
-        ...(tls === undefined ? {} : { tls }),
-        ...(sasl === undefined ? {} : { sasl }),
-        ...more,
-      };
-    }
+    describe.each(LISTENERS)('with %s', (_name, security) => {
+      const index = SECURITIES.indexOf(security);
+      const topic = `secured-${index}`;
+      const listener = (): SecuredListener => broker.secured[index] ?? { brokers: [] };
 
-    test('takes appends and gives them back', async () => {
-      const { logger, text } = recorder();
-      const log = await openKafkaLog(options({ logger }));
-      try {
-        await log.createTopics([{ name: 'secured', partitions: 1, policy: 'delete', maxRecordBytes: 1000 }]);
-        await log.append([{ topic: 'secured', partition: 0, key: null, value: Buffer.from('x') }]);
-        expect(await log.bounds('secured', 0)).toEqual({ start: 0, end: 1 });
-      } finally {
-        await log.close();
+      function options(more: Partial<KafkaLogOptions> = {}): KafkaLogOptions {
+        const { brokers, tls, sasl } = listener();
+        return {
+          brokers,
+          clientId: 'test',
+          timeoutMs: 30_000,
+          ...(tls === undefined ? {} : { tls }),
+          ...(sasl === undefined ? {} : { sasl }),
+          ...more,
+        };
       }
-      expect(text()).not.toContain(broker.secured?.sasl?.password ?? 'no password');
-    });
 
-    test.each(WRONG.filter((one) => one.applies(security)))('refuses $what, and says so', async (wrong) => {
-      const { logger, text } = recorder();
-      const opening = openKafkaLog(options({ logger, ...wrong.options(broker.secured ?? { brokers: [] }) }));
-      await expect(opening).rejects.toMatchObject({ name: 'LogError', reason: 'misconfigured' });
-      await expect(opening).rejects.toThrow(wrong.says);
-      await expect(opening).rejects.not.toThrow(WRONG_PASSWORD);
-      expect(text()).not.toContain(WRONG_PASSWORD);
+      test('takes appends and gives them back', async () => {
+        const { logger, text } = recorder();
+        const log = await openKafkaLog(options({ logger }));
+        try {
+          await log.createTopics([{ name: topic, partitions: 1, policy: 'delete', maxRecordBytes: 1000 }]);
+          await log.append([{ topic, partition: 0, key: null, value: Buffer.from('x') }]);
+          expect(await log.bounds(topic, 0)).toEqual({ start: 0, end: 1 });
+        } finally {
+          await log.close();
+        }
+        expect(text()).not.toContain(listener().sasl?.password ?? 'no password');
+      });
+
+      test.each(WRONG.filter((one) => one.applies(security)))('refuses $what, and says so', async (wrong) => {
+        const { logger, text } = recorder();
+        const opening = openKafkaLog(options({ logger, ...wrong.options(listener()) }));
+        await expect(opening).rejects.toMatchObject({ name: 'LogError', reason: 'misconfigured' });
+        await expect(opening).rejects.toThrow(wrong.says);
+        await expect(opening).rejects.not.toThrow(WRONG_PASSWORD);
+        expect(text()).not.toContain(WRONG_PASSWORD);
+      });
     });
   });
 });

@@ -37,7 +37,7 @@ let config: string;
 beforeAll(async () => {
   receiver = await Receiver.listen();
   config = `
-route: {receiver: 'team-a.b+c', group_by: [alertname], group_wait: 2s, group_interval: 5m, labels: {team: 'a<b>', area: x}}
+route: {receiver: 'team-a.b+c', group_by: [alertname], group_wait: 6s, group_interval: 5m, labels: {team: 'a<b>', area: x}}
 receivers:
 - name: team-a.b+c
   webhook_configs:
@@ -50,7 +50,7 @@ receivers:
     config,
     flags: [`--web.external-url=${EXTERNAL_URL}`, '--web.route-prefix=/'],
   });
-}, 120_000);
+});
 
 afterAll(async () => {
   await upstream.stop();
@@ -95,7 +95,7 @@ async function byUpstream(): Promise<void> {
     });
     expect(answer.status).toBe(200);
   }
-  await until(() => told().size === 4, { what: 'all four webhooks to be told', timeoutMs: 60_000 });
+  await until(() => told().size === 4, { what: 'all four webhooks to be told' });
 }
 
 /** The same group, in the order that upstream has sent it in. */
@@ -153,5 +153,5 @@ describeWith('a webhook', () => {
     expect(JSON.parse(theirs.get('/all')?.body ?? '{}')).toMatchObject({ alerts: { length: 4 } });
     await byOurs();
     expect(told()).toEqual(theirs);
-  }, 120_000);
+  });
 });

@@ -7,19 +7,17 @@ import { LEASE_OPERATIONS, LEASE_TABLE } from './lease-contract-table.ts';
 import { testLeaseWatching } from './lease-contract-watch.ts';
 
 const { call, claimOf, granted, listed, LONG_TTL_MS, newCluster, randomFrom, SHORT_TTL_MS, verdict } = support;
-const TIMEOUT_MS = 60_000;
 
 /**
  * The behaviour every lease store must show: the table and the invariants of LEASE.md, by their numbers. Each test uses
  * clusters of its own, so the store may be shared.
  */
-// eslint-disable-next-line jest/no-export -- a suite is a library of tests
 export function describeLeaseContract(name: string, harness: LeaseHarness): void {
   const fixture = new support.LeaseFixture(harness);
   describe(`${name} keeps the contract of leases:`, () => {
-    beforeAll(async () => harness.start?.(), 2 * TIMEOUT_MS);
-    afterEach(() => fixture.closeAll(), TIMEOUT_MS);
-    afterAll(() => harness.close(), TIMEOUT_MS);
+    beforeAll(async () => harness.start?.());
+    afterEach(() => fixture.closeAll());
+    afterAll(() => harness.close());
     describeTable(fixture);
     describeCompareAndSet(fixture, harness);
     describeOwners(fixture, harness);

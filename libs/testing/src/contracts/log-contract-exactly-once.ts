@@ -1,4 +1,5 @@
 import { type Claim, type Log } from '@tandem/stream';
+import { Random, testSeed } from '../random.ts';
 import { type LogCaseGroup, type LogSuite } from './log-contract-case.ts';
 import { expect, readTexts, record, type WatchedMember } from './log-contract-support.ts';
 
@@ -6,21 +7,10 @@ const PARTITIONS = 2;
 const STEPS = 12;
 const RECORDS_PER_STEP = 20;
 
-/** Mulberry32: a small seeded generator, so that a failing schedule can be run again. */
-function seeded(seed: number): () => number {
-  let state = seed >>> 0;
-  return () => {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let t = Math.imul(state ^ (state >>> 15), 1 | state);
-    t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
-    return ((t ^ (t >>> 14)) >>> 0) / 4_294_967_296;
-  };
-}
-
 /** Copies input to output under a random schedule of joins, leavings, closings, crashes and failing handlers. */
 class Schedule {
   readonly #suite: LogSuite;
-  readonly #random: () => number;
+  readonly #random: Random;
   readonly #group: string;
   readonly #members: WatchedMember[] = [];
   readonly input: string;
@@ -32,7 +22,7 @@ class Schedule {
   constructor(suite: LogSuite, seed: number, topics: { input: string; output: string }) {
     this.#suite = suite;
     this.#seed = seed;
-    this.#random = seeded(seed);
+    this.#random = new Random(seed);
     this.#group = suite.fixture.name('group');
     this.input = topics.input;
     this.output = topics.output;
@@ -44,7 +34,7 @@ class Schedule {
   }
 
   async step(): Promise<void> {
-    const dice = this.#random();
+    const dice = this.#random.next();
     if (this.#members.length === 0 || (dice < 0.35 && this.#members.length < 3)) return this.join();
     if (dice < 0.5) return this.#end('leave', (member) => member.membership.leave());
     if (dice < 0.65) return this.#end('close', (member) => member.log.close());
@@ -78,7 +68,7 @@ class Schedule {
 
   async #end(what: string, how: (member: WatchedMember) => Promise<unknown>): Promise<void> {
     this.#steps.push(what);
-    const [member] = this.#members.splice(Math.floor(this.#random() * this.#members.length), 1);
+    const [member] = this.#members.splice(Math.floor(this.#random.next() * this.#members.length), 1);
     if (member !== undefined) await how(member);
   }
 
@@ -101,7 +91,7 @@ async function copyUnderChaos({ fixture, harness, timeoutMs }: LogSuite): Promis
     input: await fixture.topic(log, { partitions: PARTITIONS }),
     output: await fixture.topic(log, { partitions: PARTITIONS }),
   };
-  const seed = Number(process.env['LOG_CONTRACT_SEED'] ?? Math.floor(Math.random() * 1e9));
+  const seed = testSeed();
   const schedule = new Schedule({ fixture, harness, timeoutMs }, seed, topics);
   let sent = 0;
   for (let step = 0; step < (harness.chaosSteps ?? STEPS); step++) {
@@ -119,7 +109,7 @@ async function copyUnderChaos({ fixture, harness, timeoutMs }: LogSuite): Promis
   }
 }
 
-/** Consume → produce under a random schedule; `LOG_CONTRACT_SEED` runs one again. */
+/** Consume → produce under a random schedule. */
 export const exactlyOnceCases: readonly LogCaseGroup[] = [
   {
     title: 'consuming and producing',

@@ -36,8 +36,6 @@ export interface LogHarness {
   /** Removes the records of a partition below an offset, as retention does; resolves when that shows in its bounds. */
   trim?(topic: string, partition: number, start: number): Promise<void>;
   readonly durability?: DurabilityHook;
-  /** Longest that one test may take, ms. Default 30 s. */
-  readonly timeoutMs?: number;
   /** Steps of the random schedule of the exactly-once test. Default 12. */
   readonly chaosSteps?: number;
   /** Stops the system; called once, after everything else. */

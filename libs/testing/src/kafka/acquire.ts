@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { containerEngineAnswers } from '../launch/container-engine.ts';
 import { freePort } from '../launch/ports.ts';
 import { type Requirement } from '../launch/requirement.ts';
@@ -13,15 +14,28 @@ export interface Kafka {
 
 const CONTAINER_PORT = 9092;
 
+/** Nobody kills this broker, and it collects many topics: a late heartbeat must not fence it, and it tidies up rarely. */
+const STEADY = {
+  'broker.session.timeout.ms': '60000',
+  'broker.heartbeat.interval.ms': '500',
+  'log.retention.check.interval.ms': '60000',
+};
+
 /**
  * A Kafka: the one in `KAFKA_BROKERS` (comma-separated), else a container where an engine answers, else a process.
+ * `npm test` starts one for the whole run and sets that variable, so name topics and groups with {@link uniquePrefix}.
  *
  * @throws {Error} when none can be had
  */
 export async function acquireKafka(version: KafkaVersion = '4.1.0'): Promise<Kafka> {
   const given = givenBrokers();
   if (given.length > 0) return { brokers: given, stop: () => Promise.resolve() };
-  return (await containerEngineAnswers()) ? startContainer(version) : startKafka({ version });
+  return (await containerEngineAnswers()) ? startContainer(version) : startKafka({ version, properties: STEADY });
+}
+
+/** A prefix for the topics, groups and Redis keys of one test: all tests of a run share one broker and one Redis. */
+export function uniquePrefix(name: string): string {
+  return `${name}-${randomBytes(4).toString('hex')}.`;
 }
 
 /** A Kafka of any kind, for {@link acquireKafka}. */

@@ -1,4 +1,4 @@
-import { type PreparedSecurity } from './security.ts';
+import { type PreparedListener } from './security.ts';
 
 /** Where a broker listens and keeps its data. */
 export interface BrokerLayout {
@@ -7,8 +7,6 @@ export interface BrokerLayout {
   readonly clientPort: number;
   /** Of the cluster's controller, which is the first node. */
   readonly controllerPort: number;
-  /** Used where the broker has a protected listener. */
-  readonly securedPort: number;
 }
 
 /** The node that is the controller of its cluster. */
@@ -17,21 +15,22 @@ export const FIRST_NODE = 1;
 /** The configuration of a broker, as `server.properties`. */
 export function brokerProperties(
   layout: BrokerLayout,
-  security: PreparedSecurity | undefined,
+  security: readonly PreparedListener[],
   properties: Readonly<Record<string, string>>,
 ): string {
-  const all = { ...baseProperties(layout), ...listeners(layout, security), ...security?.properties, ...properties };
+  const secured = Object.fromEntries(security.flatMap((listener) => Object.entries(listener.properties)));
+  const all = { ...baseProperties(layout), ...listeners(layout, security), ...secured, ...properties };
   return Object.entries(all)
     .map(([key, value]) => `${key}=${value}\n`)
     .join('');
 }
 
-function listeners(layout: BrokerLayout, security: PreparedSecurity | undefined): Record<string, string> {
+function listeners(layout: BrokerLayout, security: readonly PreparedListener[]): Record<string, string> {
   const clients = [`PLAIN://127.0.0.1:${layout.clientPort}`];
   const protocols = ['PLAIN:PLAINTEXT', 'CONTROLLER:PLAINTEXT'];
-  if (security !== undefined) {
-    clients.push(`SECURED://127.0.0.1:${layout.securedPort}`);
-    protocols.push(`SECURED:${security.protocol}`);
+  for (const { name, port, protocol } of security) {
+    clients.push(`${name}://127.0.0.1:${port}`);
+    protocols.push(`${name}:${protocol}`);
   }
   const controller = layout.nodeId === FIRST_NODE ? [`CONTROLLER://127.0.0.1:${layout.controllerPort}`] : [];
   return {
@@ -58,7 +57,7 @@ function baseProperties({ nodeId, dataPath, controllerPort }: BrokerLayout): Rec
     'transaction.state.log.min.isr': '1',
     'transaction.state.log.num.partitions': '4',
     // A killed broker may register again only when its session is over: 9 s by default.
-    'broker.session.timeout.ms': '1000',
+    'broker.session.timeout.ms': '4000',
     'broker.heartbeat.interval.ms': '200',
     'group.initial.rebalance.delay.ms': '0',
     'group.min.session.timeout.ms': '1000',

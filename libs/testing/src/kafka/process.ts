@@ -5,14 +5,14 @@ import { type Exit, launch, type LaunchedProcess, type LaunchOptions, runToEnd }
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 import { kafkaArtifacts, type KafkaArtifacts, type KafkaVersion } from './artifacts.ts';
 import { type BrokerLayout, brokerProperties, FIRST_NODE } from './configuration.ts';
-import { type KafkaSecurity, prepareSecurity, type PreparedSecurity, type SecuredListener } from './security.ts';
+import { type KafkaSecurity, type PreparedListener, prepareListeners, type SecuredListener } from './security.ts';
 
 /** How a broker is started. */
 export interface KafkaOptions {
   /** Default: the newest one. */
   readonly version?: KafkaVersion;
-  /** Adds a second, protected listener; see {@link KafkaProcess.secured}. */
-  readonly security?: KafkaSecurity;
+  /** Adds a protected listener for each entry; see {@link KafkaProcess.secured}. */
+  readonly security?: readonly KafkaSecurity[];
   /** Entries of `server.properties` that replace the launcher's. */
   readonly properties?: Readonly<Record<string, string>>;
   /** Makes it one more broker of that one's cluster, instead of a cluster of its own. The first one is the controller. */
@@ -22,16 +22,24 @@ export interface KafkaOptions {
 }
 
 const CLUSTER_ID = 'dGFuZGVtLXRlc3RzLTAwMQ';
-const JVM = ['-Xms128m', '-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Djava.awt.headless=true'];
-const READY_TIMEOUT_MS = 90_000;
+const JVM = [
+  '-Xms128m',
+  '-Xmx512m',
+  '-XX:+UseSerialGC',
+  '-XX:TieredStopAtLevel=1',
+  '-Djava.awt.headless=true',
+  // A start is mostly the loading of classes, and these need no verifying.
+  '-XX:+UnlockDiagnosticVMOptions',
+  '-XX:-BytecodeVerificationRemote',
+];
 
 /** A broker as a process of this machine: it can be killed and started again on the same ports and data. */
 export class KafkaProcess {
   readonly version: KafkaVersion;
   /** The unprotected listener. */
   readonly brokers: readonly string[];
-  /** The protected listener, where one was asked for. */
-  readonly secured: SecuredListener | undefined;
+  /** The protected listeners, in the order of {@link KafkaOptions.security}. */
+  readonly secured: readonly SecuredListener[];
   readonly controllerPort: number;
   readonly #folder: TempDir;
   readonly #options: LaunchOptions;
@@ -98,7 +106,7 @@ export class KafkaProcess {
 export async function startKafka(options: KafkaOptions = {}): Promise<KafkaProcess> {
   const artifacts = await kafkaArtifacts(options.version ?? '4.1.0');
   const folder = tempDir('kafka');
-  const security = options.security === undefined ? undefined : await prepareSecurity(options.security, folder.path);
+  const security = await prepareListeners(options.security ?? [], folder.path);
   const layout = await layOut(options, folder);
   const configuration = join(folder.path, 'server.properties');
   await mkdir(layout.dataPath);
@@ -109,23 +117,21 @@ export async function startKafka(options: KafkaOptions = {}): Promise<KafkaProce
     ...java(artifacts, ['kafka.Kafka', configuration], options.jvm),
     cwd: folder.path,
     ready: ({ output }) => output.sinceMark.includes('Kafka Server started'),
-    readyTimeoutMs: READY_TIMEOUT_MS,
   });
   return new KafkaProcess(broker, folder, {
     version: artifacts.version,
     brokers: [`127.0.0.1:${layout.clientPort}`],
     controllerPort: layout.controllerPort,
-    secured: security && { ...security.client, brokers: [`127.0.0.1:${layout.securedPort}`] },
+    secured: security.map(({ client }) => client),
   });
 }
 
 async function layOut({ join: joined }: KafkaOptions, folder: TempDir): Promise<BrokerLayout> {
-  const [clientPort = 0, securedPort = 0, controllerPort = 0] = await freePorts(3);
+  const [clientPort = 0, controllerPort = 0] = await freePorts(2);
   return {
     nodeId: joined?.nodeId ?? FIRST_NODE,
     dataPath: join(folder.path, 'data'),
     clientPort,
-    securedPort,
     controllerPort: joined?.first.controllerPort ?? controllerPort,
   };
 }
@@ -133,12 +139,12 @@ async function layOut({ join: joined }: KafkaOptions, folder: TempDir): Promise<
 async function format(
   artifacts: KafkaArtifacts,
   configuration: string,
-  security: PreparedSecurity | undefined,
+  security: readonly PreparedListener[],
 ): Promise<void> {
   const tool = ['kafka.tools.StorageTool', 'format', '--cluster-id', CLUSTER_ID, '--config', configuration];
   const { exit, output } = await runToEnd({
     name: 'kafka-storage',
-    ...java(artifacts, [...tool, ...(security?.formatArguments ?? [])]),
+    ...java(artifacts, [...tool, ...new Set(security.flatMap(({ formatArguments }) => formatArguments))]),
   });
   if (exit.code !== 0) throw new Error(`cannot format the storage of Kafka: ${output.slice(-2000)}`);
 }

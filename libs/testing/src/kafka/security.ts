@@ -1,9 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { acquireBinary } from '../launch/binary.ts';
+import { freePort } from '../launch/ports.ts';
 import { runToEnd } from '../launch/process.ts';
 
-/** How a broker's second listener is protected. At least one of the two. */
+/** How a listener is protected. At least one of the two. */
 export interface KafkaSecurity {
   /** `server`: clients check the broker; `mutual`: the broker wants a client certificate as well. */
   readonly tls?: 'server' | 'mutual';
@@ -27,52 +28,49 @@ const PLAIN_LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const SCRAM_LOGIN = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 
 /** A protected listener as the broker's configuration and the client have it. */
-export interface PreparedSecurity {
-  /** The listener's security protocol. */
+export interface PreparedListener {
+  readonly name: string;
+  readonly port: number;
   readonly protocol: 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
   readonly properties: Readonly<Record<string, string>>;
   /** Added to the formatting of the storage: users of SCRAM are kept there. */
   readonly formatArguments: readonly string[];
-  readonly client: Omit<SecuredListener, 'brokers'>;
+  readonly client: SecuredListener;
 }
 
-/** Makes certificates and users for a listener named `SECURED`. */
-export async function prepareSecurity({ tls, sasl }: KafkaSecurity, folder: string): Promise<PreparedSecurity> {
-  const parts = [
-    ...(tls === undefined ? [] : [await withTls(folder, tls === 'mutual')]),
-    ...(sasl === undefined ? [] : [withSasl(sasl)]),
-  ];
-  const [first, second] = parts;
-  if (first === undefined) throw new Error('cannot secure a listener with neither TLS nor SASL');
-  return {
-    protocol: second === undefined ? first.protocol : 'SASL_SSL',
-    properties: { ...first.properties, ...second?.properties },
-    formatArguments: parts.flatMap((part) => part.formatArguments),
-    client: { ...first.client, ...second?.client },
+/** Chooses ports, and makes the certificates and the user that all protected listeners of a broker share. */
+export async function prepareListeners(wanted: readonly KafkaSecurity[], folder: string): Promise<PreparedListener[]> {
+  if (wanted.length === 0) return [];
+  const certificates = await makeCertificates(folder);
+  const prepare = async ({ tls, sasl }: KafkaSecurity, index: number): Promise<PreparedListener> => {
+    const port = await freePort();
+    const keys = `listener.name.secured${index}`;
+    return {
+      name: `SECURED${index}`,
+      port,
+      protocol: protocolOf(tls !== undefined, sasl !== undefined),
+      properties: {
+        ...(tls && tlsProperties(keys, folder, tls === 'mutual')),
+        ...(sasl && saslProperties(keys, sasl)),
+      },
+      formatArguments: sasl?.startsWith('SCRAM') ? [`--add-scram=${sasl}=[name=${USERNAME},password=${PASSWORD}]`] : [],
+      client: {
+        brokers: [`127.0.0.1:${port}`],
+        ...(tls && { tls: certificates }),
+        ...(sasl && { sasl: { mechanism: sasl, username: USERNAME, password: PASSWORD } }),
+      },
+    };
   };
+  return Promise.all(wanted.map(prepare));
 }
 
-async function withTls(folder: string, mutual: boolean): Promise<PreparedSecurity> {
-  return {
-    protocol: 'SSL',
-    properties: tlsProperties(folder, mutual),
-    formatArguments: [],
-    client: { tls: await makeCertificates(folder) },
-  };
+function protocolOf(hasTls: boolean, hasSasl: boolean): PreparedListener['protocol'] {
+  if (hasSasl) return hasTls ? 'SASL_SSL' : 'SASL_PLAINTEXT';
+  if (hasTls) return 'SSL';
+  throw new Error('cannot secure a listener with neither TLS nor SASL');
 }
 
-function withSasl(mechanism: SaslMechanism): PreparedSecurity {
-  const user = `${mechanism}=[name=${USERNAME},password=${PASSWORD}]`;
-  return {
-    protocol: 'SASL_PLAINTEXT',
-    properties: saslProperties(mechanism),
-    formatArguments: mechanism === 'PLAIN' ? [] : ['--add-scram', user],
-    client: { sasl: { mechanism, username: USERNAME, password: PASSWORD } },
-  };
-}
-
-function tlsProperties(folder: string, mutual: boolean): Record<string, string> {
-  const listener = 'listener.name.secured';
+function tlsProperties(listener: string, folder: string, mutual: boolean): Record<string, string> {
   return {
     [`${listener}.ssl.keystore.type`]: 'PEM',
     [`${listener}.ssl.keystore.location`]: join(folder, 'broker.pem'),
@@ -82,11 +80,10 @@ function tlsProperties(folder: string, mutual: boolean): Record<string, string> 
   };
 }
 
-function saslProperties(mechanism: SaslMechanism): Record<string, string> {
-  const listener = `listener.name.secured.${mechanism.toLowerCase()}.sasl.jaas.config`;
+function saslProperties(listener: string, mechanism: SaslMechanism): Record<string, string> {
   return {
-    'sasl.enabled.mechanisms': mechanism,
-    [listener]:
+    [`${listener}.sasl.enabled.mechanisms`]: mechanism,
+    [`${listener}.${mechanism.toLowerCase()}.sasl.jaas.config`]:
       mechanism === 'PLAIN' ? `${PLAIN_LOGIN} required user_${USERNAME}="${PASSWORD}";` : `${SCRAM_LOGIN} required;`,
   };
 }

@@ -1,22 +1,32 @@
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 
-/*
- * Below the ephemeral range (32768 and up on Linux), so that no outgoing connection takes a port between its choice and
- * its use. Chosen at random, so that test processes running at the same time rarely meet.
- */
+// Ports lie below the ephemeral range (32768 and up on Linux), so that no outgoing connection takes one.
 const FIRST = 10_240;
-const LAST = 32_700;
-const given = new Set<number>();
+const COUNT = 11_000;
 
-/** A loopback TCP port nothing listens on; never the same one twice in a process. */
+/**
+ * A loopback TCP port that nothing listens on. No other call gets it while this process lives, here or in another test
+ * process, so a server that is killed finds its port free when it starts again.
+ */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = randomInt(FIRST, LAST);
-    if (given.has(port)) continue;
-    given.add(port);
-    if (await bindable(port)) return port;
+    const port = FIRST + randomInt(COUNT);
+    if ((await reservePort(port)) && (await bindable(port))) return port;
   }
+}
+
+/**
+ * Reserves a port among all test processes; `false` where one of them has it. The lock is a UDP socket, which the
+ * kernel releases however the process ends. It has another number because Alertmanager gossips on both TCP and UDP.
+ */
+export function reservePort(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const lock = createSocket('udp4').unref();
+    lock.once('error', () => lock.close(() => resolve(false)));
+    lock.bind(port + COUNT, '127.0.0.1', () => resolve(true));
+  });
 }
 
 /** Several of {@link freePort}. */

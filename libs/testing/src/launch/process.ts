@@ -16,7 +16,7 @@ export interface LaunchOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Asked until true: `() => portOpen(9090)`. Without it a process counts as started once it runs. */
   readonly ready?: (process: LaunchedProcess) => boolean | Promise<boolean>;
-  /** Default 30 000. */
+  /** Default: that of {@link until}. */
   readonly readyTimeoutMs?: number;
   /** How long `stop` waits before SIGKILL. Default 10 000. */
   readonly stopTimeoutMs?: number;
@@ -32,7 +32,7 @@ export interface Exit {
 
 /** Where and how long to wait for something in the output. */
 export interface WaitForLine {
-  /** Default 10 000. */
+  /** Default: that of {@link until}. */
   readonly timeoutMs?: number;
 }
 
@@ -89,7 +89,7 @@ export class LaunchedProcess {
     const { ready } = this.options;
     if (ready === undefined) return this;
     try {
-      const timeoutMs = this.options.readyTimeoutMs ?? 30_000;
+      const timeoutMs = this.options.readyTimeoutMs;
       await this.waitFor(() => ready(this), { what: `${this.name} to become ready`, timeoutMs });
     } catch (error) {
       await this.kill();
@@ -139,7 +139,7 @@ export class LaunchedProcess {
    */
   async waitFor<T>(
     condition: () => T | Promise<T>,
-    options: { readonly what: string; readonly timeoutMs?: number },
+    options: { readonly what: string; readonly timeoutMs?: number | undefined },
   ): Promise<Truthy<T>> {
     return until(condition, {
       ...options,
@@ -154,7 +154,7 @@ export class LaunchedProcess {
     const unlisten = this.output.onLine((line) => (match ??= matchLine(line, pattern)));
     try {
       const what = `a line ${String(pattern)} of ${this.name}`;
-      return await this.waitFor(() => match, timeoutMs === undefined ? { what } : { what, timeoutMs });
+      return await this.waitFor(() => match, { what, timeoutMs });
     } finally {
       unlisten();
     }
@@ -208,12 +208,17 @@ export async function launch(options: LaunchOptions): Promise<LaunchedProcess> {
   return new LaunchedProcess(options).start();
 }
 
+/** The arguments with which Node runs a TypeScript file. The packages that the file imports come from the build. */
+export function typeScriptArgs(file: string): string[] {
+  return [`--import=${new URL('../../../../tools/strip-types.mjs', import.meta.url).href}`, file];
+}
+
 /** Runs a command to its end and returns its output, standard error included. */
 export async function runToEnd(
   options: LaunchOptions & { readonly timeoutMs?: number },
 ): Promise<{ readonly exit: Exit; readonly output: string }> {
   const launched = await launch(options);
-  const timer = setTimeout(() => launched.signal('SIGKILL'), options.timeoutMs ?? 60_000);
+  const timer = setTimeout(() => launched.signal('SIGKILL'), options.timeoutMs ?? 120_000);
   const exit = await launched.exited;
   clearTimeout(timer);
   return { exit, output: launched.output.text };

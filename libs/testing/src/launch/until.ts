@@ -1,10 +1,13 @@
+/** Only a failing test waits this long, so it can be generous to a busy machine. */
+export const PATIENCE_MS = 90_000;
+
 /** How long and how often to look. */
 export interface UntilOptions {
   /** What is waited for, as the end of "cannot see ...": "the port to open". */
   readonly what: string;
-  /** Default 10 000. */
-  readonly timeoutMs?: number;
-  /** Default 20. */
+  /** Default 90 000. */
+  readonly timeoutMs?: number | undefined;
+  /** By default 20 at first, growing to 200, so that a long wait costs little CPU. */
   readonly intervalMs?: number;
   /** More to say when the time is over: the last output of a process, the state reached. */
   readonly detail?: () => string;
@@ -32,10 +35,10 @@ export function delay(ms: number): Promise<void> {
  * @throws {UntilError} when the time is over
  */
 export async function until<T>(condition: () => T | Promise<T>, options: UntilOptions): Promise<Truthy<T>> {
-  const timeoutMs = options.timeoutMs ?? 10_000;
+  const timeoutMs = options.timeoutMs ?? PATIENCE_MS;
   const deadline = performance.now() + timeoutMs;
   let cause: unknown;
-  for (;;) {
+  for (let pauseMs = 20; ; pauseMs = Math.min(pauseMs * 1.05, 200)) {
     try {
       const value = await condition();
       if (value) return value as Truthy<T>;
@@ -45,8 +48,20 @@ export async function until<T>(condition: () => T | Promise<T>, options: UntilOp
     }
     const reason = options.giveUp?.() ?? (performance.now() >= deadline ? `not within ${timeoutMs} ms` : undefined);
     if (reason !== undefined) throw failure(options, reason, cause);
-    await delay(options.intervalMs ?? 20);
+    await delay(options.intervalMs ?? pauseMs);
   }
+}
+
+/**
+ * Whether work settles before a timer of this process fires. Timers fire in order however busy the machine is, so this
+ * shows that a timeout of the same process holds, without reading the clock.
+ */
+export async function settlesWithin(ms: number, work: Promise<unknown>): Promise<boolean> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<boolean>((resolve) => (timer = setTimeout(resolve, ms, false)));
+  const settled = await Promise.race([Promise.allSettled([work]).then(() => true), late]);
+  clearTimeout(timer);
+  return settled;
 }
 
 function failure(options: UntilOptions, reason: string, cause: unknown): UntilError {

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { findBinary, program } from '../launch/binary.ts';
+import { acquireBinary } from '../launch/binary.ts';
 import { type Requirement } from '../launch/requirement.ts';
 import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.ts';
 
@@ -10,14 +10,17 @@ const PROGRAM = { binary: 'alertmanager' };
 export const alertmanager34: Requirement = {
   name: 'alertmanager-0.34',
   optional: true,
-  acquire: async () => {
-    await program(PROGRAM).acquire();
-    const found = await findBinary(PROGRAM.binary);
-    const version = found === undefined ? 'none' : await programVersion(found);
-    if (version.startsWith('0.34.')) return;
-    throw new Error(`the Alertmanager here is ${version}; 0.34 may lie in the folder TANDEM_PEERS`);
-  },
+  acquire: () => acquireVersion34(PROGRAM.binary),
 };
+
+/** Needed to run amtool. The distribution's is too old to agree with Alertmanager 0.34. */
+export const amtool34: Requirement = { name: 'amtool', acquire: () => acquireVersion34('amtool') };
+
+async function acquireVersion34(binary: string): Promise<void> {
+  const version = await programVersion(await acquireBinary({ binary }));
+  if (version.startsWith('0.34.')) return;
+  throw new Error(`the ${binary} here is ${version}; 0.34 may lie in the folder TANDEM_PEERS`);
+}
 
 /** How to run Alertmanager. */
 export interface AlertmanagerOptions extends PeerOptions {

@@ -56,7 +56,7 @@ export async function launchPeer(kind: PeerKind, options: PeerOptions): Promise<
   await kind.prepare?.({ port, dir });
   const flags = [...kind.flags({ port, dir }), ...(options.flags ?? [])];
   const ready = () => httpOk(url + kind.readyPath);
-  const process = await launch({ name, command, args: flags, cwd: dir, ready, readyTimeoutMs: 60_000 });
+  const process = await launch({ name, command, args: flags, cwd: dir, ready });
   const stop = async () => {
     await process.stop();
     await own?.remove();

@@ -55,7 +55,7 @@ export class Webhook {
   }
 
   /** Waits for so many deliveries about an alert. @returns them */
-  async untilTold(alertname: string, times: number, timeoutMs = 60_000): Promise<readonly WebhookDelivery[]> {
+  async untilTold(alertname: string, times: number, timeoutMs?: number): Promise<readonly WebhookDelivery[]> {
     await until(() => this.about(alertname).length >= times, {
       what: `delivery ${times} about ${alertname}`,
       timeoutMs,

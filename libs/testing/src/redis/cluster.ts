@@ -24,7 +24,7 @@ export async function startRedisCluster(): Promise<RedisCluster> {
     await redisCommand(first.address, 'CLUSTER', 'MEET', '127.0.0.1', port, busPort);
   }
   for (const server of servers) {
-    await until(() => isComplete(server), { what: 'the cluster to be complete', timeoutMs: 30_000 });
+    await until(() => isComplete(server), { what: 'the cluster to be complete' });
   }
   return {
     addresses: servers.map(({ port }) => `127.0.0.1:${port}`),
@@ -39,12 +39,7 @@ async function startNode(index: number): Promise<RedisServer & { readonly busPor
   const busPort = await freePort();
   const server = await startRedisServer({
     name: `redis-node-${index}`,
-    config: [
-      'cluster-enabled yes',
-      'cluster-announce-ip 127.0.0.1',
-      `cluster-port ${busPort}`,
-      'cluster-node-timeout 2000',
-    ],
+    config: ['cluster-enabled yes', 'cluster-announce-ip 127.0.0.1', `cluster-port ${busPort}`],
   });
   return { ...server, busPort };
 }

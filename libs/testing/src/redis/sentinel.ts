@@ -16,7 +16,7 @@ export interface RedisSentinels {
 }
 
 const NAME = 'tandem';
-const DOWN_AFTER_MS = 1000;
+const DOWN_AFTER_MS = 4000;
 
 /** Starts five servers; resolves when a failover would succeed. */
 export async function startRedisSentinels(): Promise<RedisSentinels> {
@@ -27,9 +27,9 @@ export async function startRedisSentinels(): Promise<RedisSentinels> {
   const everything = [...servers, ...sentinels];
 
   const replicating = async () => String(await redisCommand(second.address, 'ROLE')).includes('connected');
-  await until(replicating, { what: 'the replica to follow', timeoutMs: 20_000 });
+  await until(replicating, { what: 'the replica to follow' });
   for (const sentinel of sentinels) {
-    await until(() => seesAll(sentinel), { what: 'a Sentinel to see the replica and the others', timeoutMs: 20_000 });
+    await until(() => seesAll(sentinel), { what: 'a Sentinel to see the replica and the others' });
   }
   return {
     name: NAME,

@@ -88,7 +88,7 @@ function assemble(control: RedisControl, address: RedisAddress, folder: TempDir)
     start: async () => {
       await control.start();
       const what = `Redis to answer on port ${address.port}`;
-      await until(async () => (await redisCommand(address, 'PING')) === 'PONG', { what, timeoutMs: 20_000 });
+      await until(async () => (await redisCommand(address, 'PING')) === 'PONG', { what });
     },
     close: async () => {
       await control.kill();

@@ -1,6 +1,6 @@
-import { randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { uniquePrefix } from '../kafka/acquire.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 import { type AlertsPeer, launchAlerts } from './launch-alerts.ts';
 import { createTopics } from './launch-tandem.ts';
@@ -54,7 +54,7 @@ export class AlertsFleet {
     await Promise.all(this.instances.filter((one) => !one.process.running).map((one) => one.process.start()));
     for (const { url, name, process } of this.instances) {
       const knowsAll = async (): Promise<boolean> => (await peersOf(url)) === NAMES.length;
-      await process.waitFor(knowsAll, { what: `${name} to know all`, timeoutMs: 30_000 });
+      await process.waitFor(knowsAll, { what: `${name} to know all` });
     }
   }
 
@@ -91,7 +91,7 @@ async function instance(
 }
 
 function tandemConfiguration({ brokers, mode = 'all' }: AlertsFleetOptions): string {
-  const prefix = `alerts-${randomBytes(4).toString('hex')}.`;
+  const prefix = uniquePrefix('alerts');
   return `stream:
   driver: kafka
   partitions: 4

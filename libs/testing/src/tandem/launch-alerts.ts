@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
-import { TANDEM, withoutOurs } from './launch-tandem.ts';
+import { STOP_TIMEOUT_MS, TANDEM, withoutOurs } from './launch-tandem.ts';
 
 /** How to run `tandem alerts` as its users do: the built command line, in a process of its own. */
 export interface AlertsPeerOptions {
@@ -51,8 +51,8 @@ export async function launchAlerts(options: AlertsPeerOptions): Promise<AlertsPe
     ],
     cwd: dir,
     env: { ...withoutOurs(), ...options.env },
+    stopTimeoutMs: STOP_TIMEOUT_MS,
     ready: ({ output }) => output.sinceMark.includes('msg="Listening on"'),
-    readyTimeoutMs: 60_000,
   });
   await launched.start();
   return { process: launched, url, configFile, clusterAddress };

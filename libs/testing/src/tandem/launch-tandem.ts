@@ -8,6 +8,9 @@ import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 /** The built command line. */
 export const TANDEM = fileURLToPath(new URL('../../../../services/tandem/bin/tandem.js', import.meta.url));
 
+/** Tandem bounds its own stop, and tests look at its exit code: a busy machine must not turn that into a kill. */
+export const STOP_TIMEOUT_MS = 60_000;
+
 /** How to run Tandem as its users do: the built command line, in a process of its own. */
 export interface TandemOptions {
   /** `up`, `ingest`, `dedup` … */
@@ -64,6 +67,7 @@ export async function launchTandem(options: TandemOptions): Promise<TandemPeer> 
     ],
     cwd: dir,
     env: { ...withoutOurs(), ...options.env },
+    stopTimeoutMs: STOP_TIMEOUT_MS,
     ready: () => httpOk(`${url}${path}`, authorization === undefined ? {} : { authorization }),
   });
   await launched.start();

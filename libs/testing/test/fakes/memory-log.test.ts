@@ -20,5 +20,4 @@ describeLogContract('the log in memory', {
     return Promise.resolve();
   },
   close: () => Promise.resolve(),
-  timeoutMs: 5000,
 });

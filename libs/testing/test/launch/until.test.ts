@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { until, UntilError } from '../../src/launch/until.ts';
+import { delay, settlesWithin, until, UntilError } from '../../src/launch/until.ts';
 
 test('until returns the first truthy value', async () => {
   const values = [0, '', undefined, null, false, 'there'];
@@ -24,4 +24,11 @@ test('until gives up at once when there is no hope', async () => {
   const hopeless = until(() => (looks++, false), { what: 'rain', giveUp: () => 'a desert' });
   await expect(hopeless).rejects.toThrow('cannot see rain: a desert');
   expect(looks).toBe(1);
+});
+
+test.each([
+  [10, 5000, true],
+  [500, 10, false],
+])('a timer of %i ms settles within %i ms: %s', async (timerMs, limitMs, expected) => {
+  expect(await settlesWithin(limitMs, delay(timerMs))).toBe(expected);
 });

@@ -21,7 +21,7 @@ const kept = <P extends Peer>(peer: P): P => {
 // Senders first: they try to get rid of what they hold.
 afterAll(async () => {
   for (const peer of running.reverse()) await peer.stop();
-}, 60_000);
+});
 
 const VERSION = /^\d+\.\d+\.\d+$/;
 const scrape = (job: string, port: number, writeUrl: string, name = 'a') => `
@@ -52,16 +52,16 @@ describeWith('the peers', () => {
       expect(peer.version).toMatch(VERSION);
       process.stderr.write(`${peer.process.name} ${peer.version}\n`);
     }
-    await until(() => count(replica.url, '{job="node"}'), { what: 'a scrape', timeoutMs: 20_000 });
+    await until(() => count(replica.url, '{job="node"}'), { what: 'a scrape' });
     await until(
       async () => {
         await store.flush();
         return (await count(store.url, '{job="node",replica="a"}')) > 0;
       },
-      { what: 'samples in VictoriaMetrics', timeoutMs: 20_000 },
+      { what: 'samples in VictoriaMetrics' },
     );
     await replica.reload(scrape('renamed', exporter.port, writeUrl));
-    await until(() => count(replica.url, '{job="renamed"}'), { what: 'the new configuration', timeoutMs: 20_000 });
+    await until(() => count(replica.url, '{job="renamed"}'), { what: 'the new configuration' });
     await expect(replica.reload('nonsense: [')).rejects.toThrow('cannot reload prometheus-a: ');
-  }, 90_000);
+  });
 });

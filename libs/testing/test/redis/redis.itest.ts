@@ -21,7 +21,7 @@ describeWith('Redis', () => {
     closing.push(started);
     return started;
   };
-  afterAll(() => Promise.all(closing.map((started) => started.close())), 30_000);
+  afterAll(() => Promise.all(closing.map((started) => started.close())));
 
   test('is acquired', async () => {
     const { url } = kept(await acquireRedis());
@@ -39,7 +39,7 @@ describeWith('Redis', () => {
     await expect(redisCommand(server.address, 'PING')).rejects.toThrow('ECONNREFUSED');
     await server.start();
     await expect(redisCommand(server.address, 'GET', 'k')).resolves.toBeNull();
-  }, 30_000);
+  });
 
   test('lets a user do what the rules say', async () => {
     const server = kept(await startRedisWithUser(['~a*', '+get']));
@@ -47,20 +47,16 @@ describeWith('Redis', () => {
     await expect(redisCommand(user, 'GET', 'a')).resolves.toBeNull();
     await expect(redisCommand(user, 'SET', 'a', '1')).rejects.toThrow('NOPERM');
     await expect(redisCommand({ port: server.port }, 'GET', 'a')).rejects.toThrow('NOAUTH');
-  }, 30_000);
+  });
 
-  test.each([false, true])(
-    'speaks TLS (mutual: %s)',
-    async (mutual) => {
-      const server = kept(await startRedisWithTls({ mutual }));
-      const { ca, client } = server.certificates;
-      await expect(redisCommand({ port: server.port, tls: { ca, ...client } }, 'PING')).resolves.toBe('PONG');
-      await expect(redisCommand({ port: server.port }, 'PING')).rejects.toThrow(/closed|ECONNRESET/);
-      const anonymous = redisCommand({ port: server.port, tls: { ca } }, 'PING').catch(() => 'refused');
-      await expect(anonymous).resolves.toBe(mutual ? 'refused' : 'PONG');
-    },
-    30_000,
-  );
+  test.each([false, true])('speaks TLS (mutual: %s)', async (mutual) => {
+    const server = kept(await startRedisWithTls({ mutual }));
+    const { ca, client } = server.certificates;
+    await expect(redisCommand({ port: server.port, tls: { ca, ...client } }, 'PING')).resolves.toBe('PONG');
+    await expect(redisCommand({ port: server.port }, 'PING')).rejects.toThrow(/closed|ECONNRESET/);
+    const anonymous = redisCommand({ port: server.port, tls: { ca } }, 'PING').catch(() => 'refused');
+    await expect(anonymous).resolves.toBe(mutual ? 'refused' : 'PONG');
+  });
 
   test('fails over with Sentinels', async () => {
     const group = kept(await startRedisSentinels());
@@ -68,14 +64,14 @@ describeWith('Redis', () => {
     expect(before.port).toBe(group.servers[0].port);
     await before.kill();
     const moved = async () => (await group.primary()).port !== before.port;
-    await until(moved, { what: 'the replica to become primary', timeoutMs: 20_000 });
+    await until(moved, { what: 'the replica to become primary' });
     await expect(redisCommand((await group.primary()).address, 'SET', 'k', 'v')).resolves.toBe('OK');
-  }, 60_000);
+  });
 
   test('shares slots in a cluster', async () => {
     const cluster = kept(await startRedisCluster());
     const [first] = cluster.servers;
     const slots = first && (await redisCommand(first.address, 'CLUSTER', 'SLOTS'));
     expect(slots).toHaveLength(3);
-  }, 60_000);
+  });
 });

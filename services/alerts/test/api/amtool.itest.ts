@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type HttpServer } from '@tandem/server';
-import { acquireBinary, program, runToEnd } from '@tandem/testing';
+import { acquireBinary, amtool34, runToEnd } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { CONFIG } from './config.ts';
@@ -8,7 +8,7 @@ import { serve } from './serve.ts';
 import { TestBackend } from './test-backend.ts';
 
 const AMTOOL = { binary: 'amtool' };
-const describeWithAmtool = await requires(program(AMTOOL));
+const describeWithAmtool = await requires(amtool34);
 
 describeWithAmtool('amtool, while the log is away', () => {
   const backend = new TestBackend(CONFIG, { matcherMode: 'default' });
@@ -18,7 +18,7 @@ describeWithAmtool('amtool, while the log is away', () => {
   beforeAll(async () => {
     command = await acquireBinary(AMTOOL);
     server = await serve(backend);
-  }, 60_000);
+  });
   afterAll(() => server.stop());
 
   async function amtool(...args: readonly string[]): Promise<string> {
@@ -35,5 +35,5 @@ describeWithAmtool('amtool, while the log is away', () => {
     expect(await amtool('silence', 'expire', id)).toContain('the log');
     backend.logAway = false;
     expect(await amtool('silence', 'query')).toContain(id);
-  }, 60_000);
+  });
 });

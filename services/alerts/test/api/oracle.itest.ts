@@ -47,17 +47,17 @@ function describeAlike(title: string, { start, upstreamFlags = [], after }: Comp
       upstream = await launchAlertmanager({ config: CONFIG, flags: upstreamFlags });
       subject = await start();
       [theirs, ours] = [new Exchange(upstream.url), new Exchange(subject.url)];
-    }, 120_000);
+    });
 
     afterAll(async () => {
       await subject.stop();
       await upstream.stop();
-    }, 60_000);
+    });
 
     async function expectSame(request: ApiRequest): Promise<void> {
       const [expected, answer] = [await theirs.send(request), await ours.send(request)];
-      if (request.bodyDiffers === undefined) expect(answer).toEqual(expected);
-      else expect({ ...answer, body: '' }).toEqual({ ...expected, body: '' });
+      const ignored = request.bodyDiffers === undefined ? {} : { body: '' };
+      expect({ ...answer, ...ignored }).toEqual({ ...expected, ...ignored });
     }
 
     test.each(named(BEFORE))('%s', (_name, request) => expectSame(request));
@@ -66,7 +66,6 @@ function describeAlike(title: string, { start, upstreamFlags = [], after }: Comp
       const muted = { method: 'GET', path: '/api/v2/alerts/groups?receiver=team-X' };
       await until(async () => (await theirs.send(muted)).body.includes('"mutedBy":["always"]'), {
         what: 'a muted group',
-        timeoutMs: 30_000,
       });
       expect((await ours.send(muted)).body).toContain('"mutedBy":["always"]');
     });

@@ -284,7 +284,7 @@ describe('the decision log', () => {
     decisions.observer.ended(flush, SKIPPED, passageOf(left));
     const stopped = decisions.stop();
     await time.runUntil(T0 + 2000);
-    await until(() => stopped.then(() => true), { what: 'the end', timeoutMs: 1000 });
+    await until(() => stopped.then(() => true), { what: 'the end' });
     expect(decisions.queued).toBe(0);
   });
 });

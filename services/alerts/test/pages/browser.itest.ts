@@ -58,12 +58,12 @@ describeWithChromium('the pages in a browser', () => {
       comment: LONG,
       annotations: new Map(),
     });
-  }, 120_000);
+  });
   afterAll(async () => {
     await browser.close();
     await server.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   async function open(place: string): Promise<void> {
     await page.goto('about:blank');
@@ -104,7 +104,7 @@ describeWithChromium('the pages in a browser', () => {
     expect([...backend.silences()].map(({ comment }) => comment)).toContain('known');
     await page.getByRole('button', { name: 'Expire' }).click();
     await page.getByRole('heading', { name: 'Silence expired' }).waitFor();
-  }, 30_000);
+  });
 
   test('nothing was refused by the policy of the pages, and no script failed', () => {
     expect(problems).toEqual([]);

@@ -74,7 +74,7 @@ class Browser {
 }
 
 async function expectShown({ main }: Browser, text: string): Promise<void> {
-  await until(() => main.innerHTML === text, { what: text, timeoutMs: 10_000 });
+  await until(() => main.innerHTML === text, { what: text });
 }
 
 describe('the script of the pages', () => {
@@ -117,7 +117,7 @@ describe('the script of the pages', () => {
     ]);
     const form = Object.assign(fields, { dataset: { silence: JSON.stringify(matchers) } });
     browser.fire('submit', { target: form, preventDefault: () => undefined });
-    await until(() => browser.location.hash === '#/silences/id1', { what: 'the silence', timeoutMs: 10_000 });
+    await until(() => browser.location.hash === '#/silences/id1', { what: 'the silence' });
     const posted = browser.fetched.find(({ method }) => method === 'POST')?.body as Record<string, string>;
     expect(posted).toMatchObject({ matchers, createdBy: 'me', comment: 'why' });
     expect(Date.parse(posted['endsAt'] ?? '') - Date.parse(posted['startsAt'] ?? '')).toBe(7_200_000);
@@ -138,7 +138,7 @@ describe('the script of the pages', () => {
     const alert = { textContent: '' };
     const form = Object.assign(new Map([['hours', '1']]), { dataset: { silence: '[]' }, querySelector: () => alert });
     browser.fire('submit', { target: form, preventDefault: () => undefined });
-    await until(() => alert.textContent !== '', { what: 'the reason', timeoutMs: 10_000 });
+    await until(() => alert.textContent !== '', { what: 'the reason' });
     expect(alert.textContent).toBe("end time can't be in the past");
   });
 });

@@ -3,7 +3,7 @@ import path from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
 import { compress, encode } from '@tandem/remote-write';
-import { launchVmagent, type Peer, tempDir, until, vmagent150 } from '@tandem/testing';
+import { delay, launchVmagent, type Peer, tempDir, until, vmagent150 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { randomOf } from '../prometheus/series.ts';
@@ -102,14 +102,17 @@ async function observe(file: string): Promise<Observation | undefined> {
     const [random, counters, samples] = [randomOf(7), new Map<string, number>(), [] as AggregatedSample[]];
     for (const offsetMs of SCRAPES_MS) {
       const timeMs = startMs + offsetMs;
-      await until(() => Date.now() >= timeMs, { what: 'the time of the scrape' });
+      await delay(timeMs - Date.now());
       const scraped = scrape(timeMs, Math.floor(offsetMs / INTERVAL_MS), random, counters);
       samples.push(...scraped);
       if (!(await send(agent, scraped, timeMs))) return undefined;
     }
     const lastMs = startMs + WINDOWS * INTERVAL_MS;
     const last = valuesOf(samples, startMs).get(lastMs)?.size ?? 0;
-    await until(() => (sink.values.get(lastMs)?.size ?? 0) >= last, { what: 'the last window' });
+    await until(() => (sink.values.get(lastMs)?.size ?? 0) >= last, {
+      what: 'the last window',
+      timeoutMs: 4 * INTERVAL_MS,
+    });
     return { startMs, samples, written: sink.values };
   } finally {
     await agent.stop();
@@ -128,7 +131,7 @@ describeWith('on the same samples', () => {
     for (const [timeMs, values] of valuesOf(samples, startMs)) {
       expect([timeMs - startMs, rounded(written.get(timeMs))]).toEqual([timeMs - startMs, rounded(values)]);
     }
-  }, 300_000);
+  });
 });
 
 /** What Tandem records at the end of each window. */

@@ -1,4 +1,4 @@
-import { type AlertsPeer } from '@tandem/testing';
+import { type AlertsPeer, until } from '@tandem/testing';
 
 /** A configuration whose groups are told of soon. */
 export function quickConfig(url: string, more = ''): string {
@@ -36,6 +36,26 @@ export async function clusterOf(peer: Pick<AlertsPeer, 'url'>): Promise<{
 }> {
   const status = (await get(peer, '/api/v2/status')) as { readonly cluster: Awaited<ReturnType<typeof clusterOf>> };
   return status.cluster;
+}
+
+/**
+ * Waits until each instance has looked into the notification log so many more times for each of its groups. It does
+ * that at every flush, before it would send, so by then a second notification would have come.
+ */
+export async function untilFlushed(peers: readonly Pick<AlertsPeer, 'url'>[], times = 3): Promise<void> {
+  const waits = peers.map(async (peer) => {
+    const wanted = (await nflogQueries(peer)) + times * Math.max(1, (await alertnames(peer)).length);
+    await until(async () => (await nflogQueries(peer)) >= wanted, {
+      what: `${times} flushes at ${peer.url}`,
+      intervalMs: 250,
+    });
+  });
+  await Promise.all(waits);
+}
+
+async function nflogQueries({ url }: Pick<AlertsPeer, 'url'>): Promise<number> {
+  const text = await (await fetch(`${url}/metrics`)).text();
+  return Number(/^alertmanager_nflog_queries_total (\d+)$/mu.exec(text)?.[1]);
 }
 
 async function get(peer: Pick<AlertsPeer, 'url'>, path: string): Promise<unknown> {

@@ -2,13 +2,13 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { launchAlerts, tempDir, until, type AlertsPeer } from '@tandem/testing';
+import { type AlertsPeer, amtool34, launchAlerts, tempDir, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { alertnames, quickConfig } from './alerts-stage.ts';
-import { amtool, runAmtool } from './amtool.ts';
+import { runAmtool } from './amtool.ts';
 
-const describeWithAmtool = await requires(amtool);
+const describeWithAmtool = await requires(amtool34);
 
 describeWithAmtool('amtool, asked of tandem alerts', () => {
   const folder = tempDir('alerts-amtool');
@@ -18,11 +18,11 @@ describeWithAmtool('amtool, asked of tandem alerts', () => {
     const config = quickConfig('http://127.0.0.1:9/', ', routes: [{ matchers: [team="db"], receiver: sink }]');
     peer = await launchAlerts({ name: 'a', config, dir: folder.path, flags: ['--log.silences'] });
     await until(async () => (await ask('cluster', 'show')).includes('ready'), { what: 'a cluster that is ready' });
-  }, 60_000);
+  });
   afterAll(async () => {
     await peer.process.stop();
     await folder.remove();
-  }, 30_000);
+  });
 
   const ask = (...args: readonly string[]): Promise<string> => runAmtool(peer.url, ...args);
 
@@ -30,14 +30,14 @@ describeWithAmtool('amtool, asked of tandem alerts', () => {
     const shown = await ask('cluster', 'show', '--output=extended');
     expect(shown).toContain('ready');
     expect(shown).toContain(peer.clusterAddress);
-  }, 30_000);
+  });
 
   it('adds an alert, and finds it', async () => {
     await ask('alert', 'add', 'Added', 'team=db', '--annotation=summary=hello');
     await until(async () => (await alertnames(peer)).includes('Added'), { what: 'the alert' });
     expect(await ask('alert', 'query', 'team=db')).toMatch(/Added/u);
     expect(await ask('alert', 'query', 'team=web')).not.toMatch(/Added/u);
-  }, 30_000);
+  });
 
   it('adds a silence, finds it, and ends it', async () => {
     const id = (await ask('silence', 'add', 'alertname=Added', '--comment=x', '--author=y')).trim();
@@ -52,7 +52,7 @@ describeWithAmtool('amtool, asked of tandem alerts', () => {
     for (const change of ['create', 'expire']) {
       expect(peer.process.output.sinceMark).toMatch(new RegExp(`msg="${change} silence".* Id=${id} CreatedBy=y`, 'u'));
     }
-  }, 60_000);
+  });
 
   it('takes silences from one instance and gives them to another', async () => {
     await ask('silence', 'add', 'alertname=Carried', '--comment=x', '--author=y');
@@ -60,12 +60,12 @@ describeWithAmtool('amtool, asked of tandem alerts', () => {
     writeFileSync(file, await ask('silence', 'query', '-o', 'json'));
     await ask('silence', 'import', file);
     expect(await ask('silence', 'query', 'alertname=Carried')).toContain('Carried');
-  }, 30_000);
+  });
 
   it('reads the configuration, and tests its routes', async () => {
     expect(await ask('config', 'show')).toContain('receiver: sink');
     expect(await ask('config', 'routes')).toContain('team="db"');
     expect(await ask('config', 'routes', 'test', 'team=db')).toContain('sink');
     expect(await ask('check-config', peer.configFile)).toContain('SUCCESS');
-  }, 30_000);
+  });
 });

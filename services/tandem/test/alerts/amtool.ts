@@ -1,9 +1,6 @@
-import { acquireBinary, program, runToEnd, type Requirement } from '@tandem/testing';
+import { acquireBinary, runToEnd } from '@tandem/testing';
 
 const AMTOOL = { binary: 'amtool' };
-
-/** Needed to run amtool. */
-export const amtool: Requirement = program(AMTOOL);
 
 /** Runs amtool against an address: gives what it says, and fails where it ends with another code than 0. */
 export async function runAmtool(url: string, ...args: readonly string[]): Promise<string> {

@@ -3,15 +3,14 @@ import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { launchAlerts, tempDir, until, type AlertsPeer, type TempDir } from '@tandem/testing';
 
-import { alertnames, clusterOf, post, quickConfig } from './alerts-stage.ts';
+import { alertnames, clusterOf, post, quickConfig, untilFlushed } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';
 
-const LONG_MS = 60_000;
 const cleanups: (() => Promise<unknown>)[] = [];
 
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
-}, LONG_MS);
+});
 
 interface Stage {
   readonly folder: TempDir;
@@ -32,10 +31,11 @@ async function stage(names: readonly string[], flags: readonly string[] = []): P
     cleanups.push(() => peer.process.stop());
     peers.push(peer);
   }
-  await until(async () => (await clusterOf(first(peers))).peers.length === names.length, {
-    what: 'every peer',
-    timeoutMs: 20_000,
-  });
+  const knowsAll = async (peer: AlertsPeer): Promise<boolean> => {
+    const { status, peers: known } = await clusterOf(peer);
+    return status === 'ready' && known.length === names.length;
+  };
+  await until(async () => (await Promise.all(peers.map(knowsAll))).every(Boolean), { what: 'every peer' });
   return { folder, sink, peers };
 }
 
@@ -45,12 +45,11 @@ function first(peers: readonly AlertsPeer[]): AlertsPeer {
   return peer;
 }
 
-/** Waits until an alert was delivered, and then for as long as another instance would wait. */
-async function deliveredOnce(sink: WebhookSink, alertname: string): Promise<number> {
-  await until(() => sink.count(alertname) > 0, { what: `a notification of ${alertname}`, timeoutMs: 30_000 });
-  const seen = Date.now();
-  await until(() => Date.now() - seen > 5000, { what: 'the waits of the others', timeoutMs: 10_000 });
-  return sink.count(alertname);
+/** Counts the notifications of each alert, once all were delivered and every instance has had its turns. */
+async function deliveries({ sink, peers }: Pick<Stage, 'sink' | 'peers'>, names: readonly string[]): Promise<number[]> {
+  await until(() => names.every((name) => sink.count(name) > 0), { what: `notifications of ${names.join(', ')}` });
+  await untilFlushed(peers);
+  return names.map((name) => sink.count(name));
 }
 
 describe('three instances on one data directory', () => {
@@ -72,8 +71,8 @@ describe('three instances on one data directory', () => {
     for (const peer of peers) {
       await until(async () => (await alertnames(peer)).join() === names.join(), { what: `every alert in ${peer.url}` });
     }
-    for (const name of names) expect({ name, count: await deliveredOnce(sink, name) }).toEqual({ name, count: 1 });
-  }, 120_000);
+    expect(await deliveries({ sink, peers }, names)).toEqual([1, 1, 1, 1]);
+  });
 
   test('go on, once, for one that was killed before its webhook answered', async () => {
     const { sink, peers } = await stage(['a', 'b']);
@@ -82,21 +81,22 @@ describe('three instances on one data directory', () => {
       open = resolve;
     });
     await post(first(peers), { alertname: 'Killed' });
-    await until(() => sink.count('Killed') === 1, { what: 'the first attempt', timeoutMs: 20_000 });
-    await first(peers).process.kill();
+    await until(() => sink.count('Killed') === 1, { what: 'the first attempt' });
+    const port = new URL(sink.deliveries[0]?.externalURL ?? '').port;
+    const sender = first(peers.filter(({ url }) => new URL(url).port === port));
+    await sender.process.kill();
     sink.gate = undefined;
     open();
     // Nobody knows whether it arrived: the other one goes on behind the claim, once.
-    await until(() => sink.count('Killed') === 2, { what: 'the attempt of the other', timeoutMs: 40_000 });
-    const seen = Date.now();
-    await until(() => Date.now() - seen > 6000, { what: 'more of them', timeoutMs: 10_000 });
+    await until(() => sink.count('Killed') === 2, { what: 'the attempt of the other' });
+    await untilFlushed(peers.filter((peer) => peer !== sender));
     expect(sink.count('Killed')).toBe(2);
-  }, 120_000);
+  });
 
   test('forget nothing when all are restarted: no alert, no silence, and nobody is told again', async () => {
     const { sink, peers } = await stage(['a', 'b']);
     await post(first(peers), { alertname: 'Kept' });
-    expect(await deliveredOnce(sink, 'Kept')).toBe(1);
+    expect(await deliveries({ sink, peers }, ['Kept'])).toEqual([1]);
     const silence = {
       matchers: [{ name: 'alertname', value: 'Other', isRegex: false }],
       startsAt: new Date().toISOString(),
@@ -113,12 +113,12 @@ describe('three instances on one data directory', () => {
     for (const { process } of peers) await process.kill();
     for (const { process } of peers) await process.restart();
     for (const peer of peers) {
-      await until(async () => (await alertnames(peer)).join() === 'Kept', { what: 'the alert', timeoutMs: 20_000 });
+      await until(async () => (await alertnames(peer)).join() === 'Kept', { what: 'the alert' });
       const silences = (await (await fetch(`${peer.url}/api/v2/silences`)).json()) as readonly unknown[];
       expect(silences).toHaveLength(1);
     }
-    expect(await deliveredOnce(sink, 'Kept')).toBe(1);
-  }, 120_000);
+    expect(await deliveries({ sink, peers }, ['Kept'])).toEqual([1]);
+  });
 });
 
 describe('one instance', () => {
@@ -128,11 +128,11 @@ describe('one instance', () => {
     cleanups.push(() => other.stop());
     const peer = first(peers);
     await post(peer, { alertname: 'Ends' });
-    await until(() => sink.count('Ends') === 1, { what: 'the beginning', timeoutMs: 20_000 });
+    await until(() => sink.count('Ends') === 1, { what: 'the beginning' });
     writeFileSync(peer.configFile, quickConfig(other.url));
     expect((await fetch(`${peer.url}/-/reload`, { method: 'POST' })).status).toBe(200);
     await post(peer, { alertname: 'Ends' }, { endsAt: new Date().toISOString() });
-    await until(() => other.count('Ends', 'resolved') === 1, { what: 'the end', timeoutMs: 20_000 });
+    await until(() => other.count('Ends', 'resolved') === 1, { what: 'the end' });
     expect(sink.count('Ends')).toBe(1);
-  }, 90_000);
+  });
 });

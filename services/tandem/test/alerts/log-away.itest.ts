@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterEach(async () => {
   await running?.stop();
-}, 30_000);
+});
 afterAll(async () => {
   await sink.stop();
   await folder.remove();
@@ -31,8 +31,8 @@ test('tandem alerts that is started while Kafka is away tells of what it is sent
   const peer = await launchAlerts({ config: quickConfig(sink.url), dir: folder.path, flags });
   running = peer.process;
   expect(await post(peer, { alertname: 'Alone' })).toBe(200);
-  await until(() => sink.count('Alone') > 0, { what: 'the notification', timeoutMs: 30_000 });
-}, 60_000);
+  await until(() => sink.count('Alone') > 0, { what: 'the notification' });
+});
 
 test('tandem up that is started while Kafka is away begins with alerts all the same', async () => {
   writeFileSync(path.join(folder.path, 'alertmanager.yml'), quickConfig(sink.url));
@@ -41,4 +41,4 @@ test('tandem up that is started while Kafka is away begins with alerts all the s
   running = tandem.process;
   await tandem.process.waitForLine(/component=alerts msg="cannot use the log, trying again"/u);
   expect(await post(tandem, { alertname: 'Taken' })).toBe(200);
-}, 60_000);
+});

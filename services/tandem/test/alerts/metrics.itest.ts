@@ -51,14 +51,14 @@ describeWithPeers('the metrics of tandem alerts', () => {
     upstream = await launchAlertmanager({ config });
     ours = await launchAlerts({ config, dir: folder.path });
     await Promise.all([upstream, ours].map((peer) => post(peer, { alertname: 'X' })));
-    await until(() => sink.count('X') === 2, { what: 'a notification of each', timeoutMs: 30_000 });
-  }, 90_000);
+    await until(() => sink.count('X') === 2, { what: 'a notification of each' });
+  });
   afterAll(async () => {
     await ours.process.stop();
     await upstream.stop();
     await sink.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   test('are those of Alertmanager 0.34 that people watch: names, types, labels and their values', async () => {
     const [theirs, own] = [await scrape(upstream), await scrape(ours)];

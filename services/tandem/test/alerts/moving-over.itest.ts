@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { alertmanager34, launchAlertmanager, launchAlerts, tempDir, until, type AlertsPeer } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { alertnames, quickConfig } from './alerts-stage.ts';
+import { alertnames, quickConfig, untilFlushed } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';
 
 const describeWithAlertmanager = await requires(alertmanager34);
@@ -36,7 +36,8 @@ describeWithAlertmanager('moving over from Alertmanager 0.34', () => {
       createdBy: 'me',
       comment: 'maintenance',
     });
-    await until(() => sink.count('Told') === 1 && sink.count('AlsoTold') === 1, { what: 'both', timeoutMs: 30_000 });
+    await until(() => sink.count('Told') === 1 && sink.count('AlsoTold') === 1, { what: 'both' });
+    await untilFlushed([upstream], 2);
     await upstream.stop();
 
     peer = await launchAlerts({ config: quickConfig(sink.url), dir: folder.path });
@@ -47,8 +48,8 @@ describeWithAlertmanager('moving over from Alertmanager 0.34', () => {
       const seen = await Promise.all([ended(url, 'skipped'), ended(url, 'suppressed')]);
       return ['Told', 'AlsoTold'].every((name) => seen[0].includes(name)) && seen[1].includes('Silenced');
     };
-    await until(left, { what: 'all groups to be looked at', timeoutMs: 60_000 });
-    await until(() => sink.count('New') === 1, { what: 'the new one', timeoutMs: 60_000 });
+    await until(left, { what: 'all groups to be looked at' });
+    await until(() => sink.count('New') === 1, { what: 'the new one' });
     expect(['Told', 'AlsoTold', 'Silenced', 'New'].map((name) => sink.count(name))).toEqual([1, 1, 0, 1]);
     await expect(alertnames(peer)).resolves.toEqual(['AlsoTold', 'New', 'Silenced', 'Told']);
     expect(existsSync(path.join(folder.path, 'data', 'tandem-imported.json'))).toBe(true);
@@ -57,8 +58,8 @@ describeWithAlertmanager('moving over from Alertmanager 0.34', () => {
     // It is counted once its answer is there, which the sink need not wait for.
     const counted = async (): Promise<boolean> =>
       (await metrics()).includes('alertmanager_notifications_total{integration="webhook"} 1\n');
-    await until(counted, { what: 'the new one to be counted', timeoutMs: 30_000 });
-  }, 180_000);
+    await until(counted, { what: 'the new one to be counted' });
+  });
 });
 
 function alerts(...names: readonly string[]): readonly object[] {

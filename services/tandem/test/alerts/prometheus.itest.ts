@@ -14,7 +14,7 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { alertnames, clusterOf, quickConfig } from './alerts-stage.ts';
+import { alertnames, clusterOf, quickConfig, untilFlushed } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';
 
 const describeWithPrometheus = await requires(prometheus);
@@ -59,7 +59,7 @@ describeWithPrometheus('pairs of real Prometheus and three instances', () => {
       peers.push(await launchAlerts({ name, config: quickConfig(sink.url), dir: folder.path, flags }));
     }
     const all = async () => (await Promise.all(peers.map(clusterOf))).every(({ peers: known }) => known.length === 3);
-    await until(all, { what: 'one cluster', timeoutMs: 20_000 });
+    await until(all, { what: 'one cluster' });
     balancer = await TcpBalancer.start({ ports: ports(), idleTimeoutMs: RESEND_MS / 2 });
     write('direct.rules', rule('AlwaysFiring'));
     write('balanced-1.rules', rule('Balanced'));
@@ -74,44 +74,40 @@ describeWithPrometheus('pairs of real Prometheus and three instances', () => {
       const flags = [`--rules.alert.resend-delay=${RESEND_MS}ms`];
       balanced.push(await launchPrometheus({ ...version, config, flags }));
     }
-  }, 150_000);
+  });
   afterAll(async () => {
     for (const one of [...direct, ...balanced]) await one.stop();
     await balancer.stop();
     for (const { process } of peers) await process.stop();
     await sink.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   it('make one notification of one alert, and every instance has it', async () => {
-    await until(() => sink.count('AlwaysFiring') > 0, { what: 'the notification', timeoutMs: 80_000 });
+    await until(() => sink.count('AlwaysFiring') > 0, { what: 'the notification' });
     for (const peer of peers) {
       const has = async () => (await alertnames(peer)).includes('AlwaysFiring');
       await until(has, { what: `the alert in ${peer.url}` });
     }
-    const seen = Date.now();
-    await until(() => Date.now() - seen > 6000, { what: 'what others would send', timeoutMs: 10_000 });
+    await untilFlushed(peers);
     expect(sink.count('AlwaysFiring')).toBe(1);
     const delivery = sink.deliveries.find(({ alerts }) => alerts[0]?.labels['alertname'] === 'AlwaysFiring');
     expect(delivery?.alerts.map(({ labels }) => labels)).toEqual([{ alertname: 'AlwaysFiring', severity: 'page' }]);
-  }, 150_000);
+  });
 
   it('behind a TCP balancer are told of once for each alert, also while an instance is killed', async () => {
-    await until(() => sink.count('Balanced') > 0, { what: 'the first notification', timeoutMs: 80_000 });
+    await until(() => sink.count('Balanced') > 0, { what: 'the first notification' });
     // They connect anew each time they send: some of them may not have had their turn at the first notification.
-    await until(() => ports().every((port) => balancer.taken(port) > 0), {
-      what: 'a connection to each',
-      timeoutMs: 30_000,
-    });
+    await until(() => ports().every((port) => balancer.taken(port) > 0), { what: 'a connection to each' });
+    await untilFlushed(peers);
     await peers[0]?.process.kill();
     write('balanced-2.rules', rule('AmidTheKill', '0s'));
     for (const one of balanced) expect((await fetch(`${one.url}/-/reload`, { method: 'POST' })).status).toBe(200);
-    await until(() => sink.count('AmidTheKill') > 0, { what: 'the second notification', timeoutMs: 80_000 });
+    await until(() => sink.count('AmidTheKill') > 0, { what: 'the second notification' });
     await peers[0]?.process.start();
-    // Longer than an alert lives of which nothing comes any more, and than the others wait.
-    const seen = Date.now();
-    await until(() => Date.now() - seen > 5 * RESEND_MS, { what: 'more of them', timeoutMs: 20_000 });
+    // Six flushes take longer than an alert lives that is not sent again.
+    await untilFlushed(peers, 6);
     const counts = ['Balanced', 'AmidTheKill'].flatMap((name) => [sink.count(name), sink.count(name, 'resolved')]);
     expect(counts).toEqual([1, 0, 1, 0]);
-  }, 150_000);
+  });
 });

@@ -19,11 +19,11 @@ let peer: AlertsPeer;
 
 beforeAll(async () => {
   peer = await launchAlerts({ config: quickConfig('http://127.0.0.1:9/'), dir: folder.path, env: ENV });
-}, 60_000);
+});
 afterAll(async () => {
   await peer.process.stop();
   await folder.remove();
-}, 60_000);
+});
 
 test.each([
   ['the schema of the Tandem configuration', /\/node_modules\/zod\/|\/config\/schema\.js/u],
@@ -45,7 +45,7 @@ test('P7: the help of the command line loads neither services nor drivers', asyn
   expect(loaded).toContainEqual(expect.stringMatching(/\/dist\/program\.js/u));
   const unwanted = /\/adapters\/|\/node_modules\/(?:undici|lmdb|protobufjs)\/|\/services\/\w+\/dist\/index\.js/u;
   expect(loaded.filter((line) => unwanted.test(line))).toEqual([]);
-}, 60_000);
+});
 
 function loadedBy(output: string): readonly string[] {
   return output.split('\n').filter((line) => line.startsWith('loads '));

@@ -5,25 +5,27 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type DedupStatus } from '@tandem/dedup';
 import {
   acquireKafka,
+  amtool34,
   kafka,
+  type Kafka,
   launchPrometheus,
   launchTandem,
   prometheus,
-  runTandem,
-  tempDir,
-  until,
-  type Kafka,
   type PrometheusPeer,
+  runTandem,
   type TandemPeer,
+  tempDir,
+  uniquePrefix,
+  until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { quickConfig } from './alerts-stage.ts';
-import { amtool, runAmtool } from './amtool.ts';
+import { quickConfig, untilFlushed } from './alerts-stage.ts';
+import { runAmtool } from './amtool.ts';
 import { WebhookSink } from './webhook-sink.ts';
 
-const describeWithPrometheus = await requires(prometheus, amtool);
-const describeWithKafka = await requires(prometheus, amtool, kafka);
+const describeWithPrometheus = await requires(prometheus, amtool34);
+const describeWithKafka = await requires(prometheus, amtool34, kafka);
 
 /** A replica that knows one address: for its samples and for its alerts. */
 function replica(name: string, host: string, rules: string): string {
@@ -63,31 +65,30 @@ function pairAtOneAddress({ stream, stop }: Stage): void {
     writeFileSync(rules, RULES);
     const { host } = new URL(tandem.url);
     for (const name of ['a', 'b']) pair.push(await launchPrometheus({ config: replica(name, host, rules) }));
-  }, 240_000);
+  });
   afterAll(async () => {
     for (const one of pair) await one.stop();
     await tandem.stop();
     await sink.stop();
     await stop();
     await folder.remove();
-  }, 120_000);
+  });
 
   test('has one replica elected, and its alert told once', async () => {
-    await until(() => sink.count('Scraped') > 0, { what: 'the notification', timeoutMs: 90_000 });
+    await until(() => sink.count('Scraped') > 0, { what: 'the notification' });
     const posts = async (): Promise<number> => {
       const text = await (await fetch(`${tandem.url}/metrics`)).text();
       return Number(/^alertmanager_alerts_received_total\{status="firing".*\} (\d+)$/mu.exec(text)?.[1]);
     };
-    await until(async () => (await posts()) > 1, { what: 'the alert of the other replica', timeoutMs: 30_000 });
-    const seen = Date.now();
-    await until(() => Date.now() - seen > 6000, { what: 'what would be told again', timeoutMs: 10_000 });
+    await until(async () => (await posts()) > 1, { what: 'the alert of the other replica' });
+    await untilFlushed([tandem]);
     expect(sink.count('Scraped')).toBe(1);
     expect(sink.deliveries[0]?.alerts.map(({ labels }) => labels)).toEqual([
       { alertname: 'Scraped', cluster: 'shop', instance: new URL(tandem.url).host, job: 'tandem', severity: 'page' },
     ]);
     const { clusters } = (await (await fetch(`${tandem.url}/api/v1/ha/clusters`)).json()) as DedupStatus;
     expect(clusters).toEqual([expect.objectContaining({ cluster: 'shop', elected: expect.anything() })]);
-  }, 180_000);
+  });
 
   test('is silenced with amtool', async () => {
     const ask = (...args: readonly string[]): Promise<string> => runAmtool(tandem.url, ...args);
@@ -95,7 +96,7 @@ function pairAtOneAddress({ stream, stop }: Stage): void {
     await ask('silence', 'add', 'alertname=Scraped', '--comment=x', '--author=y');
     await until(async () => !(await ask('alert', 'query')).includes('Scraped'), { what: 'the silence' });
     expect(await ask('cluster', 'show')).toContain('ready');
-  }, 60_000);
+  });
 }
 
 describeWithPrometheus('a pair of real Prometheus that knows tandem up alone', () => {
@@ -107,11 +108,11 @@ describeWithKafka('a pair of real Prometheus that knows tandem up alone, with th
   pairAtOneAddress({
     stream: async (dir) => {
       broker = await acquireKafka();
-      const prefix = `alerts-up-${Date.now()}.`;
+      const prefix = uniquePrefix('alerts-up');
       const config = `stream: { driver: kafka, partitions: 2, kafka: { brokers: ['${broker.brokers.join("', '")}'], topic_prefix: ${prefix} } }\n`;
       const file = path.join(dir, 'topics.yaml');
       writeFileSync(file, config);
-      const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`], { timeoutMs: 60_000 });
+      const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`]);
       if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
       return config;
     },

@@ -25,12 +25,12 @@ describe('tandem up, told of an alertmanager.yml', () => {
     sink = await WebhookSink.start();
     writeFileSync(alertsFile, quickConfig(sink.url));
     tandem = await launchTandem({ command: 'up', dir: folder.path, config: TANDEM });
-  }, 60_000);
+  });
   afterAll(async () => {
     await tandem.stop();
     await sink.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   const metrics = async (): Promise<string> => (await fetch(`${tandem.url}/metrics`)).text();
   const reload = async (): Promise<{ readonly status: number; readonly text: string }> => {
@@ -65,9 +65,9 @@ describe('tandem up, told of an alertmanager.yml', () => {
 
   test('notifies, with links to the external URL', async () => {
     expect(await post(tandem, { alertname: 'Up' })).toBe(200);
-    await until(() => sink.count('Up') > 0, { what: 'the notification', timeoutMs: 20_000 });
+    await until(() => sink.count('Up') > 0, { what: 'the notification' });
     expect(sink.deliveries[0]?.externalURL).toBe('https://tandem.example.org/up');
-  }, 30_000);
+  });
 
   test('has one alert of a pair, whatever its tenant calls the replica, and leaves those of others alone', async () => {
     const posted = async (alertname: string, cluster: object): Promise<readonly unknown[]> => {
@@ -87,7 +87,7 @@ describe('tandem up, told of an alertmanager.yml', () => {
     expect(await posted('Others', { cluster: 'prod' })).toHaveLength(2);
     writeFileSync(tandemFile, TANDEM);
     expect((await reload()).status).toBe(200);
-  }, 30_000);
+  });
 
   test('reads both configurations again: one that cannot be used stays as it was, and the other is taken', async () => {
     const tandemFile = path.join(folder.path, 'up.yaml');
@@ -110,14 +110,14 @@ describe('tandem up, told of an alertmanager.yml', () => {
     });
     writeFileSync(tandemFile, TANDEM);
     expect(await reload()).toMatchObject({ status: 200, text: expect.stringContaining('alertmanager.yml') });
-  }, 60_000);
+  });
 
   test('forgets no alert at a restart, and ends as asked', async () => {
     expect(await tandem.process.stop()).toEqual({ code: 0, signal: null });
     await tandem.process.start();
     expect(await alertnames(tandem)).toContain('Up');
     expect(await clusterOf(tandem)).toMatchObject({ status: 'ready', peers: [expect.anything()] });
-  }, 60_000);
+  });
 });
 
 test('the users of one web configuration are those of samples and of alerts', async () => {
@@ -152,7 +152,7 @@ storage: { path: ${at('data')} }
   }
   await app.stop();
   await folder.remove();
-}, 60_000);
+});
 
 test('a start, and a check of the configuration, refuse an alertmanager.yml that cannot be used with 2', async () => {
   const folder = tempDir('alerts-up-bad');
@@ -172,4 +172,4 @@ test('a start, and a check of the configuration, refuse an alertmanager.yml that
   expect(alone.output).toMatch(/bad\.yml:2:1: field foo not found/u);
   expect(alone.exit.code).toBe(1);
   await folder.remove();
-}, 60_000);
+});

@@ -60,12 +60,12 @@ rollup: { evaluation_interval: 1s, federate: { match: [up] } }
 `;
     tandem = await launchTandem({ command: 'up', dir: folder.path, config, authorization: PASSWORD });
     replica = await launchPrometheus({ config: sender(tandem.url, tokenFile) });
-  }, 120_000);
+  });
   afterAll(async () => {
     await replica.stop();
     await tandem.stop();
     await folder.remove();
-  }, 60_000);
+  });
 
   const federated = (headers: Readonly<Record<string, string>>): Promise<Response> =>
     fetch(`${tandem.url}/federate?match[]=up`, { headers });
@@ -77,10 +77,10 @@ rollup: { evaluation_interval: 1s, federate: { match: [up] } }
 
   test('is of the tenant of each credential, which reads the roll-ups of that tenant alone', async () => {
     const both = async (): Promise<boolean> => (await read(PASSWORD)).length > 0 && (await read(TOKEN)).length > 0;
-    await until(both, { what: 'the series of both tenants', timeoutMs: 90_000 });
+    await until(both, { what: 'the series of both tenants' });
     expect(await read(PASSWORD)).toEqual(['password']);
     expect(await read(TOKEN)).toEqual(['token']);
-  }, 120_000);
+  });
 
   test('is refused without a credential, and as a tenant that it is not, and both are counted', async () => {
     const refusals = async (status: number): Promise<number> => {
@@ -92,7 +92,7 @@ rollup: { evaluation_interval: 1s, federate: { match: [up] } }
     await until(async () => (await refusals(401)) > 0 && (await refusals(403)) > 0, { what: 'both refusals' });
     expect((await federated({})).status).toBe(401);
     expect((await federated({ authorization: TOKEN, 'x-scope-orgid': 'team1' })).status).toBe(403);
-  }, 60_000);
+  });
 });
 
 describe('tandem ingest with a token that cannot be read', () => {

@@ -18,7 +18,7 @@ const servers: HttpServer[] = [];
 
 beforeAll(async () => {
   authority = await createCertificates(folder.path);
-}, 60_000);
+});
 afterAll(async () => {
   for (const server of servers) await server.stop();
   await folder.remove();
@@ -86,7 +86,7 @@ describe('a server with a web configuration', () => {
     copyFileSync(authority.client.certFile, path.join(folder.path, 'server.crt'));
     copyFileSync(authority.client.keyFile, path.join(folder.path, 'server.key'));
     await until(async () => (await ask(server)).issuedTo !== before.issuedTo, { what: 'the other certificate' });
-  }, 30_000);
+  });
 
   test('cuts clients off that do not finish the handshake in time', async () => {
     const server = await serve(`${TLS} }`, { headersTimeoutMs: 200 });

@@ -1,7 +1,6 @@
-import { until } from '@tandem/testing';
+import { type Random, until } from '@tandem/testing';
 import { Pool } from 'undici';
 
-import { type Random } from '../random.ts';
 import { type Source } from '../samples.ts';
 import { Ledger } from './ledger.ts';
 import { LossyProxy } from './lossy-proxy.ts';
@@ -10,13 +9,14 @@ import { Sender, type SenderOptions } from './sender.ts';
 /** Of every sixty answers of ingest about one is lost on the way. */
 const LOSS_RATE = 1 / 60;
 const SERIES_PER_SHARD = 4;
-const INTERVAL_MS = 25;
 const PROGRESS_TIMEOUT_MS = 90_000;
 
 /** What is sent, and where to. */
 export interface LoadOptions {
   readonly clusters: readonly string[];
   readonly random: Random;
+  /** The least time between two requests of a sender. */
+  readonly intervalMs: number;
   /** Ports of the ingest processes. */
   readonly ports: readonly number[];
 }
@@ -35,7 +35,7 @@ export class Load {
   private constructor(proxies: readonly LossyProxy[], options: LoadOptions) {
     this.#proxies = proxies;
     this.#pools = proxies.map(({ url }) => new Pool(url, { pipelining: 1 }));
-    const common = { targets: this.#pools, ledger: this.ledger, intervalMs: INTERVAL_MS };
+    const common = { targets: this.#pools, ledger: this.ledger, intervalMs: options.intervalMs };
     this.#senders = sendersOf(
       options.clusters,
       (sender) => new Sender({ ...common, ...sender, random: options.random.fork() }),

@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { type AddressInfo } from 'node:net';
 
-import { type Random } from '../random.ts';
+import { type Random } from '@tandem/testing';
 
 /**
  * A way to a server on which answers get lost: the server has answered, and the connection is cut before the sender

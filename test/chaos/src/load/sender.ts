@@ -1,8 +1,7 @@
 import { compress, encode, REQUEST_HEADERS, type Protocol, type SeriesInput } from '@tandem/remote-write';
-import { delay } from '@tandem/testing';
+import { delay, type Random } from '@tandem/testing';
 import { type Pool } from 'undici';
 
-import { type Random } from '../random.ts';
 import { REPLICA_LABEL, seriesName, type Sample, type Source } from '../samples.ts';
 import { type Ledger } from './ledger.ts';
 

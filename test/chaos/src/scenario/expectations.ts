@@ -1,7 +1,7 @@
 import { expect } from '@jest/globals';
+import { Random, testSeed } from '@tandem/testing';
 
-import { chosenSeed, type RunOptions, withRun } from '../run.ts';
-import { Random } from '../random.ts';
+import { type RunOptions, withRun } from '../run.ts';
 import { failOver, type FailoverStory } from './failover.ts';
 import { type Disturbance, failOverAmid, rebalance } from './failover-amid.ts';
 import { killAtRandom } from './kills.ts';
@@ -17,9 +17,12 @@ export const SPREAD = ['c0', 'c1', 'c2', 'c3', 'c4'];
 const PAIRS = ['c0', 'c1'];
 
 /** Processes die at random: whatever was acknowledged is through, once. */
-export async function expectToSurviveKills(source: BackendSource): Promise<void> {
+export async function expectToSurviveKills(
+  source: BackendSource,
+  load: Pick<RunOptions, 'intervalMs'> = {},
+): Promise<void> {
   const size = { ingest: 2, dedup: 1, rollup: 1, forward: 1 };
-  const verdict = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'] }, killAtRandom);
+  const verdict = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'], ...load }, killAtRandom);
   expect(verdict.findings).toEqual([]);
   expect(verdict.evaluations).toBeGreaterThan(0);
 }
@@ -93,7 +96,7 @@ async function failOversAmid(
 
 /** Dedup dies while targets are filled, and while their replica is succeeded: no scrape is missing, none is there twice. */
 export async function expectFillsAmidKills(source: BackendSource, disturb?: () => Promise<unknown>): Promise<void> {
-  const { findings, filled, elections } = await fillAmidKills(source, new Random(chosenSeed()), disturb);
+  const { findings, filled, elections } = await fillAmidKills(source, new Random(testSeed()), disturb);
   expect(findings).toEqual([]);
   expect(filled).toBeGreaterThan(0);
   expect(elections).toEqual(['1 a first-seen', '2 b score']);

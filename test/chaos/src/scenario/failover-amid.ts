@@ -10,7 +10,6 @@ import { rounds } from './rounds.ts';
 const PROGRESS = 40;
 /** Requests between two steps of a disturbance: enough for the records of a standby that elect it. */
 const STEP_PROGRESS = 20;
-const ELECTION_TIMEOUT_MS = 60_000;
 const LONGEST_CALM_MS = 1500;
 
 /** Something that happens to the pipeline again and again; a step resolves when it is over. */
@@ -69,12 +68,7 @@ function untilElected(run: ChaosRun, cluster: string, isWanted: (replica: string
         .map(({ elected }) => elected?.replica ?? '')
         .find((replica) => replica !== '' && isWanted(replica));
     },
-    {
-      what: `a replica of ${cluster} elected`,
-      timeoutMs: ELECTION_TIMEOUT_MS,
-      intervalMs: 100,
-      detail: () => run.describe(),
-    },
+    { what: `a replica of ${cluster} elected`, intervalMs: 100, detail: () => run.describe() },
   );
 }
 

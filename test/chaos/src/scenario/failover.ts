@@ -7,7 +7,6 @@ import { rounds } from './rounds.ts';
 
 const PROGRESS = 60;
 const KILLS = 3;
-const STATUS_TIMEOUT_MS = 30_000;
 
 /** Who was elected before and after. */
 export interface FailoverStory {
@@ -61,6 +60,6 @@ async function untilElected(
       const { clusters } = await dedupStatus(run.fleet.first('dedup'));
       return clusters.find((status) => status.cluster === cluster && status.elected !== undefined && condition(status));
     },
-    { what: `a replica of ${cluster} elected`, timeoutMs: STATUS_TIMEOUT_MS, detail: () => run.describe() },
+    { what: `a replica of ${cluster} elected`, detail: () => run.describe() },
   );
 }

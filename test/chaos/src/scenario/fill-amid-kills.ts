@@ -1,15 +1,14 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { topicName } from '@tandem/stream';
-import { delay, until } from '@tandem/testing';
+import { delay, type Random, until } from '@tandem/testing';
 
 import { allEnded, takeAll, withEnd } from '../ending.ts';
 import { type Contents, readContents } from '../audit/contents.ts';
 import { auditFill } from '../audit/audit-fill.ts';
 import { Scraper } from '../load/scraper.ts';
-import { type Random } from '../random.ts';
 import { type Backend, type BackendSource, PARTITIONS } from '../stage/backend.ts';
 import { dedupStatus, Fleet } from '../stage/fleet.ts';
 import { Receiver } from '../stage/receiver.ts';
@@ -19,7 +18,6 @@ const TARGETS = ['t0', 't1', 't2'];
 const CALM_MS = 4000;
 const LONGEST_LIFE_MS = 3000;
 const MOST_KILLS = 6;
-const TIMEOUT_MS = 90_000;
 
 /** What a run of fills has come to. */
 export interface FillVerdict {
@@ -42,8 +40,7 @@ export async function fillAmidKills(
   random: Random,
   disturb: () => Promise<unknown> = () => Promise.resolve(),
 ): Promise<FillVerdict> {
-  const outputDir = join(tmpdir(), `tandem-chaos-${source.name}-fills-${random.between(0, 999_999)}`);
-  mkdirSync(outputDir);
+  const outputDir = mkdtempSync(join(tmpdir(), `tandem-chaos-${source.name}-fills-`));
   const backend = await source.open();
   const ends: (() => unknown)[] = [() => backend.remove(), () => rmSync(outputDir, { recursive: true, force: true })];
   const work = async (): Promise<FillVerdict> => {
@@ -125,7 +122,7 @@ async function untilElected(fleet: Fleet, replica: string): Promise<void> {
       const { clusters } = await dedupStatus(fleet.first('dedup'));
       return clusters.some(({ cluster, elected }) => cluster === CLUSTER && elected?.replica === replica);
     },
-    { what: `replica ${replica} elected`, timeoutMs: TIMEOUT_MS, intervalMs: 100 },
+    { what: `replica ${replica} elected`, intervalMs: 100 },
   );
 }
 
@@ -138,11 +135,7 @@ async function settled(backend: Backend): Promise<Contents> {
       const { end } = await log.bounds(topic, partition);
       const isDone = async (): Promise<boolean> =>
         ((await log.committed(`${backend.prefix}dedup`, topic, partition)) ?? 0) >= end;
-      await until(isDone, {
-        what: `dedup at the end of partition ${partition}`,
-        timeoutMs: TIMEOUT_MS,
-        intervalMs: 100,
-      });
+      await until(isDone, { what: `dedup at the end of partition ${partition}`, intervalMs: 100 });
     }
     return await readContents(log, backend.prefix);
   } finally {

@@ -1,16 +1,17 @@
 import { delay } from '@tandem/testing';
 
 import { type ChaosRun } from '../run.ts';
-import { SERVICES } from '../stage/instance.ts';
+import { type Service, SERVICES } from '../stage/instance.ts';
 import { rounds } from './rounds.ts';
 
-const KILLS = 12;
+const KILLS_OF_EACH = 3;
 /** Between two kills. On Kafka a member that was killed is missed only after its session. */
 const LONGEST_CALM_MS = { embedded: 2500, kafka: 5000 };
 
-/** Processes die at random moments, in the end all of them at once, as at a power failure. */
+/** Every service is killed, in random order and at random moments; in the end all are at once, as at a power failure. */
 export async function killAtRandom(run: ChaosRun): Promise<void> {
-  for (let kill = 0; kill < KILLS * rounds(); kill++) await killOne(run);
+  const victims = SERVICES.flatMap((service) => Array.from({ length: KILLS_OF_EACH * rounds() }, () => service));
+  for (const service of run.random.shuffled(victims)) await killOne(run, service);
   await run.fleet.killAll();
   run.note('all killed at once');
   await run.fleet.startAll();
@@ -18,12 +19,11 @@ export async function killAtRandom(run: ChaosRun): Promise<void> {
 }
 
 /** One kill after some requests; sometimes a second one while it starts, sometimes it stays away for a while. */
-async function killOne(run: ChaosRun): Promise<void> {
+async function killOne(run: ChaosRun, service: Service): Promise<void> {
   const { random, load, fleet, options } = run;
   await load.progress(random.between(5, 60));
   await delay(random.between(0, LONGEST_CALM_MS[options.source.name]));
-  const services = SERVICES.filter((service) => fleet.of(service).length > 0);
-  const victim = random.pick(fleet.of(random.pick(services)));
+  const victim = random.pick(fleet.of(service));
   await victim.kill();
   run.note(`${victim.name} killed`);
   if (random.chance(0.3)) {

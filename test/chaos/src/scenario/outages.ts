@@ -6,7 +6,6 @@ import { dedupStatus } from '../stage/fleet.ts';
 import { rounds } from './rounds.ts';
 
 const PROGRESS = 60;
-const TIMEOUT_MS = 30_000;
 
 /** The broker dies under load and comes back with its data; nobody restarts Tandem. */
 export async function restartBroker(run: ChaosRun, kafka: KafkaProcess): Promise<void> {
@@ -54,7 +53,6 @@ export async function restartLeaseStore(run: ChaosRun, redis: RedisServer, lease
 async function untilDegraded(run: ChaosRun, expected: boolean): Promise<void> {
   await until(async () => (await dedupStatus(run.fleet.first('dedup'))).degraded.length > 0 === expected, {
     what: expected ? 'dedup degraded' : 'dedup no longer degraded',
-    timeoutMs: TIMEOUT_MS,
     detail: () => run.describe(),
   });
 }
@@ -74,7 +72,6 @@ async function untilLeases(run: ChaosRun, store: LeaseStore): Promise<void> {
   };
   await until(agree, {
     what: `leases of ${run.options.clusters.join(', ')}`,
-    timeoutMs: TIMEOUT_MS,
     detail: () => `leases: ${listed.join(', ')}\n${run.describe()}`,
   });
 }

@@ -4,9 +4,6 @@ import { PARTITIONS } from '../stage/backend.ts';
 import { claimedPartitions, dedupStatus } from '../stage/fleet.ts';
 import { type Instance } from '../stage/instance.ts';
 
-/** A partition changes hands within the session timeout of a dead member, a rebalance and a take-over. */
-const TAKE_OVER_TIMEOUT_MS = 30_000;
-
 /** How many partitions a process of dedup works on, or one of rollup, which has two topics to work on. */
 async function heldBy(instance: Instance): Promise<number> {
   if (instance.service === 'rollup') return (await claimedPartitions(instance)) / 2;
@@ -28,7 +25,6 @@ export async function untilShared(instances: readonly Instance[]): Promise<numbe
   };
   await until(isShared, {
     what: `${PARTITIONS} partitions held by ${instances.map(({ name }) => name).join(' and ')}`,
-    timeoutMs: TAKE_OVER_TIMEOUT_MS,
     intervalMs: 50,
     detail: () => `held: ${held.join(', ')}`,
   });

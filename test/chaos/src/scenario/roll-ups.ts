@@ -5,8 +5,6 @@ import { RollupProgress } from '../stage/rollup-progress.ts';
 import { restartBroker } from './outages.ts';
 import { untilShared } from './partitions.ts';
 
-const RECORDED_TIMEOUT_MS = 60_000;
-
 /** One instance of rollup becomes three, the broker dies, and then one of them: each time those that are there go on. */
 export async function rollUpAmidOutages(run: ChaosRun, kafka: KafkaProcess): Promise<void> {
   const { fleet, random } = run;
@@ -30,7 +28,6 @@ async function untilRecorded(run: ChaosRun): Promise<void> {
     const progress = new RollupProgress(log, run.backend.prefix);
     await until(async () => (await progress.recordedMs()) > nowMs, {
       what: 'an evaluation that is later than what has happened',
-      timeoutMs: RECORDED_TIMEOUT_MS,
       intervalMs: 100,
       detail: () => run.describe(),
     });

@@ -6,12 +6,13 @@ import { openEmbeddedLog } from '@tandem/log-embedded';
 import { openKafkaLog } from '@tandem/log-kafka';
 import { type Log } from '@tandem/stream';
 import {
+  acquireKafka,
+  acquireRedis,
   createTopics,
-  type KafkaProcess,
-  type RedisServer,
-  startKafka,
-  startRedisServer,
+  type Kafka,
+  type RedisEndpoint,
   tempDir,
+  uniquePrefix,
 } from '@tandem/testing';
 
 export const PARTITIONS = 4;
@@ -55,42 +56,36 @@ stream: { driver: embedded, partitions: ${PARTITIONS}, kafka: { topic_prefix: "$
   },
 };
 
-/** One broker and one Redis; topics of its own for each run. */
+/** A broker and a Redis, with topics and keys of its own for each run. */
 export class KafkaAndRedis implements BackendSource {
   readonly name = 'kafka';
-  readonly kafka: KafkaProcess;
-  readonly redis: RedisServer;
-  #runs = 0;
+  readonly #kafka: Kafka;
+  readonly #redis: RedisEndpoint;
 
-  private constructor(kafka: KafkaProcess, redis: RedisServer) {
-    this.kafka = kafka;
-    this.redis = redis;
+  constructor(kafka: Kafka, redis: RedisEndpoint) {
+    this.#kafka = kafka;
+    this.#redis = redis;
   }
 
-  /** Starts both. */
-  static async start(): Promise<KafkaAndRedis> {
-    const [kafka, redis] = await Promise.all([
-      startKafka({ version: '4.1.0' }),
-      startRedisServer({ name: 'chaos-redis' }),
-    ]);
-    return new KafkaAndRedis(kafka, redis);
+  /** Uses the servers that all tests share, which nobody may kill. */
+  static async shared(): Promise<KafkaAndRedis> {
+    return new KafkaAndRedis(await acquireKafka(), await acquireRedis());
   }
 
   async open(): Promise<Backend> {
     const folder = tempDir('chaos');
-    this.#runs++;
-    const prefix = `${TOPIC_PREFIX}${this.#runs}.`;
+    const prefix = uniquePrefix('chaos');
     const config = `
 stream:
   driver: kafka
   partitions: ${PARTITIONS}
-  kafka: { brokers: ["${this.kafka.brokers.join('", "')}"], topic_prefix: "${prefix}", replication_factor: 1 }
+  kafka: { brokers: ["${this.#kafka.brokers.join('", "')}"], topic_prefix: "${prefix}", replication_factor: 1 }
 lease:
   driver: redis
-  redis: { url: "redis://127.0.0.1:${this.redis.port}", key_prefix: "${prefix}" }
+  redis: { url: "${this.#redis.url}", key_prefix: "${prefix}" }
 `;
     await createTopics(config);
-    const { brokers } = this.kafka;
+    const { brokers } = this.#kafka;
     return {
       dir: folder.path,
       prefix,
@@ -102,10 +97,10 @@ lease:
 
   /** The leases of a run, opened by the test to look at them. */
   openLeases({ prefix }: Backend): LeaseStore {
-    return openRedisLeaseStore({ url: `redis://127.0.0.1:${this.redis.port}`, keyPrefix: prefix });
+    return openRedisLeaseStore({ url: this.#redis.url, keyPrefix: prefix });
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.kafka.stop(), this.redis.close()]);
+    await Promise.all([this.#kafka.stop(), this.#redis.close()]);
   }
 }

@@ -2,8 +2,8 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 
 import { protocolOf } from '@tandem/remote-write';
+import { type Random } from '@tandem/testing';
 
-import { type Random } from '../random.ts';
 import { placeOf, samplesOf, type Sample } from '../samples.ts';
 
 /** Of every eighty requests about one is taken and its answer lost, and about one refused for now. */

@@ -1,6 +1,5 @@
-import { acquireBinary, acquireKafka, programVersion } from '@tandem/testing';
+import { acquireBinary, acquireKafka, describeMachine, programVersion } from '@tandem/testing';
 
-import { describeMachine } from '../report/machine.ts';
 import { keepAlerts, renderAlertsPage } from './page.ts';
 import { PLANS } from './plan.ts';
 import { runAlerts, type AlertsOutcome } from './run.ts';

@@ -1,8 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
+import { machineText, type Machine } from '@tandem/testing';
+
 import { table } from '../report/markdown.ts';
-import { machineText, type Machine } from '../report/machine.ts';
 import { GROUP_INTERVAL_MS, PLANS, type AlertsPlan } from './plan.ts';
 import { type AlertsOutcome } from './run.ts';
 

@@ -1,9 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
+import { machineText } from '@tandem/testing';
+
 import { type NamedFigures, type Outcome } from '../scenario/outcome.ts';
 import { CLOCK_OFFSET_MS, FAULTS, type Fault, type Interval, INTERVALS, PAUSE_MS } from '../scenario/plan.ts';
-import { machineText } from './machine.ts';
 import { table } from './markdown.ts';
 import { type Environment, readResults } from './results.ts';
 

@@ -1,10 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
-import { programVersion, acquireBinary } from '@tandem/testing';
+import { acquireBinary, describeMachine, type Machine, programVersion } from '@tandem/testing';
 
 import { type Outcome } from '../scenario/outcome.ts';
-import { describeMachine, type Machine } from './machine.ts';
 
 const FOLDER = new URL('../../results/', import.meta.url);
 const FILE = new URL('real-pairs.json', FOLDER);

@@ -1,12 +1,9 @@
 import { join } from 'node:path';
-import { launch, type LaunchedProcess } from '@tandem/testing';
-
-const HERE = import.meta.dirname;
+import { launch, type LaunchedProcess, typeScriptArgs } from '@tandem/testing';
 
 /** The arguments with which Node runs a command of the child on a data directory. */
 export function childArgs(path: string, ...command: string[]): string[] {
-  const register = join(HERE, 'register.mjs');
-  return ['--conditions=@tandem/source', '--import', register, join(HERE, 'main.ts'), path, ...command];
+  return [...typeScriptArgs(join(import.meta.dirname, 'main.ts')), path, ...command];
 }
 
 /** A process of its own on a data directory; see main.ts for the commands. */

@@ -1,9 +1,13 @@
-import { openEmbeddedLog } from '../../src/index.ts';
+// oxlint-disable-next-line @nx/enforce-module-boundaries -- by its name, the package comes from the build
+import { openEmbeddedLog } from '@tandem/log-embedded';
 import { append, copy, fill, prove, say } from './commands.ts';
 
 const [path = '', command = '', ...topics] = process.argv.slice(2);
 const [first = '', second = ''] = topics;
-const log = await openEmbeddedLog({ path });
+// No timer may make up for a death that went unnoticed, or for a reader that was not woken.
+const HOUR_MS = 3_600_000;
+const patient = { sessionTimeoutMs: HOUR_MS, housekeepingMs: HOUR_MS, revokeTimeoutMs: HOUR_MS };
+const log = await openEmbeddedLog({ path, ...(command === 'fill' ? {} : patient) });
 process.once('SIGTERM', () => {
   void log.close().then(() => process.exit(0));
 });

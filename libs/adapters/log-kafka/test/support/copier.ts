@@ -1,9 +1,11 @@
 /* A member of a group as a process of its own: copies a topic to another one, partition by partition. */
-import { openKafkaLog } from '../../src/index.ts';
+// oxlint-disable-next-line @nx/enforce-module-boundaries -- by its name, the package comes from the build
+import { openKafkaLog } from '@tandem/log-kafka';
 import { type Claim } from '@tandem/stream';
 
 const [brokers = '', group = '', input = '', output = ''] = process.argv.slice(2);
-const log = await openKafkaLog({ brokers: brokers.split(','), clientId: 'copier', sessionTimeoutMs: 2000 });
+// The session is the shortest that a broker allows by default.
+const log = await openKafkaLog({ brokers: brokers.split(','), clientId: 'copier', sessionTimeoutMs: 6000 });
 
 function say(line: string): void {
   process.stdout.write(`${line}\n`);

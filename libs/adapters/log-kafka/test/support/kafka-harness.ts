@@ -1,16 +1,15 @@
 import { type Log } from '@tandem/stream';
-import { type KafkaOptions, type KafkaProcess, startKafka } from '@tandem/testing';
+import { type Kafka, type KafkaOptions, type KafkaProcess, startKafka } from '@tandem/testing';
 import { type DurabilityProof, type LogHarness } from '@tandem/testing/suites';
 import { KafkaLog } from '../../src/kafka-log.ts';
 import { ProduceTap } from './produce-tap.ts';
 import { SeverableSockets } from './severable-sockets.ts';
 
 /** Short enough to wait for in a test; the launcher's brokers allow it. */
-export const SESSION_TIMEOUT_MS = 2000;
+export const SESSION_TIMEOUT_MS = 4000;
 
 /** Runs the contract suite on a broker of a version. */
 export class KafkaHarness implements LogHarness {
-  readonly timeoutMs = 60_000;
   readonly durability = { prove: (): Promise<DurabilityProof> => this.#prove() };
   readonly #options: KafkaOptions;
   readonly #sockets = new Map<Log, SeverableSockets>();
@@ -76,7 +75,7 @@ export class KafkaHarness implements LogHarness {
 }
 
 /** A client of a broker, through sockets of the test. */
-export function openOn(broker: KafkaProcess, { sockets }: { sockets: SeverableSockets['factory'] }): KafkaLog {
+export function openOn(broker: Kafka, { sockets }: { sockets: SeverableSockets['factory'] }): KafkaLog {
   const clientId = 'tandem-test';
   return new KafkaLog({ brokers: broker.brokers, clientId, sessionTimeoutMs: SESSION_TIMEOUT_MS }, sockets);
 }

@@ -1,16 +1,22 @@
+// Lets Node 20 run TypeScript: node --import ./tools/strip-types.mjs main.ts
 import { readFile } from 'node:fs/promises';
+import { register } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { transform } from '@swc/core';
+import { isMainThread } from 'node:worker_threads';
 
-/** Strips the types of `.ts` files. */
+// Node loads this file a second time, in the thread that runs module hooks.
+if (isMainThread) register(import.meta.url);
+
 export async function load(url, context, next) {
   if (!url.endsWith('.ts')) return next(url, context);
+  const { transform } = await import('@swc/core');
   const filename = fileURLToPath(url);
   const { code } = await transform(await readFile(filename, 'utf8'), {
     filename,
     swcrc: false,
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+    jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
     module: { type: 'es6' },
+    sourceMaps: 'inline',
   });
   return { format: 'module', source: code, shortCircuit: true };
 }

@@ -1,4 +1,11 @@
-/** Seeded randomness (Mulberry32): the same seed gives the same kills in the same order. */
+/** The seed of everything random in a test. It is fixed unless `TANDEM_SEED` gives another one. */
+export function testSeed(): number {
+  const text = process.env['TANDEM_SEED'] ?? '1';
+  if (!/^\d{1,9}$/.test(text)) throw new Error(`TANDEM_SEED must be a number of up to nine digits, got "${text}"`);
+  return Number(text);
+}
+
+/** Seeded randomness (Mulberry32): the same seed gives the same numbers. */
 export class Random {
   #state: number;
 
@@ -29,6 +36,12 @@ export class Random {
     const item = items[Math.floor(this.next() * items.length)];
     if (item === undefined) throw new Error('cannot pick: there is nothing to choose from');
     return item;
+  }
+
+  /** The same items in random order. */
+  shuffled<T>(items: readonly T[]): T[] {
+    const ranked = items.map((item) => ({ item, rank: this.next() }));
+    return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
   }
 
   /** A source of its own, so that what draws from it does not disturb this one. */

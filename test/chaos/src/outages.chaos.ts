@@ -1,25 +1,24 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
-import { kafkaProcess, redisCommand, redisServer } from '@tandem/testing';
+import {
+  kafkaProcess,
+  type KafkaProcess,
+  redisCommand,
+  redisServer,
+  type RedisServer,
+  startKafka,
+  startRedisServer,
+} from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { endOpenRuns } from './ending.ts';
 import { withRun } from './run.ts';
-import {
-  expectFailoversAmid,
-  expectFailoversAmidRebalances,
-  expectFillsAmidKills,
-  expectNoZombies,
-  expectOneFailover,
-  expectToScaleOut,
-  expectToSurviveKills,
-} from './scenario/expectations.ts';
+import { expectFailoversAmid, expectFillsAmidKills } from './scenario/expectations.ts';
 import { brokerRestart, leaseStoreLoss } from './scenario/failover-amid.ts';
 import { restartLeaseStore } from './scenario/outages.ts';
 import { rollUpAmidOutages } from './scenario/roll-ups.ts';
-import { rounds } from './scenario/rounds.ts';
+import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
 import { KafkaAndRedis } from './stage/backend.ts';
 
-const TIMEOUT_MS = 240_000 * rounds();
 const SIZE = { ingest: 2, dedup: 1, forward: 1 };
 const CLUSTERS = ['c0', 'c1'];
 /** One a second, from the first one to behind the last change. */
@@ -27,53 +26,26 @@ const EVALUATIONS = 15;
 
 const describeWith = await requires(kafkaProcess, redisServer);
 
-describeWith('services in processes of their own, on Kafka 4.1 and Redis', () => {
+describeWith('services in processes of their own, on a Kafka and a Redis that fail', () => {
+  let broker: KafkaProcess;
+  let redis: RedisServer;
   let source: KafkaAndRedis;
   beforeAll(async () => {
-    source = await KafkaAndRedis.start();
-  }, 120_000);
-  afterEach(endOpenRuns, 60_000);
-  afterAll(() => source.stop(), 30_000);
-
-  test(
-    'they are killed at random moments, then all at once: nothing is lost, nothing is there twice',
-    () => expectToSurviveKills(source),
-    TIMEOUT_MS,
-  );
-
-  test(
-    'the elected replica stops while dedup is killed again and again: one election, no sample lost, none twice',
-    () => expectOneFailover(source),
-    TIMEOUT_MS,
-  );
-
-  test(
-    'members of dedup are killed, join and leave: the others take their partitions over without loss or double',
-    () => expectToScaleOut(source),
-    TIMEOUT_MS,
-  );
-
-  test(
-    'members of dedup join and leave every few seconds while replicas fail over: one election each, no sample lost, none twice',
-    () => expectFailoversAmidRebalances(source),
-    TIMEOUT_MS,
-  );
-
-  test(
-    'members that stood still for longer than their session go on: they write nothing that others have written',
-    () => expectNoZombies(source),
-    TIMEOUT_MS,
-  );
+    [broker, redis] = await Promise.all([startKafka(), startRedisServer({ name: 'chaos-redis' })]);
+    source = new KafkaAndRedis(broker, { url: `redis://127.0.0.1:${redis.port}`, close: () => redis.close() });
+  });
+  afterEach(endOpenRuns);
+  afterAll(() => source.stop());
 
   test(
     'the broker is killed and comes back, instances of rollup join, and one is killed: nothing is lost or there twice, every evaluation of every rule is recorded once, with its value',
     async () => {
       const options = { title: 'broker', source, size: { ...SIZE, rollup: 1 }, clusters: CLUSTERS };
-      const { findings, evaluations } = await withRun(options, (run) => rollUpAmidOutages(run, source.kafka));
+      const { findings, evaluations } = await withRun(options, (run) => rollUpAmidOutages(run, broker));
       expect(findings).toEqual([]);
       expect(evaluations).toBeGreaterThan(EVALUATIONS);
     },
-    TIMEOUT_MS,
+    RUN_TIMEOUT_MS,
   );
 
   test(
@@ -82,34 +54,34 @@ describeWith('services in processes of their own, on Kafka 4.1 and Redis', () =>
       const options = { title: 'leases', source, size: SIZE, clusters: CLUSTERS };
       const { findings } = await withRun(options, async (run) => {
         const leases = source.openLeases(run.backend);
-        await restartLeaseStore(run, source.redis, leases).finally(() => leases.close());
+        await restartLeaseStore(run, redis, leases).finally(() => leases.close());
       });
       expect(findings).toEqual([]);
     },
-    TIMEOUT_MS,
+    RUN_TIMEOUT_MS,
   );
 
   test(
     'the broker is killed again and again while a replica fails over: no sample lost, none twice',
     async () => {
       const options = { title: 'broker in failovers', source, size: SIZE, clusters: ['c0'] };
-      await expectFailoversAmid(options, brokerRestart(source.kafka));
+      await expectFailoversAmid(options, brokerRestart(broker));
     },
-    TIMEOUT_MS,
+    RUN_TIMEOUT_MS,
   );
 
   test(
     'Redis is killed and emptied again and again while replicas fail over: no sample lost, none twice',
     async () => {
       const options = { title: 'leases in failovers', source, size: SIZE, clusters: CLUSTERS };
-      await expectFailoversAmid(options, leaseStoreLoss(source.redis));
+      await expectFailoversAmid(options, leaseStoreLoss(redis));
     },
-    TIMEOUT_MS,
+    RUN_TIMEOUT_MS,
   );
 
   test(
     'dedup is killed and Redis emptied again and again while targets are filled and a living replica is succeeded: no scrape missing, none twice',
-    () => expectFillsAmidKills(source, () => redisCommand(source.redis.address, 'FLUSHALL')),
-    TIMEOUT_MS,
+    () => expectFillsAmidKills(source, () => redisCommand(redis.address, 'FLUSHALL')),
+    RUN_TIMEOUT_MS,
   );
 });

@@ -1,0 +1,146 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import {
+  AlertsFleet,
+  delay,
+  kafkaProcess,
+  postAlert,
+  startKafka,
+  until,
+  Webhook,
+  type KafkaProcess,
+  type WebhookBehaviour,
+  type WebhookDelivery,
+} from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+
+/** Wait for each place, and how often a group ticks. */
+const STEP_MS = 2000;
+const INTERVAL_MS = 10_000;
+/** How long the failing webhook takes: two that send at once would meet there. */
+const SLOW_ANSWER_MS = 400;
+/** The deadline of a flush is `group_interval` and the wait: after it another instance may go on. */
+const TAKEN_OVER_MS = INTERVAL_MS + 3 * STEP_MS + 30_000;
+
+const describeWith = await requires(kafkaProcess);
+
+describeWith('three instances of tandem alerts on Kafka, and a webhook that counts', () => {
+  let kafka: KafkaProcess;
+  let webhook: Webhook;
+  let fleet: AlertsFleet;
+
+  beforeAll(async () => {
+    [kafka, webhook] = await Promise.all([startKafka(), Webhook.start()]);
+    fleet = await AlertsFleet.start({
+      brokers: kafka.brokers,
+      webhookUrl: webhook.url,
+      step: `${STEP_MS}ms`,
+      groupInterval: `${INTERVAL_MS}ms`,
+    });
+  });
+  afterAll(async () => {
+    await fleet.stop();
+    await Promise.all([webhook.stop(), kafka.stop()]);
+  });
+  beforeEach(async () => {
+    webhook.behave(() => 200);
+    await fleet.startAll();
+  });
+
+  /** Waits until every instance has had its turn at every group, twice. */
+  const quiet = (): Promise<void> => delay(2 * INTERVAL_MS + fleet.instances.length * STEP_MS);
+  /** Answers what is about one alert like this: others may be told meanwhile. */
+  const behave = (alertname: string, behaviour: WebhookBehaviour): void =>
+    webhook.behave((delivery) =>
+      delivery.alerts.some(({ labels }) => labels['alertname'] === alertname) ? behaviour(delivery) : 200,
+    );
+  const statuses = (alertname: string): readonly string[] => webhook.about(alertname).map(({ status }) => status);
+  const answered = (deliveries: readonly WebhookDelivery[], status: number): readonly WebhookDelivery[] =>
+    deliveries.filter((delivery) => delivery.answered() === status);
+
+  test('an alert that is posted to one of them, or to all, is told; and so is its end', async () => {
+    await postAlert(fleet.of('b'), 'PostedToOne');
+    await Promise.all(fleet.instances.map((instance) => postAlert(instance, 'PostedToAll')));
+    await Promise.all([webhook.untilTold('PostedToOne', 1), webhook.untilTold('PostedToAll', 1)]);
+    await postAlert(fleet.of('c'), 'PostedToOne', 'resolved');
+    await webhook.untilTold('PostedToOne', 2);
+    expect(statuses('PostedToOne')).toEqual(['firing', 'resolved']);
+  });
+
+  test('the one whose turn it is is killed before it sends: the next one tells', async () => {
+    await postAlert(fleet.of('b'), 'KilledBefore');
+    await fleet.of('a').process.kill();
+    const [first] = await webhook.untilTold('KilledBefore', 1);
+    expect(first?.sender).not.toBe('a');
+  });
+
+  test('the one that sends is killed while the webhook thinks: nobody else sends before its deadline, then one does', async () => {
+    let release = (): void => undefined;
+    const thinking = new Promise<number>((resolve) => (release = () => resolve(200)));
+    behave('KilledDuring', ({ sender }) => (sender === 'a' ? thinking : 200));
+    await postAlert(fleet.of('b'), 'KilledDuring');
+    const [first] = await webhook.untilTold('KilledDuring', 1);
+    await fleet.of(first?.sender ?? '').process.kill();
+    const [, second] = await webhook.untilTold('KilledDuring', 2, TAKEN_OVER_MS);
+    release();
+    expect(first?.sender).toBe('a');
+    expect(second?.sender).not.toBe('a');
+  });
+
+  test('the one that has sent is killed at once: nobody else does before its deadline', async () => {
+    await postAlert(fleet.of('b'), 'KilledAfter');
+    const [first] = await webhook.untilTold('KilledAfter', 1);
+    await fleet.of(first?.sender ?? '').process.kill();
+    await delay(2 * STEP_MS);
+    expect(webhook.about('KilledAfter')).toHaveLength(1);
+  });
+
+  test('a webhook that takes longer than the steps of the others is told by one alone', async () => {
+    behave('Slow', () => delay(3 * STEP_MS).then(() => 200));
+    await postAlert(fleet.of('a'), 'Slow');
+    await webhook.untilTold('Slow', 1);
+    await until(() => answered(webhook.about('Slow'), 200).length > 0, { what: 'its answer' });
+    expect(webhook.about('Slow')).toHaveLength(1);
+  });
+
+  test('a webhook that fails is tried again by one at a time until it is well', async () => {
+    const endMs = Date.now() + 2 * INTERVAL_MS;
+    behave('Failing', () => delay(SLOW_ANSWER_MS).then(() => (Date.now() < endMs ? 500 : 200)));
+    await postAlert(fleet.of('c'), 'Failing');
+    await until(() => answered(webhook.about('Failing'), 200).length > 0, { what: 'success' });
+    expect(webhook.about('Failing').filter(({ beside }) => beside > 0)).toEqual([]);
+  });
+
+  test('all are killed and come back: nothing that was told is told again, and the end of it is', async () => {
+    await postAlert(fleet.of('a'), 'Restarted');
+    await webhook.untilTold('Restarted', 1);
+    await delay(STEP_MS);
+    await fleet.killAll();
+    await fleet.startAll();
+    await quiet();
+    for (const once of ['PostedToAll', 'KilledBefore', 'Slow', 'Restarted']) {
+      expect([once, ...statuses(once)]).toEqual([once, 'firing']);
+    }
+    expect(statuses('PostedToOne')).toEqual(['firing', 'resolved']);
+    expect(statuses('KilledDuring')).toEqual(['firing', 'firing']);
+    expect(answered(webhook.about('Failing'), 200)).toHaveLength(1);
+    // Once more where the one that had sent it died before it could say so.
+    expect(webhook.about('KilledAfter').length).toBeLessThanOrEqual(2);
+    await postAlert(fleet.of('b'), 'Restarted', 'resolved');
+    const [, end] = await webhook.untilTold('Restarted', 2);
+    expect(end?.status).toBe('resolved');
+  });
+
+  test('the broker is killed: alerts are taken and told, by each at most once; when it is back, what comes is told once', async () => {
+    await kafka.kill();
+    await postAlert(fleet.of('a'), 'WithoutBroker');
+    await webhook.untilTold('WithoutBroker', 1, 90_000);
+    await kafka.restart();
+    await fleet.startAll();
+    await postAlert(fleet.of('b'), 'WithBroker');
+    await webhook.untilTold('WithBroker', 1, 90_000);
+    await quiet();
+    const senders = webhook.about('WithoutBroker').map(({ sender }) => sender);
+    expect(senders).toEqual([...new Set(senders)]);
+    expect(webhook.about('WithBroker')).toHaveLength(1);
+  });
+});

@@ -1,0 +1,16 @@
+import { test } from '@jest/globals';
+
+import { describeOnBothLogs } from './on-both-logs.ts';
+import { expectToSurviveKills } from './scenario/expectations.ts';
+import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
+
+/** This leaves CPU for the files that run beside it. The chaos lane plays the same scenario under full load. */
+const LIGHT_LOAD = { intervalMs: 150 };
+
+describeOnBothLogs((source) => {
+  test(
+    'they are killed at random moments, then all at once: nothing is lost, nothing is there twice',
+    () => expectToSurviveKills(source(), LIGHT_LOAD),
+    RUN_TIMEOUT_MS,
+  );
+});

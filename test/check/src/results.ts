@@ -1,0 +1,38 @@
+/** The outcome of a test file or of a static check. */
+export interface Result {
+  readonly name: string;
+  readonly durationMs: number;
+  /** The number of tests that passed. */
+  readonly passed: number;
+  /** The names of the tests that failed, and of those that were skipped. */
+  readonly failed: readonly string[];
+  readonly skipped: readonly string[];
+}
+
+/** The result of something that failed without running a test. */
+export function failure(name: string, reason: string): Result {
+  return { name, durationMs: 0, passed: 0, failed: [reason], skipped: [] };
+}
+
+export function hasFailed(results: readonly Result[]): boolean {
+  return results.some(({ failed }) => failed.length > 0);
+}
+
+/** Lists the slowest results and everything that failed or was skipped, and ends with the line that CI reads. */
+export function summary(results: readonly Result[], slowest: number): string {
+  const rows = results
+    .toSorted((a, b) => b.durationMs - a.durationMs)
+    .slice(0, slowest)
+    .map(({ name, durationMs }) => `${(durationMs / 1000).toFixed(1).padStart(7)}  ${name}`);
+  const failed = results.flatMap((result) => result.failed.map((test) => `failed in ${result.name}: ${test}`));
+  const skipped = results.flatMap((result) => result.skipped.map((test) => `skipped in ${result.name}: ${test}`));
+  const passed = results.reduce((sum, result) => sum + result.passed, 0);
+  return [
+    `seconds  the slowest ${rows.length} of ${results.length}`,
+    ...rows,
+    '',
+    ...skipped,
+    ...failed,
+    `${passed} passed, ${failed.length} failed, ${skipped.length} skipped`,
+  ].join('\n');
+}

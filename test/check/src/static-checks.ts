@@ -1,0 +1,49 @@
+import { type Command, inBackground, run, say } from './command.ts';
+import { type ResultCache } from './result-cache.ts';
+import { type Result } from './results.ts';
+
+/** Checks the types, and makes the one build from which all processes under test start. */
+export function build(): Promise<Result> {
+  return step('types and build', ['tsc', '--build']);
+}
+
+/** Checks that the files which tools write are up to date. */
+export async function checkGenerated(): Promise<Result[]> {
+  return Promise.all([
+    step('lock file', ['node', 'tools/lockcheck.mjs']),
+    step('generated files', ['node', 'tools/generate.mjs', '--check']),
+    step('project references', ['nx', 'sync:check']),
+  ]);
+}
+
+/** Checks format and lint. It runs beside the tests, and leaves out what is unchanged unless `all` is set. */
+export async function checkStyle(cache: ResultCache, all: boolean): Promise<Result[]> {
+  const format = await step(
+    'format',
+    inBackground(['prettier', '--check', '--log-level=warn', ...(all ? [] : ['--cache']), '.']),
+  );
+  const unchanged = all ? [] : cache.packages.filter((folder) => cache.get(folder) !== undefined);
+  const lint = await step(
+    'lint',
+    inBackground([
+      'oxlint',
+      '--no-error-on-unmatched-pattern',
+      ...unchanged.map((folder) => `--ignore-pattern=${folder}/`),
+    ]),
+  );
+  cache.record(cache.packages.filter((folder) => !unchanged.includes(folder)).map((name) => ({ ...lint, name })));
+  return [format, lint];
+}
+
+async function step(name: string, command: Command): Promise<Result> {
+  const began = performance.now();
+  const { ok } = await run(command);
+  say(`${ok ? 'PASS' : 'FAIL'} ${name}`);
+  return {
+    name,
+    durationMs: performance.now() - began,
+    passed: 0,
+    failed: ok ? [] : ['see its output above'],
+    skipped: [],
+  };
+}
