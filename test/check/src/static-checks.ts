@@ -4,7 +4,7 @@ import { type Result } from './results.ts';
 
 /** Checks the types, and makes the one build from which all processes under test start. */
 export function build(): Promise<Result> {
-  return step('types and build', ['tsc', '--build']);
+  return step('types and build', ['sh', '-c', 'tsc --build && node tools/bundle.mjs']);
 }
 
 /** Checks that the files which tools write are up to date. */

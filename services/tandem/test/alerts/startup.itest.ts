@@ -1,3 +1,5 @@
+import { existsSync, readFileSync } from 'node:fs';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { launchAlerts, runTandem, tempDir, type AlertsPeer } from '@tandem/testing';
 
@@ -43,12 +45,18 @@ test('P7: the help of the command line loads neither services nor drivers', asyn
   expect(exit.code).toBe(0);
   const loaded = loadedBy(output);
   expect(loaded).toContainEqual(expect.stringMatching(/\/dist\/program\.js/u));
-  const unwanted = /\/adapters\/|\/node_modules\/(?:undici|lmdb|protobufjs)\/|\/services\/\w+\/dist\/index\.js/u;
+  const unwanted =
+    /\/adapters\/|\/node_modules\/(?:undici|lmdb|protobufjs)\/|\/services\/\w+\/dist\/(?:index|ingest|dedup|forward|rollup|alerts)\.js/u;
   expect(loaded.filter((line) => unwanted.test(line))).toEqual([]);
 });
 
+/** Lists the modules that were loaded. A file of the bundle stands for the sources in its map. */
 function loadedBy(output: string): readonly string[] {
-  return output.split('\n').filter((line) => line.startsWith('loads '));
+  return [...output.matchAll(/^loads (.*)$/gmu)].flatMap(([, url = '']) => {
+    if (!url.includes('/dist/bundle/') || !existsSync(new URL(`${url}.map`))) return [url];
+    const { sources } = JSON.parse(readFileSync(new URL(`${url}.map`), 'utf8')) as { sources: readonly string[] };
+    return sources.map((source) => new URL(source, url).href);
+  });
 }
 
 function dataUrl(code: string): string {
