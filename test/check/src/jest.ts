@@ -12,7 +12,7 @@ export const JEST: Command = [
   '--experimental-vm-modules',
   '--no-warnings=ExperimentalWarning',
   join(ROOT, 'node_modules/jest/bin/jest.js'),
-  '--testMatch=<rootDir>/{src,test}/**/*.{test,itest,e2e,chaos,timed}.ts',
+  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,timed}.ts',
 ];
 
 export interface JestOptions {
@@ -48,7 +48,9 @@ export async function runJest(files: readonly string[], options: JestOptions): P
     `--outputFile=${report}`,
     ...options.flags,
   ];
-  const { ok } = await run(options.background === true ? inBackground(command) : command, options.env);
+  // Node reads extra certificates at each of some hundred starts, and tests talk only to the loopback.
+  const env = { ...options.env, NODE_EXTRA_CA_CERTS: undefined };
+  const { ok } = await run(options.background === true ? inBackground(command) : command, env);
   const text = await readFile(report, 'utf8').catch(() => undefined);
   await folder.remove();
   if (text === undefined) return [failure('jest', 'it ended without a report')];

@@ -22,8 +22,8 @@ import { failure, hasFailed, type Result, summary } from './results.ts';
 import { build, checkGenerated, checkStyle } from './static-checks.ts';
 
 const CORES = availableParallelism();
-/** Files that start processes mostly wait. Memory sets the upper limit: a file may have three brokers. */
-const WAITING_WORKERS = Math.min(2 * CORES + 1, 8);
+/** Files that start processes wait about half of the time. Memory sets the upper limit: a file may have three brokers. */
+const WAITING_WORKERS = Math.min(2 * CORES, 8);
 
 // A daemon would outlive the run.
 process.env['NX_DAEMON'] = 'false';

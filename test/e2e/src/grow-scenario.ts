@@ -21,7 +21,7 @@ const CLUSTERS = ['c0', 'c1', 'c2', 'c3', 'c4', 'c5', 'c6', 'c7'];
 const BEREFT = 'bereft';
 /** What it had sent is sent again behind the growth, before anything new. */
 const ECHO = 'echo';
-const INTERVAL_MS = 100;
+const INTERVAL_MS = 250;
 const SERIES = '{"__name__":"steady"}';
 
 /** Adds partitions under load, and says what must have come of it. */

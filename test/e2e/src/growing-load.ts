@@ -75,7 +75,7 @@ export class SteadySender {
   }
 
   async #deliver(body: Uint8Array): Promise<void> {
-    while (!this.#isAbandoned) {
+    for (let backoffMs = 50; !this.#isAbandoned; backoffMs = Math.min(2 * backoffMs, 800)) {
       const status = await post(this.#options.url, body).then(
         (answer) => answer.status,
         () => 0,
@@ -83,7 +83,7 @@ export class SteadySender {
       if (status === 204) return;
       if (status !== 0 && status < 500) throw new Error(`refused for good: ${status}`);
       this.refusals++;
-      await delay(50);
+      await delay(backoffMs);
     }
   }
 }

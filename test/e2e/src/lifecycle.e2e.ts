@@ -53,7 +53,7 @@ describe('a target that hangs', () => {
     const { port } = target.address() as AddressInfo;
     tandem = await launchTandem({
       command: 'up',
-      config: `forward: { targets: [{ name: hanging, url: "http://127.0.0.1:${port}", timeout: 1h }] }`,
+      config: `forward: { targets: [{ name: hanging, url: "http://127.0.0.1:${port}", timeout: 5m }] }`,
     });
   });
   afterAll(async () => {

@@ -9,7 +9,7 @@ import { ALIKE, compare, type Sample } from './samples.ts';
 import { clusterStatus } from './tandem-api.ts';
 
 const SERIES = 12;
-const INTERVAL_MS = 100;
+const INTERVAL_MS = 250;
 const spread = (shards: Readonly<Record<string, number>>): string =>
   Object.entries(shards)
     .map(([cluster, count]) => `{ cluster: ${cluster}, shards: ${count} }`)

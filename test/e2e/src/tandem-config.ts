@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { type Kafka, type RedisEndpoint, type TempDir, uniquePrefix } from '@tandem/testing';
 
 /**
- * The section `stream` for Kafka, with names of its own: the brokers may be shared.
+ * The section `stream` for Kafka, with names of its own: the brokers may be shared. `topics grow` waits out the
+ * request timeout, so that is short.
  *
  * @param more another key of the section
  */
@@ -13,7 +14,7 @@ export function kafkaConfig({ brokers }: Pick<Kafka, 'brokers'>, more = ''): str
 stream:
   driver: kafka
   partitions: 4
-  kafka: { brokers: ${JSON.stringify(brokers)}, topic_prefix: ${uniquePrefix('e2e')} }
+  kafka: { brokers: ${JSON.stringify(brokers)}, topic_prefix: ${uniquePrefix('e2e')}, request_timeout: 5s }
   ${more}
 `;
 }
