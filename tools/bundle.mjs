@@ -1,6 +1,6 @@
 // Joins what tsc has built, and its dependencies, into a few files. Node spends more than half of Tandem's start on
 // finding and linking some hundred modules. Whatever a command imports lazily stays a file of its own.
-import { rm } from 'node:fs/promises';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'rolldown';
 import { ROOT } from './run.mjs';
@@ -19,8 +19,8 @@ const keepModuleUrls = {
   },
 };
 
-await rm(dir, { recursive: true, force: true });
-await build({
+const { output } = await build({
+  write: false,
   cwd: ROOT,
   input: 'services/tandem/dist/main.js',
   platform: 'node',
@@ -30,3 +30,12 @@ await build({
   plugins: [keepModuleUrls],
   output: { dir, keepNames: true, sourcemap: true, sourcemapExcludeSources: true },
 });
+
+// A running Tandem may import one of these files at any time, so those that are unchanged stay untouched.
+const files = new Map(output.map(({ fileName, code, source }) => [fileName, code ?? source]));
+mkdirSync(dir, { recursive: true });
+for (const [name, text] of files) {
+  const path = join(dir, name);
+  if (!existsSync(path) || readFileSync(path, 'utf8') !== text) writeFileSync(path, text);
+}
+for (const name of readdirSync(dir)) if (!files.has(name)) rmSync(join(dir, name));

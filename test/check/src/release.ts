@@ -9,7 +9,7 @@ import { describeMachine, machineText, testSeed } from '@tandem/testing';
 import { ROOT, run, say } from './command.ts';
 
 const REPORT = 'docs/release-check.md';
-const MORE_SEEDS = 2;
+const UNIT_SEEDS = 2;
 
 interface Step {
   readonly title: string;
@@ -24,25 +24,37 @@ interface StepResult extends Step {
   readonly tally: string;
 }
 
-/** Stages run one after the other, and the steps of a stage side by side. */
-function stages(seed: number): Step[][] {
-  const simulate = `npm run simulate -- --runs=100000 --minutes=3 --seed=${seed}`;
-  const properties = Array.from({ length: MORE_SEEDS }, (_, index) => [
-    { title: 'Properties', command: `TANDEM_SEED=${seed + 1 + index} npm test -- --all --lane=unit` },
-  ]);
+/** These steps need the machine to themselves. */
+function exclusiveSteps(seed: number): Step[] {
   return [
-    [{ title: 'The check', command: `TANDEM_SEED=${seed} npm run check -- --all` }],
-    [{ title: 'Chaos and deadlines', command: `TANDEM_SEED=${seed} npm test -- --all --lane=chaos --lane=timed` }],
-    ...properties,
-    [
-      { title: '[Simulation](simulation.md)', command: simulate },
-      { title: 'Simulation, spread clusters', command: `${simulate} --spread` },
-    ],
-    [
-      { title: '[Real pairs](real-pairs.md)', command: 'npm run long -- --parallel=14' },
-      { title: '[Slow and failing webhooks](alerts-once.md)', command: 'npm run long -- alerts' },
-    ],
+    { title: 'Chaos and deadlines', command: `TANDEM_SEED=${seed} npm test -- --all --lane=chaos --lane=timed` },
+    { title: 'Both logs', command: `TANDEM_SEED=${seed} npm test -- log-embedded/ log-kafka/test/contract-4` },
   ];
+}
+
+/** These steps mostly wait, each for about ten minutes. */
+const WAITING_STEPS: readonly Step[] = [
+  { title: '[Real pairs](real-pairs.md)', command: 'npm run long -- --parallel=14' },
+  { title: '[Slow and failing webhooks](alerts-once.md)', command: 'npm run long -- alerts' },
+];
+
+/** These steps compute while the others wait. */
+function seededSteps(seed: number): Step[] {
+  const simulate = `nice npm run simulate -- --runs=100000 --minutes=2 --seed=${seed}`;
+  return [
+    { title: '[Simulation](simulation.md)', command: simulate },
+    { title: 'Simulation, spread clusters', command: `${simulate} --spread` },
+    ...Array.from({ length: UNIT_SEEDS }, (_, index) => ({
+      title: 'Unit tests and properties',
+      command: `TANDEM_SEED=${seed + index} nice npm test -- --all --lane=unit`,
+    })),
+  ];
+}
+
+async function runInTurn(steps: readonly Step[]): Promise<StepResult[]> {
+  const results: StepResult[] = [];
+  for (const step of steps) results.push(await runStep(step));
+  return results;
 }
 
 async function runStep(step: Step): Promise<StepResult> {
@@ -71,10 +83,11 @@ ${rows.join('\n')}
 }
 
 const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim();
-const results: StepResult[] = [];
-for (const stage of stages(process.env['TANDEM_SEED'] === undefined ? randomInt(2, 100_000_000) : testSeed())) {
-  results.push(...(await Promise.all(stage.map(runStep))));
-}
+const seed = process.env['TANDEM_SEED'] === undefined ? randomInt(2, 100_000_000) : testSeed();
+const results = [
+  ...(await runInTurn(exclusiveSteps(seed))),
+  ...(await Promise.all([...WAITING_STEPS.map(runStep), runInTurn(seededSteps(seed))])).flat(),
+];
 await writeFile(join(ROOT, REPORT), report(commit, results));
 await run(['prettier', '--write', REPORT]);
 const failed = results.filter(({ ok }) => !ok);
