@@ -9,6 +9,12 @@ import { guard, Invalid } from './invalid.ts';
 let shared: Machine | undefined;
 let lent: Uint8Array | undefined;
 let walking = false;
+/**
+ * A second kept machine walks while the first is in use, as over the parts of a request that is split. A new memory for
+ * each part would cost milliseconds of garbage collection.
+ */
+let spare: Machine | undefined;
+let spareWalking = false;
 
 /**
  * Inflates a block that {@link Machine.fits} for the time of a call. What the machine that is kept is in use for already
@@ -65,13 +71,16 @@ export function onMachine<T>(protocol: Protocol, data: Uint8Array, use: (placed:
   return guard(() => {
     const placed = place(protocol, data);
     const isShared = placed.machine === shared;
+    const isSpare = placed.machine === spare;
     if (isShared) walking = true;
+    if (isSpare) spareWalking = true;
     try {
       return use(placed);
     } catch (error) {
       throw placed.machine.problemOf(error);
     } finally {
       if (isShared) walking = false;
+      if (isSpare) spareWalking = false;
     }
   });
 }
@@ -80,15 +89,20 @@ function place(protocol: Protocol, data: Uint8Array): Placed {
   if (!walking && isLent(data) && shared?.hasRoom(protocol, data.length) === true) {
     return { machine: shared, inPlace: true };
   }
-  if (!walking && lent === undefined && data.length <= DATA) {
-    shared ??= new Machine();
-    shared.put(data);
-    if (shared.hasRoom(protocol, data.length)) return { machine: shared, inPlace: false };
+  const idle = data.length <= DATA ? idleMachine() : undefined;
+  if (idle !== undefined) {
+    idle.put(data);
+    if (idle.hasRoom(protocol, data.length)) return { machine: idle, inPlace: false };
   }
   const machine = new Machine(data.length);
   machine.put(data);
   machine.makeRoom(protocol, data.length);
   return { machine, inPlace: false };
+}
+
+function idleMachine(): Machine | undefined {
+  if (!walking && lent === undefined) return (shared ??= new Machine());
+  return spareWalking ? undefined : (spare ??= new Machine());
 }
 
 function isLent(data: Uint8Array): boolean {
