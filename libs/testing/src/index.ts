@@ -22,7 +22,7 @@ export { type Availability, availability, isMandatory, type Requirement } from '
 export { seenBy, smallFileSystem, withSmallFileSystem } from './launch/small-file-system.ts';
 export { TcpBalancer, type TcpBalancerOptions } from './launch/tcp-balancer.ts';
 export { tempDir, type TempDir } from './launch/temp-dir.ts';
-export { delay, settlesWithin, until, UntilError, type UntilOptions } from './launch/until.ts';
+export { delay, settlesWithin, until, UntilError, type UntilOptions, untilPasses } from './launch/until.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { Random, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';

@@ -27,6 +27,8 @@ import { metric, readiness } from './tandem-api.ts';
 import { type Answer, bodyOf, post, write } from './write-request.ts';
 
 const QUICK_TIMEOUT = '--stream.kafka.request-timeout=3s';
+/** The short session of other test brokers is for quick restarts; it can fence a broker on a busy machine. */
+const KAFKA_DEFAULTS = { 'broker.session.timeout.ms': '9000', 'broker.heartbeat.interval.ms': '2000' };
 const AWAY_MS = 60_000;
 const CLUSTER = 'shop';
 const PREFIX = 'away.';
@@ -46,7 +48,7 @@ describeWith('tandem ingest whose broker is away', () => {
   let replica: PrometheusPeer | undefined;
 
   beforeAll(async () => {
-    [broker, exporter] = await Promise.all([startKafka(), launchNodeExporter()]);
+    [broker, exporter] = await Promise.all([startKafka({ properties: KAFKA_DEFAULTS }), launchNodeExporter()]);
     const brokers = JSON.stringify(broker.brokers);
     const config = `
 stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_prefix: ${PREFIX} } }
@@ -64,7 +66,11 @@ stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_pref
   const newestLoggedMs = async (): Promise<number> =>
     1000 * (await metric(ingest.url, 'tandem_ingest_newest_sample_timestamp_seconds', { cluster: CLUSTER }));
   const untilLogged = (afterMs: number): Promise<unknown> =>
-    until(async () => (await newestLoggedMs()) > afterMs, { what: 'newer scrapes in the log' });
+    until(async () => (await newestLoggedMs()) > afterMs, {
+      what: 'newer scrapes in the log',
+      detail: () =>
+        [ingest.process.output.tail(), replica?.process.output.tail(), broker.output.slice(-4000)].join('\n'),
+    });
 
   const untilReady = (): Promise<unknown> =>
     until(async () => (await readiness(ingest.url)).status === 200, { what: 'ingest ready' });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect } from '@jest/globals';
-import { type PrometheusPeer, until } from '@tandem/testing';
+import { type PrometheusPeer, until, untilPasses } from '@tandem/testing';
 
 import { ALIKE, compare, countOf, type Samples, scrapeTimes, seamFaults, type Span, within } from './samples.ts';
 import { launchReplica, type PairOptions } from './replica-pair.ts';
@@ -146,13 +146,15 @@ async function expectOneCopy(life: PairLife): Promise<void> {
 
 async function expectEverySeries(life: PairLife): Promise<void> {
   const { store, recorder } = life.stage();
-  const stored = await storedSamples(store.url, life.scenario.cluster);
-  const span = { fromMs: life.completeMs, toMs: life.completeMs + WATCHED_MS };
-  const expected = within(await scrapedSamples(life.a.url), span);
-  expect([...stored.keys()]).toEqual(expect.arrayContaining([...expected.keys()]));
-  const scraped = [...stored.keys()].filter((series) => !/"__name__":"(up|scrape_\w+)"/.test(series));
-  const [, told] = [...stored].find(([series]) => series.includes('scrape_samples_scraped')) ?? [];
-  expect(scraped).toHaveLength(told?.at(-1)?.value ?? -1);
+  await untilPasses('every series in the store', async () => {
+    const stored = await storedSamples(store.url, life.scenario.cluster);
+    const span = { fromMs: life.completeMs, toMs: life.completeMs + WATCHED_MS };
+    const expected = within(await scrapedSamples(life.a.url), span);
+    expect([...stored.keys()]).toEqual(expect.arrayContaining([...expected.keys()]));
+    const scraped = [...stored.keys()].filter((series) => !/"__name__":"(up|scrape_\w+)"/.test(series));
+    const [, told] = [...stored].find(([series]) => series.includes('scrape_samples_scraped')) ?? [];
+    expect(scraped).toHaveLength(told?.at(-1)?.value ?? -1);
+  });
   expect(await storedLabels(store.url)).not.toContain('__replica__');
   expect(recorder.labels).not.toContain('__replica__');
   // Forward speaks 1.0, whatever came in.
@@ -224,8 +226,10 @@ async function expectOneCopyOf(life: PairLife, { replica, fromMs, toMs }: Expect
   const expected = within(await scrapedSamples(replica.url), { fromMs, toMs });
   expect(countOf(expected)).toBeGreaterThan(100);
   expect(compare(within(recorder.samples(cluster), { fromMs, toMs }), expected)).toEqual(ALIKE);
-  const stored = within(await storedSamples(store.url, cluster), { fromMs, toMs });
-  expect(compare(stored, expected, sameInVictoriaMetrics)).toEqual(ALIKE);
+  await untilPasses('one copy in the store', async () => {
+    const stored = within(await storedSamples(store.url, cluster), { fromMs, toMs });
+    expect(compare(stored, expected, sameInVictoriaMetrics)).toEqual(ALIKE);
+  });
 }
 
 /** No hole and no falling counter in either target, where the replica that scraped all the time has none. */
@@ -234,7 +238,9 @@ async function expectNoFaults(life: PairLife, steady: PrometheusPeer, span: Span
   const { cluster } = life.scenario;
   const bounds = { spacingMs: SPACING_MS, replicas: [within(await scrapedSamples(steady.url), span)] };
   expect(seamFaults(within(recorder.samples(cluster), span), bounds)).toEqual([]);
-  expect(seamFaults(within(await storedSamples(store.url, cluster), span), bounds)).toEqual([]);
+  await untilPasses('whole series in the store', async () => {
+    expect(seamFaults(within(await storedSamples(store.url, cluster), span), bounds)).toEqual([]);
+  });
 }
 
 /** Whatever arrived in a span is the replica's own; it may have more (what it had not sent when it was killed). */

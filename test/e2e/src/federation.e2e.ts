@@ -12,6 +12,7 @@ import {
   type TandemPeer,
   tempDir,
   until,
+  untilPasses,
   victoriaMetrics,
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
@@ -147,7 +148,9 @@ forward: { targets: [{ name: store, url: "${store.writeUrl}" }] }
       });
     }
     const expected = await recorded(single.url, span);
-    expect(differences(await recorded(store.url, span), expected, PRECISION.victoriaMetrics)).toEqual([]);
+    await untilPasses('all evaluations in the store', async () => {
+      expect(differences(await recorded(store.url, span), expected, PRECISION.victoriaMetrics)).toEqual([]);
+    });
     // Of evaluations that were recorded at once, as after the change, a scrape finds the newest.
     const scraped = await recorded(global, span);
     const found = new Map([...expected].filter(([place]) => scraped.has(place)));

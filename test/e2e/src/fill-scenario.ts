@@ -5,6 +5,7 @@ import {
   type PrometheusPeer,
   type TandemPeer,
   until,
+  untilPasses,
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
 
@@ -173,8 +174,10 @@ async function expectWhole(life: FillLife): Promise<void> {
   for (const cluster of [FILLED, FILLED_ANY]) {
     const bounds = { spacingMs: SPACING_MS, replicas: [within(ofTarget(ofB), life.span())] };
     expect(seamFaults(life.copy(cluster), bounds)).toEqual([]);
-    const stored = within(ofTarget(await storedSamples(store.url, cluster)), life.span());
-    expect(seamFaults(stored, bounds)).toEqual([]);
+    await untilPasses('whole series in the store', async () => {
+      const stored = within(ofTarget(await storedSamples(store.url, cluster)), life.span());
+      expect(seamFaults(stored, bounds)).toEqual([]);
+    });
     const { unexpected, otherValue, twice } = compare(life.copy(cluster), both(ofA, ofB));
     expect({ unexpected, otherValue, twice }).toEqual({ unexpected: [], otherValue: [], twice: [] });
     expect(markersOf(recorder, cluster)).toEqual([]);

@@ -3,7 +3,7 @@ import { runTandem, until } from '@tandem/testing';
 
 import { SteadySender } from './growing-load.ts';
 import { type Recorder } from './recorder.ts';
-import { ALIKE, compare, type Sample } from './samples.ts';
+import { ALIKE, compare, type Sample, type Samples } from './samples.ts';
 import { clusterStatus } from './tandem-api.ts';
 
 /** A pipeline whose topics get more partitions. */
@@ -38,6 +38,9 @@ export function describeGrowth(stage: () => GrowStage): void {
   const sent = (cluster: string, replica: string): readonly Sample[] =>
     senders.get(`${cluster} ${replica}`)?.sent ?? [];
   const arrived = (cluster: string): readonly Sample[] => stage().target.samples(cluster).get(SERIES) ?? [];
+  /** Everything that arrived, without the series that rules have recorded meanwhile. */
+  const unrecorded = (cluster: string): Samples =>
+    new Map([...stage().target.samples(cluster)].filter(([series]) => !series.includes('"steady:')));
   const elected = async (cluster: string): Promise<string | undefined> => {
     const status = await clusterStatus(stage().dedupUrl, cluster);
     return status?.elected === undefined ? undefined : `${status.elected.replica} ${status.epoch}`;
@@ -72,7 +75,7 @@ export function describeGrowth(stage: () => GrowStage): void {
         what: `the last sample of ${cluster}`,
       });
       expect(await elected(cluster)).toBe('a 1');
-      expect(compare(stage().target.samples(cluster), new Map([[SERIES, sent(cluster, 'a')]]))).toEqual(ALIKE);
+      expect(compare(unrecorded(cluster), new Map([[SERIES, sent(cluster, 'a')]]))).toEqual(ALIKE);
     }
     expect([...senders.values()].some(({ refusals }) => refusals > 0)).toBe(true);
     expect(stage().target.disorder).toEqual([]);

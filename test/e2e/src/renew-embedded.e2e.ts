@@ -15,7 +15,7 @@ describe('clusters that get other shards, in tandem up on the embedded log', () 
       command: 'up',
       config: `
 stream: { partitions: 4, spread: [${SPREAD_BEFORE}] }
-dedup: { failover_timeout: 8s, update_timeout: 1s, update_timeout_jitter: 0s }
+dedup: { failover_timeout: 16s, update_timeout: 1s, update_timeout_jitter: 0s }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `,
     });

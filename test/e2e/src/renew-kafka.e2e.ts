@@ -19,7 +19,7 @@ describeWith('clusters that get other shards, in ingest, dedup and forward on Ka
     broker = await acquireKafka();
     await target.start();
     const config = `${kafkaConfig(broker, `spread: [${SPREAD_BEFORE}]`)}
-dedup: { failover_timeout: 8s, update_timeout: 1s, update_timeout_jitter: 0s }
+dedup: { failover_timeout: 16s, update_timeout: 1s, update_timeout_jitter: 0s }
 forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
 `;
     configFile = await writeConfig(folder, config);

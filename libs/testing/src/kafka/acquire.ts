@@ -17,7 +17,6 @@ const CONTAINER_PORT = 9092;
 /** Nobody kills this broker, and it collects many topics: a late heartbeat must not fence it, and it tidies up rarely. */
 const STEADY = {
   'broker.session.timeout.ms': '60000',
-  'broker.heartbeat.interval.ms': '500',
   'log.retention.check.interval.ms': '60000',
 };
 

@@ -58,7 +58,8 @@ function baseProperties({ nodeId, dataPath, controllerPort }: BrokerLayout): Rec
     'transaction.state.log.num.partitions': '4',
     // A killed broker may register again only when its session is over: 9 s by default.
     'broker.session.timeout.ms': '4000',
-    'broker.heartbeat.interval.ms': '200',
+    // A shorter interval makes heartbeats time out on a busy machine, and the broker is fenced.
+    'broker.heartbeat.interval.ms': '1000',
     'group.initial.rebalance.delay.ms': '0',
     'group.min.session.timeout.ms': '1000',
     'log.retention.check.interval.ms': '1000',

@@ -52,6 +52,11 @@ export async function until<T>(condition: () => T | Promise<T>, options: UntilOp
   }
 }
 
+/** Repeats assertions until they hold. Use it on a store that shows what it was sent bit by bit, and in any order. */
+export async function untilPasses(what: string, assertions: () => Promise<void>): Promise<void> {
+  await until(() => assertions().then(() => true), { what, intervalMs: 500 });
+}
+
 /**
  * Whether work settles before a timer of this process fires. Timers fire in order however busy the machine is, so this
  * shows that a timeout of the same process holds, without reading the clock.
