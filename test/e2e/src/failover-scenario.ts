@@ -6,7 +6,7 @@ import { launchReplica, type PairOptions } from './replica-pair.ts';
 import { scrapedSamples, storedLabels, storedSamples } from './query.ts';
 import { describePhases } from './side-by-side.ts';
 import { FAILOVER_TIMEOUT_MS, type Stage, untilDelivered } from './stage.ts';
-import { clusterStatus, metric } from './tandem-api.ts';
+import { clusterStatus, dedupStatus, metric } from './tandem-api.ts';
 
 /** How long each phase is watched, ms of sample time. */
 const WATCHED_MS = 3000;
@@ -124,6 +124,14 @@ class PairLife {
     await until(async () => (await this.status())?.elected?.replica === name, { what: `replica ${name} elected` });
   }
 
+  async untilShardsFollow(name: string): Promise<void> {
+    const follow = async (): Promise<boolean> => {
+      const { shards } = await dedupStatus(this.stage().dedup.url);
+      return shards.every(({ cluster, elected }) => cluster !== this.scenario.cluster || elected === name);
+    };
+    await until(follow, { what: `all shards to follow replica ${name}` });
+  }
+
   async untilHeard(name: string, afterMs: number): Promise<void> {
     const isHeard = async (): Promise<boolean | undefined> =>
       (await this.status())?.replicas.some(({ replica, lastRecordMs }) => replica === name && lastRecordMs > afterMs);
@@ -211,6 +219,8 @@ async function pauseElected(life: PairLife): Promise<void> {
   life.b.process.pause();
   await life.untilElected('a');
   const electedMs = (await life.status())?.elected?.sinceMs ?? 0;
+  // A spread cluster is not filled if the silent replica returns before its shards have learnt of the election.
+  await life.untilShardsFollow('a');
   life.b.process.resume();
   await life.untilHeard('b', electedMs);
   const toMs = Date.now() + WATCHED_MS;
