@@ -235,8 +235,8 @@ async function expectOneCopyOf(life: PairLife, { replica, fromMs, toMs }: Expect
   const { cluster } = life.scenario;
   const expected = within(await scrapedSamples(replica.url), { fromMs, toMs });
   expect(countOf(expected)).toBeGreaterThan(100);
-  expect(compare(within(recorder.samples(cluster), { fromMs, toMs }), expected)).toEqual(ALIKE);
-  await untilPasses('one copy in the store', async () => {
+  await untilPasses('one copy in both targets', async () => {
+    expect(compare(within(recorder.samples(cluster), { fromMs, toMs }), expected)).toEqual(ALIKE);
     const stored = within(await storedSamples(store.url, cluster), { fromMs, toMs });
     expect(compare(stored, expected, sameInVictoriaMetrics)).toEqual(ALIKE);
   });

@@ -95,8 +95,8 @@ export function scrapeTimes(samples: Samples): readonly number[] {
   return (found?.[1] ?? []).map(({ timestampMs }) => timestampMs).toSorted((a, b) => a - b);
 }
 
-/** A series that lags further behind the others than this has ended, ms. */
-const ENDED_MS = 5000;
+/** A series that lags further behind the others than this has ended, ms. A shard can lag by a whole failover. */
+const ENDED_MS = 30_000;
 
 /** Up to where everything has come, whatever partitions the series came through: the least newest time of those that go on. */
 export function completeUntil(samples: Samples): number {

@@ -9,11 +9,11 @@ const samples = (...values: readonly (readonly [timestampMs: number, value: numb
 test('a copy is complete up to where the series that goes on and has come least far has come', () => {
   const series = (...timesMs: readonly number[]) => timesMs.map((timestampMs) => ({ timestampMs, value: 1 }));
   const copy = new Map([
-    ['a', series(1000, 20_000)],
-    ['b', series(19_000, 2000)],
+    ['a', series(1000, 60_000)],
+    ['b', series(49_000, 2000)],
     ['ended', series(3000)],
   ]);
-  expect(completeUntil(copy)).toBe(19_000);
+  expect(completeUntil(copy)).toBe(49_000);
   expect(completeUntil(new Map())).toBe(0);
 });
 
