@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import {
   launchPrometheus,
   launchTandem,
-  prometheus,
+  prometheus3,
   runTandem,
   tempDir,
   until,
@@ -18,7 +18,8 @@ import { hashSync } from 'bcryptjs';
 const PASSWORD = `Basic ${Buffer.from('alice:opensesame').toString('base64')}`;
 const TOKEN = 'Bearer token-of-team2';
 
-const describeWithPrometheus = await requires(prometheus);
+// The Prometheus of the distribution does not send the `headers` of a remote write.
+const describeWithPrometheus = await requires(prometheus3);
 
 /** Sends what it says of itself to four places at one address: as two tenants, as nobody, and as one tenant that calls itself the other. */
 function sender(url: string, tokenFile: string): (port: number) => string {
