@@ -103,7 +103,8 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
   });
 
   test('a webhook that fails is tried again by one at a time until it is well', async () => {
-    const endMs = Date.now() + 2 * INTERVAL_MS;
+    // It recovers between two ticks: a success at the very deadline of a flush is rightly sent again.
+    const endMs = Date.now() + 2.5 * INTERVAL_MS;
     behave('Failing', () => delay(SLOW_ANSWER_MS).then(() => (Date.now() < endMs ? 500 : 200)));
     await postAlert(fleet.of('c'), 'Failing');
     await until(() => answered(webhook.about('Failing'), 200).length > 0, { what: 'success' });

@@ -182,7 +182,8 @@ async function killElected(life: PairLife): Promise<void> {
   const toMs = electedMs + WATCHED_MS;
   await untilDelivered(life.stage(), cluster, toMs);
   const ofB = new Set(scrapeTimes(await scrapedSamples(life.b.url)));
-  const delivered = scrapeTimes(life.stage().recorder.samples(cluster));
+  // A scrape that was delivered after b had answered would look like one of a.
+  const delivered = scrapeTimes(life.stage().recorder.samples(cluster)).filter((time) => time <= toMs);
   life.firstOfBMs = Math.min(...delivered.filter((time) => ofB.has(time)));
   life.lastOfAMs = Math.max(...delivered.filter((time) => !ofB.has(time)));
   await expectOneCopyOf(life, { replica: life.b, fromMs: life.firstOfBMs + SPACING_MS, toMs });
