@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
 
 const SOURCE = 'proto/avro';
-const TARGET = 'libs/codec/records/src/generated';
+const TARGET = 'libs/records/src/generated';
 const PRIMITIVES = {
   null: 'null',
   boolean: 'boolean',

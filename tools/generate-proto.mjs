@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 
 const SOURCE = 'proto';
-const TARGET = 'libs/codec/remote-write/test/generated';
+const TARGET = 'libs/remote-write/test/generated';
 /** Module by proto file; each has a root of its own, or the messages of one would be looked up in the other. */
 const MODULES = { remote_write_v1: 'remote-write-v1', remote_write_v2: 'remote-write-v2' };
 const OPTIONS = ['--no-create', '--no-verify', '--no-delimited', '--no-service', '--no-typeurl', '--force-number'];

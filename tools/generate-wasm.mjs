@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-const SOURCES = 'libs/codec/remote-write/src';
+const SOURCES = 'libs/remote-write/src';
 
 /** What is made, of which files, and how. */
 const MODULES = [

@@ -1,7 +1,6 @@
 // For any process: nothing exported here may import @jest/globals. What needs Jest (contract suites, `requires`) is
 // exported by ./suites.ts, as @tandem/testing/suites.
 export { VirtualClock } from './clock.ts';
-export { MemoryLeaseServer, MemoryLeaseStore, type MemoryLeaseOptions } from './fakes/memory-lease-store.ts';
 export { acquireBinary, findBinary, program, type Program } from './launch/binary.ts';
 export { type Certificates, createCertificates, type KeyPair } from './launch/certificates.ts';
 export { containerEngineAnswers } from './launch/container-engine.ts';
@@ -22,8 +21,17 @@ export { type Availability, availability, isMandatory, type Requirement } from '
 export { seenBy, smallFileSystem, withSmallFileSystem } from './launch/small-file-system.ts';
 export { TcpBalancer, type TcpBalancerOptions } from './launch/tcp-balancer.ts';
 export { tempDir, type TempDir } from './launch/temp-dir.ts';
-export { delay, settlesWithin, until, UntilError, type UntilOptions, untilPasses } from './launch/until.ts';
+export {
+  delay,
+  PATIENCE_MS,
+  settlesWithin,
+  until,
+  UntilError,
+  type UntilOptions,
+  untilPasses,
+} from './launch/until.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
+export { ROOT } from './runner/command.ts';
 export { Random, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
 export { withKafkaAdmin } from './kafka/admin.ts';
@@ -90,5 +98,3 @@ export {
   type TandemPeer,
   withoutOurs,
 } from './tandem/launch-tandem.ts';
-export { MemoryLog } from './fakes/memory-log.ts';
-export { MemoryLogStorage } from './fakes/memory-log-storage.ts';

@@ -6,11 +6,11 @@ import {
   type NotificationEntry,
   type Silence,
   type Suppression,
-} from '@tandem/alerting';
-import { type AlertmanagerConfig } from '@tandem/alertmanager-config';
-import { type Component } from '@tandem/lifecycle';
-import { type Log } from '@tandem/stream';
-import { type Logger, type Metrics } from '@tandem/telemetry';
+} from '@tandem/alertmanager';
+import { type AlertmanagerConfig } from '@tandem/alertmanager/config';
+import { type Component } from '@tandem/runtime/lifecycle';
+import { type Log } from '@tandem/log';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { type ApiBackend } from './api/backend.ts';
 import { type AlertsClock } from './clock.ts';

@@ -1,6 +1,6 @@
-import { SilenceTable, type NotificationTarget } from '@tandem/alerting';
-import { describeError } from '@tandem/errors';
-import { type LogRecord } from '@tandem/stream';
+import { SilenceTable, type NotificationTarget } from '@tandem/alertmanager';
+import { describeError } from '@tandem/runtime/errors';
+import { type LogRecord } from '@tandem/log';
 
 import { type AlertsLog, type AlertsOptions, type AlertsTiming } from './alerts-options.ts';
 import { type PipelineContext } from './dispatch/pipeline.ts';

@@ -1,5 +1,5 @@
-import { type DroppedBeside } from '@tandem/alerting';
-import { describeError } from '@tandem/errors';
+import { type DroppedBeside } from '@tandem/alertmanager';
+import { describeError } from '@tandem/runtime/errors';
 
 import { type AlertsConfig, type AlertsOptions, type AlertsService } from './alerts-options.ts';
 import { createParts, pipelineContext, timingOf, type AlertsParts } from './alerts-parts.ts';

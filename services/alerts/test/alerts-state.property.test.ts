@@ -6,8 +6,8 @@ import {
   Inhibitor,
   takeAlert,
   type PostedAlert,
-} from '@tandem/alerting';
-import { type LogRecord } from '@tandem/stream';
+} from '@tandem/alertmanager';
+import { type LogRecord } from '@tandem/log';
 import fc from 'fast-check';
 
 import { AlertCodec } from '../src/log/alert-codec.ts';

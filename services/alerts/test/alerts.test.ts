@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Group } from '@tandem/alerting';
-import { MemoryLog } from '@tandem/testing';
+import { type Group } from '@tandem/alertmanager';
+import { MemoryLog } from '@tandem/log/memory';
 
 import { CONFIG, SENT, START_MS, WholeWorld, type Process } from './whole-world.ts';
 

@@ -7,7 +7,7 @@ import {
   type RecordAppender,
   type RecordBatch,
   type RecordReader,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { type VirtualTime } from './virtual-time.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { type TargetState } from '@tandem/alerting';
+import { type TargetState } from '@tandem/alertmanager';
 
 import { measuredNotificationLog, type NotificationLog } from '../src/index.ts';
 import { quietMetrics } from './decisions/fixtures.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { notificationKey, type NotificationEntry, type NotificationTarget } from '@tandem/alerting';
+import { notificationKey, type NotificationEntry, type NotificationTarget } from '@tandem/alertmanager';
 import { alertsKey } from '@tandem/records';
-import { LogError, type OutgoingRecord, type Position } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { LogError, type OutgoingRecord, type Position } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { NotificationTopic } from '../src/log/notification-topic.ts';
 import { START_MS } from './stage.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
-import { notificationKey, type NotificationEntry } from '@tandem/alerting';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { notificationKey, type NotificationEntry } from '@tandem/alertmanager';
 
 import { NotificationTopic } from '../src/log/notification-topic.ts';
 import { ConductedLog } from './conducted-log.ts';

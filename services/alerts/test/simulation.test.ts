@@ -1,5 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import { alertHash, decideNotification, type Alert, type Notification, type NotificationEntry } from '@tandem/alerting';
+import {
+  alertHash,
+  decideNotification,
+  type Alert,
+  type Notification,
+  type NotificationEntry,
+} from '@tandem/alertmanager';
 import fc from 'fast-check';
 
 import { FAILED, firing, SENT, Stage, START_MS, type Delivery, type Instance, type InstanceOptions } from './stage.ts';

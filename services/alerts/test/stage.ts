@@ -1,4 +1,4 @@
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
   buildRoutes,
   GroupTable,
@@ -12,7 +12,7 @@ import {
   type RouteSpec,
   type SendOutcome,
   type Suppression,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 import { Dispatcher, type TargetFlush, type TargetOutcome } from '../src/index.ts';
 import { NotificationTopic } from '../src/log/notification-topic.ts';

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from '@jest/globals';
-import { LogError, type PartitionBounds, type ReadRequest, type RecordBatch } from '@tandem/stream';
+import { LogError, type PartitionBounds, type ReadRequest, type RecordBatch } from '@tandem/log';
 
 import { TopicTail, type TopicTailOptions } from '../src/log/topic-tail.ts';
 

@@ -1,4 +1,4 @@
-import { alertHash, decideNotification, type Notification, type NotificationEntry } from '@tandem/alerting';
+import { alertHash, decideNotification, type Notification, type NotificationEntry } from '@tandem/alertmanager';
 
 import { endOfTrouble, type World } from './simulated-worlds.ts';
 import { START_MS, type Delivery, type WholeWorld } from './whole-world.ts';

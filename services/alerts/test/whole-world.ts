@@ -1,8 +1,8 @@
-import { type Alert, type Integration, type Notification, type Outcome, type SendOutcome } from '@tandem/alerting';
-import { readAlertmanagerConfig } from '@tandem/alertmanager-config';
-import { LogError } from '@tandem/stream';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { type Alert, type Integration, type Notification, type Outcome, type SendOutcome } from '@tandem/alertmanager';
+import { readAlertmanagerConfig } from '@tandem/alertmanager/config';
+import { LogError } from '@tandem/log';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import {
   createAlerts,

@@ -1,4 +1,4 @@
-import { TextCache } from '@tandem/stream';
+import { TextCache } from '@tandem/log';
 
 const latin1 = new TextDecoder('latin1');
 const keys = new TextCache();

@@ -1,7 +1,7 @@
-import { type Clock } from '@tandem/lifecycle';
+import { type Clock } from '@tandem/runtime/lifecycle';
 import { forgottenRecord, isSettings, reservedCluster, senderRecord, shardRecord } from '@tandem/records';
-import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { readCluster } from './cluster-records.ts';
 import { outlast } from './outlast.ts';

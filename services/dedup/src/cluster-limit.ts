@@ -1,5 +1,5 @@
-import { type Clock } from '@tandem/lifecycle';
-import { type Logger } from '@tandem/telemetry';
+import { type Clock } from '@tandem/runtime/lifecycle';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type ClusterName } from './cluster-records.ts';
 

@@ -1,6 +1,6 @@
-import { type ElectionTable, type JudgedRecord } from '@tandem/election';
+import { type ElectionTable, type JudgedRecord } from './election/election-table.ts';
 import { clusterId, reservationKey, tenantKey } from '@tandem/records';
-import { partitionOf, type RecordAppender } from '@tandem/stream';
+import { partitionOf, type RecordAppender } from '@tandem/log';
 import { type CensusOptions, ClusterCensus, type ElectedFrom } from './cluster-census.ts';
 
 /** The elections of a partition that this instance holds. */

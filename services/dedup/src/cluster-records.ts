@@ -1,13 +1,9 @@
-import {
-  type ClusterState,
-  type ElectedState,
-  type Election,
-  type LeaseClaim,
-  type ReplicaSight,
-  type SenderReport,
-} from '@tandem/election';
+import { type ClusterState, type ElectedState, type ReplicaSight } from './election/cluster-state.ts';
+import { type Election } from './election/decide.ts';
+import { type LeaseClaim } from '@tandem/leases';
+import { type SenderReport } from './election/sender-watch.ts';
 import { clusterId, clusterKey, clusterRecord, electionRecord, type Cluster } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type StoredFills } from './fill/cluster-fills.ts';
 import { fillsOf } from './fill/stored-fills.ts';

@@ -1,5 +1,5 @@
-import { checkElectionSettings } from '@tandem/election';
-import { duration, section, size, type ConfigOf } from '@tandem/config';
+import { checkElectionSettings } from './election/settings.ts';
+import { duration, section, size, type ConfigOf } from '@tandem/runtime/config';
 import { type SpreadCluster } from '@tandem/records';
 
 import { dedupedChoices, dedupedKeys } from './deduped-config.ts';

@@ -1,9 +1,9 @@
-import { type LeaseStore } from '@tandem/election';
-import { classify } from '@tandem/errors';
-import { type Clock, type Component } from '@tandem/lifecycle';
+import { type LeaseStore } from '@tandem/leases';
+import { classify } from '@tandem/runtime/errors';
+import { type Clock, type Component } from '@tandem/runtime/lifecycle';
 import { type SettingsScope } from '@tandem/records';
-import { type Claim, type Log, type Membership } from '@tandem/stream';
-import { throttleLogger, type Logger, type Metrics } from '@tandem/telemetry';
+import { type Claim, type Log, type Membership } from '@tandem/log';
+import { throttleLogger, type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { ClusterLimit } from './cluster-limit.ts';
 import { ClusterPlaces } from './cluster-places.ts';

@@ -1,5 +1,5 @@
-import { duration } from '@tandem/config';
-import { type WatermarkSettings } from '@tandem/election';
+import { duration } from '@tandem/runtime/config';
+import { type WatermarkSettings } from './election/watermark.ts';
 import { clusterId } from '@tandem/records';
 import { z } from 'zod';
 

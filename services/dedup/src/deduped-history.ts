@@ -1,7 +1,8 @@
-import { isFarAhead, Watermark, type WatermarkSettings } from '@tandem/election';
+import { isFarAhead } from './election/clock-ahead.ts';
+import { Watermark, type WatermarkSettings } from './election/watermark.ts';
 import { decodeDedupedHeaders, isWatermark, watermarkOf, type DedupedHeaders } from '@tandem/records';
 import { inflate, observe, throwIfNoMemory, type SeriesTracker } from '@tandem/remote-write';
-import { SeriesTable, type SampleList } from '@tandem/series';
+import { SeriesTable, type SampleList } from '@tandem/prometheus/series';
 import {
   firstRecordFrom,
   lastRecordBefore,
@@ -9,7 +10,7 @@ import {
   type OutgoingRecord,
   type PartitionSource,
   type RecordReader,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { keyText } from './bytes.ts';
 import { SeriesIndex } from './series-index.ts';

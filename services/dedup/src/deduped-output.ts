@@ -1,5 +1,5 @@
 import { encodeDedupedHeaders, encodeWatermark, type DedupedHeaders, type SamplesHeaders } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { keyText } from './bytes.ts';
 import { type Part } from './body.ts';

@@ -1,10 +1,6 @@
-import {
-  DEFAULT_ELECTION_SETTINGS,
-  EVALUATION_INTERVAL_MS,
-  type ElectionOverride,
-  type ElectionSettings,
-} from '@tandem/election';
-import { duration, durationOr } from '@tandem/config';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionOverride, type ElectionSettings } from './election/settings.ts';
+import { EVALUATION_INTERVAL_MS } from './election/replica-health.ts';
+import { duration, durationOr } from '@tandem/runtime/config';
 import { clusterId } from '@tandem/records';
 import { z } from 'zod';
 

@@ -1,6 +1,6 @@
-import { isFarAhead } from '@tandem/election';
+import { isFarAhead } from './election/clock-ahead.ts';
 import { type DedupedHeaders } from '@tandem/records';
-import { SampleSet } from '@tandem/series';
+import { SampleSet } from '@tandem/prometheus/series';
 import { type DedupedHistory, type HistoryRecord, type HistoryStretch } from './deduped-history.ts';
 
 /** A sample that the table of newest samples cannot tell from a repeat. */

@@ -1,5 +1,5 @@
 import { clusterKey, forgottenKey, forgottenRecord } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/stream';
+import { type OutgoingRecord } from '@tandem/log';
 
 import { type ClusterName } from './cluster-records.ts';
 import { type SettingsPlace } from './in-force/settings-records.ts';

@@ -1,6 +1,7 @@
-import { isElectable, type JudgedRecord } from '@tandem/election';
+import { isElectable } from './election/pair.ts';
+import { type JudgedRecord } from './election/election-table.ts';
 import { clusterId, type SamplesHeaders } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 /**
  * A record as elections look at it: what its headers say, and its size. `undefined`: it is of no pair.

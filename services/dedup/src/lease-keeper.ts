@@ -5,9 +5,9 @@ import {
   type LeaseOutcome,
   type LeaseRefusal,
   type LeaseStore,
-} from '@tandem/election';
-import { type Clock } from '@tandem/lifecycle';
-import { type Logger } from '@tandem/telemetry';
+} from '@tandem/leases';
+import { type Clock } from '@tandem/runtime/lifecycle';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type DedupMetrics } from './metrics.ts';
 

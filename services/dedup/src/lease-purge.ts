@@ -1,6 +1,6 @@
-import { type LeaseStore } from '@tandem/election';
-import { type Clock } from '@tandem/lifecycle';
-import { type Logger } from '@tandem/telemetry';
+import { type LeaseStore } from '@tandem/leases';
+import { type Clock } from '@tandem/runtime/lifecycle';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 /** What leases are removed with. */
 export interface LeasePurgeOptions {

@@ -1,6 +1,8 @@
-import { type ElectedState, type ElectionEffect, type ElectionTable } from '@tandem/election';
+import { type ElectedState } from './election/cluster-state.ts';
+import { type ElectionEffect } from './election/decide.ts';
+import { type ElectionTable } from './election/election-table.ts';
 import { clusterId } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { type ClusterName } from './cluster-records.ts';
 import { commandOutput, readCommand } from './operator-commands.ts';

@@ -1,14 +1,10 @@
-import {
-  type CommandOutcome,
-  type ElectedState,
-  type Election,
-  type SenderReport,
-  type SenderVerdict,
-  type SettingsOutcome,
-} from '@tandem/election';
+import { type CommandOutcome, type Election } from './election/decide.ts';
+import { type ElectedState } from './election/cluster-state.ts';
+import { type SenderReport, type SenderVerdict } from './election/sender-watch.ts';
+import { type SettingsOutcome } from './election/settings-succession.ts';
 import { type Command, type DedupedHeaders } from '@tandem/records';
-import { type LostRange } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { type LostRange } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type ClusterLimit } from './cluster-limit.ts';
 import { type ClusterName } from './cluster-records.ts';

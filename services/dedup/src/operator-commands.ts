@@ -1,6 +1,6 @@
-import { type CommandOutcome, type OperatorCommand } from '@tandem/election';
+import { type CommandOutcome, type OperatorCommand } from './election/decide.ts';
 import { clusterKey, commandRecord, type Command } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type SourcePosition } from './cluster-records.ts';
 

@@ -1,6 +1,7 @@
-import { isFarAhead, type SeamFindings } from '@tandem/election';
+import { isFarAhead } from './election/clock-ahead.ts';
+import { type SeamFindings } from './election/seam-table.ts';
 import { type ItemView, type SeriesTracker } from '@tandem/remote-write';
-import { type SampleList, type SampleOrder, type SeriesTable } from '@tandem/series';
+import { type SampleList, type SampleOrder, type SeriesTable } from '@tandem/prometheus/series';
 import { type DoubtfulSample } from './emitted-samples.ts';
 
 /** What becomes of a sample that is older than its series' last one, and was not let through before. */

@@ -1,12 +1,6 @@
-import {
-  type ClusterState,
-  type DropReason,
-  type ElectedState,
-  type ElectionEffect,
-  type ForgottenCluster,
-  type JudgedRecord,
-  type VacatedCluster,
-} from '@tandem/election';
+import { type ClusterState, type ElectedState } from './election/cluster-state.ts';
+import { type DropReason, type ElectionEffect } from './election/decide.ts';
+import { type ForgottenCluster, type JudgedRecord, type VacatedCluster } from './election/election-table.ts';
 import {
   barrierRecord,
   clusterKey,
@@ -16,7 +10,7 @@ import {
   senderRecord,
   type SamplesHeaders,
 } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { clusterOutput, electionOutput, leaseOf, type ClusterName } from './cluster-records.ts';
 import { writeWatermark } from './deduped-output.ts';

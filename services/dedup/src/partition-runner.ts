@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { type Clock } from '@tandem/lifecycle';
+import { type Clock } from '@tandem/runtime/lifecycle';
 import {
   lostBefore,
   type Claim,
@@ -9,7 +9,7 @@ import {
   type OutgoingRecord,
   type RecordBatch,
   type RecordReader,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { type ClusterLanes } from './seam/cluster-lanes.ts';
 import { type DedupSettings } from './settings.ts';

@@ -1,4 +1,7 @@
-import { type ElectionTable, type FillStep, type UnpairedSenders, type Watermark } from '@tandem/election';
+import { type ElectionTable } from './election/election-table.ts';
+import { type FillStep } from './election/fill/fill-plan.ts';
+import { type UnpairedSenders } from './election/unpaired-senders.ts';
+import { type Watermark } from './election/watermark.ts';
 
 import { type ClusterName } from './cluster-records.ts';
 import { type DedupedHistory } from './deduped-history.ts';

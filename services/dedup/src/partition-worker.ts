@@ -1,6 +1,6 @@
-import { type Clock } from '@tandem/lifecycle';
-import { LogError, type Claim, type RecordAppender, type RecordReader } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { type Clock } from '@tandem/runtime/lifecycle';
+import { LogError, type Claim, type RecordAppender, type RecordReader } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type ClusterLimit } from './cluster-limit.ts';
 import { type ClusterPlaces, type HeldElections } from './cluster-places.ts';

@@ -1,4 +1,4 @@
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 import { type ClusterPlaces } from './cluster-places.ts';
 
 import { type DedupObserver } from './observer.ts';

@@ -1,7 +1,7 @@
-import { type SeamFindings } from '@tandem/election';
+import { type SeamFindings } from './election/seam-table.ts';
 import { clusterId, type SamplesHeaders } from '@tandem/records';
 import { PlaceTracker } from '@tandem/remote-write';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { BodyReworker, type Rework, type Reworked, type Unreadable } from './body.ts';
 import { keyText } from './bytes.ts';

@@ -1,5 +1,5 @@
 import { decodeSamplesHeaders, rejectRecord } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { placeOf } from './ledger/place-of.ts';
 import { type ProcessorOptions } from './processor-options.ts';

@@ -1,4 +1,4 @@
-import { SeriesTable } from '@tandem/series';
+import { SeriesTable } from '@tandem/prometheus/series';
 
 /** A table is pruned when it has doubled since, and only from this size on. */
 const PRUNE_FROM = 20_000;

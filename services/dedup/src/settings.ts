@@ -1,6 +1,7 @@
-import { type ElectionOverride, type ElectionSettings, type WatermarkSettings } from '@tandem/election';
+import { type ElectionOverride, type ElectionSettings } from './election/settings.ts';
+import { type WatermarkSettings } from './election/watermark.ts';
 import { type SpreadCluster } from '@tandem/records';
-import { topicName } from '@tandem/stream';
+import { topicName } from '@tandem/log';
 
 import { type FillChoices } from './fill/fill-overrides.ts';
 import { type OutOfOrderSettings } from './out-of-order.ts';
@@ -35,7 +36,7 @@ export function dedupTopics(prefix: string): DedupTopics {
 
 /**
  * What decides what comes out. An instance does not simply go by its own: they are records of the log, and in force from
- * their place on (SPEC of @tandem/election, "Settings"). What is added here is to be added to `in-force/decision-settings.ts`.
+ * their place on (SPEC of @tandem/dedup/election, "Settings"). What is added here is to be added to `in-force/decision-settings.ts`.
  */
 export interface DecisionSettings extends FillChoices {
   readonly elections: ElectionSettings;

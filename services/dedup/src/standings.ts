@@ -1,4 +1,4 @@
-import { type ElectionTable } from '@tandem/election';
+import { type ElectionTable } from './election/election-table.ts';
 
 import { leaseOf, type ClusterName } from './cluster-records.ts';
 import { type LeaseHolder, type LeaseKeeper } from './lease-keeper.ts';

@@ -1,11 +1,6 @@
-import {
-  scoresOf,
-  type ClusterState,
-  type ElectedState,
-  type ReplicaScore,
-  type ReplicaSight,
-  type SenderReport,
-} from '@tandem/election';
+import { scoresOf, type ReplicaScore } from './election/score.ts';
+import { type ClusterState, type ElectedState, type ReplicaSight } from './election/cluster-state.ts';
+import { type SenderReport } from './election/sender-watch.ts';
 
 import { type ClusterName } from './cluster-records.ts';
 import { type PartitionState } from './partition-state.ts';

@@ -1,6 +1,8 @@
-import { ElectionTable, ScrapeSteps, type FillStep } from '@tandem/election';
+import { ElectionTable } from './election/election-table.ts';
+import { ScrapeSteps } from './election/scrape-steps.ts';
+import { type FillStep } from './election/fill/fill-plan.ts';
 import { clusterKey, decodeSamplesHeaders, shardId, shardKey } from '@tandem/records';
-import { type Claim, lastRecordBefore, type LogRecord, type RecordReader } from '@tandem/stream';
+import { type Claim, lastRecordBefore, type LogRecord, type RecordReader } from '@tandem/log';
 
 import { keyText } from './bytes.ts';
 import { type ClusterName, type StoredCluster } from './cluster-records.ts';

@@ -1,5 +1,5 @@
-import { type LeaseClaim } from '@tandem/election';
-import { type OutgoingRecord } from '@tandem/stream';
+import { type LeaseClaim } from '@tandem/leases';
+import { type OutgoingRecord } from '@tandem/log';
 
 import { keyText } from './bytes.ts';
 import { Tally } from './ledger/tally.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type LogFields, NO_LOGGER } from '@tandem/telemetry';
+import { type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { ClusterLimit } from '../src/cluster-limit.ts';
 

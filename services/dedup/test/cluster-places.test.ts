@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { SYSTEM_CLOCK } from '@tandem/lifecycle';
+import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
 import { clusterKey } from '@tandem/records';
-import { partitionOf, topicSettings } from '@tandem/stream';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLog, MemoryLogStorage, until } from '@tandem/testing';
+import { partitionOf, topicSettings } from '@tandem/log';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { until } from '@tandem/testing';
 import { createDedup } from '../src/dedup.ts';
 import { recordOf, SETTINGS, TOPICS } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';

@@ -4,7 +4,7 @@ import { emitted, instanceOf, recordOf, runToEnd, TOPICS, type Sent } from './pi
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type Fate } from './simulated-log.ts';
 
-/** Rows of the HA tracker's conformance table (libs/domain/election/SPEC.md) that need the whole service. */
+/** Rows of the HA tracker's conformance table (services/dedup/SPEC.md) that need the whole service. */
 
 const of = (replica: string, at: number, seconds = at): Sent => ({ at, replica, samples: [['x', seconds]] });
 

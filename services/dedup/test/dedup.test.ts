@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeDedupedHeaders, electionRecord, HEADER, rejectRecord } from '@tandem/records';
 import { compress, decompress, encode } from '@tandem/remote-write';
-import { createMetrics, type LogFields, type Logger, type Metrics, NO_LOGGER } from '@tandem/telemetry';
+import { createMetrics, type LogFields, type Logger, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { type DedupService, type DedupSettings } from '../src/index.ts';
 import {

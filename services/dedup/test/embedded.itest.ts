@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SYSTEM_CLOCK } from '@tandem/lifecycle';
-import { openEmbeddedLog } from '@tandem/log-embedded';
+import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
+import { openEmbeddedLog } from '@tandem/log/embedded';
 import { encodeSamplesHeaders, clusterKey, decodeDedupedHeaders, isWatermark } from '@tandem/records';
 import { compress, encode } from '@tandem/remote-write';
-import { partitionOf, topicSettings, type Log, type LogRecord, type OutgoingRecord } from '@tandem/stream';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLeaseServer, MemoryLeaseStore, tempDir, until, type TempDir } from '@tandem/testing';
+import { partitionOf, topicSettings, type Log, type LogRecord, type OutgoingRecord } from '@tandem/log';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLeaseServer, MemoryLeaseStore } from '@tandem/leases/memory';
+import { tempDir, until, type TempDir } from '@tandem/testing';
 
 import { createDedup, dedupTopics, type DedupService } from '../src/index.ts';
 import { samplesOf, SETTINGS, T0 } from './pipeline.ts';

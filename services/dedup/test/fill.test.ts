@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
 import { HEADER } from '@tandem/records';
-import { createMetrics } from '@tandem/telemetry';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { type DedupSettings } from '../src/index.ts';
 import { bodiesOf, instanceOf, recordOf as sentRecordOf, runToEnd, SETTINGS, T0, TOPICS } from './pipeline.ts';

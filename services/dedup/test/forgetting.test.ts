@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { clusterKey, electionRecord, forgottenRecord } from '@tandem/records';
-import { createMetrics, type Metrics } from '@tandem/telemetry';
+import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
 
 import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, TOPICS, type Sent } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Lease, type LeaseClaim } from '@tandem/election';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLeaseStore, VirtualClock } from '@tandem/testing';
+import { type Lease, type LeaseClaim } from '@tandem/leases';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLeaseStore } from '@tandem/leases/memory';
+import { VirtualClock } from '@tandem/testing';
 
 import { LeaseKeeper, type LeaseHolder } from '../src/lease-keeper.ts';
 import { DEDUP_METRICS } from '../src/metrics.ts';

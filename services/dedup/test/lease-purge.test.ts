@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { MemoryLeaseStore, VirtualClock } from '@tandem/testing';
-import { NO_LOGGER } from '@tandem/telemetry';
+import { MemoryLeaseStore } from '@tandem/leases/memory';
+import { VirtualClock } from '@tandem/testing';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { LeasePurge } from '../src/lease-purge.ts';
 import { waitFor } from './pipeline.ts';

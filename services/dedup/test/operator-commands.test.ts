@@ -8,7 +8,7 @@ import {
   isSettings,
   rejectRecord,
 } from '@tandem/records';
-import { createMetrics } from '@tandem/telemetry';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { emitted, instanceOf, isSettled, recordOf, runToEnd, T0, TOPICS, waitFor, type Sent } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeDedupedHeaders } from '@tandem/records';
-import { createMetrics } from '@tandem/telemetry';
+import { createMetrics } from '@tandem/runtime/telemetry';
 import fc from 'fast-check';
 
 import { type DedupSettings } from '../src/index.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { LogError } from '@tandem/stream';
-import { NO_LOGGER } from '@tandem/telemetry';
+import { LogError } from '@tandem/log';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { outlast } from '../src/outlast.ts';
 

@@ -1,4 +1,4 @@
-import { type LeaseStore } from '@tandem/election';
+import { type LeaseStore } from '@tandem/leases';
 import {
   clusterKey,
   decodeDedupedHeaders,
@@ -9,8 +9,8 @@ import {
   type BodyProtocol,
 } from '@tandem/records';
 import { compress, decode, decompress, encode } from '@tandem/remote-write';
-import { type LogRecord } from '@tandem/stream';
-import { createMetrics, NO_LOGGER, type Logger, type Metrics } from '@tandem/telemetry';
+import { type LogRecord } from '@tandem/log';
+import { createMetrics, NO_LOGGER, type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { createDedup, dedupTopics, type DedupService, type DedupSettings } from '../src/index.ts';
 import { CountingClock } from './counting-clock.ts';

@@ -1,6 +1,6 @@
 import { clusterKey, decodeDedupedHeaders, encodeSamplesHeaders } from '@tandem/records';
 import { compress, decode, decompress, encode, scan } from '@tandem/remote-write';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { T0 } from './pipeline.ts';
 import { type Appended } from './simulated-log.ts';

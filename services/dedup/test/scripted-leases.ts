@@ -1,4 +1,4 @@
-import { LeaseStoreError, type Lease, type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/election';
+import { LeaseStoreError, type Lease, type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/leases';
 
 /** A lease store that does as it is told: it grants everything, is away, or answers what a test says. */
 export class ScriptedLeases implements LeaseStore {

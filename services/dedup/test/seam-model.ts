@@ -1,4 +1,6 @@
-import { ElectionTable, EndGrid, SeamTable } from '@tandem/election';
+import { ElectionTable } from '../src/election/election-table.ts';
+import { EndGrid } from '../src/election/end-grid.ts';
+import { SeamTable } from '../src/election/seam-table.ts';
 import { clusterId } from '@tandem/records';
 
 import { SETTINGS, T0, valueOf, type Sent } from './pipeline.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { type ReadRequest, type RecordBatch } from '@tandem/stream';
-import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/telemetry';
+import { type ReadRequest, type RecordBatch } from '@tandem/log';
+import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { type TallyRow } from '../src/ledger/tally.ts';
 import { ledgerOf } from './ledger.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/telemetry';
+import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { instanceOf, recordOf, TOPICS, waitFor, type Sample, type Sent } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { SeriesTable } from '@tandem/series';
+import { SeriesTable } from '@tandem/prometheus/series';
 
 import { SeriesIndex } from '../src/series-index.ts';
 

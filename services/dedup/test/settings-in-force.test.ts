@@ -7,8 +7,8 @@ import {
   settingsRecord,
   type SettingsInForce,
 } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
-import { type LogFields, NO_LOGGER } from '@tandem/telemetry';
+import { type LogRecord } from '@tandem/log';
+import { type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { type DedupService, type DedupSettings } from '../src/index.ts';
 import { settingsDocument } from '../src/in-force/decision-settings.ts';

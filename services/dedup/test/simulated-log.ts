@@ -9,7 +9,7 @@ import {
   type Position,
   type ReadRequest,
   type RecordBatch,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 /** What an instance's next step on the log meets: nothing, its death, or its death after the commit took effect. */
 export type Fate = 'lives' | 'dies' | 'dies-after';

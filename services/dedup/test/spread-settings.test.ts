@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { clusterKey, isSettings, settingsKey, settingsRecord } from '@tandem/records';
-import { partitionOf } from '@tandem/stream';
+import { partitionOf } from '@tandem/log';
 
 import { type DedupSettings } from '../src/index.ts';
 import { T0, TOPICS } from './pipeline.ts';

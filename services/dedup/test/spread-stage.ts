@@ -12,8 +12,8 @@ import {
   type Election,
   type SampleSpan,
 } from '@tandem/records';
-import { partitionOf } from '@tandem/stream';
-import { createMetrics, type Metrics } from '@tandem/telemetry';
+import { partitionOf } from '@tandem/log';
+import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
 
 import { type DedupService, type DedupSettings } from '../src/index.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { type ElectionSettings } from '@tandem/election';
-import { createMetrics } from '@tandem/telemetry';
+import { type ElectionSettings } from '../src/election/settings.ts';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { bodiesOf, emitted, instanceOf, recordOf, runToEnd, SETTINGS, T0, TOPICS, type Sent } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';

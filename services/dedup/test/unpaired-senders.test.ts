@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { rejectRecord, senderRecord, tenantKey, type Sender } from '@tandem/records';
-import { createMetrics } from '@tandem/telemetry';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { emitted, instanceOf, isSettled, recordOf, T0, TOPICS, waitFor } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';

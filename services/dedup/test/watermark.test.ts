@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { createMetrics } from '@tandem/telemetry';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { bodiesOf, instanceOf, recordOf, runToEnd, T0, TOPICS, watermarksOf, type Sent } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';

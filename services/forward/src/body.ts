@@ -1,6 +1,6 @@
 import { decodeDedupedHeaders } from '@tandem/records';
 import { compress, decompress, throwIfNoMemory, toV1, type WantsMetadata } from '@tandem/remote-write';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 /** A record made ready for a target that speaks remote write 1.0. */
 export interface Body {

@@ -1,4 +1,4 @@
-import { duration, filePath, secret, secretKeys, secretUrl, section, type ConfigOf } from '@tandem/config';
+import { duration, filePath, secret, secretKeys, secretUrl, section, type ConfigOf } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 const target = z

@@ -1,4 +1,4 @@
-import { backoffMs, type WriteOutcome, type WriteRequest } from '@tandem/remote-write-client';
+import { backoffMs, type WriteOutcome, type WriteRequest } from '@tandem/remote-write/client';
 
 /** The way to a target. */
 export interface Sender {

@@ -1,6 +1,6 @@
-import { RemoteWriteClient } from '@tandem/remote-write-client';
-import { type ConsumerGroups, type RecordReader } from '@tandem/stream';
-import { type Logger, type Metrics } from '@tandem/telemetry';
+import { RemoteWriteClient } from '@tandem/remote-write/client';
+import { type ConsumerGroups, type RecordReader } from '@tandem/log';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from './metrics.ts';
 import { type ForwardSettings } from './settings.ts';

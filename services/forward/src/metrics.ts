@@ -1,4 +1,4 @@
-import { counter, gauge, histogram } from '@tandem/telemetry';
+import { counter, gauge, histogram } from '@tandem/runtime/telemetry';
 
 /** Metrics of forward. */
 export const FORWARD_METRICS = {

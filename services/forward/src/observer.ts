@@ -1,5 +1,5 @@
-import { type Instruments, type Logger } from '@tandem/telemetry';
-import { type LogRecord } from '@tandem/stream';
+import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
+import { type LogRecord } from '@tandem/log';
 
 import { type Body } from './body.ts';
 import { type FailedAttempt } from './delivery.ts';

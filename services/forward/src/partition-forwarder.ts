@@ -7,7 +7,7 @@ import {
   type OutgoingRecord,
   type RecordBatch,
   type RecordReader,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { bodyOf } from './body.ts';
 import { deliver, type DeliveryOptions } from './delivery.ts';

@@ -1,5 +1,5 @@
 import { rejectRecord } from '@tandem/records';
-import { type Claim, type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type Claim, type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 /** Why a target will not have a record. */
 export interface RejectReason {

@@ -1,4 +1,4 @@
-import { type RemoteWriteClientOptions } from '@tandem/remote-write-client';
+import { type RemoteWriteClientOptions } from '@tandem/remote-write/client';
 
 /** Where to forward to. */
 export interface Target {

@@ -1,6 +1,6 @@
-import { every, wait } from '@tandem/lifecycle';
-import { type Claim, type ConsumerGroups, type LostRange, type Membership, type RecordReader } from '@tandem/stream';
-import { type Instruments, type Logger } from '@tandem/telemetry';
+import { every, wait } from '@tandem/runtime/lifecycle';
+import { type Claim, type ConsumerGroups, type LostRange, type Membership, type RecordReader } from '@tandem/log';
+import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
 
 import { type Sender } from './delivery.ts';
 import { type FORWARD_METRICS } from './metrics.ts';

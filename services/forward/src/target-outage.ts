@@ -1,4 +1,4 @@
-import { type Logger } from '@tandem/telemetry';
+import { type Logger } from '@tandem/runtime/telemetry';
 import { type FailedAttempt } from './delivery.ts';
 
 /** Failures in a row after which a target is worth a warning, and again each time they have doubled. */

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { encodeDedupedHeaders, encodeWatermark, rejectRecord, type BodyProtocol } from '@tandem/records';
 import { compress, decode, decompress, encode } from '@tandem/remote-write';
-import { type WriteOutcome, type WriteRequest } from '@tandem/remote-write-client';
+import { type WriteOutcome, type WriteRequest } from '@tandem/remote-write/client';
 import {
   LogError,
   type Claim,
@@ -11,8 +11,8 @@ import {
   type OutgoingRecord,
   type ReadRequest,
   type RecordBatch,
-} from '@tandem/stream';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
+} from '@tandem/log';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from '../src/metrics.ts';
 import { PartitionObserver } from '../src/observer.ts';

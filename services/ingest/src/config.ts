@@ -1,4 +1,4 @@
-import { duration, filePath, section, size, type ConfigOf } from '@tandem/config';
+import { duration, filePath, section, size, type ConfigOf } from '@tandem/runtime/config';
 import { isTenant, TENANT_RULE } from '@tandem/records';
 import { z } from 'zod';
 

@@ -1,6 +1,6 @@
 import { type HaPair } from '@tandem/records';
 import { inflate, scan, type IdentityLabels, type Summary } from '@tandem/remote-write';
-import { type Logger } from '@tandem/telemetry';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type IncomingRequest } from './plan.ts';
 import { type IngestSettings } from './settings.ts';

@@ -1,7 +1,7 @@
-import { type Clock, type Component } from '@tandem/lifecycle';
+import { type Clock, type Component } from '@tandem/runtime/lifecycle';
 import { clusterKey, heartbeatRecord, type ShardsOf } from '@tandem/records';
-import { partitionOf, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/stream';
-import { type Instruments, type Logger } from '@tandem/telemetry';
+import { partitionOf, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
+import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
 
 import { type INGEST_METRICS } from './metrics.ts';
 import { type Beat } from './plan.ts';
@@ -29,7 +29,7 @@ export interface HeartbeatOptions {
  * Tells once a second, per replica of a spread cluster, what this instance has appended: their elections are decided from
  * that. Bounded: one tally a replica, and what is to be told again. Heartbeats that may not be in the log are told again as
  * they were, before others: where they are in it already, they are known as repeats, and count once (SPEC of
- * @tandem/election, E25). What a killed process did not tell is in the log, and nobody's silence is decided by it for longer
+ * @tandem/dedup/election, E25). What a killed process did not tell is in the log, and nobody's silence is decided by it for longer
  * than until the next one.
  */
 export class Heartbeats implements Component {

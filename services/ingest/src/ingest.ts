@@ -1,7 +1,7 @@
-import { type Clock, type Component } from '@tandem/lifecycle';
+import { type Clock, type Component } from '@tandem/runtime/lifecycle';
 import { spreadTable } from '@tandem/records';
-import { type Route } from '@tandem/server';
-import { throttleLogger, type Metrics } from '@tandem/telemetry';
+import { type Route } from '@tandem/runtime/server';
+import { throttleLogger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { Heartbeats } from './heartbeats.ts';
 import { INGEST_METRICS } from './metrics.ts';

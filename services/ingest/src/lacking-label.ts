@@ -1,5 +1,5 @@
 import { type Identity, type IdentityLabels } from '@tandem/remote-write';
-import { type Logger } from '@tandem/telemetry';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type IngestMetrics } from './metrics.ts';
 

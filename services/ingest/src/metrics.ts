@@ -1,4 +1,4 @@
-import { counter, gauge, histogram, type Instruments } from '@tandem/telemetry';
+import { counter, gauge, histogram, type Instruments } from '@tandem/runtime/telemetry';
 
 /** Metrics of ingest. */
 export const INGEST_METRICS = {

@@ -1,5 +1,5 @@
 import { decodeSamplesHeaders } from '@tandem/records';
-import { type Instruments } from '@tandem/telemetry';
+import { type Instruments } from '@tandem/runtime/telemetry';
 
 import { type INGEST_METRICS } from './metrics.ts';
 import { type Plan } from './plan.ts';

@@ -22,7 +22,7 @@ import {
   type Summary,
   type TenantLabels,
 } from '@tandem/remote-write';
-import { partitionOf, type OutgoingRecord } from '@tandem/stream';
+import { partitionOf, type OutgoingRecord } from '@tandem/log';
 
 import { limitsOf, tooManyEntries } from './limits.ts';
 import { scanAs } from './named-pair.ts';
@@ -243,7 +243,7 @@ function appendGroup(made: Made, request: IncomingRequest, group: Group, setting
 
 /**
  * The records of a spread cluster name all targets that their request reports down: the `up` of a target is in one shard, its
- * other series are in all of them (SPEC of @tandem/election, P11).
+ * other series are in all of them (SPEC of @tandem/dedup/election, P11).
  */
 function withAllReports(groups: readonly Group[]): readonly Group[] {
   const reports = new Map<string, Set<string>>();

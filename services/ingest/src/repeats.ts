@@ -8,7 +8,7 @@ const REMEMBERED = 64;
 
 /**
  * Tells requests that are sent again, because their answer was lost, from new ones: they say nothing new of a replica
- * (SPEC of @tandem/election, E25). Bounded: the replica remembered longest is forgotten first.
+ * (SPEC of @tandem/dedup/election, E25). Bounded: the replica remembered longest is forgotten first.
  */
 export class Repeats {
   readonly #maxReplicas: number;

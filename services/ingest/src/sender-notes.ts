@@ -1,6 +1,6 @@
 import { senderId, senderRecord, tenantKey } from '@tandem/records';
 import { type Identity } from '@tandem/remote-write';
-import { partitionOf, type OutgoingRecord } from '@tandem/stream';
+import { partitionOf, type OutgoingRecord } from '@tandem/log';
 
 import { lackingLabel } from './lacking-label.ts';
 import { type PlanSettings } from './settings.ts';

@@ -1,8 +1,8 @@
 import { spreadTable } from '@tandem/records';
 import { checkEncoding, protocolOf, WRITTEN_HEADERS, type Protocol, type Summary } from '@tandem/remote-write';
-import { type HttpRequest, type HttpResponse } from '@tandem/server';
-import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/stream';
-import { throttleLogger, type Logger } from '@tandem/telemetry';
+import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
+import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
+import { throttleLogger, type Logger } from '@tandem/runtime/telemetry';
 
 import { GeneralPairs } from './general-pairs.ts';
 import { type Heartbeats } from './heartbeats.ts';

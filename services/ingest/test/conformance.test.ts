@@ -4,7 +4,7 @@ import { decodeSamplesHeaders, type HaPair } from '@tandem/records';
 import { planRequest, type Plan } from '../src/plan.ts';
 import { body, SENDER, SETTINGS, T0, type SeriesSpec } from './requests.ts';
 
-/** Rows of the HA tracker's conformance table (libs/domain/election/SPEC.md) that are decided where requests come in. */
+/** Rows of the HA tracker's conformance table (services/dedup/SPEC.md) that are decided where requests come in. */
 
 function planned(specs: readonly SeriesSpec[], settings = SETTINGS): Plan {
   const result = planRequest({ protocol: 'v1', ...SENDER, body: body(specs), receivedAtMs: T0 }, settings);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type LogFields, NO_LOGGER } from '@tandem/telemetry';
+import { type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { GeneralPairs } from '../src/general-pairs.ts';
 import { planRequest } from '../src/plan.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Identity } from '@tandem/remote-write';
-import { createMetrics, type LogFields, NO_LOGGER } from '@tandem/telemetry';
+import { createMetrics, type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { lackingLabel, tellLackingLabel } from '../src/lacking-label.ts';
 import { INGEST_METRICS } from '../src/metrics.ts';

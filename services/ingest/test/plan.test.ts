@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 import { compress, decode, decompress, type Protocol } from '@tandem/remote-write';
-import { partitionOf, type OutgoingRecord } from '@tandem/stream';
+import { partitionOf, type OutgoingRecord } from '@tandem/log';
 
 import { planRequest, type Plan } from '../src/plan.ts';
 import { type Refusal } from '../src/refusal.ts';

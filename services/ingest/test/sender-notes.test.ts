@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { senderRecord, tenantKey } from '@tandem/records';
 import { type Identity } from '@tandem/remote-write';
-import { partitionOf } from '@tandem/stream';
+import { partitionOf } from '@tandem/log';
 
 import { SenderNotes } from '../src/sender-notes.ts';
 

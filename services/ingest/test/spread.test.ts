@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { decodeSamplesHeaders, heartbeatRecord, shardKey, spreadTable, type Heartbeat } from '@tandem/records';
 import { decode, decompress, type Protocol } from '@tandem/remote-write';
-import { fingerprintOf, shardOf } from '@tandem/series';
-import { type HttpRequest } from '@tandem/server';
-import { LogError, partitionOf, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/stream';
-import { createMetrics, NO_LOGGER, type Metrics } from '@tandem/telemetry';
+import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
+import { type HttpRequest } from '@tandem/runtime/server';
+import { LogError, partitionOf, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
+import { createMetrics, NO_LOGGER, type Metrics } from '@tandem/runtime/telemetry';
 import { VirtualClock } from '@tandem/testing';
 
 import { Heartbeats, HEARTBEAT_INTERVAL_MS, MAX_TALLIES } from '../src/heartbeats.ts';

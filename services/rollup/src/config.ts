@@ -1,4 +1,4 @@
-import { type ConfigOf, duration, filePath, section } from '@tandem/config';
+import { type ConfigOf, duration, filePath, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { federateSection } from './federate/config.ts';

@@ -1,4 +1,4 @@
-import { counter, gauge } from '@tandem/telemetry';
+import { counter, gauge } from '@tandem/runtime/telemetry';
 
 /** Metrics of roll-ups. `rule_group` is the file and the name of a group, as Prometheus labels its own metrics. */
 export const ROLLUP_METRICS = {

@@ -1,5 +1,5 @@
-import { type PlannedGroup } from '@tandem/rollup';
-import { type Instruments, type Logger } from '@tandem/telemetry';
+import { type PlannedGroup } from './engine/plan/plan-groups.ts';
+import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
 
 import { type MergeObserver } from './merge/merge-partition.ts';
 import { type ROLLUP_METRICS } from './metrics.ts';

@@ -1,8 +1,10 @@
-import { type FloatHistogram } from '@tandem/histogram';
+import { type FloatHistogram } from '@tandem/prometheus/histogram';
 import { type Parts, partsRecord } from '@tandem/records';
-import { type GroupPart, type PartsByLeaf, type SourceParts } from '@tandem/rollup';
-import { type Label } from '@tandem/series';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type GroupPart } from './engine/aggregate/part.ts';
+import { type PartsByLeaf } from './engine/merge/merge-stage.ts';
+import { type SourceParts } from './engine/merge/pending-evaluations.ts';
+import { type Label } from '@tandem/prometheus/series';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 const encoder = new TextEncoder();
 

@@ -1,5 +1,5 @@
 import { rollupProgressRecord } from '@tandem/records';
-import { lastRecordBefore, type PartitionSource, type RecordReader } from '@tandem/stream';
+import { lastRecordBefore, type PartitionSource, type RecordReader } from '@tandem/log';
 
 /** The last evaluation of each group of rules that is in a partition of `rollups`, Unix ms, by its identity. */
 export async function progressOf(

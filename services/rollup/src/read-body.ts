@@ -1,7 +1,7 @@
 import { decodeDedupedHeaders, type SampleSpan } from '@tandem/records';
 import { inflate, readSamples, type SampleReader, throwIfNoMemory } from '@tandem/remote-write';
-import { compareText, type Label } from '@tandem/series';
-import { type LogRecord } from '@tandem/stream';
+import { compareText, type Label } from '@tandem/prometheus/series';
+import { type LogRecord } from '@tandem/log';
 
 /**
  * Gives a reader of the record's tenant the samples of a record with the headers of `deduped`. The reader's maker is told

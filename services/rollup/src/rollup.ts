@@ -1,6 +1,6 @@
-import { every } from '@tandem/lifecycle';
-import { type Claim, type ConsumerGroups, type Membership, type RecordReader } from '@tandem/stream';
-import { type Logger, type Metrics } from '@tandem/telemetry';
+import { every } from '@tandem/runtime/lifecycle';
+import { type Claim, type ConsumerGroups, type Membership, type RecordReader } from '@tandem/log';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';

@@ -1,4 +1,4 @@
-import { groupNameOf, type PlannedGroup } from '@tandem/rollup';
+import { groupNameOf, type PlannedGroup } from './engine/plan/plan-groups.ts';
 
 /** The rules of a configuration. */
 export interface RollupRules {

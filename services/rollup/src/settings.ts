@@ -1,4 +1,4 @@
-import { type Patience } from '@tandem/rollup';
+import { type Patience } from './engine/merge/pending-evaluations.ts';
 
 /** What roll-ups are told about their work. */
 export interface RollupSettings {

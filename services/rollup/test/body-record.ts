@@ -1,6 +1,6 @@
 import { encodeDedupedHeaders } from '@tandem/records';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
-import { type OutgoingRecord } from '@tandem/stream';
+import { type OutgoingRecord } from '@tandem/log';
 
 /** Where a body goes, and whose it is. */
 export interface BodyPlace {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { type FloatHistogram } from '@tandem/histogram';
-import { type GroupPart } from '@tandem/rollup';
-import { type LogRecord } from '@tandem/stream';
+import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import { type GroupPart } from '../src/engine/aggregate/part.ts';
+import { type LogRecord } from '@tandem/log';
 
 import { decodeParts, encodeParts } from '../src/parts-record.ts';
 

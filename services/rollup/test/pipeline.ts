@@ -1,11 +1,12 @@
 import { encodeWatermark, isBody } from '@tandem/records';
 import { decode, decompress, type SeriesInput } from '@tandem/remote-write';
-import { labelsKey, planGroups, type PlannedGroup } from '@tandem/rollup';
-import { readRuleFile } from '@tandem/rule-files';
-import { type Label } from '@tandem/series';
-import { type Claim, type JoinRequest, type Membership } from '@tandem/stream';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { labelsKey } from '../src/engine/labels/grouping.ts';
+import { planGroups, type PlannedGroup } from '../src/engine/plan/plan-groups.ts';
+import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
+import { type Label } from '@tandem/prometheus/series';
+import { type Claim, type JoinRequest, type Membership } from '@tandem/log';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import {
   createRollup,

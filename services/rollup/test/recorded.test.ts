@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { type FloatHistogram } from '@tandem/histogram';
-import { type Element, type RuleOutcome } from '@tandem/rollup';
+import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import { type Element } from '../src/engine/value.ts';
+import { type RuleOutcome } from '../src/engine/merge/merge-stage.ts';
 
 import { encodeRecorded } from '../src/merge/recorded-records.ts';
 import { RecordedSeries } from '../src/merge/recorded-series.ts';

@@ -1,7 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { isBody, isFederated } from '@tandem/records';
-import { parseExpression } from '@tandem/promql';
-import { evaluateRules, planGroups, SourceStage, type RuleGroup } from '@tandem/rollup';
+import { parseExpression } from '@tandem/prometheus/promql';
+import { evaluateRules } from '../src/engine/merge/merge-stage.ts';
+import { planGroups } from '../src/engine/plan/plan-groups.ts';
+import { SourceStage } from '../src/engine/source/source-stage.ts';
+import { type RuleGroup } from '../src/engine/plan/rule.ts';
 
 import { encodeRecorded } from '../src/merge/recorded-records.ts';
 

@@ -1,5 +1,5 @@
-import { describeError } from '@tandem/errors';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { describeError } from '@tandem/runtime/errors';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from './config/command-exit.ts';
 

@@ -1,4 +1,4 @@
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { Command } from 'commander';
 
 import type { CheckAlertsFlags } from './commands/check-alerts.ts';

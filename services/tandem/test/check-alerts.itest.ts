@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { buildRoutes, matchRoutes } from '@tandem/alerting';
-import { formatAlertmanagerConfig, readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager-config';
+import { buildRoutes, matchRoutes } from '@tandem/alertmanager';
+import { formatAlertmanagerConfig, readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager/config';
 import {
   acquireBinary,
   alertmanager34,

@@ -2,14 +2,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { buildRoutes, TimeIntervals } from '@tandem/alerting';
+import { buildRoutes, TimeIntervals } from '@tandem/alertmanager';
 import {
   namedTimeIntervals,
   readAlertmanagerConfig,
   routeSpec,
   type AlertmanagerConfig,
-} from '@tandem/alertmanager-config';
-import { unsendableReceivers } from '@tandem/receivers';
+} from '@tandem/alertmanager/config';
+import { unsendableReceivers } from '@tandem/alerts/receivers';
 import { tempDir } from '@tandem/testing';
 
 import { checkFile, isUsable } from '../src/alerts/check-file.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { configKeys, formatProblem, parseConfig, printConfig } from '@tandem/config';
+import { configKeys, formatProblem, parseConfig, printConfig } from '@tandem/runtime/config';
 import { tempDir } from '@tandem/testing';
 
 import { dedupSettings, forwardSettings, ingestSettings } from '../src/compose/settings.ts';

@@ -2,11 +2,11 @@
 // of them the log has. Arguments: path of the log, name of the writer.
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { buildRoutes, GroupTable } from '@tandem/alerting';
+import { buildRoutes, GroupTable } from '@tandem/alertmanager';
 import { DecisionLog } from '@tandem/alerts';
-import { openEmbeddedLog } from '@tandem/log-embedded';
-import { topicSettings } from '@tandem/stream';
-import { createMetrics } from '@tandem/telemetry';
+import { openEmbeddedLog } from '@tandem/log/embedded';
+import { topicSettings } from '@tandem/log';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 const [path, writer] = process.argv.slice(2);
 const log = await openEmbeddedLog({ path });

@@ -9,8 +9,8 @@ import {
   settingsKey,
   tenantKey,
 } from '@tandem/records';
-import { LogError, partitionOf, topicSettings, type Claim, type OutgoingRecord } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { LogError, partitionOf, topicSettings, type Claim, type OutgoingRecord } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { laidOut } from '../src/compose/laid-out.ts';
 import { configFromText } from '../src/config/load.ts';

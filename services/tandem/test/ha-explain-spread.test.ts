@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { barrierRecord, shardKey, type Barrier } from '@tandem/records';
-import { fingerprintOf, shardOf } from '@tandem/series';
-import { partitionKey, partitionOf, type OutgoingRecord } from '@tandem/stream';
+import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
+import { partitionKey, partitionOf, type OutgoingRecord } from '@tandem/log';
 
 import { explainSeries } from '../src/ha/explain-series.ts';
 import { type Report } from '../src/ha/report.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeWatermark } from '@tandem/records';
-import { partitionKey, type OutgoingRecord } from '@tandem/stream';
+import { partitionKey, type OutgoingRecord } from '@tandem/log';
 
 import { explainSeries, type ExplainQuery } from '../src/ha/explain-series.ts';
 import { type Report } from '../src/ha/report.ts';

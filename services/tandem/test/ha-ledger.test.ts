@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type TallyRow } from '@tandem/dedup';
 import { clusterKey, ledgerRowRecord, tallyRecord } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/stream';
+import { type OutgoingRecord } from '@tandem/log';
 
 import { clusterLedger, type LedgerBy } from '../src/ha/cluster-ledger.ts';
 import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from './ha-log.ts';

@@ -8,8 +8,8 @@ import {
   type Election,
   type Shard,
 } from '@tandem/records';
-import { topicSettings, type OutgoingRecord } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { topicSettings, type OutgoingRecord } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { haTopics, type HaTopics } from '../src/ha/open-log-to-read.ts';
 

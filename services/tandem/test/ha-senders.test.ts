@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { NO_HEALTH } from '@tandem/election';
+import { NO_HEALTH } from '@tandem/dedup/election';
 import { senderKey, senderRecord, type Sender } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/stream';
-import { type MemoryLog } from '@tandem/testing';
+import { type OutgoingRecord } from '@tandem/log';
+import { type MemoryLog } from '@tandem/log/memory';
 
 import { listClusters } from '../src/ha/list-clusters.ts';
 import { type Report } from '../src/ha/report.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { DEFAULT_ELECTION_SETTINGS } from '@tandem/election';
+import { DEFAULT_ELECTION_SETTINGS } from '@tandem/dedup/election';
 import { clusterKey, heartbeatRecord } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/stream';
+import { type OutgoingRecord } from '@tandem/log';
 
 import { type Report } from '../src/ha/report.ts';
 import { whatIf, type WhatIfQuery } from '../src/ha/what-if.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '@tandem/election';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '@tandem/dedup/election';
 
 import { progressLines } from '../src/ha/progress.ts';
 import { type Report } from '../src/ha/report.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { NO_HEALTH } from '@tandem/election';
+import { NO_HEALTH } from '@tandem/dedup/election';
 import { clusterKey, forgottenKey, forgottenRecord, HEADER } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { type OutgoingRecord } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { clusterHistory, type HistoryQuery } from '../src/ha/cluster-history.ts';
 import { listClusters, type ListQuery } from '../src/ha/list-clusters.ts';

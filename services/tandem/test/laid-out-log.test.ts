@@ -8,8 +8,8 @@ import {
   type LogLayout,
   type OutgoingRecord,
   type ReadRequest,
-} from '@tandem/stream';
-import { type MemoryLog } from '@tandem/testing';
+} from '@tandem/log';
+import { type MemoryLog } from '@tandem/log/memory';
 
 import { laidOut } from '../src/compose/laid-out.ts';
 import { configFromText } from '../src/config/load.ts';

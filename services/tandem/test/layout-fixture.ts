@@ -1,5 +1,5 @@
-import { topicName, topicSettings } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { topicName, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { laidOut } from '../src/compose/laid-out.ts';
 import { configFromText } from '../src/config/load.ts';

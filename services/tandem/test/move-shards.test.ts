@@ -9,8 +9,8 @@ import {
   shardRecord,
 } from '@tandem/records';
 import { compress, decode, decompress, encode } from '@tandem/remote-write';
-import { partitionOf, topicSettings, type LogRecord, type OutgoingRecord } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { partitionOf, topicSettings, type LogRecord, type OutgoingRecord } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { laidOut } from '../src/compose/laid-out.ts';
 import { configFromText } from '../src/config/load.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { NO_LOGGER } from '@tandem/telemetry';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { warnOfNetworkFileSystem } from '../src/compose/network-file-system.ts';
 
 test.each([

@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DecisionTopic, type FoundDecisions } from '@tandem/alerts';
 import { notificationDecisionRecord } from '@tandem/records';
-import { type Log } from '@tandem/stream';
-import { createLogger, createMetrics } from '@tandem/telemetry';
+import { type Log } from '@tandem/log';
+import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 import {
   acquireKafka,
   kafka,

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { createMatcher, fingerprint, type Matcher } from '@tandem/alerting';
+import { createMatcher, fingerprint, type Matcher } from '@tandem/alertmanager';
 import { alertRecord, alertsKey, notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
-import { topicSettings } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage, until } from '@tandem/testing';
+import { topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { until } from '@tandem/testing';
 
 import { CommandExit } from '../src/config/command-exit.ts';
 import { countFlag, filterOf, pointInTime } from '../src/nflog/nflog-flags.ts';

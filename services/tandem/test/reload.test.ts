@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { labelsOfTenants } from '@tandem/dedup';
-import { type LogLevel } from '@tandem/telemetry';
+import { type LogLevel } from '@tandem/runtime/telemetry';
 
 import { RunningConfig } from '../src/compose/reload.ts';
 import { configFromText } from '../src/config/load.ts';

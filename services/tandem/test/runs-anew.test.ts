@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type HostProcess, type ProcessEvent } from '@tandem/lifecycle';
+import { type HostProcess, type ProcessEvent } from '@tandem/runtime/lifecycle';
 
 import { RunsAnew } from '../src/commands/runs-anew.ts';
 

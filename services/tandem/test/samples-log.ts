@@ -11,8 +11,8 @@ import {
   type SampleSpan,
 } from '@tandem/records';
 import { compress, encode, type SampleInput } from '@tandem/remote-write';
-import { topicSettings, type OutgoingRecord } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { topicSettings, type OutgoingRecord } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { T0, TOPICS } from './ha-log.ts';
 

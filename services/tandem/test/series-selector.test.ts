@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseTime } from '@tandem/config';
+import { parseTime } from '@tandem/runtime/config';
 import fc from 'fast-check';
 
 import { formatSeries, matches, parseSelector } from '../src/ha/series-selector.ts';

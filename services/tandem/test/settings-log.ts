@@ -1,4 +1,4 @@
-import { DEFAULT_ELECTION_SETTINGS, type ElectionOverride, type ElectionSettings } from '@tandem/election';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionOverride, type ElectionSettings } from '@tandem/dedup/election';
 import {
   HEADER,
   settingsInForceRecord,
@@ -9,7 +9,7 @@ import {
   type SettingsInForce,
   type SettingsScope,
 } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/stream';
+import { type OutgoingRecord } from '@tandem/log';
 
 import { T0, TOPICS } from './ha-log.ts';
 

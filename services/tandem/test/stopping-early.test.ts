@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { App, type Component } from '@tandem/lifecycle';
+import { App, type Component } from '@tandem/runtime/lifecycle';
 
 import { stoppingEarly } from '../src/compose/stopping-early.ts';
 

@@ -8,9 +8,9 @@ import {
   settingsKey,
   shardKey,
 } from '@tandem/records';
-import { LogError, partitionOf, topicName, topicSettings } from '@tandem/stream';
-import { type Logger, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { LogError, partitionOf, topicName, topicSettings } from '@tandem/log';
+import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { streamGate } from '../src/compose/stream-gate.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
-import { topicSettings } from '@tandem/stream';
-import { PARTITIONS, PREFIX, samplesRecord, SAMPLES_TOPIC } from '../src/bodies/samples-record.ts';
-import { logArrival } from '../src/ingest/log-arrival.ts';
-import { expectArrived } from '../src/ingest/run.ts';
-import { type SubjectDescription } from '../src/ingest/subject.ts';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { topicSettings } from '@tandem/log';
+import { PARTITIONS, PREFIX, samplesRecord, SAMPLES_TOPIC } from '../bodies/samples-record.ts';
+import { logArrival } from '../ingest/log-arrival.ts';
+import { expectArrived } from '../ingest/run.ts';
+import { type SubjectDescription } from '../ingest/subject.ts';
 
 const description: SubjectDescription = { id: 'tandem-kafka', title: '', version: '', settings: [] };
 const record = samplesRecord(new Uint8Array([1]), {

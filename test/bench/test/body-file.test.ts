@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { join } from 'node:path';
 import { tempDir } from '@tandem/testing';
-import { readBodies, writeBodies } from '../src/load/body-file.ts';
+import { readBodies, writeBodies } from '../load/body-file.ts';
 
 const dir = tempDir('body-file');
 afterAll(() => dir.remove());

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { beyondPeerAndLog } from '../src/ingest/latency/report.ts';
-import { growthOf } from '../src/ingest/memory/report.ts';
-import { type IngestRun } from '../src/ingest/result.ts';
-import { fifthsOf } from '../src/measure/memory-watch.ts';
+import { beyondPeerAndLog } from '../ingest/latency/report.ts';
+import { growthOf } from '../ingest/memory/report.ts';
+import { type IngestRun } from '../ingest/result.ts';
+import { fifthsOf } from '../measure/memory-watch.ts';
 
 const workload = '1.0/500';
 const latency = (p99: number) => ({ p50: 1, p99, max: p99 });

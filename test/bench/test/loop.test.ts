@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '@tandem/testing';
-import { type Pace } from '../src/load/job.ts';
-import { runLoop, type LaneEvents, type LoopResult } from '../src/load/loop.ts';
+import { type Pace } from '../load/job.ts';
+import { runLoop, type LaneEvents, type LoopResult } from '../load/loop.ts';
 
 const ANSWER_MS = 25;
 

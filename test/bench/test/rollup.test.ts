@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { decode, decompress } from '@tandem/remote-write';
 
-import { expectValues, type RecordedValue } from '../src/rollup/recorded.ts';
-import { MOST_RULES, rulesOf } from '../src/rollup/rules.ts';
-import { Scrapes } from '../src/rollup/scrapes.ts';
+import { expectValues, type RecordedValue } from '../rollup/recorded.ts';
+import { MOST_RULES, rulesOf } from '../rollup/rules.ts';
+import { Scrapes } from '../rollup/scrapes.ts';
 
 const NOW = 1_764_000_000_000;
 const SCRAPE_MS = 15_000;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { decode, decompress, encode, type Protocol } from '@tandem/remote-write';
-import { timesOf } from '../src/dedup/fill.ts';
-import { TimedBody } from '../src/dedup/timed-body.ts';
+import { timesOf } from '../dedup/fill.ts';
+import { TimedBody } from '../dedup/timed-body.ts';
 
 const NOW = 1_764_000_000_000;
 const series = [

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { auditFill } from '../src/audit/audit-fill.ts';
-import { type Contents } from '../src/audit/contents.ts';
-import { SCRAPE_INTERVAL_MS, seriesOfTarget } from '../src/load/scraper.ts';
-import { seriesName } from '../src/samples.ts';
+import { auditFill } from '../audit/audit-fill.ts';
+import { type Contents } from '../audit/contents.ts';
+import { SCRAPE_INTERVAL_MS, seriesOfTarget } from '../load/scraper.ts';
+import { seriesName } from '../samples.ts';
 
 const SERIES = seriesName('c', seriesOfTarget('t'));
 const headers = {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { auditRollups } from '../src/audit/audit-rollups.ts';
-import { type Contents, type Opened } from '../src/audit/contents.ts';
-import { Findings } from '../src/audit/findings.ts';
-import { type Sample } from '../src/samples.ts';
+import { auditRollups } from '../audit/audit-rollups.ts';
+import { type Contents, type Opened } from '../audit/contents.ts';
+import { Findings } from '../audit/findings.ts';
+import { type Sample } from '../samples.ts';
 
 type Rollups = Contents['rollups'];
 type Record = Rollups[number];

@@ -1,14 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { type DedupedHeaders, type SamplesHeaders } from '@tandem/records';
 
-import { auditDeduped } from '../src/audit/audit-deduped.ts';
-import { auditDelivery } from '../src/audit/audit-delivery.ts';
-import { auditSamples } from '../src/audit/audit-samples.ts';
-import { type Contents, type Opened } from '../src/audit/contents.ts';
-import { Findings } from '../src/audit/findings.ts';
-import { Oracle } from '../src/audit/oracle.ts';
-import { Ledger } from '../src/load/ledger.ts';
-import { type Sample } from '../src/samples.ts';
+import { auditDeduped } from '../audit/audit-deduped.ts';
+import { auditDelivery } from '../audit/audit-delivery.ts';
+import { auditSamples } from '../audit/audit-samples.ts';
+import { type Contents, type Opened } from '../audit/contents.ts';
+import { Findings } from '../audit/findings.ts';
+import { Oracle } from '../audit/oracle.ts';
+import { Ledger } from '../load/ledger.ts';
+import { type Sample } from '../samples.ts';
 
 const FAILOVER_TIMEOUT_MS = 3000;
 const COMMON = { tenant: 'anonymous', protocol: '1.0', samples: 1, receivedAtMs: 0 } as const;

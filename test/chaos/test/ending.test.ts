@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { allEnded, endOpenRuns, takeAll, withEnd } from '../src/ending.ts';
+import { allEnded, endOpenRuns, takeAll, withEnd } from '../ending.ts';
 
 const fails = (message: string): Promise<never> => Promise.reject(new Error(message));
 

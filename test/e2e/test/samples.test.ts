@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { ALIKE, compare, completeUntil, type Samples, scrapeTimes, seriesKey, within } from '../src/samples.ts';
+import { ALIKE, compare, completeUntil, type Samples, scrapeTimes, seriesKey, within } from '../samples.ts';
 
 const up = seriesKey({ __name__: 'up', job: 'node' });
 const samples = (...values: readonly (readonly [timestampMs: number, value: number])[]): Samples =>

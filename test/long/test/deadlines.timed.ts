@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { openKafkaLog } from '@tandem/log-kafka';
+import { openKafkaLog } from '@tandem/log/kafka';
 import { type DedupStatus } from '@tandem/tandem';
 import { compress, encode, REQUEST_HEADERS } from '@tandem/remote-write';
 import {

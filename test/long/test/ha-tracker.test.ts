@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { passedByTracker, TRACKER_DEFAULTS } from '../src/compare/ha-tracker.ts';
-import { type RecordedRequest } from '../src/record/recording.ts';
+import { passedByTracker, TRACKER_DEFAULTS } from '../compare/ha-tracker.ts';
+import { type RecordedRequest } from '../record/recording.ts';
 
 const request = (replica: string, seconds: number): RecordedRequest => ({
   replica,

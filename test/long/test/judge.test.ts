@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { figuresOf, type Measure } from '../src/judge/figures.ts';
-import { type Case, judge } from '../src/judge/judge.ts';
-import { type Copy, copyOf, type Point } from '../src/record/copy.ts';
+import { figuresOf, type Measure } from '../judge/figures.ts';
+import { type Case, judge } from '../judge/judge.ts';
+import { type Copy, copyOf, type Point } from '../record/copy.ts';
 
 const KEY = JSON.stringify({ __name__: 'load_steady_total', cluster: 'c' });
 const RESETTING = JSON.stringify({ __name__: 'load_resetting_total', cluster: 'c' });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { penalty } from '../src/compare/penalty.ts';
-import { type Copy } from '../src/record/copy.ts';
+import { penalty } from '../compare/penalty.ts';
+import { type Copy } from '../record/copy.ts';
 
 const KEY = 'series';
 const never = (): boolean => false;

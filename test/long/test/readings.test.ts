@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { exposition, kindOf, RESET_EVERY_MS } from '../src/target/readings.ts';
+import { exposition, kindOf, RESET_EVERY_MS } from '../target/readings.ts';
 
 const SERIES = 40;
 

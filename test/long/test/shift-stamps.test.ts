@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { compress, decode, decompress, encode, type Protocol } from '@tandem/remote-write';
 
-import { shiftStamps } from '../src/way/shift-stamps.ts';
+import { shiftStamps } from '../way/shift-stamps.ts';
 
 const NOW = 1_780_000_000_000;
 const labels = [

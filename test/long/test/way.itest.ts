@@ -4,8 +4,8 @@ import { type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { compress, encode, REQUEST_HEADERS } from '@tandem/remote-write';
 
-import { Recording } from '../src/record/recording.ts';
-import { Way } from '../src/way/way.ts';
+import { Recording } from '../record/recording.ts';
+import { Way } from '../way/way.ts';
 
 const NOW = 1_780_000_000_000;
 const LABELS = [

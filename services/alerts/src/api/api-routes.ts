@@ -1,6 +1,6 @@
-import { type MatcherMode } from '@tandem/alerting';
-import { type Handler, type HttpRequest, type ReadinessCheck, type Route } from '@tandem/server';
-import { type Metrics } from '@tandem/telemetry';
+import { type MatcherMode } from '@tandem/alertmanager';
+import { type Handler, type HttpRequest, type ReadinessCheck, type Route } from '@tandem/runtime/server';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
 import { HTTP_METRICS } from '../metrics/http.ts';
 import { API_PATH, ApiV2 } from './api-v2.ts';

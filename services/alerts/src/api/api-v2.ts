@@ -1,4 +1,4 @@
-import { type HttpRequest, type HttpResponse } from '@tandem/server';
+import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 
 import { getAlerts } from './alerts/get-alerts.ts';
 import { getGroups } from './alerts/get-groups.ts';

@@ -7,7 +7,7 @@ import {
   type Route,
   type Silence,
   type WantedSilence,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 /** What keeps an alert back at the moment. Sorted; empty where nothing does. */
 export interface AlertSuppression {

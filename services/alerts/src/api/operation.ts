@@ -1,5 +1,5 @@
-import { type MatcherMode } from '@tandem/alerting';
-import { type HttpResponse } from '@tandem/server';
+import { type MatcherMode } from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
 
 import { type JsonBody } from './json/read-json.ts';
 import { type ApiBackend } from './backend.ts';

@@ -7,8 +7,8 @@ import {
   type PostedAlert,
   type Silence,
   type WantedSilence,
-} from '@tandem/alerting';
-import { formatAlertmanagerConfig } from '@tandem/alertmanager-config';
+} from '@tandem/alertmanager';
+import { formatAlertmanagerConfig } from '@tandem/alertmanager/config';
 
 import { type AlertsClock } from '../clock.ts';
 import { type Pipeline } from '../dispatch/pipeline.ts';

@@ -1,4 +1,4 @@
-import { type SendOutcome } from '@tandem/alerting';
+import { type SendOutcome } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
 /** What came of an attempt. */

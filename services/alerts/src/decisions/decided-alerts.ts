@@ -1,4 +1,4 @@
-import { formatMatchers, type FlushedAlert, type LabelSet, type Suppression } from '@tandem/alerting';
+import { formatMatchers, type FlushedAlert, type LabelSet, type Suppression } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
 /** The most alerts of a decision, and the most UTF-16 units of their labels (SPEC.md, D2). */

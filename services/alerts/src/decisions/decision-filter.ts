@@ -1,4 +1,4 @@
-import { matchesAll, type LabelSet, type Matcher } from '@tandem/alerting';
+import { matchesAll, type LabelSet, type Matcher } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
 /** How a flush may end. */

@@ -1,6 +1,6 @@
 import { notificationDecisionRecord } from '@tandem/records';
-import { type RecordAppender, type RecordReader } from '@tandem/stream';
-import { type Metrics } from '@tandem/telemetry';
+import { type RecordAppender, type RecordReader } from '@tandem/log';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
 import { type AlertsObserver } from '../alerts-options.ts';
 import { type AlertsClock } from '../clock.ts';

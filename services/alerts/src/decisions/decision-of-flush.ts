@@ -1,4 +1,4 @@
-import { type Group, type Suppression } from '@tandem/alerting';
+import { type Group, type Suppression } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
 import { type BegunFlush } from '../dispatch/flush-group.ts';

@@ -1,4 +1,4 @@
-import { LogError, partitionOf, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/stream';
+import { LogError, partitionOf, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
 
 import { type AlertsClock } from '../clock.ts';
 

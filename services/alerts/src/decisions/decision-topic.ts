@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { decodeDecisionOutline, notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
-import { type Metrics } from '@tandem/telemetry';
+import { type LogRecord, type RecordReader } from '@tandem/log';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
 import { type AlertsClock } from '../clock.ts';
 import { TopicTail } from '../log/topic-tail.ts';

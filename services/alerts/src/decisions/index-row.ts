@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-import { type LabelSet } from '@tandem/alerting';
+import { type LabelSet } from '@tandem/alertmanager';
 import { type DecisionOutline, type NotificationDecision } from '@tandem/records';
 
 import { labelsOf, type DecisionSubject } from './decision-filter.ts';

@@ -1,6 +1,6 @@
-import { failure, type MatcherMode, type Outcome, patternSizeProblem, success } from '@tandem/alerting';
-import { parseTime } from '@tandem/config/point-in-time';
-import { type HttpRequest, type HttpResponse, type Route } from '@tandem/server';
+import { failure, type MatcherMode, type Outcome, patternSizeProblem, success } from '@tandem/alertmanager';
+import { parseTime } from '@tandem/runtime/config/point-in-time';
+import { type HttpRequest, type HttpResponse, type Route } from '@tandem/runtime/server';
 
 import { decodeCursor, encodeCursor } from './cursor.ts';
 import { decisionJson } from './decision-json.ts';

@@ -7,7 +7,7 @@ import {
   type Matcher,
   type MatcherMode,
   type Outcome,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 import { OUTCOMES, type DecisionFilter, type GroupFilter } from './decision-filter.ts';
 

@@ -1,5 +1,5 @@
 import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type DecisionPlace } from './index-row.ts';
 

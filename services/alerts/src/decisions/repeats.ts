@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-import { notificationKey } from '@tandem/alerting';
+import { notificationKey } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
 import { type Decided } from './decision-of-flush.ts';

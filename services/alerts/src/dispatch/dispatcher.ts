@@ -1,4 +1,4 @@
-import { tickAfter, tickBefore, type Alert, type Group, type GroupBeat } from '@tandem/alerting';
+import { tickAfter, tickBefore, type Alert, type Group, type GroupBeat } from '@tandem/alertmanager';
 
 import { flushGroup, type FlushContext } from './flush-group.ts';
 

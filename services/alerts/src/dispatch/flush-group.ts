@@ -7,7 +7,7 @@ import {
   type Integration,
   type Suppression,
   type Suppressors,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 import { notifyTarget, type NotifyContext } from '../notify/notify-target.ts';
 import { succeeded, type TargetFlush } from '../notify/target-flush.ts';

@@ -13,8 +13,8 @@ import {
   type Integration,
   type Route,
   type TargetState,
-} from '@tandem/alerting';
-import { inhibitRules, namedTimeIntervals, routeSpec } from '@tandem/alertmanager-config';
+} from '@tandem/alertmanager';
+import { inhibitRules, namedTimeIntervals, routeSpec } from '@tandem/alertmanager/config';
 
 import { type AlertsConfig } from '../alerts-options.ts';
 import { type AlertsState, type Grouping } from '../state/alerts-state.ts';

@@ -1,5 +1,5 @@
-import { silenceForgottenAtMs, type NotificationEntry, type Silence } from '@tandem/alerting';
-import { type Metrics } from '@tandem/telemetry';
+import { silenceForgottenAtMs, type NotificationEntry, type Silence } from '@tandem/alertmanager';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
 import { type ImportTopic, type ImportTopics } from '../alerts-options.ts';
 import { IMPORT_METRICS } from '../metrics/import.ts';

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
 
-import type { SnapshotOutcome } from '@tandem/alertmanager-snapshot';
-import { TandemError } from '@tandem/errors';
+import type { SnapshotOutcome } from '@tandem/alertmanager/snapshot';
+import { TandemError } from '@tandem/runtime/errors';
 
 import { type Snapshots } from './append-snapshots.ts';
 
@@ -35,7 +35,7 @@ export class SnapshotDirectory {
     const isNews = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
     if (!isNews) return undefined;
     // Most starts have none to read.
-    const { readNflogSnapshot, readSilencesSnapshot } = await import('@tandem/alertmanager-snapshot');
+    const { readNflogSnapshot, readSilencesSnapshot } = await import('@tandem/alertmanager/snapshot');
     return {
       silences: this.#records('silences', silences, readSilencesSnapshot),
       entries: this.#records('nflog', nflog, readNflogSnapshot),

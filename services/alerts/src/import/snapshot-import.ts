@@ -1,5 +1,5 @@
-import { describeError } from '@tandem/errors';
-import { type Logger, type Metrics } from '@tandem/telemetry';
+import { describeError } from '@tandem/runtime/errors';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { type ImportTopics } from '../alerts-options.ts';
 import { appendSnapshots, type AppendSnapshotsOptions, type Snapshots } from './append-snapshots.ts';

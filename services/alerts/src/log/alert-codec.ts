@@ -1,6 +1,6 @@
-import { type Alert, type GroupOpening } from '@tandem/alerting';
+import { type Alert, type GroupOpening } from '@tandem/alertmanager';
 import { alertGroupRecord, alertRecord, alertsKey } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { type Written } from './written.ts';
 

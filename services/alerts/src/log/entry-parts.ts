@@ -1,4 +1,4 @@
-import { type NotificationEntry } from '@tandem/alerting';
+import { type NotificationEntry } from '@tandem/alertmanager';
 
 /** Most alerts that one record of an entry tells of: 17 bytes for each, and twice the group's key, fit into 1 MiB. */
 const ALERTS_PER_RECORD = 40_000;

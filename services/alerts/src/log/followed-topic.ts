@@ -1,4 +1,4 @@
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { retrying, type Retrying } from './retrying.ts';
 import { TopicTail, type TopicTailOptions } from './topic-tail.ts';

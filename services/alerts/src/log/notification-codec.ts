@@ -5,15 +5,15 @@ import {
   type NotificationRecord,
   type NotificationTarget,
   type ReceiverData,
-} from '@tandem/alerting';
-import { describeError } from '@tandem/errors';
+} from '@tandem/alertmanager';
+import { describeError } from '@tandem/runtime/errors';
 import {
   alertsKey,
   notificationClaimRecord,
   notificationEntryRecord,
   type NotificationEntry as EncodedEntry,
 } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { partsOf } from './entry-parts.ts';
 import { type Written } from './written.ts';

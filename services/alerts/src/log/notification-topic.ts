@@ -6,9 +6,9 @@ import {
   type NotificationRecord,
   type NotificationTarget,
   type TargetState,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 import { alertsKey } from '@tandem/records';
-import { LogError, partitionOf, type LogRecord, type OutgoingRecord, type RecordAppender } from '@tandem/stream';
+import { LogError, partitionOf, type LogRecord, type OutgoingRecord, type RecordAppender } from '@tandem/log';
 
 import { type AlertsClock } from '../clock.ts';
 import { type NotificationLog } from '../notify/notification-log.ts';

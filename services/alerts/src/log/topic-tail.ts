@@ -4,7 +4,7 @@ import {
   type ReadRequest,
   type RecordBatch,
   type RecordReader,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 /** What a tail follows. */
 export interface TopicTailOptions {

@@ -1,6 +1,6 @@
-import { type Member } from '@tandem/alerting';
+import { type Member } from '@tandem/alertmanager';
 import { alertsKey, memberRecord } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { type Written } from '../log/written.ts';
 

@@ -1,5 +1,5 @@
-import { compareText, MemberTable, ownerOf, type Member } from '@tandem/alerting';
-import { partitionOf, type LogRecord, type RecordAppender } from '@tandem/stream';
+import { compareText, MemberTable, ownerOf, type Member } from '@tandem/alertmanager';
+import { partitionOf, type LogRecord, type RecordAppender } from '@tandem/log';
 
 import { type AlertsClock } from '../clock.ts';
 import { inTime } from '../log/patience.ts';

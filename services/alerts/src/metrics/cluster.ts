@@ -1,4 +1,4 @@
-import { gauge, type Instruments } from '@tandem/telemetry';
+import { gauge, type Instruments } from '@tandem/runtime/telemetry';
 
 /** Metrics of the instances of a cluster; `alertmanager_` ones mean what Alertmanager's of the same name mean. */
 export const CLUSTER_METRICS = {

@@ -1,4 +1,4 @@
-import { gauge } from '@tandem/telemetry';
+import { gauge } from '@tandem/runtime/telemetry';
 
 /** Metrics of the configuration in force and of the program, by upstream's names. */
 export const CONFIGURATION_METRICS = {

@@ -1,4 +1,4 @@
-import { gauge, histogram, counter, type Instruments } from '@tandem/telemetry';
+import { gauge, histogram, counter, type Instruments } from '@tandem/runtime/telemetry';
 
 /** Metrics of routing and of groups, as Alertmanager's of these names. */
 export const DISPATCHER_METRICS = {

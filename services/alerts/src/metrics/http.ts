@@ -1,4 +1,4 @@
-import { counter, gauge, histogram } from '@tandem/telemetry';
+import { counter, gauge, histogram } from '@tandem/runtime/telemetry';
 
 /** Metrics of the API and the pages, named as Alertmanager's. `handler` is a template, `other` where none is asked for. */
 export const HTTP_METRICS = {

@@ -1,4 +1,4 @@
-import { counter } from '@tandem/telemetry';
+import { counter } from '@tandem/runtime/telemetry';
 
 /** Metrics of the import of Alertmanager's snapshot files. */
 export const IMPORT_METRICS = {

@@ -1,4 +1,4 @@
-import { counter, gauge, type Instruments } from '@tandem/telemetry';
+import { counter, gauge, type Instruments } from '@tandem/runtime/telemetry';
 
 /** Metrics of alerts as they are received and kept; `alertmanager_` ones mean what Alertmanager's of the same name mean. */
 export const INTAKE_METRICS = {

@@ -1,4 +1,4 @@
-import { counter, gauge, histogram } from '@tandem/telemetry';
+import { counter, gauge, histogram } from '@tandem/runtime/telemetry';
 
 /** What a look into a log in memory takes, and one that waits for the log to its end, s. */
 const LOOKS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];

@@ -5,9 +5,9 @@ import {
   type MutedBy,
   type SendOutcome,
   type Suppression,
-} from '@tandem/alerting';
-import { INTEGRATION_KEYS } from '@tandem/alertmanager-config';
-import { counter, histogram, type Instruments, type Metrics } from '@tandem/telemetry';
+} from '@tandem/alertmanager';
+import { INTEGRATION_KEYS } from '@tandem/alertmanager/config';
+import { counter, histogram, type Instruments, type Metrics } from '@tandem/runtime/telemetry';
 
 import { type AlertsObserver } from '../alerts-options.ts';
 import { type TargetFlush, type TargetOutcome } from '../notify/target-flush.ts';

@@ -1,4 +1,4 @@
-import { isResolved, silenceState, type Alert } from '@tandem/alerting';
+import { isResolved, silenceState, type Alert } from '@tandem/alertmanager';
 
 import { type AlertsConfig, type AlertsOptions } from '../alerts-options.ts';
 import { type AlertsParts } from '../alerts-parts.ts';

@@ -1,4 +1,4 @@
-import { counter, gauge, type Instruments } from '@tandem/telemetry';
+import { counter, gauge, type Instruments } from '@tandem/runtime/telemetry';
 
 /** Metrics of silences, as Alertmanager's of these names. */
 export const SILENCE_METRICS = {

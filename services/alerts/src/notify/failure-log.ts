@@ -1,5 +1,5 @@
-import { type SendOutcome } from '@tandem/alerting';
-import { type Logger } from '@tandem/telemetry';
+import { type SendOutcome } from '@tandem/alertmanager';
+import { type Logger } from '@tandem/runtime/telemetry';
 import { type AlertsClock } from '../clock.ts';
 import { type TargetFlush } from './target-flush.ts';
 

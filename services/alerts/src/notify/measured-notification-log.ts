@@ -1,4 +1,4 @@
-import { type Metrics } from '@tandem/telemetry';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
 import { type AlertsClock } from '../clock.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';

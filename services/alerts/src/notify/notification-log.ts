@@ -1,4 +1,4 @@
-import { type Claim, type NotificationEntry, type NotificationTarget, type TargetState } from '@tandem/alerting';
+import { type Claim, type NotificationEntry, type NotificationTarget, type TargetState } from '@tandem/alertmanager';
 
 /** The notification log, as a flush needs it. Targets are named by their keys (`notificationKey`). */
 export interface NotificationLog {

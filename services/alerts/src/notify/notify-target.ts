@@ -12,7 +12,7 @@ import {
   type SendOutcome,
   type Suppression,
   type TargetState,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 import { OVER, type AlertsClock } from '../clock.ts';
 import { sendWithRetries, type AttemptsOutcome } from './attempts.ts';

@@ -1,13 +1,14 @@
 import {
+  type FailureReason,
   type FlushedAlert,
   type Group,
+  type Integration,
   type NotificationReason,
   type NotificationTarget,
+  type SendOutcome,
   type SkipReason,
   type Suppression,
-} from '@tandem/alerting';
-
-import { type FailureReason, type Integration, type SendOutcome } from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 /** A flush of a group to one integration. */
 export interface TargetFlush {

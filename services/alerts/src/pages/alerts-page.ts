@@ -1,4 +1,4 @@
-import { formatMatchers, type Matcher } from '@tandem/alerting';
+import { formatMatchers, type Matcher } from '@tandem/alertmanager';
 
 import { alertList, labelChips, type AlertListing } from './alert-list.ts';
 import { html, type Html } from './html.ts';

@@ -8,7 +8,7 @@ import {
   type Matcher,
   type MatcherMode,
   type Outcome,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 import { type MatcherView } from './views.ts';
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type Handler, type HttpResponse } from '@tandem/server';
+import { type Handler, type HttpResponse } from '@tandem/runtime/server';
 
 import { type OperationContext } from '../api/operation.ts';
 import { Pages } from './pages.ts';

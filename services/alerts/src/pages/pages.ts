@@ -1,5 +1,5 @@
-import { type Outcome, type Matcher } from '@tandem/alerting';
-import { type Handler, type HttpRequest, type HttpResponse } from '@tandem/server';
+import { type Outcome, type Matcher } from '@tandem/alertmanager';
+import { type Handler, type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 
 import { getAlerts } from '../api/alerts/get-alerts.ts';
 import { getGroups } from '../api/alerts/get-groups.ts';

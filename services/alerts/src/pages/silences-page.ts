@@ -1,4 +1,4 @@
-import { formatMatchers, type Matcher } from '@tandem/alerting';
+import { formatMatchers, type Matcher } from '@tandem/alertmanager';
 
 import { alertList } from './alert-list.ts';
 import { counted } from './alerts-page.ts';

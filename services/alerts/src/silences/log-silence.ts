@@ -1,5 +1,5 @@
-import { formatMatchers, type Silence } from '@tandem/alerting';
-import { type Logger } from '@tandem/telemetry';
+import { formatMatchers, type Silence } from '@tandem/alertmanager';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 /** What a request made of a silence. */
 export type SilenceRequest = 'create' | 'update' | 'expire';

@@ -1,6 +1,6 @@
-import { createMatcher, type Matcher, type MatchType, type Silence } from '@tandem/alerting';
+import { createMatcher, type Matcher, type MatchType, type Silence } from '@tandem/alertmanager';
 import { alertsKey, silenceRecord } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { type Written } from '../log/written.ts';
 

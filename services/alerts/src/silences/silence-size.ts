@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { type Silence, type WantedSilence } from '@tandem/alerting';
+import { type Silence, type WantedSilence } from '@tandem/alertmanager';
 
 /** The largest value of one byte of a varint. */
 const VARINT_STEP = 0x80;

@@ -8,8 +8,8 @@ import {
   type SilenceChange,
   type SilenceTable,
   type WantedSilence,
-} from '@tandem/alerting';
-import { partitionOf, type LogRecord, type OutgoingRecord, type RecordAppender } from '@tandem/stream';
+} from '@tandem/alertmanager';
+import { partitionOf, type LogRecord, type OutgoingRecord, type RecordAppender } from '@tandem/log';
 
 import { type ExpireSilenceOutcome, type SetSilenceOutcome } from '../api/backend.ts';
 import { type AlertsClock } from '../clock.ts';

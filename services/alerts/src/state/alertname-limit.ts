@@ -1,4 +1,4 @@
-import { isResolved, type Alert } from '@tandem/alerting';
+import { isResolved, type Alert } from '@tandem/alertmanager';
 
 /** How many alerts of a name may be known at once (`--alerts.per-alertname-limit`). */
 export class AlertnameLimit {

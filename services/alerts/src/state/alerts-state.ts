@@ -7,7 +7,7 @@ import {
   type Group,
   type GroupTable,
   type Inhibitor,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 import { type DecodedAlertRecord } from '../log/alert-codec.ts';
 import { Outbox } from './outbox.ts';

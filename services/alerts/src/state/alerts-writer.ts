@@ -1,4 +1,4 @@
-import { partitionOf, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/stream';
+import { partitionOf, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
 
 import { type AlertsClock } from '../clock.ts';
 import { type AlertCodec } from '../log/alert-codec.ts';

@@ -7,7 +7,7 @@ import {
   type LabelSet,
   type Outcome,
   type PostedAlert,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 import { type AlertsClock } from '../clock.ts';
 import { type DispatcherMetrics } from '../metrics/dispatcher.ts';

@@ -1,4 +1,4 @@
-import { type GroupOpening } from '@tandem/alerting';
+import { type GroupOpening } from '@tandem/alertmanager';
 
 /** What is to be said of a group: that it ended, that it was opened, or, in this order, both. */
 export interface GroupChange {

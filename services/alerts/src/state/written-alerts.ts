@@ -1,4 +1,4 @@
-import { isResolved, type AlertTable } from '@tandem/alerting';
+import { isResolved, type AlertTable } from '@tandem/alertmanager';
 
 import { type AlertCodec } from '../log/alert-codec.ts';
 import { type Written } from '../log/written.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { createMetrics } from '@tandem/telemetry';
-import { createMatcher, type Matcher, type Silence } from '@tandem/alerting';
-import { type HttpResponse } from '@tandem/server';
+import { createMetrics } from '@tandem/runtime/telemetry';
+import { createMatcher, type Matcher, type Silence } from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
 
 import { apiRoutes, type ApiOptions } from '../../src/index.ts';
 import { ask, requestOf, type Asked } from './ask.ts';

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { type HttpRequest, type HttpResponse, type Route } from '@tandem/server';
+import { type HttpRequest, type HttpResponse, type Route } from '@tandem/runtime/server';
 
 /** What a request is made of. */
 export interface Asked {

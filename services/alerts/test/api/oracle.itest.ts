@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type MatcherMode } from '@tandem/alerting';
+import { type MatcherMode } from '@tandem/alertmanager';
 import { alertmanager34, launchAlertmanager, launchAlerts, tempDir, until, type Peer } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import fc from 'fast-check';

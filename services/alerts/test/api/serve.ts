@@ -1,6 +1,6 @@
-import { createServer, type HttpServer } from '@tandem/server';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
-import { type MatcherMode } from '@tandem/alerting';
+import { createServer, type HttpServer } from '@tandem/runtime/server';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { type MatcherMode } from '@tandem/alertmanager';
 
 import { apiRoutes } from '../../src/index.ts';
 import { type TestBackend } from './test-backend.ts';

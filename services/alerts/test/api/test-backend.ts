@@ -19,14 +19,14 @@ import {
   type PostedAlert,
   type Silence,
   type WantedSilence,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 import {
   formatAlertmanagerConfig,
   namedTimeIntervals,
   readAlertmanagerConfig,
   routeSpec,
   type AlertmanagerConfig,
-} from '@tandem/alertmanager-config';
+} from '@tandem/alertmanager/config';
 import { randomUUID } from 'node:crypto';
 
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { createMatcher, type Matcher, type MatchType } from '@tandem/alerting';
+import { createMatcher, type Matcher, type MatchType } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 import fc from 'fast-check';
 

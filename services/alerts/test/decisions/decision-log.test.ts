@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { fingerprint, type Suppression } from '@tandem/alerting';
-import { LogError } from '@tandem/stream';
-import { type MemoryLog, until } from '@tandem/testing';
-import { type Metrics } from '@tandem/telemetry';
+import { fingerprint, type Suppression } from '@tandem/alertmanager';
+import { LogError } from '@tandem/log';
+import { type MemoryLog } from '@tandem/log/memory';
+import { until } from '@tandem/testing';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
 import { DecisionLog, type DecisionLogOptions } from '../../src/index.ts';
 import { VirtualTime } from '../virtual-time.ts';

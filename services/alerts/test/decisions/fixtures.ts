@@ -6,11 +6,11 @@ import {
   type FlushedAlert,
   type Group,
   type Suppression,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
-import { topicSettings, type LogRecord } from '@tandem/stream';
-import { createMetrics, type Metrics } from '@tandem/telemetry';
-import { MemoryLog, MemoryLogStorage } from '@tandem/testing';
+import { topicSettings, type LogRecord } from '@tandem/log';
+import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { type FlushPassage, type TargetFlush } from '../../src/index.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { alertHash, type NotificationEntry, type SendOutcome, type TargetState } from '@tandem/alerting';
+import { alertHash, type NotificationEntry, type SendOutcome, type TargetState } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
-import { type MemoryLog } from '@tandem/testing';
+import { type MemoryLog } from '@tandem/log/memory';
 
 import { DecisionLog, type NotificationLog, type TargetFlush } from '../../src/index.ts';
 import { notifyTarget } from '../../src/notify/notify-target.ts';

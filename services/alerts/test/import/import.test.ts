@@ -2,8 +2,14 @@ import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { alertHash, decideNotification, notificationKey, type NotificationEntry, type Silence } from '@tandem/alerting';
-import { NO_LOGGER } from '@tandem/telemetry';
+import {
+  alertHash,
+  decideNotification,
+  notificationKey,
+  type NotificationEntry,
+  type Silence,
+} from '@tandem/alertmanager';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
 import { type ImportTopic } from '../../src/index.ts';
@@ -12,7 +18,7 @@ import { SnapshotDirectory } from '../../src/import/snapshot-directory.ts';
 import { snapshotImport } from '../../src/import/snapshot-import.ts';
 import { quietMetrics } from '../decisions/fixtures.ts';
 
-const FIXTURES = new URL('../../../../libs/codec/alertmanager-snapshot/test/fixtures/', import.meta.url);
+const FIXTURES = new URL('../../../../libs/alertmanager/test/snapshot/fixtures/', import.meta.url);
 const HOUR_MS = 3_600_000;
 /** A minute after the snapshots of 0.34 were written. */
 const NOW_MS = Date.UTC(2026, 10, 22, 2, 14);

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { type Integration, type Suppression } from '@tandem/alerting';
-import { type Metrics } from '@tandem/telemetry';
+import { type Integration, type Suppression } from '@tandem/alertmanager';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
 import { NotificationMetrics, type TargetFlush } from '../../src/index.ts';
 import { alertOf, flushOf, groupWith, nothingSuppressed, quietMetrics } from '../decisions/fixtures.ts';

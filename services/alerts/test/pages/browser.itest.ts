@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type HttpServer } from '@tandem/server';
+import { type HttpServer } from '@tandem/runtime/server';
 import { acquireBinary, program, tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { chromium, type BrowserContext, type Page } from 'playwright-core';

@@ -1,4 +1,5 @@
-import { FillPlan, type FillPlanState, type FillStep, type TargetRecord } from '@tandem/election';
+import { FillPlan, type FillPlanState, type FillStep } from '../election/fill/fill-plan.ts';
+import { type TargetRecord } from '../election/fill/target-watch.ts';
 import { clusterId } from '@tandem/records';
 
 import { type ClusterName } from '../cluster-records.ts';

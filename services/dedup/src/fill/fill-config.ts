@@ -1,4 +1,4 @@
-import { type FillSettings } from '@tandem/election';
+import { type FillSettings } from '../election/fill/fill-settings.ts';
 import { clusterId } from '@tandem/records';
 import { z } from 'zod';
 

@@ -1,4 +1,4 @@
-import { type FillStep } from '@tandem/election';
+import { type FillStep } from '../election/fill/fill-plan.ts';
 
 import { type ReplicaRecord } from '../seam/seam-reader.ts';
 

@@ -1,5 +1,10 @@
-import { EndGrid, FillTable, type FillEnds, type FillStep, type Orphan, type WatermarkHold } from '@tandem/election';
-import { type LogRecord } from '@tandem/stream';
+import { EndGrid } from '../election/end-grid.ts';
+import { FillTable } from '../election/fill/fill-table.ts';
+import { type FillEnds } from '../election/fill/fill-ends.ts';
+import { type FillStep } from '../election/fill/fill-plan.ts';
+import { type Orphan } from '../election/seam-table.ts';
+import { type WatermarkHold } from '../election/watermark.ts';
+import { type LogRecord } from '@tandem/log';
 
 import { keyText } from '../bytes.ts';
 import { type LaneOptions } from '../seam/cluster-lane.ts';

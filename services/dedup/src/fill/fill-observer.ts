@@ -1,5 +1,5 @@
-import { type FillStep } from '@tandem/election';
-import { type Logger } from '@tandem/telemetry';
+import { type FillStep } from '../election/fill/fill-plan.ts';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type ClusterName } from '../cluster-records.ts';
 import { type DedupMetrics } from '../metrics.ts';

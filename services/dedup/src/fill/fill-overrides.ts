@@ -1,4 +1,4 @@
-import { DEFAULT_FILL_SETTINGS, type FillSettings } from '@tandem/election';
+import { DEFAULT_FILL_SETTINGS, type FillSettings } from '../election/fill/fill-settings.ts';
 
 /** Settings of fills of one tenant, or of one of its clusters, in place of the general ones. */
 export interface FillOverride {

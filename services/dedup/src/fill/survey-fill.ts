@@ -1,7 +1,9 @@
-import { FillTable, type FillSource, type FillStep } from '@tandem/election';
+import { FillTable } from '../election/fill/fill-table.ts';
+import { type FillSource } from '../election/fill/fill-sample.ts';
+import { type FillStep } from '../election/fill/fill-plan.ts';
 import { clusterId, decodeSamplesHeaders, type DedupedHeaders } from '@tandem/records';
 import { type SeriesTracker } from '@tandem/remote-write';
-import { firstRecordFrom } from '@tandem/stream';
+import { firstRecordFrom } from '@tandem/log';
 
 import { keyText } from '../bytes.ts';
 import { type LaneOptions } from '../seam/cluster-lane.ts';

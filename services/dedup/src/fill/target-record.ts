@@ -1,4 +1,4 @@
-import { type TargetRecord } from '@tandem/election';
+import { type TargetRecord } from '../election/fill/target-watch.ts';
 import { type SamplesHeaders } from '@tandem/records';
 
 /**

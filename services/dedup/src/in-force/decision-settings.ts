@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 
-import { DEFAULT_FILL_SETTINGS, type ElectionSettings } from '@tandem/election';
+import { DEFAULT_FILL_SETTINGS } from '../election/fill/fill-settings.ts';
+import { type ElectionSettings } from '../election/settings.ts';
 import { z } from 'zod';
 
 import { type DecisionSettings } from '../settings.ts';

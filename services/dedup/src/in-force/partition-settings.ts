@@ -1,4 +1,4 @@
-import { settingsOutcome, type SettingsOutcome, type SettingsStamp } from '@tandem/election';
+import { settingsOutcome, type SettingsOutcome, type SettingsStamp } from '../election/settings-succession.ts';
 
 import { type DecisionSettings } from '../settings.ts';
 

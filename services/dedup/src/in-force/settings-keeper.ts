@@ -1,5 +1,5 @@
 import { type SettingsScope } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { type ProcessorOptions } from '../processor-options.ts';
 import { type PartitionState } from '../partition-state.ts';

@@ -1,8 +1,8 @@
-import { settingsOutcome, type SettingsOutcome } from '@tandem/election';
-import { type Clock } from '@tandem/lifecycle';
+import { settingsOutcome, type SettingsOutcome } from '../election/settings-succession.ts';
+import { type Clock } from '@tandem/runtime/lifecycle';
 import { type SettingsScope } from '@tandem/records';
-import { type RecordAppender } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { type RecordAppender } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { outlast } from '../outlast.ts';
 import { type DedupTopics } from '../settings.ts';

@@ -1,5 +1,5 @@
 import { settingsInForceRecord, settingsKey, settingsRecord, type Settings, type SettingsScope } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type DedupTopics } from '../settings.ts';
 import { readSettings } from './decision-settings.ts';

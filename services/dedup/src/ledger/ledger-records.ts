@@ -1,5 +1,5 @@
 import { clusterKey, ledgerRowRecord, tallyRecord } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type DedupTopics } from '../settings.ts';
 import { type LaneProgress, type TallyRow } from './tally.ts';

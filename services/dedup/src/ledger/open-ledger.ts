@@ -1,4 +1,4 @@
-import { type LogRecord, type PartitionSource, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type PartitionSource, type RecordReader } from '@tandem/log';
 
 import { readTally, type StoredTally } from './ledger-records.ts';
 import { type OpenLedger } from './partition-ledger.ts';

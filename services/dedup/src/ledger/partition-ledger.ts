@@ -1,4 +1,4 @@
-import { type OutgoingRecord } from '@tandem/stream';
+import { type OutgoingRecord } from '@tandem/log';
 
 import { type DedupTopics } from '../settings.ts';
 import { ledgerOutput, tallyOutput } from './ledger-records.ts';

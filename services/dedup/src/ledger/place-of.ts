@@ -1,4 +1,4 @@
-import { isElectable } from '@tandem/election';
+import { isElectable } from '../election/pair.ts';
 import { type SamplesHeaders } from '@tandem/records';
 
 import { type TallyPlace } from './tally.ts';

@@ -1,4 +1,5 @@
-import { type DropReason, type ShardDropReason } from '@tandem/election';
+import { type DropReason } from '../election/decide.ts';
+import { type ShardDropReason } from '../election/shard-state.ts';
 import { type LedgerRow } from '@tandem/records';
 
 /** Why samples went no further. */

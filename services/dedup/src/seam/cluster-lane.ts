@@ -1,4 +1,7 @@
-import { EndGrid, isFarAhead, SeamTable, SEND_SKEW_MS, type WatermarkHold } from '@tandem/election';
+import { EndGrid } from '../election/end-grid.ts';
+import { isFarAhead } from '../election/clock-ahead.ts';
+import { SeamTable, SEND_SKEW_MS } from '../election/seam-table.ts';
+import { type WatermarkHold } from '../election/watermark.ts';
 
 import { keyText } from '../bytes.ts';
 import { type ClusterName } from '../cluster-records.ts';

@@ -1,4 +1,5 @@
-import { type FillStep, type WatermarkHold } from '@tandem/election';
+import { type FillStep } from '../election/fill/fill-plan.ts';
+import { type WatermarkHold } from '../election/watermark.ts';
 
 import { FillLane } from '../fill/fill-lane.ts';
 import { type Transaction } from '../transaction.ts';

@@ -1,4 +1,4 @@
-import { type WatermarkHold } from '@tandem/election';
+import { type WatermarkHold } from '../election/watermark.ts';
 
 import { type Transaction } from '../transaction.ts';
 import { type ReplicaRecord } from './seam-reader.ts';

@@ -1,4 +1,4 @@
-import { type Election } from '@tandem/election';
+import { type Election } from '../election/decide.ts';
 
 /** A failover whose seam is open: what has to be known to read it again, and nothing more. */
 export interface OpenSeam {

@@ -1,7 +1,7 @@
-import { type Orphan } from '@tandem/election';
+import { type Orphan } from '../election/seam-table.ts';
 import { type DedupedHeaders, type SamplesHeaders } from '@tandem/records';
 import { compress, inflate, staleMarkers, throwIfNoMemory } from '@tandem/remote-write';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { keyText } from '../bytes.ts';
 import { type Part } from '../body.ts';

@@ -1,4 +1,5 @@
-import { isFarAhead, ON_TIME_MS, type SeamTable } from '@tandem/election';
+import { isFarAhead, ON_TIME_MS } from '../election/clock-ahead.ts';
+import { type SeamTable } from '../election/seam-table.ts';
 import { type SampleJudge } from '../out-of-order.ts';
 import { type ReplicaSlice } from './seam-reader.ts';
 

@@ -1,6 +1,6 @@
-import { isElectable } from '@tandem/election';
+import { isElectable } from '../election/pair.ts';
 import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterName } from '../cluster-records.ts';
 

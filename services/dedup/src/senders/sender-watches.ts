@@ -1,7 +1,7 @@
-import { SenderWatch, type SenderReport, type SenderVerdict } from '@tandem/election';
+import { SenderWatch, type SenderReport, type SenderVerdict } from '../election/sender-watch.ts';
 import { type SamplesHeaders } from '@tandem/records';
-import { type SeriesTable } from '@tandem/series';
-import { type LogRecord } from '@tandem/stream';
+import { type SeriesTable } from '@tandem/prometheus/series';
+import { type LogRecord } from '@tandem/log';
 
 import { type ClusterName } from '../cluster-records.ts';
 

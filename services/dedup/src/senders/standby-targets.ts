@@ -1,6 +1,6 @@
 import { clusterId } from '@tandem/records';
 import { inflate, observe, type SeriesTracker } from '@tandem/remote-write';
-import { type SeriesTable } from '@tandem/series';
+import { type SeriesTable } from '@tandem/prometheus/series';
 import { keyText } from '../bytes.ts';
 import { type ProcessorOptions } from '../processor-options.ts';
 import { type ReplicaRecord } from '../seam/seam-reader.ts';

@@ -1,6 +1,6 @@
-import { unpairedVerdict, type UnpairedSender, type UnpairedSenders } from '@tandem/election';
+import { unpairedVerdict, type UnpairedSender, type UnpairedSenders } from '../election/unpaired-senders.ts';
 import { senderId, senderKey, senderRecord } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type ProcessorOptions } from '../processor-options.ts';
 import { writeReject } from '../reject.ts';

@@ -1,6 +1,7 @@
-import { type ElectedState, type Election } from '@tandem/election';
+import { type ElectedState } from '../election/cluster-state.ts';
+import { type Election } from '../election/decide.ts';
 import { barrierRecord, shardKey } from '@tandem/records';
-import { partitionOf, type OutgoingRecord } from '@tandem/stream';
+import { partitionOf, type OutgoingRecord } from '@tandem/log';
 
 import { type ClusterName, type SourcePosition } from '../cluster-records.ts';
 

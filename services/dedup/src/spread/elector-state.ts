@@ -1,6 +1,7 @@
-import { ElectionTable, isElectable, type JudgedRecord } from '@tandem/election';
+import { ElectionTable, type JudgedRecord } from '../election/election-table.ts';
+import { isElectable } from '../election/pair.ts';
 import { clusterId, heartbeatRecord, isCommand, isSettings, type Heartbeat } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { type ClusterName } from '../cluster-records.ts';
 import { PartitionSettings } from '../in-force/partition-settings.ts';

@@ -1,4 +1,4 @@
-import { LogError, type Claim } from '@tandem/stream';
+import { LogError, type Claim } from '@tandem/log';
 import { type HeldElections } from '../cluster-places.ts';
 
 import { type PartitionSettings } from '../in-force/partition-settings.ts';

@@ -1,11 +1,7 @@
-import {
-  isElectable,
-  type ClusterState,
-  type ElectedState,
-  type ElectionEffect,
-  type ForgottenCluster,
-  type VacatedCluster,
-} from '@tandem/election';
+import { isElectable } from '../election/pair.ts';
+import { type ClusterState, type ElectedState } from '../election/cluster-state.ts';
+import { type ElectionEffect } from '../election/decide.ts';
+import { type ForgottenCluster, type VacatedCluster } from '../election/election-table.ts';
 import {
   clusterId,
   heartbeatRecord,
@@ -15,8 +11,8 @@ import {
   type Heartbeat,
   type ShardsOf,
 } from '@tandem/records';
-import { MAX_SHARDS } from '@tandem/series';
-import { type LogRecord } from '@tandem/stream';
+import { MAX_SHARDS } from '@tandem/prometheus/series';
+import { type LogRecord } from '@tandem/log';
 
 import { clusterOutput, electionOutput, leaseOf, type ClusterName } from '../cluster-records.ts';
 import { forgottenOutput, tombstoneOutput } from '../forgotten-clusters.ts';

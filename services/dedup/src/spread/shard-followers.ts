@@ -1,15 +1,15 @@
 import {
   decideShard,
-  ScrapeSteps,
-  settingsResolver,
   UNHEARD_SHARD,
   withoutDoubt,
   type ShardDecision,
   type ShardDropReason,
   type ShardState,
-} from '@tandem/election';
+} from '../election/shard-state.ts';
+import { ScrapeSteps } from '../election/scrape-steps.ts';
+import { settingsResolver } from '../election/settings.ts';
 import { clusterId, shardId, shardKey, type SamplesHeaders } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { keyText } from '../bytes.ts';
 import { type LaneChooser, type LetThrough } from '../fill/lane-chooser.ts';

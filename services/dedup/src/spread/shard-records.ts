@@ -1,6 +1,7 @@
-import { type BarrierInput, type ReplicaSteps, type ShardInput, type ShardState } from '@tandem/election';
+import { type BarrierInput, type ShardInput, type ShardState } from '../election/shard-state.ts';
+import { type ReplicaSteps } from '../election/scrape-steps.ts';
 import { barrierRecord, shardKey, shardRecord, type Barrier, type Shard } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type ClusterName, type SourcePosition } from '../cluster-records.ts';
 import { type StoredFills } from '../fill/cluster-fills.ts';

@@ -1,4 +1,5 @@
-import { UnpairedSenders, type UnpairedSender, type VacantState } from '@tandem/election';
+import { UnpairedSenders, type UnpairedSender } from '../election/unpaired-senders.ts';
+import { type VacantState } from '../election/cluster-state.ts';
 import {
   clusterId,
   forgottenRecord,
@@ -12,7 +13,7 @@ import {
   spreadTable,
   type SettingsScope,
 } from '@tandem/records';
-import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
 
 import { keyText } from '../bytes.ts';
 import { readCluster, type StoredCluster } from '../cluster-records.ts';

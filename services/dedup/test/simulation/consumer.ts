@@ -1,4 +1,4 @@
-import { type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/election';
+import { type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/leases';
 
 import { clusterId } from '@tandem/records';
 

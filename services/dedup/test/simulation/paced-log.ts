@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { type ReadRequest, type RecordBatch } from '@tandem/stream';
+import { type ReadRequest, type RecordBatch } from '@tandem/log';
 
 import { SimulatedLog, type ClientOptions, type SimulatedStorage } from '../simulated-log.ts';
 

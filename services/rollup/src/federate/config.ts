@@ -1,4 +1,4 @@
-import { duration, section, type ConfigOf } from '@tandem/config';
+import { duration, section, type ConfigOf } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 /** Keys of `rollup.federate` in the configuration. */

@@ -1,7 +1,7 @@
-import { negotiateFormat } from '@tandem/exposition';
-import { formatProblem, parseSelector, type Selector } from '@tandem/promql';
-import { type HttpRequest, type HttpResponse, type ReadinessCheck, type Route } from '@tandem/server';
-import { compareText, type Label, patternSizeProblem } from '@tandem/series';
+import { negotiateFormat } from '@tandem/prometheus/exposition';
+import { formatProblem, parseSelector, type Selector } from '@tandem/prometheus/promql';
+import { type HttpRequest, type HttpResponse, type ReadinessCheck, type Route } from '@tandem/runtime/server';
+import { compareText, type Label, patternSizeProblem } from '@tandem/prometheus/series';
 
 import { inSlices } from './in-slices.ts';
 import { type MetricNote } from './metric-notes.ts';

@@ -1,7 +1,7 @@
-import { every } from '@tandem/lifecycle';
-import { type ReadinessCheck, type Route } from '@tandem/server';
-import { type RecordReader } from '@tandem/stream';
-import { type Logger, type Metrics } from '@tandem/telemetry';
+import { every } from '@tandem/runtime/lifecycle';
+import { type ReadinessCheck, type Route } from '@tandem/runtime/server';
+import { type RecordReader } from '@tandem/log';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { ROLLUP_METRICS } from '../metrics.ts';
 import { type RulesInForce } from '../rules-in-force.ts';

@@ -1,5 +1,5 @@
-import { type FloatHistogram } from '@tandem/histogram';
-import { type Label } from '@tandem/series';
+import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import { type Label } from '@tandem/prometheus/series';
 
 /** What a series was at a time. */
 export interface HeldSample {

@@ -1,5 +1,5 @@
-import { type Expression, metricOf } from '@tandem/promql';
-import { type PlannedGroup } from '@tandem/rollup';
+import { type Expression, metricOf } from '@tandem/prometheus/promql';
+import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
 
 import { type RulesInForce } from '../rules-in-force.ts';
 

@@ -1,8 +1,8 @@
-import { fromMessage } from '@tandem/histogram';
-import { METRIC_NAME } from '@tandem/promql';
+import { fromMessage } from '@tandem/prometheus/histogram';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { type SampleReader } from '@tandem/remote-write';
-import { type Label, toHex } from '@tandem/series';
-import { type LogRecord } from '@tandem/stream';
+import { type Label, toHex } from '@tandem/prometheus/series';
+import { type LogRecord } from '@tandem/log';
 
 import { readBody, sortedLabels } from '../read-body.ts';
 import { type HeldSample, HeldSeries } from './held-series.ts';

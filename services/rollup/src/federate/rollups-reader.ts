@@ -1,6 +1,6 @@
-import { wait } from '@tandem/lifecycle';
+import { wait } from '@tandem/runtime/lifecycle';
 import { isFederated } from '@tandem/records';
-import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/stream';
+import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 
 /** By how much clocks of senders may be ahead of the log's, ms: samples of the lookback may have been written so much earlier. */
 const CLOCK_SKEW_MS = 60_000;

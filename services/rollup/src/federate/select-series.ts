@@ -1,5 +1,5 @@
-import { METRIC_NAME, type Selector } from '@tandem/promql';
-import { compareText, type Matcher } from '@tandem/series';
+import { METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
+import { compareText, type Matcher } from '@tandem/prometheus/series';
 
 import { type HeldSeries } from './held-series.ts';
 

@@ -1,4 +1,4 @@
-import { type Label } from '@tandem/series';
+import { type Label } from '@tandem/prometheus/series';
 
 import { type RollupSettings } from '../settings.ts';
 

@@ -1,6 +1,11 @@
-import { type ExpositionFormat, type ExpositionWriter, type FamilyType, type WrittenSample } from '@tandem/exposition';
-import { hasCustomBuckets } from '@tandem/histogram';
-import { type Label } from '@tandem/series';
+import {
+  type ExpositionFormat,
+  type ExpositionWriter,
+  type FamilyType,
+  type WrittenSample,
+} from '@tandem/prometheus/exposition';
+import { hasCustomBuckets } from '@tandem/prometheus/histogram';
+import { type Label } from '@tandem/prometheus/series';
 
 import { type MetricNote } from './metric-notes.ts';
 import { type NewestSamples } from './newest-samples.ts';

@@ -1,16 +1,9 @@
-import {
-  type CompleteEvaluation,
-  type Element,
-  evaluateRules,
-  type LastRecorded,
-  noteRecorded,
-  type PartsByLeaf,
-  PendingEvaluations,
-  type PlannedGroup,
-  RecordedPast,
-  type RuleOutcome,
-} from '@tandem/rollup';
-import { type Label } from '@tandem/series';
+import { type CompleteEvaluation, PendingEvaluations } from '../engine/merge/pending-evaluations.ts';
+import { type Element, type LastRecorded } from '../engine/value.ts';
+import { evaluateRules, noteRecorded, type PartsByLeaf, type RuleOutcome } from '../engine/merge/merge-stage.ts';
+import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
+import { RecordedPast } from '../engine/merge/recorded-past.ts';
+import { type Label } from '@tandem/prometheus/series';
 
 import { type RollupSettings } from '../settings.ts';
 import { RecordedSeries, type SeriesByKey } from './recorded-series.ts';

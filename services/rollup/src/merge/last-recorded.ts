@@ -1,8 +1,10 @@
 import { HEADER, isBody } from '@tandem/records';
 import { type SampleReader } from '@tandem/remote-write';
-import { type Element, labelsKey, type PlannedGroup } from '@tandem/rollup';
-import { type Label } from '@tandem/series';
-import { type LogRecord, type PartitionSource, type RecordReader } from '@tandem/stream';
+import { type Element } from '../engine/value.ts';
+import { labelsKey } from '../engine/labels/grouping.ts';
+import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
+import { type Label } from '@tandem/prometheus/series';
+import { type LogRecord, type PartitionSource, type RecordReader } from '@tandem/log';
 
 import { readBody, sortedLabels } from '../read-body.ts';
 import { type RollupSettings } from '../settings.ts';

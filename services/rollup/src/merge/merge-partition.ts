@@ -1,15 +1,12 @@
-import { METRIC_NAME } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { rollupProgressRecord } from '@tandem/records';
-import {
-  type CompleteEvaluation,
-  groupNameOf,
-  HOME,
-  labelsKey,
-  type PlannedGroup,
-  type RuleOutcome,
-} from '@tandem/rollup';
-import { type Label } from '@tandem/series';
-import { type Claim, type LogRecord, type OutgoingRecord, type RecordReader } from '@tandem/stream';
+import { type CompleteEvaluation } from '../engine/merge/pending-evaluations.ts';
+import { groupNameOf, type PlannedGroup } from '../engine/plan/plan-groups.ts';
+import { HOME } from '../engine/merge/place.ts';
+import { labelsKey } from '../engine/labels/grouping.ts';
+import { type RuleOutcome } from '../engine/merge/merge-stage.ts';
+import { type Label } from '@tandem/prometheus/series';
+import { type Claim, type LogRecord, type OutgoingRecord, type RecordReader } from '@tandem/log';
 
 import { decodeParts } from '../parts-record.ts';
 import { progressOf } from '../progress.ts';

@@ -1,10 +1,12 @@
-import { fromMessage } from '@tandem/histogram';
-import { METRIC_NAME } from '@tandem/promql';
+import { fromMessage } from '@tandem/prometheus/histogram';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { isBody } from '@tandem/records';
 import { type SampleReader } from '@tandem/remote-write';
-import { placeOf, type RecordedSample, type RecordedWindow } from '@tandem/rollup';
-import { type Label } from '@tandem/series';
-import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/stream';
+import { placeOf } from '../engine/merge/place.ts';
+import { type RecordedSample } from '../engine/merge/recorded-past.ts';
+import { type RecordedWindow } from '../engine/plan/recorded-window.ts';
+import { type Label } from '@tandem/prometheus/series';
+import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 
 import { readBody, sortedLabels } from '../read-body.ts';
 import { type RollupSettings } from '../settings.ts';

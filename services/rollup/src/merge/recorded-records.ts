@@ -1,9 +1,9 @@
-import { toMessage } from '@tandem/histogram';
+import { toMessage } from '@tandem/prometheus/histogram';
 import { encodeDedupedHeaders, FEDERATED_KIND, HEADER } from '@tandem/records';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
-import { type Element } from '@tandem/rollup';
-import { type Label } from '@tandem/series';
-import { type OutgoingRecord, type RecordHeaders } from '@tandem/stream';
+import { type Element } from '../engine/value.ts';
+import { type Label } from '@tandem/prometheus/series';
+import { type OutgoingRecord, type RecordHeaders } from '@tandem/log';
 
 /** Series of one record: a body of some hundred KiB at most, before it is deflated. */
 const SERIES_PER_RECORD = 1000;

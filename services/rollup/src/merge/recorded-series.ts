@@ -1,5 +1,7 @@
-import { type Element, labelsKey, type RuleOutcome } from '@tandem/rollup';
-import { type Label } from '@tandem/series';
+import { type Element } from '../engine/value.ts';
+import { labelsKey } from '../engine/labels/grouping.ts';
+import { type RuleOutcome } from '../engine/merge/merge-stage.ts';
+import { type Label } from '@tandem/prometheus/series';
 
 /** Series with their last values, by the text of their labels. */
 export type SeriesByKey = ReadonlyMap<string, Element>;

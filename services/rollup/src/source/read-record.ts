@@ -1,7 +1,7 @@
-import { fromMessage } from '@tandem/histogram';
+import { fromMessage } from '@tandem/prometheus/histogram';
 import { type SampleReader } from '@tandem/remote-write';
-import { type SourceEvaluator } from '@tandem/rollup';
-import { type LogRecord } from '@tandem/stream';
+import { type SourceEvaluator } from '../engine/source/source-evaluator.ts';
+import { type LogRecord } from '@tandem/log';
 
 import { readBody, sortedLabels } from '../read-body.ts';
 

@@ -1,6 +1,6 @@
 import { isWatermark, watermarkOf } from '@tandem/records';
-import { type SourceEvaluator } from '@tandem/rollup';
-import { type Claim, type LogRecord, type RecordReader } from '@tandem/stream';
+import { type SourceEvaluator } from '../engine/source/source-evaluator.ts';
+import { type Claim, type LogRecord, type RecordReader } from '@tandem/log';
 
 import { takeRecord } from './read-record.ts';
 

@@ -1,4 +1,4 @@
-import { type Claim, type ConsumerGroups, firstRecordFrom, type RecordReader } from '@tandem/stream';
+import { type Claim, type ConsumerGroups, firstRecordFrom, type RecordReader } from '@tandem/log';
 
 import { type RollupSettings } from '../settings.ts';
 

@@ -1,15 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { hasWatermark, isWatermark, watermarkOf } from '@tandem/records';
-import {
-  HOME,
-  placeOf,
-  SourceEvaluator,
-  type GroupPart,
-  type PartsByLeaf,
-  type PlannedGroup,
-  type SourceEvaluation,
-} from '@tandem/rollup';
+import { HOME, placeOf } from '../engine/merge/place.ts';
+import { SourceEvaluator, type SourceEvaluation } from '../engine/source/source-evaluator.ts';
+import { type GroupPart } from '../engine/aggregate/part.ts';
+import { type PartsByLeaf } from '../engine/merge/merge-stage.ts';
+import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
 import {
   type Claim,
   type ConsumerGroups,
@@ -20,7 +16,7 @@ import {
   type OutgoingRecord,
   type RecordBatch,
   type RecordReader,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { encodeParts } from '../parts-record.ts';
 import { progressOfAll } from '../progress.ts';

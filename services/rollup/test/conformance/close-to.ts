@@ -1,4 +1,4 @@
-import { type Value } from '@tandem/rollup';
+import { type Value } from '../../src/engine/value.ts';
 
 /** What a rule records at a time, by series; a histogram by the numbers it is made of. */
 export type RecordedNumbers = Readonly<Record<string, number>>;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { planGroups } from '@tandem/rollup';
-import { readRuleFile } from '@tandem/rule-files';
+import { planGroups } from '../../src/engine/plan/plan-groups.ts';
+import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 
 import { evaluate, fill, keyOf, pastOf } from '../prometheus/evaluate.ts';
 import { closeTo, numbersOf } from './close-to.ts';

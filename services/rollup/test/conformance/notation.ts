@@ -1,7 +1,7 @@
-import { add, type Buckets, type FloatHistogram, type ResetHint } from '@tandem/histogram';
-import { parseSelector } from '@tandem/promql';
-import { type Value } from '@tandem/rollup';
-import { type Label } from '@tandem/series';
+import { add, type Buckets, type FloatHistogram, type ResetHint } from '@tandem/prometheus/histogram';
+import { parseSelector } from '@tandem/prometheus/promql';
+import { type Value } from '../../src/engine/value.ts';
+import { type Label } from '@tandem/prometheus/series';
 
 import { type TestSample } from '../prometheus/series.ts';
 

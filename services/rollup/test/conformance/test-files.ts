@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-import { type Value } from '@tandem/rollup';
+import { type Value } from '../../src/engine/value.ts';
 import { parse } from 'yaml';
 
 import { type TestSeries } from '../prometheus/series.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/histogram';
+import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
 import { type SeriesInput } from '@tandem/remote-write';
 import { until } from '@tandem/testing';
 

@@ -1,10 +1,11 @@
 import { Buffer } from 'node:buffer';
 
 import { type SeriesInput } from '@tandem/remote-write';
-import { type PlannedGroup } from '@tandem/rollup';
-import { type HttpResponse } from '@tandem/server';
-import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLog, MemoryLogStorage, until } from '@tandem/testing';
+import { type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import { type HttpResponse } from '@tandem/runtime/server';
+import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { until } from '@tandem/testing';
 
 import { createFederation, type Federation, type FederationSettings } from '../../src/index.ts';
 import { bodyRecord } from '../body-record.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/histogram';
+import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
-import { createServer, type HttpServer } from '@tandem/server';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
+import { createServer, type HttpServer } from '@tandem/runtime/server';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { launchPrometheus, prometheus3, type PrometheusPeer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import protobuf from 'protobufjs';

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
-import { MemoryLog, until } from '@tandem/testing';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { MemoryLog } from '@tandem/log/memory';
+import { until } from '@tandem/testing';
 
 import { createFederation, type Federation } from '../../src/index.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { LogError, type ReadRequest, type RecordBatch } from '@tandem/stream';
-import { MemoryLog, MemoryLogStorage, until } from '@tandem/testing';
+import { LogError, type ReadRequest, type RecordBatch } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { until } from '@tandem/testing';
 
 import { RollupsReader } from '../../src/federate/rollups-reader.ts';
 import { bodyRecord } from '../body-record.ts';

@@ -1,18 +1,13 @@
-import { readRuleFile } from '@tandem/rule-files';
-import {
-  evaluateRules,
-  type GroupPart,
-  HOME,
-  labelsKey,
-  placeOf,
-  planGroups,
-  type PlannedGroup,
-  RecordedPast,
-  SourceStage,
-  UNSELECTED,
-  type Value,
-} from '@tandem/rollup';
-import { compareText, fingerprintOf, type Label } from '@tandem/series';
+import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
+import { evaluateRules } from '../../src/engine/merge/merge-stage.ts';
+import { type GroupPart } from '../../src/engine/aggregate/part.ts';
+import { HOME, placeOf } from '../../src/engine/merge/place.ts';
+import { labelsKey } from '../../src/engine/labels/grouping.ts';
+import { planGroups, type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import { RecordedPast } from '../../src/engine/merge/recorded-past.ts';
+import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
+import { type Value } from '../../src/engine/value.ts';
+import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { type TestSample, type TestSeries } from './series.ts';
 

@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { prometheusOffsetOf, readRuleFile } from '@tandem/rule-files';
+import { prometheusOffsetOf } from '../../src/rule-files/prometheus-offset.ts';
+import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import { launchPrometheus, prometheus3, type PrometheusPeer, tempDir, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 

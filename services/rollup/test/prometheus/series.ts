@@ -1,5 +1,5 @@
-import { type FloatHistogram } from '@tandem/histogram';
-import { type Label } from '@tandem/series';
+import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import { type Label } from '@tandem/prometheus/series';
 
 /** A sample of a test. */
 export interface TestSample {

@@ -1,16 +1,12 @@
-import {
-  type Element,
-  evaluateRules,
-  type GroupPart,
-  HOME,
-  labelsKey,
-  placeOf,
-  type PlannedGroup,
-  SourceStage,
-  UNSELECTED,
-} from '@tandem/rollup';
-import { readStreamAggregation } from '@tandem/rule-files';
-import { compareText, fingerprintOf, type Label } from '@tandem/series';
+import { type Element } from '../../src/engine/value.ts';
+import { evaluateRules } from '../../src/engine/merge/merge-stage.ts';
+import { type GroupPart } from '../../src/engine/aggregate/part.ts';
+import { HOME, placeOf } from '../../src/engine/merge/place.ts';
+import { labelsKey } from '../../src/engine/labels/grouping.ts';
+import { type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
+import { readStreamAggregation } from '../../src/rule-files/stream-aggregation/read-stream-aggregation.ts';
+import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { readSeries } from '../conformance/notation.ts';
 

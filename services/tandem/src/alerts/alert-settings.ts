@@ -1,7 +1,7 @@
-import { failure, success, type Outcome } from '@tandem/alerting';
+import { failure, success, type Outcome } from '@tandem/alertmanager';
 import type { AlertsSettings } from '@tandem/alerts';
-import { parseAddress } from '@tandem/config/address';
-import type { ListenAddress } from '@tandem/server';
+import { parseAddress } from '@tandem/runtime/config/address';
+import type { ListenAddress } from '@tandem/runtime/server';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { type Features } from './features.ts';

@@ -1,6 +1,6 @@
-import { type MatcherMode } from '@tandem/alerting';
-import { type AlertmanagerConfig } from '@tandem/alertmanager-config';
-import { TandemError } from '@tandem/errors';
+import { type MatcherMode } from '@tandem/alertmanager';
+import { type AlertmanagerConfig } from '@tandem/alertmanager/config';
+import { TandemError } from '@tandem/runtime/errors';
 
 import { checkFile, isUsable } from './check-file.ts';
 import { configHashMetric } from './config-hash.ts';

@@ -1,16 +1,16 @@
 import path from 'node:path';
 
-import { readTextFile } from '@tandem/config/text-file';
-import { type MatcherMode } from '@tandem/alerting';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { type MatcherMode } from '@tandem/alertmanager';
 import {
   readAlertmanagerConfig,
   TEMPLATE_FUNCTIONS,
   templateProblem,
   type AlertmanagerConfig,
   type Problem,
-} from '@tandem/alertmanager-config';
-import { describeError } from '@tandem/errors';
-import { unsendableReceivers } from '@tandem/receivers';
+} from '@tandem/alertmanager/config';
+import { describeError } from '@tandem/runtime/errors';
+import { unsendableReceivers } from '@tandem/alerts/receivers';
 
 import { BadPattern, globFiles } from './glob.ts';
 

@@ -1,4 +1,4 @@
-import { type AlertmanagerConfig } from '@tandem/alertmanager-config';
+import { type AlertmanagerConfig } from '@tandem/alertmanager/config';
 
 import { type CheckedFile } from './check-file.ts';
 

@@ -1,4 +1,4 @@
-import { failure, success, type Outcome } from '@tandem/alerting';
+import { failure, success, type Outcome } from '@tandem/alertmanager';
 
 /** What people reach an instance by. */
 export interface WebAddress {

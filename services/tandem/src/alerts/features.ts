@@ -1,4 +1,4 @@
-import { failure, success, type MatcherMode, type Outcome } from '@tandem/alerting';
+import { failure, success, type MatcherMode, type Outcome } from '@tandem/alertmanager';
 
 /** What `--enable-feature` asks for. */
 export interface Features {

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 
-import { isDirectory } from '@tandem/config/text-file';
+import { isDirectory } from '@tandem/runtime/config/text-file';
 
 /** A pattern nothing can match: it is not one. */
 export class BadPattern extends Error {

@@ -1,6 +1,6 @@
-import { describeError } from '@tandem/errors';
-import { EXIT_CODES } from '@tandem/lifecycle';
-import { createIntegrations } from '@tandem/receivers';
+import { describeError } from '@tandem/runtime/errors';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { createIntegrations } from '@tandem/alerts/receivers';
 
 import { CommandExit } from '../config/command-exit.ts';
 import type { TandemConfig } from '../config/schema.ts';

@@ -8,8 +8,8 @@ import {
   type Outcome,
   type Route,
   type TimeIntervals,
-} from '@tandem/alerting';
-import { formatPrometheusDuration } from '@tandem/alertmanager-config';
+} from '@tandem/alertmanager';
+import { formatPrometheusDuration } from '@tandem/alertmanager/config';
 
 import { formatFields, printable } from '../ha/table.ts';
 import { rfc3339 } from '../ha/times.ts';

@@ -1,4 +1,4 @@
-import { formatMatchers, matchesAll, type LabelSet, type Route } from '@tandem/alerting';
+import { formatMatchers, matchesAll, type LabelSet, type Route } from '@tandem/alertmanager';
 
 import { printable } from '../ha/table.ts';
 

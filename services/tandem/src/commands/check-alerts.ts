@@ -1,12 +1,12 @@
-import { buildRoutes, TimeIntervals, type MatcherMode, type Route } from '@tandem/alerting';
+import { buildRoutes, TimeIntervals, type MatcherMode, type Route } from '@tandem/alertmanager';
 import {
   formatAlertmanagerConfig,
   namedTimeIntervals,
   routeSpec,
   type AlertmanagerConfig,
-} from '@tandem/alertmanager-config';
-import { parseTime } from '@tandem/config';
-import { EXIT_CODES } from '@tandem/lifecycle';
+} from '@tandem/alertmanager/config';
+import { parseTime } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { checkFile, isUsable } from '../alerts/check-file.ts';
 import { checkReport } from '../alerts/check-report.ts';

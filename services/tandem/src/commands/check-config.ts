@@ -1,7 +1,7 @@
-import { printConfig } from '@tandem/config';
-import { describeError } from '@tandem/errors';
-import { EXIT_CODES } from '@tandem/lifecycle';
-import { createLogger } from '@tandem/telemetry';
+import { printConfig } from '@tandem/runtime/config';
+import { describeError } from '@tandem/runtime/errors';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { createLogger } from '@tandem/runtime/telemetry';
 
 import { refuseBadAlerts } from '../alerts/refuse-bad-alerts.ts';
 import { readRules } from '../compose/rollup-settings.ts';

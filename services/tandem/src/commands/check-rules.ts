@@ -1,4 +1,4 @@
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { durationFlag } from '../ha/duration-flag.ts';
 import { checkRuleFiles, type CheckedRule, type CheckedRuleFile } from '../rules/check-rule-files.ts';

@@ -1,5 +1,5 @@
-import { topicSettings } from '@tandem/stream';
-import { createLogger } from '@tandem/telemetry';
+import { topicSettings } from '@tandem/log';
+import { createLogger } from '@tandem/runtime/telemetry';
 
 import { openLog } from '../compose/drivers.ts';
 import { topicOptions } from '../compose/topics.ts';

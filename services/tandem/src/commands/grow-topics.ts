@@ -1,6 +1,6 @@
-import { EXIT_CODES } from '@tandem/lifecycle';
-import { type Log } from '@tandem/stream';
-import { createLogger } from '@tandem/telemetry';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { type Log } from '@tandem/log';
+import { createLogger } from '@tandem/runtime/telemetry';
 
 import { openDriver } from '../compose/drivers.ts';
 import { CommandExit } from '../config/command-exit.ts';

@@ -1,6 +1,6 @@
 import { hostname, userInfo } from 'node:os';
 
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { type Command } from '@tandem/records';
 
 import { durationFlag } from '../ha/duration-flag.ts';

@@ -1,6 +1,6 @@
-import { parseTime } from '@tandem/config';
+import { parseTime } from '@tandem/runtime/config';
 import { labelsOfTenants } from '@tandem/dedup';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { dedupSettings } from '../compose/settings.ts';
 import { CommandExit } from '../config/command-exit.ts';

@@ -1,5 +1,5 @@
-import { settingsResolver } from '@tandem/election';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { settingsResolver } from '@tandem/dedup/election';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { defined } from '../compose/defined.ts';
 import { dedupSettings } from '../compose/settings.ts';

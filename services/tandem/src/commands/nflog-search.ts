@@ -1,4 +1,4 @@
-import { topicName } from '@tandem/stream';
+import { topicName } from '@tandem/log';
 
 import { withLogToRead } from '../ha/open-log-to-read.ts';
 import { printReport } from '../ha/report.ts';

@@ -1,6 +1,6 @@
-import { parseMatchers } from '@tandem/alerting';
-import { EXIT_CODES } from '@tandem/lifecycle';
-import { topicName } from '@tandem/stream';
+import { parseMatchers } from '@tandem/alertmanager';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { topicName } from '@tandem/log';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { durationFlag } from '../ha/duration-flag.ts';

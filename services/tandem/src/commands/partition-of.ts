@@ -1,5 +1,5 @@
 import { labelsOfTenants } from '@tandem/dedup';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { loadConfig } from '../config/load.ts';
 import { takeOperands } from '../ha/operands.ts';

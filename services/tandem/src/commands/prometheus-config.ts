@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { labelsOfTenants } from '@tandem/dedup';
-import { emitYaml } from '@tandem/go-yaml';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { emitYaml } from '@tandem/alertmanager/go-yaml';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { loadConfig } from '../config/load.ts';

@@ -1,8 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 
-import { EXIT_CODES, runUntilSignal, type HostProcess } from '@tandem/lifecycle';
-import { createLogger, createMetrics, type RootLogger } from '@tandem/telemetry';
-import { describeError } from '@tandem/errors';
+import { EXIT_CODES, runUntilSignal, type HostProcess } from '@tandem/runtime/lifecycle';
+import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
+import { describeError } from '@tandem/runtime/errors';
 
 import { ALERT_FLAGS } from '../alerts/flags/alert-flags.ts';
 import { formatFlagHelp } from '../alerts/flags/flag-help.ts';

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 
-import { runUntilSignal } from '@tandem/lifecycle';
-import { createLogger, createMetrics } from '@tandem/telemetry';
+import { runUntilSignal } from '@tandem/runtime/lifecycle';
+import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 
 import { composeProcess } from '../compose/process.ts';
 import { hasRollups, type ServiceName } from '../compose/services.ts';

@@ -1,4 +1,4 @@
-import { EXIT_CODES, type App, type HostProcess, type ProcessEvent } from '@tandem/lifecycle';
+import { EXIT_CODES, type App, type HostProcess, type ProcessEvent } from '@tandem/runtime/lifecycle';
 
 type Listener = (...details: readonly unknown[]) => void;
 

@@ -1,6 +1,6 @@
-import { parseAddress } from '@tandem/config';
-import { App, EXIT_CODES, runUntilSignal } from '@tandem/lifecycle';
-import { createLogger, createMetrics } from '@tandem/telemetry';
+import { parseAddress } from '@tandem/runtime/config';
+import { App, EXIT_CODES, runUntilSignal } from '@tandem/runtime/lifecycle';
+import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { type SinkReport } from '../sink/checker.ts';

@@ -1,4 +1,4 @@
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { isTenant, TENANT_RULE } from '@tandem/records';
 
 import { CommandExit } from '../config/command-exit.ts';

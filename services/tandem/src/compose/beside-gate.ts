@@ -1,4 +1,4 @@
-import { type Component } from '@tandem/lifecycle';
+import { type Component } from '@tandem/runtime/lifecycle';
 
 /** What fails open, and the gate it does not wait for. */
 export interface FailOpenStart {

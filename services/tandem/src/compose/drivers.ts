@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 
-import { readPemFile } from '@tandem/config/text-file';
-import type { LeaseStore } from '@tandem/election';
-import { type LaidOutLog, type Log, type LogLayout } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { readPemFile } from '@tandem/runtime/config/text-file';
+import type { LeaseStore } from '@tandem/leases';
+import { type LaidOutLog, type Log, type LogLayout } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { defined, type Defined } from './defined.ts';
@@ -34,13 +34,13 @@ export async function openDriver(
   health?: LogHealth,
 ): Promise<Log> {
   if (config.stream.driver === 'embedded') {
-    const { openEmbeddedLog } = await import('@tandem/log-embedded');
+    const { openEmbeddedLog } = await import('@tandem/log/embedded');
     const path = join(config.storage.path, 'log');
     const log = await openEmbeddedLog({ path, logger });
     warnOfNetworkFileSystem(path, logger);
     return log;
   }
-  const { openKafkaLog } = await import('@tandem/log-kafka');
+  const { openKafkaLog } = await import('@tandem/log/kafka');
   const { brokers, client_id: clientId, request_timeout: timeoutMs, tls, sasl } = config.stream.kafka;
   return openKafkaLog(
     defined({
@@ -59,13 +59,13 @@ export async function openDriver(
 /** Opens the lease store of the configuration. */
 export async function openLeases(config: TandemConfig, logger: Logger): Promise<LeaseStore> {
   if (config.lease.driver === 'embedded') {
-    const { openEmbeddedLeaseStore } = await import('@tandem/lease-embedded');
+    const { openEmbeddedLeaseStore } = await import('@tandem/leases/embedded');
     const path = join(config.storage.path, 'leases');
     const leases = await openEmbeddedLeaseStore({ path });
     warnOfNetworkFileSystem(path, logger);
     return leases;
   }
-  const { openRedisLeaseStore } = await import('@tandem/lease-redis');
+  const { openRedisLeaseStore } = await import('@tandem/leases/redis');
   const { redis } = config.lease;
   return openRedisLeaseStore(
     defined({

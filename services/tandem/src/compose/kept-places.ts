@@ -1,5 +1,5 @@
 import { forgottenRecord, isSettings, senderRecord } from '@tandem/records';
-import { partitionOf, type LogRecord, type RecordReader } from '@tandem/stream';
+import { partitionOf, type LogRecord, type RecordReader } from '@tandem/log';
 
 /** What is looked for. */
 export interface KeptPlacesOptions {

@@ -1,12 +1,5 @@
 import { isUnpairedKey, withPastWatermark } from '@tandem/records';
-import {
-  LaidOutLog,
-  partitionOf,
-  type LaidOutLogOptions,
-  type Log,
-  type LogLayout,
-  type PastView,
-} from '@tandem/stream';
+import { LaidOutLog, partitionOf, type LaidOutLogOptions, type Log, type LogLayout, type PastView } from '@tandem/log';
 
 import type { TandemConfig } from '../config/schema.ts';
 

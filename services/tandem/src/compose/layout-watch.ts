@@ -1,6 +1,6 @@
-import { wait, type Component } from '@tandem/lifecycle';
-import { type LaidOutLog } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { wait, type Component } from '@tandem/runtime/lifecycle';
+import { type LaidOutLog } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 /** What the layout is watched with. */
 export interface LayoutWatchOptions {

@@ -1,5 +1,5 @@
-import { type ReadinessCheck } from '@tandem/server';
-import { counter, type Instruments, type Metrics } from '@tandem/telemetry';
+import { type ReadinessCheck } from '@tandem/runtime/server';
+import { counter, type Instruments, type Metrics } from '@tandem/runtime/telemetry';
 
 export const LOG_METRICS = {
   lastingErrors: counter({

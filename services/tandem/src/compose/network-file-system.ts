@@ -1,5 +1,5 @@
 import { statfsSync } from 'node:fs';
-import { type Logger } from '@tandem/telemetry';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 /** By the type that statfs(2) gives on Linux; the numbers are those of `linux/magic.h`. */
 const NETWORK_FILE_SYSTEMS = new Map([

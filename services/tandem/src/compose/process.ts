@@ -1,5 +1,5 @@
-import { type Address } from '@tandem/config';
-import { App, Reloader, type Component } from '@tandem/lifecycle';
+import { type Address } from '@tandem/runtime/config';
+import { App, Reloader, type Component } from '@tandem/runtime/lifecycle';
 import {
   createServer,
   reloadRoute,
@@ -7,9 +7,9 @@ import {
   type ReadinessCheck,
   type ReloadAnswer,
   type ServerSecurity,
-} from '@tandem/server';
-import { topicName, topicSettings, type LaidOutLog, type Log } from '@tandem/stream';
-import { type Metrics, type RootLogger } from '@tandem/telemetry';
+} from '@tandem/runtime/server';
+import { topicName, topicSettings, type LaidOutLog, type Log } from '@tandem/log';
+import { type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { type TandemConfig } from '../config/schema.ts';
 import { besideGate } from './beside-gate.ts';

@@ -1,7 +1,7 @@
-import { changedKeys } from '@tandem/config';
+import { changedKeys } from '@tandem/runtime/config';
 import { labelProblems } from '@tandem/dedup';
-import { type Reloaded } from '@tandem/lifecycle';
-import { type RootLogger } from '@tandem/telemetry';
+import { type Reloaded } from '@tandem/runtime/lifecycle';
+import { type RootLogger } from '@tandem/runtime/telemetry';
 
 import { type TandemConfig } from '../config/schema.ts';
 import { recordsForTargets } from './settings.ts';

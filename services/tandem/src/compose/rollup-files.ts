@@ -1,11 +1,16 @@
 import { resolve } from 'node:path';
 
-import { readTextFile } from '@tandem/config/text-file';
-import { describeError } from '@tandem/errors';
-import { EXIT_CODES } from '@tandem/lifecycle';
-import { type PlannedGroup, type RuleGroup } from '@tandem/rollup';
-import { prometheusOffsetOf, type ReadAggregation, readRuleFile, readStreamAggregation } from '@tandem/rule-files';
-import { type Logger } from '@tandem/telemetry';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { type PlannedGroup, type RuleGroup } from '@tandem/rollup/engine';
+import {
+  prometheusOffsetOf,
+  type ReadAggregation,
+  readRuleFile,
+  readStreamAggregation,
+} from '@tandem/rollup/rule-files';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { globFiles, yamlFilesAt } from '../alerts/glob.ts';
 import { CommandExit } from '../config/command-exit.ts';

@@ -1,10 +1,10 @@
-import { formatDuration } from '@tandem/config';
-import { EXIT_CODES } from '@tandem/lifecycle';
-import { formatProblem, parseExpression } from '@tandem/promql';
-import { planGroups, type PlannedGroup, reachOf, type RefusedRule, type RuleGroup } from '@tandem/rollup';
-import { type RollupRules, type RollupSettings } from '@tandem/rollup-service';
-import { topicName } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { formatDuration } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
+import { planGroups, type PlannedGroup, reachOf, type RefusedRule, type RuleGroup } from '@tandem/rollup/engine';
+import { type RollupRules, type RollupSettings } from '@tandem/rollup';
+import { topicName } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { type TandemConfig } from '../config/schema.ts';

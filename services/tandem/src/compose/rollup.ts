@@ -1,5 +1,5 @@
-import { createFederation, createRollup, RulesInForce } from '@tandem/rollup-service';
-import { type Log, topicName } from '@tandem/stream';
+import { createFederation, createRollup, RulesInForce } from '@tandem/rollup';
+import { type Log, topicName } from '@tandem/log';
 
 import { type ProcessOptions } from './process.ts';
 import { readRules, rollupSettings } from './rollup-settings.ts';

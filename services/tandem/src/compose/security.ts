@@ -1,5 +1,5 @@
-import { type ServerSecurity } from '@tandem/server';
-import { type RootLogger } from '@tandem/telemetry';
+import { type ServerSecurity } from '@tandem/runtime/server';
+import { type RootLogger } from '@tandem/runtime/telemetry';
 import { type TandemConfig } from '../config/schema.ts';
 import { TenantSecurity } from '../credentials/tenant-security.ts';
 import { openWebSecurity } from '../web-config/open-web-security.ts';

@@ -1,10 +1,10 @@
 import { createDedup, dedupTopics, type DedupService } from '@tandem/dedup';
 import { createForward } from '@tandem/forward';
 import { createIngest } from '@tandem/ingest';
-import { type LeaseStore } from '@tandem/election';
-import { SYSTEM_CLOCK, type Component } from '@tandem/lifecycle';
-import { type ReadinessCheck, type ReloadAnswer, type Route } from '@tandem/server';
-import { type Log } from '@tandem/stream';
+import { type LeaseStore } from '@tandem/leases';
+import { SYSTEM_CLOCK, type Component } from '@tandem/runtime/lifecycle';
+import { type ReadinessCheck, type ReloadAnswer, type Route } from '@tandem/runtime/server';
+import { type Log } from '@tandem/log';
 
 import { type TandemConfig } from '../config/schema.ts';
 import { dedupSettings, forwardSettings, ingestSettings, recordsForTargets, tenantSettings } from './settings.ts';

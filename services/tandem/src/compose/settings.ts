@@ -1,8 +1,8 @@
 import { dedupSettings as settingsOfDedup, labelsOfTenants, type DedupSettings } from '@tandem/dedup';
 import { type ForwardSettings, type Target, type TargetConfig } from '@tandem/forward';
 import { limitSettings, type IngestSettings, type TenantSettings } from '@tandem/ingest';
-import { type RemoteWriteAuth, type RemoteWriteTls } from '@tandem/remote-write-client';
-import { topicName } from '@tandem/stream';
+import { type RemoteWriteAuth, type RemoteWriteTls } from '@tandem/remote-write/client';
+import { topicName } from '@tandem/log';
 
 import { type TandemConfig } from '../config/schema.ts';
 import { defined } from './defined.ts';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { type LogLayout } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { type LogLayout } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
 

@@ -1,4 +1,4 @@
-import { type Component } from '@tandem/lifecycle';
+import { type Component } from '@tandem/runtime/lifecycle';
 
 import { defined } from './defined.ts';
 

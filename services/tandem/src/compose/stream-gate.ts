@@ -1,7 +1,7 @@
-import { TandemError } from '@tandem/errors';
-import { type Component } from '@tandem/lifecycle';
-import { LogError, type Log, type TopicMismatch, type TopicSettings } from '@tandem/stream';
-import { type Logger } from '@tandem/telemetry';
+import { TandemError } from '@tandem/runtime/errors';
+import { type Component } from '@tandem/runtime/lifecycle';
+import { LogError, type Log, type TopicMismatch, type TopicSettings } from '@tandem/log';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { misplacedCluster } from './kept-places.ts';
 

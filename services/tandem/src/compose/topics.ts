@@ -1,4 +1,4 @@
-import { type TopicOptions } from '@tandem/stream';
+import { type TopicOptions } from '@tandem/log';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { defined } from './defined.ts';

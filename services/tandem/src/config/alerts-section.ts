@@ -1,4 +1,4 @@
-import { filePath, section } from '@tandem/config';
+import { filePath, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 /** Keys of `alerts` in the configuration: what Alertmanager's flags have no words for. */

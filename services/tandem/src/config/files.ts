@@ -2,9 +2,9 @@ import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 
-import { type ConfigProblem } from '@tandem/config';
-import { readPemFile, readTextFile } from '@tandem/config/text-file';
-import { describeError } from '@tandem/errors';
+import { type ConfigProblem } from '@tandem/runtime/config';
+import { readPemFile, readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
 
 /** The keys beside the one that names a file. */
 interface Section {

@@ -1,4 +1,4 @@
-import { duration, secretKeys, secretUrl, section } from '@tandem/config';
+import { duration, secretKeys, secretUrl, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { tlsSection } from './stream-section.ts';

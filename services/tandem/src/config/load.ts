@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 
-import { formatProblem, parseConfig, type ConfigSources } from '@tandem/config';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { formatProblem, parseConfig, type ConfigSources } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from './command-exit.ts';
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';

@@ -1,10 +1,10 @@
-import { address, filePath, section, url, type ConfigOf } from '@tandem/config';
+import { address, filePath, section, url, type ConfigOf } from '@tandem/runtime/config';
 import { dedupSection } from '@tandem/dedup/config';
 import { forwardSection } from '@tandem/forward/config';
 import { ingestSection } from '@tandem/ingest/config';
-import { rollupSection } from '@tandem/rollup-service/config';
+import { rollupSection } from '@tandem/rollup/config';
 import { isTenant, TENANT_RULE } from '@tandem/records';
-import { LOG_FORMATS, LOG_LEVELS } from '@tandem/telemetry';
+import { LOG_FORMATS, LOG_LEVELS } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
 import { alertsSection } from './alerts-section.ts';

@@ -1,4 +1,4 @@
-import { MAX_SHARDS } from '@tandem/series';
+import { MAX_SHARDS } from '@tandem/prometheus/series';
 import { z } from 'zod';
 
 const spreadCluster = z.strictObject({

@@ -1,4 +1,4 @@
-import { duration, filePath, secretKeys, section, size } from '@tandem/config';
+import { duration, filePath, secretKeys, section, size } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { spreadList } from './spread-list.ts';

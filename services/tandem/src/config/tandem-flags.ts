@@ -1,4 +1,4 @@
-import { configKeys } from '@tandem/config';
+import { configKeys } from '@tandem/runtime/config';
 
 import { tandemSchema } from './schema.ts';
 

@@ -1,8 +1,8 @@
 import { type IncomingHttpHeaders } from 'node:http';
 
-import { TandemError } from '@tandem/errors';
-import { type Admission, type HttpResponse, type RequestHead, type ServerSecurity } from '@tandem/server';
-import { type Logger } from '@tandem/telemetry';
+import { TandemError } from '@tandem/runtime/errors';
+import { type Admission, type HttpResponse, type RequestHead, type ServerSecurity } from '@tandem/runtime/server';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type TandemConfig } from '../config/schema.ts';
 import { type WebSecurity } from '../web-config/web-security.ts';

@@ -1,8 +1,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 
-import { readTextFile } from '@tandem/config/text-file';
-import { describeError, TandemError } from '@tandem/errors';
-import { type Logger } from '@tandem/telemetry';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError, TandemError } from '@tandem/runtime/errors';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { signatureOf } from '../web-config/file-signature.ts';
 

@@ -1,6 +1,6 @@
-import { parseText } from '@tandem/exposition';
+import { parseText } from '@tandem/prometheus/exposition';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
-import { backoffMs, type RemoteWriteClient } from '@tandem/remote-write-client';
+import { backoffMs, type RemoteWriteClient } from '@tandem/remote-write/client';
 
 import { seriesName } from '../sink/checker.ts';
 

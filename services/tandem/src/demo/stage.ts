@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { RemoteWriteClient } from '@tandem/remote-write-client';
-import { createLogger, createMetrics, type RootLogger } from '@tandem/telemetry';
+import { RemoteWriteClient } from '@tandem/remote-write/client';
+import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { composeProcess, type TandemProcess } from '../compose/process.ts';
 import { SERVICES } from '../compose/services.ts';

@@ -1,4 +1,4 @@
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { type ClusterQuery } from './cluster-name.ts';
 import { placeOfCluster } from './cluster-place.ts';

@@ -1,6 +1,6 @@
 import { Tally, type TallyRow } from '@tandem/dedup';
 import { type Election } from '@tandem/records';
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { type ClusterQuery } from './cluster-name.ts';
 import { findCluster } from './find-cluster.ts';

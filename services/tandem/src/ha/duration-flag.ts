@@ -1,5 +1,5 @@
-import { parseDuration } from '@tandem/config';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { parseDuration } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../config/command-exit.ts';
 

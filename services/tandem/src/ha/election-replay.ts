@@ -4,7 +4,7 @@ import {
   type ElectionSettings,
   type JudgedRecord,
   type OperatorCommand,
-} from '@tandem/election';
+} from '@tandem/dedup/election';
 
 /** An election as a replay holds it. Times are log time, Unix ms. */
 export interface ReplayedElection {

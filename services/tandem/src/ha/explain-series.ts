@@ -1,5 +1,5 @@
 import { type LabelsOf } from '@tandem/dedup';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { type Election } from '@tandem/records';
 
 import { CommandExit } from '../config/command-exit.ts';

@@ -1,5 +1,5 @@
 import { type LabelsOf } from '@tandem/dedup';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { type ClusterName } from './cluster-name.ts';

@@ -1,4 +1,4 @@
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { type ClusterName, type ClusterQuery } from './cluster-name.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import {
   clusterId,
   clusterKey,
@@ -11,7 +11,7 @@ import {
   HEADER,
   type Command,
 } from '@tandem/records';
-import { partitionOf, type LogRecord, type RecordAppender, type RecordReader } from '@tandem/stream';
+import { partitionOf, type LogRecord, type RecordAppender, type RecordReader } from '@tandem/log';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { type ClusterName } from './cluster-name.ts';

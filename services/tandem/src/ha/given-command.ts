@@ -1,7 +1,7 @@
 import { readCommand } from '@tandem/dedup';
-import { type OperatorCommand } from '@tandem/election';
+import { type OperatorCommand } from '@tandem/dedup/election';
 import { commandRecord, isSettings, type Command } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterName } from './cluster-name.ts';
 import { readTopic } from './read-topic.ts';

@@ -1,4 +1,4 @@
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { clusterJson } from './cluster-json.ts';
 import { type HaTopics } from './open-log-to-read.ts';

@@ -1,5 +1,5 @@
-import { topicName, type Log } from '@tandem/stream';
-import { createLogger } from '@tandem/telemetry';
+import { topicName, type Log } from '@tandem/log';
+import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../config/load.ts';
 import { type CommandTopics } from './give-command.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { LogError, topicName, type ConsumerGroups, type Log, type RecordReader } from '@tandem/stream';
-import { createLogger, type Logger } from '@tandem/telemetry';
+import { LogError, topicName, type ConsumerGroups, type Log, type RecordReader } from '@tandem/log';
+import { createLogger, type Logger } from '@tandem/runtime/telemetry';
 
 import { openLog } from '../compose/drivers.ts';
 import { laidOut } from '../compose/laid-out.ts';
@@ -71,6 +71,6 @@ export async function openLogToRead(config: TandemConfig, logger: Logger): Promi
   if (!existsSync(join(path, 'data.mdb'))) {
     throw new LogError('misconfigured', `cannot open the log: there is none in "${path}"; check storage.path`);
   }
-  const { openEmbeddedLog } = await import('@tandem/log-embedded');
+  const { openEmbeddedLog } = await import('@tandem/log/embedded');
   return laidOut(await openEmbeddedLog({ path, logger, housekeepingMs: NEVER_MS }), config);
 }

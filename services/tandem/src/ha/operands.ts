@@ -1,5 +1,5 @@
-import { configKeys } from '@tandem/config';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { configKeys } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { tandemSchema } from '../config/schema.ts';

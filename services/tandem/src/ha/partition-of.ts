@@ -1,8 +1,8 @@
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { clusterKey, shardKey, spreadTable, type SpreadCluster } from '@tandem/records';
 import { type IdentityLabels } from '@tandem/remote-write';
-import { fingerprintOf, shardOf } from '@tandem/series';
-import { partitionOf } from '@tandem/stream';
+import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
+import { partitionOf } from '@tandem/log';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { formatJson } from './report.ts';

@@ -8,7 +8,7 @@ import {
   type Sender,
   type Shard,
 } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { openFill, type ClusterFill } from './cluster-fill.ts';
 import { type ClusterName } from './cluster-name.ts';

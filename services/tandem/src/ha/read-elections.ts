@@ -1,5 +1,5 @@
 import { clusterId, electionRecord, type Election } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterName, type ClusterQuery } from './cluster-name.ts';
 import { readTopic } from './read-topic.ts';

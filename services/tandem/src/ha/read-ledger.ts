@@ -1,6 +1,6 @@
 import { readOpenLedger, Tally, type OpenLedger, type TallyRow } from '@tandem/dedup';
 import { ledgerRowRecord } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterName } from './cluster-name.ts';
 import { type HaTopics } from './open-log-to-read.ts';

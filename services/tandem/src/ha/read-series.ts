@@ -11,7 +11,7 @@ import {
   type SamplesHeaders,
 } from '@tandem/records';
 import { decode, decompress, type DecodedSeries } from '@tandem/remote-write';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterName } from './cluster-name.ts';
 import { type FoundSeries } from './found-series.ts';

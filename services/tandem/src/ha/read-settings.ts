@@ -1,6 +1,6 @@
 import { readInForce, readSettings, type StoredSettings } from '@tandem/dedup';
 import { isSettings, settingsRecord, settingsScope } from '@tandem/records';
-import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/stream';
+import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterPlace } from './cluster-place.ts';
 import { type HaTopics } from './open-log-to-read.ts';

@@ -1,4 +1,4 @@
-import { LogError, readToBarrier, type LogRecord, type RecordReader } from '@tandem/stream';
+import { LogError, readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
 
 /** How many partitions are read at the same time. */
 const AT_ONCE = 8;

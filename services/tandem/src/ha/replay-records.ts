@@ -1,5 +1,5 @@
 import { judgedHeartbeat, judgedRecord } from '@tandem/dedup';
-import { isElectable, type ElectionSettings, type JudgedRecord } from '@tandem/election';
+import { isElectable, type ElectionSettings, type JudgedRecord } from '@tandem/dedup/election';
 import {
   clusterId,
   decodeSamplesHeaders,
@@ -9,8 +9,8 @@ import {
   isSettings,
   type SettingsScope,
 } from '@tandem/records';
-import { MAX_SHARDS } from '@tandem/series';
-import { type LogRecord, type RecordReader } from '@tandem/stream';
+import { MAX_SHARDS } from '@tandem/prometheus/series';
+import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterName } from './cluster-name.ts';
 import { givenCommand } from './given-command.ts';

@@ -1,4 +1,4 @@
-import { scoresOf, type ReplicaScore } from '@tandem/election';
+import { scoresOf, type ReplicaScore } from '@tandem/dedup/election';
 import { type Cluster } from '@tandem/records';
 
 import { formatSpan, NOTHING } from './times.ts';

@@ -1,4 +1,4 @@
-import { UNPAIRED_SILENT_MS, unpairedVerdict, type UnpairedVerdict } from '@tandem/election';
+import { UNPAIRED_SILENT_MS, unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
 import { type Sender } from '@tandem/records';
 
 import { rfc3339 } from './times.ts';

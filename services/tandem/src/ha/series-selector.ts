@@ -1,4 +1,4 @@
-import { readQuoted } from '@tandem/series';
+import { readQuoted } from '@tandem/prometheus/series';
 
 /** Labels a series must have, by name; an empty value: it must not have the label. `__name__` is the metric. */
 export type Matchers = ReadonlyMap<string, string>;

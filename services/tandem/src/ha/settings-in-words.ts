@@ -1,6 +1,6 @@
-import { formatDuration } from '@tandem/config';
+import { formatDuration } from '@tandem/runtime/config';
 import { fillSettingsResolver, OutOfOrderRules, type DecisionSettings } from '@tandem/dedup';
-import { EVALUATION_INTERVAL_MS, settingsResolver, type ElectionSettings } from '@tandem/election';
+import { EVALUATION_INTERVAL_MS, settingsResolver, type ElectionSettings } from '@tandem/dedup/election';
 import { clusterId } from '@tandem/records';
 
 import { type ClusterName } from './cluster-name.ts';

@@ -1,7 +1,7 @@
 import { readOffer, type DecisionSettings, type StoredSettings } from '@tandem/dedup';
-import { settingsOutcome, settingsResolver, type ElectionSettings } from '@tandem/election';
+import { settingsOutcome, settingsResolver, type ElectionSettings } from '@tandem/dedup/election';
 import { clusterId, isSettings } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 import { type ClusterName } from './cluster-name.ts';
 
@@ -15,7 +15,7 @@ export interface SettingsSpan {
 type KnownChange = Pick<StoredSettings, 'fromOffset' | 'readAtMs' | 'hash'> & { readonly elections: ElectionSettings };
 
 /**
- * By which settings a cluster was judged at each place of its partition (SPEC of @tandem/election, "Settings"): as it is written
+ * By which settings a cluster was judged at each place of its partition (SPEC of @tandem/dedup/election, "Settings"): as it is written
  * down, and for records that dedup has not come to, as it will take them.
  */
 export class SettingsTimeline {

@@ -34,7 +34,7 @@ export interface BeforeBarriers {
   readonly fromMs: number;
 }
 
-/** What a shard followed, by the barriers in a stretch of its partition (SPEC of @tandem/election, "Spread clusters"). */
+/** What a shard followed, by the barriers in a stretch of its partition (SPEC of @tandem/dedup/election, "Spread clusters"). */
 export function shardTurns(barriers: readonly MetBarrier[], before: BeforeBarriers): ShardTurns {
   const begun = electedBefore(barriers[0], before);
   const elections: ShardElection[] = begun === undefined ? [] : [{ ...begun, sourceOffset: -1 }];

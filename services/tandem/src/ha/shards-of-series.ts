@@ -1,6 +1,6 @@
 import { shardKey } from '@tandem/records';
-import { fingerprintOf, shardOf } from '@tandem/series';
-import { partitionOf } from '@tandem/stream';
+import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
+import { partitionOf } from '@tandem/log';
 
 import { type ClusterName } from './cluster-name.ts';
 import { parseSelector, type Matchers } from './series-selector.ts';

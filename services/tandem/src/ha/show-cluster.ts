@@ -1,5 +1,5 @@
 import { type Election } from '@tandem/records';
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { clusterJson } from './cluster-json.ts';
 import { type ClusterQuery } from './cluster-name.ts';

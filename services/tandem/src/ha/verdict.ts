@@ -1,5 +1,5 @@
 import { type Election } from '@tandem/records';
-import { SeriesTable } from '@tandem/series';
+import { SeriesTable } from '@tandem/prometheus/series';
 
 import { type SampleCopy, type SampleOutput } from './series-window.ts';
 

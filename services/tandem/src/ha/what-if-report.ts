@@ -1,5 +1,5 @@
-import { formatDuration } from '@tandem/config';
-import { type ElectionSettings } from '@tandem/election';
+import { formatDuration } from '@tandem/runtime/config';
+import { type ElectionSettings } from '@tandem/dedup/election';
 
 import { type ClusterName } from './cluster-name.ts';
 import { type ClusterPlace } from './cluster-place.ts';

@@ -3,9 +3,9 @@ import {
   DEFAULT_ELECTION_SETTINGS,
   DEFAULT_LEARNED_TIMEOUT,
   type ElectionSettings,
-} from '@tandem/election';
+} from '@tandem/dedup/election';
 import { clusterId, type Election } from '@tandem/records';
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { type ClusterName, type ClusterQuery } from './cluster-name.ts';
 import { placeOfCluster, type ClusterPlace } from './cluster-place.ts';

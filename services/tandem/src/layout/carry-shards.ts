@@ -18,7 +18,7 @@ import {
   type RecordHeaders,
   type RecordReader,
   type SpreadInLayout,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { type ClusterName } from '../ha/cluster-name.ts';

@@ -6,7 +6,7 @@ import {
   type OutgoingRecord,
   type RecordAppender,
   type RecordReader,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 /** From where to where. */
 export interface ClustersCopy {

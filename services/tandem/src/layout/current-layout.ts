@@ -9,7 +9,7 @@ import {
   type Log,
   type LogLayout,
   type TopicSettings,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { topicOptions } from '../compose/topics.ts';
 import type { TandemConfig } from '../config/schema.ts';

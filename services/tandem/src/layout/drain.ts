@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { type Log } from '@tandem/stream';
+import { type Log } from '@tandem/log';
 
 import { laidOut } from '../compose/laid-out.ts';
 import type { TandemConfig } from '../config/schema.ts';

@@ -1,5 +1,5 @@
 import { clusterKey } from '@tandem/records';
-import { laidOutNames, LayoutMap, topicName, type LogLayout, type RecordReader } from '@tandem/stream';
+import { laidOutNames, LayoutMap, topicName, type LogLayout, type RecordReader } from '@tandem/log';
 
 import { carryCluster, keysOf, type MovedCluster } from './carry-shards.ts';
 import { copyClusters, type ClustersCopy } from './copy-clusters.ts';

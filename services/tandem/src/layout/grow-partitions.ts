@@ -10,7 +10,7 @@ import {
   type LogLayout,
   type PastLayout,
   type SpreadInLayout,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { laidOut } from '../compose/laid-out.ts';
 import { keysOf, movedClusters, spreadAsIs } from './carry-shards.ts';

@@ -1,4 +1,4 @@
-import { LAYOUT_PARTITION, LogError, topicName, type Claim, type Log } from '@tandem/stream';
+import { LAYOUT_PARTITION, LogError, topicName, type Claim, type Log } from '@tandem/log';
 
 import type { DrainOptions } from './drain.ts';
 import { outlasting } from './outlasting.ts';

@@ -1,5 +1,5 @@
 import { clusterKey, clusterRecord, shardKey, shardRecord, type Cluster } from '@tandem/records';
-import { partitionOf, type LogRecord, type OutgoingRecord } from '@tandem/stream';
+import { partitionOf, type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type MovedCluster } from './carry-shards.ts';
 

@@ -1,4 +1,4 @@
-import { LogError } from '@tandem/stream';
+import { LogError } from '@tandem/log';
 
 import type { DrainOptions } from './drain.ts';
 import { holdingLayout } from './hold-layout.ts';

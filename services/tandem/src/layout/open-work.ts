@@ -6,7 +6,7 @@ import {
   type ReadRequest,
   type RecordReader,
   type TopicId,
-} from '@tandem/stream';
+} from '@tandem/log';
 
 import { dedupSettings, forwardSettings } from '../compose/settings.ts';
 import type { TandemConfig } from '../config/schema.ts';

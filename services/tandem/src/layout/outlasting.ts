@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { LogError } from '@tandem/stream';
+import { LogError } from '@tandem/log';
 
 const RETRY_MS = 500;
 

@@ -1,6 +1,6 @@
-import { matchesAll, type LabelSet, type Matcher } from '@tandem/alerting';
+import { matchesAll, type LabelSet, type Matcher } from '@tandem/alertmanager';
 import { alertGroupRecord, alertRecord } from '@tandem/records';
-import { LogError, type LogRecord, type RecordReader } from '@tandem/stream';
+import { LogError, type LogRecord, type RecordReader } from '@tandem/log';
 
 import { readTopic } from '../ha/read-topic.ts';
 

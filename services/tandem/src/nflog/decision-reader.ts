@@ -1,6 +1,6 @@
 import { isWanted, type DecisionFilter } from '@tandem/alerts';
 import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
-import { type LogRecord } from '@tandem/stream';
+import { type LogRecord } from '@tandem/log';
 
 /** Which decisions are wanted. */
 export interface WantedDecisions {

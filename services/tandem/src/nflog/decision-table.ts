@@ -1,5 +1,5 @@
 import { decisionInWords } from '@tandem/alerts';
-import { formatLabelSet } from '@tandem/alerting';
+import { formatLabelSet } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
 import { formatTable } from '../ha/table.ts';

@@ -1,6 +1,6 @@
 import { type DecisionFilter, readFilter } from '@tandem/alerts';
-import { parseDuration, parseTime } from '@tandem/config';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { parseDuration, parseTime } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../config/command-exit.ts';
 

@@ -1,5 +1,5 @@
 import { type NotificationDecision } from '@tandem/records';
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { readTopic } from '../ha/read-topic.ts';
 import { DecisionReader, type WantedDecisions } from './decision-reader.ts';

@@ -1,5 +1,5 @@
 import { decisionJson } from '@tandem/alerts';
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { formatJson, unreadableNote, type Report } from '../ha/report.ts';
 import { decisionTable } from './decision-table.ts';

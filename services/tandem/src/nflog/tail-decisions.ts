@@ -1,6 +1,6 @@
 import { decisionJson } from '@tandem/alerts';
 import { type NotificationDecision } from '@tandem/records';
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { DecisionReader } from './decision-reader.ts';
 import { decisionLine } from './decision-table.ts';

@@ -1,6 +1,6 @@
-import { type Matcher } from '@tandem/alerting';
+import { type Matcher } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
-import { type RecordReader } from '@tandem/stream';
+import { type RecordReader } from '@tandem/log';
 
 import { readAlerts, type AlertInLog } from './alerts-in-log.ts';
 import { targetOf } from './decision-table.ts';

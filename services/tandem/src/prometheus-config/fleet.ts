@@ -1,4 +1,4 @@
-import { type Emitted, type EmittedMap } from '@tandem/go-yaml';
+import { type Emitted, type EmittedMap } from '@tandem/alertmanager/go-yaml';
 import { type IdentityLabels } from '@tandem/remote-write';
 
 import { at, itemsOf, type Plain, treeOf, withItems, withValue } from './tree.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 
-import { type Emitted } from '@tandem/go-yaml';
+import { type Emitted } from '@tandem/alertmanager/go-yaml';
 
 /** Keys whose values are somebody else's names, not Prometheus' keys. */
 const FREE: ReadonlySet<string> = new Set(['labels', 'external_labels', 'params']);

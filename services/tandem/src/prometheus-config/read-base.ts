@@ -1,7 +1,7 @@
-import { readTextFile } from '@tandem/config/text-file';
-import { describeError } from '@tandem/errors';
-import { copyNode, type Emitted, readDocument, ReadingStopped, type YamlNode } from '@tandem/go-yaml';
-import { EXIT_CODES } from '@tandem/lifecycle';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+import { copyNode, type Emitted, readDocument, ReadingStopped, type YamlNode } from '@tandem/alertmanager/go-yaml';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../config/command-exit.ts';
 import { clusterOf } from './fleet.ts';

@@ -1,4 +1,4 @@
-import { type Emitted, emitLiteral, type EmittedMap, emitText } from '@tandem/go-yaml';
+import { type Emitted, emitLiteral, type EmittedMap, emitText } from '@tandem/alertmanager/go-yaml';
 
 /** What is put into a configuration. */
 export type Plain = string | number | boolean | readonly Plain[] | { readonly [key: string]: Plain };

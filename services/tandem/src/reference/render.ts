@@ -9,17 +9,16 @@ import {
   NOTIFICATION_METRICS,
   SILENCE_METRICS,
 } from '@tandem/alerts';
-import { configKeys } from '@tandem/config';
+import { configKeys, formatDuration, formatSize } from '@tandem/runtime/config';
 import { DEDUP_METRICS } from '@tandem/dedup';
-import { ERROR_CATALOGUE } from '@tandem/errors';
+import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { FORWARD_METRICS } from '@tandem/forward';
-import { ROLLUP_METRICS } from '@tandem/rollup-service';
+import { ROLLUP_METRICS } from '@tandem/rollup';
 import { INGEST_METRICS } from '@tandem/ingest';
-import { RELOAD_METRICS } from '@tandem/lifecycle';
-import { SERVER_METRICS } from '@tandem/server';
-import { topicSettings } from '@tandem/stream';
-import { BUILD_METRICS, type MetricDefinitions } from '@tandem/telemetry';
-import { formatDuration, formatSize } from '@tandem/config';
+import { RELOAD_METRICS } from '@tandem/runtime/lifecycle';
+import { SERVER_METRICS } from '@tandem/runtime/server';
+import { topicSettings } from '@tandem/log';
+import { BUILD_METRICS, type MetricDefinitions } from '@tandem/runtime/telemetry';
 import { type Command } from 'commander';
 
 import { ALERT_FLAGS } from '../alerts/flags/alert-flags.ts';

@@ -1,4 +1,4 @@
-import { type TopicId } from '@tandem/stream';
+import { type TopicId } from '@tandem/log';
 
 /** What a topic's records are, for people. */
 export interface TopicNote {

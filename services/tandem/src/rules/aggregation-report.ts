@@ -1,4 +1,4 @@
-import { type OutputName } from '@tandem/rollup';
+import { type OutputName } from '@tandem/rollup/engine';
 
 import { type CheckedAggregation, type CheckedAggregationFile } from './check-aggregation-files.ts';
 

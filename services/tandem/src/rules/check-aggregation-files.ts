@@ -1,7 +1,7 @@
-import { readTextFile } from '@tandem/config/text-file';
-import { describeError } from '@tandem/errors';
-import { type OutputName } from '@tandem/rollup';
-import { type ReadAggregation, readStreamAggregation, type StreamAggregationOptions } from '@tandem/rule-files';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+import { type OutputName } from '@tandem/rollup/engine';
+import { type ReadAggregation, readStreamAggregation, type StreamAggregationOptions } from '@tandem/rollup/rule-files';
 
 /** An entry of a file, and what Tandem does with it. */
 export interface CheckedAggregation {

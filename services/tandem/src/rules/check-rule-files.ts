@@ -1,8 +1,8 @@
-import { readTextFile } from '@tandem/config/text-file';
-import { describeError } from '@tandem/errors';
-import { type Place, placeOf } from '@tandem/promql';
-import { adviseOnRules, planGroups, type RecordingRule, type Refusal, type RuleGroup } from '@tandem/rollup';
-import { type AlertingRule, readRuleFile, type RuleDefaults } from '@tandem/rule-files';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+import { type Place, placeOf } from '@tandem/prometheus/promql';
+import { adviseOnRules, planGroups, type RecordingRule, type Refusal, type RuleGroup } from '@tandem/rollup/engine';
+import { type AlertingRule, readRuleFile, type RuleDefaults } from '@tandem/rollup/rule-files';
 import { yamlFilesAt } from '../alerts/glob.ts';
 import { withPlace } from './check-aggregation-files.ts';
 

@@ -1,6 +1,12 @@
 import { checkEncoding, decode, decompress, protocolOf, type DecodedSeries, type Failure } from '@tandem/remote-write';
-import { createServer, type HttpRequest, type HttpResponse, type HttpServer, type ListenAddress } from '@tandem/server';
-import { type Logger, type Metrics } from '@tandem/telemetry';
+import {
+  createServer,
+  type HttpRequest,
+  type HttpResponse,
+  type HttpServer,
+  type ListenAddress,
+} from '@tandem/runtime/server';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { StreamChecker, type SampleListener, type SinkReport } from './checker.ts';
 

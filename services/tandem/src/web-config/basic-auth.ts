@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { type IncomingHttpHeaders } from 'node:http';
 
 import { compare } from 'bcryptjs';
-import { type HttpResponse } from '@tandem/server';
+import { type HttpResponse } from '@tandem/runtime/server';
 
 import { type WebConfig } from './web-config-schema.ts';
 

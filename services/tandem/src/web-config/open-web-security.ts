@@ -1,4 +1,4 @@
-import { type RootLogger } from '@tandem/telemetry';
+import { type RootLogger } from '@tandem/runtime/telemetry';
 
 import type { WebSecurity } from './web-security.ts';
 

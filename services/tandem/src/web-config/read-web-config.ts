@@ -1,8 +1,8 @@
 import path from 'node:path';
 
-import { readTextFile } from '@tandem/config/text-file';
-import { formatProblem, parseConfig } from '@tandem/config';
-import { TandemError } from '@tandem/errors';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { formatProblem, parseConfig } from '@tandem/runtime/config';
+import { TandemError } from '@tandem/runtime/errors';
 
 import { tlsProblem, wantsTls } from './server-certificates.ts';
 import { webConfigSchema, type WebConfig } from './web-config-schema.ts';

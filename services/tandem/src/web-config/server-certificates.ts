@@ -1,7 +1,7 @@
 import { type SecureContextOptions, type TLSSocket } from 'node:tls';
 
-import { readPemFile } from '@tandem/config/text-file';
-import { TandemError } from '@tandem/errors';
+import { readPemFile } from '@tandem/runtime/config/text-file';
+import { TandemError } from '@tandem/runtime/errors';
 
 import { defined } from '../compose/defined.ts';
 import { ALWAYS_OFFERED, CIPHER_SUITES, CURVES, TLS_VERSIONS, type TlsServerConfig } from './web-config-schema.ts';

@@ -1,4 +1,4 @@
-import { secret, section, type ConfigOf } from '@tandem/config';
+import { secret, section, type ConfigOf } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 /** How far clients have to show a certificate; names as in Go's crypto/tls. */

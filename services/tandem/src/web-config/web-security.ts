@@ -1,9 +1,9 @@
 import { type IncomingHttpHeaders } from 'node:http';
 import { createSecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
 
-import { describeError, TandemError } from '@tandem/errors';
-import { type Admission, type RequestHead, type ServerSecurity, type ServerTls } from '@tandem/server';
-import { type Logger } from '@tandem/telemetry';
+import { describeError, TandemError } from '@tandem/runtime/errors';
+import { type Admission, type RequestHead, type ServerSecurity, type ServerTls } from '@tandem/runtime/server';
+import { type Logger } from '@tandem/runtime/telemetry';
 
 import { BasicAuth, type Authentication } from './basic-auth.ts';
 import { signatureOf } from './file-signature.ts';

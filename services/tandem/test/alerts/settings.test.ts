@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { buildRoutes, type Route } from '@tandem/alerting';
-import { readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager-config';
+import { buildRoutes, type Route } from '@tandem/alertmanager';
+import { readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager/config';
 
 import { alertsSettings, listenAddresses } from '../../src/alerts/alert-settings.ts';
 import { configHashMetric } from '../../src/alerts/config-hash.ts';

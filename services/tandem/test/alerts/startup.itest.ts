@@ -30,13 +30,13 @@ afterAll(async () => {
 test.each([
   ['the schema of the Tandem configuration', /\/node_modules\/zod\/|\/config\/schema\.js/u],
   ['the HTTP client of receivers', /\/node_modules\/undici\//u],
-  ['the reader of snapshots', /\/node_modules\/protobufjs\/|\/alertmanager-snapshot\//u],
-  ['a driver of Kafka or Redis', /\/adapters\/(?:log-kafka|lease-redis)\//u],
-  ['the other services', /\/services\/(?:ingest|dedup|forward)\/|\/domain\/election\/|\/codec\/remote-write\//u],
+  ['the reader of snapshots', /\/node_modules\/protobufjs\/|\/alertmanager\/dist\/snapshot\//u],
+  ['a driver of Kafka or Redis', /\/dist\/(?:kafka|redis)\//u],
+  ['the other services', /\/services\/(?:ingest|dedup|forward)\/|\/libs\/remote-write\//u],
   ['the other commands', /\/node_modules\/commander\/|\/program\.js/u],
 ])('P7: a start with an embedded log does not load %s', (_what, pattern) => {
   const loaded = loadedBy(peer.process.output.text);
-  expect(loaded).toContainEqual(expect.stringMatching(/\/adapters\/log-embedded\//u));
+  expect(loaded).toContainEqual(expect.stringMatching(/\/log\/dist\/embedded\//u));
   expect(loaded.filter((line) => pattern.test(line))).toEqual([]);
 });
 
@@ -46,7 +46,7 @@ test('P7: the help of the command line loads neither services nor drivers', asyn
   const loaded = loadedBy(output);
   expect(loaded).toContainEqual(expect.stringMatching(/\/dist\/program\.js/u));
   const unwanted =
-    /\/adapters\/|\/node_modules\/(?:undici|lmdb|protobufjs)\/|\/services\/\w+\/dist\/(?:index|ingest|dedup|forward|rollup|alerts)\.js/u;
+    /\/dist\/(?:embedded|kafka|redis|receivers|client)\/|\/node_modules\/(?:undici|lmdb|protobufjs)\/|\/services\/\w+\/dist\/(?:index|ingest|dedup|forward|rollup|alerts)\.js/u;
   expect(loaded.filter((line) => unwanted.test(line))).toEqual([]);
 });
 

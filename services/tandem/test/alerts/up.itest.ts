@@ -3,7 +3,7 @@ import path from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { launchTandem, runTandem, tempDir, until, type TandemPeer } from '@tandem/testing';
-import { createLogger, createMetrics } from '@tandem/telemetry';
+import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 import { hashSync } from 'bcryptjs';
 
 import { composeProcess, configFromText, SERVICES } from '../../src/index.ts';

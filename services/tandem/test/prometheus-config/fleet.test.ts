@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { emitYaml } from '@tandem/go-yaml';
+import { emitYaml } from '@tandem/alertmanager/go-yaml';
 import { tempDir } from '@tandem/testing';
 
 import { fleetConfigs } from '../../src/prometheus-config/fleet.ts';

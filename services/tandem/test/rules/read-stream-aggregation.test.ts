@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { readStreamAggregation, type ReadAggregation } from '@tandem/rule-files';
+import { readStreamAggregation, type ReadAggregation } from '@tandem/rollup/rule-files';
 
 import { BAD_AGGREGATION_FILES, GOOD_AGGREGATION_FILES } from './aggregation-files.ts';
 

@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { Reloader, type ReloadOutcome } from '@tandem/lifecycle';
-import { RulesInForce } from '@tandem/rollup-service';
-import { prometheusOffsetOf } from '@tandem/rule-files';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
+import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
+import { RulesInForce } from '@tandem/rollup';
+import { prometheusOffsetOf } from '@tandem/rollup/rule-files';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir, type TempDir } from '@tandem/testing';
 
 import { RunningConfig } from '../../src/compose/reload.ts';

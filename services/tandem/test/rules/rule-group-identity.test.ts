@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
-import { NO_LOGGER } from '@tandem/telemetry';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
 import { readRules } from '../../src/compose/rollup-settings.ts';

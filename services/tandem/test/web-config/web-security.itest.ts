@@ -4,8 +4,8 @@ import { connect } from 'node:net';
 import path from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { createServer, type HttpServer, type ServerOptions } from '@tandem/server';
-import { createMetrics, NO_LOGGER } from '@tandem/telemetry';
+import { createServer, type HttpServer, type ServerOptions } from '@tandem/runtime/server';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { createCertificates, tempDir, until, type Certificates } from '@tandem/testing';
 import { hashSync } from 'bcryptjs';
 

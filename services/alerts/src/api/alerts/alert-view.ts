@@ -1,4 +1,4 @@
-import { matchesAll, type Alert, type Matcher } from '@tandem/alerting';
+import { matchesAll, type Alert, type Matcher } from '@tandem/alertmanager';
 
 import { jsonLabels, jsonText, jsonTexts, jsonTime } from '../json/render-json.ts';
 import { flagOf } from '../http/parameters.ts';

@@ -1,4 +1,4 @@
-import { fingerprint, matchRoutes } from '@tandem/alerting';
+import { fingerprint, matchRoutes } from '@tandem/alertmanager';
 import { inSlices } from '../../slices.ts';
 
 import { listed, message } from '../http/answers.ts';

@@ -5,7 +5,7 @@ import {
   sortAlerts,
   type Alert,
   type Group,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 import { inSlices } from '../../slices.ts';
 
 import { listed, message } from '../http/answers.ts';

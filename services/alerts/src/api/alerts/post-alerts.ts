@@ -1,5 +1,5 @@
-import { type Alert, type LabelSet, type Outcome, type PostedAlert, quote, success } from '@tandem/alerting';
-import { type HttpResponse } from '@tandem/server';
+import { type Alert, type LabelSet, type Outcome, type PostedAlert, quote, success } from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
 import { inSlices } from '../../slices.ts';
 import { type ApiBackend } from '../backend.ts';
 

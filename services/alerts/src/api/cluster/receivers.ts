@@ -1,4 +1,4 @@
-import { matchesAll } from '@tandem/alerting';
+import { matchesAll } from '@tandem/alertmanager';
 
 import { document, message } from '../http/answers.ts';
 import { receiverMatchersOf, type ShownReceiver } from '../http/parameters.ts';

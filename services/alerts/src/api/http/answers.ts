@@ -1,4 +1,4 @@
-import { type HttpResponse } from '@tandem/server';
+import { type HttpResponse } from '@tandem/runtime/server';
 
 import { type JsonList } from '../json/json-list.ts';
 import { jsonText } from '../json/render-json.ts';

@@ -1,4 +1,4 @@
-import { type HttpRequest, type HttpResponse } from '@tandem/server';
+import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 
 /** `OPTIONS` goes without saying; `DELETE` does not, so that no page of another origin ends a silence. */
 const METHODS: ReadonlySet<string> = new Set(['GET', 'POST', 'HEAD', 'OPTIONS']);

@@ -1,4 +1,4 @@
-import { type HttpRequest, type HttpResponse } from '@tandem/server';
+import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 
 /**
  * Failures that the description of the API knows, by operation: clients that were generated from it, `amtool` among them, show the text of these

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
-import { patternSizeProblem } from '@tandem/alerting';
+import { patternSizeProblem } from '@tandem/alertmanager';
 
-import { type Handler, type HttpRequest, type HttpResponse } from '@tandem/server';
-import { type Instruments } from '@tandem/telemetry';
+import { type Handler, type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
+import { type Instruments } from '@tandem/runtime/telemetry';
 
 import { type HTTP_METRICS } from '../../metrics/http.ts';
 import { message, plainError } from './answers.ts';

@@ -1,5 +1,5 @@
-import { quote } from '@tandem/alerting';
-import { type HttpRequest, type HttpResponse } from '@tandem/server';
+import { quote } from '@tandem/alertmanager';
+import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 
 import { refusal } from './answers.ts';
 

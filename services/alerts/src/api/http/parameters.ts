@@ -8,7 +8,7 @@ import {
   type Matcher,
   type MatcherMode,
   type Outcome,
-} from '@tandem/alerting';
+} from '@tandem/alertmanager';
 
 /** Everything else is no: go-openapi refuses no spelling. */
 const YES: ReadonlySet<string> = new Set(['true', '1', 'yes', 'ok', 'y', 'on', 'selected', 'checked', 't', 'enabled']);

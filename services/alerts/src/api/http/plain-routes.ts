@@ -1,4 +1,4 @@
-import { type Handler, type HttpResponse } from '@tandem/server';
+import { type Handler, type HttpResponse } from '@tandem/runtime/server';
 
 import { plainError } from './answers.ts';
 

@@ -1,6 +1,6 @@
 import { toUSVString } from 'node:util';
 
-import { failure, success, type LabelSet, type Outcome } from '@tandem/alerting';
+import { failure, success, type LabelSet, type Outcome } from '@tandem/alertmanager';
 
 import { parseDateTime } from './date-time.ts';
 

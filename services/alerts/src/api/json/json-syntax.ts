@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { failure, quote, success, type Outcome } from '@tandem/alerting';
+import { failure, quote, success, type Outcome } from '@tandem/alertmanager';
 
 const ESCAPES = '"\\/bfnrt';
 const LITERALS: ReadonlyMap<string, string> = new Map([

@@ -1,4 +1,4 @@
-import { sortedNames, type LabelSet } from '@tandem/alerting';
+import { sortedNames, type LabelSet } from '@tandem/alertmanager';
 
 /** What JSON must escape, and what Go's encoder escapes besides, so that JSON may stand in HTML. */
 const ESCAPED = /["\\<>&\u0000-\u001f\u2028\u2029\ud800-\udfff]/;

@@ -1,4 +1,4 @@
-import { silenceState, type Matcher, type Silence, type SilenceState } from '@tandem/alerting';
+import { silenceState, type Matcher, type Silence, type SilenceState } from '@tandem/alertmanager';
 import { inSlices } from '../../slices.ts';
 
 import { listed, message } from '../http/answers.ts';

@@ -1,5 +1,5 @@
-import { quote } from '@tandem/alerting';
-import { type HttpResponse } from '@tandem/server';
+import { quote } from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
 
 import { bare, document, message, refusal } from '../http/answers.ts';
 import { type Operation, whenLoaded } from '../operation.ts';

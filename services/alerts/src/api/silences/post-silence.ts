@@ -1,5 +1,11 @@
-import { type LabelSet, type MatchType, type Outcome, type WantedMatcher, type WantedSilence } from '@tandem/alerting';
-import { type HttpResponse } from '@tandem/server';
+import {
+  type LabelSet,
+  type MatchType,
+  type Outcome,
+  type WantedMatcher,
+  type WantedSilence,
+} from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
 
 import { setTime } from '../alerts/post-alerts.ts';
 import { document, message, refusal } from '../http/answers.ts';

@@ -1,4 +1,4 @@
-import { failure, silenceState, success, type Matcher, type Outcome, type Silence } from '@tandem/alerting';
+import { failure, silenceState, success, type Matcher, type Outcome, type Silence } from '@tandem/alertmanager';
 
 import { jsonLabels, jsonText, jsonTime } from '../json/render-json.ts';
 

@@ -1,5 +1,5 @@
 import { shardKey } from '@tandem/records';
-import { partitionOf } from '@tandem/stream';
+import { partitionOf } from '@tandem/log';
 
 import { SETTINGS } from '../../pipeline.ts';
 import { type SimulatedStorage } from '../../simulated-log.ts';

@@ -1,6 +1,6 @@
 import { clusterKey, heartbeatRecord, shardKey } from '@tandem/records';
 import { encode, split } from '@tandem/remote-write';
-import { partitionOf } from '@tandem/stream';
+import { partitionOf } from '@tandem/log';
 
 import { T0, TOPICS } from '../../pipeline.ts';
 import { type Fed } from '../consumer.ts';

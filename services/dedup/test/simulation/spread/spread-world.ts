@@ -1,5 +1,5 @@
 import { clusterKey } from '@tandem/records';
-import { partitionOf } from '@tandem/stream';
+import { partitionOf } from '@tandem/log';
 
 import { clusterOf, forgetAfterOf, outagesOf, SCENARIOS, type Plan } from '../make-world.ts';
 import { type Random } from '../random.ts';

@@ -1,5 +1,5 @@
-import { failure, success, type Outcome } from '@tandem/alerting';
-import { parseGoDuration } from '@tandem/alertmanager-config';
+import { failure, success, type Outcome } from '@tandem/alertmanager';
+import { parseGoDuration } from '@tandem/alertmanager/config';
 
 import { type Flag, type FlagText } from './flag.ts';
 

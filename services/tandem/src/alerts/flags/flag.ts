@@ -1,4 +1,4 @@
-import { type Outcome } from '@tandem/alerting';
+import { type Outcome } from '@tandem/alertmanager';
 
 /** What a flag is called, means and does where it is not given. */
 export interface FlagText {

@@ -1,4 +1,4 @@
-import { failure, success, type Outcome } from '@tandem/alerting';
+import { failure, success, type Outcome } from '@tandem/alertmanager';
 
 import { type Flag, type FlagTable, type FlagValues } from './flag.ts';
 

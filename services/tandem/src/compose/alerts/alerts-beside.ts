@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 
-import { type DroppedBeside } from '@tandem/alerting';
+import { type DroppedBeside } from '@tandem/alertmanager';
 import { snapshotImport } from '@tandem/alerts';
 import { replicaLabelsOfTenants } from '@tandem/dedup';
-import { type Log } from '@tandem/stream';
+import { type Log } from '@tandem/log';
 
 import { alertsSettings } from '../../alerts/alert-settings.ts';
 import { readAlertsConfigFile } from '../../alerts/alerts-config-file.ts';

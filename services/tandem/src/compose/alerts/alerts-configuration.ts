@@ -1,9 +1,9 @@
-import { buildRoutes } from '@tandem/alerting';
-import { routeSpec } from '@tandem/alertmanager-config';
+import { buildRoutes } from '@tandem/alertmanager';
+import { routeSpec } from '@tandem/alertmanager/config';
 import { CONFIGURATION_METRICS, type AlertsConfig, type AlertsService } from '@tandem/alerts';
-import { describeError, TandemError } from '@tandem/errors';
-import { createIntegrations, type Integrations } from '@tandem/receivers';
-import { type Logger, type Metrics } from '@tandem/telemetry';
+import { describeError, TandemError } from '@tandem/runtime/errors';
+import { createIntegrations, type Integrations } from '@tandem/alerts/receivers';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { type AlertsConfigFile } from '../../alerts/alerts-config-file.ts';
 import { intervalWarnings } from './interval-warnings.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import { type DroppedBeside } from '@tandem/alerting';
+import { type DroppedBeside } from '@tandem/alertmanager';
 import {
   type AlertsInstance,
   type AlertsObserver,
@@ -16,10 +16,10 @@ import {
   notificationRoutes,
   type SnapshotImport,
 } from '@tandem/alerts';
-import { type Component } from '@tandem/lifecycle';
-import { type ReadinessCheck, type Route } from '@tandem/server';
-import { topicName, type Log } from '@tandem/stream';
-import { throttleLogger, type Metrics, type RootLogger } from '@tandem/telemetry';
+import { type Component } from '@tandem/runtime/lifecycle';
+import { type ReadinessCheck, type Route } from '@tandem/runtime/server';
+import { topicName, type Log } from '@tandem/log';
+import { throttleLogger, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { type AlertsConfigFile } from '../../alerts/alerts-config-file.ts';
 import { type LogHealth } from '../log-health.ts';

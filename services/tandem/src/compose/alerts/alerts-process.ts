@@ -1,6 +1,6 @@
-import { App, type Component } from '@tandem/lifecycle';
-import { createServer, type HttpServer, type ListenAddress, type ServerSecurity } from '@tandem/server';
-import { topicName, topicSettings } from '@tandem/stream';
+import { App, type Component } from '@tandem/runtime/lifecycle';
+import { createServer, type HttpServer, type ListenAddress, type ServerSecurity } from '@tandem/runtime/server';
+import { topicName, topicSettings } from '@tandem/log';
 
 import type { AlertsTandemConfig } from '../../alerts/tandem-config.ts';
 import { besideGate } from '../beside-gate.ts';

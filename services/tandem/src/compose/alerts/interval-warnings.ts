@@ -1,5 +1,5 @@
-import { type Route } from '@tandem/alerting';
-import { formatPrometheusDuration } from '@tandem/alertmanager-config';
+import { type Route } from '@tandem/alertmanager';
+import { formatPrometheusDuration } from '@tandem/alertmanager/config';
 
 /** What is odd about the intervals of a route, in a sentence each: it is allowed, and rarely meant. */
 export function intervalWarnings(route: Route, retentionMs: number): readonly string[] {

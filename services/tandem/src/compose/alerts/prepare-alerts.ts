@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 
 import { snapshotImport } from '@tandem/alerts';
-import { TandemError } from '@tandem/errors';
-import { type ListenAddress } from '@tandem/server';
-import { type Metrics, type RootLogger } from '@tandem/telemetry';
+import { TandemError } from '@tandem/runtime/errors';
+import { type ListenAddress } from '@tandem/runtime/server';
+import { type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { alertsSettings, listenAddresses } from '../../alerts/alert-settings.ts';
 import { readAlertsConfigFile, type AlertsConfigFile } from '../../alerts/alerts-config-file.ts';

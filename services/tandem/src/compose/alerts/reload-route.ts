@@ -1,4 +1,4 @@
-import { type HttpResponse, type Route } from '@tandem/server';
+import { type HttpResponse, type Route } from '@tandem/runtime/server';
 
 import { type AlertsReload } from './alerts-configuration.ts';
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';
 
 import { type AlertsInstance } from '@tandem/alerts';
-import { type ListenAddress } from '@tandem/server';
+import { type ListenAddress } from '@tandem/runtime/server';
 
 import { alertsInstance, type ClusterFlags } from '../../alerts/instance.ts';
 

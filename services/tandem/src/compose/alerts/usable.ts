@@ -1,5 +1,5 @@
-import { type Outcome } from '@tandem/alerting';
-import { TandemError } from '@tandem/errors';
+import { type Outcome } from '@tandem/alertmanager';
+import { TandemError } from '@tandem/runtime/errors';
 
 /**
  * A value that was read, for those who cannot go on without it.

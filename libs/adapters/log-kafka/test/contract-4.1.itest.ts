@@ -1,9 +1,0 @@
-import { kafkaProcess } from '@tandem/testing';
-import { describeLogContract, requires } from '@tandem/testing/suites';
-import { KafkaHarness } from './support/kafka-harness.ts';
-
-const describeWith = await requires(kafkaProcess);
-
-describeWith('on Kafka 4.1.0', () => {
-  describeLogContract('the log on Kafka', new KafkaHarness({ version: '4.1.0' }));
-});

@@ -1,9 +1,0 @@
-import { type Selector } from '@tandem/promql';
-import { type Label } from '@tandem/series';
-
-/** Whether any of the selectors selects a series of these labels. */
-export function isSelected(selectors: readonly Selector[], labels: readonly Label[]): boolean {
-  return selectors.some(({ matchers }) =>
-    matchers.every(({ name, matches }) => matches(labels.find((label) => label.name === name)?.value ?? '')),
-  );
-}

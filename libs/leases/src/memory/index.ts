@@ -1,0 +1,1 @@
+export { MemoryLeaseServer, MemoryLeaseStore, type MemoryLeaseOptions } from './memory-lease-store.ts';

@@ -1,0 +1,2 @@
+export { describeLeaseContract } from './lease-contract.ts';
+export { type LeaseHarness } from './harness.ts';

@@ -1,0 +1,37 @@
+import { openEmbeddedLog } from '../../../src/embedded/embedded-log.ts';
+import { append, copy, fill, prove, say } from './commands.ts';
+
+const [path = '', command = '', ...topics] = process.argv.slice(2);
+const [first = '', second = ''] = topics;
+// No timer may make up for a death that went unnoticed, or for a reader that was not woken.
+const HOUR_MS = 3_600_000;
+const patient = { sessionTimeoutMs: HOUR_MS, housekeepingMs: HOUR_MS, revokeTimeoutMs: HOUR_MS };
+const log = await openEmbeddedLog({ path, ...(command === 'fill' ? {} : patient) });
+process.once('SIGTERM', () => {
+  void log.close().then(() => process.exit(0));
+});
+// As a process ends that has met a defect: at once, whatever is under way.
+process.once('SIGUSR2', () => process.exit(1));
+say('open');
+switch (command) {
+  case 'append':
+    await append(log, first, Number(second));
+    break;
+  case 'look':
+    await log.close();
+    break;
+  case 'prove':
+    await prove(log, first);
+    await log.close();
+    break;
+  case 'copy':
+    await copy(log, first, second);
+    break;
+  case 'fill':
+    await log.createTopics([{ name: first, partitions: 1, policy: 'delete', maxRecordBytes: 100_000 }]);
+    await fill(log, first, path);
+    await log.close();
+    break;
+  default:
+    throw new Error(`unknown command "${command}"`);
+}

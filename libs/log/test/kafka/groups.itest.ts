@@ -1,0 +1,133 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { join } from 'node:path';
+import { type Log } from '../../src/log.ts';
+import { LogError } from '../../src/log-error.ts';
+import { acquireKafka, type Kafka, kafka, launch, type LaunchedProcess, typeScriptArgs, until } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+import { Cluster } from '../../src/kafka/cluster/cluster.ts';
+import { parseAddress } from '../../src/kafka/cluster/addresses.ts';
+import { TransactionalProducer } from '../../src/kafka/group/transaction.ts';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { append, copyTopics, PARTITIONS, values } from './support/copy-topics.ts';
+import { openOn } from './support/kafka-harness.ts';
+import { SeverableSockets } from './support/severable-sockets.ts';
+
+const describeWith = await requires(kafka);
+
+describeWith('members of a group', () => {
+  let broker: Kafka;
+  const opened: Log[] = [];
+  const processes: LaunchedProcess[] = [];
+
+  beforeAll(async () => {
+    broker = await acquireKafka();
+  });
+
+  afterAll(async () => {
+    await Promise.all(processes.map((one) => one.kill()));
+    await Promise.all(opened.map((log) => log.close()));
+    await broker.stop();
+  });
+
+  function open(): Log {
+    const log = openOn(broker, { sockets: new SeverableSockets().factory });
+    opened.push(log);
+    return log;
+  }
+
+  async function copier({
+    input,
+    output,
+    group,
+  }: {
+    input: string;
+    output: string;
+    group: string;
+  }): Promise<LaunchedProcess> {
+    const started = await launch({
+      name: 'copier',
+      command: process.execPath,
+      args: [
+        ...typeScriptArgs(join(import.meta.dirname, 'support/copier.ts')),
+        broker.brokers.join(','),
+        group,
+        input,
+        output,
+      ],
+    });
+    processes.push(started);
+    await started.waitForLine(/^joined/);
+    return started;
+  }
+
+  async function copied(log: Log, names: { input: string; output: string }): Promise<boolean> {
+    for (let partition = 0; partition < PARTITIONS; partition++) {
+      const wanted = await values(log, names.input, partition);
+      const got = await values(log, names.output, partition);
+      if (got.length < wanted.length) return false;
+      expect(got).toEqual(wanted);
+    }
+    return true;
+  }
+
+  test('paused past their session write nothing when they wake, while another one has gone on', async () => {
+    const log = open();
+    const names = await copyTopics(log, 'paused');
+    const first = await copier(names);
+    await append(log, names.input, 0, 20);
+    await until(() => copied(log, names), { what: 'the first copies' });
+    first.pause();
+    await append(log, names.input, 20, 20);
+    const second = await copier(names);
+    await until(() => copied(log, names), { what: 'the copies of the second' });
+    first.resume();
+    await append(log, names.input, 40, 20);
+    await until(() => copied(log, names), { what: 'copies by both' });
+    await first.waitForLine(/^error /);
+    await append(log, names.input, 60, 20);
+    await until(() => copied(log, names), { what: 'the last copies' });
+    expect(first.running && second.running).toBe(true);
+  });
+
+  test('take a partition over from one that is in the middle of a transaction: the broker refuses its commit', async () => {
+    const log = open();
+    const names = await copyTopics(log, 'fenced');
+    const cluster = new Cluster(broker.brokers.map(parseAddress), {
+      clientId: 'test',
+      ssl: null,
+      sasl: null,
+      connectTimeoutMs: 2000,
+      requestTimeoutMs: 5000,
+      logger: NO_LOGGER,
+    });
+    const options = {
+      transactionalId: `${names.group}.0`,
+      transactionTimeoutMs: 10_000,
+      timeoutMs: 10_000,
+      guard: () => Promise.resolve(),
+      signal: new AbortController().signal,
+    };
+    const commit = (next: number, value: string): Parameters<TransactionalProducer['commit']>[0] => ({
+      group: names.group,
+      source: { topic: names.input, partition: 0 },
+      next,
+      outputs: [{ topic: names.output, partition: 0, key: null, value: Buffer.from(value) }],
+    });
+    const first = await TransactionalProducer.open(cluster, options);
+    await first.commit(commit(1, 'first'));
+    const second = await TransactionalProducer.open(cluster, options);
+    await expect(first.commit(commit(5, 'stale'))).rejects.toMatchObject({
+      type: expect.stringMatching(/INVALID_PRODUCER_EPOCH|PRODUCER_FENCED/),
+    });
+    await second.commit(commit(2, 'second'));
+    expect(await values(log, names.output, 0)).toEqual(['first', 'second']);
+    expect(await log.committed(names.group, names.input, 0)).toBe(2);
+    cluster.close();
+  });
+
+  test('are told of a topic that does not exist', async () => {
+    const joining = open().join({ group: 'g', topics: ['no-such-topic'], onClaim: () => Promise.resolve() });
+    await expect(joining).rejects.toBeInstanceOf(LogError);
+    await expect(joining).rejects.toMatchObject({ reason: 'unknown-topic' });
+  });
+});

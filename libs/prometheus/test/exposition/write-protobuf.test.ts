@@ -1,0 +1,117 @@
+import { join } from 'node:path';
+
+import { describe, expect, test } from '@jest/globals';
+import protobuf from 'protobufjs';
+
+import { type ExpositionWriter, negotiateFormat } from '../../src/exposition/index.ts';
+import { CUSTOM, EXPONENTIAL } from './histograms.ts';
+
+const schema = new protobuf.Root().loadSync(join(import.meta.dirname, '../../../../proto/metric_family.proto'));
+const MetricFamily = schema.lookupType('io.prometheus.client.MetricFamily');
+
+/** The messages, read by protobufjs after their description. */
+function written(write: (writer: ExpositionWriter) => void, escaping = 'allow-utf-8'): readonly unknown[] {
+  const type = 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited';
+  const writer = negotiateFormat(`${type};escaping=${escaping}`).createWriter();
+  write(writer);
+  const reader = protobuf.Reader.create(writer.finish());
+  const families: unknown[] = [];
+  while (reader.pos < reader.len) {
+    const family = MetricFamily.decodeDelimited(reader);
+    families.push(MetricFamily.toObject(family, { enums: String, longs: Number }));
+  }
+  return families;
+}
+
+const labels = [
+  { name: 'job.name', value: 'ä' },
+  { name: 'instance', value: '' },
+];
+const sample = { labels, timestampMs: 1_700_000_000_000 };
+
+describe('the delimited protobuf format', () => {
+  test('has the numbers of each family in the field of its type', () => {
+    const families = written((writer) => {
+      writer.family({ name: 'a.b', type: 'counter', help: 'sum(x_total)' });
+      writer.sample({ ...sample, value: 1.5 });
+      writer.sample({ ...sample, labels: [], value: NaN });
+      writer.family({ name: 'g', type: 'gauge' });
+      writer.sample({ ...sample, value: -1, timestampMs: -5 });
+      writer.family({ name: 'u', type: 'untyped' });
+      writer.sample({ ...sample, value: Infinity });
+    });
+    const timed = { label: labels, timestampMs: sample.timestampMs };
+    expect(families).toEqual([
+      {
+        name: 'a.b',
+        help: 'sum(x_total)',
+        type: 'COUNTER',
+        metric: [
+          { ...timed, counter: { value: 1.5 } },
+          { counter: { value: NaN }, timestampMs: sample.timestampMs },
+        ],
+      },
+      { name: 'g', type: 'GAUGE', metric: [{ ...timed, gauge: { value: -1 }, timestampMs: -5 }] },
+      { name: 'u', type: 'UNTYPED', metric: [{ ...timed, untyped: { value: Infinity } }] },
+    ]);
+  });
+
+  test('has native histograms in float form', () => {
+    const [family] = written((writer) => {
+      writer.family({ name: 'h', type: 'gaugehistogram' });
+      writer.sample({ ...sample, value: EXPONENTIAL });
+    });
+    expect(family).toMatchObject({
+      type: 'GAUGE_HISTOGRAM',
+      metric: [
+        {
+          histogram: {
+            sampleCountFloat: 12.5,
+            sampleSum: 18.4,
+            schema: 1,
+            zeroThreshold: 0.001,
+            zeroCountFloat: 2,
+            negativeSpan: [{ offset: 2, length: 1 }],
+            negativeCount: [4],
+            positiveSpan: [
+              { offset: -1, length: 2 },
+              { offset: 3, length: 1 },
+            ],
+            positiveCount: [1, 2.5, 3],
+          },
+        },
+      ],
+    });
+  });
+
+  test('has one without observations in a form that still says that it is native', () => {
+    const empty = { ...EXPONENTIAL, zeroCount: 0, count: 0, sum: 0, positive: { indexes: [3], counts: [0] } };
+    const [family] = written((writer) => {
+      writer.family({ name: 'h', type: 'histogram' });
+      writer.sample({ ...sample, value: { ...empty, negative: { indexes: [], counts: [] } } });
+    });
+    expect(family).toMatchObject({ metric: [{ histogram: { positiveSpan: [{ offset: 0, length: 0 }] } }] });
+    expect(family).not.toHaveProperty('metric.0.histogram.positiveCount');
+  });
+
+  test('has one with custom buckets as a classic one', () => {
+    const [family] = written((writer) => {
+      writer.family({ name: 'h', type: 'histogram' });
+      writer.sample({ ...sample, value: CUSTOM });
+    });
+    const bucket = [
+      { upperBound: 0.5, cumulativeCountFloat: 4 },
+      { upperBound: 1, cumulativeCountFloat: 4 },
+      { upperBound: 2.5, cumulativeCountFloat: 9 },
+    ];
+    expect(family).toHaveProperty('metric.0.histogram', { sampleCountFloat: 10, sampleSum: 12.75, bucket });
+  });
+
+  test('escapes names as it is asked to', () => {
+    const [family] = written((writer) => {
+      writer.family({ name: 'a.b', type: 'gauge' });
+      writer.sample({ ...sample, value: 1 });
+    }, 'underscores');
+    expect(family).toMatchObject({ name: 'a_b', metric: [{ label: [{ name: 'job_name' }, { name: 'instance' }] }] });
+  });
+});

@@ -1,0 +1,140 @@
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import {
+  add,
+  averageHistograms,
+  compact,
+  detectReset,
+  emptyLike,
+  type FloatHistogram,
+  fromMessage,
+  histogramFraction,
+  histogramQuantile,
+  type Incompatible,
+  subtract,
+  sumHistograms,
+  toMessage,
+} from '../../src/histogram/index.ts';
+import { buckets, custom, exponential } from './histograms.ts';
+
+const counts = fc.array(fc.nat(1000), { maxLength: 12 });
+const side = fc.tuple(fc.integer({ min: -3, max: 9 }), counts).map(([first, all]) => buckets(first, ...all));
+/** All of them below the first bucket that there may be. */
+const thresholds = [0.01, 0.05, 0.06];
+
+const exponentials = fc
+  .record({
+    schema: fc.integer({ min: 0, max: 4 }),
+    zeroThreshold: fc.constantFrom(...thresholds),
+    zeroCount: fc.nat(100),
+    sum: fc.integer({ min: -1000, max: 1000 }),
+    positive: side,
+    negative: side,
+  })
+  .map(exponential);
+const customs = fc
+  .tuple(fc.uniqueArray(fc.integer({ min: -5, max: 5 }), { minLength: 1, maxLength: 5 }), counts)
+  .map(([bounds, all]) =>
+    custom(
+      bounds.sort((a, b) => a - b),
+      ...all.slice(0, bounds.length + 1),
+    ),
+  );
+const alike = (size: number) => {
+  const length = { minLength: size, maxLength: size };
+  return fc.oneof(fc.array(exponentials, length), fc.array(customs, length));
+};
+
+function known<T>(result: T | Incompatible | undefined): T {
+  if (result === undefined || result === 'incompatible') throw new Error('there is no result');
+  return result;
+}
+
+const plus = (a: FloatHistogram, b: FloatHistogram): FloatHistogram => compact(known(add(a, b)));
+
+describe('any histograms', () => {
+  test('add up to the same in any order', () => {
+    fc.assert(
+      fc.property(alike(3), ([a, b, c]) => {
+        const [first, second, third] = [known(a), known(b), known(c)];
+        expect(plus(first, second)).toEqual(plus(second, first));
+        const sum = plus(plus(first, second), third);
+        expect(sum.count).toBe(first.count + second.count + third.count);
+        expect(plus(first, plus(second, third))).toEqual(sum);
+        expect(compact(known(sumHistograms([third, first, second])))).toEqual(sum);
+      }),
+    );
+  });
+
+  test('keep every observation in a bucket', () => {
+    fc.assert(
+      fc.property(alike(2), ([a, b]) => {
+        const { count, zeroCount, positive, negative } = plus(known(a), known(b));
+        const all = [zeroCount, ...positive.counts, ...negative.counts];
+        expect(all.reduce((sum, each) => sum + each, 0)).toBe(count);
+      }),
+    );
+  });
+
+  test('are what is left when another is added and taken away, in the layout of both', () => {
+    fc.assert(
+      fc.property(alike(2), ([a, b]) => {
+        const [first, second] = [known(a), known(b)];
+        const left = compact(known(subtract(plus(first, second), second)));
+        const nothing = { ...emptyLike(left), zeroThreshold: left.zeroThreshold };
+        expect(left).toEqual(compact(known(subtract(first, nothing))));
+      }),
+    );
+  });
+
+  test('show no reset where only observations were added', () => {
+    fc.assert(
+      fc.property(alike(2), ([a, b]) => {
+        const sum = plus(known(a), known(b));
+        expect(detectReset(sum, known(a))).toBe(false);
+      }),
+    );
+  });
+
+  test('average to themselves', () => {
+    fc.assert(
+      fc.property(alike(1), ([a]) => {
+        const histogram = compact(known(a));
+        expect(known(averageHistograms([histogram, histogram, histogram, histogram]))).toEqual(histogram);
+      }),
+    );
+  });
+
+  test('have quantiles that ascend, and fractions that lead back to them', () => {
+    const phi = fc.double({ min: 0.001, max: 0.999, noNaN: true });
+    fc.assert(
+      fc.property(exponentials, phi, phi, (histogram, one, other) => {
+        fc.pre(histogram.count > 0);
+        const [lower, upper] = [Math.min(one, other), Math.max(one, other)];
+        const [low, high] = [histogramQuantile(lower, histogram), histogramQuantile(upper, histogram)];
+        expect(high - low).toBeGreaterThanOrEqual(-1e-9 * Math.abs(low));
+        expect(histogramFraction(-Infinity, high, histogram)).toBeCloseTo(upper, 6);
+      }),
+    );
+  });
+
+  test('come back from a message as they were', () => {
+    fc.assert(
+      fc.property(alike(1), ([histogram]) => {
+        expect(fromMessage(toMessage(known(histogram)))).toEqual({ ok: true, value: histogram });
+      }),
+    );
+  });
+});
+
+test('a sum loses nothing to rounding', () => {
+  const all = [1e17, 1, 1, -1e17].map((sum) => exponential({ sum, positive: buckets(0, 0.1) }));
+  expect(known(sumHistograms(all)).sum).toBe(2);
+  expect(sumHistograms([])).toBeUndefined();
+  expect(sumHistograms([exponential({}), custom([1], 1)])).toBe('incompatible');
+});
+
+test('an average has no overflow where the sum has one', () => {
+  const huge = exponential({ sum: 1.5e308, positive: buckets(0, 1) });
+  expect(known(averageHistograms([huge, huge, huge])).sum / 1.5e308).toBeCloseTo(1, 12);
+});

@@ -1,0 +1,166 @@
+import { beforeAll, expect, test } from '@jest/globals';
+import { add, compact, divide, multiply, subtract } from '../../../src/histogram/arithmetic.ts';
+import { averageHistograms, sumHistograms } from '../../../src/histogram/sum.ts';
+import { bucketFraction, bucketQuantile } from '../../../src/histogram/classic-buckets.ts';
+import { type FloatHistogram, type Incompatible } from '../../../src/histogram/float-histogram.ts';
+import {
+  histogramAverage,
+  histogramDeviation,
+  histogramFraction,
+  histogramVariance,
+} from '../../../src/histogram/statistics.ts';
+import { histogramIncrease } from '../../../src/histogram/increase.ts';
+import { histogramQuantile } from '../../../src/histogram/quantile.ts';
+import { askPromtool, promtool3 } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+import fc from 'fast-check';
+import { formatHistogram, parseHistogram, parseNumber } from './histogram-literal.ts';
+import { randomSeries } from './random-histograms.ts';
+
+/** promtool does not take many more at once. */
+const CASES = 120;
+const MINUTES = 6;
+const SEED = 20;
+
+type Result = FloatHistogram | Incompatible | number | undefined;
+type Series = readonly FloatHistogram[];
+
+/** Each case is a counter: what was observed in each minute, added up, and begun anew at every fourth. */
+function counterOf(observed: Series): FloatHistogram[] {
+  let last: FloatHistogram | undefined;
+  return observed.map((histogram, minute) => {
+    const next = last === undefined || minute % 4 === 3 ? histogram : add(last, histogram);
+    if (next === 'incompatible') throw new Error('a series has buckets of both kinds');
+    last = next;
+    return next;
+  });
+}
+
+/** Samples from minute 0 on, seen by a range that begins a minute before; a counter is not stretched to below 0. */
+function stretched(series: Series, isCounter: boolean): Result {
+  const grown = histogramIncrease(series, isCounter);
+  if (grown === undefined || grown === 'incompatible') return grown;
+  const seenS = (series.length - 1) * 60;
+  const toZeroS = isCounter && grown.count > 0 ? (seenS * (series[0]?.count ?? 0)) / grown.count : 60;
+  return multiply(grown, (seenS + Math.min(60, toZeroS)) / seenS);
+}
+
+function perSecond(increase: Result, seconds: number): Result {
+  return typeof increase === 'object' ? divide(increase, seconds) : increase;
+}
+
+const last = (series: Series): FloatHistogram => {
+  const histogram = series.at(-1);
+  if (histogram === undefined) throw new Error('a series is empty');
+  return histogram;
+};
+
+/** By expression, the same with our functions; the series are gauges `g`, counters `c` made of them, and of each gauge the last sample alone, `h`. */
+const EXPRESSIONS: Readonly<Record<string, (gauge: Series, counter: Series) => Result>> = {
+  'histogram_quantile(0, h)': (gauge) => histogramQuantile(0, last(gauge)),
+  'histogram_quantile(0.2, h)': (gauge) => histogramQuantile(0.2, last(gauge)),
+  'histogram_quantile(0.5, h)': (gauge) => histogramQuantile(0.5, last(gauge)),
+  'histogram_quantile(0.93, h)': (gauge) => histogramQuantile(0.93, last(gauge)),
+  'histogram_quantile(1, h)': (gauge) => histogramQuantile(1, last(gauge)),
+  'histogram_fraction(-Inf, 0.7, h)': (gauge) => histogramFraction(-Infinity, 0.7, last(gauge)),
+  'histogram_fraction(-1.5, 3, h)': (gauge) => histogramFraction(-1.5, 3, last(gauge)),
+  'histogram_fraction(0, +Inf, h)': (gauge) => histogramFraction(0, Infinity, last(gauge)),
+  'histogram_avg(g)': (gauge) => histogramAverage(last(gauge)),
+  'histogram_stdvar(g)': (gauge) => histogramVariance(last(gauge)),
+  'histogram_stddev(g)': (gauge) => histogramDeviation(last(gauge)),
+  'g * 2.5': (gauge) => multiply(last(gauge), 2.5),
+  'g / -4': (gauge) => divide(last(gauge), -4),
+  'g / 0': (gauge) => divide(last(gauge), 0),
+  'c + g': (gauge, counter) => add(last(counter), last(gauge)),
+  'c - g': (gauge, counter) => subtract(last(counter), last(gauge)),
+  'sum_over_time(g[6m])': (gauge) => sumHistograms(gauge),
+  'avg_over_time(g[6m])': (gauge) => averageHistograms(gauge),
+  'delta(g[6m])': (gauge) => stretched(gauge, false),
+  'idelta(g[6m])': (gauge) => histogramIncrease(gauge.slice(-2), false),
+  'increase(c[6m])': (_, counter) => stretched(counter, true),
+  'rate(c[6m])': (_, counter) => perSecond(stretched(counter, true), 360),
+  'irate(c[6m])': (_, counter) => perSecond(histogramIncrease(counter.slice(-2), true), 60),
+};
+
+/** By the label `case`. */
+function readCases(text: string): Map<number, FloatHistogram | number> {
+  const results = new Map<number, FloatHistogram | number>();
+  for (const [, name, histogram, number = ''] of text.matchAll(/\{case="(\d+)"\} (?:(\{\{.*?\}\})|([^,\s]+))/g)) {
+    results.set(Number(name), histogram === undefined ? parseNumber(number) : parseHistogram(histogram));
+  }
+  return results;
+}
+
+function numbersOf(result: Result): number[] {
+  if (result === undefined || result === 'incompatible') return [];
+  if (typeof result === 'number') return [result];
+  const { schema, zeroThreshold, zeroCount, count, sum, customBounds, positive, negative, resetHint } = compact(result);
+  const sides = [...positive.indexes, ...positive.counts, ...negative.indexes, ...negative.counts];
+  return [schema, zeroThreshold, zeroCount, count, sum, Number(resetHint === 'gauge'), ...customBounds, ...sides];
+}
+
+function areAlike(ours: Result, theirs: Result): boolean {
+  const [left, right] = [numbersOf(ours), numbersOf(theirs)];
+  const isClose = (a: number, b = NaN): boolean => Object.is(a, b) || a === b || Math.abs(a - b) <= 1e-12 * Math.abs(b);
+  return left.length === right.length && left.every((value, place) => isClose(value, right[place]));
+}
+
+const describeWith = await requires(promtool3);
+
+describeWith('native histograms, as promtool has them', () => {
+  const gauges = fc.sample(randomSeries(MINUTES), { numRuns: CASES, seed: SEED });
+  const counters = gauges.map(counterOf);
+  let answers: ReadonlyMap<string, string>;
+
+  beforeAll(async () => {
+    const asGauge = (histogram: FloatHistogram): FloatHistogram => ({ ...histogram, resetHint: 'gauge' });
+    const alone = '_ '.repeat(MINUTES - 1);
+    const series = Object.fromEntries([
+      ...gauges.map((all, name) => [`h{case="${name}"}`, alone + formatHistogram(last(all))] as const),
+      ...gauges.map((all, name) => [`g{case="${name}"}`, all.map(asGauge).map(formatHistogram).join(' ')] as const),
+      ...counters.map((all, name) => [`c{case="${name}"}`, all.map(formatHistogram).join(' ')] as const),
+    ]);
+    answers = await askPromtool({ series, at: `${MINUTES - 1}m`, expressions: Object.keys(EXPRESSIONS) });
+  });
+
+  test.each(Object.entries(EXPRESSIONS))('%s', (expression, evaluate) => {
+    const theirs = readCases(answers.get(expression) ?? '');
+    const different = gauges.flatMap((gauge, name) => {
+      const marked = gauge.map((histogram) => ({ ...histogram, resetHint: 'gauge' as const }));
+      const ours = evaluate(marked, counters[name] ?? []);
+      return areAlike(ours, theirs.get(name)) ? [] : [{ name, ours, theirs: theirs.get(name) }];
+    });
+    expect(theirs.size).toBe(CASES);
+    expect(different.slice(0, 3)).toEqual([]);
+  });
+});
+
+describeWith('classic buckets, as promtool has them', () => {
+  const counts = fc.array(fc.nat(9), { minLength: 5, maxLength: 5 });
+  const bounds = fc.constantFrom([-1, 0, 1, 2.5, Infinity], [0.1, 1, 2, 8, Infinity], [-3, -2, -1, 0, Infinity]);
+  const cases = fc.sample(fc.tuple(bounds, counts), { numRuns: CASES, seed: SEED }).map(([uppers, observed]) => {
+    // Some fall, as buckets do that were not scraped together.
+    return uppers.map((upperBound, place) => ({ upperBound, count: place * 4 + (observed[place] ?? 0) }));
+  });
+
+  test('quantiles and fractions', async () => {
+    const series = Object.fromEntries(
+      cases.flatMap((buckets, name) =>
+        buckets.map(({ upperBound, count }) => {
+          const le = upperBound === Infinity ? '+Inf' : String(upperBound);
+          return [`b{case="${name}",le="${le}"}`, String(count)] as const;
+        }),
+      ),
+    );
+    const [quantile, fraction] = ['histogram_quantile(0.7, b)', 'histogram_fraction(-0.5, 1.5, b)'];
+    const answers = await askPromtool({ series, at: '0m', expressions: [quantile, fraction] });
+    const [quantiles, fractions] = [readCases(answers.get(quantile) ?? ''), readCases(answers.get(fraction) ?? '')];
+    const different = cases.filter(
+      (buckets, name) =>
+        !areAlike(bucketQuantile(0.7, buckets), quantiles.get(name)) ||
+        !areAlike(bucketFraction(-0.5, 1.5, buckets), fractions.get(name)),
+    );
+    expect([quantiles.size, fractions.size]).toEqual([CASES, CASES]);
+    expect(different).toEqual([]);
+  });
+});

@@ -1,0 +1,204 @@
+import { describe, expect, test } from '@jest/globals';
+
+import {
+  formatProblem,
+  metricOf,
+  parseExpression,
+  parseSelector,
+  typeOf,
+  type Expression,
+} from '../../src/promql/index.ts';
+
+function parsed(text: string): Expression {
+  const result = parseExpression(text);
+  if (!result.ok) throw new Error(formatProblem(text, result.problem));
+  return result.value;
+}
+
+function problemOf(text: string): string {
+  const result = parseExpression(text);
+  return result.ok ? 'accepted' : formatProblem(text, result.problem);
+}
+
+/** Who belongs to whom; the offset in brackets. */
+function shapeOf(expression: Expression): string {
+  if (expression.kind === 'number') return String(expression.value);
+  if (expression.kind === 'negation') return `-${nested(expression.body)}`;
+  if (expression.kind === 'binary') return nested(expression.left) + expression.operator + nested(expression.right);
+  if (expression.kind !== 'selector') return expression.kind;
+  return `${metricOf(expression) ?? ''}${expression.offsetMs === undefined ? '' : `[${expression.offsetMs / 60_000}m]`}`;
+}
+
+function nested(expression: Expression): string {
+  const isWhole = expression.kind === 'selector' || (expression.kind === 'number' && expression.value >= 0);
+  return isWhole ? shapeOf(expression) : `(${shapeOf(expression)})`;
+}
+
+describe('an expression is read', () => {
+  test.each([
+    ['1.5e3', 1500],
+    ['0x1F', 31],
+    ['017', 15],
+    ['1h30m', 5400],
+    ['-Inf', -Infinity],
+    ['+3', 3],
+  ])('the number %s', (text, value) => {
+    expect(parsed(text)).toMatchObject({ kind: 'number', value });
+  });
+
+  test('a selector with a range, an offset and names in UTF-8', () => {
+    expect(parsed(`{"http.requests", 'service.name'=~"a|b", zone!=""}[5m] offset -1m`)).toMatchObject({
+      kind: 'selector',
+      rangeMs: 300_000,
+      offsetMs: -60_000,
+      matchers: [
+        { type: '=', name: '__name__', value: 'http.requests' },
+        { type: '=~', name: 'service.name', value: 'a|b' },
+        { type: '!=', name: 'zone', value: '' },
+      ],
+    });
+  });
+
+  test('an aggregation with its clause before or behind', () => {
+    const before = parsed('sum by (job) (rate(x[1m]))');
+    expect(before).toMatchObject({ kind: 'aggregation', operator: 'sum', grouping: { mode: 'by', labels: ['job'] } });
+    expect(parsed('sum(rate(x[1m])) by (job)')).toMatchObject({ operator: 'sum', grouping: { labels: ['job'] } });
+    expect(parsed('topk(3, x)')).toMatchObject({ operator: 'topk', parameter: { value: 3 } });
+  });
+
+  test('matching of vectors, and the groups of one side', () => {
+    expect(parsed('a * on (x) group_left (y) b')).toMatchObject({
+      operator: '*',
+      matching: { mode: 'on', labels: ['x'], group: { many: 'left', include: ['y'] } },
+    });
+    expect(parsed('a / b')).toMatchObject({ matching: { mode: 'ignoring', labels: [] } });
+  });
+
+  test('a power binds more than the sign before it, and to the right', () => {
+    expect(parsed('-1 ^ 2')).toMatchObject({ kind: 'negation', body: { operator: '^', left: { value: 1 } } });
+    expect(parsed('2 ^ 3 ^ 2')).toMatchObject({ left: { value: 2 }, right: { operator: '^' } });
+  });
+
+  test.each([
+    ['(-1) ^ 2', '(-1)^2'],
+    ['a - b offset 1m', 'a-b[1m]'],
+    ['a + b offset 1m * c', 'a+(b[1m]*c)'],
+    ['a ^ b offset 1m ^ -c * d', '(a^(b[1m]^(-c)))*d'],
+    ['-a offset 1m * b', '(-a[1m])*b'],
+    ['a or b and c > d + e % f', 'aor(band(c>(d+(e%f))))'],
+    ['a - b - c offset 1m', '(a-b)-c[1m]'],
+    ['a - (b - c) @ 5 offset 1m', 'refused'],
+  ])('%s is %s: what stands behind a selector is about it alone', (text, shape) => {
+    const result = parseExpression(text);
+    expect(result.ok ? shapeOf(result.value) : 'refused').toBe(shape);
+  });
+
+  test.each([
+    ['1 + 2', 'scalar'],
+    ['x > 1', 'vector'],
+    ['x[5m]', 'matrix'],
+    ['"text"', 'string'],
+    ['scalar(x) * 2', 'scalar'],
+    ['rate(x[5m:1m])', 'vector'],
+  ])('%s is a %s', (text, type) => {
+    expect(typeOf(parsed(text))).toBe(type);
+  });
+
+  test('comments are passed over', () => {
+    expect(parsed('sum(x # all of them\n) # done')).toMatchObject({ kind: 'aggregation' });
+  });
+});
+
+describe('what Prometheus refuses is refused, with the place', () => {
+  test.each([
+    ['', 'unknown position: parse error: no expression found in input'],
+    [' ', '1:1: parse error: no expression found in input'],
+    ['rate(foo)', '1:6: parse error: expected type range vector in call to function "rate", got instant vector'],
+    ['sum(foo[5m])', '1:5: parse error: expected type instant vector in aggregation expression, got range vector'],
+    ['foo +', '1:6: parse error: unexpected end of input'],
+    ['foo bar', '1:5: parse error: unexpected "bar"'],
+    ['sum(\n  "ü" foo)', '2:8: parse error: unexpected "foo"'],
+    ['1 > 2', '1:1: parse error: comparisons between scalars must use BOOL modifier'],
+    ['a + bool b', '1:1: parse error: bool modifier can only be used on comparison operators'],
+    ['1 and a', '1:1: parse error: set operator "and" not allowed in binary scalar expression'],
+    ['{a=~".*"}', '1:1: parse error: vector selector must contain at least one non-empty matcher'],
+    ['foo{__name__="bar"}', '1:1: parse error: metric name must not be set twice: "foo" or "bar"'],
+    ['nope(x)', '1:1: parse error: unknown function with name "nope"'],
+    ['clamp(x, 1)', '1:1: parse error: expected 3 argument(s) in call to "clamp", got 2'],
+    ['round(x, 1, 2)', '1:1: parse error: expected at most 2 argument(s) in call to "round", got 3'],
+    ['topk(x)', '1:1: parse error: wrong number of arguments for aggregate expression provided, expected 2, got 1'],
+    ['limitk(1, x)', '1:1: parse error: limitk() is experimental and not enabled'],
+    ['mad_over_time(x[5m])', '1:1: parse error: function "mad_over_time" is experimental and not enabled'],
+    ['rate(x[5m] anchored)', '1:6: parse error: anchored modifier is experimental and not enabled'],
+    [
+      'sum(x) offset 5m',
+      '1:1: parse error: offset modifier must be preceded by an instant vector selector or range vector selector or a subquery',
+    ],
+    ['a * on(x) group_left(x) b', '1:1: parse error: label "x" must not occur in ON and GROUP clause at once'],
+    [String.raw`x{a="\z"}`, '1:6: parse error: there is no such escape'],
+  ])('%j', (text, problem) => {
+    expect(problemOf(text)).toBe(problem);
+  });
+
+  test('a regular expression that RE2 refuses', () => {
+    expect(problemOf('x{a=~"("}')).toBe('1:3: parse error: error parsing regexp: missing closing ): `(`');
+  });
+});
+
+describe('a selector for federation', () => {
+  test('may select everything, unlike one in a query', () => {
+    expect(parseSelector('{}')).toMatchObject({ ok: true, value: { matchers: [] } });
+    expect(parseSelector('{foo=""}').ok).toBe(true);
+  });
+
+  test.each([
+    ['', 'unknown position: parse error: unexpected end of input'],
+    [' # all', '1:7: parse error: unexpected end of input'],
+    ['x[5m]', '1:2: parse error: unexpected "["'],
+    ['x{a="}"} offset 5m', '1:10: parse error: unexpected <offset>'],
+    ['x @ 5', '1:3: parse error: unexpected <op:@>'],
+    ['x == 5', '1:3: parse error: unexpected <op:==>'],
+    ['x and y', '1:3: parse error: unexpected <op:and>'],
+    ['-x', '1:1: parse error: unexpected <op:->'],
+    ['(x)', '1:1: parse error: unexpected "("'],
+    ['sum(x)', '1:4: parse error: unexpected "("'],
+    ['x y', '1:3: parse error: unexpected identifier "y"'],
+    ['5', '1:1: parse error: unexpected number "5"'],
+    ['"x"', String.raw`1:1: parse error: unexpected string "\"x\""`],
+    ['{a="b"', '1:7: parse error: unexpected end of input'],
+  ])('is an instant selector and nothing else: %p', (text, problem) => {
+    const result = parseSelector(text);
+    expect(result.ok ? 'accepted' : formatProblem(text, result.problem)).toBe(problem);
+  });
+
+  test('has regular expressions that match whole values, in which a dot is a line break, too', () => {
+    const result = parseSelector('{path=~"a.b|c"}');
+    const [matcher] = result.ok ? result.value.matchers : [];
+    expect(matcher?.value).toBe('a.b|c');
+    expect(['a\nb', 'c', 'a-bc', 'ac'].map((value) => matcher?.matches(value))).toEqual([true, true, false, false]);
+  });
+
+  test('names its metric', () => {
+    const result = parseSelector('{__name__="a.b"}');
+    expect(result.ok && metricOf(result.value)).toBe('a.b');
+  });
+});
+
+describe('unusual texts', () => {
+  const chain = (operators: number): string => Array.from({ length: operators + 1 }, () => 'up{job="a"}').join(' + ');
+
+  test.each([
+    ['600 operators', chain(600)],
+    ['a non-breaking space in a string and in a comment', 'up{a="\u00a0"} # \u00a0'],
+  ])('takes %s', (_what, text) => {
+    expect(parseExpression(text).ok).toBe(true);
+  });
+
+  test.each([
+    ['2000 operators', chain(2000), 'the limit is 1000 levels'],
+    ['5000 parentheses', `${'('.repeat(5000)}up${')'.repeat(5000)}`, 'the limit is 1000 levels'],
+    ['a non-breaking space', 'sum\u00a0(up)', "unexpected character: '\\u00a0'"],
+  ])('refuses %s', (_what, text, message) => {
+    expect(parseExpression(text)).toMatchObject({ problem: { message: expect.stringContaining(message) } });
+  });
+});

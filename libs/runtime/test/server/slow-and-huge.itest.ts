@@ -1,0 +1,151 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { createMetrics } from '../../src/telemetry/metrics.ts';
+import { NO_LOGGER } from '../../src/telemetry/logger.ts';
+
+import {
+  createServer,
+  type BodyOutcome,
+  type Handler,
+  type HttpServer,
+  type ServerOptions,
+} from '../../src/server/index.ts';
+
+const cleanups: (() => Promise<void> | void)[] = [];
+
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
+});
+
+interface Served {
+  readonly server: HttpServer;
+  /** What becomes of the first body of `POST /write`. */
+  readonly body: Promise<BodyOutcome['outcome']>;
+  /** The value of a series of the metrics. */
+  readonly metric: (series: string) => Promise<string | undefined>;
+}
+
+async function serve(options: Partial<ServerOptions> = {}): Promise<Served> {
+  const metrics = createMetrics({ version: '1', processMetrics: false });
+  let settle: (outcome: BodyOutcome['outcome']) => void = () => undefined;
+  const body = new Promise<BodyOutcome['outcome']>((resolve) => (settle = resolve));
+  const server = createServer({
+    listenAddress: { host: '127.0.0.1', port: 0 },
+    routes: [
+      {
+        method: 'POST',
+        path: '/write',
+        handler: async (request) => {
+          const read = await request.readBody();
+          settle(read.outcome);
+          return read.outcome === 'read' ? { status: 204 } : read.response;
+        },
+      },
+    ],
+    logger: NO_LOGGER,
+    metrics,
+    stopDeadlineMs: 200,
+    ...options,
+  });
+  await server.start();
+  cleanups.push(() => server.stop());
+  const metric = async (series: string): Promise<string | undefined> => {
+    const lines = (await metrics.render()).split('\n');
+    return lines.find((line) => line.startsWith(`${series} `))?.slice(series.length + 1);
+  };
+  return { server, body, metric };
+}
+
+async function open(server: HttpServer): Promise<Socket> {
+  // It does not hang up because the server does.
+  const socket = connect({ port: server.address?.port ?? 0, host: '127.0.0.1', allowHalfOpen: true });
+  cleanups.push(() => void socket.destroy());
+  // It is cut while it still sends.
+  socket.on('error', () => undefined);
+  await once(socket, 'connect');
+  return socket;
+}
+
+/** Sends a text over and over, without an end, and gives what is said until the server hangs up. */
+async function sendForEver(socket: Socket, text: string, everyMs: number): Promise<string> {
+  let answer = '';
+  const sending = setInterval(() => socket.writable && socket.write(text), everyMs);
+  socket.on('data', (chunk) => (answer += String(chunk)));
+  // Not with `once` of node:events, which takes the error of a write that came too late for a failure.
+  await new Promise<unknown>((resolve) => (socket.closed ? resolve(true) : socket.once('close', resolve)));
+  clearInterval(sending);
+  return answer;
+}
+
+const CHUNKED = 'POST /write HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n';
+
+describe('a client that sends a little at a time, so that it never falls silent', () => {
+  test('is cut off when its headers take too long', async () => {
+    const { server, metric } = await serve({ headersTimeoutMs: 200 });
+    const socket = await open(server);
+    socket.write('POST /write HTTP/1.1\r\nhost: x\r\n');
+    expect(await sendForEver(socket, 'a: b\r\n', 20)).toMatch(/^HTTP\/1\.1 408 /u);
+    expect(await metric('tandem_http_client_errors_total{reason="timeout"}')).toBe('1');
+  });
+
+  test('is cut off when it connects and says nothing', async () => {
+    const { server } = await serve({ headersTimeoutMs: 200, requestTimeoutMs: 200 });
+    const socket = await open(server);
+    socket.once('end', () => socket.end());
+    expect(await sendForEver(socket, '', 20)).toMatch(/^HTTP\/1\.1 408 /u);
+  });
+
+  test('is cut off when it does not read its answer', async () => {
+    let began: () => void = () => undefined;
+    const asked = new Promise<void>((resolve) => (began = resolve));
+    const handler: Handler = () => {
+      began();
+      return { status: 200, body: Buffer.alloc(32 * 1_048_576) };
+    };
+    const routes = [{ method: 'GET' as const, path: '/large', handler }];
+    const { server, metric } = await serve({ socketTimeoutMs: 200, routes });
+    const socket = await open(server);
+    socket.pause().write('GET /large HTTP/1.1\r\nhost: x\r\n\r\n');
+    await asked;
+    while ((await metric('tandem_http_connections')) !== '0') await delay(20);
+    expect(socket.bytesRead).toBeLessThan(32 * 1_048_576);
+  });
+
+  test.each([
+    ['of a length it announced', 'POST /write HTTP/1.1\r\nhost: x\r\ncontent-length: 100000\r\n\r\n', 'x'],
+    ['in chunks', CHUNKED, '1\r\nx\r\n'],
+  ])('is cut off when its body %s takes too long, and what it held is given back', async (_what, head, text) => {
+    const { server, body, metric } = await serve({ headersTimeoutMs: 200, requestTimeoutMs: 200 });
+    const socket = await open(server);
+    socket.write(head);
+    expect(await sendForEver(socket, text, 20)).toMatch(/^HTTP\/1\.1 408 /u);
+    expect(await body).toBe('refused');
+    expect(await metric('tandem_http_body_bytes_in_flight')).toBe('0');
+  });
+
+  test('takes the place of others only up to the most connections; those beyond are closed at once, and counted', async () => {
+    const { server, metric } = await serve({ maxConnections: 2 });
+    await open(server);
+    await open(server);
+    expect(await sendForEver(await open(server), 'GET', 20)).toBe('');
+    expect(await metric('tandem_http_connections_refused_total')).toBe('1');
+  });
+});
+
+describe('a client that sends without an end', () => {
+  test.each([
+    ['headers', 'GET / HTTP/1.1\r\nhost: x\r\n', 'a: b\r\n'.repeat(100), 431],
+    ['one header', 'GET / HTTP/1.1\r\nhost: x\r\na: ', 'b'.repeat(600), 431],
+    ['its address', 'GET /', 'b'.repeat(600), 431],
+    ['headers behind a body in chunks', `${CHUNKED}1\r\nx\r\n0\r\n`, 'a: b\r\n'.repeat(100), 431],
+    ['what may stand beside the length of a chunk', `${CHUNKED}1;`, 'b'.repeat(600), 400],
+  ])('%s is refused when it is over the limit', async (_what, begin, text, status) => {
+    const { server } = await serve();
+    const socket = await open(server);
+    socket.write(begin);
+    expect(await sendForEver(socket, text, 1)).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `, 'u'));
+  });
+});

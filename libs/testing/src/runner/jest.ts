@@ -1,0 +1,75 @@
+import { readFile } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+
+import { tempDir } from '../launch/temp-dir.ts';
+
+import { type Command, inBackground, ROOT, run } from './command.ts';
+import { failure, type Result } from './results.ts';
+
+/** Starts Jest with the files of all lanes. Without `--testMatch` it finds only those of the check. */
+export const JEST: Command = [
+  process.execPath,
+  '--experimental-vm-modules',
+  '--no-warnings=ExperimentalWarning',
+  join(ROOT, 'node_modules/jest/bin/jest.js'),
+  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,timed}.ts',
+];
+
+export interface JestOptions {
+  readonly workers: number;
+  /** Further flags of Jest. */
+  readonly flags: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  readonly background?: boolean;
+}
+
+/** One file of the report that `jest --json` writes. */
+export interface ReportedFile {
+  readonly name: string;
+  readonly status: string;
+  readonly startTime: number;
+  readonly endTime: number;
+  readonly assertionResults: readonly { readonly status: string; readonly fullName: string }[];
+}
+
+/** Runs test files in one Jest. */
+export async function runJest(files: readonly string[], options: JestOptions): Promise<Result[]> {
+  if (files.length === 0) return [];
+  const folder = tempDir('jest');
+  const report = join(folder.path, 'report.json');
+  const command: Command = [
+    ...JEST,
+    '--runTestsByPath',
+    ...files,
+    `--maxWorkers=${options.workers}`,
+    // Jest would end by printing every path on one line. A run of a few files still shows `console.log`.
+    ...(files.length > 10 ? ['--silent'] : []),
+    '--json',
+    `--outputFile=${report}`,
+    ...options.flags,
+  ];
+  // Node reads extra certificates at each of some hundred starts, and tests talk only to the loopback.
+  const env = { ...options.env, NODE_EXTRA_CA_CERTS: undefined };
+  const { ok } = await run(options.background === true ? inBackground(command) : command, env);
+  const text = await readFile(report, 'utf8').catch(() => undefined);
+  await folder.remove();
+  if (text === undefined) return [failure('jest', 'it ended without a report')];
+  return resultsOf(files, (JSON.parse(text) as { testResults: ReportedFile[] }).testResults, ok);
+}
+
+/** A file that broke outside its tests, or that Jest left out, counts as a failure, so that it cannot hide. */
+export function resultsOf(files: readonly string[], reported: readonly ReportedFile[], ok: boolean): Result[] {
+  const byPath = new Map(reported.map((file) => [relative(ROOT, file.name), file]));
+  const results = files.map((name): Result => {
+    const file = byPath.get(name);
+    if (file === undefined) return failure(name, 'the file was not run');
+    const named = (...statuses: string[]): string[] =>
+      file.assertionResults.filter(({ status }) => statuses.includes(status)).map(({ fullName }) => fullName);
+    const failed = named('failed');
+    if (failed.length === 0 && file.status === 'failed') failed.push('the file failed outside its tests');
+    const durationMs = file.endTime - file.startTime;
+    return { name, durationMs, passed: named('passed').length, failed, skipped: named('pending', 'todo') };
+  });
+  const isExplained = ok || results.some(({ failed }) => failed.length > 0);
+  return isExplained ? results : [...results, failure('jest', 'it ended with an error')];
+}

@@ -1,0 +1,99 @@
+// npm test, and with --static npm run check.
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+
+import { acquireKafka, kafka, type Kafka } from '../kafka/acquire.ts';
+import { acquireRedis, redis, type RedisEndpoint } from '../redis/standalone.ts';
+import { availability } from '../launch/requirement.ts';
+import { testSeed } from '../random.ts';
+
+import { ROOT, say } from './command.ts';
+import { runJest } from './jest.ts';
+import { inLanes, listTestFiles } from './lanes.ts';
+import { type Options, parseOptions, USAGE } from './options.ts';
+import { hashPackages, ResultCache } from './result-cache.ts';
+import { failure, hasFailed, type Result, summary } from './results.ts';
+import { build, checkGenerated, checkStyle } from './static-checks.ts';
+
+const CORES = availableParallelism();
+/** Files that start processes wait about half of the time. Memory sets the upper limit: a file may have three brokers. */
+const WAITING_WORKERS = Math.min(2 * CORES, 8);
+
+// A daemon would outlive the run.
+process.env['NX_DAEMON'] = 'false';
+process.exitCode = await main();
+
+async function main(): Promise<number> {
+  let options: Options;
+  try {
+    options = parseOptions(process.argv.slice(2), process.env);
+    say(options.help ? USAGE : `Tests run with TANDEM_SEED=${testSeed()}.`);
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}\n\n${USAGE}\n`);
+    return 2;
+  }
+  if (options.help) return 0;
+  const results = await check(options);
+  say(`\n${summary(results, options.slowest ? Infinity : 10)}`);
+  return hasFailed(results) ? 1 : 0;
+}
+
+async function check(options: Options): Promise<Result[]> {
+  // The hashes are older than the build, so that an edit in between never counts as tested.
+  const cache = new ResultCache(join(ROOT, '.nx/workspace-data/passed.json'), await hashPackages());
+  const results = [await build()];
+  if (!hasFailed(results) && options.static) results.push(...(await checkGenerated()));
+  if (!hasFailed(results)) results.push(...(await runLanes(options, cache)));
+  return results;
+}
+
+/** Runs two tracks side by side: one that mostly waits, and one that computes in the time left over. */
+async function runLanes(options: Options, cache: ResultCache): Promise<Result[]> {
+  const { lanes, patterns, all, jestFlags: flags } = options;
+  const chosen = inLanes(listTestFiles(patterns), lanes);
+  if (chosen.length === 0) return [failure(lanes.join(', '), `no test file matches ${patterns.join(' or ')}`)];
+  const cached = all ? [] : chosen.flatMap((file) => cache.get(file) ?? []);
+  const files = chosen.filter((file) => !cached.some(({ name }) => name === file));
+
+  const compute = async (): Promise<Result[]> => [
+    ...(options.static ? await checkStyle(cache, all) : []),
+    ...(await runJest(inLanes(files, ['unit']), { workers: CORES, flags, background: true })),
+  ];
+  const tracks = await Promise.all([
+    compute(),
+    runOnSharedServers(inLanes(files, ['e2e', 'integration']), WAITING_WORKERS, flags),
+  ]);
+  const results = [
+    ...tracks.flat(),
+    ...(await runOnSharedServers(inLanes(files, ['chaos']), CORES, flags)),
+    ...(await runJest(inLanes(files, ['timed']), { workers: 1, flags })),
+  ];
+  // Flags can leave tests out, so with them only a failure says something about the whole file.
+  cache.record(results.filter(({ failed }) => flags.length === 0 || failed.length > 0));
+  if (cached.length > 0) say(`\n${cached.length} unchanged files count with their last result; --all runs them again.`);
+  return [...results, ...cached];
+}
+
+/**
+ * Starts one Kafka and one Redis for all files. A single file starts only what it needs, by itself; a server that
+ * cannot be had is reported by the tests that need it.
+ */
+async function runOnSharedServers(
+  files: readonly string[],
+  workers: number,
+  flags: readonly string[],
+): Promise<Result[]> {
+  if (files.length <= 1) return runJest(files, { workers, flags });
+  let broker: Kafka | undefined;
+  let leases: RedisEndpoint | undefined;
+  try {
+    broker = (await availability(kafka)).missing === undefined ? await acquireKafka() : undefined;
+    leases = (await availability(redis)).missing === undefined ? await acquireRedis() : undefined;
+    const env = { KAFKA_BROKERS: broker?.brokers.join(','), REDIS_URL: leases?.url };
+    return await runJest(files, { workers, flags, env });
+  } catch (error) {
+    return [failure('the shared Kafka and Redis', String(error))];
+  } finally {
+    await Promise.all([broker?.stop(), leases?.close()]);
+  }
+}

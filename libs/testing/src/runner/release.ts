@@ -1,0 +1,97 @@
+// npm run check:release: everything that is too slow for each change, on new seeds. It writes docs/release-check.md.
+import { execFileSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { describeMachine, machineText } from '../machine.ts';
+import { testSeed } from '../random.ts';
+
+import { ROOT, run, say } from './command.ts';
+
+const REPORT = 'docs/release-check.md';
+const UNIT_SEEDS = 2;
+
+interface Step {
+  readonly title: string;
+  /** A line for the shell, so that the report shows how to run the step again. */
+  readonly command: string;
+}
+
+interface StepResult extends Step {
+  readonly ok: boolean;
+  readonly minutes: number;
+  /** The line with which the command sums itself up. */
+  readonly tally: string;
+}
+
+/** These steps need the machine to themselves. */
+function exclusiveSteps(seed: number): Step[] {
+  return [
+    { title: 'Chaos and deadlines', command: `TANDEM_SEED=${seed} npm test -- --all --lane=chaos --lane=timed` },
+    { title: 'Both logs', command: `TANDEM_SEED=${seed} npm test -- log-embedded/ log-kafka/test/contract-4` },
+  ];
+}
+
+/** These steps mostly wait, each for about ten minutes. */
+const WAITING_STEPS: readonly Step[] = [
+  { title: '[Real pairs](real-pairs.md)', command: 'npm run long -- --parallel=14' },
+  { title: '[Slow and failing webhooks](alerts-once.md)', command: 'npm run long -- alerts' },
+];
+
+/** These steps compute while the others wait. */
+function seededSteps(seed: number): Step[] {
+  const simulate = `nice npm run simulate -- --runs=100000 --minutes=2 --seed=${seed}`;
+  return [
+    { title: '[Simulation](simulation.md)', command: simulate },
+    { title: 'Simulation, spread clusters', command: `${simulate} --spread` },
+    ...Array.from({ length: UNIT_SEEDS }, (_, index) => ({
+      title: 'Unit tests and properties',
+      command: `TANDEM_SEED=${seed + index} nice npm test -- --all --lane=unit`,
+    })),
+  ];
+}
+
+async function runInTurn(steps: readonly Step[]): Promise<StepResult[]> {
+  const results: StepResult[] = [];
+  for (const step of steps) results.push(await runStep(step));
+  return results;
+}
+
+async function runStep(step: Step): Promise<StepResult> {
+  say(`\n# ${step.command}`);
+  const began = performance.now();
+  // A release skips nothing: a missing program is a failure.
+  const { ok, output } = await run(['sh', '-c', step.command], { TANDEM_REQUIRE: 'all' });
+  const tally = output.match(/^\d+ (?:passed|runs), \d+ failed.*$/gm)?.at(-1) ?? '';
+  return { ...step, ok, tally, minutes: (performance.now() - began) / 60_000 };
+}
+
+function report(commit: string, results: readonly StepResult[]): string {
+  const rows = results.map(
+    ({ title, ok, tally, minutes, command }) =>
+      `| ${title} | ${ok ? 'passed' : '**failed**'} | ${tally} | ${minutes.toFixed(1)} | \`${command}\` |`,
+  );
+  return `# Release check
+
+\`npm run check:release\` wrote this page on ${new Date().toISOString().slice(0, 10)}, at commit \`${commit}\`.
+It ran on ${machineText(describeMachine())}.
+
+| step | result | count | minutes | command |
+| --- | --- | --- | ---: | --- |
+${rows.join('\n')}
+`;
+}
+
+const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim();
+const seed = process.env['TANDEM_SEED'] === undefined ? randomInt(2, 100_000_000) : testSeed();
+const results = [
+  ...(await runInTurn(exclusiveSteps(seed))),
+  ...(await Promise.all([...WAITING_STEPS.map(runStep), runInTurn(seededSteps(seed))])).flat(),
+];
+await writeFile(join(ROOT, REPORT), report(commit, results));
+await run(['prettier', '--write', REPORT]);
+const failed = results.filter(({ ok }) => !ok);
+for (const { command } of failed) say(`failed: ${command}`);
+say(`${results.length - failed.length} of ${results.length} steps passed; the report is ${REPORT}.`);
+process.exitCode = failed.length === 0 ? 0 : 1;

@@ -1,0 +1,38 @@
+import { join } from 'node:path';
+
+import { expect, test } from '@jest/globals';
+
+import { ROOT } from '../../src/runner/command.ts';
+import { type ReportedFile, resultsOf } from '../../src/runner/jest.ts';
+import { summary } from '../../src/runner/results.ts';
+
+function reported(name: string, status: string, tests: readonly string[], durationMs = 0): ReportedFile {
+  const assertionResults = tests.map((outcome) => ({ status: outcome, fullName: `a ${outcome} test` }));
+  return { name: join(ROOT, name), status, startTime: 1000, endTime: 1000 + durationMs, assertionResults };
+}
+
+test('the summary lists the slowest files first, names what did not pass, and ends with the count', () => {
+  const files = [
+    reported('a', 'passed', ['passed', 'pending'], 1500),
+    reported('b', 'passed', ['passed'], 20),
+    reported('c', 'failed', ['passed', 'failed'], 61_000),
+  ];
+  expect(summary(resultsOf(['a', 'b', 'c'], files, false), 2).split('\n')).toEqual([
+    'seconds  the slowest 2 of 3',
+    '   61.0  c',
+    '    1.5  a',
+    '',
+    'skipped in a: a pending test',
+    'failed in c: a failed test',
+    '3 passed, 1 failed, 1 skipped',
+  ]);
+});
+
+test.each([
+  ['a file that cannot be loaded', [reported('a', 'failed', [])], false],
+  ['a hook that fails after the last test', [reported('a', 'failed', ['passed'])], false],
+  ['a file that Jest left out', [], true],
+  ['an error of Jest itself', [reported('a', 'passed', ['passed'])], false],
+])('%s counts as one failure', (_case, files, ok) => {
+  expect(summary(resultsOf(['a'], files, ok), 0)).toMatch(/ passed, 1 failed, 0 skipped$/);
+});

@@ -1,0 +1,77 @@
+import { add, divide, type FloatHistogram, type Incompatible } from '@tandem/prometheus/histogram';
+
+import { type Value } from '../value.ts';
+import { MERGEABLE, type MergeableOperator } from './operators.ts';
+import { type Part, type PartMaker } from './part.ts';
+
+/** Operators for which a native histogram is an element like any other. */
+const COUNTING = new Set(['count', 'group']);
+/** Operators that add native histograms up; all others pass them over. */
+const SUMMING = new Set(['sum', 'avg']);
+
+/** Aggregates values, or parts of groups, by small numbers of groups. */
+export class Aggregator implements PartMaker {
+  readonly #name: string;
+  readonly #operator: MergeableOperator;
+  #state: Float64Array<ArrayBuffer>;
+  readonly #histograms = new Map<number, { sum: FloatHistogram | Incompatible; count: number }>();
+
+  /** @param name one of {@link MERGEABLE} */
+  constructor(name: string) {
+    const operator = MERGEABLE.get(name);
+    if (operator === undefined) throw new RangeError(`"${name}" cannot be computed in parts`);
+    this.#name = name;
+    this.#operator = operator;
+    this.#state = new Float64Array(operator.width * 16);
+  }
+
+  /** Begins anew, for so many groups. */
+  clear(groups: number): void {
+    const size = groups * this.#operator.width;
+    if (size > this.#state.length) this.#state = new Float64Array(Math.max(size, this.#state.length * 2));
+    else this.#state.fill(0, 0, size);
+    this.#histograms.clear();
+  }
+
+  /** @param timeMs of the value, where that matters */
+  add(group: number, value: Value, timeMs = 0): void {
+    if (typeof value === 'number') this.#operator.add(this.#state, group * this.#operator.width, value, timeMs);
+    else if (COUNTING.has(this.#name)) this.#operator.add(this.#state, group * this.#operator.width, 0, timeMs);
+    else if (SUMMING.has(this.#name)) this.#addHistogram(group, value, 1);
+  }
+
+  merge(group: number, { numbers, histogram, histograms }: Part): void {
+    if ((numbers[0] ?? 0) > 0) this.#operator.merge(this.#state, group * this.#operator.width, numbers);
+    if (histogram !== undefined) this.#addHistogram(group, histogram, histograms ?? 1);
+  }
+
+  /** What there is of a group: one part, or none. */
+  partsOf(group: number): readonly Part[] {
+    const { width } = this.#operator;
+    const numbers = this.#state.subarray(group * width, (group + 1) * width);
+    const histogram = this.#histograms.get(group);
+    if (histogram === undefined || histogram.sum === 'incompatible')
+      return numbers[0] === 0 ? [] : [{ numbers: numbers.slice() }];
+    return [{ numbers: numbers.slice(), histogram: histogram.sum, histograms: histogram.count }];
+  }
+
+  /** The result of a group; `undefined`: none, as where floats and histograms are mixed in a sum. */
+  resultOf(group: number): Value | undefined {
+    const at = group * this.#operator.width;
+    const hasNumbers = this.#state[at] !== 0;
+    const histogram = this.#histograms.get(group);
+    if (histogram === undefined) return hasNumbers ? this.#operator.result(this.#state, at) : undefined;
+    if (hasNumbers || histogram.sum === 'incompatible') return undefined;
+    return this.#name === 'avg' ? divide(histogram.sum, histogram.count) : histogram.sum;
+  }
+
+  /** Histograms that cannot be added (exponential and custom buckets) leave the group without a result. */
+  #addHistogram(group: number, value: FloatHistogram, count: number): void {
+    const before = this.#histograms.get(group);
+    if (before === undefined) this.#histograms.set(group, { sum: value, count });
+    else {
+      before.sum = before.sum === 'incompatible' ? before.sum : add(before.sum, value);
+      before.count += count;
+    }
+  }
+}

@@ -1,0 +1,102 @@
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+
+import { type GroupPart } from '../aggregate/part.ts';
+import { labelsKey } from '../labels/grouping.ts';
+import { type Inputs } from '../plan/compile-vector.ts';
+import { type Leaf } from '../plan/leaf.ts';
+import { type RecordedWindow } from '../plan/recorded-window.ts';
+import { SourceStage, UNSELECTED } from '../source/source-stage.ts';
+import { type Element, EvaluationError, type Value } from '../value.ts';
+
+/** A value that was recorded, or the end of its series. */
+export interface RecordedSample {
+  /** Unix ms. */
+  readonly timeMs: number;
+  readonly value: Value | 'stale';
+}
+
+/** The series of a window. */
+interface Kept {
+  readonly window: RecordedWindow;
+  readonly leaves: ReadonlySet<Leaf>;
+  readonly stage: SourceStage;
+  /** Those that were recorded last, by their labels: their numbers. */
+  present: Map<string, number>;
+}
+
+/** What rules recorded before, in one place and for one tenant, as far back as the rules of a group look at it. */
+export class RecordedPast {
+  readonly #kept: readonly Kept[];
+
+  constructor(windows: readonly RecordedWindow[]) {
+    this.#kept = windows.map((window) => {
+      const leaves = new Set(window.leaves.values());
+      return { window, leaves, stage: new SourceStage([...leaves]), present: new Map() };
+    });
+  }
+
+  /** Whether nothing of it is left. */
+  get isEmpty(): boolean {
+    return this.#kept.every(({ stage }) => stage.series === 0);
+  }
+
+  /** Takes in what was recorded of a series before the first evaluation, in ascending order of time. */
+  remember(window: RecordedWindow, labels: readonly Label[], samples: readonly RecordedSample[]): void {
+    const kept = this.#kept.find((one) => one.window === window);
+    if (kept === undefined) return;
+    const series = numberOf(kept.stage, labels);
+    for (const sample of samples) take(kept.stage, series, sample);
+    if (samples.at(-1)?.value !== 'stale') kept.present.set(labelsKey(labels), series);
+  }
+
+  /** Takes in what is recorded at the time of an evaluation: its rules look at that, too. */
+  note(inputs: Inputs): void {
+    for (const kept of this.#kept) {
+      const elements = recordedNow(kept.window, inputs);
+      // Of rules that fail nothing is recorded, no end either: their series are still those of before.
+      if (elements === undefined) continue;
+      replace(kept, elements, inputs.timeMs);
+      kept.stage.sweep(inputs.timeMs);
+    }
+  }
+
+  /** What a leaf comes to at the time that was noted last; `undefined`: it is not about what was recorded. */
+  evaluate(leaf: Leaf, timeMs: number): readonly GroupPart[] | undefined {
+    const kept = this.#kept.find(({ leaves }) => leaves.has(leaf));
+    return kept?.stage.evaluate(timeMs, new Set([leaf])).flatMap(({ groups }) => groups);
+  }
+}
+
+function recordedNow({ program }: RecordedWindow, inputs: Inputs): readonly Element[] | undefined {
+  try {
+    return program(inputs);
+  } catch (error) {
+    if (error instanceof EvaluationError) return undefined;
+    throw error;
+  }
+}
+
+function replace(kept: Kept, elements: readonly Element[], timeMs: number): void {
+  const { stage, present } = kept;
+  const now = new Map<string, number>();
+  for (const { labels, value } of elements) {
+    const key = labelsKey(labels);
+    const series = present.get(key) ?? numberOf(stage, labels);
+    now.set(key, series);
+    take(stage, series, { timeMs, value });
+  }
+  for (const [key, series] of present) if (!now.has(key)) take(stage, series, { timeMs, value: 'stale' });
+  kept.present = now;
+}
+
+function numberOf(stage: SourceStage, labels: readonly Label[]): number {
+  const { high, low } = fingerprintOf(labels);
+  return stage.find(high, low) ?? stage.open(high, low, labels);
+}
+
+function take(stage: SourceStage, series: number, { timeMs, value }: RecordedSample): void {
+  if (series === UNSELECTED) return;
+  if (value === 'stale') stage.end(series, timeMs);
+  else if (typeof value === 'number') stage.add(series, timeMs, value);
+  else stage.addHistogram(series, timeMs, value);
+}

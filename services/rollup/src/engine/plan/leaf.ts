@@ -1,0 +1,112 @@
+import { type Expression, type Selector } from '@tandem/prometheus/promql';
+import { formatPrometheusDuration, type Label } from '@tandem/prometheus/series';
+
+import { MERGEABLE } from '../aggregate/operators.ts';
+import { choiceOf, type LabelChoice } from '../labels/grouping.ts';
+import { mayRecord } from './may-record.ts';
+import { type RecordingRule } from './rule.ts';
+import { refuse, type Scope } from './scope.ts';
+import { type SeriesProgram, seriesProgramOf } from './series-program.ts';
+
+/** What is computed where the series are: of each by itself, or of groups of them, whose parts are put together later. */
+export interface Leaf {
+  /** The same for the same computation, whichever rule it is of. */
+  readonly id: string;
+  readonly program: SeriesProgram;
+  /** Changes the labels of a selected series before they are looked at; `undefined`: it is left out after all. */
+  readonly relabel?: (labels: readonly Label[]) => readonly Label[] | undefined;
+  /** Absent: each series is a group of its own, of which there is one part. */
+  readonly aggregation?: { readonly operator: string; readonly by: LabelChoice };
+  /** Groups whose chosen labels are the same come together in one place. */
+  readonly placement: LabelChoice;
+}
+
+/** How far before an evaluation the samples are that leaves need to be there, ms. */
+export function reachOf(leaves: readonly Leaf[]): number {
+  return Math.max(
+    0,
+    ...leaves.map(({ program: { rangeMs, offsetMs, heardForMs = 0 } }) => Math.max(rangeMs + offsetMs, heardForMs)),
+  );
+}
+
+/** The leaf an expression is; `undefined` where it is computed from results that have come together. */
+export function leafOf(expression: Expression, scope: Scope): Leaf | undefined {
+  const isAggregation = expression.kind === 'aggregation' && MERGEABLE.has(expression.operator);
+  const body = isAggregation ? expression.body : expression;
+  const program = seriesProgramOf(body);
+  if (program === undefined || readsRecorded(program, body, scope)) return undefined;
+  checkWindow(program, body, scope);
+  if (isAggregation && program.nameless && program.metric === undefined) {
+    refuse('selects more than one metric, and drops their names: series of the same labels would collide', body);
+  }
+  const { placement, gathered, allLeaves } = scope;
+  const id = leafIdOf(expression, scope);
+  const leaf = allLeaves.get(id) ?? makeLeaf({ id, program, placement }, expression);
+  gathered.leaves.set(id, leaf);
+  allLeaves.set(id, leaf);
+  return leaf;
+}
+
+/** The same for the same text whose results come together in the same way. */
+export function leafIdOf({ span }: Expression, { text, placement }: Scope): string {
+  return JSON.stringify([text.slice(span.from, span.to), placement.mode, placement.labels]);
+}
+
+function makeLeaf(leaf: Leaf, expression: Expression): Leaf {
+  if (expression.kind !== 'aggregation') return leaf;
+  return { ...leaf, aggregation: { operator: expression.operator, by: choiceOf(expression.grouping) } };
+}
+
+/** Whether the series are what rules record: those are computed, not read. */
+function readsRecorded({ matchers, metric }: SeriesProgram, at: Expression, scope: Scope): boolean {
+  if (metric !== undefined && scope.isAggregated(metric)) {
+    refuse(`"${metric}" is recorded by a stream aggregation, which rules cannot read`, at);
+  }
+  const read = [...scope.groupOf.keys()].filter((rule) => rule.record !== '' && mayRecord(rule, matchers));
+  for (const other of read) {
+    if (scope.recorded.get(other.record)?.some(({ rule }) => rule === other) !== true)
+      refuse(whyUnreadable(other, scope), at);
+  }
+  const recorded = read[0]?.record;
+  if (recorded !== undefined && metric === undefined) {
+    refuse(`may select "${recorded}", which a rule records, and other metrics: name the metric`, at);
+  }
+  return recorded !== undefined;
+}
+
+/** Says why another rule's results are not there when this rule is evaluated, and what to do about it. */
+function whyUnreadable(other: RecordingRule, { rule, groupOf }: Scope): string {
+  const [own, its] = [groupOf.get(rule), groupOf.get(other)];
+  if (other === rule || own === undefined || its === undefined) {
+    return `the rule reads "${other.record}", which it records itself: record it under another name`;
+  }
+  const by = `"${other.record}" is recorded by group "${its.name}"`;
+  if (its.intervalMs !== own.intervalMs) {
+    return `${by} every ${formatPrometheusDuration(its.intervalMs)}, and read every ${formatPrometheusDuration(own.intervalMs)}: give both groups one interval`;
+  }
+  if (its.evaluationOffsetMs !== own.evaluationOffsetMs) {
+    return `${by} at other times: put both rules into one group, or set rollup.evaluation_offset to none`;
+  }
+  return `"${other.record}" is recorded by a rule behind this one (${its.file}:${other.line}): put that one before it`;
+}
+
+/** Names the setting that would allow a window. */
+export function windowTooLong(neededMs: number, maxWindowMs: number): string {
+  const needed = formatPrometheusDuration(neededMs);
+  const remedy = `set rollup.max_window to ${needed} (--max-window=${needed} for tandem check)`;
+  return `needs ${needed} of samples, but the longest window is ${formatPrometheusDuration(maxWindowMs)}: ${remedy}`;
+}
+
+/** Refuses what looks ahead, or further back than samples are kept. */
+export function checkWindow({ rangeMs, offsetMs }: SeriesProgram, at: Expression, { maxWindowMs }: Scope): void {
+  if (offsetMs < 0) refuse('a negative offset looks ahead of the evaluation', at);
+  if (rangeMs + offsetMs > maxWindowMs) {
+    refuse(windowTooLong(rangeMs + offsetMs, maxWindowMs), at);
+  }
+}
+
+/** Why a selector that is no leaf by itself cannot be computed. */
+export function refuseSelector(selector: Selector): never {
+  if (selector.at !== undefined) refuse('the @ modifier is not computed on the stream', selector);
+  return refuse('a range is only read by functions over time', selector);
+}

@@ -1,0 +1,130 @@
+import { Int32List, type Label } from '@tandem/prometheus/series';
+
+import { Aggregator } from '../aggregate/aggregator.ts';
+import { type GroupPart, type Part, type PartMaker } from '../aggregate/part.ts';
+import { ALL_VALUES, ValueLists } from '../aggregate/value-lists.ts';
+import { chosen, labelsKey, NAMELESS } from '../labels/grouping.ts';
+import { type Leaf } from '../plan/leaf.ts';
+import { type Value } from '../value.ts';
+import { type SampleStore, type WindowSamples } from '../window/sample-store.ts';
+import { type Samples } from '../window/samples.ts';
+
+/** The series a leaf selects in one source, and their groups. */
+export class LeafState {
+  readonly leaf: Leaf;
+  readonly #aggregator: PartMaker;
+  /** Series and their groups, by place. */
+  readonly #members = new Int32List();
+  readonly #memberGroups = new Int32List();
+  readonly #groups: { readonly labels: readonly Label[] }[] = [];
+  readonly #groupByKey = new Map<string, number>();
+
+  constructor(leaf: Leaf) {
+    this.leaf = leaf;
+    const { operator = 'sum' } = leaf.aggregation ?? {};
+    this.#aggregator = operator === ALL_VALUES ? new ValueLists() : new Aggregator(operator);
+  }
+
+  get series(): number {
+    return this.#members.length;
+  }
+
+  get groups(): number {
+    return this.#groups.length;
+  }
+
+  /** Whether a series is one of the leaf's. `values`: those of its labels, by name. */
+  selects(labels: readonly Label[], values: ReadonlyMap<string, string>): boolean {
+    const { program, relabel } = this.leaf;
+    const isSelected = program.matchers.every(({ name, matches }) => matches(values.get(name) ?? ''));
+    return isSelected && (relabel === undefined || relabel(labels) !== undefined);
+  }
+
+  join(series: number, labels: readonly Label[]): void {
+    this.#members.push(series);
+    this.#memberGroups.push(this.#groupOf(this.#groupLabels(labels)));
+  }
+
+  #groupLabels(labels: readonly Label[]): readonly Label[] {
+    const { aggregation, program, relabel } = this.leaf;
+    const own = relabel?.(labels) ?? labels;
+    if (aggregation !== undefined) return chosen(own, aggregation.by);
+    return program.nameless ? chosen(own, NAMELESS) : own;
+  }
+
+  /** What the series come to at a time. */
+  evaluate(timeMs: number, store: SampleStore, window: WindowSamples): readonly GroupPart[] {
+    const { program, aggregation } = this.leaf;
+    const toMs = timeMs - program.offsetMs;
+    const range = { fromMs: toMs - program.rangeMs, toMs };
+    this.#aggregator.clear(this.#groups.length);
+    const singles: GroupPart[] = [];
+    for (let place = 0; place < this.#members.length; place++) {
+      const series = this.#members.at(place);
+      if (store.newestMs(series) <= range.fromMs) continue;
+      store.read(series, range, window);
+      if (window.floats.length === 0 && window.histograms.length === 0) continue;
+      const group = this.#memberGroups.at(place);
+      if (program.samplesOf !== undefined) {
+        this.#addEach(group, program.samplesOf(window, range));
+        continue;
+      }
+      const value = program.evaluate(window, range, timeMs);
+      if (value === undefined) continue;
+      if (aggregation === undefined) singles.push({ labels: this.#labelsOf(group), part: partOf(value) });
+      else this.#aggregator.add(group, value, timeMs);
+    }
+    return aggregation === undefined ? singles : this.#parts();
+  }
+
+  #addEach(group: number, { length, times, values }: Samples): void {
+    for (let index = 0; index < length; index++) {
+      this.#aggregator.add(group, values[index] ?? NaN, times[index] ?? 0);
+    }
+  }
+
+  /** Forgets the series that the store has closed, and the groups that are empty then. */
+  sweep(isClosed: (series: number) => boolean): void {
+    const kept: { readonly series: number; readonly labels: readonly Label[] }[] = [];
+    for (let place = 0; place < this.#members.length; place++) {
+      const series = this.#members.at(place);
+      if (!isClosed(series)) kept.push({ series, labels: this.#labelsOf(this.#memberGroups.at(place)) });
+    }
+    if (kept.length === this.#members.length) return;
+    this.#members.clear();
+    this.#memberGroups.clear();
+    this.#groups.length = 0;
+    this.#groupByKey.clear();
+    for (const { series, labels } of kept) {
+      this.#members.push(series);
+      this.#memberGroups.push(this.#groupOf(labels));
+    }
+  }
+
+  #groupOf(labels: readonly Label[]): number {
+    const key = labelsKey(labels);
+    const known = this.#groupByKey.get(key);
+    if (known !== undefined) return known;
+    const group = this.#groups.length;
+    this.#groups.push({ labels });
+    this.#groupByKey.set(key, group);
+    return group;
+  }
+
+  #labelsOf(group: number): readonly Label[] {
+    return this.#groups[group]?.labels ?? [];
+  }
+
+  #parts(): readonly GroupPart[] {
+    return this.#groups.flatMap(({ labels }, group) =>
+      this.#aggregator.partsOf(group).map((part) => ({ labels, part })),
+    );
+  }
+}
+
+/** One value as the part of a group of its own. */
+function partOf(value: Value): Part {
+  return typeof value === 'number'
+    ? { numbers: [1, value, 0] }
+    : { numbers: [0, 0, 0], histogram: value, histograms: 1 };
+}

@@ -1,0 +1,140 @@
+import { METRIC_NAME, metricOf } from '@tandem/prometheus/promql';
+import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+
+import { ALL_VALUES } from '../aggregate/value-lists.ts';
+import { type LabelChoice } from '../labels/grouping.ts';
+import { isSelected } from '../labels/is-selected.ts';
+import { type Inputs, type VectorProgram } from '../plan/compile-vector.ts';
+import { type Leaf } from '../plan/leaf.ts';
+import { type PlannedGroup, type PlannedRule } from '../plan/plan-groups.ts';
+import { chainRelabelings, type Relabeling } from '../relabel/create-relabeling.ts';
+import { type Element } from '../value.ts';
+import { aggregate } from '../vector/aggregate.ts';
+import { addUp, silentBuckets } from './add-up.ts';
+import { groupValues } from './group-values.ts';
+import { buckets, quantiles, uniqueValues } from './output-elements.ts';
+import { OUTPUTS, type OutputPlan } from './outputs.ts';
+import { type AggregationOutput, type StreamAggregation } from './stream-aggregation.ts';
+import { isThere } from './window-programs.ts';
+
+const ALL_LABELS: LabelChoice = { mode: 'without', labels: [] };
+
+/** Plans a stream aggregation: a group whose rules are its outputs. */
+export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
+  const { file, name, key, text, window, queryOffsetMs, outputs } = aggregation;
+  const leaves = new Map<string, Leaf>();
+  const rules = outputs.map((output): PlannedRule => {
+    const program = compileOutput(output, aggregation, leaves);
+    return { rule: { record: '', labels: [], text: output.name }, program };
+  });
+  return {
+    id: `${file};${key};${toHex(fingerprintOf([{ name: 'aggregation', value: text }]))}`,
+    group: { name, file, intervalMs: window.intervalMs, evaluationOffsetMs: 0, queryOffsetMs, limit: 0 },
+    rules,
+    leaves: [...leaves.values()],
+    windows: [],
+    pastMs: 0,
+    addsUp: outputs.some((output) => OUTPUTS[output.name].addsUp),
+  };
+}
+
+function compileOutput(
+  output: AggregationOutput,
+  aggregation: StreamAggregation,
+  leaves: Map<string, Leaf>,
+): VectorProgram {
+  const elements = compileElements(output, aggregation, leaves);
+  const rename = renamingOf(output, aggregation);
+  const renamed = (found: readonly Element[]): readonly Element[] =>
+    found.flatMap(({ labels, value }) => {
+      const own = rename(labels);
+      return own === undefined ? [] : [{ labels: own, value }];
+    });
+  if (!OUTPUTS[output.name].addsUp) return (inputs) => renamed(elements(inputs));
+  if (output.name !== 'histogram_bucket') return (inputs) => addUp(renamed(elements(inputs)), inputs.last);
+  const program: OutputPlan['program'] = (window) => isThere(window, { untilStale: true });
+  const known = leafOf(aggregation, leaves, { key: 'known', operator: 'group', program });
+  return (inputs) => {
+    const now = addUp(renamed(elements(inputs)), inputs.last);
+    return [...now, ...silentBuckets(renamed(inputs.elementsOf(known)), now, inputs.last)];
+  };
+}
+
+/** What an output has of each group, before it is named. */
+function compileElements(
+  { name, phis }: AggregationOutput,
+  aggregation: StreamAggregation,
+  leaves: Map<string, Leaf>,
+): VectorProgram {
+  if (name === 'count_series' && aggregation.relabelInput !== undefined) return countRelabeled(aggregation, leaves);
+  const { operator, program } = OUTPUTS[name];
+  // Whatever is made of all values, they are the same.
+  const leaf = leafOf(aggregation, leaves, { key: operator === ALL_VALUES ? operator : name, operator, program });
+  const valuesOf = ({ partsOf }: Inputs): ReturnType<typeof groupValues> => groupValues(partsOf(leaf));
+  if (name === 'quantiles') return (inputs) => quantiles(valuesOf(inputs), phis);
+  if (name === 'unique_samples') return (inputs) => uniqueValues(valuesOf(inputs));
+  if (name === 'histogram_bucket') return (inputs) => buckets(valuesOf(inputs));
+  return ({ elementsOf }) => elementsOf(leaf);
+}
+
+/** Series that have become one by other labels are counted as one, wherever they are. */
+function countRelabeled(aggregation: StreamAggregation, leaves: Map<string, Leaf>): VectorProgram {
+  const { grouping } = aggregation;
+  const each = { ...aggregation, grouping: ALL_LABELS };
+  const series = leafOf(each, leaves, { key: 'series', operator: 'group', program: isThere, placement: grouping });
+  return ({ elementsOf }) =>
+    aggregate(elementsOf(series), { operator: 'count', by: grouping, parameter: 0, label: '' });
+}
+
+/** What a leaf computes. */
+interface LeafPlan extends Pick<OutputPlan, 'operator' | 'program'> {
+  /** Outputs with the same key share it. */
+  readonly key: string;
+  readonly placement?: LabelChoice;
+}
+
+function leafOf(
+  aggregation: StreamAggregation,
+  leaves: Map<string, Leaf>,
+  { key, operator, program, placement = ALL_LABELS }: LeafPlan,
+): Leaf {
+  const { text, match, window, grouping } = aggregation;
+  const [selector, ...others] = match;
+  const only = others.length === 0 ? selector : undefined;
+  const relabel = relabelingOf(aggregation);
+  const leaf: Leaf = leaves.get(key) ?? {
+    id: JSON.stringify([text, key]),
+    program: {
+      matchers: only?.matchers ?? [],
+      metric: only && metricOf(only),
+      offsetMs: 0,
+      nameless: false,
+      ...program(window),
+    },
+    ...(relabel && { relabel }),
+    aggregation: { operator, by: grouping },
+    placement,
+  };
+  leaves.set(key, leaf);
+  return leaf;
+}
+
+/** One selector selects by itself; several do it here, before labels are changed. */
+function relabelingOf({ match, relabelInput }: StreamAggregation): Relabeling | undefined {
+  const steps: readonly Relabeling[] = [
+    ...(match.length > 1 ? [(labels: readonly Label[]) => (isSelected(match, labels) ? labels : undefined)] : []),
+    ...(relabelInput === undefined ? [] : [relabelInput]),
+  ];
+  return steps.length === 0 ? undefined : chainRelabelings(steps);
+}
+
+function renamingOf({ name }: AggregationOutput, { suffix, relabelOutput }: StreamAggregation): Relabeling {
+  return (labels) => {
+    const metric = labels.find((label) => label.name === METRIC_NAME)?.value ?? '';
+    const others = labels.filter((label) => label.name !== METRIC_NAME);
+    const value = suffix === undefined ? metric : `${metric}${suffix}${name}`;
+    const named = value === '' ? others : [...others, { name: METRIC_NAME, value }];
+    named.sort((a, b) => compareText(a.name, b.name));
+    return relabelOutput === undefined ? named : relabelOutput(named);
+  };
+}

@@ -1,0 +1,105 @@
+import { compareText, type Label } from '@tandem/prometheus/series';
+
+import { Aggregator } from '../aggregate/aggregator.ts';
+import { MERGEABLE } from '../aggregate/operators.ts';
+import { chosen, type LabelChoice, labelsKey } from '../labels/grouping.ts';
+import { compareValues, quantileOf } from '../numbers.ts';
+import { type Element } from '../value.ts';
+
+/** An aggregation of a vector that is all here. */
+export interface VectorAggregation {
+  readonly operator: string;
+  readonly by: LabelChoice;
+  /** Of `topk`, `bottomk` and `quantile`. */
+  readonly parameter: number;
+  /** Of `count_values`: the label that gets the value. */
+  readonly label: string;
+}
+
+interface Group {
+  readonly labels: readonly Label[];
+  readonly elements: Element[];
+}
+
+/** Aggregates a vector by the labels that are chosen. */
+export function aggregate(elements: readonly Element[], aggregation: VectorAggregation): readonly Element[] {
+  const groups = new Map<string, Group>();
+  for (const element of elements) {
+    const labels = chosen(element.labels, aggregation.by);
+    const key = labelsKey(labels);
+    const known = groups.get(key);
+    if (known === undefined) groups.set(key, { labels, elements: [element] });
+    else known.elements.push(element);
+  }
+  return [...groups.values()].flatMap((group) => aggregateGroup(group, aggregation));
+}
+
+function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly Element[] {
+  const { operator, parameter, label } = aggregation;
+  if (MERGEABLE.has(operator)) return merged(group, operator);
+  const floats = group.elements.filter((element): element is Element & { readonly value: number } => {
+    return typeof element.value === 'number';
+  });
+  switch (operator) {
+    case 'topk':
+    case 'bottomk':
+      return best(floats, Math.trunc(parameter), operator === 'topk' ? -1 : 1);
+    case 'quantile': {
+      const ascending = floats.map(({ value }) => value).sort(compareValues);
+      return floats.length === 0 ? [] : [{ labels: group.labels, value: quantileOf(parameter, ascending) }];
+    }
+    default:
+      return countValues(group.labels, floats, label);
+  }
+}
+
+function merged({ labels, elements }: Group, operator: string): readonly Element[] {
+  const aggregator = new Aggregator(operator);
+  aggregator.clear(1);
+  for (const { value } of elements) aggregator.add(0, value);
+  const value = aggregator.resultOf(0);
+  return value === undefined ? [] : [{ labels, value }];
+}
+
+/** The first `count` in an order; NaN comes last in either. Elements keep all of their labels. */
+function best(
+  elements: readonly (Element & { readonly value: number })[],
+  count: number,
+  order: 1 | -1,
+): readonly Element[] {
+  if (!(count >= 1)) return [];
+  const rank = (value: number): number => (Number.isNaN(value) ? Infinity : value * order);
+  return elements
+    .toSorted((a, b) => (rank(a.value) === rank(b.value) ? 0 : rank(a.value) - rank(b.value)))
+    .slice(0, count);
+}
+
+function countValues(
+  labels: readonly Label[],
+  elements: readonly { readonly value: number }[],
+  name: string,
+): readonly Element[] {
+  const counts = new Map<string, number>();
+  for (const { value } of elements) {
+    const text = plainNumber(value);
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+  }
+  const others = labels.filter((label) => label.name !== name);
+  return [...counts].map(([text, count]) => ({
+    labels: [...others, { name, value: text }].sort((a, b) => compareText(a.name, b.name)),
+    value: count,
+  }));
+}
+
+/** A number without an exponent, as Go's format `f` has it. */
+function plainNumber(value: number): string {
+  if (Math.abs(value) === Infinity) return value > 0 ? '+Inf' : '-Inf';
+  const text = String(value);
+  const [, sign = '', whole = '', fraction = '', exponent = '0'] =
+    /^(-?)(\d+)(?:\.(\d+))?e([+-]\d+)$/u.exec(text) ?? [];
+  if (whole === '') return text;
+  const digits = whole + fraction;
+  const point = whole.length + Number(exponent);
+  if (point <= 0) return `${sign}0.${'0'.repeat(-point)}${digits}`;
+  return sign + digits.padEnd(point, '0');
+}

@@ -1,0 +1,75 @@
+import {
+  bucketFraction,
+  bucketQuantile,
+  type ClassicBucket,
+  histogramFraction,
+  histogramQuantile,
+} from '@tandem/prometheus/histogram';
+import { type Label } from '@tandem/prometheus/series';
+
+import { chosen, type LabelChoice, labelsKey } from '../labels/grouping.ts';
+import { type Element } from '../value.ts';
+
+/** What tells one classic histogram from another: all but the bound of the bucket. */
+const HISTOGRAM: LabelChoice = { mode: 'without', labels: ['__name__', 'le'] };
+
+interface BucketFunction {
+  readonly ofNative: (histogram: Exclude<Element['value'], number>, parameters: readonly number[]) => number;
+  readonly ofBuckets: (buckets: readonly ClassicBucket[], parameters: readonly number[]) => number;
+}
+
+const FUNCTIONS: ReadonlyMap<string, BucketFunction> = new Map<string, BucketFunction>([
+  [
+    'histogram_quantile',
+    {
+      ofNative: (histogram, [phi = NaN]) => histogramQuantile(phi, histogram),
+      ofBuckets: (buckets, [phi = NaN]) => bucketQuantile(phi, buckets),
+    },
+  ],
+  [
+    'histogram_fraction',
+    {
+      ofNative: (histogram, [lower = NaN, upper = NaN]) => histogramFraction(lower, upper, histogram),
+      ofBuckets: (buckets, [lower = NaN, upper = NaN]) => bucketFraction(lower, upper, buckets),
+    },
+  ],
+]);
+
+/** The function of this name where it is of histograms, classic ones and native ones; `undefined`: it is none of them. */
+export function bucketFunctionOf(
+  name: string,
+): ((elements: readonly Element[], parameters: readonly number[]) => readonly Element[]) | undefined {
+  const found = FUNCTIONS.get(name);
+  return found && ((elements, parameters) => apply(found, elements, parameters));
+}
+
+function apply(
+  { ofNative, ofBuckets }: BucketFunction,
+  elements: readonly Element[],
+  parameters: readonly number[],
+): readonly Element[] {
+  const results: Element[] = [];
+  const classic = new Map<string, { readonly labels: readonly Label[]; readonly buckets: ClassicBucket[] }>();
+  for (const { labels, value } of elements) {
+    const own = chosen(labels, HISTOGRAM);
+    if (typeof value !== 'number') {
+      results.push({ labels: own, value: ofNative(value, parameters) });
+      continue;
+    }
+    const upperBound = boundOf(labels);
+    if (upperBound === undefined) continue;
+    const key = labelsKey(own);
+    const known = classic.get(key);
+    if (known === undefined) classic.set(key, { labels: own, buckets: [{ upperBound, count: value }] });
+    else known.buckets.push({ upperBound, count: value });
+  }
+  for (const { labels, buckets } of classic.values()) results.push({ labels, value: ofBuckets(buckets, parameters) });
+  return results;
+}
+
+/** The bound of a series' bucket; `undefined` where `le` is missing, or no number. */
+function boundOf(labels: readonly Label[]): number | undefined {
+  const text = labels.find(({ name }) => name === 'le')?.value ?? '';
+  if (/^\+?inf$/iu.test(text)) return Infinity;
+  return text.trim() === '' || Number.isNaN(Number(text)) ? undefined : Number(text);
+}

@@ -1,0 +1,109 @@
+import { type BinaryOperator, isSetOperator, type Matching } from '@tandem/prometheus/promql';
+import { compareText, type Label } from '@tandem/prometheus/series';
+
+import { chosen, type LabelChoice, labelsKey, NAMELESS } from '../labels/grouping.ts';
+import { type Element, EvaluationError } from '../value.ts';
+import { comparisonOf } from './operations.ts';
+import { operateOn } from './operate.ts';
+
+/** How two vectors are combined. */
+export interface Combination {
+  readonly operator: BinaryOperator;
+  /** Whether a comparison gives 0 or 1 in place of filtering. */
+  readonly bool: boolean;
+  /** Elements whose chosen labels are the same belong together. */
+  readonly by: LabelChoice;
+  readonly group?: Matching['group'];
+}
+
+/**
+ * Combines the elements of two vectors that belong together.
+ *
+ * @throws {EvaluationError} where several of a side that has to have one do
+ */
+export function combineVectors(
+  lefts: readonly Element[],
+  rights: readonly Element[],
+  combination: Combination,
+): readonly Element[] {
+  if (isSetOperator(combination.operator)) return combineSets(lefts, rights, combination);
+  // What cannot match is not looked at, be it as it may.
+  if (lefts.length === 0 || rights.length === 0) return [];
+  const isSwapped = combination.group?.many === 'right';
+  const [many, ones] = isSwapped ? [rights, lefts] : [lefts, rights];
+  const partners = partnersOf(ones, combination, isSwapped ? 'left' : 'right');
+  const seen = new Set<string>();
+  return many.flatMap((element) => {
+    const key = labelsKey(chosen(element.labels, combination.by));
+    const partner = partners.get(key);
+    if (partner === undefined) return [];
+    const [left, right] = isSwapped ? [partner, element] : [element, partner];
+    const value = operateOn(combination.operator, left.value, right.value, { bool: combination.bool });
+    if (value === undefined) return [];
+    const labels = resultLabels(element.labels, partner.labels, combination);
+    refuseTwice(seen, combination.group === undefined ? key : labelsKey(labels), combination);
+    return [{ labels, value }];
+  });
+}
+
+function refuseTwice(seen: Set<string>, identity: string, { group }: Combination): void {
+  if (!seen.has(identity)) {
+    seen.add(identity);
+    return;
+  }
+  const remedy =
+    group === undefined
+      ? 'many-to-one matching must be explicit (group_left/group_right)'
+      : 'grouping labels must ensure unique matches';
+  throw new EvaluationError(`multiple matches for labels: ${remedy}`);
+}
+
+function partnersOf(
+  ones: readonly Element[],
+  { by }: Combination,
+  side: 'left' | 'right',
+): ReadonlyMap<string, Element> {
+  const partners = new Map<string, Element>();
+  for (const element of ones) {
+    const key = labelsKey(chosen(element.labels, by));
+    if (partners.has(key)) {
+      throw new EvaluationError(
+        `found duplicate series for the match group on the ${side} hand-side of the operation: many-to-many matching not allowed`,
+      );
+    }
+    partners.set(key, element);
+  }
+  return partners;
+}
+
+/** The labels of the side that may have many, less what was not matched by where each side has one. */
+function resultLabels(
+  labels: readonly Label[],
+  partner: readonly Label[],
+  { operator, bool, by, group }: Combination,
+): readonly Label[] {
+  const keepsName = comparisonOf(operator) !== undefined && !bool;
+  const own = keepsName ? labels : chosen(labels, NAMELESS);
+  if (group === undefined) {
+    if (by.mode === 'by') return chosen(own, by);
+    return own.filter(({ name }) => name === '__name__' || !by.labels.includes(name));
+  }
+  if (group.include.length === 0) return own;
+  const kept = own.filter(({ name }) => !group.include.includes(name));
+  const included = partner.filter(({ name }) => group.include.includes(name));
+  return [...kept, ...included].sort((a, b) => compareText(a.name, b.name));
+}
+
+function combineSets(
+  lefts: readonly Element[],
+  rights: readonly Element[],
+  { operator, by }: Combination,
+): readonly Element[] {
+  const keyOf = ({ labels }: Element): string => labelsKey(chosen(labels, by));
+  if (operator === 'or') {
+    const known = new Set(lefts.map(keyOf));
+    return [...lefts, ...rights.filter((element) => !known.has(keyOf(element)))];
+  }
+  const known = new Set(rights.map(keyOf));
+  return lefts.filter((element) => known.has(keyOf(element)) === (operator === 'and'));
+}

@@ -1,0 +1,116 @@
+import {
+  averageHistograms,
+  detectReset,
+  divide,
+  type FloatHistogram,
+  histogramIncrease,
+  type Incompatible,
+  multiply,
+  sumHistograms,
+} from '@tandem/prometheus/histogram';
+
+import { type Value } from '../value.ts';
+import { isSameHistogram } from '../vector/is-same-histogram.ts';
+import { stretchOf, type TimeRange } from './extrapolate.ts';
+import { RANGE_FUNCTIONS } from './range-functions.ts';
+import { type WindowSamples } from './sample-store.ts';
+import { type HistogramPoint } from './samples.ts';
+
+/** What a function over a range makes of everything a series has there. */
+export type RangeEvaluator = (window: WindowSamples, range: TimeRange, parameter: number) => Value | undefined;
+
+type OfHistograms = (points: readonly HistogramPoint[], range: TimeRange) => Value | Incompatible | undefined;
+
+/** Functions that look at native histograms as they do at floats. A range with both gives nothing. */
+const OF_HISTOGRAMS: ReadonlyMap<string, OfHistograms> = new Map<string, OfHistograms>([
+  ['rate', (points, range) => extrapolated(points, range, { isCounter: true, perSecond: true })],
+  ['increase', (points, range) => extrapolated(points, range, { isCounter: true, perSecond: false })],
+  ['delta', (points, range) => extrapolated(points, range, { isCounter: false, perSecond: false })],
+  ['irate', (points) => lastStep(points, true)],
+  ['idelta', (points) => lastStep(points, false)],
+  ['sum_over_time', (points) => sumHistograms(points.map(({ histogram }) => histogram))],
+  ['avg_over_time', (points) => averageHistograms(points.map(({ histogram }) => histogram))],
+]);
+
+/** Functions of every sample, whatever it is, in the order of time. */
+const OF_ALL: ReadonlyMap<string, (values: readonly Value[]) => Value | undefined> = new Map<
+  string,
+  (values: readonly Value[]) => Value | undefined
+>([
+  ['count_over_time', (values) => values.length],
+  ['present_over_time', () => 1],
+  ['last_over_time', (values) => values.at(-1)],
+  ['changes', (values) => countSteps(values, hasChanged)],
+  ['resets', (values) => countSteps(values, hasFallen)],
+]);
+
+/** The function over a range of this name; `undefined`: there is none. */
+export function rangeFunctionOf(name: string): RangeEvaluator | undefined {
+  const ofFloats = RANGE_FUNCTIONS.get(name);
+  if (ofFloats === undefined) return undefined;
+  const [ofHistograms, ofAll] = [OF_HISTOGRAMS.get(name), OF_ALL.get(name)];
+  return (window, range, parameter) => {
+    const { floats, histograms } = window;
+    if (histograms.length === 0) return floats.length === 0 ? undefined : ofFloats(floats, range, parameter);
+    if (ofAll !== undefined) return ofAll(inOrder(window));
+    if (ofHistograms === undefined) return floats.length === 0 ? undefined : ofFloats(floats, range, parameter);
+    if (floats.length > 0) return undefined;
+    const result = ofHistograms(histograms.points.slice(0, histograms.length), range);
+    return result === 'incompatible' ? undefined : result;
+  };
+}
+
+function extrapolated(
+  points: readonly HistogramPoint[],
+  range: TimeRange,
+  { isCounter, perSecond }: { readonly isCounter: boolean; readonly perSecond: boolean },
+): FloatHistogram | Incompatible | undefined {
+  const grown = histogramIncrease(
+    points.map(({ histogram }) => histogram),
+    isCounter,
+  );
+  const [first, last] = [points[0], points.at(-1)];
+  if (grown === undefined || grown === 'incompatible' || first === undefined || last === undefined) return grown;
+  const start = isCounter ? { first: first.histogram.count, grown: grown.count } : undefined;
+  const stretch = stretchOf(range, { firstMs: first.timeMs, lastMs: last.timeMs, samples: points.length }, start);
+  return multiply(grown, perSecond ? stretch / ((range.toMs - range.fromMs) / 1000) : stretch);
+}
+
+function lastStep(points: readonly HistogramPoint[], isRate: boolean): FloatHistogram | Incompatible | undefined {
+  const [before, last] = points.slice(-2);
+  if (before === undefined || last === undefined) return undefined;
+  const grown = histogramIncrease([before.histogram, last.histogram], isRate);
+  if (grown === undefined || grown === 'incompatible' || !isRate) return grown;
+  return divide(grown, (last.timeMs - before.timeMs) / 1000);
+}
+
+function inOrder({ floats, histograms }: WindowSamples): readonly Value[] {
+  const points: { readonly timeMs: number; readonly value: Value }[] = histograms.points
+    .slice(0, histograms.length)
+    .map(({ timeMs, histogram }) => ({ timeMs, value: histogram }));
+  for (let index = 0; index < floats.length; index++) {
+    points.push({ timeMs: floats.times[index] ?? 0, value: floats.values[index] ?? NaN });
+  }
+  return points.sort((a, b) => a.timeMs - b.timeMs).map(({ value }) => value);
+}
+
+function countSteps(values: readonly Value[], isOne: (before: Value, value: Value) => boolean): number {
+  return values.filter((value, index) => {
+    const before = values[index - 1];
+    return before !== undefined && isOne(before, value);
+  }).length;
+}
+
+function hasChanged(before: Value, value: Value): boolean {
+  if (typeof before === 'number' && typeof value === 'number') {
+    return before !== value && !(Number.isNaN(before) && Number.isNaN(value));
+  }
+  if (typeof before === 'number' || typeof value === 'number') return true;
+  return !isSameHistogram(before, value);
+}
+
+/** From one kind to the other is a reset, too. */
+function hasFallen(before: Value, value: Value): boolean {
+  if (typeof before === 'number') return typeof value !== 'number' || value < before;
+  return typeof value === 'number' || detectReset(value, before);
+}

@@ -1,0 +1,148 @@
+import { type FloatHistogram } from '@tandem/prometheus/histogram';
+
+import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS } from './block-pool.ts';
+import { type TimeRange } from './extrapolate.ts';
+import { type HistogramSamples, type Samples } from './samples.ts';
+
+/** What a reading fills. */
+export interface WindowSamples {
+  readonly floats: Samples;
+  readonly histograms: HistogramSamples;
+  /** Whether the newest of all in the range, stale markers included, is a stale marker. */
+  ended: boolean;
+  /** Since when the tenant has been heard without a break, Unix ms. */
+  heardSinceMs: number;
+}
+
+/**
+ * The newest samples of many series, each series by a small number: 8 bytes a sample, or 13 where values are not whole numbers, in
+ * blocks that are given back as time passes them, and no object for a series or a sample (but for native histograms).
+ */
+export class SampleStore {
+  readonly #pool = new BlockPool();
+  readonly #histograms = new Map<number, FloatHistogram>();
+  /** By series: its first and last block, and the time of its newest sample. */
+  #first = new Int32Array(4);
+  #last = new Int32Array(4);
+  #newest = new Float64Array(4);
+
+  /** Begins a series with nothing in it. */
+  open(series: number): void {
+    if (series >= this.#first.length) this.#grow(series);
+    this.#first[series] = NO_BLOCK;
+    this.#last[series] = NO_BLOCK;
+    this.#newest[series] = -Infinity;
+  }
+
+  /** Forgets a series; its number may be opened again. */
+  close(series: number): void {
+    this.dropBefore(series, Infinity);
+    this.open(series);
+  }
+
+  /** Unix ms of the newest sample or stale marker; −∞ where there is none. */
+  newestMs(series: number): number {
+    return this.#newest[series] ?? -Infinity;
+  }
+
+  /** Takes a sample; one that is not newer than the last is not taken: `false`. */
+  add(series: number, timeMs: number, value: number): boolean {
+    return this.#append(series, timeMs, FLOATS, value) !== undefined;
+  }
+
+  /** Takes a stale marker: the series ended there. */
+  end(series: number, timeMs: number): boolean {
+    return this.#append(series, timeMs, STALE_MARKERS, 0) !== undefined;
+  }
+
+  /** Takes a native histogram. */
+  addHistogram(series: number, timeMs: number, histogram: FloatHistogram): boolean {
+    const place = this.#append(series, timeMs, HISTOGRAMS, 0);
+    if (place !== undefined) this.#histograms.set(place, histogram);
+    return place !== undefined;
+  }
+
+  /** Reads what a series has in a range. */
+  read(series: number, range: TimeRange, into: WindowSamples): void {
+    into.floats.length = 0;
+    into.histograms.length = 0;
+    into.ended = false;
+    let block = this.#first[series] ?? NO_BLOCK;
+    while (block !== NO_BLOCK && this.#readBlock(block, range, into)) {
+      block = this.#pool.next(block);
+    }
+  }
+
+  /** Gives back the blocks of which every sample is older than a time. */
+  dropBefore(series: number, timeMs: number): void {
+    let block = this.#first[series] ?? NO_BLOCK;
+    while (block !== NO_BLOCK && this.#newestOf(block) < timeMs) {
+      const following = this.#pool.next(block);
+      this.#forgetHistograms(block);
+      this.#pool.giveBack(block);
+      block = following;
+    }
+    this.#first[series] = block;
+    if (block === NO_BLOCK) this.#last[series] = NO_BLOCK;
+  }
+
+  /** The place of a new sample in the store; `undefined` where it is not newer than the last. */
+  #append(series: number, timeMs: number, kind: number, value: number): number | undefined {
+    const newestMs = this.newestMs(series);
+    if (!(timeMs > newestMs)) return undefined;
+    this.#newest[series] = timeMs;
+    const last = this.#last[series] ?? NO_BLOCK;
+    if (last !== NO_BLOCK && this.#pool.append(last, timeMs - newestMs, kind, value)) {
+      return last * BLOCK_SAMPLES + this.#pool.countOf(last) - 1;
+    }
+    const block = this.#pool.take(timeMs, kind, value);
+    if (last === NO_BLOCK) this.#first[series] = block;
+    else this.#pool.link(last, block);
+    this.#last[series] = block;
+    return block * BLOCK_SAMPLES;
+  }
+
+  /** `false` where it came to the end of the range. */
+  #readBlock(block: number, range: TimeRange, into: WindowSamples): boolean {
+    const kind = this.#pool.kindOf(block);
+    if (kind === FLOATS) {
+      const { length } = into.floats;
+      const isWhole = this.#pool.readFloats(block, range, into.floats);
+      if (into.floats.length > length) into.ended = false;
+      return isWhole;
+    }
+    const count = this.#pool.countOf(block);
+    for (let index = 0; index < count; index++) {
+      const timeMs = this.#pool.timeOf(block, index);
+      if (timeMs > range.toMs) return false;
+      if (timeMs <= range.fromMs) continue;
+      into.ended = kind === STALE_MARKERS;
+      if (kind === HISTOGRAMS) this.#pushHistogram(into.histograms, timeMs, block * BLOCK_SAMPLES + index);
+    }
+    return true;
+  }
+
+  #newestOf(block: number): number {
+    return this.#pool.timeOf(block, this.#pool.countOf(block) - 1);
+  }
+
+  #pushHistogram(into: HistogramSamples, timeMs: number, place: number): void {
+    const histogram = this.#histograms.get(place);
+    if (histogram === undefined) return;
+    into.points[into.length++] = { timeMs, histogram };
+  }
+
+  #forgetHistograms(block: number): void {
+    if (this.#histograms.size === 0) return;
+    for (let index = 0; index < BLOCK_SAMPLES; index++) this.#histograms.delete(block * BLOCK_SAMPLES + index);
+  }
+
+  #grow(series: number): void {
+    const size = Math.max(series + 1, this.#first.length * 2);
+    const [first, last, newest] = [new Int32Array(size), new Int32Array(size), new Float64Array(size)];
+    first.set(this.#first);
+    last.set(this.#last);
+    newest.set(this.#newest);
+    [this.#first, this.#last, this.#newest] = [first, last, newest];
+  }
+}

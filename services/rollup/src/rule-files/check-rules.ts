@@ -1,0 +1,76 @@
+import { templateProblem } from '@tandem/alertmanager/config';
+import { type Decoding, type Refuse } from '@tandem/alertmanager/go-yaml';
+
+import { type GroupNode, type RuleNode } from './schema.ts';
+
+/** Functions of the templates in alerting rules. */
+const TEMPLATE_FUNCTIONS: ReadonlySet<string> = new Set(
+  (
+    'query first label value strvalue args reReplaceAll safeHtml match title toUpper toLower graphLink tableLink ' +
+    'sortByLabel stripPort stripDomain humanize humanize1024 humanizeDuration humanizePercentage humanizeTimestamp ' +
+    'toTime toDuration now pathPrefix externalURL parseDuration urlQueryEscape'
+  ).split(' '),
+);
+/** What stands before each template. */
+const TEMPLATE_VARIABLES = ['labels', 'externalLabels', 'externalURL', 'value']
+  .map((name) => `{{$${name} := .}}`)
+  .join('');
+
+/**
+ * Says what is wrong with a group by itself, in the words of Prometheus.
+ *
+ * @param before names of the groups before it; its own is added
+ */
+export function checkGroup({ name, labels }: GroupNode, before: Set<string>, refuse: Refuse): void {
+  if (name === '') refuse('Groupname must not be empty');
+  if (before.has(name)) refuse(`groupname: "${name}" is repeated in the same file`, 'name');
+  before.add(name);
+  checkLabels(labels, refuse);
+}
+
+/** Says what is wrong with a rule but for its expression, in the words of Prometheus. */
+export function checkRule(rule: RuleNode, refuse: Refuse): void {
+  if (rule.record !== '' && rule.alert !== '') refuse("only one of 'record' and 'alert' must be set");
+  if (rule.record === '' && rule.alert === '') refuse("one of 'record' or 'alert' must be set");
+  if (rule.expr === '') refuse("field 'expr' must be set in rule");
+  if (rule.record !== '') checkRecording(rule, refuse);
+  checkLabels(rule.labels, refuse);
+  if (rule.annotations.has('')) refuse('invalid annotation name: ', 'annotations');
+  if (rule.alert !== '') checkTemplates(rule, refuse);
+}
+
+/** Says what is wrong with something that was read, at its place. */
+export function refuserOf(value: object, decoding: Decoding, before = ''): Refuse {
+  return (message, key) => {
+    decoding.fail(decoding.positionOf(value, key), `${before}${message}`);
+  };
+}
+
+function checkRecording({ record, annotations, ...rule }: RuleNode, refuse: Refuse): void {
+  if (annotations.size > 0) refuse("invalid field 'annotations' in recording rule", 'annotations');
+  for (const field of ['for', 'keep_firing_for'] as const) {
+    if ((rule[field] ?? 0) !== 0) refuse(`invalid field '${field}' in recording rule`, field);
+  }
+  // What upstream takes for a mistake: a selector where a name is meant.
+  if (/[{}]/u.test(record)) {
+    refuse(`braces present in the recording rule name; should it be in expr?: ${record}`, 'record');
+  }
+}
+
+function checkLabels(labels: ReadonlyMap<string, string>, refuse: Refuse): void {
+  for (const name of labels.keys()) {
+    if (name === '' || name === '__name__') refuse(`invalid label name: ${name}`, 'labels');
+  }
+}
+
+function checkTemplates({ labels, annotations }: RuleNode, refuse: Refuse): void {
+  for (const [kind, key, templates] of [
+    ['label', 'labels', labels],
+    ['annotation', 'annotations', annotations],
+  ] as const) {
+    for (const [name, template] of templates) {
+      const problem = templateProblem(`${TEMPLATE_VARIABLES}${template}`, TEMPLATE_FUNCTIONS);
+      if (problem !== undefined) refuse(`${kind} "${name}": template: ${problem}`, key);
+    }
+  }
+}

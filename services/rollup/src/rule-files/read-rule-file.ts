@@ -1,0 +1,142 @@
+import {
+  Decoding,
+  FAILED,
+  isNull,
+  type Problem,
+  readDocument,
+  ReadingStopped,
+  type YamlNode,
+} from '@tandem/alertmanager/go-yaml';
+import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
+import { type RecordingRule, type RuleGroup } from '../engine/plan/rule.ts';
+import { type Label } from '@tandem/prometheus/series';
+
+import { checkGroup, checkRule, refuserOf } from './check-rules.ts';
+import { type GroupNode, ruleFile, type RuleFileNode, type RuleNode } from './schema.ts';
+
+/** What holds where a file says nothing. */
+export interface RuleDefaults {
+  readonly intervalMs: number;
+  readonly queryOffsetMs: number;
+}
+
+/** An alerting rule: Prometheus' own affair. */
+export interface AlertingRule {
+  readonly group: string;
+  readonly alert: string;
+  /** Where its expression begins in the file, from 1. */
+  readonly line: number;
+}
+
+/** The groups of a file with their recording rules, or everything that is wrong with it, in its order. */
+export type RuleFileOutcome =
+  | {
+      readonly ok: true;
+      readonly groups: readonly RuleGroup[];
+      readonly alerting: readonly AlertingRule[];
+      readonly warnings: readonly Problem[];
+    }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
+
+/**
+ * Reads a rule file of Prometheus 3.14 or a PrometheusRule resource, and checks it as Prometheus does when it loads it.
+ *
+ * @param file its name, for the groups
+ */
+export function readRuleFile(text: string, file: string, defaults: RuleDefaults): RuleFileOutcome {
+  const document = readDocument(text);
+  if (!document.ok) return { ok: false, problems: [document.problem] };
+  const { root, warnings = [] } = document;
+  if (root === undefined || isNull(root)) return { ok: true, groups: [], alerting: [], warnings };
+  const decoding = new Decoding('default');
+  decoding.warnings.push(...warnings);
+  try {
+    const value = decoding.read(ruleFile, specOf(root) ?? root, ruleFile.zero());
+    if (value !== FAILED) return readGroups(value, { file, defaults, decoding });
+  } catch (stopped) {
+    if (!(stopped instanceof ReadingStopped)) throw stopped;
+    decoding.fail(stopped.at, stopped.message);
+  }
+  return { ok: false, problems: decoding.problems };
+}
+
+/** The `spec` of a PrometheusRule resource, without the key of its groups that is for Thanos alone. */
+function specOf(root: YamlNode): YamlNode | undefined {
+  if (root.kind !== 'map') return undefined;
+  const [kind, spec] = ['kind', 'spec'].map((name) => root.entries.find(({ key }) => isText(key, name))?.value);
+  if (!isText(kind, 'PrometheusRule') || spec?.kind !== 'map') return undefined;
+  const entries = spec.entries.map(({ key, value }) => ({
+    key,
+    value: value.kind === 'list' ? { ...value, items: value.items.map(withoutThanosKey) } : value,
+  }));
+  return { ...spec, entries };
+}
+
+function withoutThanosKey(group: YamlNode): YamlNode {
+  if (group.kind !== 'map') return group;
+  return { ...group, entries: group.entries.filter(({ key }) => !isText(key, 'partial_response_strategy')) };
+}
+
+function isText(node: YamlNode | undefined, text: string): boolean {
+  return node?.kind === 'scalar' && node.text === text;
+}
+
+interface Reading {
+  readonly file: string;
+  readonly defaults: RuleDefaults;
+  readonly decoding: Decoding;
+}
+
+function readGroups({ groups: nodes }: RuleFileNode, reading: Reading): RuleFileOutcome {
+  const { decoding, defaults, file } = reading;
+  const names = new Set<string>();
+  const groups = nodes.map((node): RuleGroup => {
+    checkGroup(node, names, refuserOf(node, decoding));
+    return {
+      name: node.name,
+      file,
+      // 0 is as good as none, as upstream has it.
+      intervalMs: node.interval === 0 ? defaults.intervalMs : (node.interval ?? defaults.intervalMs),
+      evaluationOffsetMs: 0,
+      queryOffsetMs: node.query_offset ?? defaults.queryOffsetMs,
+      limit: node.limit,
+      rules: node.rules.flatMap((rule, index) => readRule(rule, { group: node, number: index + 1 }, decoding)),
+    };
+  });
+  const { problems } = decoding;
+  if (problems.length > 0) return { ok: false, problems };
+  const alerting = nodes.flatMap(({ name, rules }) =>
+    rules
+      .filter(({ alert }) => alert !== '')
+      .map((rule) => ({ group: name, alert: rule.alert, line: lineOf(rule, decoding) })),
+  );
+  return { ok: true, groups, alerting, warnings: decoding.warnings };
+}
+
+/** The rule where it records; the expressions of alerting rules are checked, too. */
+function readRule(
+  node: RuleNode,
+  { group, number }: { readonly group: GroupNode; readonly number: number },
+  decoding: Decoding,
+): readonly RecordingRule[] {
+  const name = JSON.stringify(node.alert || node.record);
+  const refuse = refuserOf(node, decoding, `group ${JSON.stringify(group.name)}, rule ${number}, ${name}: `);
+  checkRule(node, refuse);
+  if (node.expr === '') return [];
+  const parsed = parseExpression(node.expr);
+  if (!parsed.ok) {
+    refuse(`could not parse expression: ${formatProblem(node.expr, parsed.problem)}`, 'expr');
+    return [];
+  }
+  if (node.record === '') return [];
+  const labels = [...new Map([...group.labels, ...node.labels])].map(([label, value]): Label => ({
+    name: label,
+    value,
+  }));
+  const { record, expr: text } = node;
+  return [{ record, text, expression: parsed.value, labels, line: lineOf(node, decoding) }];
+}
+
+function lineOf(node: RuleNode, decoding: Decoding): number {
+  return decoding.positionOf(node, 'expr').line;
+}

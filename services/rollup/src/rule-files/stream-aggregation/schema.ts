@@ -1,0 +1,131 @@
+import { parseGoDuration } from '@tandem/alertmanager/config';
+import {
+  count,
+  FAILED,
+  flag,
+  given,
+  list,
+  optional,
+  parsed,
+  struct,
+  type StructOf,
+  text,
+  textMap,
+  texts,
+  type Type,
+} from '@tandem/alertmanager/go-yaml';
+import { formatProblem, parseSelector, type PromqlProblem, type Selector } from '@tandem/prometheus/promql';
+import { success } from '@tandem/prometheus/series';
+
+/** A duration as it is written, and in ms. */
+export interface WrittenDuration {
+  readonly text: string;
+  readonly ms: number;
+}
+
+const NANOSECONDS_PER_MS = 1e6;
+
+/** A duration as Go writes it; absent: `undefined`. */
+const duration = parsed<WrittenDuration | undefined>({
+  name: 'a duration',
+  zero: undefined,
+  isZero: (value) => value === undefined,
+  parse: (written) => {
+    const nanoseconds = parseGoDuration(written);
+    return nanoseconds.ok ? success({ text: written, ms: nanoseconds.value / NANOSECONDS_PER_MS }) : nanoseconds;
+  },
+  format: (value) => value?.text ?? null,
+});
+
+/** One text, or a list of them. */
+const textOrTexts: Type<readonly string[]> = {
+  ...texts,
+  name: 'a string or a list of them',
+  decode: (node, decoding) => {
+    if (node.kind === 'list') return texts.decode(node, decoding, []);
+    const one = text.decode(node, decoding, '');
+    return one === FAILED ? FAILED : [one];
+  },
+};
+
+/** A series selector as it is written, and read. */
+export interface WrittenSelector {
+  readonly text: string;
+  readonly selector: Selector;
+}
+
+/** A series selector, or several of which any may select. */
+const selectors: Type<readonly WrittenSelector[]> = {
+  name: 'a series selector or a list of them',
+  zero: () => [],
+  isZero: (value) => value.length === 0,
+  decode: (node, decoding) => {
+    const items = node.kind === 'list' ? node.items : [node];
+    const read = items.map((item) => {
+      const written = decoding.read(text, item, '');
+      if (written === FAILED) return FAILED;
+      const selector = parseSelector(written);
+      return selector.ok
+        ? { text: written, selector: selector.value }
+        : decoding.fail(item.at, whyNone(written, selector.problem));
+    });
+    const good = read.filter((selector) => selector !== FAILED);
+    return good.length === read.length ? good : FAILED;
+  },
+  encode: (value) => texts.encode(value.map((one) => one.text)),
+};
+
+/** What VictoriaMetrics has beyond PromQL is said to be in other words here. */
+function whyNone(written: string, problem: PromqlProblem): string {
+  const hint = problem.message === 'unexpected "or"' ? ': make a list of selectors, any of which selects' : '';
+  return `${formatProblem(written, problem)}${hint}`;
+}
+
+const relabelFields = {
+  if: given(selectors),
+  action: given(text),
+  source_labels: given(texts),
+  separator: given(optional(text)),
+  target_label: given(text),
+  regex: given(optional(textOrTexts)),
+  modulus: given(count),
+  replacement: given(optional(text)),
+  match: given(text),
+  labels: given(textMap),
+};
+
+/** A relabeling rule as the file has it. */
+export type RelabelNode = StructOf<typeof relabelFields>;
+
+const relabelConfigs: Type<readonly RelabelNode[]> = list<RelabelNode>(
+  struct({ name: 'a relabeling rule', fields: relabelFields }),
+);
+
+const aggregationFields = {
+  name: given(text),
+  match: given(selectors),
+  interval: given(duration),
+  no_align_flush_to_interval: given(flag),
+  flush_on_shutdown: given(flag),
+  dedup_interval: given(duration),
+  staleness_interval: given(duration),
+  ignore_first_sample_interval: given(duration),
+  outputs: given(texts),
+  keep_metric_names: given(flag),
+  ignore_old_samples: given(flag),
+  ignore_first_intervals: given(count),
+  by: given(texts),
+  without: given(texts),
+  drop_input_labels: given(texts),
+  input_relabel_configs: given(relabelConfigs),
+  output_relabel_configs: given(relabelConfigs),
+  enable_windows: given(flag),
+};
+
+/** An entry as the file has it. */
+export type AggregationNode = StructOf<typeof aggregationFields>;
+
+/** A file of `-remoteWrite.streamAggr.config`, as vmagent 1.150 reads it. */
+export const aggregationFile: Type<readonly AggregationNode[]> = list<AggregationNode>(
+  struct({ name: 'a stream aggregation', fields: aggregationFields }),
+);

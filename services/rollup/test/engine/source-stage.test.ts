@@ -1,0 +1,82 @@
+import { expect, test } from '@jest/globals';
+import { parseExpression } from '@tandem/prometheus/promql';
+
+import { type Leaf, planGroups, type PlannedGroup, SourceStage, UNSELECTED } from '../../src/engine/index.ts';
+
+const MINUTE = 60_000;
+
+function groupOf(text: string): PlannedGroup {
+  const parsed = parseExpression(text);
+  if (!parsed.ok) throw new Error(parsed.problem.message);
+  const rule = { record: 'recorded', text, line: 1, expression: parsed.value, labels: [] };
+  const times = { intervalMs: MINUTE, evaluationOffsetMs: 0, queryOffsetMs: 0 };
+  const planned = planGroups([{ name: 'g', file: 'f', ...times, limit: 0, rules: [rule] }], {
+    maxWindowMs: 10 * MINUTE,
+  });
+  const [group] = planned.groups;
+  if (group === undefined) throw new Error('is not planned');
+  return group;
+}
+
+/** `sum by (job) (x)` on the series it is given. */
+function sumOf(): { readonly stage: SourceStage; readonly sums: (timeMs: number) => unknown } {
+  const { leaves } = groupOf('sum by (job) (x)');
+  const stage = new SourceStage(leaves);
+  const sums = (timeMs: number): unknown =>
+    stage
+      .evaluate(timeMs, new Set(leaves))
+      .flatMap(({ groups }) => groups.map(({ labels, part }) => `${labels[0]?.value ?? ''} ${part.numbers[1] ?? ''}`));
+  return { stage, sums };
+}
+
+function open(stage: SourceStage, id: number, job: string, metric = 'x'): number {
+  return stage.open(id, id, [
+    { name: '__name__', value: metric },
+    { name: 'job', value: job },
+  ]);
+}
+
+test('series that are gone are not seen again in those that take their numbers', () => {
+  const { stage, sums } = sumOf();
+  for (let id = 0; id < 20; id++) stage.add(open(stage, id, 'old'), MINUTE, 1);
+  expect(sums(MINUTE)).toEqual(['old 20']);
+  // One goes on; the others are silent for longer than anything looks back.
+  stage.add(stage.find(0, 0) ?? UNSELECTED, 9 * MINUTE, 5);
+  stage.sweep(10 * MINUTE);
+  expect([stage.series, stage.find(1, 1)]).toEqual([1, undefined]);
+  for (let id = 20; id < 30; id++) stage.add(open(stage, id, 'new'), 10 * MINUTE, 2);
+  expect(sums(10 * MINUTE)).toEqual(['old 5', 'new 20']);
+});
+
+test('few series that are gone wait for others, and change nothing until then', () => {
+  const { stage, sums } = sumOf();
+  for (let id = 0; id < 20; id++) stage.add(open(stage, id, 'a'), id === 3 ? MINUTE : 9 * MINUTE, 1);
+  stage.sweep(10 * MINUTE);
+  stage.add(open(stage, 3, 'b'), 10 * MINUTE, 7);
+  expect([stage.series, sums(10 * MINUTE)]).toEqual([20, ['a 19', 'b 7']]);
+});
+
+test('series go with the rules that select them', () => {
+  const leafOf = (text: string): Leaf => {
+    const [leaf] = groupOf(text).leaves;
+    if (leaf === undefined) throw new Error('has no leaf');
+    return leaf;
+  };
+  const [ofX, ofAll] = [leafOf('sum by (job) (x)'), leafOf('count({__name__=~"x|y"})')];
+  const stage = new SourceStage([ofX, ofAll]);
+  for (const [id, metric] of ['x', 'y', 'x', 'y'].entries()) stage.add(open(stage, id, 'a', metric), MINUTE, 1);
+  stage.retain(new Set([ofX]));
+  expect([stage.series, stage.find(1, 1), stage.leavesOf(stage.find(0, 0) ?? UNSELECTED)]).toEqual([
+    2,
+    undefined,
+    [ofX],
+  ]);
+  expect([open(stage, 1, 'a', 'y'), open(stage, 4, 'a')]).toEqual([UNSELECTED, expect.any(Number)]);
+  stage.add(stage.find(4, 4) ?? UNSELECTED, MINUTE, 5);
+  expect(stage.evaluate(MINUTE, new Set([ofX]))[0]?.groups.map(({ part }) => part.numbers[1])).toEqual([7]);
+});
+
+test('a series that no rule selects is known for that', () => {
+  const { stage } = sumOf();
+  expect([open(stage, 1, 'a', 'y'), stage.find(1, 1), stage.series]).toEqual([UNSELECTED, UNSELECTED, 0]);
+});

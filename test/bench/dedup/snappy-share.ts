@@ -1,0 +1,72 @@
+import { compress, inflate, patchBlock, rewrite, type Protocol, type Rewritten } from '@tandem/remote-write';
+import { SeriesTable } from '@tandem/prometheus/series';
+import { spreadOf } from '../measure/statistics.ts';
+import { WORKLOADS, type WorkloadId } from '../ingest/workloads.ts';
+import { type Recording } from './record-bodies.ts';
+
+/** What is done to a body inside dedup, measured apart in this process; CPU seconds per million samples. */
+export interface BodyCost {
+  readonly inflate: number;
+  /** Replica label and repeats out, with a table of series. */
+  readonly rewrite: number;
+  /** Or patching, where nothing but the replica label went. */
+  readonly deflate: number;
+  readonly rawBytesPerSample: number;
+  readonly snappyBytesPerSample: number;
+}
+
+const MAX_BYTES = 64 * 1_048_576;
+const ROUNDS = 30;
+
+/** Measures inflating, rewriting and deflating the bodies of a recording, each by itself. */
+export function bodyCost(recording: Recording, workload: WorkloadId): BodyCost {
+  const protocol: Protocol = WORKLOADS.find(({ id }) => id === workload)?.protocol ?? 'v1';
+  const bodies = recording.bodies(workload);
+  const samples = bodies.reduce((sum, body) => sum + body.samples, 0);
+  const blocks = bodies.map(({ raw }) => compress(raw));
+  const inflating = (): void => {
+    for (const block of blocks) need(inflate(block, MAX_BYTES, () => undefined));
+  };
+  const reworking = (finish: (block: Uint8Array, rewritten: Rewritten) => void) => (): void => {
+    const series = new SeriesTable({ capacity: 100_000 });
+    for (const block of blocks) {
+      need(
+        inflate(block, MAX_BYTES, (data) => {
+          finish(block, need(rewrite(protocol, data, { replicaLabel: '__replica__', series, mayBlank: true })));
+        }),
+      );
+    }
+  };
+  const deflating = reworking((block, { body, blanked }) =>
+    blanked === undefined ? compress(body) : patchBlock(block, body, blanked),
+  );
+  const [inflated = 0, reworked = 0, all = 0] = mediansOf([inflating, reworking(() => undefined), deflating]);
+  const bytes = (sizes: readonly Uint8Array[]): number => sizes.reduce((sum, { length }) => sum + length, 0) / samples;
+  const perMillion = (seconds: number): number => (seconds * 1e6) / samples;
+  return {
+    inflate: perMillion(inflated),
+    rewrite: perMillion(reworked - inflated),
+    deflate: perMillion(all - reworked),
+    rawBytesPerSample: bytes(bodies.map(({ raw }) => raw)),
+    snappyBytesPerSample: bytes(blocks),
+  };
+}
+
+/** CPU seconds of each of some steps, done by turns: the median of some rounds, after as many that do not count. */
+function mediansOf(steps: readonly (() => void)[]): readonly number[] {
+  const times: number[][] = steps.map(() => []);
+  for (let round = 0; round < 2 * ROUNDS; round++) {
+    for (const [i, step] of steps.entries()) {
+      const before = process.cpuUsage();
+      step();
+      const { user, system } = process.cpuUsage(before);
+      if (round >= ROUNDS) times[i]?.push((user + system) / 1e6);
+    }
+  }
+  return times.map((each) => spreadOf(each).median);
+}
+
+function need<T extends { readonly ok: boolean }>(result: T): Extract<T, { readonly ok: true }> {
+  if (!result.ok) throw new Error('a recorded body cannot be read');
+  return result as Extract<T, { readonly ok: true }>;
+}

@@ -1,0 +1,176 @@
+import { cp } from 'node:fs/promises';
+import { join } from 'node:path';
+import { decodeDedupedHeaders } from '@tandem/records';
+import { topicName, type Log } from '@tandem/log';
+import { tempDir, type TandemPeer, type TempDir } from '@tandem/testing';
+import { PARTITIONS, PREFIX } from '../bodies/samples-record.ts';
+import { cpuBetween, cpuOf, cpuSeconds, type CpuUsage } from '../measure/process-usage.ts';
+import { type WorkloadId } from '../ingest/workloads.ts';
+import { committedRecords, launchDedup, openLogOf, untilCommitted } from './dedup-process.ts';
+import { fill, timesOf, type Filled } from './fill.ts';
+import { type Recording } from './record-bodies.ts';
+
+/** Who sends: one replica alone, or both of a pair. */
+export type SenderId = 'single' | 'pair';
+
+/** The replicas of each. */
+export const SENDERS: Readonly<Record<SenderId, readonly string[]>> = { single: ['a'], pair: ['a', 'b'] };
+
+/** What a process used in the stretch that was measured. */
+export interface Usage {
+  readonly cpuSeconds: number;
+  /** Samples that were let through meanwhile. */
+  readonly samples: number;
+}
+
+/** One round of dedup through logs that were filled before. */
+export interface ThroughputRound {
+  readonly workload: WorkloadId;
+  /** One replica, with the core to itself. */
+  readonly alone: Usage;
+  /** One replica, … */
+  readonly single: Usage;
+  /** … and a pair, at the same time on one core. */
+  readonly pair: Usage;
+}
+
+/** A data directory whose log holds what is to be gone through. */
+export interface FilledLog {
+  readonly senders: SenderId;
+  readonly filled: Filled;
+  readonly dir: TempDir;
+}
+
+/** Clusters, over which the partitions are spread. */
+const CLUSTERS = 16;
+const INTERVAL_MS = 15_000;
+/** What is gone through before measuring: compilers and heaps get into their usual state. */
+const LEAD_IN_SHARE = 0.5;
+const DEDUPED = topicName(PREFIX, 'deduped');
+
+/** Fills a log with scrapes 15 s apart, at least so many samples of each replica. */
+export async function fillLog(
+  recording: Recording,
+  {
+    workload,
+    senders,
+    samples,
+  }: { readonly workload: WorkloadId; readonly senders: SenderId; readonly samples: number },
+): Promise<FilledLog> {
+  const dir = tempDir('bench-dedup');
+  const bodies = recording.bodies(workload);
+  const perPass = bodies.reduce((sum, body) => sum + body.samples, 0) * CLUSTERS;
+  const passes = Math.ceil(samples / perPass);
+  const startMs = Date.now() - 2 * 3_600_000;
+  let nowMs = startMs;
+  const log = await openLogOf(dir.path, () => nowMs);
+  let filled: Filled = { records: 0, samples: 0 };
+  try {
+    for (let pass = 0; pass < passes; pass++) {
+      const timeOf = timesOf(bodies, recording, { fromMs: startMs, intervalMs: INTERVAL_MS }, pass);
+      const plan = { workload, bodies, clusters: CLUSTERS, replicas: SENDERS[senders], timeOf };
+      const { records, samples: more } = await fill(log, plan, (ms) => (nowMs = Math.max(nowMs, ms)));
+      filled = { records: filled.records + records, samples: filled.samples + more };
+    }
+  } finally {
+    await log.close();
+  }
+  return { senders, filled, dir };
+}
+
+/** Measures a round: one replica alone, then one beside a pair. Whatever slows one of these slows the other as much. */
+export async function runRound(
+  workload: WorkloadId,
+  { single, pair }: Readonly<Record<SenderId, FilledLog>>,
+): Promise<ThroughputRound> {
+  const [alone] = await runTogether([single]);
+  const [beside, both] = await runTogether([single, pair]);
+  if (alone === undefined || beside === undefined || both === undefined) throw new Error('nothing was measured');
+  return { workload, alone, single: beside, pair: both };
+}
+
+/**
+ * Lets dedup go through copies of filled logs, a process for each, all at the same time on one core; up to the end of the first.
+ *
+ * @throws {Error} when what came out is not every sample of one replica
+ */
+async function runTogether(sources: readonly FilledLog[]): Promise<readonly Usage[]> {
+  const copies: Copy[] = [];
+  try {
+    for (const source of sources) copies.push(await copyOf(source));
+    const all = await Promise.all(copies.map(async (copy) => ({ ...copy, peer: await launchDedup(copy.dir.path) })));
+    try {
+      return await measure(all);
+    } finally {
+      for (const { peer } of all) await peer.stop();
+    }
+  } finally {
+    for (const { log, dir } of copies) {
+      await log.close();
+      await dir.remove();
+    }
+  }
+}
+
+interface Copy {
+  readonly source: FilledLog;
+  readonly dir: TempDir;
+  readonly log: Log;
+}
+
+async function copyOf(source: FilledLog): Promise<Copy> {
+  const dir = tempDir('bench-dedup-run');
+  const [from, to] = [source.dir, dir].map(({ path }) => join(path, 'data', 'log', 'data.mdb')) as [string, string];
+  await cp(from, to, { recursive: true });
+  return { source, dir, log: await openLogOf(dir.path) };
+}
+
+type Running = Copy & { readonly peer: TandemPeer };
+
+async function measure(all: readonly Running[]): Promise<readonly Usage[]> {
+  const reach = (share: number) =>
+    all.map(({ peer, log, source }) => untilCommitted(peer, log, source.filled.records * share));
+  await Promise.all(reach(LEAD_IN_SHARE));
+  const before = await Promise.all(all.map(progressOf));
+  const ends = reach(1);
+  await Promise.race(ends);
+  const after = await Promise.all(all.map(progressOf));
+  await Promise.all(ends);
+  for (const { log, source } of all) await expectDeduped(log, elected(source));
+  return all.map(({ source }, i) => {
+    const [from, to] = [before[i], after[i]] as [Progress, Progress];
+    if (to.records === from.records) throw new Error('one log was at its end before another one was half way');
+    return {
+      cpuSeconds: cpuSeconds(cpuBetween(from.cpu, to.cpu)),
+      samples: (elected(source) * (to.records - from.records)) / source.filled.records,
+    };
+  });
+}
+
+interface Progress {
+  readonly cpu: CpuUsage;
+  readonly records: number;
+}
+
+async function progressOf({ peer, log }: Running): Promise<Progress> {
+  return { cpu: await cpuOf(peer.process.pid), records: await committedRecords(log) };
+}
+
+/** Samples of one replica of each cluster: what has to come out. */
+function elected({ filled, senders }: FilledLog): number {
+  return filled.samples / SENDERS[senders].length;
+}
+
+async function expectDeduped(log: Log, samples: number): Promise<void> {
+  let found = 0;
+  for (let partition = 0; partition < PARTITIONS; partition++) {
+    const { end } = await log.bounds(DEDUPED, partition);
+    for await (const { records } of log.read({ topic: DEDUPED, partition, from: 0, until: end })) {
+      for (const { headers } of records) {
+        const decoded = decodeDedupedHeaders(headers);
+        if (decoded.ok) found += decoded.headers.samples;
+      }
+    }
+  }
+  if (found !== samples) throw new Error(`dedup let ${found} samples through, it should have been ${samples}`);
+}

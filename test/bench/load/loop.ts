@@ -1,0 +1,153 @@
+import { type Clock } from '@tandem/runtime/lifecycle';
+import { percentilesOf, type Percentiles } from '../measure/statistics.ts';
+import { type Pace } from './job.ts';
+
+/** What takes one request at a time: a connection, say. */
+export interface Lane {
+  /** Sends a request, counted from 0 over all lanes. */
+  send(index: number): void;
+  /** Lets go of it, without waiting. */
+  close(): void;
+}
+
+/** What happens on a lane. */
+export interface LaneEvents {
+  /** The request under way was answered; the next one may be sent. */
+  readonly answered: () => void;
+  readonly failed: (error: Error) => void;
+}
+
+/** Opens the lane with this number, from 0. */
+export type OpenLane = (events: LaneEvents, lane: number) => Promise<Lane>;
+
+/** What a loop saw; every request was answered. */
+export interface LoopResult {
+  readonly requests: number;
+  readonly wallSeconds: number;
+  readonly latencyMs: Percentiles;
+  readonly lateMs?: Percentiles;
+}
+
+/**
+ * Timers know whole milliseconds: a request goes out in the one that is nearest. One that is early counts from when it was
+ * sent.
+ */
+const EARLY_MS = 0.5;
+
+/**
+ * Sends requests at a pace. In an open loop latency counts from when a request was due, also while it waits for a lane: who
+ * is slow for a while pays for all that would have come meanwhile.
+ *
+ * @throws {Error} at the first request that fails
+ */
+export async function runLoop(open: OpenLane, lanes: number, pace: Pace, clock: Clock): Promise<LoopResult> {
+  return new Loop(pace, clock).run(open, lanes);
+}
+
+/** A lane, and what the latency of its request counts from. */
+interface Slot {
+  readonly lane: Lane;
+  fromMs: number;
+  freeSinceMs: number;
+}
+
+class Loop {
+  readonly #pace: Pace;
+  readonly #clock: Clock;
+  /** The one that has been free for longest is first. */
+  readonly #free: Slot[] = [];
+  readonly #latencies: number[] = [];
+  readonly #lateness: number[] = [];
+  #startMs = Infinity;
+  #sent = 0;
+  #underWay = 0;
+  #cancelTimer: (() => void) | undefined;
+  #done: () => void = () => undefined;
+  #failed: (error: Error) => void = () => undefined;
+
+  constructor(pace: Pace, clock: Clock) {
+    this.#pace = pace;
+    this.#clock = clock;
+  }
+
+  async run(open: OpenLane, lanes: number): Promise<LoopResult> {
+    const ended = new Promise<void>((resolve, reject) => {
+      this.#done = resolve;
+      this.#failed = reject;
+    });
+    // A lane that cannot be opened is told below.
+    ended.catch(() => undefined);
+    const slots = await Promise.all(Array.from({ length: lanes }, (_, lane) => this.#open(open, lane)));
+    this.#startMs = this.#clock.now();
+    this.#free.push(...slots);
+    this.#send();
+    try {
+      await ended;
+    } finally {
+      this.#cancelTimer?.();
+      for (const { lane } of slots) lane.close();
+    }
+    return {
+      requests: this.#sent,
+      wallSeconds: (this.#clock.now() - this.#startMs) / 1000,
+      latencyMs: percentilesOf(this.#latencies),
+      ...(this.#pace.requestsPerSecond === undefined ? {} : { lateMs: percentilesOf(this.#lateness) }),
+    };
+  }
+
+  async #open(open: OpenLane, index: number): Promise<Slot> {
+    const opened: { slot?: Slot } = {};
+    const lane = await open(
+      { answered: () => this.#answered(opened.slot), failed: (error) => this.#failed(error) },
+      index,
+    );
+    opened.slot = { lane, fromMs: 0, freeSinceMs: 0 };
+    return opened.slot;
+  }
+
+  #answered(slot: Slot | undefined): void {
+    if (slot === undefined) return;
+    slot.freeSinceMs = this.#clock.now();
+    this.#latencies.push(slot.freeSinceMs - slot.fromMs);
+    this.#underWay--;
+    this.#free.push(slot);
+    this.#send();
+  }
+
+  /** Sends what is due on the lanes that are free; called whenever either may have changed. */
+  #send(): void {
+    for (let slot = this.#free[0]; slot !== undefined; slot = this.#free[0]) {
+      const nowMs = this.#clock.now();
+      const dueMs = this.#dueMs(nowMs);
+      if (this.#isOver(dueMs)) {
+        if (this.#underWay === 0) this.#done();
+        return;
+      }
+      if (dueMs > nowMs + EARLY_MS) {
+        this.#sendIn(dueMs - nowMs);
+        return;
+      }
+      this.#free.shift();
+      slot.fromMs = Math.min(dueMs, nowMs);
+      this.#lateness.push(Math.max(0, nowMs - Math.max(dueMs, slot.freeSinceMs)));
+      this.#underWay++;
+      slot.lane.send(this.#sent++);
+    }
+  }
+
+  #sendIn(delayMs: number): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#clock.schedule(() => this.#send(), Math.round(delayMs));
+  }
+
+  /** When the next request is due; in a closed loop that is always now. */
+  #dueMs(nowMs: number): number {
+    const { requestsPerSecond } = this.#pace;
+    return requestsPerSecond === undefined ? nowMs : this.#startMs + (this.#sent * 1000) / requestsPerSecond;
+  }
+
+  #isOver(dueMs: number): boolean {
+    const { until } = this.#pace;
+    return 'requests' in until ? this.#sent >= until.requests : dueMs >= this.#startMs + until.seconds * 1000;
+  }
+}

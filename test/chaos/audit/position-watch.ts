@@ -1,0 +1,50 @@
+import { type Log, topicName } from '@tandem/log';
+import { delay, until } from '@tandem/testing';
+import { TARGET } from '../run.ts';
+import { PARTITIONS } from '../stage/backend.ts';
+
+/** Looks at the committed positions of dedup and forward again and again, and notes each that falls. */
+export class PositionWatch {
+  readonly falls: string[] = [];
+  readonly #positions = new Map<string, number>();
+  readonly #watching: Promise<unknown>;
+  #isOver = false;
+
+  constructor(log: Log, prefix: string) {
+    this.#watching = Promise.all([
+      this.#watch(log, `${prefix}dedup`, topicName(prefix, 'samples')),
+      this.#watch(log, `${prefix}forward.${TARGET}`, topicName(prefix, 'deduped')),
+    ]);
+  }
+
+  /** Waits until both groups have committed anew in every partition in which they have a position. */
+  async untilAllMove(): Promise<void> {
+    const has = (group: string): boolean => [...this.#positions.keys()].some((name) => name.includes(group));
+    await until(() => has('dedup') && has('forward'), { what: 'positions of both groups' });
+    const before = [...this.#positions];
+    const stuck = (): readonly string[] =>
+      before.filter(([name, at]) => this.#positions.get(name) === at).map(([name]) => name);
+    await until(() => stuck().length === 0, {
+      what: 'all positions to move on',
+      detail: () => stuck().join(', '),
+      timeoutMs: 180_000,
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    await this.#watching;
+  }
+
+  async #watch(log: Log, group: string, topic: string): Promise<void> {
+    for (let partition = 0; !this.#isOver; partition = (partition + 1) % PARTITIONS) {
+      const name = `${group} ${partition}`;
+      const before = this.#positions.get(name) ?? 0;
+      // No answer comes while the coordinator is away.
+      const now = (await log.committed(group, topic, partition).catch(() => before)) ?? 0;
+      if (now < before) this.falls.push(`${name}: from ${before} to ${now}`);
+      if (now > 0) this.#positions.set(name, now);
+      await delay(150);
+    }
+  }
+}

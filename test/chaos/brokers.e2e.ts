@@ -1,0 +1,67 @@
+import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import { openKafkaLog } from '@tandem/log/kafka';
+import { type Log } from '@tandem/log';
+import { KafkaCluster, kafkaProcess, redisServer, until } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+import { endOpenRuns } from './ending.ts';
+import { expectToSurviveBrokers } from './scenario/broker-failures.ts';
+import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
+
+const describeWith = await requires(kafkaProcess, redisServer);
+
+describeWith('a cluster of three brokers', () => {
+  let cluster: KafkaCluster;
+  beforeAll(async () => {
+    cluster = await KafkaCluster.start();
+  }, RUN_TIMEOUT_MS);
+  afterEach(endOpenRuns);
+  afterAll(() => cluster.stop());
+
+  test(
+    'a former leader that wakes up misleads neither a reader nor a barrier',
+    async () => {
+      const topic = 'moving';
+      const open = (): Promise<Log> => openKafkaLog({ brokers: cluster.brokers, clientId: 'test', timeoutMs: 60_000 });
+      const [writer, reader] = await Promise.all([open(), open()]);
+      const append = (length: number): Promise<unknown> =>
+        writer.append(Array.from({ length }, () => ({ topic, partition: 0, key: null, value: Buffer.from('x') })));
+      try {
+        await writer.createTopics([
+          { name: topic, partitions: 1, replicationFactor: 3, policy: 'delete', maxRecordBytes: 10_000 },
+        ]);
+        await append(10);
+        await until(async () => (await reader.bounds(topic, 0)).end === 10, { what: 'the first records' });
+        const former = await cluster.leaderOf(topic);
+        former.pause();
+        await append(50);
+        const bounds = reader.bounds(topic, 0);
+        const offsets: number[] = [];
+        former.resume();
+        for await (const { records } of reader.read({ topic, partition: 0, from: 50, until: 53 }))
+          offsets.push(...records.map(({ offset }) => offset));
+        expect(offsets).toEqual([50, 51, 52]);
+        expect(await bounds).toEqual({ start: 0, end: 60 });
+        await cluster.untilWhole();
+      } finally {
+        await Promise.all([writer.close(), reader.close()]);
+      }
+    },
+    RUN_TIMEOUT_MS,
+  );
+
+  test(
+    'brokers fail while processes are taken over: every sample comes out once, and no position falls',
+    async () => {
+      const failures = [
+        ['a broker', 'stands still'],
+        ['the controller', 'is taken out'],
+      ] as const;
+      await expectToSurviveBrokers(cluster, failures, {
+        size: { ingest: 1, dedup: 1, forward: 1 },
+        clusters: ['c0'],
+        intervalMs: 500,
+      });
+    },
+    RUN_TIMEOUT_MS,
+  );
+});
