@@ -1,4 +1,4 @@
-// docs/reference: rendered by the built CLI from what its code goes by.
+// The built command line renders docs/reference from its own definitions.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bin, run } from './run.mjs';

@@ -1,6 +1,4 @@
-// Writes the generated files; with --check it only says which are not as they would be written, and fails.
-//   npm run generate
-//   npm run generate -- --check
+// `npm run generate` writes the generated files. With `-- --check` it lists the stale ones and fails.
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
@@ -10,7 +8,7 @@ import { generateReference } from './generate-reference.mjs';
 import { generateWasm } from './generate-wasm.mjs';
 import { ROOT } from './run.mjs';
 
-/** Each resolves to content by path from the root; a folder named 'generated' holds nothing else. */
+/** Each generator returns file contents by path. A folder named 'generated' holds only such files. */
 const GENERATORS = [generateProto, generateAvro, generateWasm, generateReference];
 
 async function wanted() {
@@ -21,7 +19,7 @@ async function wanted() {
   return files;
 }
 
-/** TypeScript of ours is formatted like all other; what a tool wrote is left as it is. */
+/** Formats the TypeScript that we generate. The output of other tools stays as it is. */
 async function formatted(path, content) {
   if (!path.endsWith('.ts') || path.endsWith('.d.ts')) return content;
   const filepath = join(ROOT, path);

@@ -3,10 +3,7 @@ interface Timer {
   readonly dueMs: number;
 }
 
-/**
- * A clock that stands still until it is told to go on. Fits wherever a clock is `() => number` (pass `clock.now`) or
- * has `now` and `schedule`.
- */
+/** A clock that moves only when the test advances it. Pass `clock.now` where a `() => number` is expected. */
 export class VirtualClock {
   #nowMs: number;
   readonly #timers = new Set<Timer>();
@@ -16,17 +13,16 @@ export class VirtualClock {
     this.#nowMs = startMs;
   }
 
-  /** The time, ms. */
   readonly now = (): number => this.#nowMs;
 
-  /** Runs a function when the time has come; the function returned cancels it. */
+  /** Runs a function after a delay, and returns a function that cancels it. */
   readonly schedule = (run: () => void, delayMs: number): (() => void) => {
     const timer = { run, dueMs: this.#nowMs + delayMs };
     this.#timers.add(timer);
     return () => void this.#timers.delete(timer);
   };
 
-  /** Lets time pass: what is due runs in the order of time, each at its time, what it schedules included. */
+  /** Moves time forward and runs the due timers in order, including those that they schedule. */
   advance(ms: number): void {
     const endMs = this.#nowMs + ms;
     for (let timer = this.#next(endMs); timer !== undefined; timer = this.#next(endMs)) {
@@ -37,7 +33,6 @@ export class VirtualClock {
     this.#nowMs = endMs;
   }
 
-  /** How many functions wait for their time. */
   get pending(): number {
     return this.#timers.size;
   }

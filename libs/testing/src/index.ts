@@ -1,10 +1,8 @@
-// For any process: nothing exported here may import @jest/globals. What needs Jest (contract suites, `requires`) is
-// exported by ./suites.ts, as @tandem/testing/suites.
+// Programs outside Jest import this file too, so nothing here may import @jest/globals. See ./suites.ts for that.
 export { VirtualClock } from './clock.ts';
-export { acquireBinary, findBinary, program, type Program } from './launch/binary.ts';
+export { acquireBinary, findBinary, installPackage, type Program, program } from './launch/binary.ts';
 export { type Certificates, createCertificates, type KeyPair } from './launch/certificates.ts';
 export { containerEngineAnswers } from './launch/container-engine.ts';
-export { installPackage } from './launch/debian-package.ts';
 export { withFileLock } from './launch/file-lock.ts';
 export { type Output } from './launch/output.ts';
 export { freePort, freePorts, httpOk, portOpen } from './launch/ports.ts';
@@ -21,34 +19,26 @@ export { type Availability, availability, isMandatory, type Requirement } from '
 export { seenBy, smallFileSystem, withSmallFileSystem } from './launch/small-file-system.ts';
 export { TcpBalancer, type TcpBalancerOptions } from './launch/tcp-balancer.ts';
 export { tempDir, type TempDir } from './launch/temp-dir.ts';
-export {
-  delay,
-  PATIENCE_MS,
-  settlesWithin,
-  until,
-  UntilError,
-  type UntilOptions,
-  untilPasses,
-} from './launch/until.ts';
+export { delay, PATIENCE_MS, settlesWithin, until, UntilError, type UntilOptions, untilPasses } from './until.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { Random, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
-export { withKafkaAdmin } from './kafka/admin.ts';
-export { KafkaCluster } from './kafka/cluster.ts';
+export { KafkaCluster, withKafkaAdmin } from './kafka/cluster.ts';
 export { KAFKA_VERSIONS, type KafkaVersion } from './kafka/artifacts.ts';
 export { type KafkaOptions, KafkaProcess, startKafka } from './kafka/process.ts';
 export { type KafkaSecurity, type SaslMechanism, type SecuredListener } from './kafka/security.ts';
 export { alertmanager34, type AlertmanagerOptions, amtool34, launchAlertmanager } from './peers/alertmanager.ts';
-export { launchNodeExporter, nodeExporter } from './peers/node-exporter.ts';
-export { type Peer, type PeerOptions, programVersion } from './peers/peer.ts';
 export {
+  launchNodeExporter,
   launchPrometheus,
+  nodeExporter,
   prometheus,
   prometheus3,
   type PrometheusOptions,
   type PrometheusPeer,
 } from './peers/prometheus.ts';
+export { type Peer, type PeerOptions, programVersion } from './peers/peer.ts';
 export { askPromtool, promtool3, type PromtoolQuestion, runPromtool } from './peers/promtool.ts';
 export {
   checkWithVmagent,
@@ -85,9 +75,11 @@ export {
   AlertsFleet,
   type AlertsFleetOptions,
   type AlertsInstance,
+  attemptsOf,
   postAlert,
+  type ShownDecision,
+  shownDecisions,
 } from './tandem/alerts-fleet.ts';
-export { attemptsOf, type ShownDecision, shownDecisions } from './tandem/shown-decisions.ts';
 export { type AlertsPeer, type AlertsPeerOptions, launchAlerts } from './tandem/launch-alerts.ts';
 export {
   createTopics,

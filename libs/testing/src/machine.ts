@@ -1,6 +1,5 @@
 import { availableParallelism, cpus, release } from 'node:os';
 
-/** What something was run on. */
 export interface Machine {
   readonly cpuModel: string;
   readonly cores: number;
@@ -8,7 +7,6 @@ export interface Machine {
   readonly node: string;
 }
 
-/** Describes this machine. */
 export function describeMachine(): Machine {
   return {
     cpuModel: cpus()[0]?.model.trim() ?? 'unknown',
@@ -18,7 +16,6 @@ export function describeMachine(): Machine {
   };
 }
 
-/** A machine in words. */
 export function machineText({ cpuModel, cores, kernel, node }: Machine): string {
   return `${cores} cores of ${cpuModel}, ${kernel}, Node ${node}`;
 }

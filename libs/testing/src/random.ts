@@ -13,7 +13,7 @@ export class Random {
     this.#state = seed >>> 0;
   }
 
-  /** From 0 up to, and without, 1. */
+  /** Returns a number in [0, 1). */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let t = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);
@@ -21,17 +21,16 @@ export class Random {
     return ((t ^ (t >>> 14)) >>> 0) / 4_294_967_296;
   }
 
-  /** A whole number, both ends within. */
+  /** Returns an integer. Both bounds are inclusive. */
   between(least: number, most: number): number {
     return least + Math.floor(this.next() * (most - least + 1));
   }
 
-  /** Whether something of this probability happens. */
+  /** Returns true with this probability. */
   chance(probability: number): boolean {
     return this.next() < probability;
   }
 
-  /** One of several. */
   pick<T>(items: readonly T[]): T {
     const item = items[Math.floor(this.next() * items.length)];
     if (item === undefined) throw new Error('cannot pick: there is nothing to choose from');
@@ -44,7 +43,7 @@ export class Random {
     return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
   }
 
-  /** A source of its own, so that what draws from it does not disturb this one. */
+  /** Returns an independent generator, so that drawing from it does not shift this one. */
   fork(): Random {
     return new Random(Math.floor(this.next() * 4_294_967_296));
   }

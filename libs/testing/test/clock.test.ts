@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../src/clock.ts';
 
-test('a virtual clock runs what is due, in the order of time, each at its time', () => {
+test('a virtual clock runs due timers in order, each at its own time', () => {
   const clock = new VirtualClock(1000);
   const seen: [string, number][] = [];
   const note = (name: string) => () => void seen.push([name, clock.now()]);

@@ -5,10 +5,9 @@ import { type Requirement } from '../launch/requirement.ts';
 import { KAFKA_VERSIONS, kafkaArtifacts, type KafkaVersion } from './artifacts.ts';
 import { startKafka } from './process.ts';
 
-/** Some Kafka to talk to; whose it is and how it runs is not the test's business. */
 export interface Kafka {
   readonly brokers: readonly string[];
-  /** Ends what was started for this; leaves alone what was there before. Idempotent. */
+  /** Stops the broker only if this call started it. Calling it twice is safe. */
   stop(): Promise<void>;
 }
 
@@ -21,10 +20,10 @@ const STEADY = {
 };
 
 /**
- * A Kafka: the one in `KAFKA_BROKERS` (comma-separated), else a container where an engine answers, else a process.
- * `npm test` starts one for the whole run and sets that variable, so name topics and groups with {@link uniquePrefix}.
+ * Returns the Kafka in `KAFKA_BROKERS` (comma-separated), or starts one: in a container if possible, else as a
+ * process. `npm test` shares one broker among all files, so name topics and groups with {@link uniquePrefix}.
  *
- * @throws {Error} when none can be had
+ * @throws {Error} if no broker can be started
  */
 export async function acquireKafka(version: KafkaVersion = '4.1.0'): Promise<Kafka> {
   const given = givenBrokers();
@@ -37,7 +36,7 @@ export function uniquePrefix(name: string): string {
   return `${name}-${randomBytes(4).toString('hex')}.`;
 }
 
-/** A Kafka of any kind, for {@link acquireKafka}. */
+/** Tests that call {@link acquireKafka} require this. */
 export const kafka: Requirement = {
   name: 'kafka',
   acquire: async () => {
@@ -45,7 +44,7 @@ export const kafka: Requirement = {
   },
 };
 
-/** Brokers as processes, of all versions: for tests that kill them or configure them, see {@link startKafka}. */
+/** Tests that kill or configure a broker from {@link startKafka} require this. */
 export const kafkaProcess: Requirement = {
   name: 'kafka-process',
   acquire: async () => {

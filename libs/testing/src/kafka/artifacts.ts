@@ -8,13 +8,11 @@ import { runToEnd } from '../launch/process.ts';
 /** The brokers the tests run on: the newest line, and the last one of the 3.x series. */
 export const KAFKA_VERSIONS = ['4.1.0', '3.9.1'] as const;
 
-/** A version of the broker. */
 export type KafkaVersion = (typeof KAFKA_VERSIONS)[number];
 
 const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies';
 const RESOLVE_TIMEOUT_MS = 5 * 60_000;
 
-/** What a broker is started from. */
 export interface KafkaArtifacts {
   readonly version: KafkaVersion;
   readonly java: string;
@@ -23,10 +21,10 @@ export interface KafkaArtifacts {
 }
 
 /**
- * The broker's jars, from the cache (`$XDG_CACHE_HOME/tandem/kafka-<version>`, else `~/.cache/…`) or resolved by Maven
- * into it. Processes may do so at the same time: each resolves into a folder of its own, and the first one done keeps.
+ * Returns the broker's jars from `$XDG_CACHE_HOME/tandem/kafka-<version>`, and has Maven download them if they are
+ * missing. Concurrent processes download into separate folders, and the first to finish wins.
  *
- * @throws {Error} when Java or Maven is missing, or Maven cannot resolve
+ * @throws {Error} if Java or Maven is missing, or the download fails
  */
 export async function kafkaArtifacts(version: KafkaVersion): Promise<KafkaArtifacts> {
   const java = await findBinary('java');
@@ -62,7 +60,7 @@ async function resolve(version: KafkaVersion, cache: string, lib: string): Promi
   }
 }
 
-/** `slf4j-simple` in place of what a broker brings along: its log goes to stderr, without a configuration file. */
+/** The POM swaps in `slf4j-simple`, which logs to stderr without a configuration file. */
 function pom(version: KafkaVersion): string {
   return `<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

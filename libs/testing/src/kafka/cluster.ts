@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../launch/ports.ts';
-import { until } from '../launch/until.ts';
-import { withKafkaAdmin } from './admin.ts';
+import { until } from '../until.ts';
 import { type KafkaProcess, startKafka } from './process.ts';
+import type { Admin } from 'kafkajs';
 
 const REPLICATED = {
   'default.replication.factor': '3',
@@ -69,5 +69,21 @@ export class KafkaCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.stop()));
+  }
+}
+
+/** Asks or changes a cluster through a client that is not Tandem's. */
+export async function withKafkaAdmin<T>(brokers: readonly string[], use: (admin: Admin) => Promise<T>): Promise<T> {
+  const { default: kafkajs } = await import('kafkajs');
+  const admin = new kafkajs.Kafka({
+    brokers: [...brokers],
+    connectionTimeout: 10_000,
+    logLevel: kafkajs.logLevel.NOTHING,
+  }).admin();
+  try {
+    await admin.connect();
+    return await use(admin);
+  } finally {
+    await admin.disconnect();
   }
 }

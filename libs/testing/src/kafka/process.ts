@@ -4,10 +4,8 @@ import { freePorts } from '../launch/ports.ts';
 import { type Exit, launch, type LaunchedProcess, type LaunchOptions, runToEnd } from '../launch/process.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 import { kafkaArtifacts, type KafkaArtifacts, type KafkaVersion } from './artifacts.ts';
-import { type BrokerLayout, brokerProperties } from './configuration.ts';
 import { type KafkaSecurity, type PreparedListener, prepareListeners, type SecuredListener } from './security.ts';
 
-/** How a broker is started. */
 export interface KafkaOptions {
   /** Default: the newest one. */
   readonly version?: KafkaVersion;
@@ -15,9 +13,9 @@ export interface KafkaOptions {
   readonly security?: readonly KafkaSecurity[];
   /** Entries of `server.properties` that replace the launcher's. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** Its place in a cluster; by default it is alone. */
+  /** Set this to join a cluster. By default the broker runs alone. */
   readonly node?: Pick<BrokerLayout, 'nodeId' | 'controllerPorts'>;
-  /** Flags of the broker's Java that replace the launcher's, which are for a quick start and little memory. */
+  /** These JVM flags replace the defaults, which favour a quick start and little memory. */
   readonly jvm?: readonly string[];
 }
 
@@ -45,7 +43,6 @@ export class KafkaProcess {
   readonly #options: LaunchOptions;
   #process: LaunchedProcess;
 
-  /** Use {@link startKafka}. */
   constructor(
     process: LaunchedProcess,
     folder: TempDir,
@@ -69,39 +66,37 @@ export class KafkaProcess {
     return this.#process.output.text;
   }
 
-  /** SIGKILL; resolves when it is gone. */
   kill(): Promise<Exit> {
     return this.#process.kill();
   }
 
-  /** Starts it again, after ending it where it runs; resolves when it serves. */
+  /** Stops the broker if it runs, starts it again and waits until it serves. */
   async restart(): Promise<void> {
     await this.#process.stop();
     this.#process = await launch(this.#options);
   }
 
-  /** SIGSTOP: connections stay open and nothing is answered. */
+  /** Sends SIGSTOP: connections stay open, but the broker does not answer. */
   pause(): void {
     this.#process.pause();
   }
 
-  /** SIGCONT. */
   resume(): void {
     this.#process.resume();
   }
 
-  /** Ends it and removes its data. Idempotent. */
+  /** Kills the broker and removes its data. Calling it twice is safe. */
   async stop(): Promise<void> {
-    // Nothing of a test broker is worth an orderly shutdown, which takes seconds.
+    // An orderly shutdown would take seconds, and the data is thrown away.
     await this.#process.kill();
     await this.#folder.remove();
   }
 }
 
 /**
- * Starts a broker (KRaft) on free loopback ports with an empty data directory.
+ * Starts a KRaft broker on free loopback ports with an empty data directory.
  *
- * @throws {Error} when it cannot be had or does not come up; with the last lines of its output
+ * @throws {Error} with the last lines of its output, if it does not start
  */
 export async function startKafka(options: KafkaOptions = {}): Promise<KafkaProcess> {
   const artifacts = await kafkaArtifacts(options.version ?? '4.1.0');
@@ -151,4 +146,69 @@ function java(
   jvm: readonly string[] = JVM,
 ): { command: string; args: string[] } {
   return { command, args: [...jvm, '-cp', join(lib, '*'), ...args] };
+}
+
+interface BrokerLayout {
+  readonly nodeId: number;
+  readonly dataPath: string;
+  readonly clientPort: number;
+  /** The controller ports of all nodes, ordered by node id. Each node is both a broker and a controller. */
+  readonly controllerPorts: readonly number[];
+}
+
+/** The configuration of a broker, as `server.properties`. */
+function brokerProperties(
+  layout: BrokerLayout,
+  security: readonly PreparedListener[],
+  properties: Readonly<Record<string, string>>,
+): string {
+  const secured = Object.fromEntries(security.flatMap((listener) => Object.entries(listener.properties)));
+  const all = { ...baseProperties(layout), ...listeners(layout, security), ...secured, ...properties };
+  return Object.entries(all)
+    .map(([key, value]) => `${key}=${value}\n`)
+    .join('');
+}
+
+function listeners(layout: BrokerLayout, security: readonly PreparedListener[]): Record<string, string> {
+  const clients = [`PLAIN://127.0.0.1:${layout.clientPort}`];
+  const protocols = ['PLAIN:PLAINTEXT', 'CONTROLLER:PLAINTEXT'];
+  for (const { name, port, protocol } of security) {
+    clients.push(`${name}://127.0.0.1:${port}`);
+    protocols.push(`${name}:${protocol}`);
+  }
+  const controller = `CONTROLLER://127.0.0.1:${String(layout.controllerPorts[layout.nodeId - 1])}`;
+  return {
+    listeners: [...clients, controller].join(','),
+    'advertised.listeners': clients.join(','),
+    'listener.security.protocol.map': protocols.join(','),
+    'inter.broker.listener.name': 'PLAIN',
+    'controller.listener.names': 'CONTROLLER',
+  };
+}
+
+/** Internal topics are small and new groups do not wait for members, so that tests start quickly. */
+function baseProperties({ nodeId, dataPath, controllerPorts }: BrokerLayout): Record<string, string> {
+  return {
+    'process.roles': 'broker,controller',
+    'node.id': String(nodeId),
+    'controller.quorum.voters': controllerPorts.map((port, index) => `${index + 1}@127.0.0.1:${port}`).join(','),
+    'log.dirs': dataPath,
+    'auto.create.topics.enable': 'false',
+    'default.replication.factor': '1',
+    'offsets.topic.replication.factor': '1',
+    'offsets.topic.num.partitions': '4',
+    'transaction.state.log.replication.factor': '1',
+    'transaction.state.log.min.isr': '1',
+    'transaction.state.log.num.partitions': '4',
+    // A killed broker may register again only when its session is over: 9 s by default.
+    'broker.session.timeout.ms': '4000',
+    // A shorter interval makes heartbeats time out on a busy machine, and the broker is fenced.
+    'broker.heartbeat.interval.ms': '1000',
+    'group.initial.rebalance.delay.ms': '0',
+    'group.min.session.timeout.ms': '1000',
+    'log.retention.check.interval.ms': '1000',
+    'log.cleaner.backoff.ms': '1000',
+    'log.cleaner.dedupe.buffer.size': '16777216',
+    'controlled.shutdown.enable': 'false',
+  };
 }

@@ -1,20 +1,17 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { acquireBinary } from '../launch/binary.ts';
+import { createCertificates } from '../launch/certificates.ts';
 import { freePort } from '../launch/ports.ts';
-import { runToEnd } from '../launch/process.ts';
 
-/** How a listener is protected. At least one of the two. */
+/** At least one of the two fields must be set. */
 export interface KafkaSecurity {
   /** `server`: clients check the broker; `mutual`: the broker wants a client certificate as well. */
   readonly tls?: 'server' | 'mutual';
   readonly sasl?: SaslMechanism;
 }
 
-/** The mechanisms brokers are tried with. */
 export type SaslMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
-/** What a client needs for the protected listener. */
 export interface SecuredListener {
   readonly brokers: readonly string[];
   /** PEM texts; `cert` and `key` are the client's own. */
@@ -27,13 +24,13 @@ const PASSWORD = 'correct-horse';
 const PLAIN_LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const SCRAM_LOGIN = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 
-/** A protected listener as the broker's configuration and the client have it. */
+/** The broker's and the client's settings for one protected listener. */
 export interface PreparedListener {
   readonly name: string;
   readonly port: number;
   readonly protocol: 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
   readonly properties: Readonly<Record<string, string>>;
-  /** Added to the formatting of the storage: users of SCRAM are kept there. */
+  /** Extra arguments of `kafka-storage format`, which is where SCRAM users are created. */
   readonly formatArguments: readonly string[];
   readonly client: SecuredListener;
 }
@@ -89,26 +86,7 @@ function saslProperties(listener: string, mechanism: SaslMechanism): Record<stri
 }
 
 async function makeCertificates(folder: string): Promise<{ ca: string; cert: string; key: string }> {
-  const ca = ['-x509', '-keyout', 'ca.key', '-out', 'ca.crt', '-subj', '/CN=Test CA'];
-  await openssl(folder, [...NEW_KEY, ...ca]);
-  for (const [name, subject] of [
-    ['broker', '/CN=localhost'],
-    ['client', '/CN=client'],
-  ] as const) {
-    await openssl(folder, [...NEW_KEY, '-keyout', `${name}.key`, '-out', `${name}.csr`, '-subj', subject]);
-    await writeFile(join(folder, 'names.ext'), 'subjectAltName=DNS:localhost,IP:127.0.0.1\n');
-    const signed = ['-CA', 'ca.crt', '-CAkey', 'ca.key', '-CAcreateserial', '-extfile', 'names.ext', '-days', '2'];
-    await openssl(folder, ['x509', '-req', '-in', `${name}.csr`, '-out', `${name}.crt`, ...signed]);
-  }
-  const read = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
-  await writeFile(join(folder, 'broker.pem'), (await read('broker.key')) + (await read('broker.crt')));
-  return { ca: await read('ca.crt'), cert: await read('client.crt'), key: await read('client.key') };
-}
-
-const NEW_KEY = ['req', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '2'] as const;
-
-async function openssl(cwd: string, args: readonly string[]): Promise<void> {
-  const command = await acquireBinary({ binary: 'openssl', debianPackage: 'openssl' });
-  const { exit, output } = await runToEnd({ name: 'openssl', command, args, cwd });
-  if (exit.code !== 0) throw new Error(`cannot make certificates: ${output}`);
+  const { ca, server, client } = await createCertificates(folder);
+  await writeFile(join(folder, 'broker.pem'), server.key + server.cert);
+  return { ca, cert: client.cert, key: client.key };
 }

@@ -1,24 +1,22 @@
-import { constants } from 'node:fs';
-import { access } from 'node:fs/promises';
+import { constants, existsSync } from 'node:fs';
+import { access, rm, stat, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { installPackage } from './debian-package.ts';
 import { type Requirement } from './requirement.ts';
+import { tmpdir } from 'node:os';
+import { withFileLock } from './file-lock.ts';
+import { runToEnd } from './process.ts';
 
-/** A program tests run. */
 export interface Program {
   readonly binary: string;
   /** The Debian package that has it. */
   readonly debianPackage?: string;
-  /** Whether the package's own is wanted, even where `TANDEM_PEERS` has another version. Default false. */
+  /** Use the Debian package even if `TANDEM_PEERS` has another version. */
   readonly packaged?: boolean;
 }
 
 const SYSTEM_FOLDERS = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
-/**
- * The program's path: from the folder in `TANDEM_PEERS` first (newer versions), unless the packaged one is wanted, else
- * from `PATH`.
- */
+/** Looks for a program in `TANDEM_PEERS`, unless `packaged` is set, and then in `PATH`. */
 export async function findBinary(binary: string, packaged = false): Promise<string | undefined> {
   const { TANDEM_PEERS: peers = '', PATH: path = '' } = process.env;
   const folders = [packaged ? '' : peers, ...path.split(delimiter), ...SYSTEM_FOLDERS].filter(
@@ -30,16 +28,16 @@ export async function findBinary(binary: string, packaged = false): Promise<stri
       await access(candidate, constants.X_OK);
       return candidate;
     } catch {
-      // not here
+      // Try the next folder.
     }
   }
   return undefined;
 }
 
 /**
- * Finds a program, installing its package where that is possible.
+ * Finds a program, and installs its package if necessary.
  *
- * @throws {Error} when it cannot be had
+ * @throws {Error} if it is missing and cannot be installed
  */
 export async function acquireBinary({ binary, debianPackage, packaged }: Program): Promise<string> {
   const found = await findBinary(binary, packaged);
@@ -51,7 +49,77 @@ export async function acquireBinary({ binary, debianPackage, packaged }: Program
   return installed;
 }
 
-/** A program as something tests need: `requires(program({ binary: 'kcat', debianPackage: 'kcat' }))`. */
+/** Makes a requirement of a program: `requires(program({ binary: 'kcat', debianPackage: 'kcat' }))`. */
 export function program(wanted: Program): Requirement {
   return { name: wanted.binary, acquire: () => acquireBinary(wanted) };
+}
+
+const LOCK = join(tmpdir(), 'tandem-install.lock');
+const UPDATED = join(tmpdir(), 'tandem-apt-updated');
+const UPDATE_AGE_MS = 24 * 3600 * 1000;
+const TIMEOUT_MS = 10 * 60 * 1000;
+/** Debian asks this file whether a package may start its service; 101 is "no". */
+const POLICY = '/usr/sbin/policy-rc.d';
+
+const installing = new Map<string, Promise<void>>();
+
+/**
+ * Installs a Debian package without starting its services. A lock lets one process install at a time.
+ *
+ * @throws {Error} if this is not root on Debian, or apt fails
+ */
+export function installPackage(name: string): Promise<void> {
+  let install = installing.get(name);
+  if (install === undefined) {
+    install = installLocked(name);
+    installing.set(name, install);
+  }
+  return install;
+}
+
+async function installLocked(name: string): Promise<void> {
+  if (process.getuid?.() !== 0) throw new Error(`package ${name} is not installed, and only root can install it`);
+  if (!existsSync('/usr/bin/apt-get')) throw new Error(`package ${name} is not installed, and there is no apt-get`);
+  await withFileLock(LOCK, TIMEOUT_MS, async () => {
+    if (await isInstalled(name)) return;
+    if (!(await updatedLately())) {
+      await aptGet('update');
+      await writeFile(UPDATED, '');
+    }
+    await withoutServices(() => aptGet('install', '-y', '--no-install-recommends', name));
+  });
+}
+
+async function isInstalled(name: string): Promise<boolean> {
+  const { output } = await runToEnd({ name: 'dpkg', command: 'dpkg-query', args: ['-W', '-f=${Status}', name] });
+  return output.includes('install ok installed');
+}
+
+async function updatedLately(): Promise<boolean> {
+  const { mtimeMs } = await stat(UPDATED).catch(() => ({ mtimeMs: 0 }));
+  return Date.now() - mtimeMs < UPDATE_AGE_MS;
+}
+
+async function aptGet(...args: readonly string[]): Promise<void> {
+  process.stderr.write(`tests: apt-get ${args.join(' ')}\n`);
+  const { exit, output } = await runToEnd({
+    name: 'apt-get',
+    command: 'apt-get',
+    args: ['-q', '-o', 'DPkg::Lock::Timeout=300', ...args],
+    env: { DEBIAN_FRONTEND: 'noninteractive' },
+    timeoutMs: TIMEOUT_MS,
+  });
+  if (exit.code === 0) return;
+  const tail = output.trimEnd().split('\n').slice(-5).join('\n');
+  throw new Error(`apt-get ${args.join(' ')} ended with ${String(exit.code ?? exit.signal)}: ${tail}`);
+}
+
+async function withoutServices(body: () => Promise<void>): Promise<void> {
+  const own = !existsSync(POLICY);
+  if (own) await writeFile(POLICY, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
+  try {
+    await body();
+  } finally {
+    if (own) await rm(POLICY, { force: true });
+  }
 }

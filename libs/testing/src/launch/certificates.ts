@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { acquireBinary } from './binary.ts';
 import { runToEnd } from './process.ts';
 
-/** A certificate and its key. */
 export interface KeyPair {
   readonly certFile: string;
   readonly keyFile: string;
@@ -12,7 +11,7 @@ export interface KeyPair {
   readonly key: string;
 }
 
-/** An authority of its own, and what it signed: for `localhost` and 127.0.0.1, valid for two days. */
+/** A test CA and two certificates that it signed for `localhost` and 127.0.0.1. They are valid for two days. */
 export interface Certificates {
   readonly caFile: string;
   /** PEM text. */

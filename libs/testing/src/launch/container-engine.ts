@@ -9,7 +9,7 @@ const SOCKETS = [
 
 let answer: Promise<boolean> | undefined;
 
-/** Whether a container engine answers, asked once per process: at `DOCKER_HOST`, or on the usual sockets. */
+/** Checks once per process whether a container engine answers at `DOCKER_HOST` or on one of the usual sockets. */
 export function containerEngineAnswers(): Promise<boolean> {
   answer ??= ask();
   return answer;

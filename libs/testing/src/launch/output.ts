@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { type Readable } from 'node:stream';
 
-/** The newest output of a process, bounded: standard output and error, in the order they came. */
+/** Keeps the newest lines of a process's standard output and error, in the order of their arrival. */
 export class Output {
   readonly #maxChars: number;
   readonly #listeners = new Set<(line: string) => void>();
@@ -12,7 +12,7 @@ export class Output {
     this.#maxChars = maxChars;
   }
 
-  /** Takes everything a stream gives until it ends. */
+  /** Collects a stream's lines until it ends. */
   attach(stream: Readable): void {
     const decoder = new StringDecoder('utf8');
     let rest = '';
@@ -29,7 +29,7 @@ export class Output {
   #add(line: string): void {
     this.#text += `${line}\n`;
     const excess = this.#text.length - this.#maxChars;
-    // Twice the room before anything is cut, so that cutting is rare.
+    // The text may grow to twice the limit, so that it is rarely cut.
     if (excess > this.#maxChars) {
       this.#text = this.#text.slice(excess);
       this.#mark = Math.max(0, this.#mark - excess);
@@ -37,23 +37,21 @@ export class Output {
     for (const listener of [...this.#listeners]) listener(line);
   }
 
-  /** Everything kept. */
   get text(): string {
     return this.#text;
   }
 
-  /** From here on a new run writes. */
+  /** Marks the start of a new run. */
   mark(): void {
     this.#mark = this.#text.length;
   }
 
-  /** Forgets what came so far. */
   clear(): void {
     this.#text = '';
     this.#mark = 0;
   }
 
-  /** What the present run wrote. */
+  /** The output of the current run. */
   get sinceMark(): string {
     return this.#text.slice(this.#mark);
   }
@@ -63,7 +61,7 @@ export class Output {
     return this.#text.trimEnd().split('\n').slice(-lines).join('\n');
   }
 
-  /** Calls back with every whole line from now on; returns the way to stop it. */
+  /** Calls the listener with each new line, and returns a function that unsubscribes it. */
   onLine(listener: (line: string) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

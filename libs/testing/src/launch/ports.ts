@@ -29,7 +29,6 @@ export function reservePort(port: number): Promise<boolean> {
   });
 }
 
-/** Several of {@link freePort}. */
 export async function freePorts(count: number): Promise<number[]> {
   return Promise.all(Array.from({ length: count }, freePort));
 }
@@ -42,7 +41,7 @@ function bindable(port: number): Promise<boolean> {
   });
 }
 
-/** Whether somebody accepts connections there. */
+/** Checks whether the port accepts connections. */
 export function portOpen(port: number, host = '127.0.0.1'): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ port, host, timeout: 2000 });

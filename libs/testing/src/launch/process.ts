@@ -1,45 +1,39 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Output } from './output.ts';
 import { reapProcess, spareProcess } from './reaper.ts';
-import { type Truthy, until } from './until.ts';
+import { type Truthy, until } from '../until.ts';
 
 const OUTPUT_GRACE_MS = 500;
 
-/** What to run, and when it counts as started. */
 export interface LaunchOptions {
-  /** Short, for messages: `prometheus-a`. */
+  /** A short name for messages, such as `prometheus-a`. */
   readonly name: string;
   readonly command: string;
   readonly args?: readonly string[];
   readonly cwd?: string;
-  /** Added to this process's environment; `undefined` takes a variable away. */
+  /** These variables are added to the inherited environment. `undefined` removes one. */
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Asked until true: `() => portOpen(9090)`. Without it a process counts as started once it runs. */
+  /** This is polled until it returns true. Without it the process counts as ready once it is spawned. */
   readonly ready?: (process: LaunchedProcess) => boolean | Promise<boolean>;
-  /** Default: that of {@link until}. */
+  /** Defaults to the timeout of {@link until}. */
   readonly readyTimeoutMs?: number;
-  /** How long `stop` waits before SIGKILL. Default 10 000. */
+  /** `stop` sends SIGKILL after this time. The default is 10 s. */
   readonly stopTimeoutMs?: number;
-  /** How much output is kept. Default 256 Ki characters. */
+  /** The default is 256 Ki characters. */
   readonly maxOutputChars?: number;
 }
 
-/** How a process ended: an exit code or a signal. */
 export interface Exit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-/** Where and how long to wait for something in the output. */
 export interface WaitForLine {
-  /** Default: that of {@link until}. */
+  /** Defaults to the timeout of {@link until}. */
   readonly timeoutMs?: number;
 }
 
-/**
- * A real process, and its successors where it is restarted. It is ended, at the latest, when the test process ends,
- * however that ends.
- */
+/** A child process that can be restarted. It is killed when the test process ends, even by SIGKILL. */
 export class LaunchedProcess {
   readonly options: LaunchOptions;
   readonly output: Output;
@@ -57,7 +51,7 @@ export class LaunchedProcess {
     return this.options.name;
   }
 
-  /** The process id; of the last run when it has ended. */
+  /** The process id of the current or last run. */
   get pid(): number {
     const pid = this.#child?.pid;
     if (pid === undefined) throw new Error(`cannot tell the process id of ${this.name}: it was not started`);
@@ -68,7 +62,7 @@ export class LaunchedProcess {
     return this.#child !== undefined && this.#exit === undefined;
   }
 
-  /** How the last run ended; `undefined` while it runs. */
+  /** The result of the last run, or `undefined` while it runs. */
   get exit(): Exit | undefined {
     return this.#exit;
   }
@@ -79,9 +73,9 @@ export class LaunchedProcess {
   }
 
   /**
-   * Starts it and waits until it is ready; when it is not in time, it is ended.
+   * Starts the process and waits until it is ready.
    *
-   * @throws {Error} with the last lines of its output
+   * @throws {Error} with its last output, if it is not ready in time; it is then killed
    */
   async start(): Promise<this> {
     if (this.running) throw new Error(`cannot start ${this.name}: it is running`);
@@ -117,7 +111,7 @@ export class LaunchedProcess {
         this.#exit = { code, signal };
         resolve(this.#exit);
       };
-      // By 'close' all output has been read; it never comes where a grandchild keeps the pipe, hence the limit.
+      // 'close' means that all output was read. It never fires if a grandchild holds the pipe, hence the timer.
       child.once('close', ended);
       child.once('exit', (code, signal) => setTimeout(ended, OUTPUT_GRACE_MS, code, signal).unref());
     });
@@ -148,7 +142,7 @@ export class LaunchedProcess {
     });
   }
 
-  /** Waits for a line of this run's output that matches, one already written included, and returns the match. */
+  /** Waits for a matching line in this run's output. Lines that are already written count too. */
   async waitForLine(pattern: RegExp, { timeoutMs }: WaitForLine = {}): Promise<RegExpExecArray> {
     let match = matchLine(this.output.sinceMark, pattern);
     const unlisten = this.output.onLine((line) => (match ??= matchLine(line, pattern)));
@@ -160,7 +154,7 @@ export class LaunchedProcess {
     }
   }
 
-  /** Asks it to end (SIGTERM), makes it end when it does not, and tells how it ended. Idempotent. */
+  /** Sends SIGTERM, and SIGKILL if that does not help. Calling it twice is safe. */
   async stop(): Promise<Exit> {
     if (!this.running) return this.#exited;
     const timer = setTimeout(() => this.signal('SIGKILL'), this.options.stopTimeoutMs ?? 10_000);
@@ -173,19 +167,18 @@ export class LaunchedProcess {
     }
   }
 
-  /** SIGKILL; resolves when it is gone. */
+  /** Sends SIGKILL and waits for the exit. */
   async kill(): Promise<Exit> {
     this.signal('SIGKILL');
     return this.#exited;
   }
 
-  /** SIGSTOP: it keeps its sockets and files and does nothing. */
+  /** Sends SIGSTOP, so the process keeps its sockets and files but does nothing. */
   pause(): void {
     this.#stopped = true;
     this.signal('SIGSTOP');
   }
 
-  /** SIGCONT. */
   resume(): void {
     this.#stopped = false;
     this.signal('SIGCONT');
@@ -196,7 +189,7 @@ export class LaunchedProcess {
     if (this.running) this.#child?.kill(signal);
   }
 
-  /** Ends it where it still runs, and starts it again with the same arguments and directory. */
+  /** Stops the process if it runs, and starts it with the same arguments and directory. */
   async restart(): Promise<this> {
     await this.stop();
     return this.start();

@@ -1,10 +1,9 @@
 import { spawn } from 'node:child_process';
 import { type Writable } from 'node:stream';
 
-/*
- * Ends what a test process leaves behind: processes still running and temporary directories. Exit handlers are no help
- * (Jest does not run those of a test file, and nobody runs them after SIGKILL), so a small shell waits for the end of
- * its standard input, which comes however the test process ends.
+/**
+ * This script removes the processes and directories that a test leaves behind. Exit handlers cannot do that: Jest
+ * skips those of a test file, and none runs after SIGKILL. The shell waits for its standard input to close instead.
  */
 const SCRIPT = `
 trap '' INT TERM HUP
@@ -24,7 +23,7 @@ for dir in $dirs; do rm -rf "$dir" || { sleep 0.2; rm -rf "$dir"; }; done
 
 let reaper: Writable | undefined;
 
-function tell(line: string): void {
+function send(line: string): void {
   reaper ??= start();
   reaper.write(`${line}\n`);
 }
@@ -39,22 +38,22 @@ function start(): Writable {
   return child.stdin;
 }
 
-/** From now on this process is ended, at the latest, when the test process ends. */
+/** Kills this process when the test process ends. */
 export function reapProcess(pid: number): void {
-  tell(`+pid ${pid}`);
+  send(`+pid ${pid}`);
 }
 
-/** The process has ended by itself. */
+/** Undoes {@link reapProcess}. */
 export function spareProcess(pid: number): void {
-  tell(`-pid ${pid}`);
+  send(`-pid ${pid}`);
 }
 
-/** From now on this directory is removed, at the latest, when the test process ends. No spaces in the path. */
+/** Removes this directory when the test process ends. The path must not contain spaces. */
 export function reapDirectory(path: string): void {
-  tell(`+dir ${path}`);
+  send(`+dir ${path}`);
 }
 
-/** The directory is gone, or is to be kept. */
+/** Undoes {@link reapDirectory}. */
 export function spareDirectory(path: string): void {
-  tell(`-dir ${path}`);
+  send(`-dir ${path}`);
 }

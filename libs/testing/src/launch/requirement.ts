@@ -1,17 +1,16 @@
 /** Something a test needs from the outside: a server, a program. */
 export interface Requirement {
-  /** As in `TANDEM_REQUIRE`: `redis`, `kafka`, `prometheus`. */
+  /** Its name in `TANDEM_REQUIRE`, such as `redis`. */
   readonly name: string;
-  /** Gets it ready to be launched (finds it, installs it); rejects with the reason it cannot be had. */
+  /** Finds or installs it, or rejects with the reason why it is unavailable. */
   readonly acquire: () => Promise<unknown>;
-  /** Whether `CI=true` alone does not make it mandatory: what cannot be had by everybody. Default false. */
+  /** If set, `CI=true` alone does not make it mandatory. */
   readonly optional?: boolean;
 }
 
-/** What became of acquiring a requirement. */
 export interface Availability {
   readonly name: string;
-  /** Why it cannot be had; `undefined` when it can. */
+  /** The reason why it is unavailable, if it is. */
   readonly missing: string | undefined;
 }
 
@@ -31,8 +30,8 @@ export function availability(need: Requirement): Promise<Availability> {
 }
 
 /**
- * Whether doing without it is a failure: `CI=true` where it is not optional, or its name is in `TANDEM_REQUIRE`
- * (comma-separated, or `all`).
+ * A missing requirement fails its tests if `TANDEM_REQUIRE` lists it (comma-separated, or `all`), or if `CI=true` and
+ * it is not optional.
  */
 export function isMandatory(
   { name, optional = false }: Pick<Requirement, 'name' | 'optional'>,

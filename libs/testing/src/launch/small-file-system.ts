@@ -5,21 +5,21 @@ import { tempDir } from './temp-dir.ts';
 const MOUNT = 'mount -t tmpfs -o size="$0" tmpfs "$1" && shift && exec "$@"';
 
 /**
- * What to put before a command line, so that a directory is a file system of its own to that process, empty and of this
- * size. Others see into it at {@link seenBy}; it is gone with the process.
+ * Returns a command prefix that mounts an empty file system of this size at `path`, for that process only. Other
+ * processes reach it through {@link seenBy}.
  */
 export function withSmallFileSystem(path: string, sizeBytes: number): readonly string[] {
-  // Who is not root may mount where it is root: in a user namespace.
+  // An ordinary user may mount only inside a user namespace.
   const namespaces = process.getuid?.() === 0 ? ['--mount'] : ['--user', '--map-root-user', '--mount'];
   return ['unshare', ...namespaces, 'sh', '-c', MOUNT, String(sizeBytes), path];
 }
 
-/** A path as a process sees it that has file systems of its own. */
+/** Translates a path into the mount namespace of another process. */
 export function seenBy(pid: number, path: string): string {
   return `/proc/${pid}/root${path}`;
 }
 
-/** Needed for {@link withSmallFileSystem}: Linux, and the right to mount. */
+/** {@link withSmallFileSystem} requires Linux and the right to mount. */
 export const smallFileSystem: Requirement = {
   name: 'small-file-system',
   acquire: async () => {

@@ -1,17 +1,13 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
-/** What a balancer stands before, and how it treats connections. */
 export interface TcpBalancerOptions {
-  /** Ports of the loopback that connections are given to, in turn. */
+  /** The loopback ports of the backends. */
   readonly ports: readonly number[];
-  /** A connection on which nothing came for so long is cut, as balancers do, ms. Default: never. */
+  /** Idle connections are closed after this time. By default they stay open. */
   readonly idleTimeoutMs?: number;
 }
 
-/**
- * A round-robin TCP balancer: each connection goes to the next port in turn, and to the one after it where nobody takes it.
- * It knows nothing of what is said on them.
- */
+/** A round-robin TCP balancer that skips backends which refuse the connection. */
 export class TcpBalancer {
   readonly #options: TcpBalancerOptions;
   readonly #server: Server;
@@ -35,12 +31,11 @@ export class TcpBalancer {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** How many connections a port has taken. */
   taken(port: number): number {
     return this.#taken.get(port) ?? 0;
   }
 
-  /** Stops listening, and cuts everything. */
+  /** Stops listening and closes all connections. */
   async stop(): Promise<void> {
     for (const socket of this.#open) socket.destroy();
     await new Promise((resolve) => this.#server.close(resolve));
@@ -60,7 +55,7 @@ export class TcpBalancer {
     client.pipe(backend).pipe(client);
   }
 
-  /** A connection to the next port in turn that takes one. */
+  /** Connects to the next backend that accepts. */
   async #next(): Promise<Socket | undefined> {
     const { ports } = this.#options;
     for (const port of [...ports.slice(this.#turn), ...ports.slice(0, this.#turn)]) {
@@ -83,7 +78,7 @@ export class TcpBalancer {
   }
 }
 
-/** `undefined` where nobody listens. */
+/** Resolves to `undefined` if the connection fails. */
 function connected(port: number): Promise<Socket | undefined> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { reapDirectory, spareDirectory } from './reaper.ts';
 
-/** A directory of one test. */
 export interface TempDir {
   readonly path: string;
   /** Removes it now; without this it is removed when the test process ends. Idempotent. */

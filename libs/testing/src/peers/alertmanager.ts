@@ -6,7 +6,7 @@ import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.
 
 const PROGRAM = { binary: 'alertmanager' };
 
-/** Needed to launch the Alertmanager that ours is held against: 0.34, which no package of the distribution's has. */
+/** Tandem is compared with Alertmanager 0.34, which is newer than Debian's package. */
 export const alertmanager34: Requirement = {
   name: 'alertmanager-0.34',
   optional: true,
@@ -19,14 +19,13 @@ export const amtool34: Requirement = { name: 'amtool', acquire: () => acquireVer
 async function acquireVersion34(binary: string): Promise<void> {
   const version = await programVersion(await acquireBinary({ binary }));
   if (version.startsWith('0.34.')) return;
-  throw new Error(`the ${binary} here is ${version}; 0.34 may lie in the folder TANDEM_PEERS`);
+  throw new Error(`the ${binary} here is ${version}; put 0.34 into the folder named by TANDEM_PEERS`);
 }
 
-/** How to run Alertmanager. */
 export interface AlertmanagerOptions extends PeerOptions {
   /** The text of `alertmanager.yml`. */
   readonly config: string;
-  /** Where it gossips, and with whom: `127.0.0.1:9094`. Default: it has no cluster. */
+  /** The gossip address and peers. By default clustering is off. */
   readonly cluster?: { readonly address: string; readonly peers: readonly string[] };
 }
 

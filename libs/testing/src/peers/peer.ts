@@ -3,29 +3,28 @@ import { freePort, httpOk } from '../launch/ports.ts';
 import { type LaunchedProcess, launch, runToEnd } from '../launch/process.ts';
 import { type TempDir, tempDir } from '../launch/temp-dir.ts';
 
-/** A program of others, running beside ours. */
+/** A running third-party program, such as Prometheus. */
 export interface Peer {
   readonly process: LaunchedProcess;
   /** `http://127.0.0.1:<port>`, no slash at the end. */
   readonly url: string;
   readonly port: number;
-  /** As the program says it: `3.14.0`. */
+  /** The version that the program reports, such as `3.14.0`. */
   readonly version: string;
   /** The command line, for reports. */
   readonly flags: readonly string[];
-  /** Where it keeps its data. */
+  /** The data directory. */
   readonly dir: string;
-  /** Ends it and removes its directory, when it was made for it. Idempotent. */
+  /** Stops the program, and removes its directory if that was temporary. Calling it twice is safe. */
   stop(): Promise<void>;
 }
 
-/** What all launchers of peers take. */
 export interface PeerOptions {
-  /** Short, for messages; default the program's name. */
+  /** A short name for messages. Defaults to the program's name. */
   readonly name?: string;
   /** Default: a free one. */
   readonly port?: number;
-  /** Where it keeps its data; default a temporary directory, removed by `stop`. */
+  /** The data directory. Defaults to a temporary one. */
   readonly dir?: string;
   /** Whether to run the distribution's version, even where `TANDEM_PEERS` has another one. Default false. */
   readonly packaged?: boolean;
@@ -33,14 +32,13 @@ export interface PeerOptions {
   readonly flags?: readonly string[];
 }
 
-/** How a kind of peer is run. */
 export interface PeerKind {
   readonly program: Program;
-  /** Its own flags: address, data directory. */
+  /** Returns the flags for the address and the data directory. */
   readonly flags: (at: { readonly port: number; readonly dir: string }) => readonly string[];
   /** Answers 200 when it is ready. */
   readonly readyPath: string;
-  /** Writes what it needs before it starts. */
+  /** Writes configuration files before the start. */
   readonly prepare?: (at: { readonly port: number; readonly dir: string }) => Promise<void>;
 }
 
@@ -64,10 +62,7 @@ export async function launchPeer(kind: PeerKind, options: PeerOptions): Promise<
   return { process, url, port, version, flags, dir, stop };
 }
 
-/**
- * A program's version: the first `1.2.3` of what it says to `--version`, or of its package's version (Debian builds
- * VictoriaMetrics without one).
- */
+/** Reads the version from `--version`, or else from the package, because Debian builds VictoriaMetrics without one. */
 export async function programVersion(command: string, debianPackage?: string): Promise<string> {
   const said = await runToEnd({ name: command, command, args: ['--version'], timeoutMs: 20_000 });
   const version = firstVersion(said.output);

@@ -6,10 +6,9 @@ import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.
 
 const PROGRAM = { binary: 'prometheus', debianPackage: 'prometheus' };
 
-/** Needed to launch Prometheus. */
 export const prometheus = program(PROGRAM);
 
-/** Needed for what Prometheus has since 3.0 (remote write 2.0 as it is now): no package of the distribution's has it. */
+/** Remote write 2.0 requires Prometheus 3, which is newer than Debian's package. */
 export const prometheus3: Requirement = {
   name: 'prometheus-3',
   optional: true,
@@ -17,21 +16,20 @@ export const prometheus3: Requirement = {
     const found = await findBinary(PROGRAM.binary);
     const version = found === undefined ? 'none' : await programVersion(found);
     if (Number.parseInt(version, 10) >= 3) return;
-    throw new Error(`the Prometheus here is ${version}; one from 3.0 on may lie in the folder TANDEM_PEERS`);
+    throw new Error(`the Prometheus here is ${version}; put 3.0 or newer into the folder named by TANDEM_PEERS`);
   },
 };
 
-/** How to run Prometheus. */
 export interface PrometheusOptions extends PeerOptions {
-  /** The text of `prometheus.yml`, or made from the port, for one that scrapes itself. */
+  /** The text of `prometheus.yml`. Pass a function if Prometheus has to scrape its own port. */
   readonly config: string | ((port: number) => string);
-  /** Runs it as an agent, which keeps nothing that can be asked for; from 3.0 on. */
+  /** Runs Prometheus 3 in agent mode, which has no query API. */
   readonly agent?: boolean;
 }
 
 /** A real Prometheus; `url` is the base of its HTTP API. */
 export interface PrometheusPeer extends Peer {
-  /** Replaces the configuration and has it read. */
+  /** Replaces the configuration and reloads it. */
   reload(config: string): Promise<void>;
 }
 
@@ -68,4 +66,26 @@ async function reload(peer: Peer, config: string): Promise<void> {
   const response = await fetch(`${peer.url}/-/reload`, { method: 'POST', signal: AbortSignal.timeout(30_000) });
   const body = await response.text();
   if (!response.ok) throw new Error(`cannot reload ${peer.process.name}: ${body.trim()}`);
+}
+
+const NODE_EXPORTER = { binary: 'prometheus-node-exporter', debianPackage: 'prometheus-node-exporter' };
+/** These collectors are cheap, work everywhere, and give both counters and gauges. */
+const COLLECTORS = ['cpu', 'loadavg', 'meminfo', 'stat', 'uname'];
+
+export const nodeExporter = program(NODE_EXPORTER);
+
+/** Starts the node exporter with a few collectors; its metrics are at `url` + `/metrics`. */
+export function launchNodeExporter(options: PeerOptions = {}): Promise<Peer> {
+  return launchPeer(
+    {
+      program: NODE_EXPORTER,
+      readyPath: '/metrics',
+      flags: ({ port }) => [
+        `--web.listen-address=127.0.0.1:${port}`,
+        '--collector.disable-defaults',
+        ...COLLECTORS.map((name) => `--collector.${name}`),
+      ],
+    },
+    options,
+  );
 }

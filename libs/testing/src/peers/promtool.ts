@@ -8,7 +8,7 @@ import { programVersion } from './peer.ts';
 
 const BINARY = 'promtool';
 
-/** Needed to ask what Prometheus 3 makes of an expression: no package of the distribution's has its `promtool`. */
+/** Expressions are compared with promtool 3, which is newer than Debian's package. */
 export const promtool3: Requirement = {
   name: 'promtool-3',
   optional: true,
@@ -16,11 +16,10 @@ export const promtool3: Requirement = {
     const found = await findBinary(BINARY);
     const version = found === undefined ? 'none' : await programVersion(found);
     if (found !== undefined && Number.parseInt(version, 10) >= 3) return found;
-    throw new Error(`the promtool here is ${version}; one from 3.0 on may lie in the folder TANDEM_PEERS`);
+    throw new Error(`the promtool here is ${version}; put 3.0 or newer into the folder named by TANDEM_PEERS`);
   },
 };
 
-/** Runs promtool to its end. */
 export async function runPromtool(
   ...args: readonly string[]
 ): Promise<{ readonly exitCode: number | null; readonly output: string }> {
@@ -30,21 +29,20 @@ export async function runPromtool(
   return { exitCode: exit.code, output };
 }
 
-/** What to evaluate, and on which samples. */
 export interface PromtoolQuestion {
-  /** By series (`up{job="a"}`), its samples in the notation of `promtool test rules`, one a minute from time 0. */
+  /** Maps each series to its samples in the notation of `promtool test rules`, one a minute from time 0. */
   readonly series: Readonly<Record<string, string>>;
-  /** When: `5m`. */
+  /** The evaluation time, such as `5m`. */
   readonly at: string;
-  /** No two alike. */
+  /** The expressions must be distinct. */
   readonly expressions: readonly string[];
 }
 
 /**
- * Evaluates expressions with `promtool test rules`: says that nothing is expected, and reads what it got instead. By
- * expression, the text of the result (`{job="a"} 1E+00, {job="b"} 2E+00`); none where there is no result.
+ * Evaluates expressions with `promtool test rules`, by expecting no result and parsing the failure. Returns the result
+ * text of each expression that has one, such as `{job="a"} 1E+00`.
  *
- * @throws {Error} when it cannot: an expression that is none, or more samples than promtool takes at once
+ * @throws {Error} if an expression is invalid, or there are too many samples for promtool
  */
 export async function askPromtool({ series, at, expressions }: PromtoolQuestion): Promise<ReadonlyMap<string, string>> {
   const test = {

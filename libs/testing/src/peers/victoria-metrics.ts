@@ -7,12 +7,10 @@ import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.
 const DATABASE = { binary: 'victoria-metrics', debianPackage: 'victoria-metrics' };
 const AGENT = { binary: 'vmagent', debianPackage: 'victoria-metrics' };
 
-/** Needed to launch VictoriaMetrics. */
 export const victoriaMetrics = program(DATABASE);
-/** Needed to launch vmagent. */
 export const vmagent = program(AGENT);
 
-/** Needed for stream aggregation as it is now: the distribution's vmagent is older. */
+/** Stream aggregation is compared with vmagent 1.150, which is newer than Debian's package. */
 export const vmagent150: Requirement = {
   name: 'vmagent-1.150',
   optional: true,
@@ -21,13 +19,11 @@ export const vmagent150: Requirement = {
     const version = found === undefined ? 'none' : await programVersion(found, AGENT.debianPackage);
     const [major = 0, minor = 0] = version.split('.').map(Number);
     if (major > 1 || (major === 1 && minor >= 150)) return;
-    throw new Error(`the vmagent here is ${version}; one from 1.150 on may lie in the folder TANDEM_PEERS`);
+    throw new Error(`the vmagent here is ${version}; put 1.150 or newer into the folder named by TANDEM_PEERS`);
   },
 };
 
-/** A real VictoriaMetrics: remote write at `/api/v1/write`, queries as Prometheus has them, `/api/v1/export`. */
 export interface VictoriaMetricsPeer extends Peer {
-  /** Where remote write goes. */
   readonly writeUrl: string;
   /** Makes everything written so far visible to queries. */
   flush(): Promise<void>;
@@ -44,7 +40,7 @@ export async function launchVictoriaMetrics(options: PeerOptions = {}): Promise<
         `-storageDataPath=${join(dir, 'data')}`,
         '-retentionPeriod=100y',
         '-memory.allowedBytes=256MB',
-        // Queries show what was written, not what a minute ago was known.
+        // Queries must see the newest samples at once.
         '-search.latencyOffset=0s',
         '-search.disableCache',
       ],
@@ -60,9 +56,7 @@ async function flush(peer: Peer): Promise<void> {
   if (!response.ok) throw new Error(`cannot flush ${peer.process.name}: it answered ${response.status}`);
 }
 
-/** How to run vmagent. */
 export interface VmagentOptions extends PeerOptions {
-  /** Where it writes to. */
   readonly remoteWriteUrls: readonly string[];
 }
 
@@ -82,7 +76,7 @@ export function launchVmagent(options: VmagentOptions): Promise<Peer> {
   );
 }
 
-/** Has vmagent check the files its flags name. It writes nothing, and says what is wrong with them. */
+/** Has vmagent validate the files that the flags name, without writing anything. */
 export async function checkWithVmagent(
   ...flags: readonly string[]
 ): Promise<{ readonly exit: Exit; readonly output: string }> {

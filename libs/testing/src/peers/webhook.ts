@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { until } from '../launch/until.ts';
+import { until } from '../until.ts';
 
 /** A notification, as it came to the webhook. */
 export interface WebhookDelivery {
@@ -9,18 +9,18 @@ export interface WebhookDelivery {
   readonly groupKey: string;
   readonly status: 'firing' | 'resolved';
   readonly alerts: readonly { readonly status: string; readonly labels: Readonly<Record<string, string>> }[];
-  /** When it came, Unix ms. */
+  /** The arrival time, in Unix ms. */
   readonly atMs: number;
-  /** How many others of its group were not answered yet when it came. */
+  /** The number of deliveries of the same group that were still unanswered when this one arrived. */
   readonly beside: number;
-  /** What it was answered; `undefined` where nothing was, so far, or where the sender had gone by then. */
+  /** Returns the response status, or `undefined` if there is none yet or the sender hung up first. */
   readonly answered: () => number | undefined;
 }
 
-/** What a delivery is answered: a status, now or later. */
+/** Chooses the response status of a delivery. */
 export type WebhookBehaviour = (delivery: WebhookDelivery) => number | Promise<number>;
 
-/** A webhook that notes what comes, and answers as it is told. */
+/** A webhook that records deliveries and responds as the test wishes. */
 export class Webhook {
   readonly deliveries: WebhookDelivery[] = [];
   readonly #server: Server;
@@ -44,7 +44,7 @@ export class Webhook {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
   }
 
-  /** From now on deliveries are answered like this. */
+  /** Sets the response to later deliveries. */
   behave(behaviour: WebhookBehaviour): void {
     this.#behaviour = behaviour;
   }
@@ -54,7 +54,7 @@ export class Webhook {
     return this.deliveries.filter(({ alerts }) => alerts.some(({ labels }) => labels['alertname'] === alertname));
   }
 
-  /** Waits for so many deliveries about an alert. @returns them */
+  /** Waits for this many deliveries about an alert, and returns them. */
   async untilTold(alertname: string, times: number, timeoutMs?: number): Promise<readonly WebhookDelivery[]> {
     await until(() => this.about(alertname).length >= times, {
       what: `delivery ${times} about ${alertname}`,
@@ -98,7 +98,7 @@ export class Webhook {
   }
 }
 
-/** `undefined` where whoever sent it has gone amid it: that is no delivery. */
+/** Resolves to `undefined` if the sender hung up in the middle of the body. */
 async function textOf(request: IncomingMessage): Promise<string | undefined> {
   const chunks: Buffer[] = [];
   try {

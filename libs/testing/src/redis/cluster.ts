@@ -1,5 +1,5 @@
 import { freePort } from '../launch/ports.ts';
-import { until } from '../launch/until.ts';
+import { until } from '../until.ts';
 import { redisCommand } from './command.ts';
 import { type RedisServer, startRedisServer } from './server.ts';
 

@@ -1,7 +1,7 @@
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
-/** Where to send a command, for arranging and looking at servers from outside the client under test. */
+/** Tests use this address to prepare and inspect a server without the client under test. */
 export interface RedisAddress {
   readonly port: number;
   readonly host?: string;
@@ -11,7 +11,6 @@ export interface RedisAddress {
   readonly tls?: { readonly ca: string; readonly cert?: string; readonly key?: string };
 }
 
-/** A reply: text, a number, nothing, or several. */
 export type RedisReply = string | number | null | readonly RedisReply[];
 
 /** Redis answered with an error. */
@@ -22,10 +21,10 @@ export class RedisReplyError extends Error {
 const TIMEOUT_MS = 5000;
 
 /**
- * Sends one command on a connection of its own.
+ * Sends one command on a new connection.
  *
- * @throws {RedisReplyError} what the server says
- * @throws {Error} when it cannot be reached, or does not answer within five seconds
+ * @throws {RedisReplyError} if the server replies with an error
+ * @throws {Error} if it is unreachable or does not answer within five seconds
  */
 export async function redisCommand(
   address: RedisAddress,

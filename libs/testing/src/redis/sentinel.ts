@@ -1,10 +1,10 @@
-import { until } from '../launch/until.ts';
+import { until } from '../until.ts';
 import { redisCommand } from './command.ts';
 import { type RedisServer, startRedisServer } from './server.ts';
 
 /** A primary and its replica, watched by three Sentinels that make the replica primary when the primary is gone. */
 export interface RedisSentinels {
-  /** As the Sentinels call the group. */
+  /** The master name known to the Sentinels. */
   readonly name: string;
   /** `host:port` of each Sentinel. */
   readonly addresses: readonly string[];

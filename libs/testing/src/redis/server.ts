@@ -6,11 +6,11 @@ import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
 import { type Requirement } from '../launch/requirement.ts';
 import { type TempDir, tempDir } from '../launch/temp-dir.ts';
-import { until } from '../launch/until.ts';
+import { until } from '../until.ts';
 import { type RedisAddress, redisCommand } from './command.ts';
-import { createContainerControl } from './container.ts';
+import { type StartedTestContainer } from 'testcontainers';
 
-/** Starts, ends, freezes one server, however it is run. */
+/** Controls a server, whether it runs as a process or in a container. */
 export interface RedisControl {
   start(): Promise<void>;
   /** SIGTERM. */
@@ -28,21 +28,20 @@ export interface RedisServer extends RedisControl {
   /** For {@link redisCommand}, as an administrator. */
   readonly address: RedisAddress;
   readonly dir: string;
-  /** Ends it and removes its directory. Idempotent. */
+  /** Kills the server and removes its directory. Calling it twice is safe. */
   close(): Promise<void>;
 }
 
-/** How a server is configured. */
 export interface RedisServerOptions {
   readonly name: string;
   /** Default: a free one. */
   readonly port?: number;
   /** Lines of `redis.conf`, added to port, directory and no persistence. */
   readonly config?: readonly string[];
-  /** Given where its directory matters: prepares files in it and returns further lines. */
+  /** Writes files into the server's directory, and returns more configuration lines. */
   readonly prepare?: (dir: string) => Promise<readonly string[]>;
   readonly sentinel?: boolean;
-  /** How an administrator reaches it, where that is not plain. */
+  /** The administrator's credentials or TLS settings, if the server needs any. */
   readonly admin?: Omit<RedisAddress, 'port'> | (() => Omit<RedisAddress, 'port'>);
 }
 
@@ -118,4 +117,48 @@ async function createProcessControl(name: string, args: readonly string[]): Prom
       return Promise.resolve();
     },
   };
+}
+
+const IMAGE = 'redis:7.2-alpine';
+
+/**
+ * Runs a server in a container on the host's network, with its directory mounted at the same path. The configuration
+ * of a local process then works unchanged, even for clusters and Sentinels, which announce their addresses.
+ */
+function createContainerControl(args: readonly string[], dir: string): RedisControl {
+  let running: StartedTestContainer | undefined;
+  const end = async (timeoutMs: number) => {
+    const container = running;
+    running = undefined;
+    await container?.stop({ timeout: timeoutMs });
+  };
+  return {
+    start: async () => {
+      const { GenericContainer, Wait } = await import('testcontainers');
+      running = await new GenericContainer(IMAGE)
+        .withNetworkMode('host')
+        .withBindMounts([{ source: dir, target: dir, mode: 'rw' }])
+        .withUser(`${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`)
+        .withEntrypoint(['redis-server'])
+        .withCommand([...args])
+        .withWaitStrategy(Wait.forLogMessage(/Ready to accept connections|monitor master/))
+        .start();
+    },
+    stop: () => end(10_000),
+    kill: () => end(0),
+    pause: () => withEngine(running, (container) => container.pause()),
+    resume: () => withEngine(running, (container) => container.unpause()),
+  };
+}
+
+interface Pausable {
+  pause(): Promise<unknown>;
+  unpause(): Promise<unknown>;
+}
+
+async function withEngine(running: StartedTestContainer | undefined, act: (container: Pausable) => Promise<unknown>) {
+  if (running === undefined) return;
+  const { getContainerRuntimeClient } = await import('testcontainers');
+  const client = await getContainerRuntimeClient();
+  await act(client.container.getById(running.getId()));
 }

@@ -3,15 +3,14 @@ import { freePort } from '../launch/ports.ts';
 import { type Requirement } from '../launch/requirement.ts';
 import { type RedisServer, redisServer, startRedisServer } from './server.ts';
 
-/** Some Redis to talk to; whose it is and how it runs is not the test's business. */
 export interface RedisEndpoint {
   /** `redis://…` */
   readonly url: string;
-  /** Ends what was started for this; leaves alone what was there before. Idempotent. */
+  /** Stops the server only if this call started it. Calling it twice is safe. */
   close(): Promise<void>;
 }
 
-/** A Redis of any kind, for {@link acquireRedis}. */
+/** Tests that call {@link acquireRedis} require this. */
 export const redis: Requirement = {
   name: 'redis',
   acquire: async () => {
@@ -19,7 +18,7 @@ export const redis: Requirement = {
   },
 };
 
-/** A Redis: the one in `REDIS_URL`, else a server of the test's own. */
+/** Returns the Redis in `REDIS_URL`, or starts one. */
 export async function acquireRedis(): Promise<RedisEndpoint> {
   const url = givenUrl();
   if (url !== undefined) return { url, close: () => Promise.resolve() };
@@ -32,7 +31,6 @@ function givenUrl(): string | undefined {
   return url === '' ? undefined : url;
 }
 
-/** A server that lets in one user, who may do what the rules say and nothing else. */
 export interface RedisWithUser extends RedisServer {
   readonly username: string;
   readonly password: string;
@@ -40,11 +38,7 @@ export interface RedisWithUser extends RedisServer {
 
 const ADMIN = { username: 'admin', password: 'admin-of-the-tests' };
 
-/**
- * A server with an access list: nobody comes in without a name; `tandem` has exactly the rules given.
- *
- * @param rules as in `ACL SETUSER`: `~key`, `&channel`, `+command`
- */
+/** Starts a server whose default user is off and whose user `tandem` has exactly these `ACL SETUSER` rules. */
 export async function startRedisWithUser(rules: readonly string[]): Promise<RedisWithUser> {
   const user = { username: 'tandem', password: 'secret-of-the-tests' };
   const server = await startRedisServer({
@@ -59,12 +53,11 @@ export async function startRedisWithUser(rules: readonly string[]): Promise<Redi
   return { ...server, ...user };
 }
 
-/** A server that speaks TLS only. */
 export interface RedisWithTls extends RedisServer {
   readonly certificates: Certificates;
 }
 
-/** A server that speaks TLS only, and wants a client certificate too where `mutual`. */
+/** Starts a server that accepts only TLS. With `mutual` it also requires a client certificate. */
 export async function startRedisWithTls({ mutual = false } = {}): Promise<RedisWithTls> {
   const port = await freePort();
   let certificates: Certificates | undefined;

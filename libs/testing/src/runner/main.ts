@@ -8,8 +8,7 @@ import { availability } from '../launch/requirement.ts';
 import { testSeed } from '../random.ts';
 
 import { ROOT, say } from './command.ts';
-import { runJest } from './jest.ts';
-import { inLanes, listTestFiles } from './lanes.ts';
+import { inLanes, listTestFiles, runJest } from './jest.ts';
 import { type Options, parseOptions, USAGE } from './options.ts';
 import { hashPackages, ResultCache } from './result-cache.ts';
 import { failure, hasFailed, type Result, summary } from './results.ts';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 
-import { CHECK_LANES, type Lane, LANES } from './lanes.ts';
+import { CHECK_LANES, type Lane, LANES } from './jest.ts';
 
 export const USAGE = `usage: npm test -- [options] [patterns of paths] [-- flags of Jest]
 

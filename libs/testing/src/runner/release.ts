@@ -29,14 +29,17 @@ interface StepResult extends Step {
 function exclusiveSteps(seed: number): Step[] {
   return [
     { title: 'Chaos and deadlines', command: `TANDEM_SEED=${seed} npm test -- --all --lane=chaos --lane=timed` },
-    { title: 'Both logs', command: `TANDEM_SEED=${seed} npm test -- log-embedded/ log-kafka/test/contract-4` },
+    {
+      title: 'Both logs',
+      command: `TANDEM_SEED=${seed} npm test -- libs/log/test/embedded/ libs/log/test/kafka/contract-4`,
+    },
   ];
 }
 
 /** These steps mostly wait, each for about ten minutes. */
 const WAITING_STEPS: readonly Step[] = [
-  { title: '[Real pairs](real-pairs.md)', command: 'npm run long -- --parallel=14' },
-  { title: '[Slow and failing webhooks](alerts-once.md)', command: 'npm run long -- alerts' },
+  { title: '[Real pairs](benchmarks.md#real-pairs)', command: 'npm run long -- --parallel=14' },
+  { title: '[Slow and failing webhooks](benchmarks.md#slow-and-failing-webhooks)', command: 'npm run long -- alerts' },
 ];
 
 /** These steps compute while the others wait. */

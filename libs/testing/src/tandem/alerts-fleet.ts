@@ -5,9 +5,8 @@ import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 import { type AlertsPeer, launchAlerts } from './launch-alerts.ts';
 import { createTopics } from './launch-tandem.ts';
 
-/** What the instances are told. */
 export interface AlertsFleetOptions {
-  /** Where the log is; its topics are the fleet's own. */
+  /** The fleet creates its own topics on these brokers. */
   readonly brokers: readonly string[];
   readonly webhookUrl: string;
   /** `alerts.mode`. Default `all`. */
@@ -16,19 +15,18 @@ export interface AlertsFleetOptions {
   readonly groupWait?: string;
   /** `group_interval`. */
   readonly groupInterval: string;
-  /** Wait for each place, as `--cluster.peer-timeout` takes it; without it the default. */
+  /** The value of `--cluster.peer-timeout`. */
   readonly step?: string;
 }
 
-/** An instance of `tandem alerts`. */
 export interface AlertsInstance extends AlertsPeer {
   readonly name: string;
 }
 
-/** Names of the instances; their order is that of their positions. */
+/** The instances take their positions in this order. */
 const NAMES = ['a', 'b', 'c'] as const;
 
-/** Three instances of one cluster, each with a directory and a configuration of its own: it says in a header who sends. */
+/** Three instances of `tandem alerts` in one cluster. Each puts its name into a header of its notifications. */
 export class AlertsFleet {
   readonly instances: readonly AlertsInstance[];
   readonly #folder: TempDir;
@@ -38,7 +36,7 @@ export class AlertsFleet {
     this.#folder = folder;
   }
 
-  /** Starts them, and waits until each knows all. */
+  /** Starts the instances and waits until they see each other. */
   static async start(options: AlertsFleetOptions): Promise<AlertsFleet> {
     const folder = tempDir('alerts-fleet');
     const tandem = tandemConfiguration(options);
@@ -49,7 +47,7 @@ export class AlertsFleet {
     return fleet;
   }
 
-  /** Starts those that do not run, and waits until each knows all. */
+  /** Restarts the stopped instances and waits until all see each other. */
   async startAll(): Promise<void> {
     await Promise.all(this.instances.filter((one) => !one.process.running).map((one) => one.process.start()));
     for (const { url, name, process } of this.instances) {
@@ -63,7 +61,6 @@ export class AlertsFleet {
     await Promise.all(this.instances.map((one) => one.process.kill()));
   }
 
-  /** The instance of a name. */
   of(name: string): AlertsInstance {
     const found = this.instances.find((one) => one.name === name);
     if (found === undefined) throw new Error(`there is no instance "${name}"`);
@@ -100,7 +97,7 @@ alerts: { mode: ${mode} }
 `;
 }
 
-/** `alertmanager.yml` of an instance that says in a header who it is. */
+/** Returns an `alertmanager.yml` whose webhook carries the instance's name in `X-Sender`. */
 export function alertsConfiguration(
   name: string,
   {
@@ -129,7 +126,7 @@ async function peersOf(url: string): Promise<number> {
   return cluster.status === 'ready' ? cluster.peers.length : 0;
 }
 
-/** Posts an alert that fires for an hour, or one that is over. */
+/** Posts an alert that fires for an hour, or a resolved one. */
 export async function postAlert(
   { url }: Pick<AlertsPeer, 'url'>,
   alertname: string,
@@ -147,4 +144,36 @@ export async function postAlert(
     body: JSON.stringify([alert]),
   });
   if (!response.ok) throw new Error(`posting ${alertname} was answered ${response.status}: ${await response.text()}`);
+}
+
+/** The fields of a notification decision that tests check. */
+export interface ShownDecision {
+  /** RFC 3339. */
+  readonly time: string;
+  readonly instance: string;
+  readonly outcome: string;
+  readonly reason: string;
+  /** The number of requests to the receiver. */
+  readonly attempts: number;
+  /** Whether it was sent without the log. */
+  readonly failOpen: boolean;
+}
+
+/** Fetches the decisions about an alert, newest first. */
+export async function shownDecisions(
+  { url }: Pick<AlertsPeer, 'url'>,
+  alertname: string,
+): Promise<readonly ShownDecision[]> {
+  const query = new URLSearchParams({ filter: `alertname="${alertname}"`, limit: '1000' });
+  const response = await fetch(`${url}/api/v2/tandem/notifications?${query.toString()}`);
+  const text = await response.text();
+  if (!response.ok) throw new Error(`asking for decisions about ${alertname} was answered ${response.status}: ${text}`);
+  const page = JSON.parse(text) as { notifications: readonly ShownDecision[]; nextCursor: string | null };
+  if (page.nextCursor !== null) throw new Error(`there are more decisions about ${alertname} than a page holds`);
+  return page.notifications;
+}
+
+/** Counts the requests to receivers. */
+export function attemptsOf(decisions: readonly ShownDecision[]): number {
+  return decisions.reduce((sum, { attempts }) => sum + attempts, 0);
 }

@@ -4,15 +4,13 @@ import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
 import { STOP_TIMEOUT_MS, TANDEM, withoutOurs } from './launch-tandem.ts';
 
-/** How to run `tandem alerts` as its users do: the built command line, in a process of its own. */
 export interface AlertsPeerOptions {
   /** The text of `alertmanager.yml`. */
   readonly config: string;
-  /** Working directory, which its files and, as `data`, its log are in; instances of one directory share the log. */
+  /** The working directory. Instances in the same directory share the embedded log in `data`. */
   readonly dir: string;
-  /** Short, for messages, the name among the others, and that of its file. Default `alerts`. */
+  /** The peer name, which also names the configuration file. Defaults to `alerts`. */
   readonly name?: string;
-  /** Further flags. */
   readonly flags?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
 }

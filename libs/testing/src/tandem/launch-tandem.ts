@@ -11,24 +11,22 @@ export const TANDEM = fileURLToPath(new URL('../../../../services/tandem/bin/tan
 /** Tandem bounds its own stop, and tests look at its exit code: a busy machine must not turn that into a kill. */
 export const STOP_TIMEOUT_MS = 60_000;
 
-/** How to run Tandem as its users do: the built command line, in a process of its own. */
 export interface TandemOptions {
   /** `up`, `ingest`, `dedup` … */
   readonly command: string;
-  /** Short, for messages. Default the command. */
+  /** A short name for messages. Defaults to the command. */
   readonly name?: string;
   /** The text of `tandem.yaml`. */
   readonly config: string;
-  /** Further flags. */
   readonly flags?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Working directory, also of `storage.path`; default one of its own. */
+  /** The working directory, which also holds the data. Defaults to a temporary one. */
   readonly dir?: string;
-  /** Whether to wait until `/-/ready` says yes. Default true; otherwise until it is healthy. */
+  /** Set this to false to wait for `/-/healthy` instead of `/-/ready`. */
   readonly untilReady?: boolean;
-  /** `authorization` of the question whether it is ready, where it has users. */
+  /** The `Authorization` header of the readiness probe. */
   readonly authorization?: string;
-  /** Put before its command line: a command that becomes what it is given, such as `nice` or `unshare`. */
+  /** A wrapper command, such as `nice` or `unshare`. */
   readonly runWith?: readonly string[];
 }
 
@@ -38,7 +36,7 @@ export interface TandemPeer {
   /** Base of its HTTP API. */
   readonly url: string;
   readonly dir: string;
-  /** SIGTERM, and the directory removed where it was its own. */
+  /** Sends SIGTERM, and removes the directory if it was temporary. */
   stop(): Promise<Exit>;
 }
 
@@ -138,7 +136,7 @@ export async function createTopics(config: string): Promise<void> {
   if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
 }
 
-/** Takes away what is set for the tests (`TANDEM_PEERS`, `TANDEM_REQUIRE` …): Tandem would take it for its own. */
+/** Unsets the tests' own variables, such as `TANDEM_PEERS`, because Tandem would read them as configuration. */
 export function withoutOurs(): Record<string, undefined> {
   const ours = Object.keys(process.env).filter((name) => name.startsWith('TANDEM_'));
   return Object.fromEntries(ours.map((name) => [name, undefined]));

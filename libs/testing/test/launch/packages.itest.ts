@@ -21,13 +21,13 @@ test('a program comes from the folder of peers before the path', async () => {
   await expect(findBinary('sh')).resolves.toBe(join(folder, 'sh'));
 });
 
-test('a program nothing has is a clear error', async () => {
+test('a missing program gives a clear error', async () => {
   await expect(acquireBinary({ binary: 'no-such-program' })).rejects.toThrow(
     'no "no-such-program" in TANDEM_PEERS or PATH',
   );
 });
 
-test('a lock file lets one in at a time, and one of a dead process is taken over', async () => {
+test("a lock file admits one holder at a time, and a dead holder's lock is taken over", async () => {
   const lock = join(dir.path, 'lock');
   const { pid, exited } = await launch({ name: 'true', command: 'true' });
   await exited;
@@ -43,7 +43,7 @@ test('a lock file lets one in at a time, and one of a dead process is taken over
   await expect(readFile(lock)).rejects.toThrow('ENOENT');
 });
 
-test('free ports are different ones', async () => {
+test('free ports are distinct', async () => {
   const ports = await freePorts(20);
   expect(new Set(ports).size).toBe(20);
 });

@@ -36,7 +36,7 @@ describe('a launched process', () => {
     await expect(portOpen(port)).resolves.toBe(false);
   });
 
-  test('that ends before it is ready fails at once, with its last words', async () => {
+  test('that exits before it is ready fails at once, with its last output', async () => {
     const failing = node(`console.error('no such flag'); process.exit(3)`, { ready: () => false });
     await expect(failing).rejects.toThrow(/child ended with exit code 3[^]*no such flag/);
   });
@@ -44,7 +44,7 @@ describe('a launched process', () => {
   test('that never becomes ready is ended', async () => {
     let pid = 0;
     const hanging = node(FOR_EVER, { readyTimeoutMs: 200, ready: (child) => ((pid = child.pid), false) });
-    await expect(hanging).rejects.toThrow('cannot see child to become ready: not within 200 ms');
+    await expect(hanging).rejects.toThrow('gave up waiting for child to become ready: not within 200 ms');
     expect(alive(pid)).toBe(false);
   });
 
@@ -64,7 +64,7 @@ describe('a launched process', () => {
     const child = await node(FOR_EVER);
     await child.kill();
     await child.start();
-    // Longer than the output of an ended run is waited for.
+    // This outlasts the grace period for the first run's output.
     await (
       await node('setTimeout(() => undefined, 700)')
     ).exited;

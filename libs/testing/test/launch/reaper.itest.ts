@@ -30,7 +30,7 @@ const alive = (pid: number): boolean => {
   }
 };
 
-test('what a test process leaves behind is ended and removed, even after SIGKILL', async () => {
+test('leftover processes and directories are removed, even after SIGKILL', async () => {
   const source = await readFile(new URL('../../src/launch/reaper.ts', import.meta.url), 'utf8');
   const { code } = await transform(source, { jsc: { parser: { syntax: 'typescript' }, target: 'es2023' } });
   await writeFile(join(dir.path, 'reaper.mjs'), code);

@@ -29,7 +29,6 @@ async function balancerOf(ports: readonly number[]): Promise<TcpBalancer> {
   return balancer;
 }
 
-/** Asks on a connection of its own. */
 async function ask({ port }: TcpBalancer): Promise<string> {
   const response = await fetch(`http://127.0.0.1:${port}/`, { headers: { connection: 'close' } });
   return response.text();
@@ -44,12 +43,12 @@ describe('a TCP balancer', () => {
     expect(ports.map((port) => balancer.taken(port))).toEqual([2, 1]);
   });
 
-  test('passes a backend over that takes no connections', async () => {
+  test('skips a backend that refuses connections', async () => {
     const balancer = await balancerOf([await freePort(), await serverOf('b')]);
     expect([await ask(balancer), await ask(balancer)]).toEqual(['b', 'b']);
   });
 
-  test('cuts a connection where no backend takes it', async () => {
+  test('closes the connection if no backend accepts', async () => {
     const balancer = await balancerOf([await freePort()]);
     await expect(ask(balancer)).rejects.toThrow();
   });

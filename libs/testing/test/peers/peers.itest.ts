@@ -11,14 +11,14 @@ import {
   victoriaMetrics,
   vmagent,
 } from '../../src/index.ts';
-import { requires } from '../../src/launch/requires.ts';
+import { requires } from '../../src/suites.ts';
 
 const running: Peer[] = [];
 const kept = <P extends Peer>(peer: P): P => {
   running.push(peer);
   return peer;
 };
-// Senders first: they try to get rid of what they hold.
+// Senders stop first, because they flush their queues.
 afterAll(async () => {
   for (const peer of running.reverse()) await peer.stop();
 });

@@ -11,7 +11,7 @@ import {
   startRedisWithUser,
   until,
 } from '../../src/index.ts';
-import { requires } from '../../src/launch/requires.ts';
+import { requires } from '../../src/suites.ts';
 
 const describeWith = await requires(redis, redisServer);
 

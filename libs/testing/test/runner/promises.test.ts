@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 
 import { ROOT } from '../../src/runner/command.ts';
-import { CHECK_LANES, inLanes } from '../../src/runner/lanes.ts';
+import { CHECK_LANES, inLanes } from '../../src/runner/jest.ts';
 
 function read(file: string): string {
   return readFileSync(join(ROOT, file), 'utf8');

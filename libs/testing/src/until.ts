@@ -1,21 +1,19 @@
 /** Only a failing test waits this long, so it can be generous to a busy machine. */
 export const PATIENCE_MS = 90_000;
 
-/** How long and how often to look. */
 export interface UntilOptions {
-  /** What is waited for, as the end of "cannot see ...": "the port to open". */
+  /** Completes the message "gave up waiting for …", for example "the port to open". */
   readonly what: string;
   /** Default 90 000. */
   readonly timeoutMs?: number | undefined;
   /** By default 20 at first, growing to 200, so that a long wait costs little CPU. */
   readonly intervalMs?: number;
-  /** More to say when the time is over: the last output of a process, the state reached. */
+  /** Adds context to the error, such as the last output of a process. */
   readonly detail?: () => string;
-  /** Asked at every look: a reason to give up at once, or `undefined`. */
+  /** This is called on each poll. If it returns a reason, the wait fails at once. */
   readonly giveUp?: () => string | undefined;
 }
 
-/** What of a type counts as a condition met. */
 export type Truthy<T> = Exclude<T, false | null | undefined | 0 | ''>;
 
 /** A condition was not met in time. */
@@ -23,16 +21,16 @@ export class UntilError extends Error {
   override readonly name = 'UntilError';
 }
 
-/** Lets this much time pass: for polling and pacing inside the test kit; tests wait for conditions. */
+/** Sleeps. Use it to poll or pace a load; tests wait for conditions. */
 export function delay(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 /**
- * Looks again and again until the condition gives something truthy, and returns that. A condition that throws counts
- * as not met; its last error becomes the cause.
+ * Polls until the condition returns a truthy value, and returns that value. A condition that throws counts as not met,
+ * and its last error becomes the cause.
  *
- * @throws {UntilError} when the time is over
+ * @throws {UntilError} on timeout
  */
 export async function until<T>(condition: () => T | Promise<T>, options: UntilOptions): Promise<Truthy<T>> {
   const timeoutMs = options.timeoutMs ?? PATIENCE_MS;
@@ -72,5 +70,5 @@ export async function settlesWithin(ms: number, work: Promise<unknown>): Promise
 function failure(options: UntilOptions, reason: string, cause: unknown): UntilError {
   const last = cause instanceof Error ? `; last error: ${cause.message}` : '';
   const detail = options.detail === undefined ? '' : `\n${options.detail()}`;
-  return new UntilError(`cannot see ${options.what}: ${reason}${last}${detail}`, { cause });
+  return new UntilError(`gave up waiting for ${options.what}: ${reason}${last}${detail}`, { cause });
 }

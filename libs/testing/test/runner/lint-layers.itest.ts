@@ -1,0 +1,50 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+
+import { ROOT, runToEnd, tempDir } from '../../src/index.ts';
+
+const REJECTED = [
+  ['src/io/up.ts', "import '../main.ts';", 'cannot import the higher layer "."'],
+  ['src/io/lazy.ts', "await import('../main.ts');", 'cannot import the higher layer "."'],
+  ['src/io/type.ts', "export type { Main } from '../main.ts';", 'cannot import the higher layer "."'],
+  ['src/new/file.ts', 'export {};', 'No entry of tandem.layers'],
+  ['src/core/files.ts', "import 'node:fs';", 'Pure code cannot use node:fs'],
+  ['src/core/driver.ts', "import '@tandem/log/kafka';", 'Pure code cannot use @tandem/log/kafka'],
+  ['src/core/clock.ts', 'Date.now();', 'Pure code cannot use Date.now'],
+  ['src/core/timer.ts', 'setTimeout(() => 1);', 'Pure code cannot use setTimeout'],
+] as const;
+
+const ACCEPTED = [
+  ['src/main.ts', "import './io/down.ts';"],
+  ['src/io/down.ts', "import '../core/port.ts'; import 'node:fs'; Date.now();"],
+  ['src/core/port.ts', "import '@tandem/log'; export const run = (process: () => void) => process();"],
+  ['test/main.test.ts', "import '../src/main.ts';"],
+] as const;
+
+const folder = tempDir('layers');
+let findings: string[] = [];
+
+beforeAll(async () => {
+  const manifest = { tandem: { layers: ['core', 'io', '.'], pure: ['core'] } };
+  const config = { jsPlugins: [join(ROOT, 'tools/lint-layers.mjs')], rules: { 'tandem/layers': 'error' } };
+  await writeFile(join(folder.path, 'package.json'), JSON.stringify(manifest));
+  await writeFile(join(folder.path, '.oxlintrc.json'), JSON.stringify(config));
+  for (const [file, text] of [...REJECTED, ...ACCEPTED]) {
+    await mkdir(dirname(join(folder.path, file)), { recursive: true });
+    await writeFile(join(folder.path, file), text);
+  }
+  const command = join(ROOT, 'node_modules/.bin/oxlint');
+  const { output } = await runToEnd({ name: 'oxlint', command, args: ['--format=unix'], cwd: folder.path });
+  findings = output.split('\n').filter((line) => line.includes('tandem(layers)'));
+});
+afterAll(() => folder.remove());
+
+test.each(REJECTED)('the linter rejects %s: %s', (file, _text, message) => {
+  expect(findings.filter((line) => line.startsWith(file))).toEqual([expect.stringContaining(message)]);
+});
+
+test.each(ACCEPTED)('the linter accepts %s: %s', (file, _text) => {
+  expect(findings.filter((line) => line.startsWith(file))).toEqual([]);
+});
