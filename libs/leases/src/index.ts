@@ -1,13 +1,4 @@
 export {
-  checkLeaseRequest,
-  checkPurgeRequest,
-  isExpiredFor,
-  decideLease,
-  parseLease,
-  type LeaseOperation,
-  type LeaseRequest,
-} from './lease-decision.ts';
-export {
   LeaseStoreError,
   type Lease,
   type LeaseClaim,

@@ -1,22 +1,20 @@
 import { type Lease, type LeaseClaim, type LeaseOutcome, type LeaseRefusal } from './lease.ts';
 
-/** The calls that change a lease. */
 export type LeaseOperation = 'acquire' | 'renew' | 'handOver';
 
-/** One call, with what the store holds and its clock says. */
-export interface LeaseRequest {
+interface LeaseRequest {
   readonly operation: LeaseOperation;
   readonly claim: LeaseClaim;
   readonly ttlMs: number;
-  /** What the store holds for the cluster of the claim. */
+  /** The stored lease of the claim's cluster. */
   readonly stored: Lease | undefined;
-  /** Unix ms, the store's clock. */
+  /** The store's clock, in Unix ms. */
   readonly nowMs: number;
 }
 
 /**
- * What comes of a call: the table of LEASE.md. A granted lease is what the store holds from now on; a refusal changes
- * nothing. Every store decides by this, or as this does.
+ * Applies the transition table in SPEC.md. The caller stores a granted lease, and a refusal changes nothing. Every
+ * store either calls this function or mirrors it.
  */
 export function decideLease(request: LeaseRequest): LeaseOutcome {
   const { claim, stored, ttlMs, nowMs } = request;
@@ -41,7 +39,7 @@ function refuseAcquire(claim: LeaseClaim, stored: Lease | undefined): Refusal {
 function refuseChange({ operation, claim, stored, nowMs }: LeaseRequest): Refusal {
   if (stored === undefined) return 'missing';
   const next = operation === 'handOver' && claim.epoch - 1 === stored.epoch;
-  // A hand-over that is stored already is one whose answer was lost.
+  // A handover that is already stored is a retry after a lost response.
   if (!next && !isSameElection(claim, stored)) return 'stale-epoch';
   if (claim.owner !== stored.owner) return 'not-owner';
   return stored.expiresAtMs <= nowMs ? 'expired' : undefined;
@@ -52,40 +50,36 @@ function isSameElection(claim: LeaseClaim, stored: Lease): boolean {
 }
 
 /**
- * Refuses what is no lease request, before a store is asked.
+ * Validates a request before it reaches the store.
  *
- * @throws {RangeError} that says which part
+ * @throws {RangeError} naming the invalid field
  */
 export function checkLeaseRequest(claim: LeaseClaim, ttlMs: number): void {
   if (!Number.isSafeInteger(ttlMs) || ttlMs <= 0) throw new RangeError(`cannot grant a lease for ${ttlMs} ms`);
   for (const part of ['cluster', 'replica', 'owner'] as const) {
-    if (claim[part] === '') throw new RangeError(`cannot ask for a lease: its ${part} is empty`);
+    if (claim[part] === '') throw new RangeError(`invalid lease claim: its ${part} is empty`);
   }
   for (const part of ['epoch', 'electedAtMs', 'receivedAtMs'] as const) {
     const value = claim[part];
     if (Number.isSafeInteger(value) && value >= 0) continue;
-    throw new RangeError(`cannot ask for a lease of "${claim.cluster}": its ${part} is ${value}`);
+    throw new RangeError(`invalid lease claim for "${claim.cluster}": its ${part} is ${value}`);
   }
 }
 
-/** Whether a lease expired so long ago, or earlier, on the clock of its store. */
+/** Reports whether a lease expired at least `expiredForMs` ago. `nowMs` is the store's clock. */
 export function isExpiredFor({ expiresAtMs }: Lease, expiredForMs: number, nowMs: number): boolean {
   return expiresAtMs + expiredForMs <= nowMs;
 }
 
-/**
- * Refuses what is no time, before a store is asked.
- *
- * @throws {RangeError}
- */
+/** @throws {RangeError} unless the duration is a non-negative integer */
 export function checkPurgeRequest(expiredForMs: number): void {
   if (Number.isSafeInteger(expiredForMs) && expiredForMs >= 0) return;
   throw new RangeError(`cannot remove leases that expired ${expiredForMs} ms ago`);
 }
 
 /**
- * Reads a lease a store has kept as JSON; `undefined` for what is none. A store treats that as holding nothing: the
- * owner fills it again.
+ * Parses a stored lease, or returns `undefined` if it is malformed. Stores treat a malformed lease as missing, so its
+ * owner writes it again.
  */
 export function parseLease(text: string): Lease | undefined {
   let value: unknown;

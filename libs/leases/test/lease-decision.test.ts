@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { checkLeaseRequest, decideLease, type LeaseOperation, parseLease } from '../src/lease-decision.ts';
 import { type Lease } from '../src/lease.ts';
 
-// The table of LEASE.md is tested cell by cell, on every store, by the contract suite in @tandem/testing.
+// The contract suite checks every cell of the transition table on every store.
 
 const name = fc.constantFrom('a', 'b', 'c');
 const claim = fc.record({
@@ -29,8 +29,8 @@ function expectNoStepBack(before: Lease | undefined, after: Lease | undefined): 
   expect(after.receivedAtMs).toBeGreaterThanOrEqual(before.receivedAtMs);
 }
 
-describe('any history of a lease', () => {
-  test('L3, L4, L5: epochs never go back, an epoch keeps its replica, receivedAtMs never goes back in it', () => {
+describe('decideLease', () => {
+  test('L3, L4, L5: epochs never decrease or change replica, and receivedAtMs never decreases within one', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         let stored: Lease | undefined;
@@ -48,7 +48,7 @@ describe('any history of a lease', () => {
     );
   });
 
-  test('L6: nobody but an owner in time renews or hands over', () => {
+  test('L6: only the owner of an unexpired lease can renew or hand over', () => {
     fc.assert(
       fc.property(step, claim, fc.nat(20), ({ operation, claim, ttlMs }, held, nowMs) => {
         const stored = { ...held, expiresAtMs: 10 };
@@ -60,7 +60,7 @@ describe('any history of a lease', () => {
   });
 });
 
-test('L14: what is no request is refused, and the part is named', () => {
+test('L14: an invalid request is rejected with the name of the field', () => {
   const good = { cluster: 't/eu', replica: 'a', owner: 'x', epoch: 0, electedAtMs: 0, receivedAtMs: 0 };
   expect(() => checkLeaseRequest(good, 1)).not.toThrow();
   for (const ttlMs of [0, -1, 0.5, Number.NaN, Infinity]) {
@@ -75,18 +75,18 @@ test('L14: what is no request is refused, and the part is named', () => {
   }
 });
 
-describe('a lease in JSON', () => {
+describe('parseLease', () => {
   const lease = { cluster: 't', replica: 'a', epoch: 1, owner: 'x', electedAtMs: 1, receivedAtMs: 2, expiresAtMs: 3 };
 
-  test('is read as it is, without what does not belong to it', () => {
+  test('ignores unknown fields', () => {
     expect(parseLease(JSON.stringify({ ...lease, more: 1 }))).toEqual(lease);
   });
 
-  test.each(['', '{', 'null', '1', '[]', '{}', '"t"'])('is not %j', (text) => {
+  test.each(['', '{', 'null', '1', '[]', '{}', '"t"'])('rejects %j', (text) => {
     expect(parseLease(text)).toBeUndefined();
   });
 
-  test('is whole: each part missing or of another type makes it none', () => {
+  test('rejects a lease with a missing or mistyped field', () => {
     for (const part of Object.keys(lease)) {
       expect(parseLease(JSON.stringify({ ...lease, [part]: undefined }))).toBeUndefined();
       expect(parseLease(JSON.stringify({ ...lease, [part]: {} }))).toBeUndefined();

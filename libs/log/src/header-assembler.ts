@@ -1,56 +1,56 @@
 import { type RecordHeaders } from './record.ts';
 import { TextCache } from './text-cache.ts';
 
-/** Layouts kept: writers have a handful. */
-const MAX_LAYOUTS = 16;
+/** Writers use only a handful of shapes. */
+const MAX_SHAPES = 16;
 
-/** The names of a record's headers, in their order, and headers that have them. */
-interface Layout {
+/** An ordered list of header names, and a template object with those properties. */
+interface Shape {
   readonly names: readonly string[];
   readonly template: Readonly<Record<string, string>>;
 }
 
 /**
- * Makes the headers of records as drivers read them, name and value one after the other. Nearly all records of a topic have
- * the same names in the same order: their headers are copies of one object, so that engines know where everything is.
+ * Builds record headers from alternating names and values. Nearly all records of a topic have the same names in the
+ * same order, so their headers are cloned from one template and share a V8 hidden class.
  */
 export class HeaderAssembler {
   readonly #cache = new TextCache();
-  readonly #layouts: Layout[] = [];
+  readonly #shapes: Shape[] = [];
   #names: string[] = [];
   #values: string[] = [];
 
-  /** Takes the next name or value, UTF-8. */
+  /** Adds the next name or value, encoded as UTF-8. */
   take(bytes: Buffer, from: number, to: number): void {
     const text = this.#cache.ascii(bytes, from, to) ?? bytes.toString('utf8', from, to);
     if (this.#names.length === this.#values.length) this.#names.push(text);
     else this.#values.push(text);
   }
 
-  /** The headers taken since the last call; of a name taken twice the last value. */
+  /** Returns the headers added since the last call. If a name repeats, its last value wins. */
   finish(): RecordHeaders {
     const names = this.#names;
     const values = this.#values;
-    const headers = { ...this.#layoutOf(names).template };
-    // All are there already, `__proto__` too if it must be: nothing is inherited here.
+    const headers = { ...this.#shapeOf(names).template };
+    // Every name is already an own property, so even `__proto__` is safe to assign.
     for (let i = 0; i < values.length; i++) headers[names[i] ?? ''] = values[i] ?? '';
     names.length = 0;
     values.length = 0;
     return headers;
   }
 
-  /** Forgets what was taken: the record cannot be read. */
+  /** Discards the partial headers of an unreadable record. */
   reset(): void {
     this.#names.length = 0;
     this.#values.length = 0;
   }
 
-  #layoutOf(names: readonly string[]): Layout {
-    for (const layout of this.#layouts) if (isSame(layout.names, names)) return layout;
-    const layout = { names: [...names], template: Object.fromEntries(names.map((name) => [name, ''])) };
-    if (this.#layouts.length === MAX_LAYOUTS) this.#layouts.shift();
-    this.#layouts.push(layout);
-    return layout;
+  #shapeOf(names: readonly string[]): Shape {
+    for (const shape of this.#shapes) if (isSame(shape.names, names)) return shape;
+    const shape = { names: [...names], template: Object.fromEntries(names.map((name) => [name, ''])) };
+    if (this.#shapes.length === MAX_SHAPES) this.#shapes.shift();
+    this.#shapes.push(shape);
+    return shape;
   }
 }
 

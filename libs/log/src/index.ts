@@ -1,23 +1,18 @@
-export { assignPartitions, type GroupMember, partitionKey, type TopicPartition } from './assignment.ts';
-export { HeaderAssembler } from './header-assembler.ts';
-export {
-  LaidOutLog,
-  type LaidOutLogOptions,
-  type PartitionPlace,
-  type PastRule,
-  type PastView,
-} from './layout/laid-out-log.ts';
-export { laidOutNames, LayoutMap } from './layout/layout-map.ts';
-export { LAYOUT_PARTITION, layoutRecord, readLayout } from './layout/layout-record.ts';
+export { partitionKey } from './assignment.ts';
+export { LaidOutLog, type LaidOutLogOptions, type PastView } from './repartition/repartitioned-log.ts';
+export { laidOutNames, LayoutMap } from './repartition/layout-map.ts';
 export {
   LAID_OUT_TOPICS,
   type LaidOutTopic,
+  LAYOUT_PARTITION,
+  layoutRecord,
   type LogLayout,
   nameInLayout,
   type PastLayout,
+  readLayout,
   type SpreadInLayout,
   whyNotGrow,
-} from './layout/log-layout.ts';
+} from './repartition/layout.ts';
 export { LogError, type LogErrorReason } from './log-error.ts';
 export {
   type Claim,
@@ -33,8 +28,8 @@ export {
   type TopicMismatch,
   type TopicOutcome,
 } from './log.ts';
-export { firstRecordFrom, lastRecordBefore, type PartitionSource } from './log-tail.ts';
-export { murmur2, partitionOf } from './partitioning.ts';
+export { firstRecordFrom, lastRecordBefore, type PartitionSource, readToBarrier } from './read.ts';
+export { partitionOf } from './partitioning.ts';
 export {
   lostBefore,
   type LogRecord,
@@ -46,4 +41,3 @@ export {
 } from './record.ts';
 export { TOPICS, topicName, topicSettings, type TopicId, type TopicOptions, type TopicSettings } from './topics.ts';
 export { TextCache } from './text-cache.ts';
-export { endOfRead, readToBarrier, type ViewSource } from './view.ts';

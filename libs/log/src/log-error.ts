@@ -1,16 +1,15 @@
-/** Why the log could not do what was asked. */
 export type LogErrorReason =
   'unavailable' | 'full' | 'fenced' | 'too-large' | 'unknown-topic' | 'misconfigured' | 'closed';
 
 const RETRYABLE: ReadonlySet<LogErrorReason> = new Set(['unavailable', 'full']);
 
-/** The one error of the log port; drivers keep their own error as `cause`. */
+/** The error type of all log drivers. A driver's own error is the `cause`. */
 export class LogError extends Error {
   override readonly name: string = 'LogError';
   readonly reason: LogErrorReason;
-  /** `TANDEM_LOG_UNAVAILABLE` and so on; each is in the error reference. */
+  /** A code from the error reference, such as `TANDEM_LOG_UNAVAILABLE`. */
   readonly code: string;
-  /** Whether the same call may succeed later without anybody changing anything but the outside world. */
+  /** Whether the same call may succeed later. */
   readonly retryable: boolean;
 
   constructor(reason: LogErrorReason, message: string, options?: ErrorOptions) {
@@ -19,4 +18,8 @@ export class LogError extends Error {
     this.code = `TANDEM_LOG_${reason.toUpperCase().replaceAll('-', '_')}`;
     this.retryable = RETRYABLE.has(reason);
   }
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

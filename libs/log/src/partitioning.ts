@@ -25,7 +25,7 @@ function tail(data: Uint8Array, at: number, hash: number): number {
   return h;
 }
 
-/** The partition of a key: Kafka's default rule, on every driver. */
+/** Returns a key's partition. All drivers use Kafka's default partitioner. */
 export function partitionOf(key: Uint8Array, partitions: number): number {
   return (murmur2(key) & 0x7fffffff) % partitions;
 }

@@ -1,10 +1,10 @@
-/** Headers of a record: short texts, readable without touching the value. Encoded as UTF-8 on every driver. */
+/** Short strings that can be read without decoding the value. All drivers encode them as UTF-8. */
 export type RecordHeaders = Readonly<Record<string, string>>;
 
-/** A record as it is handed to the log. */
+/** A record to append. */
 export interface OutgoingRecord {
   readonly topic: string;
-  /** Chosen by the writer (see `partitionOf`); order is kept inside a partition only. */
+  /** The writer chooses the partition (see `partitionOf`). Order is preserved only within a partition. */
   readonly partition: number;
   readonly key: Uint8Array | null;
   /** `null` is a tombstone: on a compacted topic it removes the key. */
@@ -12,7 +12,7 @@ export interface OutgoingRecord {
   readonly headers?: RecordHeaders;
 }
 
-/** A record as it was read. The byte arrays belong to the reader of the batch and are never written to again. */
+/** A record read from the log. Its byte arrays are never reused, so the reader may keep them. */
 export interface LogRecord {
   readonly offset: number;
   /** Log append time in Unix milliseconds: the log's own clock, never the sender's. */
@@ -22,18 +22,18 @@ export interface LogRecord {
   readonly headers: RecordHeaders;
 }
 
-/** Neighbouring records of one partition, in offset order; offsets may have holes (compaction, transaction markers). */
+/** Consecutive records of one partition. Compaction and transaction markers can leave gaps in the offsets. */
 export interface RecordBatch {
   readonly topic: string;
   readonly partition: number;
   readonly records: readonly LogRecord[];
-  /** Where to read on: past the last record and past whatever was invisible behind it. */
+  /** The offset to resume from, past the last record and any invisible offsets after it. */
   readonly nextOffset: number;
   /** The end of the partition when the batch was read; `end - nextOffset` is the lag in offsets. */
   readonly end: number;
   /**
-   * Set when retention overtook the read: it had removed the records from this offset up to the first of this batch
-   * before they were read. Their distance is how many were lost at most. A read says so once for each such gap.
+   * Set if retention removed unread records, from this offset up to the batch's first record. Each gap is reported
+   * once.
    */
   readonly lostFrom?: number;
 }
@@ -44,18 +44,18 @@ export interface LostRange {
   readonly partition: number;
   /** First offset that was not read. */
   readonly from: number;
-  /** First offset that was read again; the distance is how many records were lost at most. */
+  /** The offset at which reading resumed. At most `to - from` records were lost. */
   readonly to: number;
 }
 
-/** What was lost before a batch, or `undefined`. */
+/** Returns the range that was lost before a batch, if any. */
 export function lostBefore({ topic, partition, lostFrom, records, nextOffset }: RecordBatch): LostRange | undefined {
   return lostFrom === undefined
     ? undefined
     : { topic, partition, from: lostFrom, to: records[0]?.offset ?? nextOffset };
 }
 
-/** Where an appended record went. */
+/** The location of an appended record. */
 export interface Position {
   readonly topic: string;
   readonly partition: number;

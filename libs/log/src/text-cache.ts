@@ -1,19 +1,19 @@
-/** Texts kept; a power of two. */
+/** The number of cached strings. It must be a power of two. */
 const SLOTS = 1024;
-/** Longer texts are not kept, bytes. */
-const LONGEST = 64;
+/** The length of the longest cached string, in bytes. */
+const MAX_LENGTH = 64;
 
 /**
- * Reads short texts out of bytes. Those of headers and keys come again and again: of ASCII the newest of each slot is kept,
- * and compared byte by byte, which costs less than making the text anew and leaves no garbage. Bounded: 64 KiB of text.
+ * A direct-mapped cache for the short ASCII strings that recur in headers and keys. Comparing bytes is cheaper than
+ * allocating a string and creates no garbage. It holds at most 64 KiB of text.
  */
 export class TextCache {
   readonly #texts: (string | undefined)[] = new Array<string | undefined>(SLOTS).fill(undefined);
 
-  /** The text of some bytes when all of them are ASCII and not many; otherwise `undefined`: decode it yourself. */
+  /** Decodes short ASCII input. Returns `undefined` for any other input, which the caller must decode. */
   ascii(bytes: Uint8Array, from: number, to: number): string | undefined {
     const length = to - from;
-    if (length > LONGEST) return undefined;
+    if (length > MAX_LENGTH) return undefined;
     let hash = length;
     let all = 0;
     for (let at = from; at < to; at++) {
@@ -23,8 +23,8 @@ export class TextCache {
     }
     if (all >= 0x80) return undefined;
     const slot = (hash ^ (hash >>> 15)) & (SLOTS - 1);
-    const kept = this.#texts[slot];
-    if (kept !== undefined && isText(kept, bytes, from, to)) return kept;
+    const cached = this.#texts[slot];
+    if (cached !== undefined && isText(cached, bytes, from, to)) return cached;
     const text = textOf(bytes, from, to);
     this.#texts[slot] = text;
     return text;

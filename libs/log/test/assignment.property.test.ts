@@ -1,6 +1,6 @@
+import { assignPartitions, type GroupMember, partitionKey, type TopicPartition } from '../src/assignment.ts';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { assignPartitions, type GroupMember, partitionKey, type TopicPartition } from '../src/index.ts';
 
 const ids = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd', 'e'), { minLength: 1 });
 const topicsOf = fc.uniqueArray(fc.constantFrom('x', 'y', 'z'), { minLength: 1 });
@@ -12,8 +12,8 @@ const alike = (members: readonly string[]): GroupMember[] => members.map((id) =>
 const loads = (members: readonly string[], owners: Map<string, string>): number[] =>
   members.map((id) => [...owners.values()].filter((owner) => owner === id).length);
 
-describe('sharing partitions', () => {
-  test('gives every partition that somebody wants to one who wants it, and no other', () => {
+describe('assignPartitions', () => {
+  test('assigns exactly the subscribed partitions, each to a subscriber', () => {
     const member = fc.record({ id: fc.constantFrom('a', 'b', 'c', 'd'), topics: topicsOf });
     const members = fc.uniqueArray(member, { selector: (one) => one.id });
     fc.assert(
@@ -30,7 +30,7 @@ describe('sharing partitions', () => {
     );
   });
 
-  test('is even among members with the same topics, whoever held what before', () => {
+  test('balances members with the same topics, regardless of the previous assignment', () => {
     fc.assert(
       fc.property(ids, ids, counts, (before, after, count) => {
         const first = assignPartitions(alike(before), partitionsOf(count), new Map());
@@ -40,7 +40,7 @@ describe('sharing partitions', () => {
     );
   });
 
-  test('moves nothing when nothing changed, and only what a joining or leaving member makes necessary', () => {
+  test('moves only the partitions that a join or leave requires', () => {
     fc.assert(
       fc.property(ids, counts, (members, count) => {
         const partitions = partitionsOf(count);
@@ -56,7 +56,7 @@ describe('sharing partitions', () => {
     );
   });
 
-  test('leaves the first partition of a topic to who holds it, whoever joins', () => {
+  test('does not move the first partition of a topic when members join', () => {
     fc.assert(
       fc.property(ids, fc.integer({ min: 1, max: 8 }), (joining, count) => {
         const partitions = partitionsOf({ x: count });

@@ -1,6 +1,6 @@
+import { HeaderAssembler } from '../src/header-assembler.ts';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { HeaderAssembler } from '../src/index.ts';
 
 const name = fc.oneof(
   fc.constantFrom('tenant', 'cluster', 'min-ts', '__proto__', 'constructor', ''),
@@ -14,8 +14,8 @@ function take(assembler: HeaderAssembler, text: string): void {
   assembler.take(bytes, 2, bytes.length - 2);
 }
 
-describe('headers that are assembled', () => {
-  test('are those that were taken, record by record, whatever came before', () => {
+describe('HeaderAssembler', () => {
+  test('returns the headers of each record, regardless of earlier records', () => {
     fc.assert(
       fc.property(fc.array(record, { maxLength: 40 }), (records) => {
         const assembler = new HeaderAssembler();
@@ -32,7 +32,7 @@ describe('headers that are assembled', () => {
     );
   });
 
-  test('hold nothing of a record that could not be read', () => {
+  test('discards partial headers on reset', () => {
     const assembler = new HeaderAssembler();
     take(assembler, 'tenant');
     take(assembler, 'a');

@@ -1,5 +1,5 @@
+import { murmur2, partitionOf } from '../src/partitioning.ts';
 import { describe, expect, test } from '@jest/globals';
-import { murmur2, partitionOf } from '../src/index.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -16,12 +16,12 @@ describe('partitioning', () => {
     expect(murmur2(bytes(key))).toBe(hash);
   });
 
-  test('hashes a view of a larger buffer as the bytes it shows', () => {
+  test('hashes only the viewed part of a larger buffer', () => {
     const inside = new Uint8Array([...bytes('xyz'), ...bytes('foobar'), ...bytes('x')]).subarray(3, 9);
     expect(murmur2(inside)).toBe(-790332482);
   });
 
-  test('chooses a partition as Kafka does: the hash without its sign, by the number of partitions', () => {
+  test('masks the sign bit and takes the hash modulo the partition count, as Kafka does', () => {
     expect(partitionOf(bytes('21'), 12)).toBe((-973932308 & 0x7fffffff) % 12);
     expect(partitionOf(bytes('abc'), 5)).toBe(479470107 % 5);
     expect(partitionOf(new Uint8Array(0), 1)).toBe(0);

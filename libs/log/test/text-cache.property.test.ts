@@ -8,8 +8,8 @@ const bytes = fc.oneof(
   fc.uint8Array({ maxLength: 5 }),
 );
 
-describe('a cache of texts', () => {
-  test('gives the text of what is ASCII and short, and of nothing else, whatever it was asked before', () => {
+describe('TextCache', () => {
+  test('decodes only short ASCII input, regardless of earlier lookups', () => {
     fc.assert(
       fc.property(fc.array(bytes, { maxLength: 200 }), (asked) => {
         const cache = new TextCache();
@@ -21,7 +21,7 @@ describe('a cache of texts', () => {
     );
   });
 
-  test('gives one and the same text for the same bytes, wherever they are', () => {
+  test('returns the same string for the same bytes at any offset', () => {
     const cache = new TextCache();
     const around = Buffer.from('<cluster-7>');
     expect(cache.ascii(around, 1, 10)).toBe('cluster-7');

@@ -7,7 +7,7 @@ const all = (more = {}): Map<string, ReturnType<typeof topicSettings>[number]> =
   new Map(topicSettings({ prefix: 'tandem.', partitions: 12, ...more }).map((one) => [one.name, one]));
 
 describe('the topics', () => {
-  test('are all there, with prefix, partitions and a limit of one mebibyte', () => {
+  test('all get the prefix, the partition count and a 1 MiB record limit', () => {
     const names = Object.keys(TOPICS).map((id) => `tandem.${id}`);
     expect([...all().keys()]).toEqual(names);
     for (const one of all().values()) expect(one).toMatchObject({ partitions: 12, maxRecordBytes: 1_048_576 });
@@ -24,21 +24,21 @@ describe('the topics', () => {
     );
   });
 
-  test('of samples are kept at least six hours unless told otherwise', () => {
+  test('that hold samples are retained for six hours by default', () => {
     for (const id of ['samples', 'deduped', 'partials', 'rollups']) {
       expect(all().get(`tandem.${id}`)?.retentionMs).toBe(6 * HOUR);
       expect(all({ samplesRetentionMs: HOUR }).get(`tandem.${id}`)?.retentionMs).toBe(HOUR);
     }
   });
 
-  test('of elections and commands outlive those of samples, whatever is chosen', () => {
+  test('for elections and commands always outlive the samples', () => {
     expect(all().get('tandem.elections')?.retentionMs).toBe(30 * DAY);
     for (const id of ['elections', 'commands']) {
       expect(all({ samplesRetentionMs: 60 * DAY }).get(`tandem.${id}`)?.retentionMs).toBe(61 * DAY);
     }
   });
 
-  test('carry bytes and copies only where they were chosen', () => {
+  test('have a size limit and replication factor only if configured', () => {
     expect(all().get('tandem.samples')).not.toHaveProperty('retentionBytes');
     expect(all().get('tandem.samples')).not.toHaveProperty('replicationFactor');
     const chosen = all({ samplesRetentionBytes: 1e9, replicationFactor: 3 });

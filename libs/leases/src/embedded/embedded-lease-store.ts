@@ -16,26 +16,25 @@ import {
 import { LeaseDirectory } from './lease-directory.ts';
 import { messageOf } from './lease-tables.ts';
 
-/** How to open the leases of a data directory. */
 export interface EmbeddedLeaseOptions {
-  /** The folder of the leases, made when missing: `<data directory>/leases`. On a local file system. */
+  /** The lease directory, `<data directory>/leases`. It is created if missing and must be on a local file system. */
   readonly path: string;
-  /** Unix ms, the store's clock; the same for all processes, which share the machine's. Default `Date.now`. */
+  /** The store's clock, in Unix ms. All processes must use the same clock. Default `Date.now`. */
   readonly now?: () => number;
-  /** How long a change may wait for the disk, and for other processes' changes, ms. Default 5000. */
+  /** The longest time a change may wait for the disk or for other writers. Default 5000. */
   readonly timeoutMs?: number;
 }
 
 /**
- * Opens the leases of a data directory. Any number of stores, in any number of processes of the machine, may use it.
+ * Opens the leases in a data directory, which any number of stores and processes on the machine may share.
  *
- * @throws {LeaseStoreError} when it cannot be opened
+ * @throws {LeaseStoreError} if the directory cannot be opened
  */
 export async function openEmbeddedLeaseStore(options: EmbeddedLeaseOptions): Promise<EmbeddedLeaseStore> {
   return new EmbeddedLeaseStore(await LeaseDirectory.open(options.path), options);
 }
 
-/** Leases in an LMDB environment. Made by {@link openEmbeddedLeaseStore}. */
+/** A lease store on LMDB. Create it with {@link openEmbeddedLeaseStore}. */
 export class EmbeddedLeaseStore implements LeaseStore {
   readonly #directory: LeaseDirectory;
   readonly #now: () => number;
@@ -67,9 +66,9 @@ export class EmbeddedLeaseStore implements LeaseStore {
     const { tables, queue } = this.#directory;
     return queue.run(() => {
       const nowMs = this.#now();
-      const gone = tables.list().filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
-      for (const { cluster } of gone) tables.remove(cluster);
-      return gone.length;
+      const expired = tables.list().filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
+      for (const { cluster } of expired) tables.remove(cluster);
+      return expired.length;
     }, this.#timeoutMs);
   }
 
@@ -85,7 +84,7 @@ export class EmbeddedLeaseStore implements LeaseStore {
   }
 
   async ping(): Promise<void> {
-    return this.#read('reach the leases', ({ tables }) => void tables.lastChange());
+    return this.#read('reach the lease store', ({ tables }) => void tables.lastChange());
   }
 
   close(): Promise<void> {
@@ -106,19 +105,19 @@ export class EmbeddedLeaseStore implements LeaseStore {
     }, this.#timeoutMs);
   }
 
-  // Asynchronous by the port: a failure must be a rejection.
+  // This is async so that failures become rejections, as LeaseStore requires.
   // oxlint-disable-next-line typescript/require-await
-  async #read<T>(what: string, read: (directory: LeaseDirectory) => T): Promise<T> {
-    this.#checkOpen(what);
+  async #read<T>(action: string, read: (directory: LeaseDirectory) => T): Promise<T> {
+    this.#checkOpen(action);
     try {
       this.#directory.tables.root.resetReadTxn();
       return read(this.#directory);
     } catch (cause) {
-      throw new LeaseStoreError(`cannot ${what}: ${messageOf(cause)}`, { cause });
+      throw new LeaseStoreError(`cannot ${action}: ${messageOf(cause)}`, { cause });
     }
   }
 
-  #checkOpen(what: string): void {
-    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${what}: the store is closed`);
+  #checkOpen(action: string): void {
+    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
   }
 }

@@ -3,18 +3,17 @@ import { join } from 'node:path';
 import { type LeaseListener, LeaseStoreError } from '../lease.ts';
 import { Turnstile } from '@tandem/runtime/lifecycle';
 import { LeaseTables, messageOf } from './lease-tables.ts';
-import { WriteQueue } from './write-queue.ts';
 
-/** How soon a change made by another process is seen. Reads shared memory, so looking costs next to nothing. */
+/** The polling interval for changes by other processes. Polling only reads shared memory, so it is nearly free. */
 const POLL_MS = 50;
 
 interface Watch {
   readonly listener: LeaseListener;
-  /** The newest change this one has been told of. */
+  /** The number of the last change reported to this watcher. */
   seen: number;
 }
 
-/** A directory of leases, open once in this process however many stores use it: LMDB must not be opened twice. */
+/** A lease directory shared by all stores in this process, because a process must not open LMDB twice. */
 export class LeaseDirectory {
   static readonly #open = new Map<string, LeaseDirectory>();
   static readonly #opening = new Map<string, Promise<LeaseDirectory>>();
@@ -32,7 +31,7 @@ export class LeaseDirectory {
     this.#path = path;
     this.#turnstile = turnstile;
     this.tables = tables;
-    this.queue = new WriteQueue(tables, turnstile, () => this.#look());
+    this.queue = new WriteQueue(tables, turnstile, () => this.#notifyWatchers());
   }
 
   /** @throws {LeaseStoreError} */
@@ -54,8 +53,8 @@ export class LeaseDirectory {
   }
 
   /**
-   * LMDB 1 must not be opened while anybody commits: without a lock it reads the newest transaction's number and writes
-   * it to where writers and readers look for it (`mdb_env_open2`), which undoes a commit in between.
+   * LMDB 1 must not be opened during a commit. `mdb_env_open2` reads the latest transaction id and republishes it
+   * without a lock, which undoes any commit made in between.
    */
   static async #create(path: string): Promise<LeaseDirectory> {
     const turnstile = makeTurnstile(path);
@@ -70,7 +69,7 @@ export class LeaseDirectory {
     }
   }
 
-  /** Lets go of it; the last user closes it. */
+  /** Releases one reference. The last release closes the directory. */
   async release(): Promise<void> {
     this.#users -= 1;
     if (this.#users > 0) return;
@@ -86,12 +85,12 @@ export class LeaseDirectory {
     LeaseDirectory.#open.delete(this.#path);
   }
 
-  /** Tells of every change from now on; the function returned ends it. */
+  /** Reports every change from now on. Returns a function that ends the watch. */
   watch(listener: LeaseListener): () => void {
     this.tables.root.resetReadTxn();
     const watch = { listener, seen: this.tables.lastChange() };
     this.#watches.add(watch);
-    this.#poll ??= setInterval(() => this.#look(), POLL_MS);
+    this.#poll ??= setInterval(() => this.#notifyWatchers(), POLL_MS);
     return () => {
       this.#watches.delete(watch);
       if (this.#watches.size > 0) return;
@@ -100,8 +99,8 @@ export class LeaseDirectory {
     };
   }
 
-  /** Tells watchers what anybody committed since the last look. */
-  #look(): void {
+  /** Notifies watchers of the changes that any process has committed since the last poll. */
+  #notifyWatchers(): void {
     if (this.#watches.size === 0) return;
     this.tables.root.resetReadTxn();
     const last = this.tables.lastChange();
@@ -131,4 +130,103 @@ function makeFolder(folder: string): string {
   } catch (cause) {
     throw new LeaseStoreError(`cannot open the leases in "${folder}": ${messageOf(cause)}`, { cause });
   }
+}
+
+/** The maximum number of queued changes. */
+const CAPACITY = 10_000;
+
+interface QueuedChange {
+  readonly run: () => unknown;
+  readonly resolve: (value: unknown) => void;
+  readonly reject: (error: Error) => void;
+}
+
+/** Implements group commit. One transaction runs at a time, and changes queued meanwhile share the next one. */
+class WriteQueue {
+  readonly #tables: LeaseTables;
+  readonly #turnstile: Turnstile;
+  readonly #onCommit: () => void;
+  #waiting: QueuedChange[] = [];
+  #running: Promise<void> | undefined;
+
+  /** @param turnstile blocks commits while a process opens the directory */
+  constructor(tables: LeaseTables, turnstile: Turnstile, onCommit: () => void) {
+    this.#tables = tables;
+    this.#turnstile = turnstile;
+    this.#onCommit = onCommit;
+  }
+
+  /**
+   * Runs a function in an exclusive write transaction and resolves after the commit.
+   *
+   * @param run must not throw after its first write
+   * @throws {LeaseStoreError} if the queue is full, the commit fails or the timeout expires. A change that is still
+   * queued at its timeout never runs.
+   */
+  run<T>(run: () => T, timeoutMs: number): Promise<T> {
+    if (this.#waiting.length >= CAPACITY) {
+      return Promise.reject(new LeaseStoreError(`cannot change a lease: ${CAPACITY} changes are already queued`));
+    }
+    return new Promise<T>((resolve, reject) => {
+      const waiting: QueuedChange = {
+        run,
+        resolve: (value) => {
+          clearTimeout(timer);
+          resolve(value as T);
+        },
+        reject: (error) => {
+          clearTimeout(timer);
+          reject(error);
+        },
+      };
+      const timer = setTimeout(() => {
+        this.#waiting = this.#waiting.filter((each) => each !== waiting);
+        reject(new LeaseStoreError(`cannot change a lease: not written within ${timeoutMs} ms`));
+      }, timeoutMs);
+      this.#waiting.push(waiting);
+      this.#running ??= this.#drain();
+    });
+  }
+
+  /** Resolves when the queue is empty. */
+  async idle(): Promise<void> {
+    while (this.#running !== undefined) await this.#running;
+  }
+
+  async #drain(): Promise<void> {
+    // Calls made in the same event loop turn share the first transaction.
+    await Promise.resolve();
+    while (this.#waiting.length > 0) await this.#commit();
+    this.#running = undefined;
+  }
+
+  async #commit(): Promise<void> {
+    let group: QueuedChange[] = [];
+    const commit = () =>
+      this.#tables.root.childTransaction(() => {
+        // Take the group only once LMDB's write lock is held, to include changes that arrived during the wait.
+        group = this.#waiting.splice(0);
+        return group.map(({ run }) => run());
+      });
+    try {
+      const values = await this.#turnstile.pass(commit);
+      this.#tables.root.resetReadTxn();
+      for (const [index, { resolve }] of group.entries()) resolve(values[index]);
+      this.#onCommit();
+    } catch (cause) {
+      if (group.length === 0) group = this.#waiting.splice(0);
+      const reason = await reasonOf(cause);
+      const error = new LeaseStoreError(`cannot change a lease: ${messageOf(reason)}`, { cause: reason });
+      for (const { reject } of group) reject(error);
+    }
+  }
+}
+
+/** lmdb-js reports the cause of a failed commit in a rejected promise, which would crash the process if unhandled. */
+async function reasonOf(error: unknown): Promise<unknown> {
+  if (typeof error !== 'object' || error === null || !('commitError' in error)) return error;
+  return Promise.resolve(error.commitError).then(
+    () => error,
+    (reason: unknown) => reason,
+  );
 }

@@ -4,34 +4,33 @@ import { parseLease } from '../lease-decision.ts';
 import { lockProcessId } from '@tandem/runtime/lifecycle';
 import * as lmdb from 'lmdb';
 
-/** Version of the layout below; a directory of a newer one is refused. */
+/** The version of the storage format. A directory with a newer format is rejected. */
 const FORMAT = 1;
 const FORMAT_KEY = Buffer.from('format');
-/** Address space, not disk. */
+/** This reserves address space, not disk space. */
 const MAP_BYTES = 2 ** 34;
 const MAX_READERS = 512;
-/** LMDB's keys are bounded (1978 bytes); longer names are kept by their hash. */
-const LONGEST_KEY = 1024;
+/** LMDB limits keys to 1978 bytes, so long names are stored by their hash. */
+const MAX_KEY_BYTES = 1024;
 
 type Table = lmdb.Database<Buffer, Buffer>;
 
-/** A lease, and when it was written in relation to others. */
 export interface StoredLease {
   readonly lease: Lease;
-  /** Number of the change that wrote it, growing by one with every change of the directory. */
+  /** The sequence number of the change that wrote the lease. It counts changes across the whole directory. */
   readonly change: number;
 }
 
 /**
- * The leases of a directory: cluster → JSON of its lease, and change number → cluster, the newest change of each
- * cluster only, so that what changed since a number is found without looking at everything.
+ * The two LMDB tables of a lease directory. `leases` maps a cluster to its lease as JSON. `changes` maps the number of
+ * each cluster's latest change to the cluster, so watchers find new changes without a full scan.
  */
 export class LeaseTables {
   readonly root: lmdb.RootDatabase<Buffer, Buffer>;
   readonly #leases: Table;
   readonly #changes: Table;
 
-  /** @throws {LeaseStoreError} when the directory cannot be opened, or is a newer version's */
+  /** @throws {LeaseStoreError} if the directory cannot be opened or has a newer format */
   constructor(path: string) {
     try {
       this.root = lmdb.open<Buffer, Buffer>({
@@ -42,9 +41,10 @@ export class LeaseTables {
         mapSize: MAP_BYTES,
         maxDbs: 4,
         maxReaders: MAX_READERS,
-        // With overlapping, a process killed while it syncs leaves a lock that LMDB takes for the writers' own: MDB_PANIC.
+        // With overlapping sync, a process killed mid-sync leaves a lock that LMDB mistakes for the write lock
+        // (MDB_PANIC).
         overlappingSync: false,
-        // The write queue batches; lmdb-js's own batches leave a rejection nobody handles when a commit fails.
+        // The write queue does the batching. The batches of lmdb-js leave an unhandled rejection when a commit fails.
         eventTurnBatching: false,
       });
       lockProcessId(lmdb, this.root);
@@ -69,44 +69,43 @@ export class LeaseTables {
     });
     if (found <= FORMAT) return;
     void this.root.close();
-    const message = `cannot open the leases in "${path}": they have format ${found}, this version knows up to ${FORMAT}`;
+    const message = `cannot open the leases in "${path}": the directory has format ${found}, but this version supports only up to ${FORMAT}`;
     throw new LeaseStoreError(message);
   }
 
-  /** The lease of a cluster. */
   get(cluster: string): StoredLease | undefined {
     return this.#read(keyOf(cluster));
   }
 
-  /** Stores a lease, in a write transaction. */
+  /** Must be called in a write transaction. */
   put(lease: Lease): void {
     const key = keyOf(lease.cluster);
     const before = this.#read(key);
-    // Asked before anything is removed: this cluster's may be the newest change.
+    // Read this before removing anything, because the latest change may be this cluster's.
     const last = this.lastChange();
     const change = last + 1;
     if (before !== undefined) this.#changes.removeSync(changeKey(before.change));
-    this.#tidy(last);
+    this.#removeOrphanedChange(last);
     this.#leases.putSync(key, Buffer.from(JSON.stringify({ ...lease, change })));
     this.#changes.putSync(changeKey(change), key);
   }
 
-  /** Removes a lease, in a write transaction. */
+  /** Must be called in a write transaction. */
   remove(cluster: string): void {
     const key = keyOf(cluster);
     const stored = this.#read(key);
     this.#leases.removeSync(key);
-    // The newest change stays, without its lease: the numbers must not go back.
+    // The latest change outlives its lease so that change numbers never decrease.
     if (stored !== undefined && stored.change !== this.lastChange()) this.#changes.removeSync(changeKey(stored.change));
   }
 
-  /** Removes a change whose lease was removed, once it is not the newest one any more. */
-  #tidy(change: number): void {
+  /** Removes a superseded change if its lease has been removed. */
+  #removeOrphanedChange(change: number): void {
     const key = this.#changes.get(changeKey(change));
     if (key !== undefined && this.#read(key)?.change !== change) this.#changes.removeSync(changeKey(change));
   }
 
-  /** All leases, by cluster. */
+  /** Returns all leases, sorted by cluster. */
   list(): Lease[] {
     const leases: Lease[] = [];
     for (const { value } of this.#leases.getRange()) {
@@ -116,13 +115,13 @@ export class LeaseTables {
     return leases.sort((a, b) => (a.cluster < b.cluster ? -1 : 1));
   }
 
-  /** Number of the newest change; 0 before the first. */
+  /** Returns the number of the latest change, or 0 if there is none. */
   lastChange(): number {
     for (const key of this.#changes.getKeys({ reverse: true, limit: 1 })) return changeOf(key);
     return 0;
   }
 
-  /** What was changed after a change, each cluster once, as it is now. */
+  /** Returns the current lease of each cluster that changed after `change`. */
   changedAfter(change: number): StoredLease[] {
     const changed: StoredLease[] = [];
     for (const { value: key } of this.#changes.getRange({ start: changeKey(change + 1) })) {
@@ -143,7 +142,7 @@ export class LeaseTables {
 
 function keyOf(cluster: string): Buffer {
   const bytes = Buffer.from(cluster);
-  return bytes.length <= LONGEST_KEY ? bytes : createHash('sha256').update(bytes).digest();
+  return bytes.length <= MAX_KEY_BYTES ? bytes : createHash('sha256').update(bytes).digest();
 }
 
 function changeKey(change: number): Buffer {
@@ -156,7 +155,6 @@ function changeOf(key: Buffer): number {
   return Number(key.readBigUInt64BE(0));
 }
 
-/** What an unknown thrown value says. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

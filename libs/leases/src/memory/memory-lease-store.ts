@@ -14,24 +14,24 @@ import {
   LeaseStoreError,
 } from '../lease.ts';
 
-/** What several {@link MemoryLeaseStore} share, as processes share a server; a test may take it away and empty it. */
+/** The state that {@link MemoryLeaseStore} clients share. Tests can empty it or make it unavailable. */
 export class MemoryLeaseServer {
   readonly #leases = new Map<string, Lease>();
   readonly #watchers = new Set<LeaseListener>();
-  readonly #changedAway = new Set<string>();
-  #away = false;
+  readonly #changedDuringOutage = new Set<string>();
+  #unavailable = false;
 
-  /** While true nobody reaches it. */
+  /** While this is true, all client calls fail. */
   get away(): boolean {
-    return this.#away;
+    return this.#unavailable;
   }
 
   set away(away: boolean) {
-    this.#away = away;
+    this.#unavailable = away;
     if (away) return;
-    const changed = [...this.#changedAway];
-    this.#changedAway.clear();
-    for (const cluster of changed) this.#tell(cluster);
+    const changed = [...this.#changedDuringOutage];
+    this.#changedDuringOutage.clear();
+    for (const cluster of changed) this.#notify(cluster);
   }
 
   /** Forgets every lease, as a flushed Redis does. */
@@ -39,50 +39,49 @@ export class MemoryLeaseServer {
     this.#leases.clear();
   }
 
-  /** The lease of a cluster, whoever can reach the server. */
+  /** Returns a cluster's lease, even during an outage. */
   get(cluster: string): Lease | undefined {
     return this.#leases.get(cluster);
   }
 
-  /** Stores a lease behind the clients' backs, as another process would that reaches a server this one does not. */
+  /** Stores a lease directly, like another process that can still reach the server. */
   put(lease: Lease): void {
     this.#leases.set(lease.cluster, lease);
-    if (this.#away) this.#changedAway.add(lease.cluster);
-    else this.#tell(lease.cluster);
+    if (this.#unavailable) this.#changedDuringOutage.add(lease.cluster);
+    else this.#notify(lease.cluster);
   }
 
-  /** Removes a lease, and tells nobody. */
+  /** Removes a lease without notifying watchers. */
   remove(cluster: string): void {
     this.#leases.delete(cluster);
   }
 
-  /** All leases, by cluster. */
+  /** Returns all leases, sorted by cluster. */
   list(): readonly Lease[] {
     return [...this.#leases.values()].sort((a, b) => (a.cluster < b.cluster ? -1 : 1));
   }
 
-  /** Tells of changes; the function returned ends it. */
+  /** Returns a function that ends the watch. */
   watch(listener: LeaseListener): () => void {
     this.#watchers.add(listener);
     return () => void this.#watchers.delete(listener);
   }
 
-  #tell(cluster: string): void {
+  #notify(cluster: string): void {
     const lease = this.#leases.get(cluster);
     if (lease === undefined) return;
     for (const watcher of [...this.#watchers]) watcher(lease);
   }
 }
 
-/** What a {@link MemoryLeaseStore} is made with. */
 export interface MemoryLeaseOptions {
-  /** Default: one of its own. */
+  /** Defaults to a new server. */
   readonly server?: MemoryLeaseServer;
-  /** Unix ms, the store's clock; default the machine's. */
+  /** The store's clock, in Unix ms. Default `Date.now`. */
   readonly now?: () => number;
 }
 
-/** The fake of the lease port. Keeps the contract of LEASE.md. */
+/** An in-memory lease store for tests. It passes the same contract suite as the real stores. */
 export class MemoryLeaseStore implements LeaseStore {
   readonly server: MemoryLeaseServer;
   readonly #now: () => number;
@@ -106,21 +105,21 @@ export class MemoryLeaseStore implements LeaseStore {
   }
 
   purge(expiredForMs: number): Promise<number> {
-    return this.#ask('remove leases', () => {
+    return this.#call('remove leases', () => {
       checkPurgeRequest(expiredForMs);
       const nowMs = this.#now();
-      const gone = this.server.list().filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
-      for (const { cluster } of gone) this.server.remove(cluster);
-      return gone.length;
+      const expired = this.server.list().filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
+      for (const { cluster } of expired) this.server.remove(cluster);
+      return expired.length;
     });
   }
 
   list(): Promise<readonly Lease[]> {
-    return this.#ask('list leases', () => this.server.list());
+    return this.#call('list leases', () => this.server.list());
   }
 
   watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
-    return this.#ask('watch leases', () => {
+    return this.#call('watch leases', () => {
       const ending = AbortSignal.any([signal, this.#closing.signal]);
       if (ending.aborted) return;
       ending.addEventListener('abort', this.server.watch(listener), { once: true });
@@ -128,7 +127,7 @@ export class MemoryLeaseStore implements LeaseStore {
   }
 
   ping(): Promise<void> {
-    return this.#ask('reach the lease store', () => undefined);
+    return this.#call('reach the lease store', () => undefined);
   }
 
   close(): Promise<void> {
@@ -137,7 +136,7 @@ export class MemoryLeaseStore implements LeaseStore {
   }
 
   #change(operation: LeaseOperation, claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#ask(`${operation} the lease of "${claim.cluster}"`, () => {
+    return this.#call(`${operation} the lease of "${claim.cluster}"`, () => {
       checkLeaseRequest(claim, ttlMs);
       const stored = this.server.get(claim.cluster);
       const outcome = decideLease({ operation, claim, ttlMs, stored, nowMs: this.#now() });
@@ -146,11 +145,11 @@ export class MemoryLeaseStore implements LeaseStore {
     });
   }
 
-  // Asynchronous, and after a turn of the loop, as every real store answers.
-  async #ask<T>(what: string, answer: () => T): Promise<T> {
+  // Responds asynchronously, like a real store.
+  async #call<T>(action: string, answer: () => T): Promise<T> {
     await Promise.resolve();
-    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${what}: the store is closed`);
-    if (this.server.away) throw new LeaseStoreError(`cannot ${what}: the store is away`);
+    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
+    if (this.server.away) throw new LeaseStoreError(`cannot ${action}: the store is unavailable`);
     return answer();
   }
 }

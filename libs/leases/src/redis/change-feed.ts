@@ -2,16 +2,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type LeaseListener } from '../lease.ts';
 import { type Logger } from '@tandem/runtime/telemetry';
 import { type Redis } from 'ioredis';
-import { pauseMs } from './connect.ts';
-import { messageOf, RedisError } from './redis-error.ts';
-import { parseStored, type StoredLease } from './script.ts';
-import { within } from './within.ts';
+import { backoffMs } from './connection.ts';
+import { messageOf, RedisError, withTimeout } from './errors.ts';
+import { parseStored, type StoredLease } from './scripts.ts';
 
-/** What the feed needs of its store. */
-export interface ChangeFeedOptions {
+interface ChangeFeedOptions {
   readonly channel: string;
   readonly subscriber: (attempt: number) => Redis;
-  /** Everything stored now. */
+  /** Lists all stored leases. */
   readonly list: () => Promise<readonly StoredLease[]>;
   readonly timeoutMs: number;
   readonly resyncMs: number;
@@ -19,16 +17,16 @@ export interface ChangeFeedOptions {
 }
 
 /**
- * Tells of changes: by subscription, and, since Redis forgets what it published while nobody listened, by comparing what
- * is known with what is stored after every (re)connection and every now and then.
+ * Reports lease changes through pub/sub. Redis drops messages while a subscriber is disconnected, so the feed also
+ * resyncs with the stored leases after each connect and periodically.
  */
 export class ChangeFeed {
   readonly #options: ChangeFeedOptions;
   readonly #listeners = new Set<LeaseListener>();
   readonly #known = new Map<string, StoredLease>();
-  /** Clusters heard of since the stored leases were asked for; `undefined` while nobody asks. */
-  #heard: Set<string> | undefined;
-  /** Settles when the feed is up to date, or with why it is not. */
+  /** The clusters for which a message arrived during the current resync, if one is running. */
+  #seenDuringResync: Set<string> | undefined;
+  /** Resolves when the feed is up to date, and rejects if it fails first. */
   #live: PromiseWithResolvers | undefined;
   #stop: AbortController | undefined;
 
@@ -37,31 +35,30 @@ export class ChangeFeed {
   }
 
   /**
-   * Resolves when changes are told; ends with the signal.
+   * Resolves once the watch is active. The signal ends the watch.
    *
-   * @throws {RedisError} when that cannot be begun now
+   * @throws {RedisError} if the watch cannot start
    */
   async watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
-    if (hasEnded(signal)) return;
+    if (isAborted(signal)) return;
     const waiting: LeaseListener = () => undefined;
     this.#listeners.add(waiting);
     this.#start();
     try {
-      await within(this.#live?.promise ?? Promise.resolve(), this.#options.timeoutMs);
-      if (!hasEnded(signal)) this.#add(listener, signal);
+      await withTimeout(this.#live?.promise ?? Promise.resolve(), this.#options.timeoutMs);
+      if (!isAborted(signal)) this.#add(listener, signal);
     } finally {
       this.#remove(waiting);
     }
   }
 
-  /** Tells nothing any more. */
   close(): void {
     this.#listeners.clear();
     this.#end();
   }
 
   #add(listener: LeaseListener, signal: AbortSignal): void {
-    // A function of its own: the same listener may watch twice.
+    // Wrap the listener, because the same function may be registered twice.
     const own: LeaseListener = (lease) => listener(lease);
     this.#listeners.add(own);
     signal.addEventListener('abort', () => this.#remove(own), { once: true });
@@ -94,27 +91,27 @@ export class ChangeFeed {
       try {
         await this.#follow(subscriber, signal, () => (failures = 0));
       } catch (error) {
-        if (hasEnded(signal)) break;
+        if (isAborted(signal)) break;
         if (failures++ === 0) this.#fail(error);
       } finally {
         subscriber.disconnect();
       }
-      await delay(pauseMs(failures), undefined, { signal }).catch(() => undefined);
+      await delay(backoffMs(failures), undefined, { signal }).catch(() => undefined);
     }
   }
 
   #fail(error: unknown): void {
-    this.#options.logger.warn({ error: messageOf(error) }, 'cannot hear of changes of leases, trying again');
+    this.#options.logger.warn({ error: messageOf(error) }, 'cannot watch lease changes, retrying');
     this.#live?.reject(new RedisError(messageOf(error)));
     this.#live = withResolvers();
   }
 
-  /** Follows one connection to its end, which is an error always. */
+  /** Follows one connection until it ends, and then throws. */
   async #follow(subscriber: Redis, signal: AbortSignal, onLive: () => void): Promise<never> {
     const { channel, timeoutMs, resyncMs } = this.#options;
     const ended = endOf(subscriber, signal);
-    const step = <T>(promise: Promise<T>): Promise<T> => Promise.race([within(promise, timeoutMs), ended]);
-    subscriber.on('message', (_channel, text) => this.#hear(text, signal));
+    const step = <T>(promise: Promise<T>): Promise<T> => Promise.race([withTimeout(promise, timeoutMs), ended]);
+    subscriber.on('message', (_channel, text) => this.#onMessage(text, signal));
     await step(subscriber.connect());
     await step(subscriber.subscribe(channel));
     for (;;) {
@@ -127,50 +124,50 @@ export class ChangeFeed {
   }
 
   async #resync(signal: AbortSignal): Promise<void> {
-    const heard = (this.#heard = new Set<string>());
+    const seen = (this.#seenDuringResync = new Set<string>());
     const stored = await this.#options.list();
-    this.#heard = undefined;
+    this.#seenDuringResync = undefined;
     if (signal.aborted) return;
     const clusters = new Set(stored.map(({ lease }) => lease.cluster));
     for (const each of stored) {
-      if (this.#isNews(each, heard)) this.#tell(each);
+      if (this.#hasChanged(each, seen)) this.#notify(each);
     }
     for (const cluster of this.#known.keys()) {
-      if (!clusters.has(cluster) && !heard.has(cluster)) this.#known.delete(cluster);
+      if (!clusters.has(cluster) && !seen.has(cluster)) this.#known.delete(cluster);
     }
   }
 
-  /** A message that came in between may be newer. Otherwise the store is right, also when it has gone back. */
-  #isNews({ lease, changedAtUs }: StoredLease, heard: ReadonlySet<string>): boolean {
+  /** A message received during the resync may be newer. Otherwise the store wins, even if it has lost changes. */
+  #hasChanged({ lease, changedAtUs }: StoredLease, seen: ReadonlySet<string>): boolean {
     const known = this.#known.get(lease.cluster)?.changedAtUs;
-    if (known === undefined || !heard.has(lease.cluster)) return known !== changedAtUs;
+    if (known === undefined || !seen.has(lease.cluster)) return known !== changedAtUs;
     return changedAtUs > known;
   }
 
-  #hear(text: string, signal: AbortSignal): void {
+  #onMessage(text: string, signal: AbortSignal): void {
     const stored = signal.aborted ? undefined : parseStored(text);
     if (stored === undefined) return;
     const { cluster } = stored.lease;
     const known = this.#known.get(cluster);
     if (known !== undefined && known.changedAtUs >= stored.changedAtUs) return;
-    this.#heard?.add(cluster);
-    this.#tell(stored);
+    this.#seenDuringResync?.add(cluster);
+    this.#notify(stored);
   }
 
-  #tell(stored: StoredLease): void {
+  #notify(stored: StoredLease): void {
     this.#known.set(stored.lease.cluster, stored);
     for (const listener of [...this.#listeners]) {
       try {
         listener(stored.lease);
       } catch (error) {
-        this.#options.logger.error({ error }, 'a listener to changes of leases has failed');
+        this.#options.logger.error({ error }, 'a lease change listener failed');
       }
     }
   }
 }
 
-/** A call, since it may change between two looks. */
-function hasEnded(signal: AbortSignal): boolean {
+/** This is a function so that TypeScript does not narrow `aborted` across an await. */
+function isAborted(signal: AbortSignal): boolean {
   return signal.aborted;
 }
 

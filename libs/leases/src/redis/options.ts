@@ -1,58 +1,56 @@
 import { type Logger } from '@tandem/runtime/telemetry';
 
-/** TLS, contents instead of files. */
+/** TLS settings. Certificates and keys are PEM contents, not file names. */
 export interface RedisTls {
-  /** PEM; default: the authorities Node trusts. */
+  /** Defaults to the certificate authorities that Node trusts. */
   readonly ca?: string;
-  /** PEM of the client's own certificate and key, where the server wants them. */
+  /** The client certificate and key, for mutual TLS. */
   readonly cert?: string;
   readonly key?: string;
-  /** Name expected in the server's certificate; default: the host connected to. */
+  /** The name expected in the server's certificate. Defaults to the host name. */
   readonly serverName?: string;
-  /** Takes any certificate. Default false. */
+  /** Accepts any certificate. Default false. */
   readonly insecureSkipVerify?: boolean;
 }
 
-/** Where Redis is, one of `url`, `sentinels` and `clusterNodes`, and how to log in. */
+/** Exactly one of `url`, `sentinels` and `clusterNodes` must be set. */
 export interface RedisLeaseOptions {
   /** A single server: `redis://[user[:password]@]host[:port][/database]`, or `rediss://` for TLS. */
   readonly url?: string;
-  /** `host:port` of Sentinels; leases are with the primary they name. */
+  /** The `host:port` of each Sentinel. */
   readonly sentinels?: readonly string[];
-  /** What the Sentinels call the primary. Default `mymaster`. */
+  /** The primary's name in Sentinel. Default `mymaster`. */
   readonly name?: string;
   /** `host:port` of some nodes of a Redis Cluster. */
   readonly clusterNodes?: readonly string[];
-  /** ACL user; takes the place of the one in the URL. */
+  /** The ACL user. It overrides the user in the URL. */
   readonly username?: string;
   readonly password?: string;
-  /** For logging in to the Sentinels, where they want that. */
+  /** Credentials for Sentinels that require authentication. */
   readonly sentinelUsername?: string;
   readonly sentinelPassword?: string;
-  /** Uses TLS, for Sentinels too. */
+  /** Enables TLS, including for Sentinels. */
   readonly tls?: RedisTls;
-  /** Begins the key and the channel; deployments that share a Redis have one each. Default `tandem`. */
+  /** The prefix of the key and channel. Deployments that share a Redis need different prefixes. Default `tandem`. */
   readonly keyPrefix?: string;
-  /** No call waits longer, connecting included, ms. Default 2000. */
+  /** The timeout of each call, including the time to connect. Default 2000. */
   readonly timeoutMs?: number;
-  /** How often watchers compare what they know with what is stored, should a message have been lost, ms. Default 15 000. */
+  /** The interval at which watchers resync with the store, in case a message was lost. Default 15 000. */
   readonly resyncMs?: number;
   readonly logger?: Logger;
 }
 
-/** Host and port. */
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
 }
 
-/** Where Redis is, as one of three kinds. */
-export type Topology =
+type Topology =
   | { readonly kind: 'single'; readonly endpoint: Endpoint; readonly database: number }
   | { readonly kind: 'sentinel'; readonly sentinels: readonly Endpoint[]; readonly name: string }
   | { readonly kind: 'cluster'; readonly nodes: readonly Endpoint[] };
 
-/** What of the options bears on connecting, checked. */
+/** The validated connection options. */
 export interface Target {
   readonly topology: Topology;
   readonly username?: string;
@@ -63,7 +61,7 @@ export interface Target {
 const DEFAULT_PORT = 6379;
 
 /**
- * Checks where Redis is said to be. Messages never repeat the URL: it may hold a password.
+ * Validates the connection options. Errors never include the URL, which may contain a password.
  *
  * @throws {TypeError}
  */
@@ -71,9 +69,9 @@ export function resolveTarget(options: RedisLeaseOptions): Target {
   const { url, sentinels = [], clusterNodes = [], tls } = options;
   const given = [url !== undefined, sentinels.length > 0, clusterNodes.length > 0].filter(Boolean).length;
   if (given !== 1) {
-    throw new TypeError(`cannot tell where Redis is: expected one of url, sentinels and clusterNodes, got ${given}`);
+    throw new TypeError(`invalid Redis options: expected one of url, sentinels and clusterNodes, got ${given}`);
   }
-  const login = loginOf(options);
+  const login = credentialsOf(options);
   const secured = tls === undefined ? {} : { tls };
   if (url !== undefined) return { ...parseUrl(url), ...secured, ...login };
   const topology: Topology =
@@ -83,18 +81,18 @@ export function resolveTarget(options: RedisLeaseOptions): Target {
   return { topology, ...secured, ...login };
 }
 
-function loginOf({ username, password }: { username?: string; password?: string }): Pick<Target, 'username'> {
+function credentialsOf({ username, password }: { username?: string; password?: string }): Pick<Target, 'username'> {
   return { ...(username === undefined ? {} : { username }), ...(password === undefined ? {} : { password }) };
 }
 
 function parseUrl(text: string): Target {
-  // Without the cause: Node's own error carries the text.
+  // Avoid Node's own parse error, because it includes the URL.
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !['redis:', 'rediss:'].includes(url.protocol) || url.hostname === '') {
-    throw new TypeError('cannot read the URL of Redis: expected redis://host:port or rediss://host:port');
+    throw new TypeError('invalid Redis URL: expected redis://host:port or rediss://host:port');
   }
   const database = url.pathname.replace(/^\//, '');
-  if (!/^\d*$/.test(database)) throw new TypeError('cannot read the URL of Redis: its path is no database number');
+  if (!/^\d*$/.test(database)) throw new TypeError('invalid Redis URL: its path is not a database number');
   const endpoint = { host: unbracketed(url.hostname), port: url.port === '' ? DEFAULT_PORT : Number(url.port) };
   return {
     topology: { kind: 'single', endpoint, database: Number(database) },
@@ -107,7 +105,7 @@ function parseUrl(text: string): Target {
 function parseEndpoint(text: string): Endpoint {
   const [, host = '', port = ''] = /^(.+):(\d{1,5})$/.exec(text) ?? [];
   if (host === '' || Number(port) < 1 || Number(port) > 65_535) {
-    throw new TypeError(`cannot read the address "${text}" of Redis: expected host:port`);
+    throw new TypeError(`invalid Redis address "${text}": expected host:port`);
   }
   return { host: unbracketed(host), port: Number(port) };
 }
@@ -117,13 +115,15 @@ function unbracketed(host: string): string {
 }
 
 /**
- * The key of the leases and the channel of their changes. The hash tag keeps them in one slot of a cluster.
+ * Returns the names of the lease hash and the change channel. The hash tag keeps both in one cluster slot.
  *
- * @throws {TypeError} for a prefix that would break the tag
+ * @throws {TypeError} if the prefix would break the hash tag
  */
-export function namesOf(keyPrefix: string): { readonly key: string; readonly channel: string } {
+export function keyNames(keyPrefix: string): { readonly key: string; readonly channel: string } {
   if (!/^[^{}\s]+$/.test(keyPrefix)) {
-    throw new TypeError(`cannot use the key prefix "${keyPrefix}": expected some characters, none a brace or a space`);
+    throw new TypeError(
+      `cannot use the key prefix "${keyPrefix}": it must be non-empty and contain no braces or whitespace`,
+    );
   }
   return { key: `{${keyPrefix}}:leases`, channel: `{${keyPrefix}}:leases:changes` };
 }

@@ -10,33 +10,32 @@ import {
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { type Cluster, type Redis } from 'ioredis';
 import { ChangeFeed } from './change-feed.ts';
-import { Connection } from './connection.ts';
-import { type Connector, createConnector } from './connect.ts';
-import { namesOf, type RedisLeaseOptions } from './options.ts';
-import { leaseStoreError } from './redis-error.ts';
-import { CHANGE_LEASE, changeArguments, parseStored, PURGE_LEASES, readOutcome, type StoredLease } from './script.ts';
+import { Connection, type Connector, createConnector } from './connection.ts';
+import { keyNames, type RedisLeaseOptions } from './options.ts';
+import { leaseStoreError } from './errors.ts';
+import { CHANGE_LEASE, changeArguments, parseStored, PURGE_LEASES, readOutcome, type StoredLease } from './scripts.ts';
 
-/** A client that knows the scripts: EVALSHA, and EVAL where the server does not have it yet. */
-interface WithScript {
+/** The commands registered for the Lua scripts. They use EVALSHA and fall back to EVAL. */
+interface ScriptCommands {
   changeLease(key: string, ...args: readonly (string | number)[]): Promise<unknown>;
   purgeLeases(key: string, ...args: readonly (string | number)[]): Promise<unknown>;
 }
 
-/** A script has the server to itself: so many leases at a time. */
-const PURGED_AT_ONCE = 100;
+/** A script blocks the server, so leases are purged in small batches. */
+const PURGE_BATCH_SIZE = 100;
 
 /**
- * Opens the leases in Redis. Does not wait for it: a Redis that is away is connected to when it comes back.
+ * Opens the lease store without waiting for Redis. The store connects as soon as Redis is available.
  *
- * @throws {TypeError} when the options do not say where Redis is, or the key prefix cannot be one
+ * @throws {TypeError} if the address or key prefix is invalid
  */
 export function openRedisLeaseStore(options: RedisLeaseOptions): RedisLeaseStore {
   return new RedisLeaseStore(options);
 }
 
-/** Leases in one hash of a Redis. Made by {@link openRedisLeaseStore}. */
+/** Stores leases in a single Redis hash. Create it with {@link openRedisLeaseStore}. */
 export class RedisLeaseStore implements LeaseStore {
-  readonly #connection: Connection<(Redis | Cluster) & WithScript>;
+  readonly #connection: Connection<(Redis | Cluster) & ScriptCommands>;
   readonly #feed: ChangeFeed;
   readonly #key: string;
   readonly #channel: string;
@@ -44,7 +43,7 @@ export class RedisLeaseStore implements LeaseStore {
 
   constructor(options: RedisLeaseOptions) {
     const { keyPrefix = 'tandem', timeoutMs = 2000, resyncMs = 15_000, logger = NO_LOGGER } = options;
-    const { key, channel } = namesOf(keyPrefix);
+    const { key, channel } = keyNames(keyPrefix);
     const connector = createConnector(options, timeoutMs);
     this.#key = key;
     this.#channel = channel;
@@ -66,16 +65,16 @@ export class RedisLeaseStore implements LeaseStore {
     return this.#change('handOver', claim, ttlMs);
   }
 
-  /** The server's clock decides; a client whose own is behind proposes less, and removes it later. */
+  /** The server's clock decides. A client with a slow clock proposes fewer leases and purges the rest later. */
   async purge(expiredForMs: number): Promise<number> {
     checkPurgeRequest(expiredForMs);
     const nowMs = Date.now();
     const proposed = (await this.#stored()).filter(({ lease }) => isExpiredFor(lease, expiredForMs, nowMs));
     const clusters = proposed.map(({ lease }) => lease.cluster);
     let removed = 0;
-    for (let from = 0; from < clusters.length; from += PURGED_AT_ONCE) {
-      const args = [expiredForMs, ...clusters.slice(from, from + PURGED_AT_ONCE)];
-      const count = await this.#connection.ask('remove leases', (client) => client.purgeLeases(this.#key, ...args));
+    for (let from = 0; from < clusters.length; from += PURGE_BATCH_SIZE) {
+      const args = [expiredForMs, ...clusters.slice(from, from + PURGE_BATCH_SIZE)];
+      const count = await this.#connection.run('remove leases', (client) => client.purgeLeases(this.#key, ...args));
       removed += Number(count);
     }
     return removed;
@@ -95,9 +94,9 @@ export class RedisLeaseStore implements LeaseStore {
     }
   }
 
-  /** Asks the server that has the leases, which in a cluster is one of several. */
+  /** Reads the lease hash, so that in a cluster the check reaches the node that holds it. */
   async ping(): Promise<void> {
-    await this.#connection.ask('reach the lease store', (client) => client.hlen(this.#key));
+    await this.#connection.run('reach the lease store', (client) => client.hlen(this.#key));
   }
 
   close(): Promise<void> {
@@ -109,21 +108,21 @@ export class RedisLeaseStore implements LeaseStore {
 
   async #change(operation: LeaseOperation, claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
     checkLeaseRequest(claim, ttlMs);
-    const args = changeArguments(operation, claim, { channel: this.#channel, ttlMs });
-    return this.#connection.ask(`change the lease of "${claim.cluster}"`, async (client) =>
+    const args = changeArguments(operation, claim, this.#channel, ttlMs);
+    return this.#connection.run(`change the lease of "${claim.cluster}"`, async (client) =>
       readOutcome(await client.changeLease(this.#key, ...args)),
     );
   }
 
   async #stored(): Promise<readonly StoredLease[]> {
-    const texts = await this.#connection.ask('list leases', (client) => client.hvals(this.#key));
+    const texts = await this.#connection.run('list leases', (client) => client.hvals(this.#key));
     return texts.map(parseStored).filter((stored) => stored !== undefined);
   }
 }
 
-function clientOf(connector: Connector): (Redis | Cluster) & WithScript {
+function clientOf(connector: Connector): (Redis | Cluster) & ScriptCommands {
   const client = connector.client();
   client.defineCommand('changeLease', { numberOfKeys: 1, lua: CHANGE_LEASE });
   client.defineCommand('purgeLeases', { numberOfKeys: 1, lua: PURGE_LEASES });
-  return client as (Redis | Cluster) & WithScript;
+  return client as (Redis | Cluster) & ScriptCommands;
 }

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { decideLease } from '../../src/lease-decision.ts';
 import { type Lease, type LeaseClaim, type LeaseStore, LeaseStoreError } from '../../src/lease.ts';
 import { until } from '@tandem/testing';
-import { type LeaseHarness } from './harness.ts';
+import { type LeaseHarness } from './support.ts';
 import * as support from './support.ts';
 import { LEASE_OPERATIONS, LEASE_TABLE } from './table.ts';
 import { testLeaseWatching } from './watch.ts';
@@ -10,12 +10,12 @@ import { testLeaseWatching } from './watch.ts';
 const { call, claimOf, granted, listed, LONG_TTL_MS, newCluster, randomFrom, SHORT_TTL_MS, verdict } = support;
 
 /**
- * The behaviour every lease store must show: the table and the invariants of LEASE.md, by their numbers. Each test uses
- * clusters of its own, so the store may be shared.
+ * Tests a lease store against the transition table and the numbered invariants in SPEC.md. Each test uses its own
+ * clusters, so the store may be shared.
  */
 export function describeLeaseContract(name: string, harness: LeaseHarness): void {
   const fixture = new support.LeaseFixture(harness);
-  describe(`${name} keeps the contract of leases:`, () => {
+  describe(`${name} meets the lease contract:`, () => {
     beforeAll(async () => harness.start?.());
     afterEach(() => fixture.closeAll());
     afterAll(() => harness.close());
@@ -28,12 +28,15 @@ export function describeLeaseContract(name: string, harness: LeaseHarness): void
 }
 
 function describeTable(fixture: support.LeaseFixture): void {
-  test.each(['renew', 'handOver'] as const)('L1: none × %s is missing', async (operation) => {
-    const store = await fixture.open();
-    expect(await call(store, operation, claimOf(newCluster()))).toEqual({ outcome: 'refused', reason: 'missing' });
-  });
+  test.each(['renew', 'handOver'] as const)(
+    'L1: %s without a stored lease is refused as missing',
+    async (operation) => {
+      const store = await fixture.open();
+      expect(await call(store, operation, claimOf(newCluster()))).toEqual({ outcome: 'refused', reason: 'missing' });
+    },
+  );
 
-  test('L1: none × acquire is granted, and stored', async () => {
+  test('L1: acquire without a stored lease is granted and stored', async () => {
     const store = await fixture.open();
     const claim = claimOf(newCluster());
     const lease = granted(await store.acquire(claim, LONG_TTL_MS));
@@ -41,7 +44,7 @@ function describeTable(fixture: support.LeaseFixture): void {
     expect(await listed(store, claim.cluster)).toEqual(lease);
   });
 
-  describe.each(['held', 'expired'] as const)('L1: %s ×', (state) => {
+  describe.each(['held', 'expired'] as const)('L1: when the lease is %s,', (state) => {
     const cells = LEASE_TABLE.flatMap((row) => LEASE_OPERATIONS.map((operation) => ({ ...row, operation })));
     test.each(cells)('$operation of $claim', async ({ operation, parts, ...row }) => {
       const store = await fixture.open();
@@ -56,7 +59,7 @@ function describeTable(fixture: support.LeaseFixture): void {
 }
 
 function describeCompareAndSet(fixture: support.LeaseFixture, harness: LeaseHarness): void {
-  test('L2: of many concurrent claims to an epoch by different replicas one is granted', async () => {
+  test('L2: exactly one of many concurrent claims to an epoch is granted', async () => {
     const stores = await fixture.openAll(4);
     const reader = await fixture.open();
     const cluster = newCluster();
@@ -76,13 +79,13 @@ function describeCompareAndSet(fixture: support.LeaseFixture, harness: LeaseHarn
     }
   });
 
-  test('L3: whatever several clients claim at the same time, the epoch never goes back nor changes its replica', async () => {
+  test('L3: concurrent claims never lower the epoch or change its replica', async () => {
     const seed = Date.now() % 1_000_000;
     const random = randomFrom(seed);
     const stores = await fixture.openAll(4);
     const cluster = newCluster();
     const replicas = new Map<number, string>();
-    const wanderer = async (owner: string, store: (typeof stores)[number]) => {
+    const randomClient = async (owner: string, store: (typeof stores)[number]) => {
       let epoch = 0;
       for (let step = 0; step < 60; step++) {
         const claim = claimOf(cluster, { owner, epoch: random(3) + epoch, replica: `r${random(3)}` });
@@ -95,11 +98,11 @@ function describeCompareAndSet(fixture: support.LeaseFixture, harness: LeaseHarn
         epoch = known.epoch;
       }
     };
-    await Promise.all(stores.map((store, index) => wanderer(`owner-${index}`, store)));
+    await Promise.all(stores.map((store, index) => randomClient(`owner-${index}`, store)));
     expect(replicas.size).toBeGreaterThan(1);
   });
 
-  test('L1: a long random history of one cluster goes as the decision function says', async () => {
+  test('L1: a long random sequence of calls matches decideLease', async () => {
     const seed = Date.now() % 1_000_000;
     const random = randomFrom(seed);
     const store = await fixture.open();
@@ -123,7 +126,7 @@ function withoutExpiry(outcome: object): unknown {
 }
 
 function describeOwners(fixture: support.LeaseFixture, harness: LeaseHarness): void {
-  test('L4: receivedAtMs never goes back within an election, and starts anew with the next', async () => {
+  test('L4: receivedAtMs never decreases within an election and resets with the next', async () => {
     const store = await fixture.open();
     const cluster = newCluster();
     await store.acquire(claimOf(cluster, { receivedAtMs: 5000 }), LONG_TTL_MS);
@@ -135,7 +138,7 @@ function describeOwners(fixture: support.LeaseFixture, harness: LeaseHarness): v
   });
 
   test.each(['acquire', 'renew', 'handOver'] as const)(
-    'L5: %s expires after its ttl, by the clock of the store',
+    'L5: %s sets the expiry from the TTL and the store clock',
     async (operation) => {
       const store = await fixture.open();
       const { cluster, epoch } = await fixture.given(store, 'held');
@@ -148,7 +151,7 @@ function describeOwners(fixture: support.LeaseFixture, harness: LeaseHarness): v
     },
   );
 
-  test('L6: an owner that slept past its time finds another one, and can neither renew nor hand over', async () => {
+  test('L6: an owner whose lease expired and was taken over can neither renew nor hand over', async () => {
     const [sleeper, other] = await fixture.pair();
     const claim = claimOf(newCluster());
     const lease = granted(await sleeper.acquire(claim, SHORT_TTL_MS));
@@ -161,7 +164,7 @@ function describeOwners(fixture: support.LeaseFixture, harness: LeaseHarness): v
     expect(verdict(await sleeper.acquire(claim, LONG_TTL_MS))).toBe('granted');
   });
 
-  test('L15: what expired long enough ago is removed, whoever has it, and nothing else', async () => {
+  test('L15: purge removes exactly the leases that expired long enough ago', async () => {
     const [store, other] = await fixture.pair();
     const [gone, held] = [await fixture.given(store, 'expired'), await fixture.given(store, 'held')];
     await other.purge(3_600_000);
@@ -174,18 +177,18 @@ function describeOwners(fixture: support.LeaseFixture, harness: LeaseHarness): v
     await expect(store.purge(-1)).rejects.toThrow(RangeError);
   });
 
-  test('L9, L15: a watcher hears of what comes after the newest lease was removed', async () => {
+  test('L9, L15: a watcher still sees changes after the latest lease is purged', async () => {
     const [store, other] = await fixture.pair();
-    const heard: string[] = [];
-    await other.watch(({ cluster }) => heard.push(cluster), new AbortController().signal);
+    const changes: string[] = [];
+    await other.watch(({ cluster }) => changes.push(cluster), new AbortController().signal);
     await fixture.given(store, 'expired');
     await store.purge(0);
     const next = await fixture.given(store, 'held');
-    await until(() => heard.includes(next.cluster), { what: 'the watcher to hear of the next lease' });
-    expect(heard).toContain(next.cluster);
+    await until(() => changes.includes(next.cluster), { what: 'the watcher to see the next lease' });
+    expect(changes).toContain(next.cluster);
   });
 
-  test('L14: what is no claim is refused before the store is asked', async () => {
+  test('L14: an invalid claim is rejected before it reaches the store', async () => {
     const store = await fixture.open();
     const cluster = newCluster();
     await expect(store.acquire(claimOf(cluster), 0)).rejects.toThrow(RangeError);
@@ -207,7 +210,7 @@ function describeReading(fixture: support.LeaseFixture): void {
     ['other scripts', 'ευρώ-欧洲-🛰'],
     ['patterns and separators', '*?[x]:{hash}:%d%s'],
     ['a long name', 'n'.repeat(4000)],
-  ])('L7: a cluster with %s in its names is a cluster like others', async (_what, text) => {
+  ])('L7: supports %s in cluster, replica and owner names', async (_what, text) => {
     const [store, other] = await fixture.pair();
     const claim = claimOf(newCluster(text), { replica: text, owner: text });
     const lease = granted(await store.acquire(claim, LONG_TTL_MS));

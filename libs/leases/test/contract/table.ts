@@ -1,7 +1,7 @@
 import { type LeaseClaim } from '../../src/lease.ts';
 import { type LeaseOperation } from '../../src/lease-decision.ts';
 
-/** One row of the table in LEASE.md: a claim relative to epoch 5, replica `a`, owner `x`, and what each call says. */
+/** A row of the transition table in SPEC.md. The stored lease has epoch 5, replica `a` and owner `x`. */
 export interface LeaseTableRow {
   readonly claim: string;
   readonly parts: Pick<LeaseClaim, 'epoch' | 'replica' | 'owner'>;
@@ -27,7 +27,6 @@ const row = (
 const NEVER = ['stale-epoch', 'stale-epoch', 'stale-epoch', 'stale-epoch'];
 const NOT_OWNER = ['not-owner', 'not-owner', 'not-owner', 'not-owner'];
 
-/** The table. */
 export const LEASE_TABLE: readonly LeaseTableRow[] = [
   row('e, a, x', { epoch: 5, replica: 'a', owner: 'x' }, 'granted', ['granted', 'expired', 'granted', 'expired']),
   row('e, a, another owner', { epoch: 5, replica: 'a', owner: 'y' }, 'granted', NOT_OWNER),
@@ -54,5 +53,4 @@ export const LEASE_TABLE: readonly LeaseTableRow[] = [
   row('earlier than e', { epoch: 4, replica: 'a', owner: 'x' }, 'stale-epoch', NEVER),
 ];
 
-/** The calls. */
 export const LEASE_OPERATIONS: readonly LeaseOperation[] = ['acquire', 'renew', 'handOver'];

@@ -1,16 +1,24 @@
 import { expect, test } from '@jest/globals';
 import { type Lease, type LeaseStore, LeaseStoreError } from '../../src/lease.ts';
 import { settlesWithin, until } from '@tandem/testing';
-import { type LeaseHarness } from './harness.ts';
-import { claimOf, granted, type LeaseFixture, listed, LONG_TTL_MS, newCluster, verdict } from './support.ts';
+import {
+  claimOf,
+  granted,
+  type LeaseFixture,
+  type LeaseHarness,
+  listed,
+  LONG_TTL_MS,
+  newCluster,
+  verdict,
+} from './support.ts';
 
-const seen = (leases: readonly Lease[], epoch: number, what: string): Promise<true> =>
+const waitForEpoch = (leases: readonly Lease[], epoch: number, what: string): Promise<true> =>
   until(() => leases.at(-1)?.epoch === epoch, { what });
 
-const back = (store: LeaseStore): Promise<true> =>
+const waitForReconnect = (store: LeaseStore): Promise<true> =>
   until(() => store.ping().then(() => true), { what: 'the client to come back' });
 
-/** L9 to L12: what is seen of changes, of outages, and after them. */
+/** Tests watches, outages and data loss. */
 export function testLeaseWatching(fixture: LeaseFixture, harness: LeaseHarness): void {
   testWatch(fixture);
   if (harness.outage !== undefined) testOutage(fixture, harness, harness.outage);
@@ -18,24 +26,24 @@ export function testLeaseWatching(fixture: LeaseFixture, harness: LeaseHarness):
 }
 
 function testWatch(fixture: LeaseFixture): void {
-  test('L9: a watcher hears of what any client changes, in the end as it is', async () => {
+  test('L9: a watcher sees changes by any client and ends with the current lease', async () => {
     const [watching, other] = await fixture.pair();
     const cluster = newCluster();
-    const heard: Lease[] = [];
-    await watching.watch((lease) => lease.cluster === cluster && heard.push(lease), new AbortController().signal);
+    const changes: Lease[] = [];
+    await watching.watch((lease) => lease.cluster === cluster && changes.push(lease), new AbortController().signal);
     await other.acquire(claimOf(cluster), LONG_TTL_MS);
-    await seen(heard, 1, 'the election made by another client');
+    await waitForEpoch(changes, 1, 'the election made by another client');
     await watching.acquire(claimOf(cluster, { epoch: 2, replica: 'b' }), LONG_TTL_MS);
-    await seen(heard, 2, 'the election made by the same client');
+    await waitForEpoch(changes, 2, 'the election made by the same client');
     const renewed = granted(
       await other.renew(claimOf(cluster, { epoch: 2, replica: 'b', receivedAtMs: 9000 }), LONG_TTL_MS),
     );
-    await until(() => heard.at(-1)?.receivedAtMs === 9000, { what: 'the renewal' });
-    expect(heard.at(-1)).toEqual(renewed);
-    expect(heard.map((lease) => lease.epoch)).toEqual(heard.map((lease) => lease.epoch).sort());
+    await until(() => changes.at(-1)?.receivedAtMs === 9000, { what: 'the renewal' });
+    expect(changes.at(-1)).toEqual(renewed);
+    expect(changes.map((lease) => lease.epoch)).toEqual(changes.map((lease) => lease.epoch).sort());
   });
 
-  test('L9: many watchers hear of many clusters', async () => {
+  test('L9: several watchers each see changes to many clusters', async () => {
     const stores = await fixture.openAll(3);
     const tenant = newCluster();
     const latest = stores.map(() => new Map<string, number>());
@@ -53,7 +61,7 @@ function testWatch(fixture: LeaseFixture): void {
     await expect(until(complete, { what: 'the last election of every cluster' })).resolves.toBe(true);
   });
 
-  test('L9: an aborted watch tells nothing more, and one aborted before it began tells nothing', async () => {
+  test('L9: a watch reports nothing once its signal has aborted', async () => {
     const [watching, other] = await fixture.pair();
     const cluster = newCluster();
     const ended = new AbortController();
@@ -63,7 +71,7 @@ function testWatch(fixture: LeaseFixture): void {
     await watching.watch((lease) => lease.cluster === cluster && control.push(lease), new AbortController().signal);
     ended.abort();
     await other.acquire(claimOf(cluster), LONG_TTL_MS);
-    await seen(control, 1, 'the change, by the watcher that goes on');
+    await waitForEpoch(control, 1, 'the remaining watcher to see the change');
     expect(late).toEqual([]);
   });
 }
@@ -73,30 +81,30 @@ function testOutage(
   { open, answersWithinMs = 5000, outageLosesData = false }: LeaseHarness,
   outage: NonNullable<LeaseHarness['outage']>,
 ): void {
-  test('L10: after an outage a watcher hears of what changed meanwhile, and of what changes then', async () => {
+  test('L10: a watcher sees changes made during and after an outage', async () => {
     const [watching, other] = await fixture.pair();
     const cluster = newCluster();
-    const heard: Lease[] = [];
-    await watching.watch((lease) => lease.cluster === cluster && heard.push(lease), new AbortController().signal);
+    const changes: Lease[] = [];
+    await watching.watch((lease) => lease.cluster === cluster && changes.push(lease), new AbortController().signal);
     await other.acquire(claimOf(cluster), LONG_TTL_MS);
-    await seen(heard, 1, 'the election before the outage');
+    await waitForEpoch(changes, 1, 'the election before the outage');
     await outage.begin();
     await expect(other.ping()).rejects.toBeInstanceOf(LeaseStoreError);
     await outage.end();
-    // Another process reaches the store first; the watcher may still be on its way back.
+    // Another client reaches the store first, possibly while the watcher is still reconnecting.
     const early = await open();
     const first = claimOf(cluster, { epoch: 2 });
     await until(async () => verdict(await early.acquire(first, LONG_TTL_MS)) === 'granted', {
       what: 'the store to take leases again',
     });
     await early.close();
-    await seen(heard, 2, 'the election made during the outage of the watcher');
-    await back(other);
+    await waitForEpoch(changes, 2, 'the election made during the outage of the watcher');
+    await waitForReconnect(other);
     await other.acquire(claimOf(cluster, { epoch: 3 }), LONG_TTL_MS);
-    await seen(heard, 3, 'the election after the outage');
+    await waitForEpoch(changes, 3, 'the election after the outage');
   });
 
-  test('L11: an outage rejects every call within its timeout, and ends by itself', async () => {
+  test('L11: calls fail within their timeout during an outage and succeed after it', async () => {
     const store = await fixture.open();
     const cluster = newCluster();
     await store.acquire(claimOf(cluster), LONG_TTL_MS);
@@ -114,8 +122,8 @@ function testOutage(
       expect(result).toMatchObject({ status: 'rejected', reason: expect.any(LeaseStoreError) as unknown });
     }
     await outage.end();
-    await back(store);
-    // A call that was rejected may have been made: its answer, not its request, was lost.
+    await waitForReconnect(store);
+    // A rejected call may still have been applied if only its response was lost.
     expect(outageLosesData ? [undefined] : [1, 2]).toContain((await listed(store, cluster))?.epoch);
   });
 }

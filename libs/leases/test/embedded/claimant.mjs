@@ -1,4 +1,4 @@
-// Another process that claims: `node claimant.mjs <directory> <owner> <cluster> <epochs>`. Prints the epochs it won.
+// Claims epochs and prints those it wins. Usage: `node claimant.mjs <directory> <owner> <cluster> <epochs>`.
 import { openEmbeddedLeaseStore } from '@tandem/leases/embedded';
 
 const [path, owner, cluster, epochs] = process.argv.slice(2);

@@ -20,7 +20,7 @@ test('leases outlive the store that wrote them', async () => {
   await second.close();
 });
 
-test('a store that is being closed does not disturb one that is opened', async () => {
+test('a store can be opened while another is closing', async () => {
   const path = join(dir.path, 'reopened');
   const first = await openEmbeddedLeaseStore({ path });
   const writing = first.acquire(claim, 60_000);
@@ -32,7 +32,7 @@ test('a store that is being closed does not disturb one that is opened', async (
   await second.close();
 });
 
-test('a folder that cannot be made is a clear error', async () => {
+test('reports a directory that cannot be created', async () => {
   const file = join(dir.path, 'file');
   writeFileSync(file, '');
   const opening = openEmbeddedLeaseStore({ path: join(file, 'leases') });
@@ -40,17 +40,19 @@ test('a folder that cannot be made is a clear error', async () => {
   await expect(openEmbeddedLeaseStore({ path: join(file, 'leases') })).rejects.toThrow(/^cannot open the leases in /);
 });
 
-test('leases of a newer version are left alone', async () => {
+test('rejects a directory with a newer format', async () => {
   const path = join(dir.path, 'newer');
   mkdirSync(path);
   const root = open<Buffer, Buffer>({ path, encoding: 'binary', keyEncoding: 'binary', noSubdir: false, maxDbs: 4 });
   const meta = root.openDB<Buffer, Buffer>({ name: 'meta', encoding: 'binary', keyEncoding: 'binary' });
   meta.putSync(Buffer.from('format'), Buffer.from([0, 0, 0, 9]));
   await root.close();
-  await expect(openEmbeddedLeaseStore({ path })).rejects.toThrow('they have format 9, this version knows up to 1');
+  await expect(openEmbeddedLeaseStore({ path })).rejects.toThrow(
+    'the directory has format 9, but this version supports only up to 1',
+  );
 });
 
-test('a lease nobody can read counts as none', async () => {
+test('treats a malformed lease as missing', async () => {
   const path = join(dir.path, 'damaged');
   const store = await openEmbeddedLeaseStore({ path });
   await store.acquire(claim, 60_000);

@@ -36,9 +36,9 @@ const claimOf = (cluster: string, epoch: number): LeaseClaim => ({
   receivedAtMs: 1,
 });
 
-test('of processes that claim the same epochs each is won by one, and watchers see the last', async () => {
-  const heard: Lease[] = [];
-  await store.watch((lease) => heard.push(lease), new AbortController().signal);
+test('racing processes never win the same epoch, and watchers see the last epoch', async () => {
+  const changes: Lease[] = [];
+  await store.watch((lease) => changes.push(lease), new AbortController().signal);
   const processes = await Promise.all(['p1', 'p2', 'p3'].map((owner) => claimant(owner, 't/raced', 200)));
   const won: number[] = [];
   for (const child of processes) {
@@ -48,11 +48,11 @@ test('of processes that claim the same epochs each is won by one, and watchers s
   const [last] = (await store.list()).filter((lease) => lease.cluster === 't/raced');
   expect(last?.epoch).toBe(200);
   expect(new Set(won).size).toBe(won.length);
-  await until(() => heard.at(-1)?.epoch === 200, { what: 'the last election' });
-  expect(heard.map((lease) => lease.epoch)).toEqual(heard.map((lease) => lease.epoch).sort((a, b) => a - b));
+  await until(() => changes.at(-1)?.epoch === 200, { what: 'the last election' });
+  expect(changes.map((lease) => lease.epoch)).toEqual(changes.map((lease) => lease.epoch).sort((a, b) => a - b));
 });
 
-test('a process killed while it writes leaves leases that others read and change', async () => {
+test('leases stay readable and writable after a process is killed mid-write', async () => {
   for (let round = 0; round < 3; round++) {
     const cluster = `t/killed-${round}`;
     const child = await claimant('victim', cluster, 1_000_000);
@@ -63,12 +63,12 @@ test('a process killed while it writes leaves leases that others read and change
     const seen = lease?.epoch ?? 0;
     const taken = async (epoch: number): Promise<boolean> =>
       (await store.acquire(claimOf(cluster, epoch), 1000)).outcome === 'granted';
-    // Killed between the write of its last change and its publication, it leaves one that the next writer publishes.
+    // A process killed between writing and publishing a change leaves it for the next writer to publish.
     expect((await taken(seen + 1)) || (await taken(seen + 2))).toBe(true);
   }
 });
 
-test('processes killed at any moment of a commit do not keep one that writes beside them from going on', async () => {
+test('killing processes mid-commit does not block another writer', async () => {
   for (let round = 0; round < 15; round++) {
     const victims = await Promise.all(['x', 'y'].map((each) => claimant(each, `t/many-${each}-${round}`, 1_000_000)));
     await Promise.all(victims.map((victim) => victim.waitForLine(/^won 5$/)));

@@ -15,7 +15,7 @@ describeWith('a Redis Cluster', () => {
     start: async () => {
       started = await startRedisCluster();
     },
-    // One node is enough to find the others; which of them has the leases depends on the key prefix.
+    // One node is enough to discover the others. The key prefix determines which node holds the leases.
     open: opener(() => ({ clusterNodes: started?.addresses.slice(0, 1) ?? [], timeoutMs: TIMEOUT_MS })),
     now: async () => Math.max(...(await Promise.all(servers().map(({ address }) => serverTimeMs(address))))),
     outage: { begin: () => all((server) => server.pause()), end: () => all((server) => server.resume()) },

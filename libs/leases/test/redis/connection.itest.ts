@@ -9,12 +9,12 @@ const describeWith = await requires(redisServer);
 const claim = { cluster: 't/eu', replica: 'a', epoch: 1, owner: 'x', electedAtMs: 1, receivedAtMs: 1 };
 const answers = (store: RedisLeaseStore) => until(() => store.ping().then(() => true), { what: 'the store to answer' });
 
-describeWith('a store of a Redis that is running', () => {
+describeWith('a store connected to Redis', () => {
   let server: RedisServer;
   let store: RedisLeaseStore;
   beforeAll(async () => {
     server = await startRedisServer({ name: 'redis' });
-    // No look at everything within the test: what is heard comes by messages, or because a connection was lost.
+    // Disable the periodic resync, so that changes arrive only through messages or reconnects.
     const url = `redis://127.0.0.1:${server.port}`;
     store = openRedisLeaseStore({ url, timeoutMs: TIMEOUT_MS, resyncMs: 600_000 });
   });
@@ -23,7 +23,7 @@ describeWith('a store of a Redis that is running', () => {
     await server.close();
   });
 
-  test('brings its script again after the server forgot it', async () => {
+  test('reloads its script after SCRIPT FLUSH', async () => {
     await store.acquire(claim, 60_000);
     await redisCommand(server.address, 'SCRIPT', 'FLUSH');
     await expect(store.renew(claim, 60_000)).resolves.toMatchObject({ outcome: 'granted' });
@@ -36,7 +36,7 @@ describeWith('a store of a Redis that is running', () => {
     await expect(redisCommand(server.address, 'KEYS', '*')).resolves.toEqual(['{tandem}:leases']);
   });
 
-  test('takes what nobody can read for no lease', async () => {
+  test('treats a malformed lease as missing', async () => {
     for (const text of ['nonsense', '[]', '{"epoch":"4"}', 'null', '{"epoch":9e99}']) {
       await redisCommand(server.address, 'HSET', '{tandem}:leases', 't/damaged', text);
       expect((await store.list()).filter((lease) => lease.cluster === 't/damaged')).toEqual([]);
@@ -45,20 +45,20 @@ describeWith('a store of a Redis that is running', () => {
     }
   });
 
-  test('whose subscription was cut hears of what changed before it was back', async () => {
-    const heard: number[] = [];
+  test('reports changes missed while its subscription was down', async () => {
+    const changes: number[] = [];
     const watched = { ...claim, cluster: 't/cut' };
-    const note = (lease: { cluster: string; epoch: number }) => lease.cluster === 't/cut' && heard.push(lease.epoch);
+    const note = (lease: { cluster: string; epoch: number }) => lease.cluster === 't/cut' && changes.push(lease.epoch);
     await store.watch(note, new AbortController().signal);
     for (const epoch of [1, 2, 3, 4, 5]) {
       await redisCommand(server.address, 'CLIENT', 'KILL', 'TYPE', 'pubsub');
       await store.acquire({ ...watched, epoch }, 60_000);
-      await until(() => heard.at(-1) === epoch, { what: `election ${epoch}` });
+      await until(() => changes.at(-1) === epoch, { what: `election ${epoch}` });
     }
-    expect(heard).toEqual([1, 2, 3, 4, 5]);
+    expect(changes).toEqual([1, 2, 3, 4, 5]);
   });
 
-  test('of a wrong type of key is a clear error, and stays usable', async () => {
+  test('reports a key of the wrong type and stays usable', async () => {
     await redisCommand(server.address, 'SET', '{other}:leases', 'text');
     const url = `redis://127.0.0.1:${server.port}`;
     const other = openRedisLeaseStore({ url, keyPrefix: 'other', timeoutMs: TIMEOUT_MS });
@@ -69,14 +69,14 @@ describeWith('a store of a Redis that is running', () => {
   });
 });
 
-describeWith('a store opened while Redis is away', () => {
+describeWith('a store opened while Redis is unavailable', () => {
   const kinds = [
     ['a single server', /ECONNREFUSED/, (address: string) => ({ url: `redis://${address}` })],
     ['Sentinels', /All sentinels are unreachable/, (address: string) => ({ sentinels: [address] })],
     ['a cluster', /Failed to refresh slots cache/, (address: string) => ({ clusterNodes: [address] })],
   ] as const;
 
-  test.each(kinds)('rejects at once, and says why: %s', async (_kind, why, options) => {
+  test.each(kinds)('fails immediately with the cause: %s', async (_kind, why, options) => {
     // A call that waited for this timeout would outlast the test.
     const store = openRedisLeaseStore({ ...options(`127.0.0.1:${await freePort()}`), timeoutMs: 3_600_000 });
     await expect(store.ping()).rejects.toThrow(LeaseStoreError);
@@ -85,7 +85,7 @@ describeWith('a store opened while Redis is away', () => {
     await store.close();
   });
 
-  test('is connected when Redis comes', async () => {
+  test('connects once Redis starts', async () => {
     const port = await freePort();
     const store = openRedisLeaseStore({ url: `redis://127.0.0.1:${port}`, timeoutMs: TIMEOUT_MS });
     await expect(store.ping()).rejects.toThrow(LeaseStoreError);
@@ -96,7 +96,7 @@ describeWith('a store opened while Redis is away', () => {
     await server.close();
   });
 
-  test('is connected when the cluster comes', async () => {
+  test('connects once the cluster starts', async () => {
     const port = await freePort();
     const store = openRedisLeaseStore({ clusterNodes: [`127.0.0.1:${port}`], timeoutMs: TIMEOUT_MS });
     await expect(store.ping()).rejects.toThrow(LeaseStoreError);

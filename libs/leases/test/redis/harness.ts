@@ -5,13 +5,13 @@ import { openRedisLeaseStore, type RedisLeaseOptions, type RedisLeaseStore } fro
 /** The timeout of a call in tests that wait for it to pass. */
 export const TIMEOUT_MS = 5000;
 
-/** No call times out on a busy machine, and no periodic resync makes up for a message that a watcher has missed. */
-export const PATIENT = { timeoutMs: 60_000, resyncMs: 3_600_000 };
+/** These settings keep calls from timing out on a busy machine and keep resyncs from hiding missed messages. */
+export const LONG_TIMEOUTS = { timeoutMs: 60_000, resyncMs: 3_600_000 };
 
-/** A store under a prefix of its own. */
+/** Returns a function that opens clients under one unique key prefix. */
 export function opener(options: () => RedisLeaseOptions): () => Promise<RedisLeaseStore> {
   const keyPrefix = `test-${randomUUID()}`;
-  return () => Promise.resolve(openRedisLeaseStore({ keyPrefix, ...PATIENT, ...options() }));
+  return () => Promise.resolve(openRedisLeaseStore({ keyPrefix, ...LONG_TIMEOUTS, ...options() }));
 }
 
 /** A server's clock, Unix ms. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { openRedisLeaseStore, type RedisLeaseOptions } from '../../src/redis/index.ts';
-import { namesOf, resolveTarget } from '../../src/redis/options.ts';
+import { keyNames, resolveTarget } from '../../src/redis/options.ts';
 
-describe('where Redis is', () => {
+describe('the Redis address', () => {
   test.each<[RedisLeaseOptions, object]>([
     [{ url: 'redis://cache' }, { topology: { kind: 'single', endpoint: { host: 'cache', port: 6379 }, database: 0 } }],
     [
@@ -37,19 +37,19 @@ describe('where Redis is', () => {
       },
     ],
     [{ clusterNodes: ['n1:7000'] }, { topology: { kind: 'cluster', nodes: [{ host: 'n1', port: 7000 }] } }],
-  ])('is read from %j', (options, target) => {
+  ])('is parsed from %j', (options, target) => {
     expect(resolveTarget(options)).toEqual(target);
   });
 
   test.each<[RedisLeaseOptions, string]>([
     [{}, 'expected one of url, sentinels and clusterNodes, got 0'],
     [{ url: 'redis://a', clusterNodes: ['b:1'] }, 'got 2'],
-    [{ url: 'http://user:hidden@cache' }, 'cannot read the URL of Redis'],
-    [{ url: 'user:hidden@cache:port' }, 'cannot read the URL of Redis'],
-    [{ url: 'redis://:hidden@cache/leases' }, 'its path is no database number'],
-    [{ clusterNodes: ['n1'] }, 'cannot read the address "n1" of Redis'],
-    [{ sentinels: ['n1:70000'] }, 'cannot read the address "n1:70000" of Redis'],
-  ])('is refused in %j', (options, message) => {
+    [{ url: 'http://user:hidden@cache' }, 'invalid Redis URL'],
+    [{ url: 'user:hidden@cache:port' }, 'invalid Redis URL'],
+    [{ url: 'redis://:hidden@cache/leases' }, 'its path is not a database number'],
+    [{ clusterNodes: ['n1'] }, 'invalid Redis address "n1"'],
+    [{ sentinels: ['n1:70000'] }, 'invalid Redis address "n1:70000"'],
+  ])('is rejected in %j', (options, message) => {
     const open = () => openRedisLeaseStore(options);
     expect(open).toThrow(TypeError);
     expect(open).toThrow(message);
@@ -58,6 +58,6 @@ describe('where Redis is', () => {
 });
 
 test('the key and the channel share a hash tag; a prefix that would break it is refused', () => {
-  expect(namesOf('prod')).toEqual({ key: '{prod}:leases', channel: '{prod}:leases:changes' });
-  for (const prefix of ['', 'a}b', '{a', 'a b']) expect(() => namesOf(prefix)).toThrow(TypeError);
+  expect(keyNames('prod')).toEqual({ key: '{prod}:leases', channel: '{prod}:leases:changes' });
+  for (const prefix of ['', 'a}b', '{a', 'a b']) expect(() => keyNames(prefix)).toThrow(TypeError);
 });

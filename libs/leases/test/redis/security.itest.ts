@@ -12,16 +12,16 @@ import {
 import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { requires } from '@tandem/testing/suites';
 import { openRedisLeaseStore, type RedisLeaseOptions } from '../../src/redis/index.ts';
-import { PATIENT, serverTimeMs, TIMEOUT_MS } from './harness.ts';
+import { LONG_TIMEOUTS, serverTimeMs, TIMEOUT_MS } from './harness.ts';
 
 const describeWith = await requires(redisServer);
 
-/** As in the README; a cluster needs `+cluster|slots` as well. */
+/** The permissions from the README. A cluster also needs `+cluster|slots`. */
 const ACL =
   '~{tandem}:leases &{tandem}:leases:changes +eval +evalsha +hget +hset +hdel +hvals +hlen +time +publish +subscribe +ping';
 
 const open = (options: RedisLeaseOptions) =>
-  Promise.resolve(openRedisLeaseStore({ ...PATIENT, timeoutMs: TIMEOUT_MS, ...options }));
+  Promise.resolve(openRedisLeaseStore({ ...LONG_TIMEOUTS, timeoutMs: TIMEOUT_MS, ...options }));
 
 describeWith('an ACL user with exactly the permissions of the README', () => {
   let server: RedisWithUser | undefined;
@@ -61,14 +61,14 @@ describeWith('credentials', () => {
     await store.close();
   });
 
-  test('that are wrong are a clear error, which does not repeat them', async () => {
+  test('are not leaked by the error when they are wrong', async () => {
     const { errors, text } = await failureOf({ url: `redis://tandem:not-the-password@127.0.0.1:${server.port}` });
     for (const error of errors) expect(error).toBeInstanceOf(LeaseStoreError);
     expect(text).toContain('WRONGPASS');
     expect(text).not.toContain('not-the-password');
   });
 
-  test('that lack a permission are a clear error', async () => {
+  test('without a required permission produce NOPERM', async () => {
     await redisCommand(server.address, 'ACL', 'SETUSER', 'poor', 'on', '>poor-password', '~*', '&*', '+ping');
     const { text } = await failureOf({
       url: `redis://127.0.0.1:${server.port}`,
@@ -79,7 +79,7 @@ describeWith('credentials', () => {
     expect(text).not.toContain('poor-password');
   });
 
-  test('that are missing are a clear error', async () => {
+  test('produce NOAUTH when missing', async () => {
     const { text } = await failureOf({ url: `redis://127.0.0.1:${server.port}` });
     expect(text).toContain('NOAUTH');
   });
@@ -108,12 +108,12 @@ describeWith('TLS with client certificates', () => {
     return store.ping().finally(() => store.close());
   };
 
-  test('lets in who has one', async () => {
+  test('accepts a client with a certificate', async () => {
     const { ca, client } = server.certificates;
     await expect(pinging({ ca, cert: client.cert, key: client.key })).resolves.toBeUndefined();
   });
 
-  test('keeps out who has none, and servers of another authority or name', async () => {
+  test('fails without a client certificate, or with the wrong CA or server name', async () => {
     const { ca, client } = server.certificates;
     const { cert, key } = client;
     await expect(pinging({ ca })).rejects.toThrow(LeaseStoreError);

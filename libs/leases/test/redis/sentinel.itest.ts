@@ -26,17 +26,17 @@ describeWith('a primary with Sentinels', () => {
   });
 });
 
-describeWith('a failover by Sentinels', () => {
+describeWith('a Sentinel failover', () => {
   test.each(['killed', 'frozen'] as const)(
-    'of a primary that is %s: the replica has the leases, calls and watches go on',
+    'preserves leases, calls and watches when the primary is %s',
     async (how) => {
       const group = await startRedisSentinels();
       const options = { sentinels: group.addresses, name: group.name, timeoutMs: TIMEOUT_MS };
       const [store, other] = [openRedisLeaseStore(options), openRedisLeaseStore(options)];
       try {
         const claim = { cluster: 't/eu', replica: 'a', epoch: 1, owner: 'x', electedAtMs: 1, receivedAtMs: 1 };
-        const heard: number[] = [];
-        await other.watch((lease) => heard.push(lease.epoch), new AbortController().signal);
+        const changes: number[] = [];
+        await other.watch((lease) => changes.push(lease.epoch), new AbortController().signal);
         await store.acquire(claim, 600_000);
         const [first, second] = group.servers;
         const has = async () => (await redisCommand(second.address, 'HLEN', '{tandem}:leases')) === 1;
@@ -48,7 +48,7 @@ describeWith('a failover by Sentinels', () => {
           what: 'the lease to be renewed with the new primary',
         });
         await store.handOver({ ...claim, epoch: 2, replica: 'b' }, 600_000);
-        await until(() => heard.at(-1) === 2, { what: 'the watcher to hear of it' });
+        await until(() => changes.at(-1) === 2, { what: 'the watcher to see it' });
         expect(await other.list()).toMatchObject([{ epoch: 2, replica: 'b' }]);
       } finally {
         await Promise.all([store.close(), other.close()]);

@@ -6,7 +6,7 @@ import { opener, serverTimeMs, TIMEOUT_MS } from './harness.ts';
 const describeWith = await requires(redisServer);
 
 const suites = (
-  misfortune: string,
+  fault: string,
   outage: (server: () => RedisServer) => { begin: () => Promise<void>; end: () => Promise<void> },
   outageLosesData: boolean,
 ) => {
@@ -15,7 +15,7 @@ const suites = (
     if (started === undefined) throw new Error('not started');
     return started;
   };
-  describeLeaseContract(`the Redis lease store, its server ${misfortune},`, {
+  describeLeaseContract(`the Redis lease store, with its server ${fault},`, {
     start: async () => {
       started = await startRedisServer({ name: 'redis' });
     },
@@ -32,6 +32,6 @@ const suites = (
 };
 
 describeWith('a Redis server', () => {
-  suites('killed and started again', (server) => ({ begin: () => server().kill(), end: () => server().start() }), true);
-  suites('frozen and thawed', (server) => ({ begin: () => server().pause(), end: () => server().resume() }), false);
+  suites('killed and restarted', (server) => ({ begin: () => server().kill(), end: () => server().start() }), true);
+  suites('paused and resumed', (server) => ({ begin: () => server().pause(), end: () => server().resume() }), false);
 });

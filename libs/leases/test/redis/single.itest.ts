@@ -5,7 +5,7 @@ import { opener, serverTimeMs } from './harness.ts';
 
 const describeWith = await requires(redis);
 
-describeWith('a single Redis, whoever runs it', () => {
+describeWith('a standalone Redis', () => {
   let server: RedisEndpoint | undefined;
   const url = () => server?.url ?? '';
   const address = (): RedisAddress => {

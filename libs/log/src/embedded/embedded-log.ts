@@ -7,50 +7,47 @@ import {
   type TopicMismatch,
   type TopicOutcome,
 } from '../log.ts';
-import { LogError } from '../log-error.ts';
+import { LogError, messageOf } from '../log-error.ts';
 import { type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
 import { type TopicSettings } from '../topics.ts';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { committedPosition } from './claim-table.ts';
-import { GroupMember } from './group-member.ts';
-import { appendAll, checkSpace, prepare } from './prepare.ts';
-import { checkRange } from './reader.ts';
-import { expectUnsealed, setSealed } from './sealed-topics.ts';
-import { Session } from './session.ts';
-import { Store } from './store.ts';
-import { messageOf } from './tables.ts';
-import { type WriteTransaction } from './write-transaction.ts';
+import { committedPosition } from './group/group-tables.ts';
+import { GroupMember } from './group/group-member.ts';
+import { appendAll, checkSpace, prepare, type WriteTransaction } from './storage/write-transaction.ts';
+import { checkRange } from './storage/partition-reader.ts';
+import { expectUnsealed, setSealed } from './storage/topic-catalogue.ts';
+import { Session } from './group/session.ts';
+import { Store } from './storage/store.ts';
 
 const MIB = 1_048_576;
-const LONGEST_GROUP = 249;
+const MAX_GROUP_LENGTH = 249;
 
-/** How to open a log in a directory. */
 export interface EmbeddedLogOptions {
-  /** The data directory, made when missing. On a local file system: LMDB maps its file and locks by shared memory. */
+  /** The data directory, created if missing. It must be local, because LMDB uses mmap and shared-memory locks. */
   readonly path: string;
-  /** Unix ms, for append times. Default `Date.now`. */
+  /** The clock for append times, in Unix ms. Default `Date.now`. */
   readonly now?: () => number;
   readonly logger?: Logger;
-  /** Bytes of records beyond which appends are refused as `full`. Default: what the file system has. */
+  /** Appends fail with `full` once the stored records would exceed this size. Unlimited by default. */
   readonly maxBytes?: number;
-  /** Bytes of appends that may wait for the disk before more are refused as `unavailable`. Default 64 MiB. */
+  /** Appends fail with `unavailable` once this many bytes are queued. Default 64 MiB. */
   readonly maxWaitingBytes?: number;
-  /** Time between two signs of life of a client that is in a group, ms. Default 1000. */
+  /** The heartbeat interval of a client that has joined a group. Default 1000. */
   readonly heartbeatMs?: number;
-  /** Time without a sign of life after which a client is out of its groups, ms. Default 4000. */
+  /** A client is evicted from its groups after this long without a heartbeat. Default 4000. */
   readonly sessionTimeoutMs?: number;
-  /** How long a handler may go on after its claim was revoked before the claim is taken from it, ms. Default 10 000. */
+  /** The time a handler has to return after its claim is revoked, before it is fenced. Default 10 000. */
   readonly revokeTimeoutMs?: number;
-  /** Time between two rounds of removing what is past its retention, ms. Default 10 000. */
+  /** The interval between retention passes. Default 10 000. */
   readonly housekeepingMs?: number;
-  /** How long compacted topics keep tombstones, ms. Default one day. */
+  /** The retention of tombstones in compacted topics. Default one day. */
   readonly tombstoneMs?: number;
 }
 
 /**
- * Opens the log of a data directory. Any number of clients, in any number of processes of the machine, may have it open.
+ * Opens the log in a data directory, which any number of clients and processes on the machine may share.
  *
- * @throws {LogError} `misconfigured` when a newer version has written the directory, `unavailable` when it cannot be opened
+ * @throws {LogError} `misconfigured` if the directory has a newer format, `unavailable` if it cannot be opened
  */
 export async function openEmbeddedLog(options: EmbeddedLogOptions): Promise<Log> {
   const store = await Store.open({
@@ -64,7 +61,7 @@ export async function openEmbeddedLog(options: EmbeddedLogOptions): Promise<Log>
   return new EmbeddedLog(store, options);
 }
 
-/** A client of a store. */
+/** One client of a shared {@link Store}. */
 class EmbeddedLog implements Log {
   readonly #store: Store;
   readonly #options: EmbeddedLogOptions;
@@ -73,7 +70,7 @@ class EmbeddedLog implements Log {
   readonly #session: Session;
   readonly #members = new Set<GroupMember>();
   readonly #closing = new AbortController();
-  readonly #appends = new Set<Promise<unknown>>();
+  readonly #inFlight = new Set<Promise<unknown>>();
   #closed: Promise<void> | undefined;
 
   constructor(store: Store, options: EmbeddedLogOptions) {
@@ -93,7 +90,7 @@ class EmbeddedLog implements Log {
     this.#checkOpen('append');
     const prepared = prepare(this.#store.topics, records);
     if (prepared.records.length === 0) return [];
-    return this.#underWay(
+    return this.#track(
       this.#store.queue.offer({
         bytes: prepared.bytes,
         run: (transaction) => {
@@ -123,16 +120,16 @@ class EmbeddedLog implements Log {
   }
 
   async partitions(topic: string): Promise<number> {
-    this.#checkOpen('look');
-    return Promise.resolve(this.#store.topics.layout(topic).partitions);
+    this.#checkOpen('look up a topic');
+    return Promise.resolve(this.#store.topics.get(topic).partitions);
   }
 
   async join(request: JoinRequest): Promise<Membership> {
     this.#checkOpen('join');
-    if (request.group === '' || request.group.length > LONGEST_GROUP || request.group.includes('\0')) {
+    if (request.group === '' || request.group.length > MAX_GROUP_LENGTH || request.group.includes('\0')) {
       throw new LogError(
         'misconfigured',
-        `cannot join group "${request.group}": names have 1 to ${LONGEST_GROUP} characters`,
+        `cannot join group "${request.group}": the name must have 1 to ${MAX_GROUP_LENGTH} characters`,
       );
     }
     await this.#session.start();
@@ -158,7 +155,7 @@ class EmbeddedLog implements Log {
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
     this.#checkOpen('create topics');
-    return this.#underWay(this.#store.queue.run({ bytes: 0, run: () => this.#store.topics.create(topics) }));
+    return this.#track(this.#store.queue.run({ bytes: 0, run: () => this.#store.topics.create(topics) }));
   }
 
   async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
@@ -167,17 +164,17 @@ class EmbeddedLog implements Log {
     return Promise.resolve(this.#store.topics.check(topics));
   }
 
-  /** Claims go on writing to topics that are sealed. */
+  /** Claims can still commit outputs to a sealed topic. */
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {
     this.#checkOpen('seal topics');
     const names = topics.map(({ name }) => name);
     const run = ({ tables }: WriteTransaction): void => setSealed(tables, names, isSealed);
-    return this.#underWay(this.#store.queue.run({ bytes: 0, run }));
+    return this.#track(this.#store.queue.run({ bytes: 0, run }));
   }
 
   async ping(): Promise<void> {
     this.#checkOpen('ping');
-    await this.#underWay(this.#store.queue.run({ bytes: 0, run: () => undefined }));
+    await this.#track(this.#store.queue.run({ bytes: 0, run: () => undefined }));
   }
 
   close(): Promise<void> {
@@ -188,36 +185,39 @@ class EmbeddedLog implements Log {
   async #close(): Promise<void> {
     this.#closing.abort();
     const results = await Promise.allSettled([...this.#members].map((member) => member.leave()));
-    await Promise.allSettled(this.#appends);
+    await Promise.allSettled(this.#inFlight);
     results.push(...(await Promise.allSettled([this.#session.end()])));
     for (const result of results) {
       if (result.status === 'rejected') {
-        this.#logger.warn({ error: messageOf(result.reason) }, 'cannot leave in order, the others will notice');
+        this.#logger.warn(
+          { error: messageOf(result.reason) },
+          'cannot leave the group cleanly; the other members will evict this client',
+        );
       }
     }
     await this.#store.release();
   }
 
   #id(topic: string, partition: number): number {
-    this.#checkOpen('look');
+    this.#checkOpen('look up a topic');
     return this.#store.topics.id(topic, partition);
   }
 
-  #checkOpen(what: string): void {
-    if (this.#closing.signal.aborted) throw new LogError('closed', `cannot ${what}: the log is closed`);
+  #checkOpen(action: string): void {
+    if (this.#closing.signal.aborted) throw new LogError('closed', `cannot ${action}: the log is closed`);
   }
 
-  async #underWay<T>(call: Promise<T>): Promise<T> {
-    this.#appends.add(call);
+  async #track<T>(call: Promise<T>): Promise<T> {
+    this.#inFlight.add(call);
     try {
       return await call;
     } finally {
-      this.#appends.delete(call);
+      this.#inFlight.delete(call);
     }
   }
 
   #failed(request: JoinRequest, error: unknown): void {
-    this.#logger.warn({ group: request.group, error: messageOf(error) }, 'a claim ended with a failure');
+    this.#logger.warn({ group: request.group, error: messageOf(error) }, 'a partition claim failed');
     request.onError?.(error);
   }
 }

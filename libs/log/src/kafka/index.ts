@@ -1,2 +1,1 @@
-export { openKafkaLog } from './open-kafka-log.ts';
-export { type KafkaLogOptions, type KafkaOperation, type KafkaSasl, type KafkaTls } from './options.ts';
+export { type KafkaLogOptions, openKafkaLog } from './kafka-log.ts';

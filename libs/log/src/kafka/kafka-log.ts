@@ -7,20 +7,18 @@ import {
   type TopicMismatch,
   type TopicOutcome,
 } from '../log.ts';
-import { LogError } from '../log-error.ts';
+import { LogError, messageOf } from '../log-error.ts';
 import { type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
 import { type TopicSettings } from '../topics.ts';
-import { NO_LOGGER, throttleLogger } from '@tandem/runtime/telemetry';
+import { type Logger, NO_LOGGER, throttleLogger } from '@tandem/runtime/telemetry';
 import { Appender } from './append/appender.ts';
-import { parseAddress } from './cluster/addresses.ts';
-import { Cluster, insist } from './cluster/cluster.ts';
-import { committedOffset } from './group/committed.ts';
+import { parseAddress } from './cluster/brokers.ts';
+import { Cluster, retryOrFail } from './cluster/cluster.ts';
+import { committedOffset, Offsets } from './read/offsets.ts';
 import { GroupMembership, type MembershipContext } from './group/group-membership.ts';
-import { type KafkaLogOptions, type KafkaOperation, type KafkaTls } from './options.ts';
 import { FetchConnections } from './read/fetch-connections.ts';
-import { Offsets } from './read/offsets.ts';
 import { readPartition, type ReadContext } from './read/partition-reader.ts';
-import { Topics } from './topics/topics.ts';
+import { KafkaTopicAdmin } from './topics/topic-admin.ts';
 import { type SocketFactory } from './wire/connection.ts';
 import { asLogError } from './wire/errors.ts';
 
@@ -31,14 +29,78 @@ const DEFAULT_TRANSACTION_MS = 15_000;
 const MAX_CONNECT_MS = 5000;
 const REMINDER_MS = 30_000;
 
-/** The log port on Kafka. */
+/** TLS settings for broker connections. Certificates and keys are PEM contents. */
+interface KafkaTls {
+  /** Defaults to the certificate authorities that Node trusts. */
+  readonly ca?: string;
+  /** Certificate and key of this client. */
+  readonly cert?: string;
+  readonly key?: string;
+  /** The name expected in the broker's certificate. Defaults to the host name. */
+  readonly serverName?: string;
+  /** Accepts any certificate. */
+  readonly insecure?: boolean;
+}
+
+interface KafkaSasl {
+  readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+  readonly username: string;
+  readonly password: string;
+}
+
+/** `group` covers joining, claiming and committing. `describe` covers offset and partition lookups. */
+type KafkaOperation = 'append' | 'read' | 'group' | 'describe';
+
+export interface KafkaLogOptions {
+  /** Bootstrap brokers, as `host:port`. */
+  readonly brokers: readonly string[];
+  /** The client's name in broker logs and quotas. */
+  readonly clientId: string;
+  readonly tls?: KafkaTls;
+  readonly sasl?: KafkaSasl;
+  readonly logger?: Logger;
+  /** Called for each failure that needs operator action, such as a missing ACL. */
+  readonly onLastingError?: (operation: KafkaOperation, error: LogError) => void;
+  /** Makes such a failure end a read, which suits CLI commands. By default the read waits until it is fixed. */
+  readonly failReads?: boolean;
+  /** The time after which an append, commit or lookup fails with `unavailable`. Default 10 000. */
+  readonly timeoutMs?: number;
+  /** Appends fail with `unavailable` once this many bytes are queued. Default 64 MiB. */
+  readonly maxQueuedBytes?: number;
+  /** A member loses its claims after this long without a heartbeat. Default 6000, the brokers' default minimum. */
+  readonly sessionTimeoutMs?: number;
+  /** Brokers abort a transaction that stays open this long, and readers are blocked until then. Default 15 000. */
+  readonly transactionTimeoutMs?: number;
+}
+
+/**
+ * Opens the log on Kafka, even if the brokers are unreachable. Until they are reachable, reads and memberships wait
+ * and other calls fail with `unavailable`.
+ *
+ * @throws {LogError} `misconfigured` for an invalid address, certificate or login
+ */
+export async function openKafkaLog(options: KafkaLogOptions): Promise<Log> {
+  const log = new KafkaLog(options);
+  try {
+    await log.ping();
+  } catch (error) {
+    if (error instanceof LogError && error.reason === 'misconfigured') {
+      await log.close();
+      throw error;
+    }
+    const cause = messageOf(error);
+    (options.logger ?? NO_LOGGER).warn({ brokers: options.brokers.join(','), cause }, 'Kafka cannot be reached yet');
+  }
+  return log;
+}
+
 export class KafkaLog implements Log {
   readonly #cluster: Cluster;
   readonly #appender: Appender;
   readonly #offsets: Offsets;
-  readonly #topics: Topics;
-  readonly #reading: ReadContext;
-  readonly #grouping: MembershipContext;
+  readonly #topics: KafkaTopicAdmin;
+  readonly #readContext: ReadContext;
+  readonly #groupContext: MembershipContext;
   readonly #timeoutMs: number;
   readonly #closing = new AbortController();
   readonly #memberships = new Set<GroupMembership>();
@@ -51,11 +113,11 @@ export class KafkaLog implements Log {
     const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     if (options.brokers.length === 0) throw new LogError('misconfigured', 'cannot open the log: no brokers given');
     this.#timeoutMs = timeoutMs;
-    this.#report = lastingErrorReporter(options);
+    this.#report = persistentErrorReporter(options);
     this.#cluster = new Cluster(options.brokers.map(parseAddress), {
       clientId: options.clientId,
       ssl: options.tls === undefined ? null : tlsOptions(options.tls),
-      // kafkajs keeps things in it.
+      // kafkajs mutates this object.
       sasl: options.sasl === undefined ? null : { ...options.sasl },
       connectTimeoutMs: Math.min(MAX_CONNECT_MS, Math.ceil(timeoutMs / 2)),
       requestTimeoutMs: timeoutMs,
@@ -66,9 +128,9 @@ export class KafkaLog implements Log {
     const maxQueuedBytes = options.maxQueuedBytes ?? DEFAULT_QUEUED_BYTES;
     this.#appender = new Appender(cluster, { timeoutMs, maxQueuedBytes });
     this.#offsets = new Offsets(cluster);
-    this.#topics = new Topics(cluster, timeoutMs);
+    this.#topics = new KafkaTopicAdmin(cluster, timeoutMs);
     const offsets = this.#offsets;
-    this.#reading = {
+    this.#readContext = {
       cluster,
       connections: new FetchConnections(cluster),
       offsets,
@@ -81,39 +143,34 @@ export class KafkaLog implements Log {
     };
     const sessionTimeoutMs = options.sessionTimeoutMs ?? DEFAULT_SESSION_MS;
     const transactionTimeoutMs = options.transactionTimeoutMs ?? DEFAULT_TRANSACTION_MS;
-    this.#grouping = { cluster, offsets, logger, timeoutMs, sessionTimeoutMs, transactionTimeoutMs };
+    this.#groupContext = { cluster, offsets, logger, timeoutMs, sessionTimeoutMs, transactionTimeoutMs };
   }
 
-  /** @inheritdoc */
   async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
     try {
       return await this.#appender.append(records);
     } catch (error) {
-      this.#reportIfLasting('append', error);
+      this.#reportIfPersistent('append', error);
       const isSealed =
         error instanceof LogError && error.reason === 'too-large' && !(await this.#topics.areTooLarge(records));
       if (isSealed)
-        throw new LogError('unavailable', 'cannot append: the topic takes nothing until its partitions are others');
+        throw new LogError('unavailable', 'cannot append: the topic is sealed while the log is being repartitioned');
       throw error;
     }
   }
 
-  /** @inheritdoc */
   read(request: ReadRequest): AsyncIterable<RecordBatch> {
-    return readPartition(this.#reading, request);
+    return readPartition(this.#readContext, request);
   }
 
-  /** @inheritdoc */
   bounds(topic: string, partition: number): Promise<PartitionBounds> {
     return this.#ask(`read the bounds of "${topic}"`, () => this.#offsets.bounds(topic, partition));
   }
 
-  /** @inheritdoc */
   offsetAt(topic: string, partition: number, timeMs: number): Promise<number> {
-    return this.#ask(`find a time in "${topic}"`, () => this.#offsets.atTime(topic, partition, timeMs));
+    return this.#ask(`look up an offset by time in "${topic}"`, () => this.#offsets.atTime(topic, partition, timeMs));
   }
 
-  /** @inheritdoc */
   partitions(topic: string): Promise<number> {
     return this.#ask(`count the partitions of "${topic}"`, async () => {
       const { leaders } = await this.#cluster.topic(topic);
@@ -121,14 +178,13 @@ export class KafkaLog implements Log {
     });
   }
 
-  /** @inheritdoc */
   async join(request: JoinRequest): Promise<Membership> {
     for (const topic of request.topics) await this.#expectTopic(topic);
     this.#expectOpen();
-    const membership = new GroupMembership(this.#grouping, {
+    const membership = new GroupMembership(this.#groupContext, {
       ...request,
       onError: (error) => {
-        this.#reportIfLasting('group', error);
+        this.#reportIfPersistent('group', error);
         request.onError?.(error);
       },
     });
@@ -142,7 +198,7 @@ export class KafkaLog implements Log {
     };
   }
 
-  /** A missing topic is told at once; brokers that cannot be asked are waited for by the membership. */
+  /** Fails immediately for a missing topic. Unreachable brokers are left to the membership's retries. */
   async #expectTopic(topic: string): Promise<void> {
     this.#expectOpen();
     try {
@@ -152,31 +208,26 @@ export class KafkaLog implements Log {
     }
   }
 
-  /** @inheritdoc */
   committed(group: string, topic: string, partition: number): Promise<number | undefined> {
-    const doing = `read the position of group "${group}"`;
-    return this.#ask(doing, () => committedOffset(this.#cluster, { group, topic, partition }));
+    const action = `read the position of group "${group}"`;
+    return this.#ask(action, () => committedOffset(this.#cluster, { group, topic, partition }));
   }
 
-  /** @inheritdoc */
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
     this.#expectOpen();
     return this.#topics.createTopics(topics);
   }
 
-  /** @inheritdoc */
   async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
     this.#expectOpen();
     return this.#topics.checkTopics(topics);
   }
 
-  /** @inheritdoc */
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {
     this.#expectOpen();
     return this.#topics.seal(topics, isSealed);
   }
 
-  /** @inheritdoc */
   async ping(): Promise<void> {
     this.#expectOpen();
     try {
@@ -186,7 +237,6 @@ export class KafkaLog implements Log {
     }
   }
 
-  /** @inheritdoc */
   close(): Promise<void> {
     this.#closed ??= this.#close();
     return this.#closed;
@@ -199,15 +249,15 @@ export class KafkaLog implements Log {
     this.#cluster.close();
   }
 
-  async #ask<T>(doing: string, attempt: () => Promise<T>): Promise<T> {
+  async #ask<T>(action: string, attempt: () => Promise<T>): Promise<T> {
     this.#expectOpen();
-    return insist(this.#timeoutMs, doing, attempt).catch((error: unknown) => {
-      this.#reportIfLasting('describe', error);
+    return retryOrFail(this.#timeoutMs, action, attempt).catch((error: unknown) => {
+      this.#reportIfPersistent('describe', error);
       throw error;
     });
   }
 
-  #reportIfLasting(operation: KafkaOperation, error: unknown): void {
+  #reportIfPersistent(operation: KafkaOperation, error: unknown): void {
     if (!(error instanceof LogError)) return;
     // Asking about a topic is also how a caller finds out whether it exists.
     const isMissing = error.reason === 'unknown-topic' && operation !== 'describe';
@@ -219,13 +269,13 @@ export class KafkaLog implements Log {
   }
 }
 
-function lastingErrorReporter({
+function persistentErrorReporter({
   logger = NO_LOGGER,
   onLastingError,
 }: KafkaLogOptions): (operation: KafkaOperation, error: LogError) => void {
   const throttled = throttleLogger(logger, { intervalMs: REMINDER_MS });
   return (operation, error) => {
-    throttled.warn({ cause: error.message }, `Kafka refuses ${operation} requests, and this will not pass by itself`);
+    throttled.warn({ cause: error.message }, `Kafka is rejecting ${operation} requests; operator action is required`);
     onLastingError?.(operation, error);
   };
 }

@@ -9,7 +9,7 @@ const BACK_OFF_MS = 5;
 
 let members = 0;
 
-/** A member of a group of a {@link MemoryLog}. A claim that moves is taken at once; its old holder is fenced. */
+/** A group member of the in-memory log. A reassigned partition is claimed immediately, which fences its old owner. */
 export class MemoryMembership implements Membership, MemoryMember {
   readonly id = `member ${String(++members).padStart(6, '0')}`;
   readonly topics: readonly string[];
@@ -38,8 +38,8 @@ export class MemoryMembership implements Membership, MemoryMember {
     for (const [key, claim] of [...this.#claims]) {
       if (!keys.has(key)) this.#end(key, claim);
     }
-    for (const one of partitions) {
-      if (!this.#claims.has(partitionKey(one))) this.#take(one);
+    for (const source of partitions) {
+      if (!this.#claims.has(partitionKey(source))) this.#take(source);
     }
   }
 
@@ -50,39 +50,39 @@ export class MemoryMembership implements Membership, MemoryMember {
     this.drop();
   }
 
-  /** Gone without a word, as after a crash: its claims commit nothing any more, but their handlers are not told. */
+  /** Simulates a crash. The member's claims are fenced, but their handlers are not notified. */
   crash(): void {
     this.#left = true;
     for (const claim of this.#claims.values()) claim.fence();
     this.drop();
   }
 
-  /** Takes it off the group's list. */
+  /** Removes the member from its group. */
   drop(): void {
     if (this.#storage.group(this.#request.group).members.delete(this.id)) this.#storage.rebalance(this.#request.group);
   }
 
-  #take(one: TopicPartition): void {
-    const claim = new MemoryClaim(this.#storage, this.#request, one);
-    this.#claims.set(partitionKey(one), claim);
-    const running = this.#run(one, claim).finally(() => this.#running.delete(running));
+  #take(source: TopicPartition): void {
+    const claim = new MemoryClaim(this.#storage, this.#request, source);
+    this.#claims.set(partitionKey(source), claim);
+    const running = this.#run(source, claim).finally(() => this.#running.delete(running));
     this.#running.add(running);
   }
 
-  async #run(one: TopicPartition, claim: MemoryClaim): Promise<void> {
-    // As with any other driver, no handler runs before `join` has returned.
+  async #run(source: TopicPartition, claim: MemoryClaim): Promise<void> {
+    // Like the other drivers, run no handler before `join` returns.
     await Promise.resolve();
     try {
       await this.#request.onClaim(claim);
     } catch (error) {
       this.#request.onError?.(error);
     }
-    const key = partitionKey(one);
+    const key = partitionKey(source);
     if (this.#claims.get(key) !== claim) return;
     this.#end(key, claim);
     await delay(BACK_OFF_MS);
     const owner = this.#storage.group(this.#request.group).owners.get(key);
-    if (!this.#left && owner === this.id && !this.#claims.has(key)) this.#take(one);
+    if (!this.#left && owner === this.id && !this.#claims.has(key)) this.#take(source);
   }
 
   #end(key: string, claim: MemoryClaim): void {
@@ -98,28 +98,28 @@ class MemoryClaim implements Claim {
   readonly signal: AbortSignal;
   readonly #storage: MemoryLogStorage;
   readonly #group: string;
-  readonly #over = new AbortController();
+  readonly #abort = new AbortController();
   readonly #fence: number;
   #fenced = false;
 
-  constructor(storage: MemoryLogStorage, { group, initial = 'start' }: JoinRequest, one: TopicPartition) {
+  constructor(storage: MemoryLogStorage, { group, initial = 'start' }: JoinRequest, source: TopicPartition) {
     this.#storage = storage;
     this.#group = group;
-    this.topic = one.topic;
-    this.partition = one.partition;
-    this.signal = this.#over.signal;
+    this.topic = source.topic;
+    this.partition = source.partition;
+    this.signal = this.#abort.signal;
     const { fences, positions } = storage.group(group);
-    this.#fence = (fences.get(partitionKey(one)) ?? 0) + 1;
-    fences.set(partitionKey(one), this.#fence);
-    this.position = positions.get(partitionKey(one)) ?? storage.partition(one.topic, one.partition)[initial];
+    this.#fence = (fences.get(partitionKey(source)) ?? 0) + 1;
+    fences.set(partitionKey(source), this.#fence);
+    this.position = positions.get(partitionKey(source)) ?? storage.partition(source.topic, source.partition)[initial];
   }
 
   abort(): void {
     this.fence();
-    this.#over.abort();
+    this.#abort.abort();
   }
 
-  /** Nothing is committed any more. */
+  /** Rejects all further commits. */
   fence(): void {
     this.#fenced = true;
   }

@@ -3,27 +3,24 @@ import { LogError } from '../log-error.ts';
 import { type LogRecord, type OutgoingRecord, type Position } from '../record.ts';
 import { type TopicSettings } from '../topics.ts';
 
-/** What a fake log of several clients has in common. */
 export interface MemoryPartition {
   readonly records: LogRecord[];
   end: number;
-  /** First kept offset; moved by {@link MemoryLogStorage.trim}. */
+  /** The first retained offset. {@link MemoryLogStorage.trim} advances it. */
   start: number;
 }
 
-/** A member as the storage sees it. */
 export interface MemoryMember {
   readonly id: string;
   readonly topics: readonly string[];
-  /** Tells the partitions that are its own from now on. */
+  /** Called with the member's new assignment. */
   assigned(partitions: readonly TopicPartition[]): void;
 }
 
-/** A group's memory. */
-export interface MemoryGroup {
+interface MemoryGroup {
   readonly members: Map<string, MemoryMember>;
   readonly positions: Map<string, number>;
-  /** Grows with every claim; by `partitionKey`. */
+  /** Fencing tokens by `partitionKey`. Each claim increments its partition's token. */
   readonly fences: Map<string, number>;
   owners: Map<string, string>;
 }
@@ -33,16 +30,16 @@ interface MemoryTopic {
   readonly partitions: readonly MemoryPartition[];
 }
 
-/** The storage of a {@link MemoryLog}: give one to several clients, and they share a log as processes would. */
+/** The data of the in-memory log. Clients that share it behave like processes that share a real log. */
 export class MemoryLogStorage {
-  /** Topics that take no appends; claims write to them all the same. */
+  /** Topics that reject appends. Claims can still commit outputs to them. */
   readonly sealed = new Set<string>();
   readonly #now: () => number;
   readonly #topics = new Map<string, MemoryTopic>();
   readonly #groups = new Map<string, MemoryGroup>();
   readonly #waiting = new Set<() => void>();
 
-  /** @param now Unix ms, for append times */
+  /** @param now the clock for append times, in Unix ms */
   constructor(now: () => number = Date.now) {
     this.#now = now;
   }
@@ -70,7 +67,11 @@ export class MemoryLogStorage {
     return found;
   }
 
-  /** All or nothing. @throws {LogError} `unknown-topic`, `too-large` */
+  /**
+   * Appends records atomically.
+   *
+   * @throws {LogError} `unknown-topic`, `too-large`
+   */
   append(records: readonly OutgoingRecord[]): Position[] {
     for (const record of records) this.#check(record);
     const positions = records.map((record) => this.#appendOne(record));
@@ -97,7 +98,7 @@ export class MemoryLogStorage {
     return found;
   }
 
-  /** Shares the partitions of a group anew and tells its members. */
+  /** Reassigns a group's partitions and notifies its members. */
   rebalance(name: string): void {
     const group = this.group(name);
     const members = [...group.members.values()];
@@ -107,7 +108,7 @@ export class MemoryLogStorage {
     );
     group.owners = assignPartitions(members, partitions, group.owners);
     for (const member of members) {
-      member.assigned(partitions.filter((one) => group.owners.get(partitionKey(one)) === member.id));
+      member.assigned(partitions.filter((partition) => group.owners.get(partitionKey(partition)) === member.id));
     }
   }
 

@@ -1,4 +1,4 @@
-import { endOfRead } from '../view.ts';
+import { endOfRead } from '../read.ts';
 import {
   type JoinRequest,
   type Log,
@@ -17,7 +17,7 @@ import { type MemoryLogStorage, type MemoryPartition } from './memory-log-storag
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
 const CHECKED = ['partitions', 'policy', 'retentionMs', 'retentionBytes', 'maxRecordBytes'] as const;
 
-/** The log in memory, for tests: a client of a {@link MemoryLogStorage}. Nothing outlives the process, nothing expires. */
+/** An in-memory log for tests, backed by a {@link MemoryLogStorage}. Records never expire. */
 export class MemoryLog implements Log {
   readonly #storage: MemoryLogStorage;
   readonly #members = new Set<MemoryMembership>();
@@ -28,7 +28,7 @@ export class MemoryLog implements Log {
     this.#storage = storage;
   }
 
-  /** From now on appends and pings fail with this error, until it is called without one. */
+  /** Makes appends and pings fail with this error. Call it without an argument to recover. */
   failWith(failure?: LogError): void {
     this.#failure = failure;
   }
@@ -93,7 +93,7 @@ export class MemoryLog implements Log {
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
     await this.ping();
-    return topics.map((one) => ({ topic: one.name, outcome: this.#storage.create(one) ? 'created' : 'exists' }));
+    return topics.map((topic) => ({ topic: topic.name, outcome: this.#storage.create(topic) ? 'created' : 'exists' }));
   }
 
   async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
@@ -123,7 +123,7 @@ export class MemoryLog implements Log {
     await Promise.all(members.map((member) => member.leave()));
   }
 
-  /** Ends the client as a crash would: its members are gone at once, and nobody is told. */
+  /** Simulates a crash. The client's members leave immediately, and their handlers are not notified. */
   crash(): void {
     for (const member of this.#members) member.crash();
     this.#members.clear();
@@ -137,12 +137,12 @@ export class MemoryLog implements Log {
 
 function batchOf({ records, start, end }: MemoryPartition, next: number, request: ReadRequest): RecordBatch {
   const { topic, partition, until = Infinity } = request;
-  const { records: some, nextOffset } = cut(records, Math.max(next, start), request);
+  const { records: some, nextOffset } = takeRecords(records, Math.max(next, start), request);
   const lost = start > next ? { lostFrom: next } : {};
   return { topic, partition, records: some, nextOffset: Math.min(nextOffset, end, until), end, ...lost };
 }
 
-function cut(
+function takeRecords(
   all: readonly LogRecord[],
   from: number,
   { until = Infinity, maxBatchBytes = DEFAULT_BATCH_BYTES }: ReadRequest,

@@ -1,7 +1,6 @@
-import { readToBarrier } from '../../src/view.ts';
+import { readToBarrier } from '../../src/read.ts';
 import { type RecordReader } from '../../src/log.ts';
-import { type LogCaseGroup, type LogCases } from './case.ts';
-import { expect, bytes, expectLogError, readAll, record, text } from './support.ts';
+import { bytes, expect, expectLogError, type LogCaseGroup, type LogCases, readAll, record, text } from './support.ts';
 
 const topics: LogCases = {
   'are created once; creating them again changes nothing': async ({ fixture }) => {
@@ -14,14 +13,14 @@ const topics: LogCases = {
     expect(await readAll(log, settings[0]?.name ?? '', 2)).toHaveLength(1);
   },
 
-  'created as needed have no mismatch': async ({ fixture }) => {
+  'pass the check after they are created': async ({ fixture }) => {
     const log = await fixture.open();
     const settings = [fixture.settings({ partitions: 3 }), fixture.settings({ policy: 'compact' })];
     await log.createTopics(settings);
     expect(await log.checkTopics(settings)).toEqual([]);
   },
 
-  'that are missing or set otherwise are named with what was expected and found': async ({ fixture }) => {
+  'that are missing or misconfigured are reported with expected and actual values': async ({ fixture }) => {
     const log = await fixture.open();
     const there = fixture.settings({ partitions: 2 });
     const missing = fixture.settings();
@@ -33,7 +32,7 @@ const topics: LogCases = {
     expect(found.filter((one) => one.topic === missing.name).map((one) => one.actual)).toEqual(['missing']);
   },
 
-  'keep their number of partitions when created again with another': async ({ fixture }) => {
+  'keep their partition count when created again with a different one': async ({ fixture }) => {
     const log = await fixture.open();
     const settings = fixture.settings({ partitions: 2 });
     await log.createTopics([settings]);
@@ -41,14 +40,14 @@ const topics: LogCases = {
     expect(await log.partitions(settings.name)).toBe(2);
   },
 
-  'made by one client are there for another': async ({ fixture }) => {
+  'created by one client are visible to another': async ({ fixture }) => {
     const [a, b] = [await fixture.open(), await fixture.open()];
     const topic = await fixture.topic(a, { partitions: 3 });
     expect(await b.partitions(topic)).toBe(3);
     await expect(b.append([record(topic, 0, 'x')])).resolves.toHaveLength(1);
   },
 
-  'that are sealed take nothing, by whichever client, until they are opened again': async ({ fixture }) => {
+  'reject appends from all clients while sealed': async ({ fixture }) => {
     const [a, b] = [await fixture.open(), await fixture.open()];
     const settings = fixture.settings({ partitions: 2 });
     const other = await fixture.topic(a);
@@ -60,7 +59,7 @@ const topics: LogCases = {
     for (const log of [a, b]) await expectLogError(log.append([record(topic, 1, 'x'.repeat(1000))]), 'unavailable');
     await b.append([record(other, 0, 'goes on')]);
     expect(await readAll(b, topic, 1)).toHaveLength(1);
-    // Processes can start meanwhile.
+    // Processes must be able to start while a topic is sealed.
     expect(await b.checkTopics([settings])).toEqual([]);
     await b.seal([settings], false);
     await a.append([record(topic, 1, 'after')]);
@@ -76,7 +75,7 @@ const topics: LogCases = {
 };
 
 const compaction: LogCases = {
-  'show every key at a barrier, also one that is written again after the end was asked for': async ({ fixture }) => {
+  'show every key at a barrier, even one rewritten after the bounds were read': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { policy: 'compact', partitions: 1 });
     await log.append([record(topic, 0, 'a1', 'a'), record(topic, 0, 'b1', 'b')]);
@@ -94,7 +93,7 @@ const compaction: LogCases = {
     expect(Object.fromEntries(seen)).toEqual({ a: 'a2', b: 'b1' });
   },
 
-  'with compaction keep the newest record of every key, and tombstones remove keys': async ({ fixture }) => {
+  'keep the newest record of every key, and tombstones remove keys': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { policy: 'compact', partitions: 1 });
     for (const round of ['1', '2', '3']) {
@@ -109,7 +108,7 @@ const compaction: LogCases = {
   },
 };
 
-const life: LogCases = {
+const lifecycle: LogCases = {
   'answers a ping while it is open': async ({ fixture }) => {
     const log = await fixture.open();
     await expect(log.ping()).resolves.toBeUndefined();
@@ -126,7 +125,7 @@ const life: LogCases = {
     await expectLogError(readAll(log, topic, 0), 'closed');
   },
 
-  'that is closed ends its reads and memberships and finishes the appends under way': async ({ fixture }) => {
+  'ends its reads and memberships and finishes pending appends on close': async ({ fixture }) => {
     const [log, other] = [await fixture.open(), await fixture.open()];
     const topic = await fixture.topic(log, { partitions: 1 });
     const member = await fixture.join(log, { group: fixture.name('group'), topics: [topic] });
@@ -143,9 +142,8 @@ const life: LogCases = {
   },
 };
 
-/** Topics: creating, checking, compaction; and the life of a client. */
 export const adminCases: readonly LogCaseGroup[] = [
   { title: 'topics', cases: topics },
   { title: 'compacted topics', cases: compaction },
-  { title: 'a client', cases: life },
+  { title: 'a client', cases: lifecycle },
 ];

@@ -1,11 +1,19 @@
 import { type OutgoingRecord } from '../../src/record.ts';
-import { type LogCaseGroup, type LogCases } from './case.ts';
-import { expect, bytes, expectLogError, readAll, readTexts, record } from './support.ts';
+import {
+  bytes,
+  expect,
+  expectLogError,
+  type LogCaseGroup,
+  type LogCases,
+  readAll,
+  readTexts,
+  record,
+} from './support.ts';
 
 const LARGE = 'x'.repeat(200_000);
 
 const positions: LogCases = {
-  'gives positions in the order of the call, dense from 0 in every partition': async ({ fixture }) => {
+  'returns positions in call order, consecutive from 0 in each partition': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 3 });
     const positions = await log.append([0, 1, 0, 2, 1, 0].map((partition, i) => record(topic, partition, `${i}`)));
@@ -23,7 +31,7 @@ const positions: LogCases = {
     expect(await log.bounds(topic, 0)).toEqual({ start: 0, end: 3 });
   },
 
-  'of nothing resolves with nothing': async ({ fixture }) => {
+  'no records returns no positions': async ({ fixture }) => {
     const log = await fixture.open();
     await expect(log.append([])).resolves.toEqual([]);
   },
@@ -39,7 +47,7 @@ const positions: LogCases = {
     expect(await readTexts(log, topic, 1)).toEqual(expected(1));
   },
 
-  'by several clients at once loses nothing and gives no position twice': async ({ fixture }) => {
+  'from several clients at once loses nothing and never reuses an offset': async ({ fixture }) => {
     const clients = [await fixture.open(), await fixture.open(), await fixture.open()];
     const [first] = clients;
     const topic = await fixture.topic(first ?? (await fixture.open()), { partitions: 1 });
@@ -57,7 +65,7 @@ const positions: LogCases = {
 };
 
 const contents: LogCases = {
-  'keeps keys, values, headers, tombstones and empty values as they were': async ({ fixture }) => {
+  'preserves keys, values, headers, tombstones and empty values': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     const all256 = Uint8Array.from({ length: 256 }, (_, i) => i);
@@ -76,7 +84,7 @@ const contents: LogCases = {
     );
   },
 
-  'keeps values of a mebibyte': async ({ fixture }) => {
+  'preserves a 1 MiB value': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     const value = Uint8Array.from({ length: 1_048_576 }, (_, i) => (i * 31 + (i >> 8)) & 0xff);
@@ -86,7 +94,7 @@ const contents: LogCases = {
     expect(small?.offset).toBe(1);
   },
 
-  'stamps records with the log’s own time, which never goes back in a partition': async ({ fixture }) => {
+  'sets a log append time that never decreases within a partition': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     for (let i = 0; i < 5; i++) {
@@ -100,7 +108,7 @@ const contents: LogCases = {
 };
 
 const refusals: LogCases = {
-  'refuses a record over the topic’s limit and loses nothing beside it': async ({ fixture }) => {
+  'refuses a record over the topic’s limit without affecting other appends': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { maxRecordBytes: 100_000 });
     const fine = (i: number): Promise<unknown> => log.append([record(topic, i % 2, `fine ${i}`)]);
@@ -114,7 +122,7 @@ const refusals: LogCases = {
     expect(await readTexts(log, topic, 1)).toEqual(['fine 1', 'fine 3', 'fine 5']);
   },
 
-  'keeps what is acknowledged after a call that was partly refused': async ({ fixture }) => {
+  'keeps records acknowledged after a partly rejected call': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { maxRecordBytes: 100_000 });
     for (let round = 0; round < 3; round++) {
@@ -125,7 +133,7 @@ const refusals: LogCases = {
     }
   },
 
-  'refuses a topic that does not exist, and a partition it does not have': async ({ fixture }) => {
+  'rejects unknown topics and partitions': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log);
     await expectLogError(log.append([record(fixture.name('none'), 0, 'x')]), 'unknown-topic');
@@ -134,7 +142,6 @@ const refusals: LogCases = {
   },
 };
 
-/** Writing: positions, order, contents, refusals. */
 export const appendCases: readonly LogCaseGroup[] = [
   { title: 'appending', cases: { ...positions, ...contents, ...refusals } },
 ];

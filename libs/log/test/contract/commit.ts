@@ -1,8 +1,16 @@
 import { type Claim, type Log } from '../../src/log.ts';
-import { type LogCaseGroup, type LogCases } from './case.ts';
-import { expect, expectLogError, type LogFixture, readTexts, record, untilAborted } from './support.ts';
+import {
+  expect,
+  expectLogError,
+  type LogCaseGroup,
+  type LogCases,
+  type LogFixture,
+  readTexts,
+  record,
+  untilAborted,
+} from './support.ts';
 
-/** The one claim of a fresh group, held until the client closes. */
+/** Joins a new group and returns its only claim, which is held until the client closes. */
 async function claimOf(fixture: LogFixture, log: Log, request: { topic: string; group: string }): Promise<Claim> {
   const member = await fixture.join(log, { group: request.group, topics: [request.topic] });
   await fixture.eventually('the claim', () => member.held().length === 1);
@@ -12,7 +20,7 @@ async function claimOf(fixture: LogFixture, log: Log, request: { topic: string; 
 }
 
 const positions: LogCases = {
-  'moves the position of its group alone, and survives reopening': async ({ fixture }) => {
+  'advances only its own group’s offset and survives reopening': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     await log.append(Array.from({ length: 9 }, (_, i) => record(topic, 0, `${i}`)));
@@ -29,7 +37,7 @@ const positions: LogCases = {
     expect((await claimOf(fixture, again, { topic, group })).position).toBe(7);
   },
 
-  'is refused once the membership was left': async ({ fixture }) => {
+  'is rejected after the member has left': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     const group = fixture.name('group');
@@ -57,7 +65,7 @@ const outputs: LogCases = {
         const seen = await readTexts(reader, output, first);
         const other = await readTexts(reader, output, 1 - first);
         expect(other.slice(0, seen.length)).toEqual(seen);
-        // A driver may answer without ever waiting; the commits need a turn.
+        // Yield to the commits, because a driver may respond without ever waiting.
         await new Promise(setImmediate);
       }
       return looks;
@@ -73,7 +81,7 @@ const outputs: LogCases = {
     expect(await readTexts(reader, output, 1)).toEqual(all);
   },
 
-  'that is refused for its size leaves neither outputs nor position, and ends the claim': async ({ fixture }) => {
+  'that is too large writes neither outputs nor offset, and ends the claim': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     const output = await fixture.topic(log, { partitions: 2, maxRecordBytes: 100_000 });
@@ -100,7 +108,7 @@ const outputs: LogCases = {
     expect(await readTexts(log, output, 0)).toEqual([]);
   },
 
-  'to a topic that does not exist leaves nothing': async ({ fixture }) => {
+  'to a topic that does not exist writes nothing': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     const group = fixture.name('group');
@@ -112,5 +120,4 @@ const outputs: LogCases = {
   },
 };
 
-/** Position and outputs in one transaction. */
 export const commitCases: readonly LogCaseGroup[] = [{ title: 'a commit', cases: { ...positions, ...outputs } }];

@@ -1,17 +1,15 @@
 import { type Log } from '../../src/log.ts';
 import { LogError } from '../../src/log-error.ts';
-import { type LogCaseGroup, type LogCases } from './case.ts';
-import { expect, eventually, readAll, record, text } from './support.ts';
+import { eventually, expect, type LogCaseGroup, type LogCases, readAll, record, text } from './support.ts';
 
 const RESTARTS = 3;
 const APPENDERS = 16;
 
-/** An append as the caller saw it. */
 interface Acknowledged {
   readonly partition: number;
   readonly offset: number;
   readonly value: string;
-  /** Order of the calls; `undefined` when the record was sent again, so that its place says nothing. */
+  /** The call's sequence number, or `undefined` for a retry, whose order is not guaranteed. */
   readonly call: number | undefined;
 }
 
@@ -24,7 +22,7 @@ const durable: LogCases = {
 };
 
 const underLoad: LogCases = {
-  'lose nothing acknowledged and reorder no partition': async ({ fixture, harness, timeoutMs }) => {
+  'neither lose nor reorder acknowledged records': async ({ fixture, harness, timeoutMs }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 2 });
     const acknowledged: Acknowledged[] = [];
@@ -59,7 +57,7 @@ async function expectKept(log: Log, topic: string, acknowledged: readonly Acknow
   }
 }
 
-/** Appends without pause from several callers; a failed append is made again, as a sender of ours would. */
+/** Appends continuously from several callers and retries failed appends, as a sender would. */
 class Load {
   readonly #log: Log;
   readonly #topic: string;
@@ -102,7 +100,6 @@ class Load {
   }
 }
 
-/** What is acknowledged stays. */
 export const durabilityCases: readonly LogCaseGroup[] = [
   { title: 'an acknowledgement', needs: 'durability', cases: durable },
   { title: 'restarts under load', needs: 'restart', cases: underLoad },

@@ -1,13 +1,12 @@
 import { type Claim, type Log } from '../../src/log.ts';
 import { Random, testSeed } from '@tandem/testing';
-import { type LogCaseGroup, type LogSuite } from './case.ts';
-import { expect, readTexts, record, type WatchedMember } from './support.ts';
+import { expect, type LogCaseGroup, type LogSuite, readTexts, record, type WatchedMember } from './support.ts';
 
 const PARTITIONS = 2;
 const STEPS = 12;
 const RECORDS_PER_STEP = 20;
 
-/** Copies input to output under a random schedule of joins, leavings, closings, crashes and failing handlers. */
+/** Copies input to output while members randomly join, leave, close, crash and fail. */
 class Schedule {
   readonly #suite: LogSuite;
   readonly #random: Random;
@@ -28,8 +27,8 @@ class Schedule {
     this.output = topics.output;
   }
 
-  /** What happened so far, for messages. */
-  story(): string {
+  /** Describes the steps so far, for failure messages. */
+  history(): string {
     return `seed ${this.#seed}: ${this.#steps.join(' ')}`;
   }
 
@@ -77,7 +76,7 @@ class Schedule {
     for await (const batch of log.read({ topic, partition, from: position, maxBatchBytes: 60, signal })) {
       if (this.#failing > 0) {
         this.#failing -= 1;
-        throw new Error('a failure of the schedule');
+        throw new Error('injected failure');
       }
       const outputs = batch.records.map((one) => ({ ...record(this.output, partition, ''), value: one.value }));
       await claim.commit(batch.nextOffset, outputs);
@@ -100,19 +99,18 @@ async function copyUnderChaos({ fixture, harness, timeoutMs }: LogSuite): Promis
     await log.append(more);
   }
   await schedule.join();
-  await fixture.eventually(`all to be copied, ${schedule.story()}`, () => schedule.isDone(log));
+  await fixture.eventually(`all to be copied, ${schedule.history()}`, () => schedule.isDone(log));
   await schedule.leaveAll();
   for (let partition = 0; partition < PARTITIONS; partition++) {
-    const story = schedule.story();
+    const history = schedule.history();
     const texts = await readTexts(log, topics.input, partition);
-    expect({ story, texts: await readTexts(log, topics.output, partition) }).toEqual({ story, texts });
+    expect({ history, texts: await readTexts(log, topics.output, partition) }).toEqual({ history, texts });
   }
 }
 
-/** Consume → produce under a random schedule. */
 export const exactlyOnceCases: readonly LogCaseGroup[] = [
   {
     title: 'consuming and producing',
-    cases: { 'puts every input into the output exactly once and in order, whoever comes and goes': copyUnderChaos },
+    cases: { 'copies every record exactly once and in order while members come and go': copyUnderChaos },
   },
 ];

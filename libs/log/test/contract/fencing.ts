@@ -1,8 +1,9 @@
 import { type Claim } from '../../src/log.ts';
-import { type LogCaseGroup, type LogCases } from './case.ts';
 import {
   expect,
   expectLogError,
+  type LogCaseGroup,
+  type LogCases,
   type LogFixture,
   readTexts,
   record,
@@ -10,17 +11,17 @@ import {
   type WatchedMember,
 } from './support.ts';
 
-/** A member that does not let go of its claims until told to. */
+/** A member whose handlers ignore revocation until `release` is called. */
 interface StuckMember extends WatchedMember {
-  letGo(): void;
+  release(): void;
 }
 
 async function stuckMember(fixture: LogFixture, group: string, topic: string): Promise<StuckMember> {
-  let letGo: () => void = () => undefined;
-  const released = new Promise<void>((resolve) => (letGo = resolve));
+  let release: () => void = () => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
   const log = await fixture.open();
   const member = await fixture.join(log, { group, topics: [topic], onClaim: () => released });
-  return { ...member, letGo };
+  return { ...member, release };
 }
 
 function commitOf(claim: Claim | undefined, next: number, output: string, value: string): Promise<void> {
@@ -48,13 +49,13 @@ const takenOver: LogCases = {
       expect(await readTexts(log, output, 0)).toEqual(['valid']);
       expect(await log.committed(group, topic, taken?.partition ?? -1)).toBe(1);
     } finally {
-      stuck.letGo();
+      stuck.release();
     }
   },
 };
 
 const crashed: LogCases = {
-  'gives its partitions on, from the committed positions': async ({ fixture, harness }) => {
+  'is replaced by a member that resumes at the committed offsets': async ({ fixture, harness }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 2 });
     await log.append([0, 0, 0, 1, 1, 1].map((partition) => record(topic, partition, 'x')));
@@ -72,9 +73,9 @@ const crashed: LogCases = {
       await fixture.eventually('the commits', committed);
     }
     await harness.crash?.(victim.log);
-    const heir = await fixture.join(log, { group, topics: [topic] });
-    await fixture.shared([heir], 2, 2);
-    const positions = heir.held().map((claim) => [claim.partition, claim.position]);
+    const successor = await fixture.join(log, { group, topics: [topic] });
+    await fixture.shared([successor], 2, 2);
+    const positions = successor.held().map((claim) => [claim.partition, claim.position]);
     expect(positions.sort()).toEqual([
       [0, 1],
       [1, 2],
@@ -82,7 +83,6 @@ const crashed: LogCases = {
   },
 };
 
-/** What was taken over can do nothing any more, and goes on elsewhere. */
 export const fencingCases: readonly LogCaseGroup[] = [
   { title: 'a claim taken over by another member', cases: takenOver },
   { title: 'a crashed member', needs: 'crash', cases: crashed },

@@ -1,5 +1,4 @@
-import { type LogCaseGroup, type LogCases } from './case.ts';
-import { expect, record, untilAborted } from './support.ts';
+import { expect, type LogCaseGroup, type LogCases, record, untilAborted } from './support.ts';
 
 const sharing: LogCases = {
   'of one member gives it every partition of all its topics': async ({ fixture }) => {
@@ -13,7 +12,7 @@ const sharing: LogCases = {
     expect(assigned.sort()).toEqual(held.sort());
   },
 
-  'gives a joining member a share, and every partition to one member alone': async ({ fixture }) => {
+  'rebalances when a member joins, with one owner per partition': async ({ fixture }) => {
     const [a, b, c] = [await fixture.open(), await fixture.open(), await fixture.open()];
     const topic = await fixture.topic(a, { partitions: 6 });
     const group = { group: fixture.name('group'), topics: [topic] };
@@ -41,7 +40,7 @@ const sharing: LogCases = {
     await fixture.shared([first], 4, 4);
   },
 
-  'gives a member more than there are partitions nothing until one becomes free': async ({ fixture }) => {
+  'leaves a surplus member idle until a partition becomes free': async ({ fixture }) => {
     const [a, b] = [await fixture.open(), await fixture.open()];
     const topic = await fixture.topic(a, { partitions: 1 });
     const group = { group: fixture.name('group'), topics: [topic] };
@@ -70,7 +69,7 @@ const sharing: LogCases = {
 };
 
 const handlers: LogCases = {
-  'gives a claim again, from the committed position, after its handler failed': async ({ fixture }) => {
+  'restarts a failed handler from the committed offset': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     await log.append(Array.from({ length: 5 }, (_, i) => record(topic, 0, `${i}`)));
@@ -92,7 +91,7 @@ const handlers: LogCases = {
     expect(member.errors).toContainEqual(new Error('the handler failed'));
   },
 
-  'begins at the end where it is asked to and nothing was committed': async ({ fixture }) => {
+  'starts at the end if requested and no offset is committed': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     await log.append([record(topic, 0, 'old'), record(topic, 0, 'old')]);
@@ -125,5 +124,4 @@ const handlers: LogCases = {
   },
 };
 
-/** Who holds which partition. */
 export const groupCases: readonly LogCaseGroup[] = [{ title: 'a group', cases: { ...sharing, ...handlers } }];

@@ -1,40 +1,39 @@
 import { type Log } from '../../src/log.ts';
 import { type TopicSettings } from '../../src/topics.ts';
 
-/** What not every driver can be put through: the hooks a harness may lack. */
+/** The optional harness hooks, which not every driver supports. */
 export type LogCapability = 'crash' | 'restart' | 'durability' | 'trim';
 
-/** What was watched between append calls and their acknowledgements. */
 export interface DurabilityProof {
-  /** Appends acknowledged while they were watched. */
+  /** The number of acknowledged appends. */
   readonly acknowledged: number;
-  /** How many of them had the proof (a completed fsync, an answer to an acks=all request) before the acknowledgement. */
+  /** The number of them that were acknowledged only after an fsync or an acks=all response. */
   readonly proven: number;
-  /** What was seen, for the message of a failure. */
+  /** Details for the failure message. */
   readonly evidence: string;
 }
 
-/** How a driver shows that it acknowledges only what is durable. */
+/** Proves that a driver acknowledges only durable records. */
 export interface DurabilityHook {
-  /** Appends at least 20 records, one after the other and some concurrently, and reports what was seen. */
+  /** Appends at least 20 records, both sequentially and concurrently, and reports the observations. */
   prove(): Promise<DurabilityProof>;
 }
 
-/** What a driver brings to the suite. One harness serves all tests of one `describeLogContract`. */
+/** Adapts a driver to the contract suite. One harness serves all tests of a `describeLogContract` call. */
 export interface LogHarness {
   /** Starts the system; called once, before everything else. */
   start?(): Promise<void>;
-  /** A new client on the same storage. Several are open at once; the suite closes them. */
+  /** Opens another client on the same storage. The suite closes it. */
   open(): Promise<Log>;
-  /** Laid over the settings of every topic the suite makes, such as the replication factor. */
+  /** Overrides for every topic that the suite creates, such as the replication factor. */
   readonly topicSettings?: Partial<TopicSettings>;
-  /** Makes the log's clock move on by at least 5 ms. Default: waits for the real one. */
+  /** Advances the log's clock by at least 5 ms. By default the suite waits in real time. */
   tick?(): Promise<void>;
-  /** Ends a client as a crash would: no leaving, no release. The suite calls `close` on it afterwards all the same. */
+  /** Stops a client without leaving groups or releasing claims. The suite still calls `close` afterwards. */
   crash?(log: Log): Promise<void>;
   /** Stops and starts the system under load; resolves when it is reachable again. */
   restart?(): Promise<void>;
-  /** Removes the records of a partition below an offset, as retention does; resolves when that shows in its bounds. */
+  /** Removes the records below an offset, like retention. Resolves once the bounds reflect it. */
   trim?(topic: string, partition: number, start: number): Promise<void>;
   readonly durability?: DurabilityHook;
   /** Steps of the random schedule of the exactly-once test. Default 12. */

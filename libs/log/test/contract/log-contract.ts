@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { PATIENCE_MS } from '@tandem/testing';
 import { adminCases } from './admin.ts';
 import { appendCases } from './append.ts';
-import { type LogCaseGroup, type LogSuite } from './case.ts';
+import { type LogCaseGroup, LogFixture, type LogSuite } from './support.ts';
 import { commitCases } from './commit.ts';
 import { durabilityCases } from './durability.ts';
 import { exactlyOnceCases } from './exactly-once.ts';
@@ -10,7 +10,6 @@ import { fencingCases } from './fencing.ts';
 import { groupCases } from './groups.ts';
 import { readCases } from './read.ts';
 import { type LogHarness } from './harness.ts';
-import { LogFixture } from './support.ts';
 
 const GROUPS: readonly LogCaseGroup[] = [
   ...adminCases,
@@ -24,17 +23,17 @@ const GROUPS: readonly LogCaseGroup[] = [
 ];
 
 /**
- * The behaviour every driver of the log port must show: describes one block of tests with the given name.
+ * Declares the tests that every log driver must pass.
  *
- * Each test uses topics and groups of its own, so a run leaves nothing that disturbs the next one. A group that
- * needs a hook the harness does not have does not apply to the driver (nothing can crash in memory) and is left out.
+ * Each test uses its own topics and consumer groups, so runs do not interfere. Cases that need a hook which the
+ * harness lacks are omitted.
  */
 export function describeLogContract(name: string, harness: LogHarness): void {
   const timeoutMs = PATIENCE_MS;
   const fixture = new LogFixture(harness, timeoutMs);
   const suite: LogSuite = { harness, fixture, timeoutMs };
 
-  describe(`${name} keeps the contract of the log:`, () => {
+  describe(`${name} meets the log contract:`, () => {
     beforeAll(async () => harness.start?.());
     afterEach(async () => fixture.closeAll());
     afterAll(async () => harness.close());

@@ -1,6 +1,14 @@
 import { type RecordBatch } from '../../src/record.ts';
-import { type LogCaseGroup, type LogCases } from './case.ts';
-import { expect, expectLogError, readAll, readBatches, record, text } from './support.ts';
+import {
+  expect,
+  expectLogError,
+  type LogCaseGroup,
+  type LogCases,
+  readAll,
+  readBatches,
+  record,
+  text,
+} from './support.ts';
 
 const ranges: LogCases = {
   'begins at an offset and ends at another': async ({ fixture }) => {
@@ -13,7 +21,7 @@ const ranges: LogCases = {
     expect(await readAll(log, topic, 0, { from: 0, until: 0 })).toEqual([]);
   },
 
-  'says where to read on and where the partition ends': async ({ fixture }) => {
+  'reports the next offset and the end of the partition': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     await log.append(Array.from({ length: 30 }, (_, i) => record(topic, 0, `${i}`.repeat(500))));
@@ -29,7 +37,7 @@ const ranges: LogCases = {
     expect(next).toBe(30);
   },
 
-  'bounds the bytes of a batch; a larger record comes alone': async ({ fixture }) => {
+  'limits the batch size and returns a larger record on its own': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     const sizes = [1000, 1000, 1000, 1000, 50_000, 1000, 1000, 1000, 1000, 1000, 1000];
@@ -40,7 +48,7 @@ const ranges: LogCases = {
     expect(batches.flatMap((batch) => batch.records.map((one) => one.offset))).toEqual(sizes.map((_, i) => i));
   },
 
-  'of a topic that does not exist is refused': async ({ fixture }) => {
+  'an unknown topic fails': async ({ fixture }) => {
     const log = await fixture.open();
     const none = fixture.name('none');
     const reading = (async (): Promise<void> => {
@@ -70,7 +78,7 @@ const tails: LogCases = {
     await expect(tail).resolves.toBeUndefined();
   },
 
-  'ends without an error when the signal aborts, waiting or not, before or within': async ({ fixture }) => {
+  'ends without an error when the signal aborts before or during the read': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     const end = new AbortController();
@@ -93,7 +101,7 @@ const tails: LogCases = {
     expect(await readAll(log, topic, 0)).toHaveLength(20);
   },
 
-  'to the bounds sees everything acknowledged before, by whichever client': async ({ fixture }) => {
+  'to the barrier sees every record acknowledged to any client': async ({ fixture }) => {
     const [writer, reader] = [await fixture.open(), await fixture.open()];
     const topic = await fixture.topic(writer, { partitions: 1 });
     for (let i = 0; i < 20; i++) {
@@ -123,7 +131,7 @@ const times: LogCases = {
     expect(await log.offsetAt(topic, 0, (times.at(-1) ?? 0) + 60_000)).toBe(8);
   },
 
-  'of an empty partition begins and ends at 0': async ({ fixture }) => {
+  'an empty partition begins and ends at 0': async ({ fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log);
     expect(await log.bounds(topic, 1)).toEqual({ start: 0, end: 0 });
@@ -133,7 +141,7 @@ const times: LogCases = {
 };
 
 const overtaken: LogCases = {
-  'says from where on records were gone before it read them, once': async ({ harness, fixture }) => {
+  'reports the first lost offset once': async ({ harness, fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     await log.append(Array.from({ length: 10 }, (_, i) => record(topic, 0, `${i}`.repeat(500))));
@@ -147,7 +155,7 @@ const overtaken: LogCases = {
     ]);
   },
 
-  'says so with the first record that comes where none were left': async ({ harness, fixture }) => {
+  'reports the loss with the next record if the partition was emptied': async ({ harness, fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     await log.append([0, 1, 2].map((i) => record(topic, 0, `${i}`)));
@@ -157,7 +165,7 @@ const overtaken: LogCases = {
     expect(await reading).toMatchObject([{ records: [{ offset: 3 }], lostFrom: 1 }]);
   },
 
-  'loses nothing from the start on, nor by holes behind it': async ({ harness, fixture }) => {
+  'reports no loss when starting at or after the first retained offset': async ({ harness, fixture }) => {
     const log = await fixture.open();
     const topic = await fixture.topic(log, { partitions: 1 });
     await log.append(Array.from({ length: 4 }, (_, i) => record(topic, 0, `${i}`)));
@@ -171,8 +179,7 @@ const overtaken: LogCases = {
   },
 };
 
-/** Reading: from, until, tail, abort, batches, times, the barrier, the end of memory. */
 export const readCases: readonly LogCaseGroup[] = [
   { title: 'reading', cases: { ...ranges, ...tails, ...times } },
-  { title: 'reading what retention overtook', needs: 'trim', cases: overtaken },
+  { title: 'reading after retention has removed records', needs: 'trim', cases: overtaken },
 ];

@@ -4,14 +4,14 @@ import { type Claim, type JoinRequest, type Log, type Membership, type ReadReque
 import { LogError, type LogErrorReason } from '../../src/log-error.ts';
 import { type LogRecord, type OutgoingRecord, type RecordBatch } from '../../src/record.ts';
 import { type TopicSettings } from '../../src/topics.ts';
-import { type LogHarness } from './harness.ts';
+import { type LogCapability, type LogHarness } from './harness.ts';
 
-/** Handed on to the cases, which run inside the one `test` of log-contract.ts. */
+/** Re-exported for the cases, which run inside the single `test` in log-contract.ts. */
 export { expect };
 
 const POLL_MS = 5;
 
-/** Waits until the condition holds; rejects with what was waited for after the time. */
+/** Polls until the condition holds, and rejects on timeout. */
 export async function eventually(
   what: string,
   timeoutMs: number,
@@ -19,27 +19,24 @@ export async function eventually(
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error(`waited ${timeoutMs} ms in vain: ${what}`);
+    if (performance.now() > deadline) throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }
 
-/** Text to bytes. */
 export function bytes(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** Bytes to text; `null` stays. */
 export function text(data: Uint8Array | null): string | null {
   return data === null ? null : new TextDecoder().decode(data);
 }
 
-/** A record with a text as its value. */
 export function record(topic: string, partition: number, value: string, key?: string): OutgoingRecord {
   return { topic, partition, key: key === undefined ? null : bytes(key), value: bytes(value) };
 }
 
-/** Everything readable of a partition as of now, batch by batch. */
+/** Reads a partition up to its current end. */
 export async function readBatches(
   log: Log,
   topic: string,
@@ -52,7 +49,6 @@ export async function readBatches(
   return batches;
 }
 
-/** Everything readable of a partition as of now. */
 export async function readAll(
   log: Log,
   topic: string,
@@ -62,12 +58,11 @@ export async function readAll(
   return (await readBatches(log, topic, partition, more)).flatMap((batch) => batch.records);
 }
 
-/** The values of a partition as texts. */
 export async function readTexts(log: Log, topic: string, partition: number): Promise<(string | null)[]> {
   return (await readAll(log, topic, partition)).map((one) => text(one.value));
 }
 
-/** The error of a call that must fail with a `LogError` of one of these reasons. */
+/** Expects a call to fail with a `LogError` that has one of the reasons, and returns the error. */
 export async function expectLogError(call: Promise<unknown>, ...reasons: LogErrorReason[]): Promise<LogError> {
   const error: unknown = await call.then(
     () => undefined,
@@ -79,7 +74,7 @@ export async function expectLogError(call: Promise<unknown>, ...reasons: LogErro
   return error;
 }
 
-/** Resolves when the signal aborts: the body of a handler that only holds its claim. */
+/** Resolves when the signal aborts. It serves as a handler that only holds its claim. */
 export function untilAborted(signal: AbortSignal): Promise<void> {
   if (signal.aborted) return Promise.resolve();
   return new Promise((resolve) => {
@@ -87,18 +82,18 @@ export function untilAborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** A member of a group whose claims can be looked at. */
+/** A group member that records its claims and errors. */
 export interface WatchedMember {
   readonly membership: Membership;
   readonly log: Log;
   /** Claims whose handler runs and whose signal is not aborted. */
   held(): readonly Claim[];
-  /** All claims ever given. */
+  /** Every claim that the member has received. */
   readonly claims: readonly Claim[];
   readonly errors: readonly unknown[];
 }
 
-/** Opens clients, makes topics and groups for the tests of a suite, and closes what was opened. */
+/** Creates clients, topics and groups for tests, and closes the clients afterwards. */
 export class LogFixture {
   readonly #harness: LogHarness;
   readonly #timeoutMs: number;
@@ -111,7 +106,7 @@ export class LogFixture {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** A new client, closed after the test. */
+  /** Opens a client that is closed after the test. */
   async open(): Promise<Log> {
     const log = await this.#harness.open();
     this.#open.add(log);
@@ -125,7 +120,7 @@ export class LogFixture {
     await Promise.all(open.map((log) => log.close()));
   }
 
-  /** A name that nothing else uses. */
+  /** Returns a unique name. */
   name(kind: string): string {
     this.#made += 1;
     return `contract-${this.#run}-${kind}-${this.#made}`;
@@ -138,14 +133,14 @@ export class LogFixture {
     return { ...base, ...retention, ...this.#harness.topicSettings, ...more };
   }
 
-  /** Makes a topic and returns its name. */
+  /** Creates a topic and returns its name. */
   async topic(log: Log, more: Partial<TopicSettings> = {}): Promise<string> {
     const settings = this.settings(more);
     await log.createTopics([settings]);
     return settings.name;
   }
 
-  /** Makes the log's clock move on. */
+  /** Advances the log's clock. */
   async tick(): Promise<void> {
     if (this.#harness.tick !== undefined) return this.#harness.tick();
     const before = Date.now();
@@ -157,7 +152,7 @@ export class LogFixture {
     return eventually(what, this.#timeoutMs * 0.9, holds);
   }
 
-  /** Joins a group; the handler holds its claims unless another one is given. */
+  /** Joins a group. The default handler holds each claim until it is revoked. */
   async join(log: Log, request: Omit<JoinRequest, 'onClaim'> & Partial<JoinRequest>): Promise<WatchedMember> {
     const active = new Set<Claim>();
     const claims: Claim[] = [];
@@ -182,7 +177,7 @@ export class LogFixture {
     return { membership, log, claims, errors, held: () => [...active].filter((claim) => !claim.signal.aborted) };
   }
 
-  /** Waits until the members hold every partition of a topic, each once and each member at least `atLeast` of them. */
+  /** Waits until each partition has exactly one owner and each member holds at least `atLeast` partitions. */
   shared(members: readonly WatchedMember[], partitions: number, atLeast: number): Promise<void> {
     return this.eventually(`${partitions} partitions among ${members.length} members`, () => {
       const held = members.map((member) => member.held().map((claim) => claim.partition));
@@ -191,4 +186,20 @@ export class LogFixture {
       return whole && held.every((of) => of.length >= atLeast);
     });
   }
+}
+
+export interface LogSuite {
+  readonly harness: LogHarness;
+  readonly fixture: LogFixture;
+  readonly timeoutMs: number;
+}
+
+/** Test cases by title. Each title continues the title of its group. */
+export type LogCases = Readonly<Record<string, (suite: LogSuite) => Promise<void>>>;
+
+export interface LogCaseGroup {
+  readonly title: string;
+  /** The group is omitted if the harness lacks this hook. */
+  readonly needs?: LogCapability;
+  readonly cases: LogCases;
 }

@@ -26,7 +26,7 @@ beforeEach(() => {
 afterEach(() => directory.remove());
 
 describe('a data directory', () => {
-  test('keeps records, topics and positions over closing and opening', async () => {
+  test('keeps records, topics and positions when reopened', async () => {
     const first = await openEmbeddedLog({ path: `${directory.path}/made/when/missing` });
     await first.createTopics([TOPIC]);
     await first.append([record(10)]);
@@ -37,7 +37,7 @@ describe('a data directory', () => {
     await second.close();
   });
 
-  test('has a byte that is written anew with each change, and does not grow', async () => {
+  test('keeps its change notification file at one byte', async () => {
     const log = await openEmbeddedLog({ path: directory.path });
     await log.createTopics([TOPIC]);
     for (let i = 0; i < 5; i++) await log.append([record(10)]);
@@ -45,7 +45,7 @@ describe('a data directory', () => {
     expect((await stat(join(directory.path, 'changed'))).size).toBe(1);
   });
 
-  test('of a newer version is refused, with what to do', async () => {
+  test('with a newer format is rejected with advice to upgrade', async () => {
     const log = await openEmbeddedLog({ path: directory.path });
     await log.close();
     const root = open<Buffer, Buffer>({ path: directory.path, encoding: 'binary', keyEncoding: 'binary' });
@@ -54,17 +54,17 @@ describe('a data directory', () => {
     await root.close();
     const refused = openEmbeddedLog({ path: directory.path });
     await expect(refused).rejects.toMatchObject({ reason: 'misconfigured' });
-    await expect(refused).rejects.toThrow('format 9, this version knows up to 1; upgrade');
+    await expect(refused).rejects.toThrow('format 9, but this version supports only up to 1; upgrade');
   });
 
-  test('that cannot be made is refused as unavailable', async () => {
+  test('that cannot be created is reported as unavailable', async () => {
     const file = join(directory.path, 'file');
     await writeFile(file, '');
     const refused = openEmbeddedLog({ path: join(file, 'below') });
     await expect(refused).rejects.toMatchObject({ name: 'LogError', reason: 'unavailable' });
   });
 
-  test('over its bytes refuses appends as full and keeps the rest', async () => {
+  test('rejects appends over maxBytes as full and keeps existing records', async () => {
     const log = await openEmbeddedLog({ path: directory.path, maxBytes: 10_000 });
     await log.createTopics([TOPIC]);
     for (let i = 0; i < 9; i++) await log.append([record(1000)]);
@@ -74,7 +74,7 @@ describe('a data directory', () => {
     await log.close();
   });
 
-  test('refuses appends as unavailable rather than let them pile up', async () => {
+  test('rejects appends as unavailable when the queue is full', async () => {
     const log = await openEmbeddedLog({ path: directory.path, maxWaitingBytes: 250_000 });
     await log.createTopics([TOPIC]);
     const results = await Promise.allSettled(Array.from({ length: 10 }, () => log.append([record(99_000)])));
@@ -85,7 +85,7 @@ describe('a data directory', () => {
     await log.close();
   });
 
-  test('takes the commit of a claim however much waits', async () => {
+  test('accepts a commit from a claim even when the queue is full', async () => {
     const log = await openEmbeddedLog({ path: directory.path, maxWaitingBytes: 100_000 });
     await log.createTopics([TOPIC]);
     await log.append([record(1000)]);
@@ -113,7 +113,7 @@ describe('a data directory', () => {
     await log.close();
   });
 
-  test('refuses groups without a name and offsets that are none', async () => {
+  test('rejects empty group names and negative offsets', async () => {
     const log = await openEmbeddedLog({ path: directory.path });
     await log.createTopics([TOPIC]);
     const onClaim = (): Promise<void> => Promise.resolve();

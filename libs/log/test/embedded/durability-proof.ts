@@ -7,7 +7,6 @@ import { childArgs } from './child/launch-child.ts';
 
 const TOPIC = 'proof';
 
-/** What a child did, in the order in which it was done. */
 type TracedEvent =
   { readonly what: 'call' | 'ack'; readonly append: number } | { readonly what: 'data-synced' | 'meta-written' };
 
@@ -53,7 +52,7 @@ function note(seen: Set<TracedEvent['what']>, what: TracedEvent['what']): void {
   if (what === 'data-synced' || seen.has('data-synced')) seen.add(what);
 }
 
-/** Which files of the trace are the data file: opened plainly for the pages, with O_DSYNC for the meta page. */
+/** Tracks the data file's descriptors. LMDB opens it normally for pages and with O_DSYNC for the meta page. */
 class DataFiles {
   readonly #pages = new Set<string>();
   readonly #meta = new Set<string>();
@@ -82,7 +81,7 @@ function parseTrace(trace: string): TracedEvent[] {
   });
 }
 
-/** The whole call where the line ends one; calls of other threads may lie between its beginning and its end. */
+/** Returns the system call that a line completes, rejoining calls that strace split around other threads. */
 function completed(line: string, begun: Map<string, string>): string {
   const [, thread = '', rest = ''] = /^(\d+) +(.*)$/.exec(line) ?? [];
   const unfinished = rest.indexOf(' <unfinished ...>');

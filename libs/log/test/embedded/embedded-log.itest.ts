@@ -4,7 +4,7 @@ import { openEmbeddedLog } from '../../src/embedded/index.ts';
 
 const directory = tempDir('log-embedded');
 
-// Durability is watched in durability.itest.ts, crashes in kill.itest.ts: both take a process of their own.
+// durability.itest.ts and kill.itest.ts cover durability and crashes, which need separate processes.
 describeLogContract('the embedded log', {
   open: () => openEmbeddedLog({ path: directory.path, heartbeatMs: 200, revokeTimeoutMs: 500 }),
   close: () => directory.remove(),

@@ -45,7 +45,7 @@ afterEach(async () => {
   await directory.remove();
 });
 
-/** What a child said it got acknowledged: `partition/offset` → value. */
+/** Collects a child's acknowledged appends as `partition/offset` → value. */
 function listen(launched: LaunchedProcess, acknowledged: Map<string, string>): void {
   launched.output.onLine((line) => {
     const [, partition, offset, value] = /^ack (\d+) (\d+) (\S+)$/.exec(line) ?? [];
@@ -54,7 +54,7 @@ function listen(launched: LaunchedProcess, acknowledged: Map<string, string>): v
 }
 
 describe('a data directory shared by processes that are killed', () => {
-  test('keeps everything acknowledged, each at its position, and goes on', async () => {
+  test('keeps every acknowledged record at its offset and stays writable', async () => {
     const acknowledged = new Map<string, string>();
     const survivor = await child('append', 'input');
     listen(survivor, acknowledged);
@@ -65,7 +65,7 @@ describe('a data directory shared by processes that are killed', () => {
       await until(() => acknowledged.size > enough, { what: 'acknowledgements', intervalMs: 1 });
       await victim.kill();
       const before = acknowledged.size;
-      await survivor.waitFor(() => acknowledged.size > before + 20, { what: 'the survivor to go on' });
+      await survivor.waitFor(() => acknowledged.size > before + 20, { what: 'the survivor to make progress' });
     }
     await survivor.kill();
     const kept = [await valuesOf('input', 0), await valuesOf('input', 1)];
@@ -107,7 +107,7 @@ describe('a data directory shared by processes that are killed', () => {
     }
   });
 
-  test('is given free by a process that exits within a commit', async () => {
+  test('is unlocked when a process exits mid-commit', async () => {
     const survivor = await child('append', 'input');
     for (let exits = 0; exits < KILLS / 2; exits++) {
       const acknowledged = new Map<string, string>();
@@ -116,9 +116,9 @@ describe('a data directory shared by processes that are killed', () => {
       await until(() => acknowledged.size > 50, { what: 'acknowledgements', intervalMs: 1 });
       process.kill(leaver.pid, 'SIGUSR2');
       await until(() => leaver.exit, { what: 'its end' });
-      const goesOn = new Map<string, string>();
-      listen(survivor, goesOn);
-      await survivor.waitFor(() => goesOn.size > 20, { what: 'the survivor to go on' });
+      const afterExit = new Map<string, string>();
+      listen(survivor, afterExit);
+      await survivor.waitFor(() => afterExit.size > 20, { what: 'the survivor to make progress' });
     }
     expect(survivor.running).toBe(true);
   });

@@ -5,7 +5,7 @@ import { LogError } from '../../src/log-error.ts';
 import { acquireKafka, type Kafka, kafka, launch, type LaunchedProcess, typeScriptArgs, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { Cluster } from '../../src/kafka/cluster/cluster.ts';
-import { parseAddress } from '../../src/kafka/cluster/addresses.ts';
+import { parseAddress } from '../../src/kafka/cluster/brokers.ts';
 import { TransactionalProducer } from '../../src/kafka/group/transaction.ts';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { append, copyTopics, PARTITIONS, values } from './support/copy-topics.ts';
@@ -70,7 +70,7 @@ describeWith('members of a group', () => {
     return true;
   }
 
-  test('paused past their session write nothing when they wake, while another one has gone on', async () => {
+  test('write no duplicates when they resume after their session has expired', async () => {
     const log = open();
     const names = await copyTopics(log, 'paused');
     const first = await copier(names);
@@ -89,7 +89,7 @@ describeWith('members of a group', () => {
     expect(first.running && second.running).toBe(true);
   });
 
-  test('take a partition over from one that is in the middle of a transaction: the broker refuses its commit', async () => {
+  test('fence the previous owner of a partition, whose commit the broker rejects', async () => {
     const log = open();
     const names = await copyTopics(log, 'fenced');
     const cluster = new Cluster(broker.brokers.map(parseAddress), {
@@ -125,7 +125,7 @@ describeWith('members of a group', () => {
     cluster.close();
   });
 
-  test('are told of a topic that does not exist', async () => {
+  test('fail to join for a topic that does not exist', async () => {
     const joining = open().join({ group: 'g', topics: ['no-such-topic'], onClaim: () => Promise.resolve() });
     await expect(joining).rejects.toBeInstanceOf(LogError);
     await expect(joining).rejects.toMatchObject({ reason: 'unknown-topic' });

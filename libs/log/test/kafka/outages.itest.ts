@@ -18,7 +18,7 @@ async function settings(log: Log, name: string): Promise<void> {
   await log.createTopics([{ name, partitions: 2, policy: 'delete', maxRecordBytes: 1_048_576 }]);
 }
 
-describeWith('while brokers are away,', () => {
+describeWith('while brokers are unavailable,', () => {
   let broker: KafkaProcess;
   const opened: Log[] = [];
 
@@ -43,7 +43,7 @@ describeWith('while brokers are away,', () => {
     await expect(log.append([record('t', 'x')])).rejects.toMatchObject({ reason: 'unavailable', retryable: true });
   });
 
-  test('appends over the bound of the queue fail before those that wait', async () => {
+  test('appends over the bound of the queue fail immediately', async () => {
     const log = await open([`127.0.0.1:${await freePort()}`], { timeoutMs: TIMEOUT_MS, maxQueuedBytes: 10_000 });
     const first = log.append([record('t', 'x'.repeat(9000))]);
     await expect(Promise.race([first, log.append([record('t', 'x'.repeat(2000))])])).rejects.toThrow(
@@ -53,7 +53,7 @@ describeWith('while brokers are away,', () => {
     await expect(log.append([record('t', 'x')])).rejects.not.toThrow(/waiting for the brokers/);
   });
 
-  test('a broker that hangs fails appends, and what comes after is kept in order', async () => {
+  test('appends to a hung broker fail, and later appends stay in order', async () => {
     const log = await open(broker.brokers, { timeoutMs: TIMEOUT_MS });
     await settings(await open(broker.brokers), 'hanging');
     await until(() => log.append([record('hanging', 'before')]), { what: 'the first append' });
@@ -64,13 +64,13 @@ describeWith('while brokers are away,', () => {
       what: 'appends to succeed again',
     });
     const [last] = await until(() => log.append([record('hanging', 'last')]), { what: 'the last append' });
-    // An append that timed out may be in the log all the same, so the last one may be there twice.
-    const behind = (await values(await open(broker.brokers), 'hanging', 0)).slice(position.offset + 1);
-    expect(new Set(behind)).toEqual(new Set(['last']));
-    expect(last?.offset).toBe(position.offset + behind.length);
+    // An append that timed out may still have been written, so the last record may appear twice.
+    const after = (await values(await open(broker.brokers), 'hanging', 0)).slice(position.offset + 1);
+    expect(new Set(after)).toEqual(new Set(['last']));
+    expect(last?.offset).toBe(position.offset + after.length);
   });
 
-  test('a read stalls, and goes on where it was', async () => {
+  test('a read stalls and then resumes at the same offset', async () => {
     const log = await open(broker.brokers);
     await settings(log, 'stalled');
     const seen: string[] = [];
@@ -91,7 +91,7 @@ describeWith('while brokers are away,', () => {
     await tail;
   });
 
-  test('members of a group go on after the broker was killed and started again, each record copied once', async () => {
+  test('group members survive broker restarts and copy each record once', async () => {
     const log = await open(broker.brokers);
     const names = await copyTopics(log, 'restarted');
     const memberships: Membership[] = [];
@@ -121,7 +121,7 @@ describeWith('while brokers are away,', () => {
     await Promise.all(memberships.map((one) => one.leave()));
   });
 
-  test('one partition without a leader does not hold up appends to others of a topic that is there', async () => {
+  test('a partition without a leader does not block appends to other topics', async () => {
     const log = await open(broker.brokers);
     await settings(log, 'there');
     const missing = log.append([record('not-there', 'x')]);

@@ -23,42 +23,42 @@ const SECURITIES = LISTENERS.map(([, security]) => security);
 
 const WRONG_PASSWORD = 'wrong-horse';
 
-interface Wrong {
+interface BadCredentials {
   readonly what: string;
   readonly applies: (security: KafkaSecurity) => boolean;
   readonly options: (secured: SecuredListener) => Partial<KafkaLogOptions>;
-  readonly says: RegExp;
+  readonly message: RegExp;
 }
 
-const WRONG: readonly Wrong[] = [
+const BAD_CREDENTIALS: readonly BadCredentials[] = [
   {
     what: 'a wrong password',
     applies: ({ sasl }) => sasl !== undefined,
     options: ({ sasl }) => (sasl === undefined ? {} : { sasl: { ...sasl, password: WRONG_PASSWORD } }),
-    says: /authenticat/i,
+    message: /authenticat/i,
   },
   {
-    what: 'a certificate nobody vouches for',
+    what: 'an untrusted certificate',
     applies: ({ tls }) => tls !== undefined,
     options: ({ tls }) => ({ tls: { cert: tls?.cert ?? '', key: tls?.key ?? '' } }),
-    says: /certificate/,
+    message: /certificate/,
   },
   {
     what: 'a client without a certificate',
     applies: ({ tls }) => tls === 'mutual',
     options: ({ tls }) => ({ tls: { ca: tls?.ca ?? '' } }),
-    says: /certificate|alert/i,
+    message: /certificate|alert/i,
   },
 ];
 
-/** A logger that keeps all it was told. */
+/** A logger that records its output. */
 function recorder(): { readonly text: () => string; readonly logger: NonNullable<KafkaLogOptions['logger']> } {
   const lines: string[] = [];
   const keep = (fields: object, message: string): number => lines.push(`${message} ${JSON.stringify(fields)}`);
   return { text: () => lines.join('\n'), logger: { debug: keep, info: keep, warn: keep, error: keep } };
 }
 
-describeWith('a protected listener', () => {
+describeWith('a secured listener', () => {
   describe.each(KAFKA_VERSIONS)('of Kafka %s', (version) => {
     let broker: KafkaProcess;
     beforeAll(async () => {
@@ -83,7 +83,7 @@ describeWith('a protected listener', () => {
         };
       }
 
-      test('takes appends and gives them back', async () => {
+      test('accepts and stores appends', async () => {
         const { logger, text } = recorder();
         const log = await openKafkaLog(options({ logger }));
         try {
@@ -96,14 +96,17 @@ describeWith('a protected listener', () => {
         expect(text()).not.toContain(listener().sasl?.password ?? 'no password');
       });
 
-      test.each(WRONG.filter((one) => one.applies(security)))('refuses $what, and says so', async (wrong) => {
-        const { logger, text } = recorder();
-        const opening = openKafkaLog(options({ logger, ...wrong.options(listener()) }));
-        await expect(opening).rejects.toMatchObject({ name: 'LogError', reason: 'misconfigured' });
-        await expect(opening).rejects.toThrow(wrong.says);
-        await expect(opening).rejects.not.toThrow(WRONG_PASSWORD);
-        expect(text()).not.toContain(WRONG_PASSWORD);
-      });
+      test.each(BAD_CREDENTIALS.filter((one) => one.applies(security)))(
+        'rejects $what with a clear error',
+        async (wrong) => {
+          const { logger, text } = recorder();
+          const opening = openKafkaLog(options({ logger, ...wrong.options(listener()) }));
+          await expect(opening).rejects.toMatchObject({ name: 'LogError', reason: 'misconfigured' });
+          await expect(opening).rejects.toThrow(wrong.message);
+          await expect(opening).rejects.not.toThrow(WRONG_PASSWORD);
+          expect(text()).not.toContain(WRONG_PASSWORD);
+        },
+      );
     });
   });
 });

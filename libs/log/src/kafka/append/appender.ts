@@ -2,32 +2,32 @@ import { LogError } from '../../log-error.ts';
 import { type OutgoingRecord, type Position } from '../../record.ts';
 import { type RecordAppender } from '../../log.ts';
 import { type Cluster } from '../cluster/cluster.ts';
-import { asLogError, isTransient } from '../wire/errors.ts';
-import { recordBytes } from '../wire/encode-batch.ts';
+import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
+import { recordBytes } from '../wire/record-batch.ts';
 import { groupBy } from '../wire/group-by.ts';
-import { PendingAppend } from './pending-append.ts';
-import { PartitionQueue } from './partition-queue.ts';
-import { ProducerIds } from './producer-ids.ts';
-import { sendBatches } from './send-batches.ts';
+import { PartitionQueue, PendingAppend } from './partition-queue.ts';
+import { partitionKey } from '../../assignment.ts';
+import { ConnectionLostError } from '../wire/connection.ts';
+import { decodeProduceResponse, produceRequest, type ProduceResult } from '../wire/produce.ts';
+import { withTimeout } from '../wire/retry.ts';
+import { type Producer } from '../wire/messages.ts';
 
-/** Bounds of the appender. */
-export interface AppenderOptions {
-  /** How long an append may take before it is rejected, ms. */
+interface AppenderOptions {
+  /** The time after which an append fails. */
   readonly timeoutMs: number;
-  /** Bytes of records waiting or under way, over which appends are refused. */
+  /** Appends are rejected once this many bytes are queued or in flight. */
   readonly maxQueuedBytes: number;
 }
 
-/** Bytes of one request: well under the broker's bound of 100 MiB, and enough for every partition of a busy one. */
+/** This is well below the broker's 100 MiB limit, yet large enough for all partitions of a busy broker. */
 const MAX_REQUEST_BYTES = 8 * 1_048_576;
 const SWEEP_MS = 200;
 
 /**
- * Batches appends. Each broker is sent one request at a time; whatever queues meanwhile for the partitions it leads goes
- * into the next one. A partition has at most one batch under way, which is sent again, unchanged and with the same
- * sequence number, until the broker has answered or its time is over; a partition that failed goes on with a new
- * producer id. So no sequence number is ever used for two different batches, which is what makes brokers drop records
- * they acknowledge.
+ * Batches appends. Each broker has one request in flight, and records queued meanwhile go into the next request. Each
+ * partition has at most one batch in flight, which is retried unchanged until the broker responds or the batch times
+ * out. After a failure the partition switches to a new producer id. A sequence number is therefore never used for two
+ * different batches, which would make the broker acknowledge the second and drop it.
  */
 export class Appender implements RecordAppender {
   readonly #cluster: Cluster;
@@ -37,7 +37,7 @@ export class Appender implements RecordAppender {
   /** Queues with something to send, longest waiting first. */
   readonly #ready = new Set<PartitionQueue>();
   readonly #busyBrokers = new Set<number>();
-  readonly #underWay = new Set<Promise<unknown>>();
+  readonly #inFlight = new Set<Promise<unknown>>();
   #queuedBytes = 0;
   #scheduled = false;
   #closed = false;
@@ -49,13 +49,12 @@ export class Appender implements RecordAppender {
     this.#producers = new ProducerIds(cluster, options.timeoutMs);
   }
 
-  /** @inheritdoc */
   async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
     if (this.#closed) throw new LogError('closed', 'cannot append: the log was closed');
     if (records.length === 0) return [];
     const sizes = records.map(recordBytes);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
-    this.#expectRoom(bytes);
+    this.#checkCapacity(bytes);
     this.#queuedBytes += bytes;
     const pending = new PendingAppend(records, performance.now() + this.#options.timeoutMs);
     for (const [index, record] of records.entries()) {
@@ -64,17 +63,17 @@ export class Appender implements RecordAppender {
       this.#ready.add(queue);
     }
     this.#schedule();
-    this.#underWay.add(pending.settled);
+    this.#inFlight.add(pending.settled);
     try {
       return await pending.settled;
     } finally {
       this.#queuedBytes -= bytes;
-      this.#underWay.delete(pending.settled);
+      this.#inFlight.delete(pending.settled);
     }
   }
 
-  #expectRoom(bytes: number): void {
-    // An append larger than the whole queue is taken when it is alone.
+  #checkCapacity(bytes: number): void {
+    // An append larger than the limit is accepted if the queue is empty.
     if (this.#queuedBytes === 0 || this.#queuedBytes + bytes <= this.#options.maxQueuedBytes) return;
     throw new LogError('unavailable', `cannot append: ${this.#queuedBytes} bytes are waiting for the brokers`);
   }
@@ -89,7 +88,7 @@ export class Appender implements RecordAppender {
     return queue;
   }
 
-  /** Sends after the present turn of the event loop, so that everything appended in it goes together. */
+  /** Dispatches after the current event loop turn, so that all appends in the turn are batched. */
   #schedule(): void {
     this.#sweeper ??= setInterval(() => this.#sweep(), SWEEP_MS);
     if (this.#scheduled) return;
@@ -111,13 +110,13 @@ export class Appender implements RecordAppender {
   }
 
   async #findLeader(queue: PartitionQueue): Promise<void> {
-    queue.seeking = true;
+    queue.findingLeader = true;
     try {
       await this.#cluster.leader(queue.topic, queue.partition);
     } catch (error) {
       this.#failed(queue, error);
     }
-    queue.seeking = false;
+    queue.findingLeader = false;
     this.#release(queue);
   }
 
@@ -128,13 +127,12 @@ export class Appender implements RecordAppender {
       if (taken.length > 0 && bytes + queue.nextBytes > MAX_REQUEST_BYTES) break;
       bytes += queue.nextBytes;
       queue.busy = true;
-      // What was served goes behind what waits.
+      // This moves the queue to the back of the line when it is released.
       this.#ready.delete(queue);
       taken.push(queue);
     }
     this.#busyBrokers.add(leader);
-    const target = { cluster: this.#cluster, leader, producers: this.#producers };
-    const results = await sendBatches(target, taken);
+    const results = await sendBatches(this.#cluster, leader, this.#producers, taken);
     this.#busyBrokers.delete(leader);
     for (const [queue, result] of results) {
       queue.busy = false;
@@ -144,7 +142,7 @@ export class Appender implements RecordAppender {
     }
   }
 
-  /** Transient: the batch stays and is sent again. Else: what it holds is rejected. */
+  /** Retries the batch after a transient error, splits it if it was too large, and rejects it otherwise. */
   #failed(queue: PartitionQueue, error: unknown): void {
     if (isTransient(error)) {
       this.#cluster.forgetTopic(queue.topic);
@@ -152,11 +150,11 @@ export class Appender implements RecordAppender {
       // Timers may fire a little early.
       setTimeout(() => this.#dispatch(), waitMs + 1);
     } else if (!queue.split(error)) {
-      this.#give(queue, error);
+      this.#reject(queue, error);
     }
   }
 
-  #give(queue: PartitionQueue, error: unknown): void {
+  #reject(queue: PartitionQueue, error: unknown): void {
     this.#producers.renew();
     queue.rejectBatch(asLogError(error, `append to "${queue.topic}" partition ${queue.partition}`));
   }
@@ -167,7 +165,7 @@ export class Appender implements RecordAppender {
     if (this.#ready.size > 0) this.#schedule();
   }
 
-  /** Rejects what has waited too long; sends what waited long enough for its next try. */
+  /** Rejects timed-out records and dispatches retries that are due. */
   #sweep(): void {
     const now = performance.now();
     for (const queue of this.#queues.values()) {
@@ -176,7 +174,7 @@ export class Appender implements RecordAppender {
       queue.expireWaiting(now, asLogError(error, `append to "${queue.topic}"`));
       if (queue.isEmpty && !queue.busy) this.#ready.delete(queue);
     }
-    if (this.#underWay.size === 0) this.#stopSweeping();
+    if (this.#inFlight.size === 0) this.#stopSweeping();
     else this.#dispatch();
   }
 
@@ -185,10 +183,104 @@ export class Appender implements RecordAppender {
     this.#sweeper = undefined;
   }
 
-  /** Refuses new appends and waits for those under way. Idempotent. */
+  /** Rejects new appends and waits for those in flight. Idempotent. */
   async close(): Promise<void> {
     this.#closed = true;
-    await Promise.allSettled(this.#underWay);
+    await Promise.allSettled(this.#inFlight);
     this.#stopSweeping();
+  }
+}
+
+/** Maps each queue to its batch's base offset, or to an error. */
+type SendResults = ReadonlyMap<PartitionQueue, unknown>;
+
+const REQUEST_TIMED_OUT = 7;
+/** Gives the broker time to report its own timeout. */
+const GRACE_MS = 200;
+const MIN_TIMEOUT_MS = 100;
+
+/** Sends the next batch of each queue in one request. Never rejects. */
+async function sendBatches(
+  cluster: Cluster,
+  leader: number,
+  producers: ProducerIds,
+  queues: readonly PartitionQueue[],
+): Promise<SendResults> {
+  try {
+    const results = await exchange(cluster, leader, producers, queues);
+    const byPartition = new Map(results.map((result) => [partitionKey(result), result]));
+    return new Map(queues.map((queue) => [queue, outcome(byPartition.get(partitionKey(queue)))]));
+  } catch (error) {
+    return new Map(queues.map((queue) => [queue, error]));
+  }
+}
+
+function outcome(result: ProduceResult | undefined): unknown {
+  if (result === undefined) return new BrokerError(REQUEST_TIMED_OUT);
+  return result.errorCode === 0 ? result.baseOffset : new BrokerError(result.errorCode);
+}
+
+async function exchange(
+  cluster: Cluster,
+  leader: number,
+  producers: ProducerIds,
+  queues: readonly PartitionQueue[],
+): Promise<ProduceResult[]> {
+  const deadline = Math.min(...queues.map((queue) => queue.deadline));
+  const leftMs = (): number => Math.max(MIN_TIMEOUT_MS, Math.ceil(deadline - performance.now()));
+  const connection = await ready(leftMs(), cluster.connection(leader, 'produce'));
+  if (queues.some((queue) => queue.needsProducer)) {
+    const producer = await ready(leftMs(), producers.get());
+    for (const queue of queues) if (queue.needsProducer) queue.begin(producer);
+  }
+  const batches = queues.map((queue) => ({
+    topic: queue.topic,
+    partition: queue.partition,
+    batch: queue.takeBatch(),
+  }));
+  const timeoutMs = leftMs();
+  const request = produceRequest(batches, { transactionalId: null, timeoutMs });
+  return decodeProduceResponse(await connection.send(request, timeoutMs + GRACE_MS));
+}
+
+/** Stops waiting after `ms`. The work continues, so the next attempt can use its result. */
+function ready<T>(ms: number, work: Promise<T>): Promise<T> {
+  return withTimeout(ms, work, () => new ConnectionLostError(`not ready within ${ms} ms`));
+}
+
+/** Provides the producer id for idempotent batches. The id is reused until a batch fails. */
+class ProducerIds {
+  readonly #cluster: Cluster;
+  readonly #timeoutMs: number;
+  #current: Promise<Producer> | undefined;
+
+  constructor(cluster: Cluster, timeoutMs: number) {
+    this.#cluster = cluster;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  get(): Promise<Producer> {
+    if (this.#current === undefined) {
+      const asked = this.#ask();
+      this.#current = asked;
+      asked.catch(() => {
+        if (this.#current === asked) this.#current = undefined;
+      });
+    }
+    return this.#current;
+  }
+
+  /** Makes the next `get` request a new id. */
+  renew(): void {
+    this.#current = undefined;
+  }
+
+  async #ask(): Promise<Producer> {
+    const fields = { transactionalId: null, transactionTimeout: this.#timeoutMs };
+    const { errorCode, producerId, producerEpoch } = await this.#cluster.askAny((broker) =>
+      broker.call('InitProducerId', fields),
+    );
+    expectOk(errorCode);
+    return { producerId, producerEpoch };
   }
 }

@@ -1,18 +1,16 @@
 import { type LogError } from '../../log-error.ts';
-import { type OutgoingRecord } from '../../record.ts';
+import { type OutgoingRecord, type Position } from '../../record.ts';
 import { BrokerError } from '../wire/errors.ts';
-import { encodeBatch } from '../wire/encode-batch.ts';
+import { encodeBatch, MAX_BATCH_BYTES } from '../wire/record-batch.ts';
 import { type Producer } from '../wire/messages.ts';
 import { Backoff } from '../wire/retry.ts';
-import { type PendingAppend } from './pending-append.ts';
 
-/** A record on its way, and the call it belongs to. */
-export interface QueuedRecord {
+interface QueuedRecord {
   readonly record: OutgoingRecord;
-  /** A bound of its bytes in a batch. */
+  /** An upper bound on the encoded size. */
   readonly bytes: number;
   readonly pending: PendingAppend;
-  /** Its place in the call. */
+  /** The record's index in the `append` call. */
   readonly index: number;
 }
 
@@ -21,21 +19,19 @@ interface Batch {
   readonly bytes: Buffer;
 }
 
-/** Fits the broker's default bound of a batch, 1 048 588 bytes. */
-const MAX_BATCH_BYTES = 900_000;
 const MAX_BACKOFF_MS = 500;
 const TOO_LARGE = new Set(['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE']);
 const MAX_SEQUENCE = 0x7fff_ffff;
 
-/** What waits for one partition, in order, and its place in a producer's sequence. */
+/** Holds one partition's queued records, in order, and its producer sequence number. */
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
-  /** Set while a batch is under way: nothing else may be sent. */
+  /** True while a batch is in flight, which blocks further batches. */
   busy = false;
-  /** Set while its leader is looked for. */
-  seeking = false;
-  /** Why the last try failed; `undefined` after a success. */
+  /** True during a leader lookup. */
+  findingLeader = false;
+  /** The error of the last attempt, if it failed. */
   lastError: unknown;
   #waiting: QueuedRecord[] = [];
   #waitingBytes = 0;
@@ -61,10 +57,10 @@ export class PartitionQueue {
 
   /** Whether the next batch may be sent now. */
   sendable(now: number): boolean {
-    return !this.busy && !this.seeking && !this.isEmpty && now >= this.#notBefore;
+    return !this.busy && !this.findingLeader && !this.isEmpty && now >= this.#notBefore;
   }
 
-  /** A bound of the bytes of the next batch. */
+  /** An upper bound on the size of the next batch. */
   get nextBytes(): number {
     if (this.#batch !== undefined) return this.#batch.bytes.length;
     return Math.max(this.#waiting[0]?.bytes ?? 0, Math.min(this.#maxBatchBytes, this.#waitingBytes));
@@ -75,17 +71,17 @@ export class PartitionQueue {
     return this.#sequence === undefined;
   }
 
-  /** Begins a sequence. */
+  /** Starts a new sequence at 0. */
   begin(producer: Producer): void {
     this.#sequence = { producer, next: 0 };
   }
 
-  /** When the oldest record of the next batch has waited enough, on the monotonic clock. */
+  /** The deadline of the oldest record, in monotonic ms. */
   get deadline(): number {
     return (this.#batch?.records ?? this.#waiting)[0]?.pending.deadline ?? Infinity;
   }
 
-  /** The bytes to send: those of the last try, unchanged, or of a new batch. */
+  /** Returns the unchanged batch of the previous attempt, or encodes a new batch. */
   takeBatch(): Buffer {
     if (this.#batch !== undefined) return this.#batch.bytes;
     const sequence = this.#sequence;
@@ -115,7 +111,7 @@ export class PartitionQueue {
     return end < 0 ? this.#waiting.length : end;
   }
 
-  /** The batch is in the log. */
+  /** Marks the current batch as written. */
   acknowledge(baseOffset: number): void {
     const records = this.#batch?.records ?? [];
     if (this.#sequence !== undefined) {
@@ -132,7 +128,7 @@ export class PartitionQueue {
     this.#backoff.reset();
   }
 
-  /** The same batch is sent again, after the time returned, ms. */
+  /** Keeps the batch for a retry and returns the backoff in ms. */
   retryLater(now: number, error: unknown): number {
     const waitMs = this.#backoff.next();
     this.lastError = error;
@@ -141,8 +137,8 @@ export class PartitionQueue {
   }
 
   /**
-   * After a batch was refused for its size: cuts it up, where it has more than one record. Nothing of it was written,
-   * so its sequence numbers are used again.
+   * Splits a multi-record batch that the broker rejected as too large. None of it was written, so its sequence numbers
+   * can be reused.
    */
   split(error: unknown): boolean {
     const batch = this.#batch;
@@ -155,7 +151,7 @@ export class PartitionQueue {
     return true;
   }
 
-  /** The batch, or else the record that would be sent first, cannot be written. The sequence is over. */
+  /** Rejects the current batch, or the next one if none is encoded yet, and ends the sequence. */
   rejectBatch(error: LogError): void {
     const records = this.#batch?.records ?? this.#take(this.#batchLength());
     this.#sequence = undefined;
@@ -163,17 +159,55 @@ export class PartitionQueue {
     for (const { pending } of records) pending.reject(error);
   }
 
-  /** Rejects a batch that waits for another try and has no time left. Tells whether it did. */
+  /** Rejects a batch that timed out while waiting for a retry. Returns whether it did. */
   expireBatch(now: number, error: LogError): boolean {
     if (this.busy || this.#batch === undefined || this.deadline > now) return false;
     this.rejectBatch(error);
     return true;
   }
 
-  /** Rejects records that were never sent and have no time left. */
+  /** Rejects records that timed out before they were sent. */
   expireWaiting(now: number, error: LogError): void {
     const fresh = this.#waiting.findIndex(({ pending }) => pending.deadline > now);
     const expired = fresh < 0 ? this.#waiting.length : fresh;
     for (const { pending } of this.#take(expired)) pending.reject(error);
+  }
+}
+
+/** An `append` call in flight. It settles once each of its records is acknowledged or rejected. */
+export class PendingAppend {
+  /** Monotonic ms. */
+  readonly deadline: number;
+  readonly settled: Promise<readonly Position[]>;
+  readonly #positions: Position[];
+  #left: number;
+  #failure: LogError | undefined;
+  #settle: (failure: LogError | undefined) => void = () => undefined;
+
+  constructor(records: readonly OutgoingRecord[], deadline: number) {
+    this.deadline = deadline;
+    this.#positions = records.map(({ topic, partition }) => ({ topic, partition, offset: -1 }));
+    this.#left = records.length;
+    this.settled = new Promise((resolve, reject) => {
+      this.#settle = (failure) => (failure === undefined ? resolve(this.#positions) : reject(failure));
+    });
+  }
+
+  acknowledge(index: number, offset: number): void {
+    const position = this.#positions[index];
+    if (position !== undefined)
+      this.#positions[index] = { offset, topic: position.topic, partition: position.partition };
+    this.#done();
+  }
+
+  /** Fails one record. The broker may still have written it. */
+  reject(error: LogError): void {
+    this.#failure ??= error;
+    this.#done();
+  }
+
+  #done(): void {
+    this.#left -= 1;
+    if (this.#left === 0) this.#settle(this.#failure);
   }
 }

@@ -1,22 +1,22 @@
 import { LogError } from '../../log-error.ts';
 import { type Address, BrokerConnection, type ConnectionSettings } from '../wire/connection.ts';
 import { BrokerError } from '../wire/errors.ts';
-import { firstAnswers } from '../wire/retry.ts';
+import { hedge } from '../wire/retry.ts';
 
 /** A request that any broker can answer, and that may be sent to several. */
-export type Question<T> = (broker: BrokerConnection) => Promise<T>;
+export type BrokerQuery<T> = (broker: BrokerConnection) => Promise<T>;
 
-/** How long a broker may be silent before the next one is asked as well. */
-export const PATIENCE_MS = 300;
+/** The time to wait for a broker before also asking the next one. */
+export const HEDGE_DELAY_MS = 300;
 const LEADER_NOT_AVAILABLE = 5;
 
-/** The brokers that are in service, the connections to them, and which of them to ask first. */
+/** Tracks the live brokers, the connections to them, and the order in which to try them. */
 export class Brokers {
   readonly #seeds: readonly Address[];
   readonly #settings: ConnectionSettings;
   readonly #shared = new Map<string, Promise<BrokerConnection>>();
   readonly #connections = new Set<BrokerConnection>();
-  /** When an address last failed or was slow, monotonic ms. An answer clears the entry. */
+  /** The time at which each address last failed or was slow, in monotonic ms. A response clears the entry. */
   readonly #failedAt = new Map<string, number>();
   #brokers = new Map<number, Address>();
   #closed = false;
@@ -30,9 +30,9 @@ export class Brokers {
     return [...this.#brokers.keys()];
   }
 
-  /** Takes the list of the newest Metadata. Requests that wait for a broker that has left fail at once. */
+  /** Replaces the broker list with the latest metadata. Pending requests to removed brokers fail immediately. */
   replace(brokers: ReadonlyMap<number, Address>): void {
-    // The only broker of a cluster lists nobody while it is fenced.
+    // A single-broker cluster lists no brokers while its broker is fenced.
     if (brokers.size === 0) return;
     const gone = new Set([...this.#brokers.values()].map(nameOf));
     for (const address of brokers.values()) gone.delete(nameOf(address));
@@ -46,37 +46,41 @@ export class Brokers {
   }
 
   /** Gets an answer from any broker. The configured addresses are the last resort. */
-  async askAny<T>(question: Question<T>): Promise<T> {
-    const addresses = new Map([...this.#brokers.values(), ...this.#seeds].map((one) => [nameOf(one), one]));
-    const [answer] = await this.#askInOrder([...addresses.values()], 1, question);
-    return answer;
+  async askAny<T>(query: BrokerQuery<T>): Promise<T> {
+    const addresses = new Map(
+      [...this.#brokers.values(), ...this.#seeds].map((candidate) => [nameOf(candidate), candidate]),
+    );
+    const [response] = await this.#askInOrder([...addresses.values()], 1, query);
+    return response;
   }
 
   /** Gets answers from `needed` of these brokers. */
-  askAmong<T>(nodeIds: readonly number[], needed: number, question: Question<T>): Promise<[T, ...T[]]> {
+  askAmong<T>(nodeIds: readonly number[], needed: number, query: BrokerQuery<T>): Promise<[T, ...T[]]> {
     return this.#askInOrder(
       nodeIds.flatMap((nodeId) => this.#brokers.get(nodeId) ?? []),
       needed,
-      question,
+      query,
     );
   }
 
   /** Brokers with a live connection come first, and the one that failed last comes last. */
-  #askInOrder<T>(addresses: readonly Address[], needed: number, question: Question<T>): Promise<[T, ...T[]]> {
+  #askInOrder<T>(addresses: readonly Address[], needed: number, query: BrokerQuery<T>): Promise<[T, ...T[]]> {
     const live = new Set([...this.#connections].filter(({ alive }) => alive).map(({ address }) => nameOf(address)));
     const rank = (address: Address): number =>
       this.#failedAt.get(nameOf(address)) ?? (live.has(nameOf(address)) ? -1 : 0);
-    const candidates = addresses.toSorted((a, b) => rank(a) - rank(b)).map((one) => () => this.#ask(one, question));
-    return firstAnswers(candidates, { needed, patienceMs: PATIENCE_MS });
+    const candidates = addresses
+      .toSorted((a, b) => rank(a) - rank(b))
+      .map((candidate) => () => this.#ask(candidate, query));
+    return hedge(candidates, { needed, delayMs: HEDGE_DELAY_MS });
   }
 
-  async #ask<T>(address: Address, question: Question<T>): Promise<T> {
+  async #ask<T>(address: Address, query: BrokerQuery<T>): Promise<T> {
     const demote = (): void => void this.#failedAt.set(nameOf(address), performance.now());
-    const slow = setTimeout(demote, PATIENCE_MS);
+    const slow = setTimeout(demote, HEDGE_DELAY_MS);
     try {
-      const answer = await question(await this.#sharedConnection(address, 'control'));
+      const response = await query(await this.#sharedConnection(address, 'control'));
       this.#failedAt.delete(nameOf(address));
-      return answer;
+      return response;
     } catch (error) {
       demote();
       throw error;
@@ -85,12 +89,12 @@ export class Brokers {
     }
   }
 
-  /** The shared connection to a broker, one per purpose, so that what takes long does not hold up what does not. */
+  /** Returns a shared connection to a broker. Each purpose has its own, so slow requests do not block fast ones. */
   async connection(nodeId: number, purpose: string): Promise<BrokerConnection> {
     return this.#sharedConnection(this.#address(nodeId), purpose);
   }
 
-  /** A connection to a broker for one user, who closes it. */
+  /** Opens an unshared connection, which the caller must close. */
   async dedicated(nodeId: number): Promise<BrokerConnection> {
     return this.#open(this.#address(nodeId));
   }
@@ -107,7 +111,7 @@ export class Brokers {
     if (known !== undefined) {
       const connection = await known;
       if (connection.alive) return connection;
-      // The first to find it dead makes room for a new one.
+      // The first caller to find the connection dead removes it.
       if (this.#shared.get(key) === known) this.#shared.delete(key);
       return this.#sharedConnection(address, purpose);
     }
@@ -120,7 +124,7 @@ export class Brokers {
   async #open(address: Address): Promise<BrokerConnection> {
     this.#expectOpen();
     const connection = await BrokerConnection.open(address, this.#settings);
-    for (const one of this.#connections) if (!one.alive) this.#connections.delete(one);
+    for (const candidate of this.#connections) if (!candidate.alive) this.#connections.delete(candidate);
     this.#connections.add(connection);
     if (this.#closed) {
       connection.close();
@@ -129,7 +133,7 @@ export class Brokers {
     return connection;
   }
 
-  /** Closes every connection; requests under way fail. Idempotent. */
+  /** Closes every connection, failing any requests in flight. Idempotent. */
   close(): void {
     this.#closed = true;
     for (const connection of this.#connections) connection.close();
@@ -143,4 +147,20 @@ export class Brokers {
 
 function nameOf({ host, port }: Address): string {
   return `${host}:${port}`;
+}
+
+const ADDRESS = /^(?:\[(?<bracketed>[^\]]+)\]|(?<plain>[^:\s/]+)):(?<port>\d{1,5})$/;
+
+/**
+ * Parses `host:port`. An IPv6 address must be in brackets.
+ *
+ * @throws {LogError} `misconfigured`
+ */
+export function parseAddress(text: string): Address {
+  const { bracketed, plain, port } = ADDRESS.exec(text)?.groups ?? {};
+  const host = bracketed ?? plain;
+  if (host === undefined || !(Number(port) > 0 && Number(port) < 65_536)) {
+    throw new LogError('misconfigured', `cannot use broker address "${text}": expected host:port`);
+  }
+  return { host, port: Number(port) };
 }

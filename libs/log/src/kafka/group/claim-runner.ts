@@ -1,27 +1,27 @@
-import { type JoinRequest } from '../../log.ts';
+import { type TopicPartition } from '../../assignment.ts';
+import { type Claim, type JoinRequest } from '../../log.ts';
 import { type Cluster } from '../cluster/cluster.ts';
 import { asLogError } from '../wire/errors.ts';
-import { Backoff, pause, persist } from '../wire/retry.ts';
-import { type Offsets } from '../read/offsets.ts';
-import { type TopicPartition } from './assignment.ts';
-import { committedOffset } from './committed.ts';
-import { KafkaClaim } from './kafka-claim.ts';
+import { Backoff, sleep, retry } from '../wire/retry.ts';
+import { committedOffset, type Offsets } from '../read/offsets.ts';
 import { TransactionalProducer } from './transaction.ts';
+import { LogError } from '../../log-error.ts';
+import { type OutgoingRecord } from '../../record.ts';
 
-/** What claims of a member share. */
-export interface ClaimContext {
+/** The dependencies shared by a member's claims. */
+interface ClaimContext {
   readonly cluster: Cluster;
   readonly offsets: Offsets;
   readonly request: JoinRequest;
   readonly timeoutMs: number;
   readonly transactionTimeoutMs: number;
-  /** Resolves when the coordinator has just confirmed the membership; rejects when the partition may be another's. */
+  /** Confirms the membership with the coordinator. Rejects if the partition may belong to another member. */
   readonly confirm: (source: TopicPartition) => Promise<void>;
 }
 
 const MAX_BACKOFF_MS = 5000;
 
-/** Holds one assigned partition: claims it, runs the handler, and claims it again when that ends early. */
+/** Claims an assigned partition and runs the handler. If the handler ends early, it claims the partition again. */
 export class ClaimRunner {
   readonly source: TopicPartition;
   readonly #context: ClaimContext;
@@ -29,10 +29,10 @@ export class ClaimRunner {
   readonly #backoff = new Backoff(MAX_BACKOFF_MS);
   readonly #ended: Promise<void>;
   #claim: KafkaClaim | undefined;
-  /** What a claim of this runner was told to be committed. */
+  /** The last offset that this runner committed successfully. */
   #committed: number | undefined;
 
-  /** @param after what must be over before the handler runs: an earlier claim of the same partition */
+  /** @param after resolves when the previous claim of this partition has ended */
   constructor(source: TopicPartition, context: ClaimContext, after: Promise<void>) {
     this.source = source;
     this.#context = context;
@@ -43,7 +43,7 @@ export class ClaimRunner {
     return this.#revoked.signal.aborted;
   }
 
-  /** Whether its handler runs with a claim that holds. */
+  /** Whether the handler is running with a valid claim. */
   get holding(): boolean {
     return this.#claim?.signal.aborted === false;
   }
@@ -53,7 +53,7 @@ export class ClaimRunner {
     return this.#ended;
   }
 
-  /** Takes the claim away; it is not taken again. */
+  /** Ends the claim for good. */
   revoke(): void {
     this.#revoked.abort();
     this.#claim?.end();
@@ -68,14 +68,14 @@ export class ClaimRunner {
         if (!this.#isRevoked()) this.#context.request.onError?.(error);
       }
       this.#claim = undefined;
-      await pause(this.#backoff.next(), this.#revoked.signal);
+      await sleep(this.#backoff.next(), this.#revoked.signal);
     }
   }
 
   async #holdOnce(): Promise<void> {
     const claim = await this.#take();
     this.#claim = claim;
-    // Revoked while it was being taken.
+    // The partition may have been revoked while it was being claimed.
     if (this.#isRevoked()) return;
     try {
       await this.#context.request.onClaim(claim);
@@ -90,7 +90,7 @@ export class ClaimRunner {
     if (claim.failure !== undefined) throw claim.failure;
   }
 
-  /** The order matters: fencing first, so that the position read afterwards can no longer be moved by somebody else. */
+  /** Fences the previous owner before reading the offset, so that the offset cannot change afterwards. */
   async #take(): Promise<KafkaClaim> {
     const { cluster, request, timeoutMs, transactionTimeoutMs, confirm } = this.#context;
     const { topic, partition } = this.source;
@@ -103,7 +103,7 @@ export class ClaimRunner {
         guard: () => confirm(this.source),
         signal,
       });
-      const position = await persist({ timeoutMs, signal }, () => this.#position());
+      const position = await retry({ timeoutMs, signal }, () => this.#position());
       return new KafkaClaim(request.group, this.source, position, producer);
     } catch (error) {
       throw asLogError(error, `claim "${topic}" partition ${partition}`);
@@ -114,12 +114,75 @@ export class ClaimRunner {
     const { cluster, offsets, request } = this.#context;
     const { topic, partition } = this.source;
     const committed = await committedOffset(cluster, { group: request.group, topic, partition });
-    // A coordinator that loses its partition while alive may have acknowledged a position its successor does not have
-    // (KAFKA-20634). While the partition stays here nobody else moves the position, so it is never less than ours.
+    // A live coordinator that loses its partition may have acknowledged an offset that its successor lacks
+    // (KAFKA-20634). No other member commits while we own the partition, so our last commit is a lower bound.
     if (committed !== undefined) return Math.max(committed, this.#committed ?? 0);
     const { start, end } = await offsets.bounds(topic, partition);
-    // Ours lies beyond the end if the topic was deleted, with the group's positions, and created anew.
+    // Our offset is past the end if the topic was recreated, which also deletes the group's offsets.
     if (this.#committed !== undefined && this.#committed <= end) return this.#committed;
     return request.initial === 'end' ? end : start;
+  }
+}
+
+/** The claim passed to a handler. Its first failed commit ends it. */
+class KafkaClaim implements Claim {
+  readonly topic: string;
+  readonly partition: number;
+  readonly position: number;
+  readonly signal: AbortSignal;
+  readonly #group: string;
+  readonly #producer: TransactionalProducer;
+  readonly #abort = new AbortController();
+  #committing: Promise<void> | undefined;
+  #committed: number | undefined;
+  #failure: LogError | undefined;
+
+  constructor(group: string, source: TopicPartition, position: number, producer: TransactionalProducer) {
+    this.topic = source.topic;
+    this.partition = source.partition;
+    this.position = position;
+    this.signal = this.#abort.signal;
+    this.#group = group;
+    this.#producer = producer;
+  }
+
+  /** The error of the commit that ended the claim. */
+  get failure(): LogError | undefined {
+    return this.#failure;
+  }
+
+  /** The position of the last commit that succeeded. */
+  get committed(): number | undefined {
+    return this.#committed;
+  }
+
+  end(): void {
+    this.#abort.abort();
+  }
+
+  /** Resolves when no commit is in flight. */
+  async idle(): Promise<void> {
+    await this.#committing?.catch(() => undefined);
+  }
+
+  async commit(next: number, outputs: readonly OutgoingRecord[] = []): Promise<void> {
+    if (this.signal.aborted) throw new LogError('fenced', `cannot commit ${this.#name}: the claim has ended`);
+    if (this.#committing !== undefined) throw new Error(`cannot commit ${this.#name}: another commit is in flight`);
+    const source = { topic: this.topic, partition: this.partition };
+    this.#committing = this.#producer.commit({ group: this.#group, source, next, outputs });
+    try {
+      await this.#committing;
+      this.#committed = next;
+    } catch (error) {
+      this.#failure = asLogError(error, `commit ${this.#name}`);
+      this.end();
+      throw this.#failure;
+    } finally {
+      this.#committing = undefined;
+    }
+  }
+
+  get #name(): string {
+    return `"${this.topic}" partition ${this.partition} of group "${this.#group}"`;
   }
 }

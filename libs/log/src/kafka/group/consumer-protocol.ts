@@ -1,27 +1,24 @@
-import { int16, int32, text } from '../wire/fields.ts';
+import { type TopicPartition } from '../../assignment.ts';
+import { ByteReader, int16, int32, text } from '../wire/primitives.ts';
 import { groupBy } from '../wire/group-by.ts';
-import { ByteReader } from '../wire/varint.ts';
-import { type TopicPartition } from './assignment.ts';
 
-/*
- * What members tell each other through the coordinator, in the format of Kafka's own consumers (version 1), so that its
- * tools show our groups.
+/**
+ * Encodes subscriptions and assignments in version 1 of Kafka's consumer protocol, so that standard tools can display
+ * our groups.
  */
 
-/** What a member asks for. */
-export interface Subscription {
+interface Subscription {
   readonly topics: readonly string[];
   readonly owned: readonly TopicPartition[];
 }
 
 const VERSION = 1;
 
-/** Bytes of a subscription. */
 export function encodeSubscription({ topics, owned }: Subscription): Buffer {
   return Buffer.concat([int16(VERSION), int32(topics.length), ...topics.map(text), int32(-1), partitionLists(owned)]);
 }
 
-/** Reads a subscription of version 0 or later; what later versions add is left alone. */
+/** Decodes a subscription of any version, ignoring fields added after version 1. */
 export function decodeSubscription(bytes: Buffer): Subscription {
   const reader = new ByteReader(bytes);
   const version = reader.int16();
@@ -31,12 +28,11 @@ export function decodeSubscription(bytes: Buffer): Subscription {
   return { topics, owned: version < 1 ? [] : readPartitionLists(reader) };
 }
 
-/** Bytes of an assignment. */
 export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer {
   return Buffer.concat([int16(VERSION), partitionLists(partitions), int32(-1)]);
 }
 
-/** Reads an assignment; no bytes are none. */
+/** An empty buffer decodes as an empty assignment. */
 export function decodeAssignment(bytes: Buffer): TopicPartition[] {
   if (bytes.length === 0) return [];
   const reader = new ByteReader(bytes);
@@ -45,7 +41,7 @@ export function decodeAssignment(bytes: Buffer): TopicPartition[] {
 }
 
 function partitionLists(partitions: readonly TopicPartition[]): Buffer {
-  const byTopic = groupBy(partitions, (one) => one.topic);
+  const byTopic = groupBy(partitions, (entry) => entry.topic);
   const lists = [...byTopic].map(([topic, list]) =>
     Buffer.concat([text(topic), int32(list.length), ...list.map(({ partition }) => int32(partition))]),
   );

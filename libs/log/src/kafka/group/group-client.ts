@@ -1,18 +1,17 @@
+import { type TopicPartition } from '../../assignment.ts';
 import { type Cluster } from '../cluster/cluster.ts';
 import { type BrokerConnection } from '../wire/connection.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
-import { persist } from '../wire/retry.ts';
-import { assignPartitions, type TopicPartition } from './assignment.ts';
+import { retry } from '../wire/retry.ts';
+import { assignPartitions } from './sticky-assignor.ts';
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './consumer-protocol.ts';
 
-/** Times of a membership. */
-export interface GroupTimes {
-  /** A member not heard of for this long is out, ms. */
+interface GroupTimeouts {
+  /** The coordinator evicts a member after this long without a heartbeat. */
   readonly sessionTimeoutMs: number;
   readonly requestTimeoutMs: number;
 }
 
-/** Who a member is, and in which generation of the group. */
 export interface Generation {
   readonly memberId: string;
   readonly generationId: number;
@@ -23,25 +22,25 @@ type Joined = Generation & { readonly assigned: readonly TopicPartition[] };
 const PROTOCOL = 'tandem-sticky';
 const MEMBER_ID_REQUIRED = 79;
 
-/** Speaks the group protocol with the coordinator, over a connection of its own: joining waits for the other members. */
+/** Sends group requests to the coordinator. It uses a dedicated connection because JoinGroup blocks. */
 export class GroupClient {
   readonly #cluster: Cluster;
   readonly #group: string;
   readonly #topics: readonly string[];
-  readonly #times: GroupTimes;
+  readonly #timeouts: GroupTimeouts;
   #connection: BrokerConnection | undefined;
   #connecting: Promise<BrokerConnection> | undefined;
 
-  constructor(cluster: Cluster, group: string, topics: readonly string[], times: GroupTimes) {
+  constructor(cluster: Cluster, group: string, topics: readonly string[], timeouts: GroupTimeouts) {
     this.#cluster = cluster;
     this.#group = group;
     this.#topics = topics;
-    this.#times = times;
+    this.#timeouts = timeouts;
   }
 
   /** Joins (again) and waits for the assignment. `memberId` is empty for a new member. */
   async join(memberId: string, owned: readonly TopicPartition[]): Promise<Joined> {
-    const { sessionTimeoutMs, requestTimeoutMs } = this.#times;
+    const { sessionTimeoutMs, requestTimeoutMs } = this.#timeouts;
     const connection = await this.#coordinator();
     const fields = {
       groupId: this.#group,
@@ -50,22 +49,22 @@ export class GroupClient {
       protocolType: 'consumer',
       groupProtocols: [{ name: PROTOCOL, metadata: encodeSubscription({ topics: this.#topics, owned }) }],
     } as const;
-    const patienceMs = requestTimeoutMs + 2 * sessionTimeoutMs;
-    let joined = await connection.call('JoinGroup', { ...fields, memberId }, patienceMs);
+    const joinTimeoutMs = requestTimeoutMs + 2 * sessionTimeoutMs;
+    let joined = await connection.call('JoinGroup', { ...fields, memberId }, joinTimeoutMs);
     if (joined.errorCode === MEMBER_ID_REQUIRED) {
-      joined = await connection.call('JoinGroup', { ...fields, memberId: joined.memberId }, patienceMs);
+      joined = await connection.call('JoinGroup', { ...fields, memberId: joined.memberId }, joinTimeoutMs);
     }
     expectOk(joined.errorCode);
-    const leads = joined.leaderId === joined.memberId;
+    const isLeader = joined.leaderId === joined.memberId;
     const synced = await connection.call(
       'SyncGroup',
       {
         groupId: this.#group,
         generationId: joined.generationId,
         memberId: joined.memberId,
-        groupAssignment: leads ? await this.#assign(joined.members) : [],
+        groupAssignment: isLeader ? await this.#assign(joined.members) : [],
       },
-      patienceMs,
+      joinTimeoutMs,
     );
     expectOk(synced.errorCode);
     const { memberId: id, generationId } = joined;
@@ -90,26 +89,25 @@ export class GroupClient {
     }));
   }
 
-  /** Tells the coordinator that the member is alive; throws when the group has moved on. */
+  /** Sends a heartbeat, and throws if the group is rebalancing or has a newer generation. */
   async heartbeat({ memberId, generationId }: Generation): Promise<void> {
     const connection = await this.#coordinator();
     const fields = { groupId: this.#group, groupGenerationId: generationId, memberId };
-    expectOk((await connection.call('Heartbeat', fields, this.#times.sessionTimeoutMs)).errorCode);
+    expectOk((await connection.call('Heartbeat', fields, this.#timeouts.sessionTimeoutMs)).errorCode);
   }
 
   /** Leaves, so that the others take over at once. */
   async leave(memberId: string): Promise<void> {
     const connection = await this.#coordinator();
-    await connection.call('LeaveGroup', { groupId: this.#group, memberId }, this.#times.sessionTimeoutMs);
+    await connection.call('LeaveGroup', { groupId: this.#group, memberId }, this.#timeouts.sessionTimeoutMs);
   }
 
-  /** After a failure: asks anew who coordinates, over a new connection. */
+  /** Drops the cached coordinator and the connection after a failure. */
   reset(): void {
     this.#cluster.forgetCoordinator('group', this.#group);
     this.close();
   }
 
-  /** Closes its connection. */
   close(): void {
     this.#connection?.close();
     this.#connection = undefined;
@@ -122,8 +120,8 @@ export class GroupClient {
   }
 
   async #connect(): Promise<BrokerConnection> {
-    // A coordinator that is being elected, or made with the group's first use, is waited for.
-    return persist({ timeoutMs: this.#times.sessionTimeoutMs }, async () => {
+    // Retry while the coordinator is being elected or is initialising on first use.
+    return retry({ timeoutMs: this.#timeouts.sessionTimeoutMs }, async () => {
       try {
         const connection = await this.#cluster.dedicated(await this.#cluster.coordinator('group', this.#group));
         this.#connection = connection;
@@ -136,12 +134,12 @@ export class GroupClient {
   }
 }
 
-/** The group goes on to a new generation, and the member is still in it. */
+/** The group is rebalancing, but the member still belongs to it. */
 export function isRebalance(error: unknown): boolean {
   return error instanceof BrokerError && error.type === 'REBALANCE_IN_PROGRESS';
 }
 
-/** The coordinator does not know the member, or not in this generation: what it held may be another's. */
-export function isExpelled(error: unknown): boolean {
+/** The member is not part of the current generation, so its partitions may have new owners. */
+export function isEvicted(error: unknown): boolean {
   return error instanceof BrokerError && (error.type === 'UNKNOWN_MEMBER_ID' || error.type === 'ILLEGAL_GENERATION');
 }

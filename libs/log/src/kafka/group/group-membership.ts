@@ -1,15 +1,14 @@
+import { type TopicPartition, partitionKey } from '../../assignment.ts';
 import { type JoinRequest, type Membership } from '../../log.ts';
 import { LogError } from '../../log-error.ts';
 import { type Logger } from '@tandem/runtime/telemetry';
 import { type Cluster } from '../cluster/cluster.ts';
 import { type Offsets } from '../read/offsets.ts';
 import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
-import { Backoff, pause } from '../wire/retry.ts';
-import { partitionKey, type TopicPartition } from './assignment.ts';
+import { Backoff, sleep } from '../wire/retry.ts';
 import { ClaimRunner } from './claim-runner.ts';
-import { type Generation, GroupClient, isExpelled, isRebalance } from './group-client.ts';
+import { type Generation, GroupClient, isEvicted, isRebalance } from './group-client.ts';
 
-/** What a membership stands on. */
 export interface MembershipContext {
   readonly cluster: Cluster;
   readonly offsets: Offsets;
@@ -21,27 +20,27 @@ export interface MembershipContext {
 
 const MAX_BACKOFF_MS = 2000;
 const MAX_HEARTBEAT_MS = 500;
-/** The others find out by themselves after the session timeout. */
+/** If LeaveGroup takes longer, the coordinator evicts the member after its session timeout. */
 const LEAVE_TIMEOUT_MS = 3000;
 const NO_GENERATION: Generation = { memberId: '', generationId: -1 };
 
 /**
- * A member of a Kafka consumer group. The group only says who holds what: positions are read and moved by the claims,
- * under transactional ids that fence. A rebalance does not touch claims whose partition stays.
+ * A member of a Kafka consumer group. The group only assigns partitions. Claims read and commit offsets themselves,
+ * fenced by their transactional ids. A rebalance does not interrupt claims whose partition stays with the member.
  */
 export class GroupMembership implements Membership {
   readonly #context: MembershipContext;
   readonly #request: JoinRequest;
   readonly #client: GroupClient;
   readonly #runners = new Map<string, ClaimRunner>();
-  /** Handlers that were told to end, by partition: the next claim of it waits for them. */
+  /** Revoked handlers that are still running, by partition. The partition's next claim waits for them. */
   readonly #ending = new Map<string, Promise<void>>();
   readonly #leaving = new AbortController();
   readonly #stopped = new AbortController();
   readonly #loop: Promise<void>;
   #generation: Generation = NO_GENERATION;
   #stable = false;
-  /** When the coordinator last confirmed the membership, monotonic ms. */
+  /** The time at which the coordinator last confirmed the membership, in monotonic ms. */
   #confirmedAt = performance.now();
   #left: Promise<void> | undefined;
 
@@ -49,12 +48,11 @@ export class GroupMembership implements Membership {
     this.#context = context;
     this.#request = request;
     const { cluster, sessionTimeoutMs, timeoutMs } = context;
-    const times = { sessionTimeoutMs, requestTimeoutMs: timeoutMs };
-    this.#client = new GroupClient(cluster, request.group, request.topics, times);
+    const timeouts = { sessionTimeoutMs, requestTimeoutMs: timeoutMs };
+    this.#client = new GroupClient(cluster, request.group, request.topics, timeouts);
     this.#loop = this.#run();
   }
 
-  /** @inheritdoc */
   assignment(): readonly TopicPartition[] {
     return [...this.#runners.values()].filter((runner) => runner.holding).map((runner) => runner.source);
   }
@@ -69,7 +67,7 @@ export class GroupMembership implements Membership {
       try {
         await this.#joinOnce();
         backoff.reset();
-        await this.#beat();
+        await this.#heartbeatLoop();
       } catch (error) {
         if (this.#isStopped()) break;
         await this.#interrupted(error, backoff);
@@ -84,14 +82,14 @@ export class GroupMembership implements Membership {
     this.#generation = generation;
     this.#confirmedAt = performance.now();
     this.#stable = true;
-    if (!this.#leaving.signal.aborted) this.#hold(assigned);
+    if (!this.#leaving.signal.aborted) this.#reconcile(assigned);
   }
 
-  /** Heartbeats until the group moves on, which comes as an error. */
-  async #beat(): Promise<void> {
+  /** Sends heartbeats until stopped. A rebalance surfaces as an error. */
+  async #heartbeatLoop(): Promise<void> {
     const intervalMs = Math.min(MAX_HEARTBEAT_MS, this.#context.sessionTimeoutMs / 4);
     while (!this.#isStopped()) {
-      await pause(intervalMs, this.#stopped.signal);
+      await sleep(intervalMs, this.#stopped.signal);
       if (!this.#isStopped()) await this.#heartbeat();
     }
   }
@@ -106,13 +104,13 @@ export class GroupMembership implements Membership {
     this.#stable = false;
     if (isRebalance(error)) return;
     const silentMs = performance.now() - this.#confirmedAt;
-    const lost = isExpelled(error) || silentMs > this.#context.sessionTimeoutMs;
-    if (isExpelled(error)) this.#generation = NO_GENERATION;
-    if (lost) this.#hold([]);
+    const lost = isEvicted(error) || silentMs > this.#context.sessionTimeoutMs;
+    if (isEvicted(error)) this.#generation = NO_GENERATION;
+    if (lost) this.#reconcile([]);
     if (!(error instanceof BrokerError) || error.transient) this.#client.reset();
-    // A coordinator that moves or restarts is a matter of course while it takes less than the session.
-    if (lost || !isTransient(error)) this.#report(asLogError(error, `take part in group "${this.#request.group}"`));
-    await pause(backoff.next(), this.#stopped.signal);
+    // A coordinator move or restart is routine unless it takes longer than the session timeout.
+    if (lost || !isTransient(error)) this.#report(asLogError(error, `join or stay in group "${this.#request.group}"`));
+    await sleep(backoff.next(), this.#stopped.signal);
   }
 
   #report(error: LogError): void {
@@ -121,8 +119,8 @@ export class GroupMembership implements Membership {
     onError?.(error);
   }
 
-  /** Goes from what is held to what is assigned: what stays is not touched. */
-  #hold(assigned: readonly TopicPartition[]): void {
+  /** Starts and revokes claims to match the assignment, leaving the others running. */
+  #reconcile(assigned: readonly TopicPartition[]): void {
     const wanted = new Map(assigned.map((source) => [partitionKey(source), source]));
     for (const [key, runner] of this.#runners) {
       if (wanted.has(key)) continue;
@@ -152,8 +150,8 @@ export class GroupMembership implements Membership {
   }
 
   /**
-   * A member that was out of the group without knowing must not fence the one that holds the partition now: so the
-   * coordinator is asked right before, and nothing is fenced between generations.
+   * An evicted member must not fence the partition's new owner. It therefore checks with the coordinator just before
+   * fencing, and never fences during a rebalance.
    */
   async #confirm(source: TopicPartition): Promise<void> {
     if (this.#stable) await this.#heartbeat().catch(expectMember);
@@ -162,37 +160,36 @@ export class GroupMembership implements Membership {
     if (!assigned || !this.#stable || silentMs > this.#context.sessionTimeoutMs) throw rebalancing();
   }
 
-  /** @inheritdoc */
   leave(): Promise<void> {
     this.#left ??= this.#leave();
     return this.#left;
   }
 
-  /** Heartbeats go on until the handlers have ended: nobody else is to begin before that. */
+  /** Heartbeats continue until the handlers return, so that no other member starts early. */
   async #leave(): Promise<void> {
     this.#leaving.abort();
-    this.#hold([]);
+    this.#reconcile([]);
     await Promise.all(this.#ending.values());
     this.#stopped.abort();
-    // Ends a request that waits for the other members.
+    // This cancels a blocked JoinGroup or SyncGroup request.
     this.#client.close();
     await this.#loop;
-    if (this.#generation.memberId !== '') await this.#tellLeaving(this.#generation.memberId);
+    if (this.#generation.memberId !== '') await this.#sendLeave(this.#generation.memberId);
     this.#client.close();
   }
 
-  async #tellLeaving(memberId: string): Promise<void> {
-    const told = new AbortController();
-    const telling = this.#client.leave(memberId).catch(() => undefined);
-    await Promise.race([telling.finally(() => told.abort()), pause(LEAVE_TIMEOUT_MS, told.signal)]);
+  async #sendLeave(memberId: string): Promise<void> {
+    const sent = new AbortController();
+    const sending = this.#client.leave(memberId).catch(() => undefined);
+    await Promise.race([sending.finally(() => sent.abort()), sleep(LEAVE_TIMEOUT_MS, sent.signal)]);
   }
 }
 
 function expectMember(error: unknown): never {
-  throw isRebalance(error) || isExpelled(error) ? rebalancing() : error;
+  throw isRebalance(error) || isEvicted(error) ? rebalancing() : error;
 }
 
-/** Passes: the next assignment either has the partition or ends the claim. */
+/** The error is transient, because the next assignment either confirms or revokes the partition. */
 function rebalancing(): LogError {
   return new LogError('unavailable', 'the group is rebalancing');
 }

@@ -1,39 +1,36 @@
+import { type TopicPartition, partitionKey } from '../../assignment.ts';
 import { type OutgoingRecord } from '../../record.ts';
 import { type Cluster } from '../cluster/cluster.ts';
 import { type BrokerConnection } from '../wire/connection.ts';
-import { encodeBatch, recordBytes } from '../wire/encode-batch.ts';
+import { encodeBatch, MAX_BATCH_BYTES, recordBytes } from '../wire/record-batch.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
 import { groupBy } from '../wire/group-by.ts';
 import { type Producer } from '../wire/messages.ts';
-import { decodeProduceAnswer, type PartitionBatch, produceRequest, type ProduceResult } from '../wire/produce.ts';
-import { persist } from '../wire/retry.ts';
-import { partitionKey, type TopicPartition } from './assignment.ts';
+import { decodeProduceResponse, type PartitionBatch, produceRequest, type ProduceResult } from '../wire/produce.ts';
+import { retry } from '../wire/retry.ts';
 
-/** What a transaction commits: the position of a group in a partition, and records. */
-export interface Commit {
+/** The group offset and the output records of one transaction. */
+interface Commit {
   readonly group: string;
   readonly source: TopicPartition;
   readonly next: number;
   readonly outputs: readonly OutgoingRecord[];
 }
 
-/** How a transactional producer is opened. */
-export interface TransactionOptions {
+interface TransactionOptions {
   readonly transactionalId: string;
-  /** The broker aborts a transaction left open this long, ms: readers wait for it. */
+  /** The broker aborts a transaction that stays open this long. Readers are blocked until then. */
   readonly transactionTimeoutMs: number;
   readonly timeoutMs: number;
-  /** Throws when the producer must not be initialised any more; asked right before each try. */
+  /** Runs before each attempt to initialise the producer, and throws if that is no longer allowed. */
   readonly guard: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
-/** Fits the broker's default bound of a batch. */
-const MAX_BATCH_BYTES = 900_000;
-/** Commits of different partitions go over several connections: a broker serves each connection's requests in turn. */
+/** Commits are distributed over several connections, because a broker serves each connection sequentially. */
 const CONNECTIONS = 4;
-/** The coordinator is not there yet, or still ends the transaction before: nothing was done, so trying again is safe. */
-const NOT_DONE = new Set([
+/** These errors mean that the coordinator is not ready and the request had no effect, so a retry is safe. */
+const SAFE_TO_RETRY = new Set([
   'CONCURRENT_TRANSACTIONS',
   'GROUP_LOAD_IN_PROGRESS',
   'GROUP_COORDINATOR_NOT_AVAILABLE',
@@ -43,14 +40,14 @@ const NOT_DONE = new Set([
 /** When one partition of a request is refused, the others get this code, which hides the cause. */
 const NOT_ATTEMPTED = 55;
 
-/** The transaction before usually ends within milliseconds of its commit. */
+/** The previous transaction usually completes within milliseconds of its commit. */
 const FIRST_PAUSE_MS = 3;
 
-const notDone = (error: unknown): boolean => error instanceof BrokerError && NOT_DONE.has(error.type);
+const isSafeToRetry = (error: unknown): boolean => error instanceof BrokerError && SAFE_TO_RETRY.has(error.type);
 
 /**
- * A transactional producer: the newest one of its id. Opening it fenced the one before and ended its transaction. After
- * a failed commit it must not be used again.
+ * The current producer of a transactional id. Opening it fences the previous producer and ends that producer's
+ * transaction. It must not be used after a failed commit.
  */
 export class TransactionalProducer {
   readonly #cluster: Cluster;
@@ -64,21 +61,21 @@ export class TransactionalProducer {
     this.#producer = producer;
   }
 
-  /** Becomes the producer of the id; waits until what its predecessor left open has ended. */
+  /** Takes over the transactional id and waits for any open transaction to end. */
   static async open(cluster: Cluster, options: TransactionOptions): Promise<TransactionalProducer> {
     const { transactionalId, transactionTimeoutMs: transactionTimeout, timeoutMs, signal } = options;
-    const producer = await persist({ timeoutMs, signal }, async () => {
+    const producer = await retry({ timeoutMs, signal }, async () => {
       await options.guard();
       return withCoordinator(cluster, transactionalId, async (coordinator) => {
-        const answer = await coordinator.call('InitProducerId', { transactionalId, transactionTimeout });
-        expectOk(answer.errorCode);
-        return { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
+        const response = await coordinator.call('InitProducerId', { transactionalId, transactionTimeout });
+        expectOk(response.errorCode);
+        return { producerId: response.producerId, producerEpoch: response.producerEpoch };
       });
     });
     return new TransactionalProducer(cluster, options, producer);
   }
 
-  /** Position and outputs, in one transaction. Every error but those known to have done nothing is final. */
+  /** Commits the offset and outputs in one transaction. A coordinator request is retried only if it had no effect. */
   async commit(commit: Commit): Promise<void> {
     let begun = false;
     try {
@@ -103,13 +100,13 @@ export class TransactionalProducer {
 
   #step(request: (coordinator: BrokerConnection) => Promise<void>): Promise<void> {
     const { timeoutMs, transactionalId, signal } = this.#options;
-    return persist({ timeoutMs, firstPauseMs: FIRST_PAUSE_MS, signal, again: notDone }, () =>
+    return retry({ timeoutMs, firstPauseMs: FIRST_PAUSE_MS, signal, shouldRetry: isSafeToRetry }, () =>
       withCoordinator(this.#cluster, transactionalId, request),
     );
   }
 
   async #addPartitions(outputs: readonly OutgoingRecord[]): Promise<void> {
-    const topics = [...groupBy(outputs, (one) => one.topic)].map(([topic, records]) => ({
+    const topics = [...groupBy(outputs, (entry) => entry.topic)].map(([topic, records]) => ({
       topic,
       partitions: [...new Set(records.map(({ partition }) => partition))],
     }));
@@ -118,28 +115,28 @@ export class TransactionalProducer {
     }
     await this.#step(async (coordinator) => {
       const { errors } = await coordinator.call('AddPartitionsToTxn', { ...this.#fields, topics });
-      const codes = errors.flatMap((one) => one.partitionErrors).map(({ errorCode }) => errorCode);
+      const codes = errors.flatMap((entry) => entry.partitionErrors).map(({ errorCode }) => errorCode);
       for (const code of codes) if (code !== NOT_ATTEMPTED) expectOk(code);
       for (const code of codes) expectOk(code);
     });
   }
 
   async #produce(outputs: readonly OutgoingRecord[]): Promise<void> {
-    const queues = [...groupBy(outputs, partitionKey).values()].map(cut);
+    const queues = [...groupBy(outputs, partitionKey).values()].map(splitBatches);
     for (let round = 0; queues.some((batches) => round < batches.length); round++) {
       await this.#produceRound(queues.flatMap((batches) => batches.slice(round, round + 1)));
     }
   }
 
   /**
-   * One batch of each partition, one request to each leader. What a broker refused for now (the coordinator has not told
-   * it of the partition yet, another broker leads it), or did not answer, is sent again unchanged: it is recognised by its
-   * sequence numbers.
+   * Sends one batch per partition, in one request per leader. A batch is resent unchanged if it gets no response or a
+   * transient error, such as a leader change or a partition that is not yet verified. The broker deduplicates by
+   * sequence number.
    */
   async #produceRound(batches: readonly (readonly OutgoingRecord[])[]): Promise<void> {
     const { timeoutMs, signal } = this.#options;
     let left = batches.map((records) => this.#encode(records));
-    await persist({ timeoutMs, signal }, async () => {
+    await retry({ timeoutMs, signal }, async () => {
       try {
         const failed = (await this.#send(left)).filter(({ errorCode }) => errorCode !== 0);
         const keys = new Set(failed.map(partitionKey));
@@ -164,10 +161,10 @@ export class TransactionalProducer {
       batches.map(async (batch) => ({ batch, leader: await this.#cluster.leader(batch.topic, batch.partition) })),
     );
     const results = await Promise.all(
-      [...groupBy(led, (one) => one.leader)].map(async ([leader, ofLeader]) => {
+      [...groupBy(led, (entry) => entry.leader)].map(async ([leader, entries]) => {
         const connection = await this.#cluster.connection(leader, this.#purpose);
-        const ofBroker = ofLeader.map(({ batch }) => batch);
-        return decodeProduceAnswer(await connection.send(produceRequest(ofBroker, { transactionalId, timeoutMs })));
+        const forLeader = entries.map(({ batch }) => batch);
+        return decodeProduceResponse(await connection.send(produceRequest(forLeader, { transactionalId, timeoutMs })));
       }),
     );
     return results.flat();
@@ -190,12 +187,12 @@ export class TransactionalProducer {
     const { timeoutMs, signal } = this.#options;
     const partitions = [{ partition: source.partition, offset: String(next), metadata: null }];
     const fields = { ...this.#fields, groupId: group, topics: [{ topic: source.topic, partitions }] };
-    await persist({ timeoutMs, signal, again: notDone }, async () => {
+    await retry({ timeoutMs, signal, shouldRetry: isSafeToRetry }, async () => {
       try {
         const node = await this.#cluster.coordinator('group', group);
         const coordinator = await this.#cluster.connection(node, this.#purpose);
         const { topics } = await coordinator.call('TxnOffsetCommit', fields);
-        for (const { errorCode } of topics.flatMap((one) => one.partitions)) expectOk(errorCode);
+        for (const { errorCode } of topics.flatMap((entry) => entry.partitions)) expectOk(errorCode);
       } catch (error) {
         this.#cluster.forgetCoordinator('group', group);
         throw error;
@@ -214,10 +211,10 @@ export class TransactionalProducer {
   }
 }
 
-/** An error that trying again does not cure comes first. */
+/** Throws one of the errors, preferring a permanent one. */
 function throwWorst(failed: readonly ProduceResult[]): void {
   const errors = failed.map(({ errorCode }) => new BrokerError(errorCode));
-  const error = errors.find((one) => !one.transient) ?? errors[0];
+  const error = errors.find((entry) => !entry.transient) ?? errors[0];
   if (error !== undefined) throw error;
 }
 
@@ -243,8 +240,8 @@ function purpose(transactionalId: string): string {
   return `transaction ${sum % CONNECTIONS}`;
 }
 
-/** Batches of one partition's records, in order. */
-function cut(records: readonly OutgoingRecord[]): OutgoingRecord[][] {
+/** Splits one partition's records into batches, in order. */
+function splitBatches(records: readonly OutgoingRecord[]): OutgoingRecord[][] {
   const batches: OutgoingRecord[][] = [[]];
   let bytes = 0;
   for (const record of records) {

@@ -1,7 +1,7 @@
 import { type Cluster } from '../cluster/cluster.ts';
 import { type BrokerConnection } from '../wire/connection.ts';
 
-/** Most connections to one broker for fetching. */
+/** The maximum number of fetch connections per broker. */
 const MAX_CONNECTIONS = 32;
 
 interface Pool {
@@ -11,8 +11,8 @@ interface Pool {
 }
 
 /**
- * Connections for fetches, lent for one request each: a broker serves a connection's requests one at a time, so a fetch
- * that waits for new records would hold up the others on its connection.
+ * A connection pool for fetches. A broker serves each connection sequentially, so a long poll needs exclusive use of a
+ * connection.
  */
 export class FetchConnections {
   readonly #cluster: Cluster;
@@ -22,8 +22,8 @@ export class FetchConnections {
     this.#cluster = cluster;
   }
 
-  /** Whether fetches queue for a connection to this broker: then none should wait long. */
-  isCrowded(nodeId: number): boolean {
+  /** Reports whether fetches are waiting for a connection to this broker, in which case polls should be short. */
+  isSaturated(nodeId: number): boolean {
     return (this.#pools.get(nodeId)?.waiting.length ?? 0) > 0;
   }
 

@@ -1,9 +1,18 @@
 import { LogError } from '../../log-error.ts';
 import { type PartitionBounds } from '../../log.ts';
 import { type Cluster } from '../cluster/cluster.ts';
-import { EARLIEST, LATEST, listOffset, type ListOffsetsFields } from '../wire/list-offsets.ts';
+import {
+  decodeOffsetFetchResponse,
+  EARLIEST,
+  LATEST,
+  listOffset,
+  type ListOffsetsFields,
+  type OffsetFetchFields,
+  offsetFetchRequest,
+} from '../wire/offset-requests.ts';
+import { expectOk } from '../wire/errors.ts';
 
-/** Asks for offsets, and believes only a leader whom the other replicas confirm. One try each. */
+/** Looks up offsets, without retries. It trusts a leader only after the other replicas confirm it. */
 export class Offsets {
   readonly #cluster: Cluster;
 
@@ -11,14 +20,14 @@ export class Offsets {
     this.#cluster = cluster;
   }
 
-  /** Start and high watermark. */
+  /** Returns the log start offset and the high watermark. */
   async bounds(topic: string, partition: number): Promise<PartitionBounds> {
     const ask = await this.#leaderOf(topic, partition);
-    // The start is asked first, so that retention cannot move it beyond the end in between.
+    // Fetch the start first, so that retention cannot move it past the end in between.
     return { start: await ask(EARLIEST), end: await ask(LATEST) };
   }
 
-  /** The first offset appended at or after a time, or the end. */
+  /** Returns the first offset appended at or after a time, or the end offset. */
   async atTime(topic: string, partition: number, timeMs: number): Promise<number> {
     const ask = await this.#leaderOf(topic, partition);
     const end = await ask(LATEST);
@@ -43,5 +52,22 @@ export class Offsets {
       this.#cluster.forgetTopic(fields.topic);
       throw error;
     }
+  }
+}
+
+/**
+ * Fetches a group's committed offset, if any. It fails while a transaction on that offset is open, and does not retry.
+ */
+export async function committedOffset(cluster: Cluster, fields: OffsetFetchFields): Promise<number | undefined> {
+  try {
+    const coordinator = await cluster.coordinator('group', fields.group);
+    await cluster.confirmCoordinator(fields.group, coordinator);
+    const connection = await cluster.connection(coordinator, 'control');
+    const response = decodeOffsetFetchResponse(await connection.send(offsetFetchRequest(fields)));
+    expectOk(response.errorCode);
+    return response.offset < 0 ? undefined : response.offset;
+  } catch (error) {
+    cluster.forgetCoordinator('group', fields.group);
+    throw error;
   }
 }

@@ -1,29 +1,28 @@
-import { endOfRead } from '../../view.ts';
+import { endOfRead } from '../../read.ts';
 import { LogError } from '../../log-error.ts';
 import { type LogRecord, type RecordBatch } from '../../record.ts';
 import { type ReadRequest } from '../../log.ts';
 import { type Logger } from '@tandem/runtime/telemetry';
 import { type Cluster } from '../cluster/cluster.ts';
 import { type BrokerConnection } from '../wire/connection.ts';
-import { decodeBatches, UnreadableBatchError } from '../wire/decode-batch.ts';
+import { decodeBatches, UnreadableBatchError } from '../wire/record-batch.ts';
 import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
-import { decodeFetchAnswer, fetchRequest } from '../wire/fetch.ts';
-import { Backoff, pause } from '../wire/retry.ts';
-import { chunkBySize } from './chunk.ts';
+import { decodeFetchResponse, fetchRequest } from '../wire/fetch.ts';
+import { Backoff, sleep } from '../wire/retry.ts';
 import { type FetchConnections } from './fetch-connections.ts';
 import { type Offsets } from './offsets.ts';
 
-/** Lends connections for fetches: see `FetchConnections`. */
-export interface FetchLender extends Pick<FetchConnections, 'isCrowded'> {
+/** The part of `FetchConnections` that readers use. */
+interface FetchPool extends Pick<FetchConnections, 'isSaturated'> {
   use(nodeId: number, request: (connection: Pick<BrokerConnection, 'send'>) => Promise<Buffer>): Promise<Buffer>;
 }
 
-/** What readers share. */
+/** The dependencies shared by all readers. */
 export interface ReadContext {
   readonly cluster: Pick<Cluster, 'leadership' | 'forgetTopic'>;
-  readonly connections: FetchLender;
+  readonly connections: FetchPool;
   readonly offsets: Pick<Offsets, 'bounds'>;
-  /** Called each time a fetch fails for a reason that does not pass by itself. If it throws, the read ends. */
+  /** Called for each fetch failure that needs operator action. If it throws, the read ends. */
   readonly onLastingError: (error: LogError) => void;
   readonly logger: Logger;
   /** Aborted when the log is closed. */
@@ -39,14 +38,14 @@ interface Fetched {
 }
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
-/** How long a broker holds a fetch when there is nothing new. */
+/** The time for which a broker holds a fetch when there are no new records. */
 const LONG_POLL_MS = 1000;
-/** The same, when there are more readers than connections. */
-const CROWDED_POLL_MS = 50;
+/** The shorter wait used when there are more readers than connections. */
+const SATURATED_POLL_MS = 50;
 const FETCH_GRACE_MS = 10_000;
 const MAX_BACKOFF_MS = 1000;
 
-/** Reads a partition from an offset on; see `RecordReader.read`. Fetches one answer ahead of its consumer. */
+/** Implements `RecordReader.read`, prefetching one response ahead of the consumer. */
 export async function* readPartition(context: ReadContext, request: ReadRequest): AsyncGenerator<RecordBatch> {
   const reader = new PartitionReader(context, request);
   try {
@@ -54,7 +53,7 @@ export async function* readPartition(context: ReadContext, request: ReadRequest)
       const fetched = await ahead;
       if (fetched === undefined) break;
       ahead = reader.next(fetched.nextOffset);
-      // Whoever stops consuming never awaits it.
+      // A consumer that stops early never awaits this promise.
       ahead.catch(() => undefined);
       for (const batch of batchesOf(fetched, { ...request, until: reader.until })) {
         if (reader.ended) break;
@@ -67,7 +66,7 @@ export async function* readPartition(context: ReadContext, request: ReadRequest)
   }
 }
 
-/** An answer, cut to what was asked for. */
+/** Trims a response to the requested range and splits it into batches. */
 function* batchesOf({ lostFrom, ...fetched }: Fetched, request: ReadRequest): Generator<RecordBatch> {
   const { topic, partition, until = Infinity, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
   const records = fetched.records.filter((record) => record.offset < until);
@@ -82,7 +81,7 @@ function* batchesOf({ lostFrom, ...fetched }: Fetched, request: ReadRequest): Ge
 }
 
 class PartitionReader {
-  /** Where the read ends. It moves on with the partition if the request says `catchUp`. */
+  /** The offset at which the read ends. With `catchUp`, it follows the end of the partition. */
   until: number;
   readonly #context: ReadContext;
   readonly #request: ReadRequest;
@@ -107,7 +106,7 @@ class PartitionReader {
     this.#stop.abort();
   }
 
-  /** After the end of a read: was it the log's end? */
+  /** Throws if the read ended because the log was closed. */
   expectOpen(): void {
     const { signal } = this.#request;
     if (this.#context.closing.aborted && signal?.aborted !== true) {
@@ -115,7 +114,7 @@ class PartitionReader {
     }
   }
 
-  /** The next visible records from an offset on; `undefined` when reading is over. Waits out failures. */
+  /** Returns the next visible records, retrying on failure, or `undefined` once the read has ended. */
   async next(from: number): Promise<Fetched | undefined> {
     this.#lost = {};
     for (let offset = from; offset < this.until && !this.ended;) {
@@ -132,7 +131,7 @@ class PartitionReader {
     return undefined;
   }
 
-  /** An abort does not wait for the broker's answer; the connection becomes free when it comes. */
+  /** Returns as soon as the read is aborted. The connection is released when the response arrives. */
   async #unlessEnded<T>(work: Promise<T>): Promise<T | undefined> {
     work.catch(() => undefined);
     if (this.ended) return undefined;
@@ -152,25 +151,25 @@ class PartitionReader {
     const { cluster, connections } = this.#context;
     const { topic, partition, maxBatchBytes: maxBytes = DEFAULT_BATCH_BYTES } = this.#request;
     const { leader, epoch: leaderEpoch } = await cluster.leadership(topic, partition);
-    const maxWaitMs = connections.isCrowded(leader) ? CROWDED_POLL_MS : LONG_POLL_MS;
+    const maxWaitMs = connections.isSaturated(leader) ? SATURATED_POLL_MS : LONG_POLL_MS;
     const payload = await connections.use(leader, (connection) => {
       const request = fetchRequest({ topic, partition, leaderEpoch, offset, maxBytes, maxWaitMs });
       return connection.send(request, maxWaitMs + FETCH_GRACE_MS);
     });
-    const answer = decodeFetchAnswer(payload);
-    expectOk(answer.errorCode);
-    this.until = Math.max(this.until, endOfRead(this.#request, answer.lastStableOffset));
-    const { records, nextOffset = offset } = decodeBatches(answer.batches, offset, answer.aborted);
-    return { records, nextOffset, end: Math.max(answer.highWatermark, nextOffset) };
+    const response = decodeFetchResponse(payload);
+    expectOk(response.errorCode);
+    this.until = Math.max(this.until, endOfRead(this.#request, response.lastStableOffset));
+    const { records, nextOffset = offset } = decodeBatches(response.batches, offset, response.aborted);
+    return { records, nextOffset, end: Math.max(response.highWatermark, nextOffset) };
   }
 
-  /** Waits before the next try, and returns the offset to go on from. That is never a lower one. */
+  /** Backs off and returns the offset to resume from, which is never lower than `offset`. */
   async #recover(error: unknown, offset: number): Promise<number> {
     if (error instanceof BrokerError && error.type === 'OFFSET_OUT_OF_RANGE') {
       const next = await this.#skipRemoved(offset);
       if (next > offset) return next;
     } else this.#failed(error);
-    await pause(this.#backoff.next(), this.#signal);
+    await sleep(this.#backoff.next(), this.#signal);
     return offset;
   }
 
@@ -183,29 +182,48 @@ class PartitionReader {
     }
     this.#context.cluster.forgetTopic(topic);
     if (failure.reason === 'misconfigured' || !isTransient(error)) this.#context.onLastingError(failure);
-    else this.#context.logger.debug({ topic, partition, cause: failure.message }, 'Fetching failed, trying again');
+    else this.#context.logger.debug({ topic, partition, cause: failure.message }, 'Fetch failed, retrying');
   }
 
-  /** A former leader also says "out of range", so only the bounds of the present one decide. */
+  /** A stale leader also reports "out of range", so this checks the bounds of the confirmed leader. */
   async #skipRemoved(offset: number): Promise<number> {
     const { offsets, logger, onLastingError } = this.#context;
     const { topic, partition } = this.#request;
     const bounds = await this.#unlessEnded(offsets.bounds(topic, partition)).catch(() => undefined);
     if (bounds === undefined) return offset;
     const { start, end } = bounds;
-    // What is appended between the end and the position is never read either.
+    // Records appended later between the end and our offset will never be read either.
     if (offset < start || offset > end) this.#lost = { lostFrom: Math.min(offset, end), ...this.#lost };
     if (offset < start)
       logger.warn(
         { topic, partition, offset, start },
-        'Retention has removed the position; reading from the oldest record',
+        'Retention has removed the requested offset; resuming from the oldest record',
       );
     if (offset > end) {
-      const cause = 'it ends before that, so the brokers have lost records or the topic was created anew';
+      const cause = 'the partition ends before that offset, so the brokers lost records or the topic was recreated';
       onLastingError(
         new LogError('misconfigured', `cannot read "${topic}" partition ${partition} from offset ${offset}: ${cause}`),
       );
     }
     return Math.max(offset, start);
   }
+}
+
+/** Splits records into chunks with at most `maxBytes` of keys and values. A larger record gets its own chunk. */
+export function chunkBySize(records: readonly LogRecord[], maxBytes: number): readonly (readonly LogRecord[])[] {
+  const chunks: LogRecord[][] = [];
+  let chunk: LogRecord[] = [];
+  let bytes = 0;
+  for (const record of records) {
+    const size = (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    if (chunk.length > 0 && bytes + size > maxBytes) {
+      chunks.push(chunk);
+      chunk = [];
+      bytes = 0;
+    }
+    chunk.push(record);
+    bytes += size;
+  }
+  if (chunk.length > 0) chunks.push(chunk);
+  return chunks;
 }

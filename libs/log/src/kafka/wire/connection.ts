@@ -5,9 +5,8 @@ import createSocketFactory from 'kafkajs/src/network/socketFactory.js';
 import apiKeys from 'kafkajs/src/protocol/requests/apiKeys.js';
 import protocol from 'kafkajs/src/protocol/requests/index.js';
 import { type Exchanges, type RequestName } from './messages.ts';
-import { within } from './retry.ts';
+import { withTimeout } from './retry.ts';
 
-/** Where a broker listens. */
 export interface Address {
   readonly host: string;
   readonly port: number;
@@ -18,12 +17,11 @@ export type SocketFactory = (
   target: Address & { readonly ssl?: object | null; readonly onConnect: () => void },
 ) => Socket;
 
-/** What connections have in common. */
 export interface ConnectionSettings {
   readonly clientId: string;
   /** Options of `tls.connect`; `null` for none. */
   readonly ssl: object | null;
-  /** In the terms of kafkajs; `null` for none. */
+  /** The kafkajs SASL options, or `null` to skip authentication. */
   readonly sasl: object | null;
   readonly connectTimeoutMs: number;
   readonly requestTimeoutMs: number;
@@ -32,11 +30,11 @@ export interface ConnectionSettings {
   readonly sockets?: SocketFactory | undefined;
 }
 
-/** A request encoded here, for what kafkajs encodes too slowly or not at all. */
+/** A request that we encode ourselves, because kafkajs is too slow or lacks the version. */
 export interface EncodedRequest {
   readonly name: 'Produce' | 'Fetch' | 'OffsetFetch' | 'Metadata' | 'ListOffsets';
   readonly version: number;
-  /** The body, in pieces that are written one after the other, uncopied. */
+  /** The body, in chunks that are written to the socket without copying. */
   readonly body: readonly Uint8Array[];
 }
 
@@ -49,15 +47,14 @@ interface Frame {
 
 type Versions = Record<number, { readonly minVersion: number; readonly maxVersion: number }>;
 
-/** The connection was lost, or gave no answer in time; whether the request was carried out is unknown. */
+/** The connection was lost or timed out. The broker may or may not have applied the request. */
 export class ConnectionLostError extends Error {
   override readonly name = 'ConnectionLostError';
 }
 
 /**
- * One authenticated TCP connection to a broker. A broker serves the requests of a connection one after the other, so
- * what waits (fetches, joining a group) gets a connection of its own. A request that is not answered in time closes
- * it: nothing sent later can then overtake.
+ * An authenticated TCP connection to a broker. Brokers serve each connection sequentially, so blocking requests
+ * (Fetch, JoinGroup) need their own. A timeout closes the connection, so no later request on it can overtake.
  */
 export class BrokerConnection {
   readonly address: Address;
@@ -71,25 +68,25 @@ export class BrokerConnection {
     this.#settings = settings;
     this.#connection = new Connection({
       ...address,
-      logger: quiet(settings.logger),
+      logger: kafkajsLogger(settings.logger),
       socketFactory: settings.sockets ?? createSocketFactory(),
       ssl: settings.ssl,
       sasl: settings.sasl,
       clientId: settings.clientId,
       connectionTimeout: settings.connectTimeoutMs,
       requestTimeout: settings.requestTimeoutMs,
-      // Its own check would leave the connection open.
+      // The timeout in kafkajs would leave the connection open.
       enforceRequestTimeout: false,
     });
   }
 
-  /** Connects, agrees on versions, and authenticates. */
+  /** Connects, negotiates API versions and authenticates. */
   static async open(address: Address, settings: ConnectionSettings): Promise<BrokerConnection> {
     const opened = new BrokerConnection(address, settings);
     try {
-      // A peer that hangs up before the connection stands leaves the promise of kafkajs unsettled.
+      // kafkajs never settles this promise if the peer hangs up during the handshake.
       await opened.#withTimeout(settings.connectTimeoutMs, 'connecting', opened.#connection.connect());
-      await opened.#agree();
+      await opened.#negotiateVersions();
       await opened.#logIn();
     } catch (error) {
       opened.close();
@@ -98,13 +95,13 @@ export class BrokerConnection {
     return opened;
   }
 
-  async #agree(): Promise<void> {
+  async #negotiateVersions(): Promise<void> {
     const request = protocol.requests['ApiVersions']?.protocol({ version: 1 });
     if (request === undefined) throw new Error('kafkajs cannot ask for versions');
-    const answer = (await this.#exchange(request({}), this.#settings.connectTimeoutMs)) as {
+    const response = (await this.#exchange(request({}), this.#settings.connectTimeoutMs)) as {
       readonly apiVersions: readonly { apiKey: number; minVersion: number; maxVersion: number }[];
     };
-    this.#versions = Object.fromEntries(answer.apiVersions.map((one) => [one.apiKey, one]));
+    this.#versions = Object.fromEntries(response.apiVersions.map((entry) => [entry.apiKey, entry]));
     this.#connection.setVersions(this.#versions);
     this.#connection.setSupportAuthenticationProtocol(apiKey('SaslAuthenticate') in this.#versions);
   }
@@ -133,30 +130,30 @@ export class BrokerConnection {
     return this.#connection.isConnected();
   }
 
-  /** Sends a request and returns the decoded answer; error codes in it are for the caller to look at. */
+  /** Sends a request and returns the decoded response. The caller must check its error codes. */
   async call<Name extends RequestName>(
     name: Name,
     fields: Exchanges[Name]['fields'],
     timeoutMs: number = this.#settings.requestTimeoutMs,
-  ): Promise<Exchanges[Name]['answer']> {
+  ): Promise<Exchanges[Name]['response']> {
     const definition = protocol.requests[name];
     if (definition === undefined) throw new Error(`kafkajs does not know ${name}`);
     const exchange = protocol.lookup(this.#versions)(apiKey(name), definition)(fields);
-    return (await this.#exchange(exchange, timeoutMs)) as Exchanges[Name]['answer'];
+    return (await this.#exchange(exchange, timeoutMs)) as Exchanges[Name]['response'];
   }
 
   async #exchange(
-    { request, response }: ReturnType<ReturnType<ReturnType<typeof protocol.lookup>>>,
+    { request, response: codec }: ReturnType<ReturnType<ReturnType<typeof protocol.lookup>>>,
     timeoutMs: number,
   ): Promise<object> {
     const { buffer } = await request.encode();
     const payload = await this.#send({ ...request, body: [buffer] }, timeoutMs);
-    const answer = (await response.decode(payload)) as { readonly clientSideThrottleTime?: number };
-    this.#connection.requestQueue.maybeThrottle(answer.clientSideThrottleTime);
-    return answer;
+    const response = (await codec.decode(payload)) as { readonly clientSideThrottleTime?: number };
+    this.#connection.requestQueue.maybeThrottle(response.clientSideThrottleTime);
+    return response;
   }
 
-  /** Sends a request encoded here and returns the bytes of the answer's body. */
+  /** Sends an already encoded request and returns the response body. */
   async send(request: EncodedRequest, timeoutMs: number = this.#settings.requestTimeoutMs): Promise<Buffer> {
     const { name, version, body } = request;
     return this.#send({ apiKey: apiKey(name), apiName: name, apiVersion: version, body }, timeoutMs);
@@ -196,8 +193,8 @@ export class BrokerConnection {
     socket.uncork();
   }
 
-  #withTimeout<T>(timeoutMs: number, what: string, answer: Promise<T>): Promise<T> {
-    return within(timeoutMs, answer, () => {
+  #withTimeout<T>(timeoutMs: number, what: string, response: Promise<T>): Promise<T> {
+    return withTimeout(timeoutMs, response, () => {
       const error = new ConnectionLostError(`no answer to ${what} from ${this.#name} within ${timeoutMs} ms`);
       this.#abandon(error);
       return error;
@@ -208,7 +205,7 @@ export class BrokerConnection {
     return `${this.address.host}:${this.address.port}`;
   }
 
-  /** Closes it; requests without an answer fail. Idempotent. */
+  /** Closes the connection, failing any requests in flight. Idempotent. */
   close(): void {
     this.#abandon(new ConnectionLostError(`the connection to ${this.#name} was closed`));
   }
@@ -226,7 +223,7 @@ function apiKey(name: string): number {
   return key;
 }
 
-/** Size, request header version 1. */
+/** Encodes the size prefix and a version 1 request header. */
 function header({ apiKey: key, apiVersion, body }: Frame, correlationId: number, clientId: string): Buffer {
   const idBytes = Buffer.byteLength(clientId);
   const bytes = Buffer.allocUnsafe(14 + idBytes);
@@ -240,8 +237,8 @@ function header({ apiKey: key, apiVersion, body }: Frame, correlationId: number,
   return bytes;
 }
 
-/** kafkajs calls every passing thing an error; what matters is told by the errors it throws. Its fields are not passed on. */
-function quiet(logger: Logger): object {
+/** Logs kafkajs errors at debug level, without fields. It logs transient events as errors and throws real failures. */
+function kafkajsLogger(logger: Logger): object {
   const debug = (message: string): void => logger.debug({}, message);
   const nothing = (): void => undefined;
   const adapted = { namespace: (): object => adapted, error: debug, warn: debug, info: nothing, debug: nothing };

@@ -1,10 +1,10 @@
 import { LogError, type LogErrorReason } from '../../log-error.ts';
 import protocol from 'kafkajs/src/protocol/error.js';
 
-/** An error code in a broker's answer. */
+/** An error code in a broker's response. */
 export class BrokerError extends Error {
   override readonly name = 'BrokerError';
-  /** Kafka's name: `NOT_LEADER_FOR_PARTITION`. */
+  /** Kafka's name for the error, such as `NOT_LEADER_FOR_PARTITION`. */
   readonly type: string;
   readonly code: number;
   /** Whether the same request may succeed later, or elsewhere. */
@@ -19,8 +19,8 @@ export class BrokerError extends Error {
   }
 }
 
-/** Codes that are younger than kafkajs, or that it words badly. */
-const YOUNGER = [
+/** Error codes that kafkajs lacks or describes poorly. */
+const EXTRA_CODES = [
   {
     code: 29,
     type: 'TOPIC_AUTHORIZATION_FAILED',
@@ -37,9 +37,8 @@ const YOUNGER = [
   { code: 90, type: 'PRODUCER_FENCED', message: 'A newer producer has the same transactional id', retriable: false },
 ] as const;
 
-const CODES = new Map([...protocol.errorCodes, ...YOUNGER].map((known) => [known.code, known]));
+const CODES = new Map([...protocol.errorCodes, ...EXTRA_CODES].map((known) => [known.code, known]));
 
-/** Throws when a broker's answer is an error. */
 export function expectOk(code: number): void {
   if (code !== 0) throw new BrokerError(code);
 }
@@ -71,30 +70,30 @@ const REASONS: Readonly<Record<string, LogErrorReason>> = {
   KAFKA_STORAGE_ERROR: 'unavailable',
 };
 
-/** What Node and OpenSSL call a certificate or a handshake that is not as it should be. */
+/** Matches the Node and OpenSSL codes for certificate and handshake failures. */
 const TLS_CODE = /^(CERT_|ERR_TLS|ERR_SSL|ERR_OSSL|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED)/;
 
 /** kafkajs reports a connection that is lost during a login as a failed login, and keeps only its text. */
-const CUT_OFF = /Closed connection|Connection (error|timeout)|Not connected|was closed|no answer to/;
+const CONNECTION_LOST = /Closed connection|Connection (error|timeout)|Not connected|was closed|no answer to/;
 
-/** The error of the port for whatever went wrong: `cannot <doing>: <cause>`. */
-export function asLogError(error: unknown, doing: string): LogError {
+/** Converts any error to a LogError with the message `cannot <action>: <cause>`. */
+export function asLogError(error: unknown, action: string): LogError {
   if (error instanceof LogError) return error;
   const cause = error instanceof Error ? error : new Error(String(error));
-  return new LogError(reasonOf(cause), `cannot ${doing}: ${cause.message}`, { cause });
+  return new LogError(reasonOf(cause), `cannot ${action}: ${cause.message}`, { cause });
 }
 
 function reasonOf(error: Error): LogErrorReason {
   if (error instanceof BrokerError) return REASONS[error.type] ?? 'unavailable';
   if (error.name === 'KafkaJSSASLAuthenticationError')
-    return CUT_OFF.test(error.message) ? 'unavailable' : 'misconfigured';
+    return CONNECTION_LOST.test(error.message) ? 'unavailable' : 'misconfigured';
   const { code } = error as NodeJS.ErrnoException;
   return TLS_CODE.test(code ?? '') ? 'misconfigured' : 'unavailable';
 }
 
 /**
- * Whether trying again may help. A topic unknown to one broker counts: brokers learn of topics, and of the partitions
- * they lead, a moment after others; whether it exists is decided from the metadata.
+ * Reports whether a retry may succeed. "Unknown topic" from one broker is transient, because brokers learn of topics
+ * and leadership at different times. Only the metadata decides whether a topic exists.
  */
 export function isTransient(error: unknown): boolean {
   if (error instanceof BrokerError) return error.transient;

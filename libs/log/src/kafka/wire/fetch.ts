@@ -1,34 +1,32 @@
 import { type EncodedRequest } from './connection.ts';
-import { type AbortedTransaction } from './decode-batch.ts';
-import { ByteReader } from './varint.ts';
+import { type AbortedTransaction } from './record-batch.ts';
+import { ByteReader } from './primitives.ts';
 
-/** What to fetch. */
-export interface FetchFields {
+interface FetchFields {
   readonly topic: string;
   readonly partition: number;
-  /** A broker that knows another epoch refuses the request. */
+  /** A broker with a different leader epoch rejects the request. */
   readonly leaderEpoch: number;
   readonly offset: number;
   readonly maxBytes: number;
-  /** How long the broker waits where there is nothing new. */
+  /** The time for which the broker waits for new records. */
   readonly maxWaitMs: number;
 }
 
-/** What a broker gave. */
-export interface FetchAnswer {
+interface FetchResponse {
   readonly errorCode: number;
   readonly highWatermark: number;
-  /** Where the oldest open transaction begins, or else the high watermark. */
+  /** The first offset of the oldest open transaction, or the high watermark if none is open. */
   readonly lastStableOffset: number;
   readonly aborted: readonly AbortedTransaction[];
-  /** Batches, the last one possibly cut off. */
+  /** Encoded batches. The last may be truncated. */
   readonly batches: Buffer;
 }
 
 const VERSION = 11;
 const READ_COMMITTED = 1;
 
-/** A Fetch of one partition, outside any fetch session: committed records only. */
+/** Encodes a read-committed Fetch of one partition, without a fetch session. */
 export function fetchRequest(fields: FetchFields): EncodedRequest {
   const { topic, partition, leaderEpoch, offset, maxBytes, maxWaitMs } = fields;
   const name = Buffer.from(topic);
@@ -50,13 +48,12 @@ export function fetchRequest(fields: FetchFields): EncodedRequest {
   at = bytes.writeBigInt64BE(-1n, at);
   at = bytes.writeInt32BE(maxBytes, at);
   at = bytes.writeInt32BE(0, at);
-  // No rack: followers are not read, their high watermark lags behind the barrier.
+  // An empty rack id disables follower fetching. A follower's high watermark can lag behind the barrier.
   bytes.writeInt16BE(0, at);
   return { name: 'Fetch', version: VERSION, body: [bytes] };
 }
 
-/** The answer to {@link fetchRequest}. */
-export function decodeFetchAnswer(payload: Buffer): FetchAnswer {
+export function decodeFetchResponse(payload: Buffer): FetchResponse {
   const reader = new ByteReader(payload);
   reader.int32();
   const overall = reader.int16();
@@ -70,7 +67,7 @@ export function decodeFetchAnswer(payload: Buffer): FetchAnswer {
   const errorCode = reader.int16();
   const highWatermark = reader.int64();
   const lastStableOffset = reader.int64();
-  // Start of the log.
+  // Log start offset.
   reader.slice(8);
   const aborted: AbortedTransaction[] = [];
   for (let left = reader.int32(); left > 0; left--) {

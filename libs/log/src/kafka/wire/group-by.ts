@@ -1,4 +1,4 @@
-/** Items by a key of theirs, in the order of first appearance (`Map.groupBy`, which Node 20 lacks). */
+/** Replaces `Map.groupBy`, which Node 20 lacks. Keys are in order of first appearance. */
 export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) {

@@ -1,6 +1,6 @@
 /*
- * Types of the parts of kafkajs 2.2.4 this package stands on: its connections (TLS, SASL, request queue) and its request
- * codecs. They are not its public interface; its version is pinned, and no release is expected.
+ * Types for the kafkajs 2.2.4 internals that this driver uses: connections (TLS, SASL, request queue) and request
+ * codecs. They are not public API, so the version is pinned. No further kafkajs release is expected.
  */
 
 declare module 'kafkajs/src/network/connection.js' {
@@ -12,7 +12,7 @@ declare module 'kafkajs/src/network/connection.js' {
       readonly apiName: string;
       readonly apiVersion: number;
       readonly correlationId: number;
-      readonly resolve: (answer: { readonly payload: Buffer }) => void;
+      readonly resolve: (response: { readonly payload: Buffer }) => void;
       readonly reject: (error: unknown) => void;
     };
     readonly expectResponse: boolean;
@@ -28,9 +28,9 @@ declare module 'kafkajs/src/network/connection.js' {
       rejectAll(error: Error): void;
       maybeThrottle(ms: number | undefined): void;
     };
-    /** How long a login lasts, ms; 0 means for ever. */
+    /** The SASL session lifetime in ms, or 0 if unlimited. */
     readonly sessionLifetime: { toNumber(): number };
-    /** How long before its end a login is renewed, ms. */
+    /** The session is renewed this many ms before it expires. */
     reauthenticationThreshold: number;
     connect(): Promise<unknown>;
     disconnect(): Promise<unknown>;

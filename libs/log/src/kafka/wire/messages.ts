@@ -1,7 +1,4 @@
-/*
- * The answers of the requests kafkajs encodes and decodes, as far as they are used here. 64-bit numbers come as decimal
- * text.
- */
+/* The fields we use of the requests and responses that kafkajs encodes. 64-bit integers are decimal strings. */
 
 interface PartitionCode {
   readonly partition: number;
@@ -10,7 +7,7 @@ interface PartitionCode {
 
 /** The producer of a transaction or of a sequence of batches. */
 export interface Producer {
-  /** Decimal. */
+  /** A decimal string. */
   readonly producerId: string;
   readonly producerEpoch: number;
 }
@@ -19,11 +16,11 @@ interface InTransaction extends Producer {
   readonly transactionalId: string;
 }
 
-/** Requests by Kafka's names for them (`GroupCoordinator` is FindCoordinator). */
+/** Request and response types by API name. `GroupCoordinator` is the kafkajs name for FindCoordinator. */
 export interface Exchanges {
   readonly GroupCoordinator: {
     readonly fields: { readonly groupId: string; readonly coordinatorType: 0 | 1 };
-    readonly answer: {
+    readonly response: {
       readonly errorCode: number;
       readonly coordinator: { readonly nodeId: number; readonly host: string; readonly port: number };
     };
@@ -37,7 +34,7 @@ export interface Exchanges {
       readonly protocolType: 'consumer';
       readonly groupProtocols: readonly { readonly name: string; readonly metadata: Buffer }[];
     };
-    readonly answer: {
+    readonly response: {
       readonly errorCode: number;
       readonly generationId: number;
       readonly leaderId: string;
@@ -52,29 +49,29 @@ export interface Exchanges {
       readonly memberId: string;
       readonly groupAssignment: readonly { readonly memberId: string; readonly memberAssignment: Buffer }[];
     };
-    readonly answer: { readonly errorCode: number; readonly memberAssignment: Buffer };
+    readonly response: { readonly errorCode: number; readonly memberAssignment: Buffer };
   };
   readonly Heartbeat: {
     readonly fields: { readonly groupId: string; readonly groupGenerationId: number; readonly memberId: string };
-    readonly answer: { readonly errorCode: number };
+    readonly response: { readonly errorCode: number };
   };
   readonly LeaveGroup: {
     readonly fields: { readonly groupId: string; readonly memberId: string };
-    readonly answer: { readonly errorCode: number };
+    readonly response: { readonly errorCode: number };
   };
   readonly InitProducerId: {
     readonly fields: { readonly transactionalId: string | null; readonly transactionTimeout: number };
-    readonly answer: Producer & { readonly errorCode: number };
+    readonly response: Producer & { readonly errorCode: number };
   };
   readonly AddPartitionsToTxn: {
     readonly fields: InTransaction & {
       readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
     };
-    readonly answer: { readonly errors: readonly { readonly partitionErrors: readonly PartitionCode[] }[] };
+    readonly response: { readonly errors: readonly { readonly partitionErrors: readonly PartitionCode[] }[] };
   };
   readonly AddOffsetsToTxn: {
     readonly fields: InTransaction & { readonly groupId: string };
-    readonly answer: { readonly errorCode: number };
+    readonly response: { readonly errorCode: number };
   };
   readonly TxnOffsetCommit: {
     readonly fields: InTransaction & {
@@ -88,11 +85,11 @@ export interface Exchanges {
         }[];
       }[];
     };
-    readonly answer: { readonly topics: readonly { readonly partitions: readonly PartitionCode[] }[] };
+    readonly response: { readonly topics: readonly { readonly partitions: readonly PartitionCode[] }[] };
   };
   readonly EndTxn: {
     readonly fields: InTransaction & { readonly transactionResult: boolean };
-    readonly answer: { readonly errorCode: number };
+    readonly response: { readonly errorCode: number };
   };
   readonly CreateTopics: {
     readonly fields: {
@@ -104,7 +101,7 @@ export interface Exchanges {
       }[];
       readonly timeout: number;
     };
-    readonly answer: {
+    readonly response: {
       readonly topicErrors: readonly {
         readonly topic: string;
         readonly errorCode: number;
@@ -114,7 +111,7 @@ export interface Exchanges {
   };
   readonly DescribeConfigs: {
     readonly fields: { readonly resources: readonly { readonly type: number; readonly name: string }[] };
-    readonly answer: {
+    readonly response: {
       readonly resources: readonly {
         readonly errorCode: number;
         readonly resourceName: string;
@@ -134,7 +131,7 @@ export interface Exchanges {
         readonly configEntries: readonly { readonly name: string; readonly value: string }[];
       }[];
     };
-    readonly answer: { readonly resources: readonly { readonly errorCode: number }[] };
+    readonly response: { readonly resources: readonly { readonly errorCode: number }[] };
   };
 }
 

@@ -1,8 +1,7 @@
 import { type Address, type BrokerConnection } from './connection.ts';
-import { int32, text } from './fields.ts';
-import { ByteReader } from './varint.ts';
+import { ByteReader, int32, text } from './primitives.ts';
 
-/** Who leads and who copies a partition, as one broker sees it. */
+/** One broker's view of a partition's leader and replicas. */
 export interface Leadership {
   /** The leader's node id, or -1 while there is none. */
   readonly leader: number;
@@ -12,7 +11,7 @@ export interface Leadership {
   readonly inSync: readonly number[];
 }
 
-export interface TopicMetadata {
+interface TopicMetadata {
   readonly errorCode: number;
   readonly name: string;
   /** Indexed by partition. */
@@ -20,7 +19,7 @@ export interface TopicMetadata {
 }
 
 export interface Metadata {
-  /** The brokers that are in service, by node id. */
+  /** The live brokers, by node id. */
   readonly brokers: ReadonlyMap<number, Address>;
   readonly controllerId: number;
   readonly topics: readonly TopicMetadata[];
@@ -31,7 +30,7 @@ const VERSION = 7;
 const NO_AUTO_CREATION = Buffer.from([0]);
 
 /** Asks for the brokers and for these topics. An empty list asks for the brokers alone. */
-export async function askMetadata(
+export async function fetchMetadata(
   broker: Pick<BrokerConnection, 'version' | 'send'>,
   topics: readonly string[],
 ): Promise<Metadata> {

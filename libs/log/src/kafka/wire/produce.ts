@@ -1,15 +1,13 @@
 import { type EncodedRequest } from './connection.ts';
 import { groupBy } from './group-by.ts';
-import { ByteReader } from './varint.ts';
+import { ByteReader } from './primitives.ts';
 
-/** A batch on its way to a partition. */
 export interface PartitionBatch {
   readonly topic: string;
   readonly partition: number;
   readonly batch: Buffer;
 }
 
-/** What became of it. */
 export interface ProduceResult {
   readonly topic: string;
   readonly partition: number;
@@ -20,19 +18,19 @@ export interface ProduceResult {
 
 /** The newest version without the flexible encoding; brokers from 2.1 to 4.x have it. */
 const VERSION = 7;
-/** All in-sync replicas: what is acknowledged is kept. */
+/** Waits for all in-sync replicas, so acknowledged records are durable. */
 const ACKS_ALL = -1;
 
-/** A Produce request: always acks=all. */
+/** Encodes a Produce request, always with acks=all. */
 export function produceRequest(
   batches: readonly PartitionBatch[],
   options: { readonly transactionalId: string | null; readonly timeoutMs: number },
 ): EncodedRequest {
-  const byTopic = groupBy(batches, (one) => one.topic);
+  const byTopic = groupBy(batches, (entry) => entry.topic);
   const body: Uint8Array[] = [requestHead(byTopic.size, options)];
-  for (const [topic, ofTopic] of byTopic) {
-    body.push(topicHead(topic, ofTopic.length));
-    for (const { partition, batch } of ofTopic) body.push(partitionHead(partition, batch.length), batch);
+  for (const [topic, topicBatches] of byTopic) {
+    body.push(topicHead(topic, topicBatches.length));
+    for (const { partition, batch } of topicBatches) body.push(partitionHead(partition, batch.length), batch);
   }
   return { name: 'Produce', version: VERSION, body };
 }
@@ -65,15 +63,14 @@ function partitionHead(partition: number, length: number): Buffer {
   return bytes;
 }
 
-/** The answer to {@link produceRequest}, partition by partition. */
-export function decodeProduceAnswer(payload: Buffer): ProduceResult[] {
+export function decodeProduceResponse(payload: Buffer): ProduceResult[] {
   const reader = new ByteReader(payload);
   const results: ProduceResult[] = [];
   for (let topics = reader.int32(); topics > 0; topics--) {
     const topic = reader.text() ?? '';
     for (let partitions = reader.int32(); partitions > 0; partitions--) {
       const [partition, errorCode, baseOffset] = [reader.int32(), reader.int16(), reader.int64()];
-      // Append time and start of the log.
+      // Log append time and log start offset.
       reader.slice(16);
       results.push({ topic, partition, errorCode, baseOffset });
     }

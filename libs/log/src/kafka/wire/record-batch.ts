@@ -1,3 +1,10 @@
+import { crc32c } from '@node-rs/crc32';
+import { type LogRecord, type OutgoingRecord, type RecordHeaders } from '../../record.ts';
+import { type Producer } from './messages.ts';
+import { ByteReader, varintSize, writeVarint } from './primitives.ts';
+import { gunzipSync } from 'node:zlib';
+import { HeaderAssembler } from '../../header-assembler.ts';
+
 /* The record batch, format version 2: https://kafka.apache.org/documentation/#recordbatch */
 
 /** Offsets of the fields of a batch. */
@@ -19,10 +26,250 @@ export const BATCH = {
   records: 61,
 } as const;
 
-/** Length of what comes before the bytes that `length` counts. */
-export const BATCH_PREFIX_BYTES = 12;
-/** The only format version of brokers since 4.0. */
-export const MAGIC = 2;
+/** The size of the fields that `length` does not count. */
+const BATCH_PREFIX_BYTES = 12;
+/** The only format version that Kafka 4.0 and later support. */
+const MAGIC = 2;
+
+/** Keeps batches below the broker's default limit of 1 048 588 bytes. */
+export const MAX_BATCH_BYTES = 900_000;
 
 /** Bits of the attributes. */
-export const ATTRIBUTES = { codec: 0x07, logAppendTime: 0x08, transactional: 0x10, control: 0x20 } as const;
+const ATTRIBUTES = { codec: 0x07, logAppendTime: 0x08, transactional: 0x10, control: 0x20 } as const;
+
+export type BatchRecord = Pick<OutgoingRecord, 'key' | 'value' | 'headers'>;
+
+/** The producer of a batch, and the batch's sequence number in its partition. */
+interface BatchOrigin extends Producer {
+  readonly baseSequence: number;
+  readonly transactional: boolean;
+}
+
+/** An upper bound on a record's length, attribute, timestamp and offset fields, in bytes. */
+const RECORD_OVERHEAD = 16;
+
+/** Returns an upper bound on a record's encoded size, including headers. */
+export function recordBytes({ key, value, headers }: BatchRecord): number {
+  let bytes = RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0) + 10;
+  for (const name in headers) bytes += Buffer.byteLength(name) + Buffer.byteLength(headers[name] ?? '') + 6;
+  return bytes;
+}
+
+/**
+ * Encodes records as one uncompressed batch. Values are already compressed, and this lets readers skip records by
+ * their headers. Bytes are copied once and the checksum is computed natively.
+ */
+export function encodeBatch(records: readonly BatchRecord[], origin: BatchOrigin): Buffer {
+  const bound = records.reduce<number>((sum, record) => sum + recordBytes(record), BATCH.records);
+  const bytes = Buffer.allocUnsafe(bound);
+  let end: number = BATCH.records;
+  for (let i = 0; i < records.length; i++) {
+    const record = records[i];
+    if (record !== undefined) end = writeRecord(bytes, end, record, i);
+  }
+  writeFields(bytes, end, records.length, origin);
+  return bytes.subarray(0, end);
+}
+
+function writeFields(bytes: Buffer, end: number, count: number, origin: BatchOrigin): void {
+  // The broker sets offset, epoch and, with LogAppendTime, the times.
+  const now = BigInt(Date.now());
+  bytes.writeBigInt64BE(0n, BATCH.baseOffset);
+  bytes.writeInt32BE(end - BATCH_PREFIX_BYTES, BATCH.length);
+  bytes.writeInt32BE(-1, BATCH.leaderEpoch);
+  bytes.writeInt8(MAGIC, BATCH.magic);
+  bytes.writeInt16BE(origin.transactional ? ATTRIBUTES.transactional : 0, BATCH.attributes);
+  bytes.writeInt32BE(count - 1, BATCH.lastOffsetDelta);
+  bytes.writeBigInt64BE(now, BATCH.firstTimestamp);
+  bytes.writeBigInt64BE(now, BATCH.maxTimestamp);
+  bytes.writeBigInt64BE(BigInt(origin.producerId), BATCH.producerId);
+  bytes.writeInt16BE(origin.producerEpoch, BATCH.producerEpoch);
+  bytes.writeInt32BE(origin.baseSequence, BATCH.baseSequence);
+  bytes.writeInt32BE(count, BATCH.count);
+  bytes.writeUInt32BE(crc32c(bytes.subarray(BATCH.attributes, end)), BATCH.crc);
+}
+
+function writeRecord(bytes: Buffer, at: number, record: BatchRecord, offsetDelta: number): number {
+  const headers = Object.entries(record.headers ?? {});
+  let next = writeVarint(bytes, at, bodySize(record, headers, offsetDelta));
+  bytes[next++] = 0;
+  next = writeVarint(bytes, next, 0);
+  next = writeVarint(bytes, next, offsetDelta);
+  next = writeBytes(bytes, next, record.key);
+  next = writeBytes(bytes, next, record.value);
+  next = writeVarint(bytes, next, headers.length);
+  for (const [name, value] of headers) next = writeText(bytes, writeText(bytes, next, name), value);
+  return next;
+}
+
+function bodySize(record: BatchRecord, headers: readonly [string, string][], offsetDelta: number): number {
+  // The attributes and the timestamp delta take one byte each.
+  let size = 2 + varintSize(offsetDelta) + bytesSize(record.key) + bytesSize(record.value) + varintSize(headers.length);
+  for (const [name, value] of headers) size += textSize(name) + textSize(value);
+  return size;
+}
+
+function bytesSize(bytes: Uint8Array | null): number {
+  return bytes === null ? 1 : varintSize(bytes.length) + bytes.length;
+}
+
+function textSize(text: string): number {
+  const length = Buffer.byteLength(text);
+  return varintSize(length) + length;
+}
+
+function writeBytes(target: Buffer, at: number, bytes: Uint8Array | null): number {
+  if (bytes === null) return writeVarint(target, at, -1);
+  const start = writeVarint(target, at, bytes.length);
+  target.set(bytes, start);
+  return start + bytes.length;
+}
+
+function writeText(target: Buffer, at: number, text: string): number {
+  const start = writeVarint(target, at, Buffer.byteLength(text));
+  return start + target.write(text, start, 'utf8');
+}
+
+/** A transaction whose records readers must skip. */
+export interface AbortedTransaction {
+  readonly producerId: number;
+  readonly firstOffset: number;
+}
+
+interface DecodedBatches {
+  readonly records: LogRecord[];
+  /** The offset after the last complete batch, visible or not, or `undefined` if there is none. */
+  readonly nextOffset: number | undefined;
+}
+
+/** The batch is corrupt or has an unsupported format. */
+export class UnreadableBatchError extends Error {
+  override readonly name = 'UnreadableBatchError';
+}
+
+/**
+ * Values up to this size are copied, so that retaining a record does not pin the whole fetch response. Views of
+ * compacted topics retain many small records.
+ */
+const COPY_BELOW_BYTES = 4096;
+const EMPTY = Buffer.alloc(0);
+
+/**
+ * Decodes fetched batches. It skips control records, aborted records and records before `from`, since brokers return
+ * whole batches. A truncated final batch is left for the next fetch.
+ */
+export function decodeBatches(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): DecodedBatches {
+  const filter = new AbortedFilter(aborted);
+  const records: LogRecord[] = [];
+  let nextOffset: number | undefined;
+  for (let at = 0; at + BATCH.records <= bytes.length;) {
+    const size = BATCH_PREFIX_BYTES + bytes.readInt32BE(at + BATCH.length);
+    if (at + size > bytes.length) break;
+    const batch = new Batch(bytes.subarray(at, at + size));
+    if (filter.isVisible(batch)) batch.decode(from, records);
+    nextOffset = batch.lastOffset + 1;
+    at += size;
+  }
+  return { records, nextOffset };
+}
+
+/** Tracks which producers are inside an aborted transaction. */
+class AbortedFilter {
+  readonly #pending: AbortedTransaction[];
+  readonly #open = new Set<number>();
+
+  constructor(aborted: readonly AbortedTransaction[]) {
+    this.#pending = [...aborted].sort((a, b) => a.firstOffset - b.firstOffset);
+  }
+
+  isVisible(batch: Batch): boolean {
+    for (let next = this.#pending[0]; next !== undefined && next.firstOffset <= batch.lastOffset;) {
+      this.#open.add(next.producerId);
+      this.#pending.shift();
+      next = this.#pending[0];
+    }
+    if (batch.has(ATTRIBUTES.control)) {
+      this.#open.delete(batch.producerId);
+      return false;
+    }
+    return !(batch.has(ATTRIBUTES.transactional) && this.#open.has(batch.producerId));
+  }
+}
+
+class Batch {
+  readonly #bytes: Buffer;
+  readonly #attributes: number;
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  readonly producerId: number;
+
+  constructor(bytes: Buffer) {
+    if (bytes.readInt8(BATCH.magic) !== MAGIC) throw new UnreadableBatchError('unsupported record batch format');
+    this.#bytes = bytes;
+    this.#attributes = bytes.readInt16BE(BATCH.attributes);
+    this.baseOffset = Number(bytes.readBigInt64BE(BATCH.baseOffset));
+    this.lastOffset = this.baseOffset + bytes.readInt32BE(BATCH.lastOffsetDelta);
+    this.producerId = Number(bytes.readBigInt64BE(BATCH.producerId));
+  }
+
+  has(bit: number): boolean {
+    return (this.#attributes & bit) !== 0;
+  }
+
+  decode(from: number, records: LogRecord[]): void {
+    const first = Number(this.#bytes.readBigInt64BE(BATCH.firstTimestamp));
+    const appended = this.has(ATTRIBUTES.logAppendTime)
+      ? Number(this.#bytes.readBigInt64BE(BATCH.maxTimestamp))
+      : undefined;
+    const reader = new ByteReader(this.#records());
+    const count = this.#bytes.readInt32BE(BATCH.count);
+    for (let i = 0; i < count; i++) {
+      const end = reader.varint() + reader.at;
+      reader.int8();
+      const timestampMs = first + reader.varint();
+      const offset = this.baseOffset + reader.varint();
+      if (offset >= from) records.push(decodeRecord(reader, offset, appended ?? timestampMs));
+      reader.at = end;
+    }
+  }
+
+  /** Tandem never compresses batches, but another producer might. */
+  #records(): Buffer {
+    const bytes = this.#bytes.subarray(BATCH.records);
+    const codec = this.#attributes & ATTRIBUTES.codec;
+    if (codec === 0) return bytes;
+    if (codec === 1) return gunzipSync(bytes);
+    throw new UnreadableBatchError(`records at offset ${this.baseOffset} are compressed with codec ${codec}`);
+  }
+}
+
+function decodeRecord(reader: ByteReader, offset: number, timestampMs: number): LogRecord {
+  const key = decodeBytes(reader);
+  const value = decodeBytes(reader);
+  return { offset, timestampMs, key, value, headers: decodeHeaders(reader) };
+}
+
+const assembler = new HeaderAssembler();
+
+function decodeHeaders(reader: ByteReader): RecordHeaders {
+  try {
+    for (let texts = 2 * reader.varint(); texts > 0; texts--) {
+      const to = Math.max(0, reader.varint()) + reader.at;
+      if (to > reader.bytes.length) throw new RangeError(`cannot read a header: it ends at ${to}`);
+      assembler.take(reader.bytes, reader.at, to);
+      reader.at = to;
+    }
+  } catch (error) {
+    assembler.reset();
+    throw error;
+  }
+  return assembler.finish();
+}
+
+function decodeBytes(reader: ByteReader): Uint8Array | null {
+  const length = reader.varint();
+  if (length < 0) return null;
+  if (length === 0) return EMPTY;
+  const bytes = reader.slice(length);
+  return length > COPY_BELOW_BYTES ? bytes : Buffer.from(bytes);
+}

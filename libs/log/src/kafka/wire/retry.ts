@@ -2,8 +2,8 @@ import { isTransient } from './errors.ts';
 
 const FIRST_BACKOFF_MS = 20;
 
-/** Waits; ends early, without an error, when the signal aborts. */
-export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+/** Sleeps for `ms`, or resolves early if the signal aborts. */
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted === true) {
       resolve();
@@ -19,15 +19,15 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** What comes of something within a time; rejects with what `late` makes after it. */
-export function within<T>(ms: number, work: Promise<T>, late: () => Error): Promise<T> {
+/** Rejects with the result of `onTimeout` if the work takes longer than `ms`. */
+export function withTimeout<T>(ms: number, work: Promise<T>, onTimeout: () => Error): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(late()), ms);
+    const timer = setTimeout(() => reject(onTimeout()), ms);
     work.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }
 
-/** Waiting times that double, up to a bound. */
+/** Capped exponential backoff. */
 export class Backoff {
   readonly #firstMs: number;
   readonly #maxMs: number;
@@ -39,33 +39,31 @@ export class Backoff {
     this.#nextMs = firstMs;
   }
 
-  /** The time to wait now, ms. */
+  /** Returns the next delay in ms. */
   next(): number {
     const ms = this.#nextMs;
     this.#nextMs = Math.min(2 * ms, this.#maxMs);
     return ms;
   }
 
-  /** Begins again with the shortest time. */
   reset(): void {
     this.#nextMs = this.#firstMs;
   }
 }
 
-/** How long to go on trying. */
-export interface Persistence {
+interface RetryOptions {
   readonly timeoutMs: number;
   /** The first pause, ms. Default 20. */
   readonly firstPauseMs?: number;
-  /** Ends the tries: the last error is thrown. */
+  /** Stops the retries, after which the last error is thrown. */
   readonly signal?: AbortSignal;
-  /** What else is worth another try. Default: whatever {@link isTransient} says. */
-  readonly again?: (error: unknown) => boolean;
+  /** Defaults to {@link isTransient}. */
+  readonly shouldRetry?: (error: unknown) => boolean;
 }
 
-/** Tries until it succeeds, the time is over, or the error is not worth another try; then throws the last error. */
-export async function persist<T>(persistence: Persistence, attempt: () => Promise<T>): Promise<T> {
-  const { timeoutMs, firstPauseMs, signal, again = isTransient } = persistence;
+/** Retries with backoff. Throws the last error on timeout, or immediately if it is not retryable. */
+export async function retry<T>(options: RetryOptions, attempt: () => Promise<T>): Promise<T> {
+  const { timeoutMs, firstPauseMs, signal, shouldRetry = isTransient } = options;
   const deadline = performance.now() + timeoutMs;
   const backoff = new Backoff(500, firstPauseMs);
   for (;;) {
@@ -73,30 +71,30 @@ export async function persist<T>(persistence: Persistence, attempt: () => Promis
       return await attempt();
     } catch (error) {
       const left = deadline - performance.now();
-      if (left <= 0 || signal?.aborted === true || !again(error)) throw error;
-      await pause(Math.min(backoff.next(), left), signal);
+      if (left <= 0 || signal?.aborted === true || !shouldRetry(error)) throw error;
+      await sleep(Math.min(backoff.next(), left), signal);
     }
   }
 }
 
 /**
- * Asks the candidates in order until `needed` of them have answered. The next one is asked when one fails, and also
- * whenever `patienceMs` pass, so a silent candidate costs that much and not its timeout.
+ * Calls candidates in order until `needed` of them succeed. The next is started when one fails and every `delayMs`, so
+ * a hung candidate costs that delay instead of its full timeout.
  *
- * @throws the first failure, when all have been asked and too few have answered
+ * @throws the first error, once too few candidates remain
  */
-export function firstAnswers<T>(
+export function hedge<T>(
   candidates: readonly (() => Promise<T>)[],
-  { needed, patienceMs }: { readonly needed: number; readonly patienceMs: number },
+  { needed, delayMs }: { readonly needed: number; readonly delayMs: number },
 ): Promise<[T, ...T[]]> {
   const unasked = [...candidates];
-  const answers: T[] = [];
+  const responses: T[] = [];
   const failures: Error[] = [];
   let timer: NodeJS.Timeout | undefined;
   return new Promise<[T, ...T[]]>((resolve, reject) => {
-    const onAnswer = (answer: T): void => {
-      if (answers.length + 1 === needed) resolve([answer, ...answers]);
-      answers.push(answer);
+    const onResponse = (response: T): void => {
+      if (responses.length + 1 === needed) resolve([response, ...responses]);
+      responses.push(response);
     };
     const onFailure = (error: unknown): void => {
       failures.push(error instanceof Error ? error : new Error(String(error)));
@@ -104,9 +102,9 @@ export function firstAnswers<T>(
     };
     const askNext = (): void => {
       if (candidates.length - failures.length < needed) reject(failures[0] ?? new Error('too few brokers are known'));
-      else if (answers.length < needed) unasked.shift()?.().then(onAnswer, onFailure);
+      else if (responses.length < needed) unasked.shift()?.().then(onResponse, onFailure);
     };
-    timer = setInterval(askNext, patienceMs);
+    timer = setInterval(askNext, delayMs);
     for (let asked = 0; asked < needed; asked++) askNext();
   }).finally(() => clearInterval(timer));
 }

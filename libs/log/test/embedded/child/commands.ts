@@ -7,8 +7,8 @@ import { type OutgoingRecord } from '../../../src/record.ts';
 
 const CONCURRENT = 8;
 
-/** One line on the standard output; to a pipe, it is written when this returns. */
-export function say(line: string): void {
+/** Prints a line. Writes to a pipe are synchronous. */
+export function printLine(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
@@ -16,7 +16,7 @@ function record(topic: string, partition: number, value: string): OutgoingRecord
   return { topic, partition, key: null, value: Buffer.from(value), headers: { from: String(process.pid) } };
 }
 
-/** Appends without end, each appender pausing for so long in between; says `ack <partition> <offset> <value>` of each. */
+/** Appends until killed, printing `ack <partition> <offset> <value>` for each record. */
 export async function append(log: Log, topic: string, pauseMs: number): Promise<void> {
   const partitions = await log.partitions(topic);
   const padding = 'x'.repeat(500);
@@ -26,33 +26,33 @@ export async function append(log: Log, topic: string, pauseMs: number): Promise<
       const i = next++;
       const value = `${process.pid}/${i}`;
       const [position] = await log.append([record(topic, i % partitions, `${value} ${padding}`)]);
-      say(`ack ${i % partitions} ${position?.offset ?? -1} ${value}`);
+      printLine(`ack ${i % partitions} ${position?.offset ?? -1} ${value}`);
       if (pauseMs > 0) await delay(pauseMs);
     }
   };
   await Promise.all(Array.from({ length: CONCURRENT }, appender));
 }
 
-/** Appends 20 records one by one and 10 at once; says `call <i>` before and `ack <i>` after each. */
+/** Appends 20 records sequentially and 10 concurrently, printing `call <i>` before and `ack <i>` after each. */
 export async function prove(log: Log, topic: string): Promise<void> {
   const one = async (i: number): Promise<void> => {
-    say(`call ${i}`);
+    printLine(`call ${i}`);
     await log.append([record(topic, 0, `${i}`)]);
-    say(`ack ${i}`);
+    printLine(`ack ${i}`);
   };
   for (let i = 0; i < 20; i++) await one(i);
   await Promise.all(Array.from({ length: 10 }, (_, i) => one(20 + i)));
-  say('done');
+  printLine('done');
 }
 
-/** Copies the input to the output as a member of a group; says `holds <partition> <position>`. */
+/** Copies input to output as a group member, printing `holds <partition> <position>` for each claim. */
 export async function copy(log: Log, input: string, output: string): Promise<void> {
   await log.join({
     group: 'copy',
     topics: [input],
     onClaim: async (claim: Claim) => {
       const { topic, partition, position, signal } = claim;
-      say(`holds ${partition} ${position}`);
+      printLine(`holds ${partition} ${position}`);
       for await (const batch of log.read({ topic, partition, from: position, maxBatchBytes: 200, signal })) {
         const outputs = batch.records.map((one) => ({ ...record(output, partition, ''), value: one.value }));
         await claim.commit(batch.nextOffset, outputs);
@@ -62,8 +62,8 @@ export async function copy(log: Log, input: string, output: string): Promise<voi
 }
 
 /**
- * On a small file system: appends until it is refused, several times; makes room; appends again. Says `full <reason>`
- * for each refusal, `ack <offset>` for each append, and `room` in between.
+ * Fills a small file system, frees space and appends again. Prints `ack <offset>` for each append, `full <reason>` for
+ * each failure and `room` after freeing space.
  */
 export async function fill(log: Log, topic: string, path: string): Promise<void> {
   const ballast = join(path, 'ballast');
@@ -73,19 +73,19 @@ export async function fill(log: Log, topic: string, path: string): Promise<void>
       await appendOne(log, topic);
     } catch (error) {
       refusals += 1;
-      say(`full ${error instanceof LogError ? error.reason : String(error)}`);
+      printLine(`full ${error instanceof LogError ? error.reason : String(error)}`);
     }
   }
   await rm(ballast);
-  say('room');
+  printLine('room');
   for (let i = 0; i < 20; i++) await appendOne(log, topic);
   const { end } = await log.bounds(topic, 0);
   for await (const batch of log.read({ topic, partition: 0, from: 0, until: end })) {
-    for (const { offset } of batch.records) say(`kept ${offset}`);
+    for (const { offset } of batch.records) printLine(`kept ${offset}`);
   }
 }
 
 async function appendOne(log: Log, topic: string): Promise<void> {
   const [position] = await log.append([record(topic, 0, 'x'.repeat(20_000))]);
-  say(`ack ${position?.offset ?? -1}`);
+  printLine(`ack ${position?.offset ?? -1}`);
 }

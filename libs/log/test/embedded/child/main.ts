@@ -1,18 +1,18 @@
 import { openEmbeddedLog } from '../../../src/embedded/embedded-log.ts';
-import { append, copy, fill, prove, say } from './commands.ts';
+import { append, copy, fill, prove, printLine } from './commands.ts';
 
 const [path = '', command = '', ...topics] = process.argv.slice(2);
 const [first = '', second = ''] = topics;
-// No timer may make up for a death that went unnoticed, or for a reader that was not woken.
+// Long timeouts keep timers from hiding an undetected exit or a missed wakeup.
 const HOUR_MS = 3_600_000;
-const patient = { sessionTimeoutMs: HOUR_MS, housekeepingMs: HOUR_MS, revokeTimeoutMs: HOUR_MS };
-const log = await openEmbeddedLog({ path, ...(command === 'fill' ? {} : patient) });
+const longTimeouts = { sessionTimeoutMs: HOUR_MS, housekeepingMs: HOUR_MS, revokeTimeoutMs: HOUR_MS };
+const log = await openEmbeddedLog({ path, ...(command === 'fill' ? {} : longTimeouts) });
 process.once('SIGTERM', () => {
   void log.close().then(() => process.exit(0));
 });
-// As a process ends that has met a defect: at once, whatever is under way.
+// Exit immediately, as after an uncaught exception.
 process.once('SIGUSR2', () => process.exit(1));
-say('open');
+printLine('open');
 switch (command) {
   case 'append':
     await append(log, first, Number(second));

@@ -1,11 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { LogError } from '../../../src/log-error.ts';
-import { PartitionQueue } from '../../../src/kafka/append/partition-queue.ts';
-import { PendingAppend } from '../../../src/kafka/append/pending-append.ts';
-import { decodeBatches } from '../../../src/kafka/wire/decode-batch.ts';
-import { recordBytes } from '../../../src/kafka/wire/encode-batch.ts';
+import { PartitionQueue, PendingAppend } from '../../../src/kafka/append/partition-queue.ts';
+import { BATCH, decodeBatches, recordBytes } from '../../../src/kafka/wire/record-batch.ts';
 import { BrokerError } from '../../../src/kafka/wire/errors.ts';
-import { BATCH } from '../../../src/kafka/wire/record-batch.ts';
 
 const MESSAGE_TOO_LARGE = 10;
 
@@ -27,8 +24,8 @@ function push(queue: PartitionQueue, value: string, deadline = Infinity): Pendin
 const values = (batch: Buffer): string[] => decodeBatches(batch, 0, []).records.map((one) => String(one.value));
 const sequence = (batch: Buffer): number => batch.readInt32BE(BATCH.baseSequence);
 
-describe('the queue of a partition', () => {
-  test('acknowledges records by their place in the batch, and goes on in sequence', async () => {
+describe('PartitionQueue', () => {
+  test('assigns offsets in batch order and advances the sequence', async () => {
     const { queue, appends } = queueOf('a', 'b');
     expect(values(queue.takeBatch())).toEqual(['a', 'b']);
     queue.acknowledge(41);
@@ -37,7 +34,7 @@ describe('the queue of a partition', () => {
     expect(sequence(queue.takeBatch())).toBe(2);
   });
 
-  test('sends the same bytes again after a failure, whatever was appended since', () => {
+  test('retries with identical bytes even after further appends', () => {
     const { queue } = queueOf('a');
     const first = queue.takeBatch();
     push(queue, 'b');
@@ -47,7 +44,7 @@ describe('the queue of a partition', () => {
     expect(queue.takeBatch()).toBe(first);
   });
 
-  test('never uses a sequence number of a rejected batch: it asks for a new producer', async () => {
+  test('requires a new producer after a rejected batch', async () => {
     const { queue, appends } = queueOf('a');
     queue.takeBatch();
     queue.rejectBatch(new LogError('unavailable', 'gone'));
@@ -55,7 +52,7 @@ describe('the queue of a partition', () => {
     expect(queue.needsProducer).toBe(true);
   });
 
-  test('cuts up a batch that was refused for its size, in order, until one record alone is refused', () => {
+  test('splits an oversized batch, in order, down to a single record', () => {
     const { queue } = queueOf('a', 'b', 'c', 'd');
     const tooLarge = new BrokerError(MESSAGE_TOO_LARGE);
     queue.takeBatch();
@@ -67,14 +64,14 @@ describe('the queue of a partition', () => {
     expect(values(queue.takeBatch())).toEqual(['a']);
   });
 
-  test('keeps batches under the bound of a broker', () => {
+  test('keeps batches below the broker limit', () => {
     const { queue } = queueOf(...Array.from({ length: 5 }, () => 'x'.repeat(400_000)));
     expect(values(queue.takeBatch())).toHaveLength(2);
     queue.acknowledge(0);
     expect(queue.nextBytes).toBeLessThanOrEqual(900_000);
   });
 
-  test('rejects what was never sent in time, and leaves the rest', async () => {
+  test('rejects only the unsent records that have timed out', async () => {
     const { queue } = queueOf();
     const late = push(queue, 'late', 10);
     push(queue, 'fresh', 100);
@@ -83,7 +80,7 @@ describe('the queue of a partition', () => {
     expect(values(queue.takeBatch())).toEqual(['fresh']);
   });
 
-  test('does not give up a batch that is under way', () => {
+  test('does not expire a batch in flight', () => {
     const { queue } = queueOf();
     push(queue, 'a', 10);
     queue.takeBatch();

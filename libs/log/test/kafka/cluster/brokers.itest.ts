@@ -9,7 +9,7 @@ import { requires } from '@tandem/testing/suites';
 import { Brokers } from '../../../src/kafka/cluster/brokers.ts';
 import { openKafkaLog } from '../../../src/kafka/index.ts';
 import { type Address, BrokerConnection } from '../../../src/kafka/wire/connection.ts';
-import { askMetadata } from '../../../src/kafka/wire/metadata.ts';
+import { fetchMetadata } from '../../../src/kafka/wire/metadata.ts';
 
 const describeWith = await requires(kafka);
 const SETTINGS = {
@@ -21,7 +21,7 @@ const SETTINGS = {
   logger: NO_LOGGER,
 };
 
-describeWith('the brokers of a cluster', () => {
+describeWith('Brokers', () => {
   let shared: Kafka;
   let live: Address;
   beforeAll(async () => {
@@ -31,7 +31,7 @@ describeWith('the brokers of a cluster', () => {
   });
   afterAll(() => shared.stop());
 
-  test('a silent one that was learnt first is not waited for, and is forgotten when it is no longer listed', async () => {
+  test('skips a hung broker and forgets it once it leaves the metadata', async () => {
     const silent = createServer().listen(0, '127.0.0.1');
     await once(silent, 'listening');
     const accepted = new Promise<{ destroy(): void }>((resolve) => silent.once('connection', resolve));
@@ -42,7 +42,7 @@ describeWith('the brokers of a cluster', () => {
         [1, live],
       ]),
     );
-    const asking = brokers.askAny((broker) => askMetadata(broker, []));
+    const asking = brokers.askAny((broker) => fetchMetadata(broker, []));
     try {
       expect(await settlesWithin(30_000, asking)).toBe(true);
       brokers.replace((await asking).brokers);
@@ -54,7 +54,7 @@ describeWith('the brokers of a cluster', () => {
     }
   });
 
-  test('tell leader epochs, and are understood in the older versions that have none', async () => {
+  test('decodes metadata versions with and without leader epochs', async () => {
     const topic = `${uniquePrefix('epochs')}topic`;
     const log = await openKafkaLog({ brokers: shared.brokers, clientId: 'test', timeoutMs: 60_000 });
     await log
@@ -62,7 +62,7 @@ describeWith('the brokers of a cluster', () => {
       .finally(() => log.close());
     const connection = await BrokerConnection.open(live, SETTINGS);
     const asked = [5, 6, 7].map((version) =>
-      askMetadata({ version: () => version, send: (request) => connection.send(request) }, [topic]),
+      fetchMetadata({ version: () => version, send: (request) => connection.send(request) }, [topic]),
     );
     const answers = await Promise.all(asked).finally(() => connection.close());
     expect(answers.map(({ topics }) => topics[0]?.partitions[0]?.epoch)).toEqual([-1, -1, 0]);

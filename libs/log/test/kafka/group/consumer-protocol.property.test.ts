@@ -1,6 +1,6 @@
+import { partitionKey } from '../../../src/assignment.ts';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { partitionKey } from '../../../src/kafka/group/assignment.ts';
 import {
   decodeAssignment,
   decodeSubscription,
@@ -11,8 +11,8 @@ import {
 const topic = fc.string({ minLength: 1, maxLength: 20 });
 const partitions = fc.array(fc.record({ topic, partition: fc.nat(100_000) }), { maxLength: 30 });
 
-describe('what members tell each other', () => {
-  test('is a subscription that is read as it was written', () => {
+describe('the consumer protocol', () => {
+  test('round-trips subscriptions', () => {
     fc.assert(
       fc.property(fc.array(topic, { maxLength: 5 }), partitions, (topics, owned) => {
         const read = decodeSubscription(encodeSubscription({ topics, owned }));
@@ -22,7 +22,7 @@ describe('what members tell each other', () => {
     );
   });
 
-  test('is an assignment that is read as it was written', () => {
+  test('round-trips assignments', () => {
     fc.assert(
       fc.property(partitions, (assigned) => {
         const read = decodeAssignment(encodeAssignment(assigned));

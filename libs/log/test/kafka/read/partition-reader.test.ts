@@ -2,21 +2,20 @@ import { describe, expect, test } from '@jest/globals';
 import { type RecordBatch } from '../../../src/record.ts';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { type ReadContext, readPartition } from '../../../src/kafka/read/partition-reader.ts';
-import { encodeBatch } from '../../../src/kafka/wire/encode-batch.ts';
-import { BATCH } from '../../../src/kafka/wire/record-batch.ts';
+import { BATCH, encodeBatch } from '../../../src/kafka/wire/record-batch.ts';
 
 const OFFSET_OUT_OF_RANGE = 1;
 const ORIGIN = { producerId: '7', producerEpoch: 1, baseSequence: 0, transactional: false } as const;
 const topic = 'samples';
 
-/** An answer to a fetch: an error, or records from an offset on. */
-interface Answer {
+/** A scripted fetch response with either an error or `count` records. */
+interface ScriptedResponse {
   readonly errorCode?: number;
   readonly from?: number;
   readonly count?: number;
 }
 
-function payloadOf({ errorCode = 0, from = 0, count = 0 }: Answer): Buffer {
+function payloadOf({ errorCode = 0, from = 0, count = 0 }: ScriptedResponse): Buffer {
   const records = Array.from({ length: count }, () => ({ key: null, value: Buffer.alloc(500) }));
   const batches = count === 0 ? Buffer.alloc(0) : encodeBatch(records, ORIGIN);
   if (count > 0) batches.writeBigInt64BE(BigInt(from), BATCH.baseOffset);
@@ -35,7 +34,7 @@ function payloadOf({ errorCode = 0, from = 0, count = 0 }: Answer): Buffer {
   return Buffer.concat([head, batches]);
 }
 
-function contextOf(answers: readonly Answer[], start: number, end = 100): ReadContext {
+function contextOf(answers: readonly ScriptedResponse[], start: number, end = 100): ReadContext {
   const left = [...answers];
   return {
     cluster: {
@@ -43,7 +42,7 @@ function contextOf(answers: readonly Answer[], start: number, end = 100): ReadCo
       forgetTopic: () => undefined,
     },
     connections: {
-      isCrowded: () => false,
+      isSaturated: () => false,
       use: () => {
         const next = left.shift();
         return next === undefined ? new Promise<Buffer>(() => undefined) : Promise.resolve(payloadOf(next));
@@ -59,7 +58,7 @@ function contextOf(answers: readonly Answer[], start: number, end = 100): ReadCo
 }
 
 async function readingOf(
-  answers: readonly Answer[],
+  answers: readonly ScriptedResponse[],
   range: { start: number; from: number; end?: number },
 ): Promise<RecordBatch[]> {
   const batches: RecordBatch[] = [];
@@ -69,7 +68,7 @@ async function readingOf(
 }
 
 describe('reading a partition', () => {
-  test('whose records were removed before they were read says so with the first batch that follows', async () => {
+  test('reports records lost to retention with the next batch', async () => {
     const answers = [{ errorCode: OFFSET_OUT_OF_RANGE }, { from: 17 }, { from: 17, count: 3 }];
     const batches = await readingOf(answers, { start: 17, from: 5 });
     expect(batches.map(({ records, lostFrom }) => [records[0]?.offset, lostFrom])).toEqual([
@@ -79,14 +78,14 @@ describe('reading a partition', () => {
     ]);
   });
 
-  test('stays at its position when a former leader says that it is out of range', async () => {
+  test('keeps its offset when a stale leader reports it as out of range', async () => {
     const answers = [{ errorCode: OFFSET_OUT_OF_RANGE }, { from: 0, count: 20 }];
     const batches = await readingOf(answers, { start: 0, from: 19 });
     expect(batches.map(({ records, lostFrom }) => [records[0]?.offset, lostFrom])).toEqual([[19, undefined]]);
   });
 
-  test('that really ends before the position is an error that lasts', async () => {
+  test('reports a persistent error if the partition really ends before the offset', async () => {
     const reading = readingOf([{ errorCode: OFFSET_OUT_OF_RANGE }], { start: 0, end: 10, from: 19 });
-    await expect(reading).rejects.toThrow('from offset 19: it ends before that');
+    await expect(reading).rejects.toThrow('from offset 19: the partition ends before that offset');
   });
 });

@@ -18,7 +18,7 @@ export async function copyTopics(log: Log, name: string): Promise<{ input: strin
   return names;
 }
 
-/** Appends consecutive numbers across the partitions, trying again until the log takes them. */
+/** Appends consecutive numbers across the partitions, retrying until it succeeds. */
 export async function append(log: Log, topic: string, from: number, count: number): Promise<void> {
   const records = Array.from({ length: count }, (_, i) => ({
     topic,

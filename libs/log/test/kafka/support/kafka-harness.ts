@@ -8,7 +8,7 @@ import { SeverableSockets } from './severable-sockets.ts';
 /** Short enough to wait for in a test; the launcher's brokers allow it. */
 export const SESSION_TIMEOUT_MS = 4000;
 
-/** Runs the contract suite on a broker of a version. */
+/** Runs the contract suite on a real broker. */
 export class KafkaHarness implements LogHarness {
   readonly durability = { prove: (): Promise<DurabilityProof> => this.#prove() };
   readonly #options: KafkaOptions;
@@ -74,7 +74,7 @@ export class KafkaHarness implements LogHarness {
   }
 }
 
-/** A client of a broker, through sockets of the test. */
+/** Opens a client that uses the test's socket factory. */
 export function openOn(broker: Kafka, { sockets }: { sockets: SeverableSockets['factory'] }): KafkaLog {
   const clientId = 'tandem-test';
   return new KafkaLog({ brokers: broker.brokers, clientId, sessionTimeoutMs: SESSION_TIMEOUT_MS }, sockets);

@@ -3,7 +3,6 @@ import { type SocketFactory } from '../../../src/kafka/wire/connection.ts';
 
 const PRODUCE = 0;
 
-/** A Produce request that went through. */
 export interface SeenProduce {
   readonly acks: number;
   answered: boolean;
@@ -28,7 +27,7 @@ export class ProduceTap {
     return tap;
   }
 
-  /** Leads every connection through the proxy. */
+  /** Routes every connection through the proxy. */
   readonly factory: SocketFactory = ({ onConnect }) => {
     const address = this.#server.address();
     if (address === null || typeof address === 'string') throw new Error('the proxy does not listen');

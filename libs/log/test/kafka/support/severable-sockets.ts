@@ -4,7 +4,7 @@ import { type SocketFactory } from '../../../src/kafka/wire/connection.ts';
 
 const NOBODY_LISTENS = 1;
 
-/** Sockets that can be cut, for good: to the brokers a client then looks as if it had crashed. */
+/** Sockets that can be cut permanently, so that brokers see the client as crashed. */
 export class SeverableSockets {
   readonly #open = new Set<Socket>();
   #severed = false;
@@ -17,13 +17,13 @@ export class SeverableSockets {
     return socket;
   };
 
-  /** Cuts everything, and lets nothing be opened any more. */
+  /** Destroys all sockets and makes new connections fail. */
   sever(): void {
     this.#severed = true;
     this.cut();
   }
 
-  /** Cuts what is open. */
+  /** Destroys the open sockets. */
   cut(): void {
     for (const socket of this.#open) socket.destroy(new Error('cut'));
   }

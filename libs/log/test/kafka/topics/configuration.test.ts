@@ -15,7 +15,7 @@ function changed(settings: TopicSettings, changes: Record<string, string>): Read
 }
 
 describe('the configuration of a topic', () => {
-  test('has the log’s own time, leaves values as they are, and has room for headers', () => {
+  test('uses log append time, disables recompression and allows for headers', () => {
     const configuration = topicConfiguration(KEPT);
     expect(configuration).toMatchObject({
       'message.timestamp.type': 'LogAppendTime',
@@ -26,35 +26,35 @@ describe('the configuration of a topic', () => {
     expect(Number(configuration['max.message.bytes'])).toBeGreaterThan(KEPT.maxRecordBytes);
   });
 
-  test('asks for two in-sync replicas where there are three copies', () => {
+  test('requires two in-sync replicas at replication factor 3', () => {
     expect(topicConfiguration({ ...KEPT, replicationFactor: 3 })['min.insync.replicas']).toBe('2');
     expect(topicConfiguration({ ...KEPT, replicationFactor: 2 })).not.toHaveProperty(['min.insync.replicas']);
   });
 
-  test('closes segments several times per retention, so that retention takes effect', () => {
+  test('rolls segments several times per retention period', () => {
     expect(Number(topicConfiguration(KEPT)['segment.ms'])).toBeLessThanOrEqual(21_600_000 / 4);
   });
 
-  test('of a compacted topic keeps no age limit', () => {
+  test('has no age limit if the topic is compacted', () => {
     const compacted = topicConfiguration({ name: 't', partitions: 1, policy: 'compact', maxRecordBytes: 1 });
     expect(compacted).not.toHaveProperty(['retention.ms']);
     expect(compacted['cleanup.policy']).toBe('compact');
   });
 });
 
-describe('a topic checked', () => {
-  test('of three copies is named where one broker is enough for an acknowledgement', () => {
+describe('the topic check', () => {
+  test('reports min.insync.replicas=1 at replication factor 3', () => {
     const copied = { ...KEPT, replicationFactor: 3 };
     expect(configurationMismatches(copied, changed(copied, { 'min.insync.replicas': '1' }))).toEqual([
       { topic: 't', setting: 'min.insync.replicas', expected: '2', actual: '1' },
     ]);
   });
 
-  test('as it was created has no mismatch', () => {
+  test('accepts a newly created topic', () => {
     expect(configurationMismatches(KEPT, changed(KEPT, {}))).toEqual([]);
   });
 
-  test('that is sealed is as it must be: what is in it is read by processes that start meanwhile', () => {
+  test('accepts a sealed topic, so that processes can still start', () => {
     expect(configurationMismatches(KEPT, changed(KEPT, { 'max.message.bytes': '128' }))).toEqual([]);
   });
 
@@ -65,7 +65,7 @@ describe('a topic checked', () => {
     ['retention.ms', '3600000'],
     ['retention.bytes', '1000'],
     ['compression.type', 'zstd'],
-  ])('is named with its %s of %s', (setting, actual) => {
+  ])('reports %s=%s', (setting, actual) => {
     expect(configurationMismatches(KEPT, changed(KEPT, { [setting]: actual }))).toEqual([
       { topic: 't', setting, expected: topicConfiguration(KEPT)[setting], actual },
     ]);
@@ -76,7 +76,7 @@ describe('a topic checked', () => {
     ['retention.ms', '-1'],
     ['max.message.bytes', '99999999'],
     ['segment.bytes', '1048576'],
-  ])('may have more, or what does not matter: %s of %s', (setting, actual) => {
+  ])('accepts the larger or irrelevant setting %s=%s', (setting, actual) => {
     expect(configurationMismatches(KEPT, changed(KEPT, { [setting]: actual }))).toEqual([]);
   });
 });

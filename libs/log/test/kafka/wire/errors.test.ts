@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { LogError } from '../../../src/log-error.ts';
 import { asLogError, BrokerError, isTransient } from '../../../src/kafka/wire/errors.ts';
 
-describe('an error of a broker', () => {
+describe('a Kafka error', () => {
   test.each([
     [3, 'unknown-topic'],
     [10, 'too-large'],
@@ -19,7 +19,7 @@ describe('an error of a broker', () => {
     expect(error.message).toMatch(/^cannot append: /);
   });
 
-  test('is worth another try where another broker, or a later moment, may do better', () => {
+  test('is transient if a retry may succeed', () => {
     expect(isTransient(new BrokerError(6))).toBe(true);
     expect(isTransient(new BrokerError(51))).toBe(true);
     expect(isTransient(new BrokerError(88))).toBe(true);
@@ -29,12 +29,12 @@ describe('an error of a broker', () => {
     expect(isTransient(new LogError('closed', 'x'))).toBe(false);
   });
 
-  test('of TLS is a matter of configuration', () => {
+  test('from TLS counts as misconfiguration', () => {
     const refused = Object.assign(new Error('self-signed certificate'), { code: 'DEPTH_ZERO_SELF_SIGNED_CERT' });
     expect(asLogError(refused, 'reach Kafka').reason).toBe('misconfigured');
   });
 
-  test('of the port stays what it is', () => {
+  test('that is already a LogError is returned unchanged', () => {
     const error = new LogError('full', 'x');
     expect(asLogError(error, 'append')).toBe(error);
   });

@@ -1,8 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { decodeBatches, UnreadableBatchError } from '../../../src/kafka/wire/decode-batch.ts';
-import { type BatchRecord, encodeBatch, recordBytes } from '../../../src/kafka/wire/encode-batch.ts';
-import { BATCH } from '../../../src/kafka/wire/record-batch.ts';
+import {
+  BATCH,
+  type BatchRecord,
+  decodeBatches,
+  encodeBatch,
+  recordBytes,
+  UnreadableBatchError,
+} from '../../../src/kafka/wire/record-batch.ts';
 
 const ORIGIN = { producerId: '7', producerEpoch: 1, baseSequence: 0, transactional: false } as const;
 const ABORT_MARKER = 0x20 | 0x10;
@@ -22,7 +27,7 @@ function at(batch: Buffer, offset: number): Buffer {
   return batch;
 }
 
-/** An end-of-transaction marker, as far as a reader looks at it. */
+/** Builds a transaction marker with only the fields that readers use. */
 function marker(producerId: string, offset: number): Buffer {
   const batch = at(encodeBatch([{ key: null, value: null }], { ...ORIGIN, producerId, transactional: true }), offset);
   batch.writeInt16BE(ABORT_MARKER, BATCH.attributes);
@@ -35,7 +40,7 @@ function transactional(producerId: string, offset: number, count: number): Buffe
 }
 
 describe('record batches', () => {
-  test('keep a header whatever its name', () => {
+  test('preserve headers with any name', () => {
     const named = Object.fromEntries(['__proto__', 'constructor', ''].map((name) => [name, 'x']));
     const {
       records: [read],
@@ -43,7 +48,7 @@ describe('record batches', () => {
     expect(Object.entries(read?.headers ?? {})).toEqual(Object.entries(named));
   });
 
-  test('give back the records put in, with offsets that follow each other', () => {
+  test('round-trip records with consecutive offsets', () => {
     fc.assert(
       fc.property(records, fc.nat(1_000_000), (input, base) => {
         const { records: output, nextOffset } = decodeBatches(at(encodeBatch(input, ORIGIN), base), base, []);
@@ -57,7 +62,7 @@ describe('record batches', () => {
     );
   });
 
-  test('are never longer than the bound of their records', () => {
+  test('never exceed their estimated size', () => {
     fc.assert(
       fc.property(records, (input) => {
         const bound = input.reduce<number>((sum, one) => sum + recordBytes(one), BATCH.records);
@@ -66,7 +71,7 @@ describe('record batches', () => {
     );
   });
 
-  test('cut off anywhere give whole batches before the cut, and the offset to go on from', () => {
+  test('decode up to the last complete batch when truncated', () => {
     const run = Buffer.concat([
       at(encodeBatch([{ key: null, value: Buffer.from('a') }], ORIGIN), 5),
       transactional('8', 6, 3),
@@ -82,12 +87,12 @@ describe('record batches', () => {
     );
   });
 
-  test('begin in their middle where the reader asked for that', () => {
+  test('skip records before the requested offset', () => {
     const { records: seen } = decodeBatches(transactional('8', 10, 5), 13, []);
     expect(seen.map((one) => one.offset)).toEqual([13, 14]);
   });
 
-  test('carry the log’s own time where the broker set it', () => {
+  test('use the log append time if the broker set it', () => {
     const batch = transactional('8', 0, 2);
     batch.writeInt16BE(batch.readInt16BE(BATCH.attributes) | 0x08, BATCH.attributes);
     batch.writeBigInt64BE(1_700_000_000_123n, BATCH.maxTimestamp);
@@ -96,7 +101,7 @@ describe('record batches', () => {
     ]);
   });
 
-  test('of other formats are refused', () => {
+  test('in unsupported formats are rejected', () => {
     const old = transactional('8', 0, 1);
     old.writeInt8(1, BATCH.magic);
     expect(() => decodeBatches(old, 0, [])).toThrow(UnreadableBatchError);
@@ -116,7 +121,7 @@ describe('a reader of committed records', () => {
     marker('9', 6),
   ]);
 
-  test('does not see what was aborted, nor markers, and reads on behind them', () => {
+  test('skips aborted records and transaction markers', () => {
     const { records: seen, nextOffset } = decodeBatches(run, 0, [{ producerId: 8, firstOffset: 0 }]);
     expect(seen.map((one) => [one.offset, String(one.value)])).toEqual([
       [2, '9'],
@@ -125,7 +130,7 @@ describe('a reader of committed records', () => {
     expect(nextOffset).toBe(7);
   });
 
-  test('sees a later transaction of a producer whose first one was aborted', () => {
+  test('sees the committed transactions of a producer that aborted another', () => {
     const aborted = [
       { producerId: 9, firstOffset: 2 },
       { producerId: 8, firstOffset: 5 },

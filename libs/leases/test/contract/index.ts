@@ -1,2 +1,0 @@
-export { describeLeaseContract } from './lease-contract.ts';
-export { type LeaseHarness } from './harness.ts';

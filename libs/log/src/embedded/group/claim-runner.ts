@@ -1,0 +1,190 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Claim, type JoinRequest } from '../../log.ts';
+import { LogError } from '../../log-error.ts';
+import { type OutgoingRecord } from '../../record.ts';
+import {
+  checkClaim,
+  commitClaim,
+  type GroupPartition,
+  groupVersion,
+  releaseClaim,
+  takeClaim,
+  type TakenClaim,
+} from './group-tables.ts';
+import { appendAll, checkSpace, prepare } from '../storage/write-transaction.ts';
+import { groupChange } from '../storage/change-feed.ts';
+import { type Store } from '../storage/store.ts';
+
+const MIN_BACKOFF_MS = 100;
+const MAX_BACKOFF_MS = 5000;
+
+export interface ClaimOptions {
+  readonly store: Store;
+  readonly source: GroupPartition;
+  /** The member id. */
+  readonly member: string;
+  readonly request: JoinRequest;
+  /** The time to wait for the previous owner to release the partition, and for a revoked handler to return. */
+  readonly revokeTimeoutMs: number;
+  readonly maxBytes: number;
+  readonly onError: (error: unknown) => void;
+}
+
+/** Claims an assigned partition, runs the handler and releases the claim, then repeats after a backoff. */
+export class ClaimRunner {
+  readonly #options: ClaimOptions;
+  readonly #ending = new AbortController();
+  readonly #done: Promise<void>;
+  #claim: EmbeddedClaim | undefined;
+  #backOffMs = MIN_BACKOFF_MS;
+
+  constructor(options: ClaimOptions) {
+    this.#options = options;
+    this.#done = this.#run();
+  }
+
+  get isHeld(): boolean {
+    return this.#claim !== undefined && !this.#claim.signal.aborted;
+  }
+
+  /**
+   * Ends the claim and resolves once it is released. A handler that does not return in time is fenced and abandoned.
+   */
+  async end(): Promise<void> {
+    this.#ending.abort();
+    this.#claim?.abort();
+    const { revokeTimeoutMs, onError, source } = this.#options;
+    const late = new AbortController();
+    const inTime = await Promise.race([
+      this.#done.then(() => true),
+      delay(revokeTimeoutMs, false, { signal: late.signal }).catch(() => false),
+    ]);
+    late.abort();
+    if (inTime) return;
+    onError(
+      new Error(
+        `the handler of partition ${source.partition} of "${source.topic}" did not return in time and was fenced`,
+      ),
+    );
+    await this.#release();
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#ending.signal.aborted) {
+      try {
+        const taken = await this.#take();
+        if (taken !== undefined) await this.#hold(taken);
+      } catch (error) {
+        this.#options.onError(error);
+      }
+      await this.#backOff();
+    }
+  }
+
+  /** Waits for the previous owner to release the partition, and takes it by force after the timeout. */
+  async #take(): Promise<TakenClaim | undefined> {
+    const { store, source, member, revokeTimeoutMs } = this.#options;
+    const timeout = AbortSignal.timeout(revokeTimeoutMs);
+    const signal = AbortSignal.any([this.#ending.signal, timeout]);
+    while (!this.#ending.signal.aborted) {
+      store.tables.root.resetReadTxn();
+      const version = groupVersion(store.tables, source.group);
+      const force = timeout.aborted;
+      const taken = await store.queue.run({ bytes: 0, run: (t) => takeClaim(t, source, member, force) });
+      if (taken !== undefined || force) return taken;
+      await store.changes.wait(
+        groupChange(source.group),
+        () => groupVersion(store.tables, source.group) !== version,
+        signal,
+      );
+    }
+    return undefined;
+  }
+
+  async #hold(taken: TakenClaim): Promise<void> {
+    const { request, onError } = this.#options;
+    const claim = new EmbeddedClaim(this.#options, taken);
+    this.#claim = claim;
+    try {
+      // Skip the handler if the partition was revoked while it was being claimed.
+      if (!this.#ending.signal.aborted) await request.onClaim(claim);
+    } catch (error) {
+      onError(error);
+    }
+    if (claim.hasCommitted) this.#backOffMs = MIN_BACKOFF_MS;
+    await this.#release();
+  }
+
+  async #release(): Promise<void> {
+    const claim = this.#claim;
+    this.#claim = undefined;
+    if (claim === undefined) return;
+    claim.end();
+    const { store, source } = this.#options;
+    await store.queue.run({ bytes: 0, run: (t) => releaseClaim(t, source, claim.fence) });
+  }
+
+  async #backOff(): Promise<void> {
+    if (this.#ending.signal.aborted) return;
+    await delay(this.#backOffMs, undefined, { signal: this.#ending.signal }).catch(() => undefined);
+    this.#backOffMs = Math.min(this.#backOffMs * 2, MAX_BACKOFF_MS);
+  }
+}
+
+class EmbeddedClaim implements Claim {
+  readonly topic: string;
+  readonly partition: number;
+  readonly position: number;
+  readonly signal: AbortSignal;
+  readonly fence: number;
+  hasCommitted = false;
+  readonly #options: ClaimOptions;
+  readonly #abort = new AbortController();
+  #ended = false;
+
+  constructor(options: ClaimOptions, taken: TakenClaim) {
+    const { store, source, request } = options;
+    this.#options = options;
+    this.topic = source.topic;
+    this.partition = source.partition;
+    this.signal = this.#abort.signal;
+    this.fence = taken.fence;
+    this.position = taken.position ?? firstPosition(store, source, request.initial ?? 'start');
+  }
+
+  /** Signals the handler to stop. A commit in flight may still succeed. */
+  abort(): void {
+    this.#abort.abort();
+  }
+
+  /** Rejects all further commits. */
+  end(): void {
+    this.#ended = true;
+    this.abort();
+  }
+
+  async commit(next: number, outputs: readonly OutgoingRecord[] = []): Promise<void> {
+    const { store, source, maxBytes } = this.#options;
+    try {
+      if (this.#ended) throw new LogError('fenced', `cannot commit partition ${source.partition}: the claim has ended`);
+      const prepared = prepare(store.topics, outputs);
+      await store.queue.run({
+        bytes: prepared.bytes,
+        run: (transaction) => {
+          checkClaim(transaction, source, this.fence);
+          checkSpace(transaction, prepared, maxBytes);
+          appendAll(transaction, prepared);
+          commitClaim(transaction, source, next);
+        },
+      });
+      this.hasCommitted = true;
+    } catch (error) {
+      this.end();
+      throw error;
+    }
+  }
+}
+
+function firstPosition(store: Store, { topic, partition }: GroupPartition, initial: 'start' | 'end'): number {
+  return store.reader.state(store.topics.id(topic, partition))[initial];
+}

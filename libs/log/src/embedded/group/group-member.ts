@@ -1,0 +1,116 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Membership } from '../../log.ts';
+import { partitionKey, type TopicPartition } from '../../assignment.ts';
+import { assignedTo, changeMembers, groupVersion, readGroup } from './group-tables.ts';
+import { ClaimRunner, type ClaimOptions } from './claim-runner.ts';
+import { groupChange } from '../storage/change-feed.ts';
+
+const RETRY_MS = 500;
+
+/** `session` is the id of the {@link Session} whose heartbeat keeps the member in the group. */
+interface MemberOptions extends Omit<ClaimOptions, 'source' | 'member'> {
+  readonly session: string;
+}
+
+/** Follows a group's assignment and runs a claim for each of this member's partitions. */
+export class GroupMember implements Membership {
+  readonly #options: MemberOptions;
+  readonly #id = randomUUID();
+  readonly #leaving = new AbortController();
+  readonly #runners = new Map<string, { readonly partition: TopicPartition; readonly runner: ClaimRunner }>();
+  readonly #ending = new Set<Promise<void>>();
+  #running: Promise<void> = Promise.resolve();
+  #left: Promise<void> | undefined;
+
+  private constructor(options: MemberOptions) {
+    this.#options = options;
+  }
+
+  /** Joins the group. Claims start once the previous owners have released their partitions. */
+  static async join(options: MemberOptions): Promise<GroupMember> {
+    const member = new GroupMember(options);
+    await member.#register();
+    member.#running = member.#follow();
+    return member;
+  }
+
+  assignment(): readonly TopicPartition[] {
+    return [...this.#runners.values()].filter(({ runner }) => runner.isHeld).map(({ partition }) => partition);
+  }
+
+  leave(): Promise<void> {
+    this.#left ??= this.#leave();
+    return this.#left;
+  }
+
+  async #leave(): Promise<void> {
+    this.#leaving.abort();
+    await this.#running;
+    this.#keepOnly(new Set());
+    await Promise.all(this.#ending);
+    await this.#change((members) => Reflect.deleteProperty(members, this.#id));
+  }
+
+  async #register(): Promise<void> {
+    const { session, request } = this.#options;
+    for (const topic of request.topics) this.#options.store.topics.get(topic);
+    await this.#change((members) => (members[this.#id] = { session, topics: request.topics }));
+  }
+
+  async #change(change: Parameters<typeof changeMembers>[3]): Promise<void> {
+    const { store, request } = this.#options;
+    await store.queue.run({
+      bytes: 0,
+      run: (transaction) => changeMembers(transaction, request.group, store.topics, change),
+    });
+  }
+
+  async #follow(): Promise<void> {
+    const { store, request, onError } = this.#options;
+    while (!this.#leaving.signal.aborted) {
+      try {
+        store.tables.root.resetReadTxn();
+        const version = groupVersion(store.tables, request.group);
+        await this.#reconcile();
+        const changed = (): boolean => groupVersion(store.tables, request.group) !== version;
+        await store.changes.wait(groupChange(request.group), changed, this.#leaving.signal);
+      } catch (error) {
+        onError(error);
+        await delay(RETRY_MS, undefined, { signal: this.#leaving.signal }).catch(() => undefined);
+      }
+    }
+  }
+
+  /** Starts and stops claims to match the current assignment. */
+  async #reconcile(): Promise<void> {
+    const { store, request } = this.#options;
+    const group = readGroup(store.tables, request.group);
+    const isMember = group.members[this.#id] !== undefined;
+    const assigned = new Map(assignedTo(group, this.#id).map((partition) => [partitionKey(partition), partition]));
+    this.#keepOnly(new Set(assigned.keys()));
+    // The member was evicted after a long pause. Its claims are fenced, so it rejoins.
+    if (!isMember) return this.#register();
+    for (const [key, partition] of assigned) {
+      if (this.#runners.has(key)) continue;
+      const runner = new ClaimRunner({
+        ...this.#options,
+        source: { ...partition, group: request.group },
+        member: this.#id,
+      });
+      this.#runners.set(key, { partition, runner });
+    }
+  }
+
+  #keepOnly(keep: ReadonlySet<string>): void {
+    for (const [key, { runner }] of [...this.#runners]) {
+      if (keep.has(key)) continue;
+      this.#runners.delete(key);
+      const ending: Promise<void> = runner
+        .end()
+        .catch(this.#options.onError)
+        .then(() => void this.#ending.delete(ending));
+      this.#ending.add(ending);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+import { messageOf } from '../../log-error.ts';
+import { randomUUID } from 'node:crypto';
+import { type Logger } from '@tandem/runtime/telemetry';
+import { changeMembers, groupNames, readGroup } from './group-tables.ts';
+import { hasEnded, type ProcessIdentity, thisProcess } from '@tandem/runtime/lifecycle';
+import { type Store } from '../storage/store.ts';
+import { type WriteTransaction } from '../storage/write-transaction.ts';
+
+interface SessionRow {
+  readonly beat: number;
+  readonly process: ProcessIdentity;
+}
+
+interface SessionOptions {
+  readonly store: Store;
+  readonly logger: Logger;
+  readonly heartbeatMs: number;
+  /** A client is evicted from its groups after this long without a heartbeat. */
+  readonly sessionTimeoutMs: number;
+}
+
+/**
+ * Writes a client's heartbeat and evicts other clients whose heartbeat has stopped or whose process has exited. It
+ * counts missed heartbeats instead of comparing clocks, so neither a clock jump nor a pause of the observer causes an
+ * eviction.
+ */
+export class Session {
+  readonly id = randomUUID();
+  readonly #options: SessionOptions;
+  readonly #process = thisProcess();
+  readonly #lastSeen = new Map<string, { beat: number; unchanged: number }>();
+  #timer: NodeJS.Timeout | undefined;
+  #beat = 0;
+  #ended = false;
+
+  constructor(options: SessionOptions) {
+    this.#options = options;
+  }
+
+  /** Writes a heartbeat and evicts dead clients, first immediately and then periodically. */
+  async start(): Promise<void> {
+    if (this.#timer !== undefined) return;
+    this.#timer = setTimeout(() => undefined, 0);
+    await this.#tick();
+    if (!this.#ended) this.#schedule();
+  }
+
+  /** Stops the heartbeat and deletes the session. */
+  async end(): Promise<void> {
+    this.#ended = true;
+    clearTimeout(this.#timer);
+    if (this.#beat === 0) return;
+    await this.#options.store.queue.run({
+      bytes: 0,
+      run: ({ tables }) => tables.sessions.removeSync(this.#key(this.id)),
+    });
+  }
+
+  #schedule(): void {
+    this.#timer = setTimeout(() => {
+      void this.#tick()
+        .catch((error: unknown) => {
+          this.#options.logger.warn({ error: messageOf(error) }, 'cannot write the heartbeat, retrying');
+        })
+        .then(() => {
+          if (!this.#ended) this.#schedule();
+        });
+    }, this.#options.heartbeatMs);
+    this.#timer.unref();
+  }
+
+  async #tick(): Promise<void> {
+    const dead = this.#findDead();
+    this.#beat += 1;
+    const row: SessionRow = { beat: this.#beat, process: this.#process };
+    await this.#options.store.queue.run({
+      bytes: 0,
+      run: (transaction) => {
+        if (this.#ended) return;
+        transaction.tables.sessions.putSync(this.#key(this.id), Buffer.from(JSON.stringify(row)));
+        for (const [session, beat] of dead) this.#evict(transaction, session, beat);
+      },
+    });
+    for (const session of dead.keys()) {
+      this.#options.logger.info({ session }, 'evicted a dead client from its groups');
+    }
+  }
+
+  /** Returns the sessions to evict, each with its last seen heartbeat. */
+  #findDead(): Map<string, number> {
+    const { store, heartbeatMs, sessionTimeoutMs } = this.#options;
+    const maxMissed = Math.ceil(sessionTimeoutMs / heartbeatMs);
+    const dead = new Map<string, number>();
+    store.tables.root.resetReadTxn();
+    for (const { key, value } of store.tables.sessions.getRange()) {
+      const id = key.toString();
+      if (id === this.id) continue;
+      const row = parse(value);
+      const before = this.#lastSeen.get(id);
+      const unchanged = before?.beat === row.beat ? before.unchanged + 1 : 0;
+      this.#lastSeen.set(id, { beat: row.beat, unchanged });
+      if (unchanged >= maxMissed || hasEnded(row.process)) dead.set(id, row.beat);
+    }
+    for (const id of dead.keys()) this.#lastSeen.delete(id);
+    return dead;
+  }
+
+  #evict(transaction: WriteTransaction, session: string, beat: number): void {
+    const { sessions } = transaction.tables;
+    const stored = sessions.get(this.#key(session));
+    if (stored === undefined || parse(stored).beat !== beat) return;
+    sessions.removeSync(this.#key(session));
+    for (const group of groupNames(transaction.tables)) {
+      const { members } = readGroup(transaction.tables, group);
+      if (!Object.values(members).some((member) => member.session === session)) continue;
+      changeMembers(transaction, group, this.#options.store.topics, (all) => {
+        for (const [id, member] of Object.entries(all)) {
+          if (member.session === session) Reflect.deleteProperty(all, id);
+        }
+      });
+    }
+  }
+
+  #key(session: string): Buffer {
+    return Buffer.from(session);
+  }
+}
+
+/** The cast is safe because only `#tick` writes these rows. */
+function parse(stored: Buffer): SessionRow {
+  return JSON.parse(stored.toString()) as SessionRow;
+}

@@ -1,0 +1,202 @@
+import { HeaderAssembler } from '../../header-assembler.ts';
+import { LogError } from '../../log-error.ts';
+import { type LogRecord, type OutgoingRecord, type RecordHeaders } from '../../record.ts';
+
+// A stored record:
+//   u8      flags: 1 = has a key, 2 = has a value
+//   u48 BE  append time, Unix ms
+//   varint  number of headers, then for each: varint length, name, varint length, value (UTF-8)
+//   varint  length of the key, then the key (absent without a key)
+//   bytes   the value, to the end
+const HAS_KEY = 1;
+const HAS_VALUE = 2;
+const TIME_AT = 1;
+const TIME_BYTES = 6;
+const HEAD_BYTES = 1 + TIME_BYTES;
+
+/** Encodes everything before a record's value. {@link RecordEncoder} fills in the append time later. */
+export function encodeHead({ key, value, headers = {} }: Omit<OutgoingRecord, 'topic' | 'partition'>): Buffer {
+  head.begin((key === null ? 0 : HAS_KEY) | (value === null ? 0 : HAS_VALUE), HEAD_BYTES);
+  const names = Object.keys(headers);
+  head.varint(names.length);
+  for (const name of names) {
+    head.text(name);
+    head.text(headers[name] ?? '');
+  }
+  if (key !== null) head.bytes(key);
+  return head.copy();
+}
+
+/** Larger buffers are not kept for the next record. */
+const MAX_REUSED_BYTES = 1_048_576;
+
+/** Assembles stored records in one reusable buffer, which is safe because LMDB copies its input. */
+export class RecordEncoder {
+  #buffer = Buffer.alloc(0);
+
+  /** Returns the stored form of a record, valid until the next call. `timeMs` is the append time in Unix ms. */
+  put(encodedHead: Buffer, value: Uint8Array | null, timeMs: number): Buffer {
+    const size = encodedHead.length + (value?.length ?? 0);
+    const buffer = size <= this.#buffer.length ? this.#buffer : Buffer.allocUnsafeSlow(capacityFor(size));
+    if (size <= MAX_REUSED_BYTES) this.#buffer = buffer;
+    buffer.set(encodedHead);
+    buffer.writeUIntBE(timeMs, TIME_AT, TIME_BYTES);
+    if (value !== null) buffer.set(value, encodedHead.length);
+    return buffer.subarray(0, size);
+  }
+}
+
+function capacityFor(size: number): number {
+  return size > MAX_REUSED_BYTES ? size : 2 ** Math.ceil(Math.log2(size));
+}
+
+/** The append time of a stored record, Unix ms. */
+export function recordTimeMs(stored: Buffer): number {
+  return stored.readUIntBE(TIME_AT, TIME_BYTES);
+}
+
+/**
+ * Decodes a stored record. The value is a view of `stored`, which therefore must not be reused. The key is copied so
+ * that retaining it does not retain the value.
+ */
+export function decodeRecord(stored: Buffer, offset: number): LogRecord {
+  const flags = stored[0] ?? 0;
+  const cursor = new Cursor(stored, HEAD_BYTES);
+  const headers = decodeHeaders(cursor);
+  const key = (flags & HAS_KEY) === 0 ? null : Buffer.from(cursor.take());
+  const value = (flags & HAS_VALUE) === 0 ? null : cursor.rest();
+  return { offset, timestampMs: recordTimeMs(stored), key, value, headers };
+}
+
+const assembler = new HeaderAssembler();
+
+function decodeHeaders(cursor: Cursor): RecordHeaders {
+  try {
+    for (let texts = 2 * cursor.varint(); texts > 0; texts--) cursor.text(assembler);
+  } catch (error) {
+    assembler.reset();
+    throw error;
+  }
+  return assembler.finish();
+}
+
+/** Reads the fields of a stored record, and throws if it is truncated. */
+class Cursor {
+  readonly #from: Buffer;
+  #at: number;
+
+  constructor(from: Buffer, at: number) {
+    this.#from = from;
+    this.#at = at;
+  }
+
+  varint(): number {
+    let value = 0;
+    for (let scale = 1; ; scale *= 128) {
+      const byte = this.#from[this.#at++];
+      if (byte === undefined) throw damaged();
+      value += (byte & 0x7f) * scale;
+      if (byte < 0x80) return value;
+    }
+  }
+
+  /** Reads length-prefixed bytes. */
+  take(): Buffer {
+    const length = this.varint();
+    return this.#from.subarray(this.#at, this.#pass(length));
+  }
+
+  text(into: HeaderAssembler): void {
+    const length = this.varint();
+    into.take(this.#from, this.#at, this.#pass(length));
+  }
+
+  rest(): Buffer {
+    return this.#from.subarray(this.#at);
+  }
+
+  /** Advances the cursor and returns its new position. */
+  #pass(length: number): number {
+    const end = this.#at + length;
+    if (end > this.#from.length) throw damaged();
+    this.#at = end;
+    return end;
+  }
+}
+
+function damaged(): LogError {
+  return new LogError('misconfigured', 'cannot read a record: it is truncated; the data directory is damaged');
+}
+
+const INITIAL_BYTES = 1024;
+/** The maximum UTF-8 size of one UTF-16 code unit. */
+const BYTES_PER_UNIT = 3;
+/** Shorter ASCII strings are copied in JavaScript, which is cheaper than a native call. */
+const SHORT_STRING = 64;
+const MAX_VARINT_BYTES = 8;
+
+/** Writes data of unknown size into a reusable buffer. */
+class ByteWriter {
+  #buffer = Buffer.alloc(INITIAL_BYTES);
+  #at = 0;
+
+  /** Starts over with the byte `first`, padded with zeros to `size`. */
+  begin(first: number, size: number): void {
+    this.#buffer.fill(0, 0, size);
+    this.#buffer[0] = first;
+    this.#at = size;
+  }
+
+  /** Writes an unsigned LEB128 varint. */
+  varint(value: number): void {
+    const buffer = this.#reserve(MAX_VARINT_BYTES);
+    let left = value;
+    for (; left >= 0x80; left = Math.floor(left / 128)) buffer[this.#at++] = (left % 128) | 0x80;
+    buffer[this.#at++] = left;
+  }
+
+  /** Writes length-prefixed bytes. */
+  bytes(bytes: Uint8Array): void {
+    this.varint(bytes.length);
+    this.#reserve(bytes.length).set(bytes, this.#at);
+    this.#at += bytes.length;
+  }
+
+  /** Writes a length-prefixed UTF-8 string. */
+  text(text: string): void {
+    if (text.length < SHORT_STRING && this.#ascii(text)) return;
+    this.varint(Buffer.byteLength(text));
+    this.#at += this.#reserve(text.length * BYTES_PER_UNIT).write(text, this.#at);
+  }
+
+  /** Returns a copy of the bytes written since `begin`. */
+  copy(): Buffer {
+    return Buffer.from(this.#buffer.subarray(0, this.#at));
+  }
+
+  #ascii(text: string): boolean {
+    const { length } = text;
+    const buffer = this.#reserve(1 + length);
+    const from = this.#at + 1;
+    for (let i = 0; i < length; i++) {
+      const unit = text.charCodeAt(i);
+      if (unit >= 0x80) return false;
+      buffer[from + i] = unit;
+    }
+    buffer[this.#at] = length;
+    this.#at = from + length;
+    return true;
+  }
+
+  #reserve(bytes: number): Buffer {
+    if (this.#at + bytes > this.#buffer.length) {
+      const buffer = Buffer.alloc(2 * (this.#at + bytes));
+      buffer.set(this.#buffer.subarray(0, this.#at));
+      this.#buffer = buffer;
+    }
+    return this.#buffer;
+  }
+}
+
+/** The scratch buffer of {@link encodeHead}. */
+const head = new ByteWriter();

@@ -1,0 +1,128 @@
+import { messageOf } from '../../log-error.ts';
+import { type Logger } from '@tandem/runtime/telemetry';
+import { decodeState, idKey, offsetOfKey, parseTombstoneKey, recordKey, type Tables, tombstoneKey } from './tables.ts';
+import { recordTimeMs } from './record-codec.ts';
+import { type TopicCatalogue, type StoredTopic } from './topic-catalogue.ts';
+import { type WriteQueue } from './write-queue.ts';
+import { type WriteTransaction } from './write-transaction.ts';
+
+/** These limit the work of one transaction, so that appends wait only milliseconds. */
+const STEP_RECORDS = 256;
+const STEP_BYTES = 8 * 1_048_576;
+
+interface RetentionOptions {
+  readonly tables: Tables;
+  readonly topics: TopicCatalogue;
+  readonly queue: WriteQueue;
+  readonly now: () => number;
+  readonly logger: Logger;
+  readonly housekeepingMs: number;
+  /** The time for which tombstones are kept for lagging readers. */
+  readonly tombstoneMs: number;
+}
+
+/** Periodically removes expired records and tombstones. It is idempotent, so every process runs it. */
+export class Retention {
+  readonly #options: RetentionOptions;
+  #running: Promise<void> = Promise.resolve();
+  #timer: NodeJS.Timeout | undefined;
+  #stopped = false;
+
+  constructor(options: RetentionOptions) {
+    this.#options = options;
+    this.#schedule();
+  }
+
+  /** Resolves once the current pass has ended. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    clearTimeout(this.#timer);
+    await this.#running;
+  }
+
+  #schedule(): void {
+    this.#timer = setTimeout(() => {
+      this.#running = this.#pass().then(() => {
+        if (!this.#stopped) this.#schedule();
+      });
+    }, this.#options.housekeepingMs);
+    this.#timer.unref();
+  }
+
+  /** Trims all partitions and removes expired tombstones. */
+  async #pass(): Promise<void> {
+    const { tables, topics, logger } = this.#options;
+    try {
+      tables.root.readerCheck();
+      for (const topic of topics.all()) await this.#trim(topic);
+      await this.#repeat((transaction) => this.#dropTombstones(transaction));
+    } catch (error) {
+      logger.warn({ error: messageOf(error) }, 'cannot remove expired records, will retry');
+    }
+  }
+
+  async #trim(topic: StoredTopic): Promise<void> {
+    for (let i = 0; i < topic.partitions && !this.#stopped; i++) {
+      const id = topic.firstId + i;
+      if (this.#due(topic, id)) await this.#repeat((transaction) => this.#trimStep(topic, id, transaction));
+    }
+  }
+
+  /** Checks for records to trim without opening a write transaction. */
+  #due(topic: StoredTopic, id: number): boolean {
+    if (topic.policy === 'compact') return false;
+    const state = decodeState(this.#options.tables.partitions.get(idKey(id)));
+    if (state.start === state.end) return false;
+    if (state.bytes > (topic.retentionBytes ?? Infinity)) return true;
+    const oldest = this.#options.tables.records.get(recordKey(id, state.start));
+    return oldest === undefined || recordTimeMs(oldest) < this.#oldestKeptMs(topic);
+  }
+
+  #oldestKeptMs(topic: StoredTopic): number {
+    return topic.retentionMs === undefined ? -Infinity : this.#options.now() - topic.retentionMs;
+  }
+
+  /** Removes a batch of records that exceed the age or size limit. Returns whether more may remain. */
+  #trimStep(topic: StoredTopic, id: number, transaction: WriteTransaction): boolean {
+    const state = transaction.state(id);
+    const oldestKeptMs = this.#oldestKeptMs(topic);
+    const expired: Buffer[] = [];
+    let next = state.end;
+    let bytes = 0;
+    const range = { start: recordKey(id, state.start), end: recordKey(id, state.end), limit: STEP_RECORDS + 1 };
+    for (const { key, value } of transaction.tables.records.getRange(range)) {
+      const isOver = state.bytes - bytes > (topic.retentionBytes ?? Infinity);
+      const isKept = !isOver && recordTimeMs(value) >= oldestKeptMs;
+      if (isKept || expired.length === STEP_RECORDS || bytes > STEP_BYTES) {
+        next = offsetOfKey(key);
+        break;
+      }
+      bytes += value.length;
+      expired.push(key);
+    }
+    for (const key of expired) transaction.remove(id, offsetOfKey(key));
+    state.start = next;
+    return expired.length === STEP_RECORDS || bytes > STEP_BYTES;
+  }
+
+  /** Removes a batch of expired tombstones and their index entries. Returns whether more may remain. */
+  #dropTombstones(transaction: WriteTransaction): boolean {
+    const { tombstones, keys } = transaction.tables;
+    const dueMs = this.#options.now() - this.#options.tombstoneMs;
+    const end = tombstoneKey({ timeMs: dueMs, id: 0, offset: 0 });
+    const due = [...tombstones.getRange({ end, limit: STEP_RECORDS })];
+    for (const { key, value: index } of due) {
+      const { id, offset } = parseTombstoneKey(key);
+      tombstones.removeSync(key);
+      if (keys.get(index)?.readDoubleLE(0) !== offset) continue;
+      keys.removeSync(index);
+      transaction.remove(id, offset);
+    }
+    return due.length === STEP_RECORDS;
+  }
+
+  async #repeat(step: (transaction: WriteTransaction) => boolean): Promise<void> {
+    let more = true;
+    while (more && !this.#stopped) more = await this.#options.queue.run({ bytes: 0, run: step });
+  }
+}

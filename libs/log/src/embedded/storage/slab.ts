@@ -1,0 +1,36 @@
+const SLAB_BYTES = 262_144;
+/**
+ * Values up to this size are copied separately, as in the Kafka driver. Retaining one then pins at most a chunk of
+ * Node's 8 KiB buffer pool instead of a whole slab.
+ */
+const SMALL_BYTES = 4096;
+/** Larger values get their own buffer, because they would waste the rest of a slab. */
+const LARGE_BYTES = SLAB_BYTES / 2;
+
+/**
+ * Copies many values into one large buffer. Allocating a buffer per record costs more than the copy and fragments the
+ * heap. A slab stays in memory while any value in it is referenced.
+ */
+export class Slab {
+  #buffer = Buffer.alloc(0);
+  #at = 0;
+
+  /** Returns a private copy of the first `length` bytes. */
+  copy(bytes: Uint8Array, length: number): Buffer {
+    if (length <= SMALL_BYTES) return Buffer.from(bytes.subarray(0, length));
+    const copy = this.#reserve(length);
+    copy.set(bytes.subarray(0, length));
+    return copy;
+  }
+
+  #reserve(length: number): Buffer {
+    if (length > LARGE_BYTES) return Buffer.allocUnsafeSlow(length);
+    if (this.#at + length > this.#buffer.length) {
+      this.#buffer = Buffer.allocUnsafeSlow(SLAB_BYTES);
+      this.#at = 0;
+    }
+    const from = this.#at;
+    this.#at += length;
+    return this.#buffer.subarray(from, this.#at);
+  }
+}

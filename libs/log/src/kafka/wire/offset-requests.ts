@@ -1,0 +1,120 @@
+import { type BrokerConnection, type EncodedRequest } from './connection.ts';
+import { expectOk } from './errors.ts';
+import { ByteReader, int32, int64, text } from './primitives.ts';
+
+export interface ListOffsetsFields {
+  readonly topic: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  /** Unix ms, {@link EARLIEST} or {@link LATEST}. */
+  readonly timestamp: number;
+}
+
+export const EARLIEST = -2;
+export const LATEST = -1;
+
+/** From this version on, a new leader says when its high watermark still lags (KIP-207). */
+const LIST_OFFSETS_VERSION = 5;
+const WITH_EPOCH = 4;
+const NO_REPLICA = -1;
+/**
+ * With this isolation level the end offset is the high watermark, which is past every acknowledged record even while
+ * transactions are open.
+ */
+const READ_UNCOMMITTED = Buffer.from([0]);
+
+/** Looks up an offset by timestamp. Returns -1 if no record is that recent. */
+export async function listOffset(
+  broker: Pick<BrokerConnection, 'version' | 'send'>,
+  { topic, partition, leaderEpoch, timestamp }: ListOffsetsFields,
+): Promise<number> {
+  const version = broker.version('ListOffsets', LIST_OFFSETS_VERSION);
+  const partitions = [
+    int32(1),
+    int32(partition),
+    ...(version < WITH_EPOCH ? [] : [int32(leaderEpoch)]),
+    int64(timestamp),
+  ];
+  const body = [int32(NO_REPLICA), READ_UNCOMMITTED, int32(1), text(topic), ...partitions];
+  const reader = new ByteReader(await broker.send({ name: 'ListOffsets', version, body }));
+  reader.slice(8); // Throttle time and number of topics.
+  reader.text();
+  reader.slice(8); // Number of partitions, and the partition.
+  expectOk(reader.int16());
+  reader.int64(); // Timestamp.
+  return reader.int64();
+}
+
+export interface OffsetFetchFields {
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+}
+
+/** First version that can wait for open transactions; brokers have it since 2.5. kafkajs stops at 4. */
+const OFFSET_FETCH_VERSION = 7;
+
+/**
+ * Encodes an OffsetFetch with `require_stable`. While a transaction on the offset is incomplete, the broker returns an
+ * error instead of the previous offset.
+ */
+export function offsetFetchRequest({ group, topic, partition }: OffsetFetchFields): EncodedRequest {
+  const body = [
+    // The end of request header version 2.
+    TAGS,
+    compactText(group),
+    Buffer.from([2]),
+    compactText(topic),
+    Buffer.from([2]),
+    int32(partition),
+    TAGS,
+    Buffer.from([1]),
+    TAGS,
+  ];
+  return { name: 'OffsetFetch', version: OFFSET_FETCH_VERSION, body };
+}
+
+const TAGS = Buffer.from([0]);
+
+function compactText(value: string): Buffer {
+  const bytes = Buffer.from(value);
+  const length: number[] = [];
+  for (let rest = bytes.length + 1; ; rest >>>= 7) {
+    length.push(rest < 0x80 ? rest : (rest & 0x7f) | 0x80);
+    if (rest < 0x80) break;
+  }
+  return Buffer.concat([Buffer.from(length), bytes]);
+}
+
+/** The offset is -1 if the group has never committed. */
+export function decodeOffsetFetchResponse(payload: Buffer): { readonly errorCode: number; readonly offset: number } {
+  const reader = new ByteReader(payload);
+  skipTags(reader);
+  reader.int32();
+  let found = { errorCode: 0, offset: -1 };
+  for (let topics = reader.uvarint() - 1; topics > 0; topics--) {
+    skipCompact(reader);
+    for (let partitions = reader.uvarint() - 1; partitions > 0; partitions--) {
+      reader.int32();
+      const offset = reader.int64();
+      reader.int32();
+      skipCompact(reader);
+      found = { offset, errorCode: reader.int16() };
+      skipTags(reader);
+    }
+    skipTags(reader);
+  }
+  const errorCode = reader.int16();
+  return errorCode === 0 ? found : { errorCode, offset: -1 };
+}
+
+function skipCompact(reader: ByteReader): void {
+  reader.slice(Math.max(0, reader.uvarint() - 1));
+}
+
+function skipTags(reader: ByteReader): void {
+  for (let left = reader.uvarint(); left > 0; left--) {
+    reader.uvarint();
+    reader.slice(reader.uvarint());
+  }
+}

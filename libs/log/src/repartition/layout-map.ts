@@ -1,0 +1,73 @@
+import { type OutgoingRecord } from '../record.ts';
+import { type TopicId, topicName, type TopicSettings } from '../topics.ts';
+import {
+  originalPartitions,
+  LAID_OUT_TOPICS,
+  type LaidOutTopic,
+  type LogLayout,
+  nameInLayout,
+  partitionsOf,
+  type Segment,
+  segmentsOf,
+} from './layout.ts';
+
+/** Maps the full names of the topics that a layout affects to their ids. */
+export function laidOutNames(prefix: string): ReadonlyMap<string, LaidOutTopic> {
+  return new Map(LAID_OUT_TOPICS.map((id) => [topicName(prefix, id satisfies TopicId), id]));
+}
+
+/** Translates logical topic names and offsets to the driver's. Topics that layouts do not affect are unchanged. */
+export class LayoutMap {
+  readonly layout: LogLayout;
+  readonly #ids: ReadonlyMap<string, LaidOutTopic>;
+  readonly #names: ReadonlyMap<string, string>;
+  /** Cached by topic and partition, because every append needs them. */
+  readonly #segments = new Map<string, (readonly Segment[] | undefined)[]>();
+
+  constructor(layout: LogLayout, ids: ReadonlyMap<string, LaidOutTopic>) {
+    this.layout = layout;
+    this.#ids = ids;
+    this.#names = new Map(Array.from(ids.keys(), (topic) => [topic, nameInLayout(topic, layout.version)]));
+  }
+
+  /** Returns a topic's physical name. */
+  nameOf(topic: string): string {
+    return this.#names.get(topic) ?? topic;
+  }
+
+  /** Returns a topic's partition count. Topics that are not split keep their original count. */
+  partitionsOf(topic: string): number {
+    const id = this.#ids.get(topic);
+    return id === undefined ? originalPartitions(this.layout) : partitionsOf(this.layout, id);
+  }
+
+  /** Returns a partition's segments, oldest first. The last is the active one. */
+  segmentsOf(topic: string, partition: number): readonly Segment[] {
+    const id = this.#ids.get(topic);
+    if (id === undefined) return [{ version: 0, partition, base: 0, end: Infinity }];
+    const byPartition = this.#segments.get(topic) ?? [];
+    this.#segments.set(topic, byPartition);
+    return (byPartition[partition] ??= segmentsOf(this.layout, id, partition));
+  }
+
+  /** Returns the logical offset at which a partition's active segment starts. */
+  baseOf(topic: string, partition: number): number {
+    return this.segmentsOf(topic, partition).at(-1)?.base ?? 0;
+  }
+
+  /** Returns the keys that are hidden in the topics of layout `version` because their records have since moved. */
+  movedSince(version: number): ReadonlySet<string> {
+    return new Set(this.layout.past.flatMap((past) => (past.version < version ? [] : (past.moved ?? []))));
+  }
+
+  /** Readdresses a record to its physical topic. */
+  outgoing(record: OutgoingRecord): OutgoingRecord {
+    const { partition, key, value, headers } = record;
+    return { topic: this.nameOf(record.topic), partition, key, value, ...(headers === undefined ? {} : { headers }) };
+  }
+
+  /** Returns the settings of the physical topic. */
+  settings(settings: TopicSettings): TopicSettings {
+    return { ...settings, name: this.nameOf(settings.name), partitions: this.partitionsOf(settings.name) };
+  }
+}

@@ -1,0 +1,168 @@
+import { type TopicId } from '../topics.ts';
+import { LogError } from '../log-error.ts';
+import { type RecordReader } from '../log.ts';
+import { type OutgoingRecord } from '../record.ts';
+import { readToBarrier } from '../read.ts';
+
+/** The log's current partition count and the history of its changes. */
+export interface LogLayout {
+  /** Starts at 0 and increases with each change. */
+  readonly version: number;
+  readonly partitions: number;
+  /** Earlier layouts, oldest first. */
+  readonly past: readonly PastLayout[];
+  /** The clusters that are spread over shards. If absent, each process uses its own configuration. */
+  readonly spread?: readonly SpreadInLayout[];
+}
+
+/** A cluster whose series are spread over shards, each with a key of its own. */
+export interface SpreadInLayout {
+  readonly tenant: string;
+  readonly cluster: string;
+  readonly shards: number;
+}
+
+/** A superseded layout. Its topics are no longer written to. */
+export interface PastLayout {
+  readonly version: number;
+  readonly partitions: number;
+  /** End offsets by topic and partition. */
+  readonly ends: Readonly<Partial<Record<TopicId, readonly number[]>>>;
+  /**
+   * Keys, decoded as UTF-8, whose records were copied to the next layout under new keys. Readers skip the originals.
+   */
+  readonly moved?: readonly string[];
+}
+
+/**
+ * The effect of repartitioning on each topic. With `split`, each partition becomes several. With `same`, the partition
+ * count stays, because the key alone does not determine a record's partition.
+ */
+const ON_REPARTITION = {
+  samples: 'split',
+  deduped: 'split',
+  elections: 'split',
+  clusters: 'split',
+  heartbeats: 'split',
+  commands: 'split',
+  ledger: 'split',
+  tallies: 'split',
+  rejects: 'split',
+  partials: 'same',
+  rollups: 'same',
+} as const satisfies Partial<Record<TopicId, 'split' | 'same'>>;
+
+/** A topic that gets a new physical topic with each layout. The alerting topics do not. */
+export type LaidOutTopic = keyof typeof ON_REPARTITION;
+
+export const LAID_OUT_TOPICS = Object.keys(ON_REPARTITION) as readonly LaidOutTopic[];
+
+/** The part of a logical partition that one layout's physical partition stores. */
+export interface Segment {
+  readonly version: number;
+  readonly partition: number;
+  /** The logical start offset. */
+  readonly base: number;
+  /** The logical end offset, or `Infinity` for the active segment. */
+  readonly end: number;
+}
+
+export function partitionsOf(layout: LogLayout, topic: LaidOutTopic): number {
+  return ON_REPARTITION[topic] === 'split' ? layout.partitions : originalPartitions(layout);
+}
+
+/** Returns the partition count that the topics were created with. */
+export function originalPartitions({ past, partitions }: LogLayout): number {
+  return past[0]?.partitions ?? partitions;
+}
+
+/**
+ * Returns a partition's segments, oldest first. When n partitions grow to a multiple of n, the keys of partition p go
+ * to p, p + n, p + 2n and so on. Each partition therefore has a single parent, whose offsets it continues.
+ */
+export function segmentsOf(layout: LogLayout, topic: LaidOutTopic, partition: number): readonly Segment[] {
+  const segments: Segment[] = [];
+  let base = 0;
+  for (const { version, partitions, ends } of layout.past) {
+    const physical = partition % (ON_REPARTITION[topic] === 'split' ? partitions : originalPartitions(layout));
+    const end = base + (ends[topic]?.[physical] ?? 0);
+    segments.push({ version, partition: physical, base, end });
+    base = end;
+  }
+  return [...segments, { version: layout.version, partition, base, end: Infinity }];
+}
+
+/** Returns a topic's physical name in a layout. Layout 0 has no suffix. */
+export function nameInLayout(topic: string, version: number): string {
+  return version === 0 ? topic : `${topic}.v${version}`;
+}
+
+/**
+ * Explains why the log cannot grow to `wanted` partitions. Returns `undefined` if it can, or already has that many.
+ */
+export function whyNotGrow({ partitions }: LogLayout, wanted: number): string | undefined {
+  if (wanted > 0 && wanted % partitions === 0) return undefined;
+  return `there are ${partitions}, and the new count must be a multiple of that: ${partitions * 2}, ${partitions * 3}, ${partitions * 4} …`;
+}
+
+const KEY = new TextEncoder().encode('layout');
+/** The `layout` topic uses only this partition. */
+export const LAYOUT_PARTITION = 0;
+
+/** Builds the record that activates a layout. */
+export function layoutRecord(topic: string, layout: LogLayout): OutgoingRecord {
+  return { topic, partition: LAYOUT_PARTITION, key: KEY, value: new TextEncoder().encode(JSON.stringify(layout)) };
+}
+
+/**
+ * Reads the active layout. Returns `undefined` if the log has never been repartitioned.
+ *
+ * @param topic the full name of the `layout` topic
+ * @throws {LogError} `unavailable`, or `misconfigured` if a newer version wrote the layout
+ */
+export async function readLayout(
+  log: Pick<RecordReader, 'read' | 'bounds'>,
+  topic: string,
+): Promise<LogLayout | undefined> {
+  const source = { topic, partition: LAYOUT_PARTITION, signal: new AbortController().signal };
+  let layout: LogLayout | undefined;
+  try {
+    const { start } = await log.bounds(topic, LAYOUT_PARTITION);
+    await readToBarrier(log, source, start, ({ value }) => {
+      layout = decode(topic, value);
+    });
+  } catch (error) {
+    // The log is new or predates the `layout` topic.
+    if (error instanceof LogError && error.reason === 'unknown-topic') return undefined;
+    throw error;
+  }
+  return layout;
+}
+
+/** Waits for a layout newer than `version`. Returns `undefined` if the signal aborts first. */
+export async function waitForNewerLayout(
+  log: Pick<RecordReader, 'read' | 'bounds'>,
+  topic: string,
+  version: number,
+  signal: AbortSignal,
+): Promise<LogLayout | undefined> {
+  const { start } = await log.bounds(topic, LAYOUT_PARTITION);
+  for await (const { records } of log.read({ topic, partition: LAYOUT_PARTITION, from: start, signal })) {
+    // Older layouts are read first and may arrive in separate batches.
+    const newer = records
+      .map(({ value }) => decode(topic, value))
+      .findLast((layout) => (layout?.version ?? 0) > version);
+    if (newer !== undefined) return newer;
+  }
+  return undefined;
+}
+
+function decode(topic: string, value: Uint8Array | null): LogLayout | undefined {
+  if (value === null) return undefined;
+  const read = JSON.parse(new TextDecoder().decode(value)) as Partial<LogLayout>;
+  const { version, partitions, past, spread } = read;
+  if (version !== undefined && partitions !== undefined && past !== undefined) {
+    return { version, partitions, past, ...(spread === undefined ? {} : { spread }) };
+  }
+  throw new LogError('misconfigured', `cannot read the layout in "${topic}": a newer version has written it`);
+}

@@ -1,0 +1,362 @@
+import {
+  type Claim,
+  type JoinRequest,
+  type Log,
+  type Membership,
+  type PartitionBounds,
+  type ReadRequest,
+  type RecordAppender,
+  type TopicMismatch,
+  type TopicOutcome,
+} from '../log.ts';
+import { firstRecordFrom } from '../read.ts';
+import { type LogRecord, type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
+import { topicName, type TopicSettings } from '../topics.ts';
+import { laidOutNames, LayoutMap } from './layout-map.ts';
+import {
+  type LaidOutTopic,
+  type LogLayout,
+  nameInLayout,
+  readLayout,
+  type Segment,
+  waitForNewerLayout,
+} from './layout.ts';
+import { LogError } from '../log-error.ts';
+
+/** A partition number together with the topic's partition count. */
+interface PartitionRef {
+  readonly partition: number;
+  readonly partitions: number;
+}
+
+/**
+ * Maps a record from before a split to its form in one child partition. Returns `undefined` if the record belongs to
+ * another child.
+ *
+ * @param from the parent partition, which stores the record
+ * @param to the child partition being read
+ */
+export type PastView = (record: LogRecord, from: PartitionRef, to: PartitionRef) => LogRecord | undefined;
+
+/**
+ * Decides which children inherit the records of a split partition. A function filters them for each child, `first`
+ * gives them to the child with the parent's number, and `none` hides them.
+ */
+type InheritanceRule = PastView | 'first' | 'none';
+
+export interface LaidOutLogOptions {
+  /** The underlying driver. */
+  readonly log: Log;
+  /** The topic name prefix. */
+  readonly prefix: string;
+  readonly past: Readonly<Record<LaidOutTopic, InheritanceRule>>;
+  /** Called when a stored layout is loaded, before any call that depends on it continues. */
+  readonly onLayout?: (layout: LogLayout) => void;
+}
+
+/**
+ * A log whose partition count can grow. Each layout change creates new physical topics. This wrapper presents them
+ * under the original names with continuous offsets. A partition starts with the records it inherits from its parent,
+ * so readers find the full history of their keys.
+ *
+ * The layout is loaded on first use and stays fixed for as long as the log is open.
+ */
+export class LaidOutLog implements Log {
+  readonly #log: Log;
+  readonly #past: LaidOutLogOptions['past'];
+  readonly #layoutTopic: string;
+  readonly #topics: ReadonlyMap<string, LaidOutTopic>;
+  readonly #onLayout: LaidOutLogOptions['onLayout'];
+  #map: Promise<LayoutMap | undefined> | undefined;
+
+  constructor({ log, prefix, past, onLayout }: LaidOutLogOptions) {
+    this.#onLayout = onLayout;
+    this.#log = log;
+    this.#past = past;
+    this.#layoutTopic = topicName(prefix, 'layout');
+    this.#topics = laidOutNames(prefix);
+  }
+
+  /** Resolves to true when a newer layout becomes active, or to false if the signal aborts first. */
+  async outdated(signal: AbortSignal): Promise<boolean> {
+    const version = (await this.#loadMap())?.layout.version ?? 0;
+    return (await waitForNewerLayout(this.#log, this.#layoutTopic, version, signal)) !== undefined;
+  }
+
+  async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
+    const map = await this.#mapFor(records.map(({ topic }) => topic));
+    if (map === undefined) return this.#log.append(records);
+    const positions = await this.#log.append(records.map((record) => map.outgoing(record)));
+    return positions.map(({ partition, offset }, index) => {
+      const topic = records[index]?.topic ?? '';
+      return { topic, partition, offset: offset + map.baseOf(topic, partition) };
+    });
+  }
+
+  async *read(request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
+    const map = await this.#mapFor([request.topic]);
+    if (map === undefined) {
+      yield* this.#log.read(request);
+      return;
+    }
+    const { topic, partition, until = Infinity, signal } = request;
+    let { from } = request;
+    for (const segment of this.#readableSegments(map, topic, partition)) {
+      if (from >= segment.end) continue;
+      for await (const batch of this.#readSegment(map, segment, { ...request, from })) {
+        from = batch.nextOffset;
+        yield batch;
+      }
+      if (until <= segment.end || signal?.aborted === true) return;
+      if (from < segment.end) yield await this.#skipRest(segment, { topic, partition, from });
+      from = segment.end;
+    }
+  }
+
+  async *#readSegment(map: LayoutMap, segment: Segment, request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
+    const { topic, partition, until = Infinity, from } = request;
+    const { version, partition: physical, base, end } = segment;
+    const last = Math.min(until, end) - base;
+    const view = this.#viewOf(map, segment, request);
+    for await (const batch of this.#log.read({
+      ...request,
+      topic: nameInLayout(topic, version),
+      partition: physical,
+      from: Math.max(0, from - base),
+      catchUp: request.catchUp === true && end === Infinity,
+      ...(last === Infinity ? {} : { until: last }),
+    })) {
+      const { records, nextOffset, lostFrom } = batch;
+      yield {
+        topic,
+        partition,
+        records: records.flatMap((record) => view(shiftOffset(record, base)) ?? []),
+        nextOffset: nextOffset + base,
+        end: batch.end + base,
+        ...(lostFrom === undefined ? {} : { lostFrom: lostFrom + base }),
+      };
+    }
+  }
+
+  /** Returns an empty batch that skips the rest of a segment, which holds no records or was removed by retention. */
+  async #skipRest(
+    { version, partition: physical, base, end }: Segment,
+    { topic, partition, from }: Pick<ReadRequest, 'topic' | 'partition' | 'from'>,
+  ): Promise<RecordBatch> {
+    const { start } = await this.#log.bounds(nameInLayout(topic, version), physical);
+    const lost = start + base > from ? { lostFrom: from } : {};
+    return { topic, partition, records: [], nextOffset: end, end, ...lost };
+  }
+
+  async bounds(topic: string, partition: number): Promise<PartitionBounds> {
+    const map = await this.#mapFor([topic]);
+    if (map === undefined) return this.#log.bounds(topic, partition);
+    const bounds = await Promise.all(
+      this.#readableSegments(map, topic, partition).map(async ({ version, partition: physical, base, end: last }) => {
+        const { start, end } = await this.#log.bounds(nameInLayout(topic, version), physical);
+        return { start: start + base, end: Math.min(end + base, last) };
+      }),
+    );
+    const kept = bounds.find(({ start, end }) => start < end) ?? bounds.at(-1);
+    return { start: kept?.start ?? 0, end: bounds.at(-1)?.end ?? 0 };
+  }
+
+  async offsetAt(topic: string, partition: number, timeMs: number): Promise<number> {
+    const map = await this.#mapFor([topic]);
+    if (map === undefined) return this.#log.offsetAt(topic, partition, timeMs);
+    let offset = 0;
+    for (const { version, partition: physical, base, end } of this.#readableSegments(map, topic, partition)) {
+      offset = base + (await this.#log.offsetAt(nameInLayout(topic, version), physical, timeMs));
+      if (offset < end) break;
+    }
+    return offset;
+  }
+
+  async partitions(topic: string): Promise<number> {
+    return (await this.#mapFor([topic]))?.partitionsOf(topic) ?? this.#log.partitions(topic);
+  }
+
+  async join(request: JoinRequest): Promise<Membership> {
+    const map = await this.#mapFor(request.topics);
+    if (map === undefined) return this.#log.join(request);
+    const names = new Map(request.topics.map((topic) => [map.nameOf(topic), topic]));
+    const nameOf = (topic: string): string => names.get(topic) ?? topic;
+    const membership = await this.#log.join({
+      ...request,
+      topics: [...names.keys()],
+      onClaim: async (claim) => {
+        const topic = nameOf(claim.topic);
+        const position = await this.#resumeOffset(map, request, topic, claim.partition);
+        await request.onClaim(logicalClaim(claim, topic, position, map, this.#log));
+      },
+    });
+    return {
+      assignment: () => membership.assignment().map(({ topic, partition }) => ({ topic: nameOf(topic), partition })),
+      leave: () => membership.leave(),
+    };
+  }
+
+  /**
+   * Returns the start offset of a group that has made no progress in the current layout. It resumes at its old offset
+   * or, with `initial: 'end'`, at the start of the current layout. `undefined` leaves the choice to the driver.
+   */
+  async #resumeOffset(
+    map: LayoutMap,
+    { group, initial }: JoinRequest,
+    topic: string,
+    partition: number,
+  ): Promise<number | undefined> {
+    const base = map.baseOf(topic, partition);
+    const committed = await this.committed(group, topic, partition);
+    if (committed === undefined || committed > base) return undefined;
+    return initial === 'end' ? base : committed;
+  }
+
+  async committed(group: string, topic: string, partition: number): Promise<number | undefined> {
+    const map = await this.#mapFor([topic]);
+    if (map === undefined) return this.#log.committed(group, topic, partition);
+    for (const { version, partition: physical, base, end } of map.segmentsOf(topic, partition).toReversed()) {
+      const committed = await this.#log.committed(group, nameInLayout(topic, version), physical);
+      if (committed === undefined) continue;
+      if (end === Infinity) return base + committed;
+      const range = { from: base + committed, until: map.baseOf(topic, partition) };
+      const source = { topic, partition, withMoved: true, signal: new AbortController().signal };
+      return (await firstRecordFrom(this, source, range)) === undefined ? range.until : range.from;
+    }
+    return undefined;
+  }
+
+  /** Returns the start offset of a group that has never committed, which is the first record of the current layout. */
+  async beginOf(topic: string, partition: number): Promise<number> {
+    const map = await this.#mapFor([topic]);
+    const { start } = await this.#log.bounds(map?.nameOf(topic) ?? topic, partition);
+    return start + (map?.baseOf(topic, partition) ?? 0);
+  }
+
+  async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
+    const map = await this.#loadMap();
+    if (map === undefined) return this.#log.createTopics(topics);
+    const outcomes = await this.#log.createTopics(topics.map((topic) => map.settings(topic)));
+    return outcomes.map(({ outcome }, index) => ({ topic: topics[index]?.name ?? '', outcome }));
+  }
+
+  /** Accepts any current or past partition count, because the configuration may be older than the layout. */
+  async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
+    const map = await this.#loadMap();
+    if (map === undefined) return this.#log.checkTopics(topics);
+    const { layout } = map;
+    const known = new Set([layout, ...layout.past].map(({ partitions }) => partitions));
+    const wrong = topics
+      .filter(({ partitions }) => !known.has(partitions))
+      .map(({ name, partitions }) => {
+        return { topic: name, setting: 'partitions', expected: String(partitions), actual: String(layout.partitions) };
+      });
+    return [...wrong, ...(await this.#log.checkTopics(topics.map((topic) => map.settings(topic))))];
+  }
+
+  async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {
+    const map = await this.#mapFor(topics.map(({ name }) => name));
+    await this.#log.seal(map === undefined ? topics : topics.map((topic) => map.settings(topic)), isSealed);
+  }
+
+  ping(): Promise<void> {
+    return this.#log.ping();
+  }
+
+  close(): Promise<void> {
+    return this.#log.close();
+  }
+
+  /** Loads the layout once. Returns `undefined` if the log has never been repartitioned. */
+  #loadMap(): Promise<LayoutMap | undefined> {
+    this.#map ??= readLayout(this.#log, this.#layoutTopic).then(
+      (layout) => {
+        if (layout === undefined) return undefined;
+        this.#onLayout?.(layout);
+        return new LayoutMap(layout, this.#topics);
+      },
+      (error: unknown) => {
+        this.#map = undefined;
+        throw error;
+      },
+    );
+    return this.#map;
+  }
+
+  /** Loads the layout only if it affects one of the topics, so that other topics never wait for it. */
+  async #mapFor(topics: readonly string[]): Promise<LayoutMap | undefined> {
+    return topics.some((topic) => this.#topics.has(topic)) ? this.#loadMap() : undefined;
+  }
+
+  /** Returns the segments that a partition can read under its topic's inheritance rule. */
+  #readableSegments(map: LayoutMap, topic: string, partition: number): readonly Segment[] {
+    const rule = this.#ruleOf(topic);
+    return map
+      .segmentsOf(topic, partition)
+      .filter(
+        ({ end, partition: physical }) =>
+          end === Infinity || (rule !== 'none' && (rule !== 'first' || physical === partition)),
+      );
+  }
+
+  #viewOf(
+    map: LayoutMap,
+    { version, partition: physical, end }: Segment,
+    { topic, partition, withMoved = false }: ReadRequest,
+  ): (record: LogRecord) => LogRecord | undefined {
+    const rule = this.#ruleOf(topic);
+    const past = map.layout.past.find((layout) => layout.version === version);
+    if (end === Infinity || past === undefined || typeof rule === 'string') return (record) => record;
+    const from = { partition: physical, partitions: past.partitions };
+    const to = { partition, partitions: map.partitionsOf(topic) };
+    const moved = map.movedSince(version);
+    if (moved.size === 0 || withMoved) return (record) => rule(record, from, to);
+    return (record) => (moved.has(textOf(record.key)) ? undefined : rule(record, from, to));
+  }
+
+  #ruleOf(topic: string): InheritanceRule {
+    const id = this.#topics.get(topic);
+    return id === undefined ? 'none' : this.#past[id];
+  }
+}
+
+function shiftOffset({ offset, timestampMs, key, value, headers }: LogRecord, base: number): LogRecord {
+  return { offset: offset + base, timestampMs, key, value, headers };
+}
+
+const decoder = new TextDecoder();
+
+function textOf(key: Uint8Array | null): string {
+  return key === null ? '' : decoder.decode(key);
+}
+
+/**
+ * Wraps a driver's claim so that it uses logical topic names and offsets. The driver cannot store an offset that
+ * belongs to an earlier layout. Until those records are consumed, the committed offset stays unchanged and a new owner
+ * reads them again.
+ *
+ * @param position overrides the driver's start offset
+ */
+function logicalClaim(
+  claim: Claim,
+  topic: string,
+  position: number | undefined,
+  map: LayoutMap,
+  log: RecordAppender,
+): Claim {
+  const { partition, signal } = claim;
+  const base = map.baseOf(topic, partition);
+  return {
+    topic,
+    partition,
+    signal,
+    position: position ?? claim.position + base,
+    commit: async (next, outputs = []) => {
+      const records = outputs.map((record) => map.outgoing(record));
+      if (next >= base) return claim.commit(next - base, records);
+      if (signal.aborted)
+        throw new LogError('fenced', `cannot commit "${topic}" partition ${partition}: the claim has ended`);
+      if (records.length > 0) await log.append(records);
+    },
+  };
+}

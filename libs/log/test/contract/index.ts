@@ -1,2 +1,0 @@
-export { describeLogContract } from './log-contract.ts';
-export { type DurabilityHook, type DurabilityProof, type LogCapability, type LogHarness } from './harness.ts';

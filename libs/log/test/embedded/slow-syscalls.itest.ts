@@ -1,0 +1,92 @@
+import { expect, test } from '@jest/globals';
+import { launch, runToEnd, tempDir, type Requirement } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+import { openEmbeddedLog } from '../../src/embedded/index.ts';
+import { childArgs, launchChild } from './child/launch-child.ts';
+
+const TOPIC = 'topic';
+/** Returns strace arguments that delay the return of a system call. */
+const slowed = (call: string, byMs: number): string[] => [
+  ...['-D', '-f', '-qq', '-o', '/dev/null'],
+  ...['-e', `trace=${call}`, '-e', `inject=${call}:delay_exit=${byMs * 1000}`],
+];
+/** Widens the window between reading and republishing the latest transaction id, which is normally microseconds. */
+const SLOW_OPEN = slowed('pread64', 20);
+/** Makes a commit's new meta page visible well before the commit completes. */
+const SLOW_COMMIT = slowed('pwrite64', 400);
+/** Keeps writers mostly idle, so that the next commit sees the id that an opening process published. */
+const PAUSE_MS = '20';
+const OPENS = 4;
+const HOUR_MS = 3_600_000;
+
+const slowReads: Requirement = {
+  name: 'strace',
+  optional: true,
+  acquire: async () => {
+    const { exit } = await runToEnd({ name: 'strace', command: 'strace', args: [...SLOW_OPEN, 'true'] });
+    if (exit.code !== 0) throw new Error('it cannot delay calls here');
+  },
+};
+const describeWith = await requires(slowReads);
+
+describeWith('the log with slow system calls', () => {
+  test('loses no acknowledged records when a process opens it during appends', async () => {
+    const directory = tempDir('log-open');
+    const log = await openEmbeddedLog({ path: directory.path });
+    await log.createTopics([{ name: TOPIC, partitions: 2, policy: 'delete', maxRecordBytes: 100_000 }]);
+    const appenders = await Promise.all([1, 2, 3].map(() => launchChild(directory.path, 'append', TOPIC, PAUSE_MS)));
+    const acknowledged = new Set<string>();
+    for (const { output } of appenders) {
+      output.onLine((line) => {
+        const found = /^ack (\d+ \d+ \S+)$/.exec(line);
+        if (found?.[1] !== undefined) acknowledged.add(found[1]);
+      });
+    }
+    for (let opened = 0; opened < OPENS; opened++) {
+      const before = acknowledged.size;
+      const args = [...SLOW_OPEN, process.execPath, ...childArgs(directory.path, 'look', TOPIC)];
+      const { exit } = await runToEnd({ name: 'look', command: 'strace', args });
+      expect(exit).toEqual({ code: 0, signal: null });
+      expect(acknowledged.size).toBeGreaterThan(before);
+    }
+    expect(appenders.map(({ exit }) => exit)).toEqual([undefined, undefined, undefined]);
+    await Promise.all(appenders.map((appender) => appender.kill()));
+
+    for (let partition = 0; partition < 2; partition++) {
+      const { end } = await log.bounds(TOPIC, partition);
+      for await (const { records } of log.read({ topic: TOPIC, partition, from: 0, until: end })) {
+        for (const { offset, value } of records) {
+          acknowledged.delete(
+            `${partition} ${offset} ${
+              Buffer.from(value ?? [])
+                .toString()
+                .split(' ')[0] ?? ''
+            }`,
+          );
+        }
+      }
+    }
+    expect([...acknowledged]).toEqual([]);
+    await log.close();
+    await directory.remove();
+  });
+
+  test('wakes a reader for an append that was in flight when it polled', async () => {
+    const directory = tempDir('log-tail');
+    // Ensure that neither retention nor a second append wakes the reader.
+    const log = await openEmbeddedLog({ path: directory.path, housekeepingMs: HOUR_MS });
+    await log.createTopics([{ name: TOPIC, partitions: 1, policy: 'delete', maxRecordBytes: 100_000 }]);
+    const args = [...SLOW_COMMIT, process.execPath, ...childArgs(directory.path, 'append', TOPIC, String(HOUR_MS))];
+    const appender = await launch({ name: 'append', command: 'strace', args });
+    const signal = AbortSignal.timeout(90_000);
+    let seen = 0;
+    for await (const { nextOffset } of log.read({ topic: TOPIC, partition: 0, from: 0, signal })) {
+      seen = nextOffset;
+      if (seen === 8) break;
+    }
+    await appender.kill();
+    await log.close();
+    await directory.remove();
+    expect(seen).toBe(8);
+  });
+});

@@ -1,0 +1,23 @@
+import { MemoryLog } from '../../src/memory/memory-log.ts';
+import { MemoryLogStorage } from '../../src/memory/memory-log-storage.ts';
+import { describeLogContract } from '../contract/log-contract.ts';
+
+let nowMs = 1_700_000_000_000;
+const storage = new MemoryLogStorage(() => nowMs);
+
+describeLogContract('the in-memory log', {
+  open: () => Promise.resolve(new MemoryLog(storage)),
+  tick: () => {
+    nowMs += 5;
+    return Promise.resolve();
+  },
+  crash: (log) => {
+    if (log instanceof MemoryLog) log.crash();
+    return Promise.resolve();
+  },
+  trim: (topic, partition, start) => {
+    storage.trim(topic, partition, start);
+    return Promise.resolve();
+  },
+  close: () => Promise.resolve(),
+});
