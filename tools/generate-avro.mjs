@@ -1,4 +1,4 @@
-/** Writes the TypeScript of the Avro records: an interface, the schema and its fingerprint for each proto/avro/*.avsc. */
+/** Generates a TypeScript interface, schema and fingerprint for each proto/avro/*.avsc. */
 import { readdir, readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
@@ -31,11 +31,11 @@ export async function generateAvro(root) {
 
 function moduleOf(file, schema) {
   const constant = schema.name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
-  const fields = schema.fields.map(({ name, type, doc }) => `  /** ${doc} */\n  readonly ${name}: ${typeOf(type)};`);
+  const fields = schema.fields.map(({ name, type, doc }) => `${comment(doc)}\n  readonly ${name}: ${typeOf(type)};`);
   return [
-    `/* Made from ${SOURCE}/${file} by tools/generate-avro.mjs. Do not edit. */`,
+    `/* Generated from ${SOURCE}/${file} by tools/generate-avro.mjs. Do not edit. */`,
     '',
-    `/** ${schema.doc} */`,
+    comment(schema.doc),
     `export interface ${schema.name} {\n${fields.join('\n')}\n}`,
     '',
     `/** The schema of {@link ${schema.name}}, without its comments. */`,
@@ -45,6 +45,12 @@ function moduleOf(file, schema) {
     `export const ${constant}_FINGERPRINT = '${fingerprint(schema)}';`,
     '',
   ].join('\n');
+}
+
+/** Prettier indents comments but does not wrap them. */
+function comment(text) {
+  const lines = text.match(/\S.{0,109}(?= |$)/g);
+  return lines.length === 1 ? `/** ${text} */` : ['/**', ...lines.map((line) => ` * ${line}`), ' */'].join('\n');
 }
 
 function typeOf(type) {

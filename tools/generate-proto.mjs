@@ -1,4 +1,4 @@
-/** Writes protobufjs modules of the remote-write messages, the oracle of the codec's tests. */
+/** Generates the protobufjs modules that the remote-write codec's tests use as an oracle. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ const run = promisify(execFile);
 
 const SOURCE = 'proto';
 const TARGET = 'libs/remote-write/test/generated';
-/** Module by proto file; each has a root of its own, or the messages of one would be looked up in the other. */
+/** Module names by proto file. Each needs its own root, or message lookups would cross between them. */
 const MODULES = { remote_write_v1: 'remote-write-v1', remote_write_v2: 'remote-write-v2' };
 const OPTIONS = ['--no-create', '--no-verify', '--no-delimited', '--no-service', '--no-typeurl', '--force-number'];
 
@@ -23,7 +23,7 @@ export async function generateProto(root) {
     const files = new Map();
     for (const [proto, module] of Object.entries(MODULES)) {
       const source = join(root, SOURCE, `${proto}.proto`);
-      const note = `/* Made from ${SOURCE}/${proto}.proto by tools/generate-proto.mjs. Do not edit. */\n`;
+      const note = `/* Generated from ${SOURCE}/${proto}.proto by tools/generate-proto.mjs. Do not edit. */\n`;
       const documented = join(dir, `${module}.js`);
       await pbjs(root, source, ['-o', documented, '-r', proto]);
       await run(process.execPath, [cli(root, 'pbts'), '-o', `${documented}.d.ts`, documented]);

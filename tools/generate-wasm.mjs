@@ -1,17 +1,16 @@
-/** Makes modules of WebAssembly, as TypeScript that holds their bytes in base64: of WebAssembly text, and of AssemblyScript. */
+/** Compiles WebAssembly text and AssemblyScript into TypeScript modules that hold the binary in base64. */
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 const SOURCES = 'libs/remote-write/src';
 
-/** What is made, of which files, and how. */
 const MODULES = [
   {
-    target: `${SOURCES}/inflate/generated/snappy-wasm.ts`,
+    target: `${SOURCES}/wire/generated/snappy-wasm.ts`,
     name: 'SNAPPY_WASM',
-    does: 'inflates snappy',
-    folder: `${SOURCES}/inflate`,
+    does: 'decompresses snappy',
+    folder: `${SOURCES}/wire/wasm`,
     extension: '.wat',
     compile: assemble,
   },
@@ -26,8 +25,7 @@ const MODULES = [
 ];
 
 /**
- * A module whose sources are the ones it was made of is left as it is: the compiler is large and slow, and not needed to
- * work on anything else.
+ * Recompiles only modules whose sources changed, because the compiler is large and slow.
  *
  * @param {string} root the repository
  * @returns {Promise<Map<string, string>>} content by path from the root
@@ -40,7 +38,7 @@ export async function generateWasm(root) {
     const current = await readFile(join(root, module.target), 'utf8').catch(() => '');
     files.set(
       module.target,
-      isMadeOf(current, digest) ? current : contentOf(module, digest, await module.compile(sources)),
+      isUpToDate(current, digest) ? current : contentOf(module, digest, await module.compile(sources)),
     );
   }
   return files;
@@ -62,21 +60,21 @@ function digestOf(texts) {
 function contentOf({ folder, extension, name, does }, digest, bytes) {
   const base64 = Buffer.from(bytes).toString('base64');
   return [
-    `// Made from ${folder}/*${extension} by tools/generate-wasm.mjs. Do not edit.`,
+    `// Generated from ${folder}/*${extension} by tools/generate-wasm.mjs. Do not edit.`,
     `// ${digest} ${checksum(base64)}`,
     '',
-    `/** The module of WebAssembly that ${does}, in base64. */`,
+    `/** The WebAssembly module that ${does}, in base64. */`,
     `export const ${name} =`,
     `  '${base64}';`,
     '',
   ].join('\n');
 }
 
-/** Whether a generated file says that it was made of these sources, and holds what was made then. */
-function isMadeOf(content, digest) {
-  const said = /^\/\/ ([0-9a-f]{64}) ([0-9a-f]{64})$/m.exec(content);
+/** Checks that a generated file matches both the source digest and its own checksum. */
+function isUpToDate(content, digest) {
+  const header = /^\/\/ ([0-9a-f]{64}) ([0-9a-f]{64})$/m.exec(content);
   const base64 = /'([A-Za-z0-9+/=]+)'/.exec(content);
-  return said?.[1] === digest && base64 !== null && said[2] === checksum(base64[1]);
+  return header?.[1] === digest && base64 !== null && header[2] === checksum(base64[1]);
 }
 
 function checksum(base64) {
@@ -96,7 +94,7 @@ async function assemble(sources) {
   }
 }
 
-/** Without a runtime: nothing is allocated, the memory is that of whoever makes an instance. */
+/** The module allocates nothing and imports its memory, so it needs no runtime. */
 const FLAGS = [
   ...['--runtime', 'stub', '--importMemory', '--noExportMemory', '--initialMemory', '1', '--use', 'abort='],
   ...['--noAssert', '-O3', '--converge', '--enable', 'simd', '--enable', 'bulk-memory'],
@@ -106,7 +104,7 @@ async function compileAssemblyScript(sources) {
   const { default: asc } = await import('assemblyscript/asc');
   const written = new Map();
   const { error, stderr } = await asc.main(['module.ts', '--outFile', 'module.wasm', ...FLAGS], {
-    // The compiler looks for .ts; ours are .as, so that nothing takes them for TypeScript.
+    // The compiler expects .ts files. The sources use .as so that other tools do not treat them as TypeScript.
     readFile: (name) => sources.get(name.replace(/\.ts$/, '.as')) ?? null,
     writeFile: (name, content) => written.set(name, content),
     listFiles: () => [],

@@ -1,27 +1,26 @@
+export { AvroRecord, type AvroResult, type EncodedRecord } from './avro/avro-record.ts';
 export {
-  AvroRecord,
-  type AvroRecordOptions,
-  type AvroResult,
-  type AvroSchema,
-  type EncodedRecord,
-} from './avro-record.ts';
-export {
+  alertGroupRecord,
   alertRecord,
   clusterRecord,
   commandRecord,
   electionRecord,
-  heartbeatRecord,
+  forgottenRecord,
   ledgerRowRecord,
   memberRecord,
+  notificationClaimRecord,
+  notificationDecisionRecord,
   notificationEntryRecord,
   partsRecord,
   rejectRecord,
+  rollupProgressRecord,
+  senderRecord,
   settingsInForceRecord,
   settingsRecord,
   silenceRecord,
   tallyRecord,
-} from './avro-records.ts';
-export { decodeDecisionOutline, type DecisionOutline } from './decision-outline.ts';
+} from './avro/records.ts';
+export { decodeDecisionOutline, type DecisionOutline } from './avro/decision-outline.ts';
 export { type Alert } from './generated/alert.ts';
 export { type AlertGroup } from './generated/alert-group.ts';
 export { type Barrier } from './generated/barrier.ts';
@@ -44,13 +43,13 @@ export { type Settings } from './generated/settings.ts';
 export { type Shard } from './generated/shard.ts';
 export { type Silence } from './generated/silence.ts';
 export { type Tally } from './generated/tally.ts';
-export { type HeaderProblem, type HeaderResult } from './header-reader.ts';
 export {
   alertsKey,
   clusterId,
   clusterKey,
   forgottenKey,
   forgottenScope,
+  isTenant,
   isUnpairedKey,
   reservationKey,
   reservedCluster,
@@ -58,44 +57,42 @@ export {
   senderKey,
   settingsKey,
   settingsScope,
-  shardId,
-  shardKey,
+  type SettingsScope,
+  TENANT_RULE,
   tenantKey,
   unpairedKey,
-  type SettingsScope,
 } from './keys.ts';
 export {
-  alertGroupRecord,
-  barrierRecord,
-  forgottenRecord,
-  notificationClaimRecord,
-  notificationDecisionRecord,
-  rollupProgressRecord,
-  senderRecord,
-  shardRecord,
-} from './kinds.ts';
-export {
-  CARRIED_KIND,
-  COMMAND_KIND,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
   encodeDedupedHeaders,
   encodeSamplesHeaders,
+  MAX_DOWN_TARGETS,
+  type BodyProtocol,
+  type DedupedHeaders,
+  type HaPair,
+  type SamplesHeaders,
+  type SampleSpan,
+} from './headers/samples-headers.ts';
+export {
+  barrierRecord,
+  heartbeatRecord,
+  shardId,
+  shardKey,
+  shardRecord,
+  spreadTable,
+  type ShardsOf,
+  type SpreadCluster,
+} from './spread/shards.ts';
+export { encodeWatermark, hasWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
+export {
+  CARRIED_KIND,
+  COMMAND_KIND,
   FEDERATED_KIND,
   HEADER,
   isBody,
   isCommand,
   isFederated,
   isSettings,
-  MAX_DOWN_TARGETS,
   SETTINGS_KIND,
-  type BodyProtocol,
-  type DedupedHeaders,
-  type HaPair,
-  type SamplesHeaders,
-  type SampleSpan,
-} from './samples-headers.ts';
-export { spreadTable, type ShardsOf, type SpreadCluster } from './spread.ts';
-export { isTenant, TENANT_RULE } from './tenant-name.ts';
-export { encodeWatermark, hasWatermark, isWatermark, watermarkOf, withPastWatermark } from './watermark.ts';
-export { isReadableVersion, RECORD_VERSION } from './versions.ts';
+} from './headers/common.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { clusterId, clusterKey, shardKey, tenantKey, unpairedKey } from '../src/index.ts';
 import fc from 'fast-check';
 
-/** Names built from the characters that could make keys meet, lone surrogates among them. */
+/** Names made of characters that could cause key collisions, including lone surrogates. */
 const awkward = fc.string({
   minLength: 1,
   maxLength: 6,
@@ -39,7 +39,7 @@ describe('keys', () => {
     );
   });
 
-  test('keys of different kinds never meet', () => {
+  test('keys of different kinds never collide', () => {
     fc.assert(
       fc.property(name, name, name, fc.nat(64), (tenant, cluster, otherTenant, number) => {
         const keys = [

@@ -1,8 +1,8 @@
-// Request bodies like those of a kubernetes cluster's Prometheus: about 13 labels a series, sorted, a third of the
-// series thinned out at random as sharding does. The same seed gives the same bytes.
+// Generates request bodies typical of Prometheus on Kubernetes, with about 13 sorted labels per series. A third of the
+// series are dropped at random to mimic sharding. The same seed gives the same bytes.
 import { encode } from '../dist/index.js';
 
-/** Metrics by exporter, each with the labels that tell its series apart within a pod. */
+/** Metric names, each with the labels that distinguish its series within a pod. */
 const METRICS = [
   ['container_cpu_usage_seconds_total', { cpu: 16 }],
   ['container_memory_working_set_bytes', {}],
@@ -33,7 +33,7 @@ function generator(seed) {
 
 const hex = (random, digits) => Array.from({ length: digits }, () => Math.floor(random() * 16).toString(16)).join('');
 
-/** All series of one pod, as one scrape gives them. */
+/** Returns the series of one scrape of a pod. */
 function pod(random, replica) {
   const pick = (list) => list[Math.floor(random() * list.length)];
   const service = pick(SERVICES);
@@ -64,7 +64,7 @@ function seriesOf(labels, label, values = 1) {
   });
 }
 
-/** Bodies, uncompressed, of so many series of one sample; each is a later scrape than the one before. */
+/** Returns uncompressed bodies of successive scrapes, with one sample per series. */
 export function bodies({ protocol, samples, count, seed = 1, startMs = 1_700_000_000_000 }) {
   const random = generator(seed);
   const all = [];

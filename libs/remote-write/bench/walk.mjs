@@ -1,6 +1,6 @@
-// What the codec costs in CPU time (all threads): million samples per CPU second, microseconds per request. Build first, then
-//   node libs/remote-write/bench/walk.mjs [seconds per measurement]
-// Samples per second count the samples that really were in the bodies.
+// Measures the codec's CPU time over all threads, in million samples per second and microseconds per request. Rates
+// use the actual number of samples in the bodies. Build first, then run:
+// node libs/remote-write/bench/walk.mjs [seconds per measurement]
 import { performance } from 'node:perf_hooks';
 import { SeriesTable } from '@tandem/prometheus/series';
 import { compress, decompress, inflate, observe, rewrite, scan, toV1 } from '../dist/index.js';
@@ -16,7 +16,7 @@ function need(result) {
   return result;
 }
 
-/** Tables see ever later samples, as in service: each round over the bodies gets a table of its own. */
+/** Each round gets a fresh series table, so that timestamps always advance as they do in production. */
 const VARIANTS = {
   decompress: ({ block }) => need(decompress(block, MAX)),
   compress: ({ data }) => compress(data),

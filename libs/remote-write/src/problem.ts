@@ -1,15 +1,15 @@
 /**
- * What can be wrong with a request.
+ * The reasons why a request cannot be read.
  *
- * - `unsupported-content-type`, `unsupported-encoding`: the headers name something else (HTTP 415);
- * - `too-large`: over a limit of bytes (413), found before anything is allocated;
- * - `corrupt-snappy`, `framed-snappy`: not the block format of snappy; the second is its stream format;
- * - `malformed`: not the protobuf message of the protocol;
- * - `invalid-symbols`, `invalid-labels`: 2.0's table, or a reference into it, breaks the rules;
- * - `invalid-utf8`: a label, or a symbol, is not UTF-8;
- * - `invalid-timestamp`: beyond ±2^52 ms;
- * - `too-many-groups`: of more clusters and replicas than a request may be split into;
- * - `no-memory`: the system has no memory for it (503): the only one that is not the request's own.
+ * - `unsupported-content-type`, `unsupported-encoding`: the headers name another format (HTTP 415).
+ * - `too-large`: a size limit is exceeded. This is detected before allocating.
+ * - `corrupt-snappy`, `framed-snappy`: the body is not a snappy block. The latter means snappy's stream format.
+ * - `malformed`: the body is not the expected protobuf message.
+ * - `invalid-symbols`, `invalid-labels`: a 2.0 symbol table, or a reference into it, is invalid.
+ * - `invalid-utf8`: a label or symbol is not UTF-8.
+ * - `invalid-timestamp`: a timestamp is beyond ±2^52 ms.
+ * - `too-many-groups`: the request mixes too many clusters and replicas.
+ * - `no-memory`: allocation failed (HTTP 503). This is the only code that is not the request's fault.
  */
 export type ProblemCode =
   | 'unsupported-content-type'
@@ -25,35 +25,31 @@ export type ProblemCode =
   | 'too-many-groups'
   | 'no-memory';
 
-/**
- * Why a request is refused: a code to count by, and a sentence for whoever sent it. Sending it again will not help, except
- * after `no-memory`.
- */
+/** The code is for metrics and the message for the sender. Only `no-memory` is worth retrying. */
 export interface Problem {
   readonly code: ProblemCode;
   readonly message: string;
 }
 
-/** The outcome of a function of this package that found a problem. */
+/** This package returns a Failure for invalid input instead of throwing. */
 export interface Failure {
   readonly ok: false;
   readonly problem: Problem;
 }
 
-/** A {@link Failure} of this code and message. */
 export function failure(code: ProblemCode, message: string): Failure {
   return { ok: false, problem: { code, message } };
 }
 
 /**
- * The system has no memory for a body. Whoever has to be done with it, whatever machine it runs on, gives up and begins again: what
- * becomes of a record must not depend on that.
+ * Memory for a body could not be allocated. Consumers must abort and reread the record, because its outcome must not
+ * depend on the instance that processes it.
  */
 export class NoMemoryError extends Error {
   override readonly name = 'NoMemoryError';
 }
 
-/** @throws {NoMemoryError} where a problem is the system's, not the body's */
+/** @throws {NoMemoryError} if the problem is a failed allocation rather than an invalid body */
 export function throwIfNoMemory({ code, message }: Problem): void {
   if (code === 'no-memory') throw new NoMemoryError(`cannot read a body: ${message}`);
 }

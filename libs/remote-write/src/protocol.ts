@@ -1,9 +1,9 @@
 import { failure, type Failure } from './problem.ts';
 
-/** The message of a remote-write request: 1.0's `prometheus.WriteRequest` or 2.0's `io.prometheus.write.v2.Request`. */
+/** `v1` is `prometheus.WriteRequest` and `v2` is `io.prometheus.write.v2.Request`. */
 export type Protocol = 'v1' | 'v2';
 
-/** The headers a request of each protocol is sent with; names in lower case. The body is block-format snappy. */
+/** Request headers for each protocol, with lower-case names. */
 export const REQUEST_HEADERS: Readonly<Record<Protocol, Readonly<Record<string, string>>>> = {
   v1: {
     'content-type': 'application/x-protobuf',
@@ -17,7 +17,7 @@ export const REQUEST_HEADERS: Readonly<Record<Protocol, Readonly<Record<string, 
   },
 };
 
-/** The response headers of 2.0 that say what was written; never sent on 1.0, where senders trust them wrongly. */
+/** These 2.0 response headers report the written counts. They would mislead 1.0 senders, which never get them. */
 export const WRITTEN_HEADERS = {
   samples: 'x-prometheus-remote-write-samples-written',
   histograms: 'x-prometheus-remote-write-histograms-written',
@@ -29,20 +29,19 @@ const MESSAGES: ReadonlyMap<string, Protocol> = new Map([
   ['io.prometheus.write.v2.Request', 'v2'],
 ]);
 
-/** What senders write, who mostly write the same. */
-const USUAL: ReadonlyMap<string | undefined, ProtocolResult> = new Map(
+/** Fast path for the content types that nearly all senders use. */
+const COMMON_CONTENT_TYPES: ReadonlyMap<string | undefined, ProtocolResult> = new Map(
   (['v1', 'v2'] as const).map((protocol) => [REQUEST_HEADERS[protocol]['content-type'], { ok: true, protocol }]),
 );
 
-/** Which protocol a request is, or why it cannot be told. */
 export type ProtocolResult = { readonly ok: true; readonly protocol: Protocol } | Failure;
 
 /**
- * Reads the Content-Type of a request, which alone decides the protocol (the version header must not): a missing one,
- * or one without `proto`, is 1.0. White space around `;` is allowed (RFC 9110 §5.6.6), parameter names have no case.
+ * Determines the protocol from Content-Type alone, ignoring the version header. A missing header or `proto` parameter
+ * means 1.0. Parameter names are case-insensitive, and whitespace around `;` is allowed (RFC 9110 §5.6.6).
  */
 export function protocolOf(contentType: string | undefined): ProtocolResult {
-  const usual = USUAL.get(contentType);
+  const usual = COMMON_CONTENT_TYPES.get(contentType);
   if (usual !== undefined) return usual;
   if (contentType === undefined || contentType.trim() === '') return { ok: true, protocol: 'v1' };
   const [type = '', ...parameters] = contentType.split(';');
@@ -68,7 +67,7 @@ function protoOf(parameters: readonly string[]): string | undefined {
   return undefined;
 }
 
-/** Whether the Content-Encoding of a request is one we read: `snappy` in any case, or missing, which means the same. */
+/** Accepts a Content-Encoding of `snappy`, case-insensitively. A missing header also means snappy. */
 export function checkEncoding(contentEncoding: string | undefined): { readonly ok: true } | Failure {
   const encoding = contentEncoding?.trim().toLowerCase() ?? '';
   if (encoding === '' || encoding === 'snappy') return { ok: true };

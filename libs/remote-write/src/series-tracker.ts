@@ -1,48 +1,64 @@
 import { type SampleList } from '@tandem/prometheus/series';
 
-/** Takes note of the newest sample of each series; `SeriesTable` is one. */
+/** Tracks the newest sample of each series. `SeriesTable` implements it. */
 export interface SeriesTracker {
   /**
-   * True when the sample is newer than its series' last one. The halves of the fingerprint are signed integers.
-   *
-   * @param item what is asked about, until this returns
+   * Returns true if the sample is newer than its series' latest. `high` and `low` are the signed halves of the
+   * fingerprint, and `item` is only valid during the call.
    */
   advance(high: number, low: number, timestampMs: number, item: ItemView): boolean;
   /**
-   * The same for many samples, in their order, by a tracker that asks nothing about them: cheaper. The list ends with the
-   * call. Absent: {@link advance} is asked about each.
+   * An optional, faster batch form of {@link advance} for trackers that need no `ItemView`. The list is only valid
+   * during the call.
    *
-   * @param drop to be told, in ascending order, the places in the list of those for which {@link advance} would be false
+   * @param drop must be called in ascending order with the index of each sample to drop
    */
   readonly advanceAll?: ((samples: SampleList, drop: (index: number) => void) => void) | undefined;
 }
 
-/**
- * The item a tracker is asked about: a sample or a native histogram. One object, reused from call to call, which
- * computes only what is read of it.
- */
+/** A lazy view of the current sample or native histogram. The same object is reused between calls. */
 export interface ItemView {
-  /** A float sample's value; a native histogram's count. NaN for a stale marker. */
+  /** A float sample's value or a native histogram's count. It is NaN for a stale marker. */
   readonly value: number;
-  /** A stale marker (of a native histogram: its sum is one). */
+  /** True for a stale marker, which a native histogram carries in its sum. */
   readonly stale: boolean;
   /**
-   * Whether the value only grows until it resets. Of a native histogram: unless its reset hint is GAUGE. Of a float
-   * sample, by 2.0's metadata type: a counter and a histogram do; a gauge, a gauge histogram, an info and a state set
-   * do not. A summary has both kinds of series, and 1.0 names no type: then, as when the type is unspecified or unknown,
-   * it is a metric name that ends in `_total`, `_count`, `_sum` or `_bucket`, which are the suffixes by which PromQL
-   * takes a metric for a counter (its annotation "metric might not be a counter").
+   * True if the value only grows until it resets. A native histogram is monotonic unless its reset hint is GAUGE.
    *
-   * `_sum` falls where observations are negative, which OpenMetrics and Prometheus' advice on histograms except from the
-   * rule: a sum is a counter as long as there are none.
+   * For floats, the 2.0 metadata type decides. Counters and histograms are monotonic, while gauges, gauge histograms,
+   * infos and state sets are not. For summaries, unknown types and 1.0, the name must end in `_total`, `_count`,
+   * `_sum` or `_bucket`, as for PromQL's annotation "metric might not be a counter".
+   *
+   * Negative observations can decrease a `_sum`. OpenMetrics and Prometheus' advice on histograms treat that as an
+   * exception, and a sum as a counter otherwise.
    */
   readonly monotonic: boolean;
-  /**
-   * Halves, signed integers, of the hash of the series' job and instance: the target it was scraped from, as
-   * `Summary.downTargets` names it in hexadecimal digits.
-   */
+  /** Signed halves of the hash of `job` and `instance`. `Summary.downTargets` lists the same hash in hex. */
   readonly targetHigh: number;
   readonly targetLow: number;
-  /** Whether Prometheus wrote the series about a scrape: `up`, or a number about it (`scrape_duration_seconds` …). */
+  /** Set for Prometheus' scrape report series, such as `up` and `scrape_duration_seconds`. */
   readonly report: 'up' | 'scrape' | undefined;
+}
+
+/** Keeps either the samples at the given indexes or all the others. */
+export class PlaceTracker implements SeriesTracker {
+  readonly #keep: boolean;
+  readonly #indexes: readonly number[];
+  #seen = 0;
+  #next = 0;
+
+  /**
+   * @param keep whether the listed samples are kept
+   * @param indexes zero-based sample indexes in request order, ascending
+   */
+  constructor(keep: boolean, indexes: readonly number[]) {
+    this.#keep = keep;
+    this.#indexes = indexes;
+  }
+
+  advance(): boolean {
+    if (this.#indexes[this.#next] !== this.#seen++) return !this.#keep;
+    this.#next++;
+    return this.#keep;
+  }
 }

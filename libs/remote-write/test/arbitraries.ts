@@ -5,10 +5,9 @@ import { type Protocol } from '../src/index.ts';
 
 const v2 = io.prometheus.write.v2;
 
-/** A label as name and value. */
 export type Pair = readonly [string, string];
 
-/** A series in the terms of neither protocol. */
+/** A protocol-independent series. */
 export interface SeriesModel {
   readonly labels: readonly Pair[];
   readonly samples: readonly { readonly value: number; readonly timestamp: number; readonly startTimestamp: number }[];
@@ -17,7 +16,7 @@ export interface SeriesModel {
   readonly metadata: { readonly type: number; readonly help: string; readonly unit: string } | undefined;
 }
 
-/** A native histogram: enough of it to see that it goes through whole. */
+/** Enough of a native histogram to verify that it is preserved. */
 export interface HistogramModel {
   readonly countInt: number;
   readonly sum: number;
@@ -85,7 +84,7 @@ const series: fc.Arbitrary<SeriesModel> = fc.record({
   metadata: fc.option(fc.record({ type: fc.nat(7), help: text, unit: text }), { nil: undefined }),
 });
 
-/** Requests with everything in them, the replica's labels among it. */
+/** Generates requests that use every feature, including HA labels. */
 export const request: fc.Arbitrary<RequestModel> = fc.record({
   series: fc.array(series, { maxLength: 6 }),
   families: fc.array(fc.record({ type: fc.nat(7), metricFamilyName: text, help: text }), { maxLength: 2 }),
@@ -93,7 +92,7 @@ export const request: fc.Arbitrary<RequestModel> = fc.record({
 
 export const protocol: fc.Arbitrary<Protocol> = fc.constantFrom('v1', 'v2');
 
-/** The bytes of a request, by protobufjs. What a protocol has no place for is left out. */
+/** Encodes a request with protobufjs, omitting fields that the protocol lacks. */
 export function bytesOf(protocolOfBytes: Protocol, model: RequestModel): Uint8Array {
   return Uint8Array.from(protocolOfBytes === 'v1' ? bytesV1(model) : bytesV2(model));
 }
@@ -113,7 +112,7 @@ function bytesV1(model: RequestModel): Uint8Array {
   }).finish();
 }
 
-/** A histogram in the terms of protobufjs, of the fields that both protocols have. */
+/** Returns the histogram fields common to both protocols, for protobufjs. */
 function histogramV1(model: HistogramModel): {
   countInt: number;
   sum: number;
@@ -156,7 +155,7 @@ function bytesV2(model: RequestModel): Uint8Array {
   return v2.Request.encode({ symbols, timeseries }).finish();
 }
 
-/** A request, damaged: bytes changed, put in, taken out, cut off. */
+/** Generates requests with changed, inserted, removed or truncated bytes. */
 export const damaged = fc
   .tuple(
     protocol,

@@ -1,4 +1,4 @@
-/** Protobuf by hand, for what no encoder writes. */
+/** These helpers build protobuf that no encoder would produce. */
 export const varint = (value: number | bigint): number[] => {
   const bytes: number[] = [];
   let rest = BigInt.asUintN(64, BigInt(value));
@@ -12,16 +12,28 @@ export const message = (number: number, ...parts: readonly (readonly number[])[]
   return [...varint((number << 3) | 2), ...varint(body.length), ...body];
 };
 
-/** A text field. */
 export const text = (number: number, value: string): number[] => message(number, [...Buffer.from(value)]);
 
-/** A varint field. */
 export const integer = (number: number, value: number | bigint): number[] => [...varint(number << 3), ...varint(value)];
 
-/** A field of eight bytes, given as hexadecimal digits, big end first. */
+/** Encodes a fixed64 field from big-endian hex. */
 export const fixed64 = (number: number, hex: string): number[] => [
   ...varint((number << 3) | 1),
   ...Buffer.from(hex, 'hex').reverse(),
 ];
 
 export const request = (...parts: readonly (readonly number[])[]): Uint8Array => Uint8Array.from(parts.flat());
+
+/** A double that stands for the stale marker until {@link withStaleMarkers}: JavaScript may alter the bits of a NaN. */
+export const STALE_STANDIN = 1.2345678901234567e-301;
+
+const STANDIN = Buffer.alloc(8);
+STANDIN.writeDoubleLE(STALE_STANDIN);
+const MARKER = Buffer.from('7ff0000000000002', 'hex').reverse();
+
+/** Replaces every stand-in with the stale marker. */
+export function withStaleMarkers(bytes: Uint8Array): Uint8Array {
+  const marked = Buffer.from(bytes);
+  for (let at = marked.indexOf(STANDIN); at >= 0; at = marked.indexOf(STANDIN, at)) MARKER.copy(marked, at);
+  return Uint8Array.from(marked);
+}

@@ -8,6 +8,7 @@ import {
 } from './arbitraries.ts';
 import { prometheus as v1 } from './generated/remote-write-v1.js';
 import { io } from './generated/remote-write-v2.js';
+import { expect } from '@jest/globals';
 
 const v2 = io.prometheus.write.v2;
 
@@ -133,4 +134,10 @@ export function labelOf(series: SeriesModel, name: string): string | undefined {
 /** Times of all samples and histograms. */
 export function timesOf(series: SeriesModel): readonly number[] {
   return [...series.samples, ...series.histograms].map(({ timestamp }) => timestamp);
+}
+
+/** Asserts success and narrows the result type. */
+export function expectOk<T extends { readonly ok: boolean }>(result: T): Extract<T, { readonly ok: true }> {
+  expect(result).toHaveProperty('ok', true);
+  return result as Extract<T, { readonly ok: true }>;
 }

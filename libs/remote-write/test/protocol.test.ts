@@ -13,7 +13,7 @@ describe('the protocol of a request', () => {
     ['application/x-protobuf; proto=io.prometheus.write.v2.Request', 'v2'],
     ['application/x-protobuf ;\tPROTO = "io.prometheus.write.v2.Request" ', 'v2'],
     ['application/x-protobuf; a=b; proto=io.prometheus.write.v2.Request', 'v2'],
-  ])('of content type %j is %s', (contentType, protocol) => {
+  ])('with content type %j is %s', (contentType, protocol) => {
     expect(protocolOf(contentType)).toEqual({ ok: true, protocol });
   });
 
@@ -29,7 +29,7 @@ describe('the protocol of a request', () => {
     expect(JSON.stringify(result).length).toBeLessThan(300);
   });
 
-  it.each<Protocol>(['v1', 'v2'])('of the headers we send %s with is that', (protocol) => {
+  it.each<Protocol>(['v1', 'v2'])('is recognised from our own %s headers', (protocol) => {
     expect(protocolOf(REQUEST_HEADERS[protocol]['content-type'])).toEqual({ ok: true, protocol });
     expect(checkEncoding(REQUEST_HEADERS[protocol]['content-encoding'])).toEqual({ ok: true });
   });
@@ -40,7 +40,7 @@ describe('the encoding of a request', () => {
     expect(checkEncoding(encoding)).toEqual({ ok: true });
   });
 
-  it.each(['gzip', 'zstd', 'identity', 'snappy, gzip'])('%j is not', (encoding) => {
+  it.each(['gzip', 'zstd', 'identity', 'snappy, gzip'])('%j is unsupported', (encoding) => {
     expect(checkEncoding(encoding)).toMatchObject({ ok: false, problem: { code: 'unsupported-encoding' } });
   });
 });

@@ -1,22 +1,18 @@
 import { backoffMs, type WriteOutcome, type WriteRequest } from '@tandem/remote-write/client';
 
-/** The way to a target. */
 export interface Sender {
   send(request: WriteRequest): Promise<WriteOutcome>;
 }
 
-/** An attempt that will be made again. */
 export type FailedAttempt = Extract<WriteOutcome, { readonly outcome: 'retry' }>;
 
-/** When to stop trying. */
 export interface DeliverySignals {
-  /** No further attempt; the one under way may still end. */
+  /** Prevents further attempts but lets the current one finish. */
   readonly stopping: AbortSignal;
-  /** The attempt under way is abandoned as well. */
+  /** Aborts the current attempt too. */
   readonly abandon: AbortSignal;
 }
 
-/** What delivery needs from outside. */
 export interface DeliveryOptions extends DeliverySignals {
   readonly sender: Sender;
   /** Waits; ends early when the signal aborts. */
@@ -24,12 +20,12 @@ export interface DeliveryOptions extends DeliverySignals {
   readonly onRetry: (attempt: FailedAttempt, failures: number) => void;
 }
 
-/** How a body ended: `unsettled` means that nobody knows whether the target has it. */
+/** `unsettled` means that it is unknown whether the target received the body. */
 export type DeliveryOutcome = Exclude<WriteOutcome, { readonly outcome: 'retry' }> | { readonly outcome: 'unsettled' };
 
 /**
- * Sends one body until the target has it or refuses it for good: back-off 30 ms doubling to 5 s, or what `Retry-After`
- * says, without end (what waits behind it is kept by the log).
+ * Retries until the target accepts or permanently rejects the body, waiting for `Retry-After` or an exponential
+ * backoff. There is no retry limit, because the log holds the backlog.
  */
 export async function deliver(body: Uint8Array, options: DeliveryOptions): Promise<DeliveryOutcome> {
   for (let failures = 0; !options.stopping.aborted;) {

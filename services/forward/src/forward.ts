@@ -3,10 +3,8 @@ import { type ConsumerGroups, type RecordReader } from '@tandem/log';
 import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from './metrics.ts';
-import { type ForwardSettings } from './settings.ts';
-import { TargetForwarder } from './target-forwarder.ts';
+import { type ForwardSettings, TargetForwarder } from './target-forwarder.ts';
 
-/** What forward is made with. */
 export interface ForwardOptions {
   readonly log: ConsumerGroups & Pick<RecordReader, 'read' | 'bounds'>;
   readonly groupPrefix: string;
@@ -19,14 +17,13 @@ export interface ForwardOptions {
   readonly now: () => number;
 }
 
-/** The service as a component of a process. */
 export interface ForwardService {
   readonly name: 'forward';
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Forwards `deduped` to each target. Does nothing where no target is configured. */
+/** Creates the service that forwards the source topics to every configured target. */
 export function createForward(options: ForwardOptions): ForwardService {
   const { settings, userAgent } = options;
   const metrics = options.metrics.instruments(FORWARD_METRICS);
@@ -40,7 +37,8 @@ export function createForward(options: ForwardOptions): ForwardService {
   return {
     name: 'forward',
     async start() {
-      if (targets.length === 0) options.logger.warn({}, 'no targets: the deduplicated stream goes nowhere');
+      if (targets.length === 0)
+        options.logger.warn({}, 'no targets are configured, so deduplicated samples are not forwarded');
       await Promise.all(targets.map(({ forwarder }) => forwarder.start()));
     },
     async stop() {

@@ -1,4 +1,4 @@
-export { createForward, type ForwardOptions, type ForwardService } from './forward.ts';
+export { type TargetConfig } from './config.ts';
+export { createForward } from './forward.ts';
 export { FORWARD_METRICS } from './metrics.ts';
-export { type ForwardSettings, type Target } from './settings.ts';
-export { forwardSection, type ForwardConfig, type TargetConfig } from './config.ts';
+export { type ForwardSettings, type Target } from './target-forwarder.ts';

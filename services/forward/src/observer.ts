@@ -1,13 +1,10 @@
 import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
 import { type LogRecord } from '@tandem/log';
-
-import { type Body } from './body.ts';
+import { type Body, type RejectReason } from './convert.ts';
 import { type FailedAttempt } from './delivery.ts';
 import { type FORWARD_METRICS } from './metrics.ts';
-import { type RejectReason } from './reject.ts';
-import { type TargetOutage } from './target-outage.ts';
 
-/** Tells metrics and the log what happens to a partition on its way to a target. */
+/** Records metrics and logs for one partition and target. */
 export class PartitionObserver {
   readonly #metrics: Instruments<typeof FORWARD_METRICS>;
   readonly #logger: Logger;
@@ -17,7 +14,7 @@ export class PartitionObserver {
   readonly #source: { readonly partition: number };
   readonly #outage: TargetOutage;
   readonly #now: () => number;
-  /** The oldest record the target does not have, as far as was read. */
+  /** The oldest record that has been read but not delivered. */
   #waiting: { readonly record: LogRecord; readonly end: number } | undefined;
 
   constructor(
@@ -41,7 +38,6 @@ export class PartitionObserver {
     this.#now = now;
   }
 
-  /** The target has a body. */
   delivered(body: Body): void {
     const target = this.#target;
     this.#metrics.requests.inc({ target, outcome: 'delivered' });
@@ -53,7 +49,6 @@ export class PartitionObserver {
     }
   }
 
-  /** A record went to `rejects`. */
   rejected(record: LogRecord, reason: RejectReason, samples: number): void {
     const target = this.#target;
     this.#metrics.requests.inc({ target, outcome: 'refused' });
@@ -71,7 +66,6 @@ export class PartitionObserver {
     );
   }
 
-  /** An attempt failed and will be made again. */
   readonly retry = (attempt: FailedAttempt, failures: number): void => {
     const target = this.#target;
     this.#metrics.requests.inc({ target, outcome: 'retry' });
@@ -79,13 +73,13 @@ export class PartitionObserver {
     this.#outage.failed(this.#source, attempt, failures);
   };
 
-  /** A record is on its way; the end of the partition as of its reading. */
-  begun(record: LogRecord, end: number): void {
+  /** Marks a record as in flight. `end` is the partition's end offset when the record was read. */
+  sending(record: LogRecord, end: number): void {
     this.#waiting = { record, end };
   }
 
-  /** The end of the partition as of now. */
-  ended(end: number): void {
+  /** Updates the partition's end offset. */
+  setEndOffset(end: number): void {
     if (this.#waiting !== undefined) this.#waiting = { ...this.#waiting, end };
   }
 
@@ -94,7 +88,7 @@ export class PartitionObserver {
     this.#waiting = undefined;
   }
 
-  /** Sets the gauges of lag: they grow while a target takes nothing. */
+  /** Updates the lag gauges, which must keep growing while a target is down. */
   collect(): void {
     const labels = { target: this.#target, topic: this.#topic, partition: this.#partition };
     const { record, end } = this.#waiting ?? {};
@@ -103,11 +97,57 @@ export class PartitionObserver {
     this.#metrics.lagSeconds.set(labels, Math.max(0, this.#now() - sinceMs) / 1000);
   }
 
-  /** The partition is forwarded elsewhere from now on. */
+  /** Removes the partition's gauges when its claim ends. */
   released(): void {
     this.#outage.forget(this.#source);
     const labels = { target: this.#target, topic: this.#topic, partition: this.#partition };
     this.#metrics.lagRecords.remove(labels);
     this.#metrics.lagSeconds.remove(labels);
+  }
+}
+
+/** A warning is logged after this many consecutive failures, and again whenever the count doubles. */
+const WARN_FROM_FAILURES = 4;
+/** A `Retry-After` of this length is logged immediately. */
+const WARN_FROM_WAIT_MS = 30_000;
+
+/** Logs a target's outage, and logs its recovery once all partitions have recovered. */
+export class TargetOutage {
+  readonly #target: string;
+  readonly #logger: Logger;
+  readonly #failing = new Set<object>();
+  #hasWarned = false;
+
+  constructor(target: string, logger: Logger) {
+    this.#target = target;
+    this.#logger = logger;
+  }
+
+  failed(
+    source: { readonly partition: number },
+    { reason, message, retryAfterMs = 0 }: FailedAttempt,
+    failures: number,
+  ): void {
+    const isDue = failures >= WARN_FROM_FAILURES && Number.isInteger(Math.log2(failures / WARN_FROM_FAILURES));
+    if (!isDue && retryAfterMs < WARN_FROM_WAIT_MS) return;
+    this.#failing.add(source);
+    this.#hasWarned = true;
+    const fields = { target: this.#target, partition: source.partition, failures, reason, detail: message };
+    this.#logger.warn(
+      retryAfterMs > 0 ? { ...fields, retry_after_seconds: retryAfterMs / 1000 } : fields,
+      'target is not accepting requests; retrying',
+    );
+  }
+
+  delivered(source: object): void {
+    this.forget(source);
+    if (!this.#hasWarned || this.#failing.size > 0) return;
+    this.#hasWarned = false;
+    this.#logger.info({ target: this.#target }, 'target is accepting requests again');
+  }
+
+  /** Stops tracking a partition. */
+  forget(source: object): void {
+    this.#failing.delete(source);
   }
 }

@@ -9,43 +9,40 @@ import {
   type RecordReader,
 } from '@tandem/log';
 
-import { bodyOf } from './body.ts';
+import { bodyOf, type RejectContext, rejectOf, type RejectReason } from './convert.ts';
 import { deliver, type DeliveryOptions } from './delivery.ts';
 import { type PartitionObserver } from './observer.ts';
-import { rejectOf, type RejectContext, type RejectReason } from './reject.ts';
 
-/** What a partition's forwarding needs. */
 export interface PartitionForwarderOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds'>;
   readonly claim: Claim;
-  /** Where what the target refuses goes. */
   readonly rejects: RejectContext;
   readonly delivery: Omit<DeliveryOptions, 'onRetry'>;
   readonly observer: PartitionObserver;
   readonly maxDecodedBytes: number;
-  /** Told of what retention removed before it was read. */
+  /** Called when retention has removed unread records. */
   readonly onLost: (lost: LostRange) => void;
-  /** Calls `step` again and again, a commit interval apart, until the function it returns is called. */
+  /** Calls `step` every commit interval and returns a function that cancels it. */
   readonly everyCommitInterval: (step: () => void) => () => void;
 }
 
-/** The metadata of a 2.0 sender goes out once in this much log time, as Prometheus sends that of 1.0. */
+/** Metadata from 2.0 senders is forwarded once per minute of log time, like Prometheus' 1.0 metadata. */
 const METADATA_INTERVAL_MS = 60_000;
 const MAX_FAMILIES = 100_000;
 
 /**
- * Forwards one partition, a record at a time, so that every series stays in order. The position is committed an
- * interval apart, and only up to what the target has; what it refused for good is committed to `rejects` together with
- * the position. No request begins during a commit, so one that hangs and fails repeats no more than one interval.
+ * Forwards one partition a record at a time, which keeps every series in order. It periodically commits the delivered
+ * position, atomically with any records for `rejects`. No request starts during a commit, so a commit that hangs and
+ * then fails repeats at most one interval.
  */
 export class PartitionForwarder {
   readonly #options: PartitionForwarderOptions;
-  /** What was refused since the last commit. */
+  /** Records rejected since the last commit. */
   #rejects: OutgoingRecord[] = [];
-  /** Everything before it is delivered or rejected. */
+  /** All records before this offset are delivered or rejected. */
   #settled: number;
   #committed: number;
-  #described = { sinceMs: 0, families: new Set<string>() };
+  #sentMetadata = { sinceMs: 0, families: new Set<string>() };
   #committing: Promise<void> = Promise.resolve();
 
   constructor(options: PartitionForwarderOptions) {
@@ -59,7 +56,7 @@ export class PartitionForwarder {
     const { claim, delivery, everyCommitInterval } = this.#options;
     const failed = new AbortController();
     const endCommits = everyCommitInterval(() => {
-      void this.#lookAtEnd();
+      void this.#refreshEndOffset();
       this.#commit().catch((error: unknown) => {
         failed.abort(error);
       });
@@ -81,12 +78,12 @@ export class PartitionForwarder {
     }
   }
 
-  /** False when it stopped in between. */
+  /** Returns false if forwarding stopped partway. */
   async #forwardBatch(batch: RecordBatch, signal: AbortSignal): Promise<boolean> {
     const lost = lostBefore(batch);
     if (lost !== undefined) this.#options.onLost(lost);
     for (const record of batch.records) {
-      this.#options.observer.begun(record, batch.end);
+      this.#options.observer.sending(record, batch.end);
       await this.#committing;
       if (signal.aborted || !(await this.#forward(record, signal))) return false;
       this.#settled = record.offset + 1;
@@ -96,7 +93,7 @@ export class PartitionForwarder {
     return true;
   }
 
-  /** False when nobody knows whether the target has the record. */
+  /** Returns false if it is unknown whether the target received the record. */
   async #forward(record: LogRecord, stopping: AbortSignal): Promise<boolean> {
     const { delivery, observer, maxDecodedBytes } = this.#options;
     if (!isBody(record.headers)) return true;
@@ -113,9 +110,9 @@ export class PartitionForwarder {
   }
 
   #isMetadataDue(family: string, { timestampMs }: LogRecord): boolean {
-    if (timestampMs >= this.#described.sinceMs + METADATA_INTERVAL_MS)
-      this.#described = { sinceMs: timestampMs, families: new Set() };
-    const { families } = this.#described;
+    if (timestampMs >= this.#sentMetadata.sinceMs + METADATA_INTERVAL_MS)
+      this.#sentMetadata = { sinceMs: timestampMs, families: new Set() };
+    const { families } = this.#sentMetadata;
     if (families.has(family) || families.size >= MAX_FAMILIES) return false;
     families.add(family);
     return true;
@@ -127,17 +124,17 @@ export class PartitionForwarder {
     this.#rejects.push(rejectOf(record, reason, rejects));
   }
 
-  /** While a target takes nothing, no batch tells where the partition ends. */
-  async #lookAtEnd(): Promise<void> {
+  /** Polls the end offset, because no new batches are read while the target is down. */
+  async #refreshEndOffset(): Promise<void> {
     const { claim, reader, observer } = this.#options;
     try {
-      observer.ended((await reader.bounds(claim.topic, claim.partition)).end);
+      observer.setEndOffset((await reader.bounds(claim.topic, claim.partition)).end);
     } catch {
-      // The log is away: what is known of its end stays.
+      // The log is unavailable, so the last known end offset stays.
     }
   }
 
-  /** One commit at a time; a second one waits for the first. */
+  /** Serialises commits. */
   #commit(): Promise<void> {
     this.#committing = this.#committing.then(() => this.#commitNow());
     return this.#committing;

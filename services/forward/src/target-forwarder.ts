@@ -1,20 +1,40 @@
+import { type RemoteWriteClientOptions } from '@tandem/remote-write/client';
 import { every, wait } from '@tandem/runtime/lifecycle';
 import { type Claim, type ConsumerGroups, type LostRange, type Membership, type RecordReader } from '@tandem/log';
 import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
-
 import { type Sender } from './delivery.ts';
 import { type FORWARD_METRICS } from './metrics.ts';
-import { PartitionObserver } from './observer.ts';
+import { PartitionObserver, TargetOutage } from './observer.ts';
 import { PartitionForwarder } from './partition-forwarder.ts';
-import { type ForwardSettings } from './settings.ts';
-import { TargetOutage } from './target-outage.ts';
 
-/** What a target's forwarding needs. */
+export interface Target {
+  /** Unique name, used in the consumer group, metrics and rejects. It should survive URL changes. */
+  readonly name: string;
+  readonly client: RemoteWriteClientOptions;
+}
+
+/** Settings resolved from the configuration. */
+export interface ForwardSettings {
+  readonly targets: readonly Target[];
+  /** Full names of the topics. */
+  readonly topics: {
+    /** The topics to forward: `deduped`, plus `rollups` if rules are configured. */
+    readonly sources: readonly string[];
+    readonly rejects: string;
+  };
+  /** Bounds how much is resent after a crash. */
+  readonly commitIntervalMs: number;
+  /** Largest record of `rejects`, bytes. */
+  readonly maxRecordBytes: number;
+  /** Maximum decompressed body size. */
+  readonly maxDecodedBytes: number;
+}
+
 export interface TargetForwarderOptions {
   readonly name: string;
   readonly sender: Sender;
   readonly log: ConsumerGroups & Pick<RecordReader, 'read' | 'bounds'>;
-  /** Put before the name of the consumer group. */
+  /** Prefix of the consumer group's name. */
   readonly groupPrefix: string;
   readonly settings: ForwardSettings;
   readonly metrics: Instruments<typeof FORWARD_METRICS>;
@@ -23,10 +43,10 @@ export interface TargetForwarderOptions {
   readonly now: () => number;
 }
 
-/** How long a request under way may go on once the forwarding stops, ms: short enough for an exit within 10 s. */
-const LAST_REQUEST_MS = 4000;
+/** Grace period for in-flight requests on shutdown, short enough to exit within 10 s. */
+const SHUTDOWN_GRACE_MS = 4000;
 
-/** Forwards to one target: a consumer group of its own, so that a slow target holds up nobody else. */
+/** Forwards to one target. Each target has its own consumer group, so a slow one does not delay the others. */
 export class TargetForwarder {
   readonly #options: TargetForwarderOptions;
   readonly #stopping = new AbortController();
@@ -49,23 +69,23 @@ export class TargetForwarder {
       topics: settings.topics.sources,
       onClaim: (claim) => this.#forward(claim),
       onError: (error) => {
-        logger.warn({ target: name, error }, 'forwarding interrupted; it goes on from the committed position');
+        logger.warn({ target: name, error }, 'forwarding interrupted; resuming from the committed position');
       },
     });
   }
 
-  /** Lets the requests under way end, commits what the target has, and leaves the group. */
+  /** Waits for in-flight requests, commits and leaves the group. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     const abandoning = setTimeout(() => {
       this.#abandon.abort();
-    }, LAST_REQUEST_MS);
+    }, SHUTDOWN_GRACE_MS);
     await Promise.allSettled(this.#running);
     clearTimeout(abandoning);
     await this.#membership?.leave();
   }
 
-  /** Sets the gauges of lag of every partition held. */
+  /** Updates the lag gauges of all claimed partitions. */
   collect(): void {
     for (const observer of this.#observers) observer.collect();
   }

@@ -15,9 +15,8 @@ import {
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from '../src/metrics.ts';
-import { PartitionObserver } from '../src/observer.ts';
+import { PartitionObserver, TargetOutage } from '../src/observer.ts';
 import { PartitionForwarder } from '../src/partition-forwarder.ts';
-import { TargetOutage } from '../src/target-outage.ts';
 
 const T0 = 1_700_000_000_000;
 
@@ -48,17 +47,17 @@ const REFUSED: WriteOutcome = { outcome: 'refused', status: 400, message: 'out o
 class ScriptedTarget {
   readonly requests: WriteRequest[] = [];
   readonly #script: WriteOutcome[];
-  underWay = 0;
-  mostUnderWay = 0;
+  inFlight = 0;
+  maxInFlight = 0;
 
   constructor(...script: WriteOutcome[]) {
     this.#script = script;
   }
 
   async send(request: WriteRequest): Promise<WriteOutcome> {
-    this.mostUnderWay = Math.max(this.mostUnderWay, ++this.underWay);
+    this.maxInFlight = Math.max(this.maxInFlight, ++this.inFlight);
     await Promise.resolve();
-    this.underWay -= 1;
+    this.inFlight -= 1;
     this.requests.push(request);
     return this.#script.shift() ?? DELIVERED;
   }
@@ -77,7 +76,7 @@ interface Commit {
   readonly outputs: readonly OutgoingRecord[];
 }
 
-interface Scene {
+interface Fixture {
   readonly target: ScriptedTarget;
   readonly commits: Commit[];
   readonly waits: number[];
@@ -88,11 +87,11 @@ interface Scene {
   readonly run: () => Promise<void>;
 }
 
-function scene(
+function setup(
   records: readonly LogRecord[],
   target: ScriptedTarget,
   options: { failCommit?: boolean; lostFrom?: number; outage?: TargetOutage } = {},
-): Scene {
+): Fixture {
   const commits: Commit[] = [];
   const waits: number[] = [];
   const losses: LostRange[] = [];
@@ -112,7 +111,7 @@ function scene(
     },
   };
   async function* read({ withMoved }: ReadRequest): AsyncGenerator<RecordBatch> {
-    // What a target has not had is its, whatever became of the keys.
+    // Undelivered records must be read even if repartitioning moved their keys.
     expect(withMoved).toBe(true);
     const end = (records.at(-1)?.offset ?? -1) + 1;
     for (const record of records) {
@@ -163,39 +162,39 @@ function scene(
 
 describe('forwarding a partition', () => {
   it('sends every record in order, one at a time, and commits the end', async () => {
-    const { run, target, commits } = scene([recordOf(5), recordOf(6), recordOf(8)], new ScriptedTarget());
+    const { run, target, commits } = setup([recordOf(5), recordOf(6), recordOf(8)], new ScriptedTarget());
     await run();
     expect(target.names()).toEqual(['m5', 'm6', 'm8']);
-    expect(target.mostUnderWay).toBe(1);
+    expect(target.maxInFlight).toBe(1);
     expect(commits).toEqual([{ next: 9, outputs: [] }]);
   });
 
-  it('passes watermarks over: they are no samples, and nothing is wrong with them', async () => {
+  it('skips watermarks without rejecting them', async () => {
     const watermark = { ...recordOf(6), value: null, headers: encodeWatermark(T0) };
-    const { run, target, commits } = scene([recordOf(5), watermark], new ScriptedTarget());
+    const { run, target, commits } = setup([recordOf(5), watermark], new ScriptedTarget());
     await run();
     expect(target.names()).toEqual(['m5']);
     expect(commits).toEqual([{ next: 7, outputs: [] }]);
   });
 
-  it('passes a 1.0 body on as it is, and makes 1.0 of a 2.0 body', async () => {
+  it('sends a 1.0 body unchanged and converts a 2.0 body', async () => {
     const first = recordOf(1);
-    const { run, target } = scene([first, recordOf(2, '2.0')], new ScriptedTarget());
+    const { run, target } = setup([first, recordOf(2, '2.0')], new ScriptedTarget());
     await run();
     expect(target.requests[0]?.body).toBe(first.value);
     expect(target.names()).toEqual(['m1', 'm2']);
     expect(target.requests.every(({ protocol }) => protocol === 'v1')).toBe(true);
   });
 
-  it('sends the same record again until the target has it, before anything behind it', async () => {
-    const { run, target, waits } = scene([recordOf(1), recordOf(2)], new ScriptedTarget(FAILED, FAILED, DELIVERED));
+  it('retries a record until it is delivered before sending the next', async () => {
+    const { run, target, waits } = setup([recordOf(1), recordOf(2)], new ScriptedTarget(FAILED, FAILED, DELIVERED));
     await run();
     expect(target.names()).toEqual(['m1', 'm1', 'm1', 'm2']);
     expect(target.requests.map(({ attempt }) => attempt)).toEqual([0, 1, 2, 0]);
     expect(waits).toEqual([30, 60]);
   });
 
-  it('waits as long as the target says', async () => {
+  it('honours Retry-After', async () => {
     const throttled: WriteOutcome = {
       outcome: 'retry',
       reason: 'throttled',
@@ -203,14 +202,14 @@ describe('forwarding a partition', () => {
       message: '',
       retryAfterMs: 7000,
     };
-    const { run, waits } = scene([recordOf(1)], new ScriptedTarget(throttled));
+    const { run, waits } = setup([recordOf(1)], new ScriptedTarget(throttled));
     await run();
     expect(waits).toEqual([7000]);
   });
 
-  it('never commits what the target does not have yet', async () => {
+  it('never commits undelivered records', async () => {
     const target = new ScriptedTarget();
-    const { run, commits, tick, stopping } = scene([recordOf(1), recordOf(2)], target);
+    const { run, commits, tick, stopping } = setup([recordOf(1), recordOf(2)], target);
     const send = target.send.bind(target);
     target.send = async (request) => {
       if (target.requests.length === 1) {
@@ -224,8 +223,8 @@ describe('forwarding a partition', () => {
     expect(commits).toEqual([{ next: 2, outputs: [] }]);
   });
 
-  it('keeps what the target refuses for good in rejects, with the position, and goes on', async () => {
-    const { run, target, commits } = scene([recordOf(1), recordOf(2)], new ScriptedTarget(REFUSED));
+  it('commits permanently refused records to rejects and continues', async () => {
+    const { run, target, commits } = setup([recordOf(1), recordOf(2)], new ScriptedTarget(REFUSED));
     await run();
     expect(target.names()).toEqual(['m1', 'm2']);
     const [reject] = commits[0]?.outputs ?? [];
@@ -237,8 +236,8 @@ describe('forwarding a partition', () => {
     });
   });
 
-  it('keeps a record that cannot be read in rejects and goes on', async () => {
-    const { run, target, commits } = scene(
+  it('commits unreadable records to rejects and continues', async () => {
+    const { run, target, commits } = setup(
       [recordOf(1, '2.0', Buffer.from('rubbish')), recordOf(2)],
       new ScriptedTarget(),
     );
@@ -247,21 +246,21 @@ describe('forwarding a partition', () => {
     expect(commits[0]?.outputs).toHaveLength(1);
   });
 
-  it('says what retention removed before it was read', async () => {
-    const { run, target, losses } = scene([recordOf(9), recordOf(12)], new ScriptedTarget(), { lostFrom: 4 });
+  it('reports records lost to retention', async () => {
+    const { run, target, losses } = setup([recordOf(9), recordOf(12)], new ScriptedTarget(), { lostFrom: 4 });
     await run();
     expect(target.names()).toEqual(['m9', 'm12']);
     expect(losses).toEqual([{ topic: 'tandem.deduped', partition: 0, from: 4, to: 9 }]);
   });
 
-  it('ends with the error of a commit that failed', async () => {
-    const { run } = scene([recordOf(1)], new ScriptedTarget(), { failCommit: true });
+  it('fails if a commit fails', async () => {
+    const { run } = setup([recordOf(1)], new ScriptedTarget(), { failCommit: true });
     await expect(run()).rejects.toThrow('taken over');
   });
 
   it('sends nothing new while a commit hangs, so that little is repeated when it fails', async () => {
     const target = new ScriptedTarget();
-    const { run, tick } = scene(
+    const { run, tick } = setup(
       [1, 2, 3, 4].map((offset) => recordOf(offset)),
       target,
       { failCommit: true },
@@ -275,22 +274,22 @@ describe('forwarding a partition', () => {
     expect(target.names()).toEqual(['m1', 'm2']);
   });
 
-  it('says once, for all partitions, that a target that was away takes requests again', async () => {
-    const said: string[] = [];
-    const outage = new TargetOutage('vm', { ...NO_LOGGER, info: (_, message) => said.push(message) });
+  it('logs recovery from an outage once for all partitions', async () => {
+    const logged: string[] = [];
+    const outage = new TargetOutage('vm', { ...NO_LOGGER, info: (_, message) => logged.push(message) });
     const forward = (): Promise<void> =>
-      scene([recordOf(1), recordOf(2)], new ScriptedTarget(FAILED, FAILED, FAILED, FAILED), { outage }).run();
+      setup([recordOf(1), recordOf(2)], new ScriptedTarget(FAILED, FAILED, FAILED, FAILED), { outage }).run();
     await Promise.all([forward(), forward()]);
-    expect(said).toEqual(['target takes requests again']);
+    expect(logged).toEqual(['target is accepting requests again']);
   });
 
-  it('says at once that a target has asked for a long pause', async () => {
+  it('warns immediately about a long Retry-After', async () => {
     const waits: unknown[] = [];
     const outage = new TargetOutage('vm', {
       ...NO_LOGGER,
       warn: (fields) => waits.push(fields['retry_after_seconds']),
     });
-    await scene([recordOf(1)], new ScriptedTarget({ ...FAILED, retryAfterMs: 3_600_000 }), { outage }).run();
+    await setup([recordOf(1)], new ScriptedTarget({ ...FAILED, retryAfterMs: 3_600_000 }), { outage }).run();
     expect(waits).toEqual([3600]);
   });
 });

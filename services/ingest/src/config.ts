@@ -9,20 +9,20 @@ const rate = (): z.ZodInt => z.int().min(0);
 
 const credential = z
   .strictObject({
-    username: z.string().min(1).optional().describe('A user of web.config_file.'),
+    username: z.string().min(1).optional().describe('A user defined in web.config_file.'),
     bearer_token_file: filePath()
       .optional()
-      .describe('File with a bearer token, or several, one a line; read again when it changes.'),
+      .describe('File with one bearer token per line. It is reloaded when it changes.'),
     tenant: z
       .string()
       .refine(isTenant, `expected ${TENANT_RULE}`)
       .optional()
-      .describe('The tenant of its requests; where the header names another one, the answer is 403.'),
+      .describe('Tenant of this credential. Requests whose header names another tenant get 403.'),
     any_tenant: z
       .boolean()
       .default(false)
       .describe(
-        'In place of tenant: that of the header, whatever it is. For a gateway, or who reads the roll-ups of all.',
+        'Allows any tenant in the header, as an alternative to tenant. Use it for a gateway or to read the roll-ups of all tenants.',
       ),
   })
   .refine(({ username, bearer_token_file: file }) => (username === undefined) !== (file === undefined), {
@@ -36,27 +36,27 @@ const credential = z
 export const ingestSection = section({
   max_body_size: size({ min: '1KiB', max: '1GiB' })
     .default(32 * 1_048_576)
-    .describe('Largest request body as received; a larger one is answered 413.'),
+    .describe('Maximum compressed request size. Larger requests get 413.'),
   max_decoded_size: size({ min: '1KiB', max: '1GiB' })
     .default(32 * 1_048_576)
-    .describe('Largest request body once inflated; one that declares more is answered 400.'),
+    .describe('Maximum decompressed request size. Requests that declare more get 400.'),
   max_inflight_size: size({ min: '1MiB' })
     .default(256 * 1_048_576)
-    .describe('Bytes of all requests under way; beyond, requests are answered 503 with Retry-After.'),
+    .describe('Maximum total size of in-flight requests. Further requests get 503 with Retry-After.'),
   retry_after: z
     .int()
     .min(1)
     .max(3600)
     .default(5)
-    .describe('What Retry-After says when the log cannot take a request, in seconds.'),
+    .describe('Value of Retry-After, in seconds, when the log cannot accept a request.'),
   max_future: duration({ min: '1s' })
     .prefault('10m')
-    .describe('How far ahead of the clock samples may be; later ones are left out and answered 400.'),
+    .describe('Maximum time a sample may be in the future. Later samples are dropped, and the request gets 400.'),
   credentials: z
     .array(credential)
     .default([])
     .describe(
-      'Who may write samples and read /federate, and for which tenant; others are answered 401. One that is listed several times has all these tenants, the first where the header names none. Without any, tenant_header is trusted, whoever sends it.',
+      'Credentials that may write samples and read /federate, with their tenants. Other clients get 401. A credential listed several times has all those tenants and defaults to the first. If the list is empty, tenant_header is trusted from any client.',
     ),
   tenant_header: z
     .string()
@@ -68,51 +68,49 @@ export const ingestSection = section({
     .boolean()
     .default(false)
     .describe(
-      'Whether a request is of the cluster and replica that its first series names, as a whole, as the HA tracker has it. Otherwise each series is of those that it names itself.',
+      'Assigns a whole request to the cluster and replica of its first series, as the HA tracker does. Otherwise each series is assigned by its own labels.',
     ),
   max_samples: count()
     .default(100_000)
     .describe(
-      'Samples of one request, and likewise its series, exemplars and metadata entries; one with more is answered 400.',
+      'Maximum samples per request. The same limit applies to series, exemplars and metadata entries. Larger requests get 400.',
     ),
   max_labels: count()
     .default(128)
-    .describe('Labels of a series; those with more are left out, and the request is answered 400.'),
+    .describe('Maximum labels per series. Series with more are dropped, and the request gets 400.'),
   max_label_name_length: size({ min: '1B' })
     .default(1024)
-    .describe('Longest name of a label, in UTF-8; series with a longer one are left out.'),
+    .describe('Maximum label name length in UTF-8. Series that exceed it are dropped.'),
   max_label_value_length: size({ min: '1B' })
     .default(4096)
-    .describe('Longest value of a label, in UTF-8; series with a longer one are left out.'),
+    .describe('Maximum label value length in UTF-8. Series that exceed it are dropped.'),
   max_samples_per_second: rate()
     .default(0)
     .describe(
-      'Samples a second that one instance takes of a tenant, after a burst of 20 seconds’ worth; beyond, requests are answered 429 with Retry-After. Prometheus sends those again only with retry_on_http_429. 0: any number.',
+      'Rate limit per tenant and instance, with a burst of 20 seconds’ worth. Excess requests get 429 with Retry-After, which Prometheus only retries with retry_on_http_429. 0 means unlimited.',
     ),
   max_tenants: rate()
     .default(10_000)
     .describe(
-      'Tenants that one instance takes, beside those that this section names. One more is answered 429. A tenant counts until it has been silent for an hour. 0: any number.',
+      'Maximum active tenants per instance, not counting tenants named in this section. Further tenants get 429. A tenant is active until it has been silent for an hour. 0 means unlimited.',
     ),
   overrides: z
     .array(
       z.strictObject({
-        tenant: z.string().min(1).describe('The tenant this is for.'),
-        max_samples: count().optional().describe('In place of ingest.max_samples.'),
-        max_labels: count().optional().describe('In place of ingest.max_labels.'),
-        max_label_name_length: size({ min: '1B' }).optional().describe('In place of ingest.max_label_name_length.'),
-        max_label_value_length: size({ min: '1B' }).optional().describe('In place of ingest.max_label_value_length.'),
-        max_samples_per_second: rate().optional().describe('In place of ingest.max_samples_per_second.'),
+        tenant: z.string().min(1).describe('Tenant that these limits apply to.'),
+        max_samples: count().optional().describe('Overrides ingest.max_samples.'),
+        max_labels: count().optional().describe('Overrides ingest.max_labels.'),
+        max_label_name_length: size({ min: '1B' }).optional().describe('Overrides ingest.max_label_name_length.'),
+        max_label_value_length: size({ min: '1B' }).optional().describe('Overrides ingest.max_label_value_length.'),
+        max_samples_per_second: rate().optional().describe('Overrides ingest.max_samples_per_second.'),
       }),
     )
     .default([])
-    .describe('Limits of some tenants.'),
+    .describe('Per-tenant limits.'),
 });
 
-/** The section as it is after parsing. */
 export type IngestConfig = ConfigOf<typeof ingestSection>;
 
-/** The limits of a configuration. */
 export function limitSettings(config: IngestConfig): LimitSettings {
   return {
     general: limitsOf(config),

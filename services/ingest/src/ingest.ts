@@ -1,41 +1,31 @@
 import { type Clock, type Component } from '@tandem/runtime/lifecycle';
-import { spreadTable } from '@tandem/records';
 import { type Route } from '@tandem/runtime/server';
-import { throttleLogger, type Metrics } from '@tandem/runtime/telemetry';
+import { type Metrics } from '@tandem/runtime/telemetry';
 
-import { Heartbeats } from './heartbeats.ts';
 import { INGEST_METRICS } from './metrics.ts';
 import { type TenantSettings } from './settings.ts';
+import { createSpread } from './spread/spread.ts';
 import { WriteHandler, type WriteHandlerOptions } from './write-handler.ts';
 
-/** What ingest is made with. */
-export interface IngestOptions extends Omit<WriteHandlerOptions, 'metrics' | 'heartbeats'> {
+export interface IngestOptions extends Omit<WriteHandlerOptions, 'metrics' | 'createPartitioner' | 'onAppended'> {
   readonly metrics: Metrics;
   readonly clock: Clock;
 }
 
-/** What ingest adds to a process. */
 export interface Ingest {
   readonly routes: readonly Route[];
-  /** What is to be started and stopped: heartbeats of spread clusters. */
+  /** Background tasks that the process must start and stop. */
   readonly components: readonly Component[];
-  /** Goes by other labels and limits of tenants from now on. */
+  /** Applies new tenant labels and limits. */
   reload(settings: TenantSettings): void;
 }
 
-/** The routes of ingest, for whatever server the process has. It keeps nothing that must not be lost. */
+/** Creates the ingest routes for the process's HTTP server. Ingest has no durable state of its own. */
 export function createIngest(options: IngestOptions): Ingest {
   const { log, settings, logger, clock } = options;
   const metrics = options.metrics.instruments(INGEST_METRICS);
-  const heartbeats = new Heartbeats({
-    log,
-    topic: settings.heartbeatsTopic,
-    shardsOf: (tenant, cluster) => spreadTable(settings.spread)(tenant, cluster),
-    metrics,
-    logger: throttleLogger(logger),
-    clock,
-  });
-  const handler = new WriteHandler({ ...options, metrics, heartbeats });
+  const { components, ...hooks } = createSpread(log, settings, metrics, logger, clock);
+  const handler = new WriteHandler({ ...options, ...hooks, metrics });
   options.metrics.beforeRender(() => handler.collect());
   return {
     routes: [
@@ -46,7 +36,7 @@ export function createIngest(options: IngestOptions): Ingest {
         handler: (request) => handler.handle(request),
       },
     ],
-    components: [heartbeats],
+    components,
     reload: (changed) => handler.reload(changed),
   };
 }

@@ -1,35 +1,34 @@
 import { counter, gauge, histogram, type Instruments } from '@tandem/runtime/telemetry';
 
-/** Metrics of ingest. */
 export const INGEST_METRICS = {
   requests: counter({
     name: 'tandem_ingest_requests_total',
-    help: 'Remote-write requests that are in the log.',
+    help: 'Remote-write requests appended to the log.',
     labels: ['protocol'],
   }),
   samples: counter({
     name: 'tandem_ingest_samples_total',
-    help: 'Samples that are in the log.',
+    help: 'Samples appended to the log.',
     labels: ['protocol'],
   }),
   histograms: counter({
     name: 'tandem_ingest_histograms_total',
-    help: 'Native histograms that are in the log.',
+    help: 'Native histograms appended to the log.',
     labels: ['protocol'],
   }),
   exemplars: counter({
     name: 'tandem_ingest_exemplars_total',
-    help: 'Exemplars that are in the log.',
+    help: 'Exemplars appended to the log.',
     labels: ['protocol'],
   }),
   records: counter({
     name: 'tandem_ingest_records_total',
-    help: 'Records appended: bodies passed on as received (untouched), or made by splitting a request (split).',
+    help: 'Records appended, by form: as received (untouched) or split from a request (split).',
     labels: ['form'],
   }),
   bytes: counter({
     name: 'tandem_ingest_record_bytes_total',
-    help: 'Bytes of the values of appended records.',
+    help: 'Total size of appended record values.',
   }),
   refused: counter({
     name: 'tandem_ingest_refused_requests_total',
@@ -38,22 +37,22 @@ export const INGEST_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_ingest_dropped_samples_total',
-    help: 'Samples left out of requests whose rest was taken (answered 400), by reason.',
+    help: 'Samples dropped from partially accepted requests (status 400), by reason.',
     labels: ['reason'],
   }),
   newestSample: gauge({
     name: 'tandem_ingest_newest_sample_timestamp_seconds',
-    help: 'Time of the newest sample that is in the log, of each cluster that was heard in the last hour; without a cluster: of series that have none.',
+    help: 'Timestamp of the newest appended sample of each cluster seen in the last hour. An empty cluster stands for series without one.',
     labels: ['user', 'cluster'],
   }),
-  lackingLabel: counter({
+  missingLabel: counter({
     name: 'tandem_ingest_lacking_label_requests_total',
-    help: 'Requests whose series have the cluster label and no replica label (lacks: replica), or the reverse (lacks: cluster): they are not deduplicated.',
+    help: 'Requests that are not deduplicated because their series have only one of the cluster and replica labels, by missing label.',
     labels: ['lacks'],
   }),
   heartbeats: counter({
     name: 'tandem_ingest_heartbeats_total',
-    help: 'Heartbeats of replicas of spread clusters: appended; failed (told again before the next ones); dropped (more replicas in a second than are kept count of).',
+    help: 'Heartbeats of spread clusters, by outcome: appended, failed (retried before newer ones), or dropped (too many replicas in one second).',
     labels: ['outcome'],
   }),
   appendDuration: histogram({
@@ -63,5 +62,4 @@ export const INGEST_METRICS = {
   }),
 };
 
-/** The instruments of ingest. */
 export type IngestMetrics = Instruments<typeof INGEST_METRICS>;

@@ -1,6 +1,6 @@
 import { type Failure, type ProblemCode, type SeriesProblem } from '@tandem/remote-write';
 
-/** Why a request was refused: bounded, the same in metrics, logs and answers. */
+/** A bounded set of reasons, shared by metrics, logs and responses. */
 export type RefusalReason =
   | ProblemCode
   | SeriesProblem
@@ -19,14 +19,14 @@ export type RefusalReason =
   | 'log-unknown-topic'
   | 'internal';
 
-/** An answer that is not 2xx. */
+/** A non-2xx response. */
 export interface Refusal {
   readonly ok: false;
-  /** 4xx: sending it again will not help, and senders drop it. 429, 503: they send it again. */
+  /** Senders retry on 429 and 5xx, and drop the request otherwise. */
   readonly status: 400 | 413 | 415 | 429 | 500 | 503;
   readonly reason: RefusalReason;
   readonly message: string;
-  /** When to send again, seconds; default as configured. */
+  /** Overrides the configured `Retry-After`. */
   readonly retryAfterSeconds?: number;
 }
 
@@ -37,15 +37,14 @@ const STATUS: Partial<Record<ProblemCode, 415 | 503>> = {
 };
 
 /**
- * The answer to a request the codec refused. A declared length over the limit is 400, as in Prometheus
- * (remote-write-and-rollup §1.1); 413 is for the body as received.
+ * Maps a codec failure to a response. An oversized declared length gets 400, as in Prometheus, while 413 is for the
+ * size of the received body.
  */
 export function refusalOf(failure: Failure): Refusal {
   const { code, message } = failure.problem;
   return refuse(STATUS[code] ?? 400, code, message);
 }
 
-/** A refusal. */
 export function refuse(status: Refusal['status'], reason: RefusalReason, message: string): Refusal {
   return { ok: false, status, reason, message };
 }

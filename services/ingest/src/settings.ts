@@ -1,51 +1,40 @@
-import { type ShardsOf, type SpreadCluster } from '@tandem/records';
+import { type SpreadCluster } from '@tandem/records';
 import { type TenantLabels } from '@tandem/remote-write';
 
 import { type LimitSettings } from './limits.ts';
 
-/** What ingest is told about its work, resolved from the configuration. */
+/** Settings resolved from the configuration. */
 export interface IngestSettings {
-  /** Full name of the topic of samples. */
+  /** Full name of the `samples` topic. */
   readonly topic: string;
   /**
-   * Full name of a topic whose number of partitions never changes: series of no pair, which no key tells apart, are shared among as
-   * many. Absent: among all of samples.
+   * Full name of a topic with a fixed partition count. Unpaired series, which no key distinguishes, are hashed over
+   * that many partitions. Defaults to `topic`.
    */
   readonly unpairedTopic?: string;
-  /** Full name of the topic of heartbeats. */
+  /** Full name of the `heartbeats` topic. */
   readonly heartbeatsTopic: string;
-  /** Clusters whose series are spread over partitions; the same as dedup's. Looked at when the log has answered, not before. */
+  /** The spread clusters, which must match dedup's. This is only read after the log has responded. */
   readonly spread: readonly SpreadCluster[];
-  /** Labels that name the pairs of a tenant; the general ones are the same as dedup's. */
+  /** Returns a tenant's HA labels. The defaults must match dedup's. */
   readonly labelsOf: (tenant: string) => TenantLabels;
-  /** Whether all series of a request are of the pair that its first one names, if it names both; otherwise each is of its own. */
+  /** If true and the first series has both HA labels, they apply to the whole request. */
   readonly firstSeriesDecides: boolean;
   /** Header that names the tenant, in lower case, and the tenant of requests without it. */
   readonly tenantHeader: string;
   readonly defaultTenant: string;
   /** Largest request body as received, bytes (413 beyond). */
   readonly maxBodyBytes: number;
-  /** Largest body once inflated, bytes (400 beyond, as Prometheus answers). */
+  /** Largest decompressed body. Larger ones get 400, as in Prometheus. */
   readonly maxDecodedBytes: number;
   /** Largest value of a record of `samples`, bytes; a larger body is split by series. */
   readonly maxRecordBytes: number;
-  /** How far ahead of this machine's clock a sample may be, ms; later ones are refused, as Prometheus does. */
+  /** Samples further ahead of the local clock are rejected, as in Prometheus. */
   readonly maxFutureMs: number;
-  /** What tenants may send. */
   readonly limits: LimitSettings;
-  /** What `Retry-After` says when the log cannot take a request, seconds. */
+  /** Value of `Retry-After` when the log cannot accept a request. */
   readonly retryAfterSeconds: number;
 }
 
-/** What of the settings may change while ingest runs. */
+/** The reloadable settings. */
 export type TenantSettings = Pick<IngestSettings, 'labelsOf' | 'limits'>;
-
-/** The settings, and what the log said of the topic. */
-export interface PlanSettings extends IngestSettings {
-  /** Partitions of the topic of samples. */
-  readonly partitions: number;
-  /** Those of them that series of no pair are shared among, from the first one on; absent: all. */
-  readonly unpairedPartitions?: number;
-  /** {@link IngestSettings.spread}, to be asked. */
-  readonly shardsOf: ShardsOf;
-}

@@ -1,75 +1,76 @@
-import { spreadTable } from '@tandem/records';
+import { isTenant, TENANT_RULE } from '@tandem/records';
 import { checkEncoding, protocolOf, WRITTEN_HEADERS, type Protocol, type Summary } from '@tandem/remote-write';
 import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
 import { throttleLogger, type Logger } from '@tandem/runtime/telemetry';
 
-import { GeneralPairs } from './general-pairs.ts';
-import { type Heartbeats } from './heartbeats.ts';
-import { tellLackingLabel } from './lacking-label.ts';
-import { limitsOf } from './limits.ts';
+import { DefaultLabelCheck, reportMissingLabel, SenderNotes } from './label-warnings.ts';
+import { ActiveTenants, limitsOf, RateLimiter } from './limits.ts';
 import { type IngestMetrics } from './metrics.ts';
-import { namedPairOf } from './named-pair.ts';
+import { namedPairOf } from './plan/request.ts';
 import { NewestSamples } from './newest-samples.ts';
-import { planRequest, type Plan } from './plan.ts';
-import { SampleRate } from './sample-rate.ts';
-import { SenderNotes } from './sender-notes.ts';
+import { type Partitioner } from './plan/partitioner.ts';
+import { planRequest } from './plan/plan.ts';
+import { type Plan, type PlanSettings } from './plan/records.ts';
 import { refusalOf, refuse, type Refusal } from './refusal.ts';
-import { type IngestSettings, type PlanSettings, type TenantSettings } from './settings.ts';
-import { ActiveTenants, tenantOf } from './tenant.ts';
+import { type IngestSettings, type TenantSettings } from './settings.ts';
 
-/** What the handler of `/api/v1/write` is made with. */
 export interface WriteHandlerOptions {
   readonly log: RecordAppender & Pick<RecordReader, 'partitions'>;
   readonly settings: IngestSettings;
   readonly metrics: IngestMetrics;
   readonly logger: Logger;
-  /** Told of what is in the log of spread clusters. */
-  readonly heartbeats?: Pick<Heartbeats, 'note'>;
+  /** Called once the log has acknowledged a request's records. */
+  readonly onAppended: (plan: Plan) => void;
+  /** Called after the log first responds, when the layout is known. */
+  readonly createPartitioner: () => Partitioner;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
 }
 
-/** Nothing was written: what 2.0 wants to be told with every refusal. */
-const NOTHING: Pick<Summary, 'samples' | 'histograms' | 'exemplars'> = { samples: 0, histograms: 0, exemplars: 0 };
+/** Version 2.0 requires the written counts even on errors. */
+const NOTHING_WRITTEN: Pick<Summary, 'samples' | 'histograms' | 'exemplars'> = {
+  samples: 0,
+  histograms: 0,
+  exemplars: 0,
+};
 
 /**
- * Takes remote write 1.0 and 2.0. Checks go from the cheap to the dear: content type, encoding, tenant, size, declared
- * length, protobuf. The answer is 204 only after the log has every record of the request; when it cannot take them,
- * 503 with Retry-After, and the sender sends again.
+ * Handles remote write 1.0 and 2.0. The cheapest checks run first: content type, encoding, tenant, size, declared
+ * length, protobuf. It responds 204 only after the log has acknowledged every record, and 503 with Retry-After if the
+ * log cannot accept them.
  */
 export class WriteHandler {
   readonly #options: WriteHandlerOptions;
   readonly #logger: Logger;
   readonly #notes = new SenderNotes();
-  readonly #generalPairs: GeneralPairs;
-  readonly #rate = new SampleRate();
+  readonly #defaultLabels: DefaultLabelCheck;
+  readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
-  #ofTenants: TenantSettings;
-  /** Known once the log has answered; the number of partitions is fixed while a process lives. */
+  #tenantSettings: TenantSettings;
+  /** Cached after the log first responds, because partition counts are fixed for the life of the process. */
   #planSettings: PlanSettings | undefined;
 
   constructor(options: WriteHandlerOptions) {
     this.#options = options;
     this.#logger = throttleLogger(options.logger);
     const { labelsOf, limits, maxDecodedBytes } = options.settings;
-    this.#generalPairs = new GeneralPairs({ maxDecodedBytes, logger: this.#logger });
-    this.#ofTenants = { labelsOf, limits };
+    this.#defaultLabels = new DefaultLabelCheck(maxDecodedBytes, this.#logger);
+    this.#tenantSettings = { labelsOf, limits };
   }
 
-  /** Brings the metrics up to date that are not counted as requests come. */
+  /** Updates gauges before a scrape. */
   collect(): void {
-    this.#newest.show(this.#options.metrics.newestSample, this.#options.now());
+    this.#newest.collect(this.#options.metrics.newestSample, this.#options.now());
   }
 
-  /** Goes by other labels and limits of tenants from now on. */
+  /** Applies new tenant labels and limits. */
   reload({ labelsOf, limits }: TenantSettings): void {
-    this.#ofTenants = { labelsOf, limits };
-    if (this.#planSettings !== undefined) this.#planSettings = { ...this.#planSettings, ...this.#ofTenants };
+    this.#tenantSettings = { labelsOf, limits };
+    if (this.#planSettings !== undefined) this.#planSettings = { ...this.#planSettings, ...this.#tenantSettings };
   }
 
-  /** Answers a request. */
   async handle(request: HttpRequest): Promise<HttpResponse> {
     const protocol = this.#protocolOf(request);
     if (typeof protocol !== 'string') return this.#refused(protocol, 'v1');
@@ -79,47 +80,47 @@ export class WriteHandler {
     const body = await request.readBody();
     if (body.outcome === 'refused') {
       this.#options.metrics.refused.inc({ reason: body.reason });
-      return { ...body.response, headers: { ...body.response.headers, ...writtenHeaders(protocol, NOTHING) } };
+      return { ...body.response, headers: { ...body.response.headers, ...writtenHeaders(protocol, NOTHING_WRITTEN) } };
     }
     const receivedAtMs = this.#options.now();
-    const settings = this.#planSettings ?? (await this.#askForSettings());
-    if (!('topic' in settings)) return this.#notAppended(settings.error, protocol);
+    const settings = this.#planSettings ?? (await this.#loadPlanSettings());
+    if (!('topic' in settings)) return this.#appendFailed(settings.error, protocol);
     const named = namedPairOf(request.query);
     const labels = settings.labelsOf(tenant.tenant);
     const incoming = { protocol, tenant: tenant.tenant, labels, named, body: body.bytes, receivedAtMs };
     const plan = planRequest(incoming, settings);
     if (!plan.ok) return this.#refused(plan, protocol);
-    const overLimit = this.#overLimit(tenant.tenant, plan.summary, receivedAtMs);
-    if (overLimit !== undefined) return this.#refused(overLimit, protocol);
+    const limitRefusal = this.#limitRefusal(tenant.tenant, plan.summary, receivedAtMs);
+    if (limitRefusal !== undefined) return this.#refused(limitRefusal, protocol);
     const { metrics } = this.#options;
     const { identity } = plan.summary;
-    tellLackingLabel(identity, tenant.tenant, { labels, metrics, logger: this.#logger });
-    this.#generalPairs.look(incoming, plan.summary);
-    const note = this.#notes.noteOf(identity, { tenant: tenant.tenant, nowMs: receivedAtMs }, settings);
+    reportMissingLabel(identity, tenant.tenant, labels, metrics, this.#logger);
+    this.#defaultLabels.check(incoming, plan.summary);
+    const note = this.#notes.noteOf(identity, tenant.tenant, receivedAtMs, settings);
     const response = await this.#append(plan, protocol);
-    if (note !== undefined) this.#tell(note);
+    if (note !== undefined) this.#appendNote(note);
     if (response.status < 500) this.#newest.note(tenant.tenant, plan, receivedAtMs);
-    else this.#rate.giveBack(tenant.tenant, plan.summary.samples + plan.summary.histograms);
+    else this.#rate.refund(tenant.tenant, plan.summary.samples + plan.summary.histograms);
     return response;
   }
 
-  #overLimit(tenant: string, { samples, histograms }: Summary, nowMs: number): Refusal | undefined {
-    const oneTooMany = this.#tenants.admit(tenant, this.#ofTenants.limits, nowMs);
+  #limitRefusal(tenant: string, { samples, histograms }: Summary, nowMs: number): Refusal | undefined {
+    const oneTooMany = this.#tenants.admit(tenant, this.#tenantSettings.limits, nowMs);
     if (oneTooMany !== undefined) return oneTooMany;
-    const { samplesPerSecond: perSecond } = limitsOf(this.#ofTenants.limits, tenant);
-    const retryAfterSeconds = this.#rate.take(tenant, samples + histograms, { perSecond, nowMs });
+    const { samplesPerSecond: perSecond } = limitsOf(this.#tenantSettings.limits, tenant);
+    const retryAfterSeconds = this.#rate.take(tenant, samples + histograms, perSecond, nowMs);
     if (retryAfterSeconds === undefined) return undefined;
-    const message = `the tenant ${tenant} sends more than ${perSecond} samples a second`;
+    const message = `the tenant ${tenant} exceeds the limit of ${perSecond} samples per second`;
     return { ...refuse(429, 'rate-limited', message), retryAfterSeconds };
   }
 
-  async #askForSettings(): Promise<PlanSettings | { readonly error: unknown }> {
+  async #loadPlanSettings(): Promise<PlanSettings | { readonly error: unknown }> {
     const { log, settings } = this.#options;
     try {
       const partitions = await log.partitions(settings.topic);
       const unpairedPartitions = await log.partitions(settings.unpairedTopic ?? settings.topic);
-      const shardsOf = spreadTable(settings.spread);
-      this.#planSettings = { ...settings, ...this.#ofTenants, partitions, unpairedPartitions, shardsOf };
+      const partitioner = this.#options.createPartitioner();
+      this.#planSettings = { ...settings, ...this.#tenantSettings, partitions, unpairedPartitions, partitioner };
       return this.#planSettings;
     } catch (error) {
       return { error };
@@ -133,24 +134,24 @@ export class WriteHandler {
     return encoding.ok ? result.protocol : refusalOf(encoding);
   }
 
-  /** Beside the request, whose answer has nothing to do with the partition of the note. */
-  #tell(note: OutgoingRecord): void {
+  /** Appends in the background, so that the response does not depend on the note's partition. */
+  #appendNote(note: OutgoingRecord): void {
     this.#options.log.append([note]).catch((error: unknown) => {
-      this.#logger.debug({ error }, 'cannot tell of a sender that lacks a label');
+      this.#logger.debug({ error }, 'cannot report a sender that lacks a label');
     });
   }
 
   async #append(plan: Plan, protocol: Protocol): Promise<HttpResponse> {
-    const { log, metrics, heartbeats } = this.#options;
+    const { log, metrics, onAppended } = this.#options;
     const end = metrics.appendDuration.startTimer();
     try {
       if (plan.records.length > 0) await log.append(plan.records);
     } catch (error) {
-      return this.#notAppended(error, protocol);
+      return this.#appendFailed(error, protocol);
     } finally {
       end();
     }
-    if (plan.beats.length > 0) heartbeats?.note(plan.beats);
+    onAppended(plan);
     this.#count(plan, protocol);
     if (plan.partial !== undefined) return this.#refused(plan.partial, protocol, plan.summary);
     return { status: 204, headers: writtenHeaders(protocol, plan.summary) };
@@ -164,23 +165,23 @@ export class WriteHandler {
     metrics.histograms.inc({ protocol }, histograms);
     metrics.exemplars.inc({ protocol }, exemplars);
     metrics.records.inc({ form: plan.untouched ? 'untouched' : 'split' }, plan.records.length);
-    for (const { reason, samples: count } of plan.partial?.leftOut ?? []) metrics.dropped.inc({ reason }, count);
+    for (const { reason, samples: count } of plan.partial?.dropped ?? []) metrics.dropped.inc({ reason }, count);
     for (const record of plan.records) metrics.bytes.inc(record.value?.length ?? 0);
   }
 
-  /** Whatever went wrong below the request's own content is cured by sending again, never by dropping it. */
-  #notAppended(error: unknown, protocol: Protocol): HttpResponse {
+  /** Failures unrelated to the request's content must make the sender retry rather than drop data. */
+  #appendFailed(error: unknown, protocol: Protocol): HttpResponse {
     this.#logger.warn({ error }, 'cannot append a request to the log');
     if (!(error instanceof LogError)) return this.#refused(refuse(500, 'internal', 'internal error'), protocol);
     if (error.reason === 'too-large') {
-      return this.#refused(refuse(413, 'too-large', 'the log takes no record of this size'), protocol);
+      return this.#refused(refuse(413, 'too-large', 'the record is too large for the log'), protocol);
     }
     const reason =
       error.reason === 'full' ? 'log-full' : error.reason === 'unknown-topic' ? 'log-unknown-topic' : 'log-unavailable';
     return this.#refused(refuse(503, reason, `the log cannot take the request now: ${error.reason}`), protocol);
   }
 
-  #refused(refusal: Refusal, protocol: Protocol, written: typeof NOTHING = NOTHING): HttpResponse {
+  #refused(refusal: Refusal, protocol: Protocol, written: typeof NOTHING_WRITTEN = NOTHING_WRITTEN): HttpResponse {
     const { metrics, settings } = this.#options;
     const { retryAfterSeconds = refusal.status === 503 ? settings.retryAfterSeconds : undefined } = refusal;
     metrics.refused.inc({ reason: refusal.reason });
@@ -201,12 +202,22 @@ function headerOf(request: HttpRequest, name: string): string | undefined {
   return Array.isArray(value) ? value.join(',') : value;
 }
 
-/** 2.0 is always told what was written; on 1.0 the headers must not be sent, because senders trust them wrongly. */
-function writtenHeaders(protocol: Protocol, written: typeof NOTHING): Readonly<Record<string, string>> {
+/** Only 2.0 responses report the written counts, because they would mislead 1.0 senders. */
+function writtenHeaders(protocol: Protocol, written: typeof NOTHING_WRITTEN): Readonly<Record<string, string>> {
   if (protocol === 'v1') return {};
   return {
     [WRITTEN_HEADERS.samples]: String(written.samples),
     [WRITTEN_HEADERS.histograms]: String(written.histograms),
     [WRITTEN_HEADERS.exemplars]: String(written.exemplars),
   };
+}
+
+/** Validates the tenant header, falling back to the default tenant. */
+function tenantOf(
+  header: string | undefined,
+  defaultTenant: string,
+): { readonly ok: true; readonly tenant: string } | Refusal {
+  if (header === undefined || header === '') return { ok: true, tenant: defaultTenant };
+  if (isTenant(header)) return { ok: true, tenant: header };
+  return refuse(400, 'invalid-tenant', `the tenant may have ${TENANT_RULE}`);
 }

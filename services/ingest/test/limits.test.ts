@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { compress, decode, decompress, encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
 
-import { planRequest, type Plan } from '../src/plan.ts';
-import { SampleRate } from '../src/sample-rate.ts';
+import { RateLimiter } from '../src/limits.ts';
+import { planRequest } from '../src/plan/plan.ts';
+import { type Plan } from '../src/plan/records.ts';
 import { series, SENDER, SETTINGS, T0, type SeriesSpec } from './requests.ts';
 
 const PAIR = { cluster: 'c', replica: 'a' };
@@ -32,8 +33,8 @@ function namesIn({ records }: Plan, protocol: Protocol): readonly (string | unde
   });
 }
 
-describe.each(['v1', 'v2'] as const)('a %s request in which some series break the rules', (protocol) => {
-  it('is taken without them, and the answer names the first and counts them by reason', () => {
+describe.each(['v1', 'v2'] as const)('a %s request with some invalid series', (protocol) => {
+  it('is accepted without them, and the response names the first and counts each reason', () => {
     const long = { x: 'y'.repeat(4097) };
     const plan = planned(
       [of({ name: 'a' }), of({}, nameless), of({ name: 'b', labels: long }), of({}, nameless)],
@@ -44,34 +45,34 @@ describe.each(['v1', 'v2'] as const)('a %s request in which some series break th
     expect(plan.partial).toMatchObject({
       status: 400,
       reason: 'no-metric-name',
-      leftOut: [
+      dropped: [
         { reason: 'no-metric-name', samples: 2 },
         { reason: 'label-value-too-long', samples: 1 },
       ],
       message:
-        '3 series are not taken (no-metric-name: 2, label-value-too-long: 1), the first: {__replica__="a", cluster="c"} has no metric name',
+        '3 series were dropped (no-metric-name: 2, label-value-too-long: 1); the first: {__replica__="a", cluster="c"} has no metric name',
     });
   });
 
-  it('is also told of samples too far in the future', () => {
+  it('also reports samples too far in the future', () => {
     const plan = planned([of({ name: 'a' }), of({}, nameless), of({ timestampMs: T0 + 3_600_000 })], protocol);
-    expect(plan.partial?.leftOut.map(({ reason }) => reason)).toEqual(['no-metric-name', 'too-far-in-future']);
+    expect(plan.partial?.dropped.map(({ reason }) => reason)).toEqual(['no-metric-name', 'too-far-in-future']);
     expect(plan.partial?.message).toContain('in the future');
   });
 
-  it('is of the pair that its first series names, where that decides', () => {
+  it('belongs to its first pair with first_series_decides', () => {
     const others = [of({ cluster: 'd' }), of({}, nameless)];
     const plan = planned([of({ name: 'a' }), ...others], protocol, { ...SETTINGS, firstSeriesDecides: true });
     expect(plan.records).toHaveLength(1);
     expect(namesIn(plan, protocol)).toEqual(['a', 'm']);
   });
 
-  it('leaves nothing in the log where no series is left', () => {
+  it('produces no records if no series remain', () => {
     expect(planned([of({}, nameless)], protocol)).toMatchObject({ records: [], summary: { samples: 0 } });
   });
 });
 
-it('a request of more samples than a tenant may send at once is refused, and another tenant’s is not', () => {
+it('applies max_samples per tenant', () => {
   const { limits } = SETTINGS;
   const own = { ...limits.general, maxSamples: 1 };
   const settings = { ...SETTINGS, limits: { ...limits, tenants: new Map([['t', own]]) } };
@@ -80,34 +81,34 @@ it('a request of more samples than a tenant may send at once is refused, and ano
   expect(planned([of({ name: 'a' }), of({ name: 'b' })], 'v1', others).records).toHaveLength(1);
 });
 
-describe('the rate of samples', () => {
+describe('the rate limiter', () => {
   const perSecond = 100;
 
-  it('lets a burst through, then as many as are allowed, and says when to come again', () => {
-    const rate = new SampleRate();
-    expect(rate.take('t', 2000, { perSecond, nowMs: T0 })).toBeUndefined();
-    expect(rate.take('t', 150, { perSecond, nowMs: T0 })).toBe(2);
-    expect(rate.take('u', 150, { perSecond, nowMs: T0 })).toBeUndefined();
-    expect(rate.take('t', 150, { perSecond, nowMs: T0 + 1500 })).toBeUndefined();
-    expect(rate.take('t', 1, { perSecond, nowMs: T0 + 1500 })).toBe(1);
+  it('allows a burst, then the sustained rate, and returns the time to wait', () => {
+    const rate = new RateLimiter();
+    expect(rate.take('t', 2000, perSecond, T0)).toBeUndefined();
+    expect(rate.take('t', 150, perSecond, T0)).toBe(2);
+    expect(rate.take('u', 150, perSecond, T0)).toBeUndefined();
+    expect(rate.take('t', 150, perSecond, T0 + 1500)).toBeUndefined();
+    expect(rate.take('t', 1, perSecond, T0 + 1500)).toBe(1);
   });
 
-  it('takes a request larger than a burst when nothing came for as long', () => {
-    const rate = new SampleRate();
-    expect(rate.take('t', 5000, { perSecond, nowMs: T0 })).toBeUndefined();
-    expect(rate.take('t', 5000, { perSecond, nowMs: T0 + 49_000 })).toBe(1);
-    expect(rate.take('t', 5000, { perSecond, nowMs: T0 + 50_000 })).toBeUndefined();
+  it('allows an oversized request once the bucket is full', () => {
+    const rate = new RateLimiter();
+    expect(rate.take('t', 5000, perSecond, T0)).toBeUndefined();
+    expect(rate.take('t', 5000, perSecond, T0 + 49_000)).toBe(1);
+    expect(rate.take('t', 5000, perSecond, T0 + 50_000)).toBeUndefined();
   });
 
-  it('does not count what was not taken after all', () => {
-    const rate = new SampleRate();
-    expect(rate.take('t', 2000, { perSecond, nowMs: T0 })).toBeUndefined();
-    rate.giveBack('t', 2000);
-    expect(rate.take('t', 2000, { perSecond, nowMs: T0 })).toBeUndefined();
+  it('does not count refunded samples', () => {
+    const rate = new RateLimiter();
+    expect(rate.take('t', 2000, perSecond, T0)).toBeUndefined();
+    rate.refund('t', 2000);
+    expect(rate.take('t', 2000, perSecond, T0)).toBeUndefined();
   });
 
-  it('is not limited at 0', () => {
-    expect(new SampleRate().take('t', 1e9, { perSecond: 0, nowMs: T0 })).toBeUndefined();
+  it('is disabled at 0', () => {
+    expect(new RateLimiter().take('t', 1e9, 0, T0)).toBeUndefined();
   });
 });
 
@@ -120,7 +121,7 @@ it('refuses a request with too many metadata entries', () => {
   });
 });
 
-it.each(['v1', 'v2'] as const)('takes labels with an empty value out of a %s request', (protocol) => {
+it.each(['v1', 'v2'] as const)('removes empty labels from a %s request', (protocol) => {
   const { records } = planned([series({ name: 'a', labels: { empty: '', full: 'x' } })], protocol);
   const inflated = decompress(records[0]?.value ?? new Uint8Array(), 1 << 24);
   expect(inflated.ok && decode(protocol, inflated.data)).toMatchObject({

@@ -6,7 +6,7 @@ import { refusalOf } from '../src/refusal.ts';
 const statusOf = (code: ProblemCode): number => refusalOf({ ok: false, problem: { code, message: 'why' } }).status;
 
 describe('a request that the codec refuses', () => {
-  test('is sent again when there was no memory for it, and never when it is wrong itself', () => {
+  test('is retryable only if memory ran out', () => {
     expect(statusOf('no-memory')).toBe(503);
     expect(statusOf('too-large')).toBe(400);
     expect(statusOf('malformed')).toBe(400);

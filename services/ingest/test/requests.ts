@@ -1,17 +1,18 @@
+import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 import { compress, encode, type IdentityLabels, type Protocol, type SeriesInput } from '@tandem/remote-write';
-
-import { type PlanSettings } from '../src/settings.ts';
+import { BY_CLUSTER } from '../src/plan/partitioner.ts';
+import { type Plan, type PlanSettings } from '../src/plan/records.ts';
 
 export const LABELS: IdentityLabels = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 
-/** A request without more in its address. */
+/** A sender without query parameters. */
 export const SENDER = { tenant: 't', labels: LABELS, named: {} };
 
 export const SETTINGS: PlanSettings = {
   topic: 'tandem.samples',
   heartbeatsTopic: 'tandem.heartbeats',
   spread: [],
-  shardsOf: () => 1,
+  partitioner: BY_CLUSTER,
   partitions: 4,
   labelsOf: () => LABELS,
   firstSeriesDecides: false,
@@ -54,4 +55,12 @@ export function series(spec: SeriesSpec): SeriesInput {
 
 export function body(specs: readonly SeriesSpec[], protocol: Protocol = 'v1'): Uint8Array {
   return compress(encode(protocol, specs.map(series)));
+}
+
+export function headersIn({ records }: Plan): readonly SamplesHeaders[] {
+  return records.map(({ headers = {} }) => {
+    const decoded = decodeSamplesHeaders(headers);
+    if (!decoded.ok) throw new Error(decoded.problem);
+    return decoded.headers;
+  });
 }

@@ -11,11 +11,11 @@ import { body, LABELS, SETTINGS, T0 } from './requests.ts';
 const PAIR = [{ cluster: 'c1', replica: 'a' }];
 const V2 = 'application/x-protobuf;proto=io.prometheus.write.v2.Request';
 
-/** A log that keeps what it is given, or fails. */
+/** A fake log that stores records or fails. */
 class RecordingLog implements RecordAppender {
   readonly records: OutgoingRecord[] = [];
   failure: Error | undefined;
-  /** Which appends fail, though the log is well. */
+  /** Selects individual appends to fail. */
   fails: (records: readonly OutgoingRecord[]) => boolean = () => false;
 
   partitions(): Promise<number> {
@@ -73,19 +73,19 @@ describe('a sender that lacks a label', () => {
   const LACKING = [{ cluster: 'c1' }];
   const isNote = ({ headers }: OutgoingRecord): boolean => headers?.['kind'] === 'sender';
 
-  it('is told of in the log, beside its request', async () => {
+  it('gets a note in the log after its request', async () => {
     const { write, log } = setup();
     expect(await write(body(LACKING))).toMatchObject({ status: 204 });
     expect(log.records.map(isNote)).toEqual([false, true]);
   });
 
-  it('lacks none that its address names', async () => {
+  it('gets no note if the URL supplies the label', async () => {
     const { write, log } = setup();
     expect(await write(body(LACKING), {}, 'replica=a')).toMatchObject({ status: 204 });
     expect(log.records).toEqual([expect.objectContaining({ headers: expect.objectContaining({ replica: 'a' }) })]);
   });
 
-  it('is answered as its request deserves, whatever becomes of the note', async () => {
+  it('gets a normal response even if the note fails', async () => {
     const { write, log } = setup();
     log.fails = (records) => records.some(isNote);
     expect(await write(body(LACKING))).toMatchObject({ status: 204 });
@@ -93,16 +93,16 @@ describe('a sender that lacks a label', () => {
   });
 });
 
-describe('a small body that becomes a large one', () => {
+describe('a decompression bomb', () => {
   const repeated = (bytes: readonly number[], times: number): Buffer =>
     Buffer.alloc(bytes.length * times, Buffer.from(bytes));
   const tooMany = 'the request has 2000000 series, more than 100000';
 
   it.each([
     ['is longer than allowed', undefined, Buffer.alloc(SETTINGS.maxDecodedBytes + 1), 'the limit is 4194304'],
-    ['is series of nothing, in 1.0', undefined, repeated([0x0a, 0], 2_000_000), tooMany],
-    ['is series of nothing, in 2.0', V2, repeated([0x2a, 0], 2_000_000), tooMany],
-  ])('is refused as a whole where it %s', async (_what, type, inflated, problem) => {
+    ['consists of empty series in 1.0', undefined, repeated([0x0a, 0], 2_000_000), tooMany],
+    ['consists of empty series in 2.0', V2, repeated([0x2a, 0], 2_000_000), tooMany],
+  ])('is refused entirely if it %s', async (_what, type, inflated, problem) => {
     const { write, log } = setup();
     const bomb = compress(inflated);
     expect(bomb.length).toBeLessThan(inflated.length / 20);
@@ -119,7 +119,7 @@ describe('answering a write request', () => {
     expect(log.records).toHaveLength(1);
   });
 
-  it('tells a 2.0 sender how much was written, and a 1.0 sender nothing', async () => {
+  it('reports written counts only to 2.0 senders', async () => {
     const { write } = setup();
     const answer = await write(body(PAIR, 'v2'), { 'content-type': V2 });
     expect(answer.headers).toEqual({
@@ -129,7 +129,7 @@ describe('answering a write request', () => {
     });
   });
 
-  it('shows the newest sample of each cluster, of requests of several as well, and no cluster that was silent for an hour', async () => {
+  it('exports the newest sample per cluster, even from mixed requests, until an hour of silence', async () => {
     const { write, metrics, pass } = setup();
     const C2 = { cluster: 'c2', replica: 'a' };
     await write(body([{ cluster: 'old', replica: 'a' }]));
@@ -143,7 +143,7 @@ describe('answering a write request', () => {
     ]);
   });
 
-  it('tells pairs by the labels of the tenant, and by others once they are read again', async () => {
+  it('uses the HA labels of each tenant and applies reloads', async () => {
     const { write, log, reload } = setup();
     const own = body([{ labels: { zone: 'c1', prometheus: 'a' } }]);
     const pairs = (): readonly unknown[] =>
@@ -162,7 +162,7 @@ describe('answering a write request', () => {
     ]);
   });
 
-  it('takes series with the general labels where the tenant has others, and warns of their sender', async () => {
+  it('accepts but warns about default labels if the tenant overrides them', async () => {
     const warnings: LogFields[] = [];
     const { write, log, reload } = setup({ ...NO_LOGGER, warn: (fields) => warnings.push(fields) });
     const own = { clusterLabel: 'zone', replicaLabel: 'prometheus', general: LABELS };
@@ -174,7 +174,7 @@ describe('answering a write request', () => {
     expect(warnings).toEqual([expect.objectContaining({ tenant: 'team1', cluster: 'c1', replica: 'a' })]);
   });
 
-  it('answers 429 with the time to come again where a tenant sends too fast, and takes nothing', async () => {
+  it('answers 429 with Retry-After and appends nothing above the rate limit', async () => {
     const general = { ...SETTINGS.limits.general, samplesPerSecond: 1 };
     const { write, log, reload } = setup();
     reload({ ...SETTINGS, limits: { general, tenants: new Map() } });
@@ -183,7 +183,7 @@ describe('answering a write request', () => {
     expect(log.records).toHaveLength(20);
   });
 
-  it('answers 400 with what was written when a part of the request is refused', async () => {
+  it('answers 400 with written counts after a partial write', async () => {
     const { write, log } = setup();
     const bytes = body([...PAIR, { cluster: 'c1', replica: 'a', name: 'late', timestampMs: T0 + 700_000 }], 'v2');
     const answer = await write(bytes, { 'content-type': V2 });
@@ -202,12 +202,12 @@ describe('answering a write request', () => {
     expect(log.records).toEqual([]);
   });
 
-  it('looks at the content type before the body', async () => {
+  it('checks the content type before the body', async () => {
     const { write } = setup();
     expect((await write(Buffer.from('rubbish'), { 'content-type': 'text/plain' })).status).toBe(415);
   });
 
-  it('asks senders to send again when the log cannot even say how many partitions there are, and recovers', async () => {
+  it('answers 503 while the partition count is unavailable, then recovers', async () => {
     const { write, log } = setup();
     log.failure = new LogError('unavailable', 'no broker');
     expect((await write(body(PAIR))).status).toBe(503);
@@ -216,7 +216,7 @@ describe('answering a write request', () => {
   });
 
   it.each(['unavailable', 'full', 'unknown-topic', 'closed'] as const)(
-    'asks senders to send again when the log is %s: 503 with Retry-After',
+    'answers 503 with Retry-After when the log is %s',
     async (reason) => {
       const { write, log } = setup();
       await write(body(PAIR));
@@ -229,7 +229,7 @@ describe('answering a write request', () => {
     },
   );
 
-  it('says nothing of what went wrong inside', async () => {
+  it('does not reveal internal errors', async () => {
     const { write, log } = setup();
     log.failure = new Error('password=hunter2');
     const answer = await write(body(PAIR));
@@ -244,12 +244,12 @@ describe('answering a write request', () => {
     expect(log.records.map(({ headers }) => headers?.['tenant'])).toEqual(['team1', 'anonymous']);
   });
 
-  it('refuses a tenant of odd characters', async () => {
+  it('refuses a tenant with invalid characters', async () => {
     const { write } = setup();
     expect((await write(body(PAIR), { 'x-scope-orgid': 'a/b' })).status).toBe(400);
   });
 
-  it('counts what is in the log, and what was refused by its reason', async () => {
+  it('counts appended data, and refusals by reason', async () => {
     const { write, metrics } = setup();
     await write(body(PAIR));
     await write(Buffer.from('rubbish that is not snappy'));
@@ -261,7 +261,7 @@ describe('answering a write request', () => {
 });
 
 describe('the number of tenants', () => {
-  it('has a limit, which spares named tenants and forgets silent ones', async () => {
+  it('is limited, excluding configured and expired tenants', async () => {
     const { write, reload, pass } = setup();
     reload({ ...SETTINGS, limits: { ...SETTINGS.limits, maxTenants: 2, namedTenants: new Set(['named']) } });
     const statuses = async (...tenants: string[]): Promise<number[]> => {

@@ -1,16 +1,19 @@
-/* Made from proto/avro/alert-group.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/alert-group.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** When a group of alerts was opened, from which its ticks are counted. Topic alerts (compacted), key alerts cluster/group/group id. Of several that of the newest group holds, and of those of one group the earliest. */
+/**
+ * The opening time of an alert group, from which its ticks are counted. Topic alerts (compacted), key alerts
+ * cluster/group/group id. The newest group wins, and within one group the earliest record.
+ */
 export interface AlertGroup {
   /** Id of the route and fingerprint of the group's labels. */
   readonly groupId: string;
-  /** When it was opened, Unix ms. */
+  /** Opening time, Unix ms. */
   readonly openedAtMs: number;
-  /** Since when its first alert fires, Unix ms. */
+  /** Start time of the group's first alert, Unix ms. */
   readonly firstStartsAtMs: number;
-  /** When the group of the same id was opened that ended before this one, Unix ms; 0 where none is known. */
+  /** Opening time of the previous group with this ID, Unix ms, or 0 if unknown. */
   readonly followsMs: number;
-  /** Name of the instance that says so. */
+  /** Name of the instance that wrote this record. */
   readonly openedBy: string;
 }
 

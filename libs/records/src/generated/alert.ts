@@ -1,20 +1,20 @@
-/* Made from proto/avro/alert.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/alert.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** An alert as it stands, what was known of it included. Topic alerts (compacted), key alerts cluster/fingerprint. */
+/** The current, merged state of an alert. Topic alerts (compacted), key alerts cluster/fingerprint. */
 export interface Alert {
-  /** What the alert is. */
+  /** Identifying labels. */
   readonly labels: Readonly<Record<string, string>>;
-  /** What is said of it. */
+  /** Descriptive annotations. */
   readonly annotations: Readonly<Record<string, string>>;
-  /** Since when it fires, Unix ms. */
+  /** Start time, Unix ms. */
   readonly startsAtMs: number;
-  /** From when on it is resolved, Unix ms. */
+  /** Time from which the alert is resolved, Unix ms. */
   readonly endsAtMs: number;
-  /** When it was last received, Unix ms. */
+  /** Time the alert was last received, Unix ms. */
   readonly updatedAtMs: number;
-  /** Whether its end was not posted but is resolve_timeout after it was received. */
+  /** True if no end time was posted, so that it derives from resolve_timeout. */
   readonly timeout: boolean;
-  /** Link to what raised it; empty where none was posted. */
+  /** Link to the alert's source, or empty. */
   readonly generatorUrl: string;
   /** Name of the instance that received it. */
   readonly receivedBy: string;

@@ -1,26 +1,29 @@
-/* Made from proto/avro/barrier.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/barrier.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** An election of a spread cluster, as it takes effect in one shard: from this record on. In samples (header kind: barrier), key tenant/cluster/shard. */
+/**
+ * Applies a spread cluster's election to one shard, starting at this record. Topic samples (header kind:
+ * barrier), key tenant/cluster/shard.
+ */
 export interface Barrier {
   /** Tenant of the cluster. */
   readonly tenant: string;
   /** Value of the cluster label. */
   readonly cluster: string;
-  /** The shard this is for, from 0. */
+  /** Zero-based shard number. */
   readonly shard: number;
-  /** Number of the election; one that the shard has passed already is void. */
+  /** Election number. A shard ignores epochs that it has already passed. */
   readonly epoch: number;
-  /** The elected replica; null: the cluster fell silent and is vacant, its epoch is over. */
+  /** The elected replica, or null if the cluster fell silent and its epoch ended. */
   readonly replica: string | null;
-  /** As in Election; idle where the cluster is vacant. */
+  /** An Election reason, or idle if the cluster is vacant. */
   readonly reason: string;
   /** Log time of the election in heartbeats, Unix ms. */
   readonly electedAtMs: number;
-  /** The forerunner: the replica elected until now; null when there was none. */
+  /** The previously elected replica, or null. */
   readonly previousReplica: string | null;
-  /** Log time of its newest heartbeat, Unix ms. */
+  /** Log time of the previous replica's newest heartbeat, Unix ms. */
   readonly previousReceivedAtMs: number | null;
-  /** Its newest sample, Unix ms; null: not known. */
+  /** The previous replica's newest sample, Unix ms, or null if unknown. */
   readonly previousHighTimestampMs: number | null;
   /** Partition of heartbeats in which it was decided. */
   readonly sourcePartition: number;

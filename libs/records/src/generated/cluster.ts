@@ -1,30 +1,30 @@
-/* Made from proto/avro/cluster.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/cluster.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** The election of a cluster as it stands. Topic clusters (compacted), key tenant/cluster. */
+/** A cluster's current election state. Topic clusters (compacted), key tenant/cluster. */
 export interface Cluster {
   /** Tenant of the cluster. */
   readonly tenant: string;
   /** Value of the cluster label. */
   readonly cluster: string;
-  /** Number of the newest election; 0: the cluster is forgotten, but for what is still read of it. */
+  /** Number of the latest election. 0 means that the cluster is forgotten, apart from reads still in progress. */
   readonly epoch: number;
-  /** The elected replica; null: the cluster is vacant (it fell silent). */
+  /** The elected replica, or null if the cluster is vacant (it fell silent). */
   readonly replica: string | null;
-  /** Log time of the election, Unix ms; null when vacant. */
+  /** Log time of the election, Unix ms, or null if vacant. */
   readonly electedAtMs: number | null;
-  /** Log time of the elected replica's newest record when this was written, Unix ms; null when vacant. */
+  /** Log time of the elected replica's newest record when this was written, Unix ms, or null if vacant. */
   readonly receivedAtMs: number | null;
-  /** Sample time from which the epoch answers, Unix ms; null: from the beginning of time. */
+  /** Sample time at which the epoch starts, Unix ms, or null if unbounded. */
   readonly fromTimestampMs: number | null;
-  /** Offset of the samples record this was written for; later records may have been heard since. */
+  /** Offset of the samples record that caused this write. Later records may have been processed since. */
   readonly sourceOffset: number;
-  /** Log time of the newest record of any replica when this was written, while somebody was elected, Unix ms; null: not known. */
+  /** Log time of the newest record from any replica while one was elected, Unix ms, or null if unknown. */
   readonly heardAtMs: number | null;
-  /** How long the elected replica had been silent while others were heard, ms. */
+  /** Time the elected replica had been silent while others were sending, ms. */
   readonly silentMs: number;
   /** Whether an operator has pinned the replica. */
   readonly pinned: boolean;
-  /** Seams that are open, oldest first: their records are read again when the partition is taken over. */
+  /** Open seams, oldest first. The partition's next owner rereads their records. */
   readonly seams: readonly {
     readonly epoch: number;
     readonly replica: string;
@@ -33,7 +33,7 @@ export interface Cluster {
     readonly forerunnerHeardAtMs: number | null;
     readonly forerunnerHighMs: number | null;
   }[];
-  /** Steps of fills that are open, oldest first: they are done again when the partition is taken over. */
+  /** Steps of open fills, oldest first. The partition's next owner replays them. */
   readonly fills: readonly {
     readonly kind: string;
     readonly offset: number;
@@ -43,7 +43,7 @@ export interface Cluster {
     readonly standby: string;
     readonly targets: readonly string[];
   }[];
-  /** Which targets are down for which replica; null: nobody watches. */
+  /** Down targets per replica, or null if they are not tracked. */
   readonly watch: {
     readonly spentUntilMs: number | null;
     readonly replicas: readonly {
@@ -53,13 +53,13 @@ export interface Cluster {
       readonly down: readonly { readonly target: string; readonly atMs: number; readonly intervalMs: number | null }[];
     }[];
   } | null;
-  /** Time in which some replica was heard since the cluster was first seen, ms. */
+  /** Total time during which any replica was sending, ms. */
   readonly activeMs: number;
-  /** Log time of the newest election by score or by an operator, Unix ms; null: there was none. */
+  /** Log time of the newest election by score or by an operator, Unix ms, or null if there was none. */
   readonly handedOverAtMs: number | null;
-  /** How long the elected replica may be silent, as it was when this was written, ms; null when vacant. */
+  /** The failover timeout at the time of writing, ms, or null if vacant. */
   readonly failoverTimeoutMs: number | null;
-  /** The replicas heard, in no order that means anything; empty when vacant. */
+  /** The replicas seen, unordered. The list is empty if the cluster is vacant. */
   readonly replicas: readonly {
     readonly replica: string;
     readonly lastRecordMs: number;
@@ -82,9 +82,9 @@ export interface Cluster {
       readonly better: number;
     };
   }[];
-  /** Shards the cluster is spread over. More than 1: it is elected from heartbeats, and sourceOffset is one of that topic. */
+  /** Shard count. Above 1, the cluster is elected from heartbeats and sourceOffset refers to that topic. */
   readonly shards: number;
-  /** What was to be said of its senders when this was written; none while they were not watched for long enough. For people: it decides nothing. */
+  /** Verdicts on the senders, empty until they have been observed long enough. They are informational only. */
   readonly verdicts: readonly { readonly replica: string; readonly verdict: string; readonly aheadMs: number }[];
 }
 

@@ -1,30 +1,33 @@
-/* Made from proto/avro/command.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/command.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** An operator's command. In the cluster's partition of samples (header kind: command) it takes effect; in commands it is written down with what came of it. Key tenant/cluster. */
+/**
+ * An operator command. It takes effect in the cluster's partition of samples (header kind: command) and is
+ * recorded with its outcome in commands. Key tenant/cluster.
+ */
 export interface Command {
-  /** Unique; who sent it waits for the outcome of this id. */
+  /** Unique ID, which the issuer uses to wait for the outcome. */
   readonly id: string;
   /** Tenant of the cluster. */
   readonly tenant: string;
   /** Value of the cluster label. */
   readonly cluster: string;
-  /** failover, pin or release. A reader copes with others. */
+  /** failover, pin or release. Readers must tolerate other values. */
   readonly command: string;
-  /** The replica that is to be elected; null for release. */
+  /** The replica to elect, or null for release. */
   readonly replica: string | null;
-  /** Who: the user and the machine it was given on. */
+  /** The user and host that issued the command. */
   readonly by: string;
-  /** What was given as the reason; may be empty. */
+  /** The stated reason, possibly empty. */
   readonly why: string;
-  /** When it was given, Unix ms on that machine's clock. */
+  /** Issue time on that host's clock, Unix ms. */
   readonly atMs: number;
-  /** What came of it; null while it is on its way. */
+  /** The outcome, or null while pending. */
   readonly outcome: string | null;
-  /** Epoch of the cluster afterwards; null on the way, or where there is none. */
+  /** The cluster's resulting epoch, or null if pending or there is none. */
   readonly epoch: number | null;
-  /** Partition of samples in which it took its place. */
+  /** Partition of samples that carried the command. */
   readonly sourcePartition: number | null;
-  /** Offset there. */
+  /** Offset of the command in that partition. */
   readonly sourceOffset: number | null;
 }
 

@@ -1,28 +1,34 @@
-/* Made from proto/avro/election.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/election.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** An election of a cluster: opens the interval of its epoch in sample time and ends the one before. Topic elections, key tenant/cluster. */
+/**
+ * An election starts a cluster's new epoch in sample time and ends the previous one. Topic elections, key
+ * tenant/cluster.
+ */
 export interface Election {
   /** Tenant of the cluster. */
   readonly tenant: string;
   /** Value of the cluster label. */
   readonly cluster: string;
-  /** Number of the election: 1 for the first of a cluster, one more with each. */
+  /** Election number, counting from 1 for each cluster. */
   readonly epoch: number;
   /** Value of the replica label of the elected replica. */
   readonly replica: string;
-  /** Why: first-seen, failover, score, lost-scrapes, operator. A reader copes with others. */
+  /** One of first-seen, failover, score, lost-scrapes or operator. Readers must tolerate other values. */
   readonly reason: string;
   /** Log time of the election, Unix ms. */
   readonly electedAtMs: number;
-  /** Sample time from which the epoch answers, Unix ms; null: from the beginning of time. */
+  /** Sample time at which the epoch starts, Unix ms, or null if unbounded. */
   readonly fromTimestampMs: number | null;
-  /** The replica elected until now; null when there was none. */
+  /** The previously elected replica, or null. */
   readonly previousReplica: string | null;
   /** Log time of its newest record, Unix ms. */
   readonly previousReceivedAtMs: number | null;
-  /** Its newest sample, Unix ms; null: not known. */
+  /** The previous replica's newest sample, Unix ms, or null if unknown. */
   readonly previousHighTimestampMs: number | null;
-  /** What it was worse in, where the reason is score: lagging, clock-ahead, partial, targets-down. A reader copes with others. */
+  /**
+   * For the reason score, the previous replica's weakness: lagging, clock-ahead, partial or targets-down. Readers
+   * must tolerate other values.
+   */
   readonly detail: string | null;
   /** Partition of the samples topic in which it was decided. */
   readonly sourcePartition: number;

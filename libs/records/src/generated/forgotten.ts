@@ -1,8 +1,11 @@
-/* Made from proto/avro/forgotten.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/forgotten.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** What is left of the clusters a partition has forgotten, because they were vacant for long. Topic clusters (compacted; header kind: forgotten), key //forgotten; //forgotten/heartbeats of those that are elected from heartbeats. */
+/**
+ * Stands in for the clusters that a partition has forgotten after a long vacancy. Topic clusters (compacted;
+ * header kind: forgotten), key //forgotten, or //forgotten/heartbeats for spread clusters.
+ */
 export interface Forgotten {
-  /** The highest epoch of all of them: whoever is elected in a cluster that is not known has a later one. */
+  /** The highest epoch of any forgotten cluster. An unknown cluster starts above it. */
   readonly epoch: number;
 }
 

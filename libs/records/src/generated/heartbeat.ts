@@ -1,6 +1,9 @@
-/* Made from proto/avro/heartbeat.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/heartbeat.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** What one instance of ingest has appended of one replica of a spread cluster since its last heartbeat: about a second of it. Elections of the cluster are decided from these. Topic heartbeats, key tenant/cluster. */
+/**
+ * The totals that one ingest instance has appended for one replica of a spread cluster since its last heartbeat,
+ * about a second ago. They drive the cluster's elections. Topic heartbeats, key tenant/cluster.
+ */
 export interface Heartbeat {
   /** Tenant of the cluster. */
   readonly tenant: string;
@@ -8,23 +11,23 @@ export interface Heartbeat {
   readonly cluster: string;
   /** Value of the replica label. */
   readonly replica: string;
-  /** Over how many shards the samples were spread. */
+  /** The cluster's shard count. */
   readonly shards: number;
   /** Samples and native histograms. */
   readonly samples: number;
-  /** Samples of up. */
+  /** Number of up samples. */
   readonly upSamples: number;
-  /** Those of them that are 0. */
+  /** Number of up samples with value 0. */
   readonly downSamples: number;
-  /** Oldest sample, Unix ms; null where there was none (metadata, exemplars). */
+  /** Oldest sample, Unix ms, or null if there was none (metadata, exemplars). */
   readonly minTimestampMs: number | null;
-  /** Newest sample, Unix ms; null where there was none. */
+  /** Newest sample, Unix ms, or null if there was none. */
   readonly maxTimestampMs: number | null;
-  /** When the first of the requests was received, Unix ms. */
+  /** Arrival time of the first request, Unix ms. */
   readonly receivedFromMs: number;
-  /** When the last of them was received, Unix ms. */
+  /** Arrival time of the last request, Unix ms. */
   readonly receivedUntilMs: number;
-  /** The shards that got records, in the order of their numbers. */
+  /** The shards that received records, in ascending order. */
   readonly perShard: readonly { readonly shard: number; readonly samples: number; readonly downTargets: number }[];
 }
 

@@ -1,38 +1,44 @@
-/* Made from proto/avro/ledger-row.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/ledger-row.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** What became of what a replica sent in a minute: a part of it, to be added to the others of the same cluster, minute, replica and epoch (widestSeamMs: the largest). Topic ledger, key tenant/cluster. */
+/**
+ * Partial counts of the outcomes of a replica's samples in one minute. Sum the rows with the same cluster,
+ * minute, replica and epoch, but take the maximum of widestSeamMs. Topic ledger, key tenant/cluster.
+ */
 export interface LedgerRow {
   /** Tenant. */
   readonly tenant: string;
-  /** Value of the cluster label; null: series of no pair. */
+  /** Value of the cluster label, or null for unpaired series. */
   readonly cluster: string | null;
-  /** Value of the replica label; null: series of no pair. */
+  /** Value of the replica label, or null for unpaired series. */
   readonly replica: string | null;
-  /** The minute, Unix ms: in which the records were appended to samples, whenever they were processed. */
+  /** The minute in which the records were appended to samples, regardless of processing time, Unix ms. */
   readonly minuteMs: number;
-  /** The election at whose seam the records were read again; null: as they came. */
+  /** The election at whose seam the records were reread, or null for live processing. */
   readonly epoch: number | null;
   /** Records received. */
   readonly records: number;
   /** Samples and native histograms received. */
   readonly samples: number;
-  /** Of them, and of the stale markers, those that came out. */
+  /** Samples and stale markers emitted. */
   readonly emitted: number;
-  /** Of the emitted: read again at a seam; a standby's when they came, and dropped as such. */
+  /** Emitted samples that were first dropped as a standby's and then reread at a seam. */
   readonly caughtUp: number;
-  /** Of the emitted: let through by fills; of a standby, dropped as such when they came, or of the elected replica, having waited and dropped as fill. */
+  /**
+   * Samples emitted by fills. They were first dropped as a standby's, or with the reason fill if the elected
+   * replica's samples had to wait.
+   */
   readonly filled: number;
-  /** Of the emitted: stale markers of series that the new replica does not have. */
+  /** Stale markers emitted for series that the new replica lacks. */
   readonly markers: number;
-  /** Of those dropped at a seam: a counter below the value before. */
+  /** Samples dropped at a seam because a counter was below its previous value. */
   readonly held: number;
-  /** Samples that went no further, by reason: the words of tandem_dedup_dropped_samples_total. */
+  /** Dropped samples, by the reasons of tandem_dedup_dropped_samples_total. */
   readonly dropped: Readonly<Record<string, number>>;
-  /** Widest distance between two samples of a series at a seam, ms; 0: none. */
+  /** Widest distance between two samples of a series at a seam, ms, or 0 if there is none. */
   readonly widestSeamMs: number;
   /** Partition of samples. */
   readonly sourcePartition: number;
-  /** Everything below this offset of it is in the rows up to this one. */
+  /** The rows up to this one cover all records below this offset. */
   readonly throughOffset: number;
 }
 

@@ -1,10 +1,13 @@
-/* Made from proto/avro/member.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/member.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** An instance of the alerts service that lives, told every half second. Topic members (compacted), key alerts cluster/name; a tombstone when it stops. */
+/**
+ * A live alerts instance, announced every half second. Topic members (compacted), key alerts cluster/name. A
+ * tombstone is written on shutdown.
+ */
 export interface Member {
-  /** Name of the instance; its place among the others is by it. */
+  /** Instance name, which determines its position among its peers. */
   readonly name: string;
-  /** Tells one life of the instance from the next. */
+  /** Distinguishes runs of the same instance. */
   readonly life: string;
   /** Advertised cluster address, host:port. */
   readonly address: string;
@@ -12,9 +15,9 @@ export interface Member {
   readonly configHash: string;
   /** Version of the program. */
   readonly version: string;
-  /** When it started, Unix ms. */
+  /** Start time, Unix ms. */
   readonly startedAtMs: number;
-  /** When it sent this by its own clock, Unix ms: the append time says how far that is from the log's. */
+  /** Send time on the instance's clock, Unix ms. Comparing it with the append time gives the clock skew. */
   readonly sentAtMs: number;
 }
 

@@ -1,6 +1,9 @@
-/* Made from proto/avro/notification-claim.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/notification-claim.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** An instance means to notify. Topic nflog (compacted), key alerts cluster/claim/instance/group key:receiver/integration/index; a tombstone when it does no longer. */
+/**
+ * An instance's intent to send a notification. Topic nflog (compacted), key alerts cluster/claim/instance/group
+ * key:receiver/integration/index. A tombstone releases it.
+ */
 export interface NotificationClaim {
   /** Key of the group. */
   readonly groupKey: string;
@@ -8,13 +11,13 @@ export interface NotificationClaim {
   readonly receiver: string;
   /** Type of the integration. */
   readonly integration: string;
-  /** Its place among those of its type in the receiver. */
+  /** Index among the receiver's integrations of this type. */
   readonly index: number;
   /** Name of the instance. */
   readonly owner: string;
-  /** Tells the claim from others. */
+  /** Unique claim ID. */
   readonly id: string;
-  /** How long it holds from the append time of the record on, ms. */
+  /** Duration of the claim from the record's append time, ms. */
   readonly forMs: number;
 }
 

@@ -1,24 +1,27 @@
-/* Made from proto/avro/notification-decision.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/notification-decision.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** How a flush of a group ended, and why. Topic notifications, key group key:receiver/integration/index; group key:receiver where it ended for all integrations at once. */
+/**
+ * The outcome of a group's flush, with the reason. Topic notifications, key group
+ * key:receiver/integration/index, or group key:receiver if it applies to all integrations.
+ */
 export interface NotificationDecision {
   /** Name of the alerts cluster. */
   readonly cluster: string;
   /** Name of the instance that decided. */
   readonly instance: string;
-  /** One life of the instance: with the sequence it tells a record that is there twice. */
+  /** Identifies one run of the instance. Together with sequence, it detects duplicate records. */
   readonly writer: string;
   /** Counts the decisions a writer has written, from 1. */
   readonly sequence: number;
   /** Time of the tick, Unix ms. */
   readonly tickMs: number;
-  /** When the flush began, Unix ms: later than its tick where that was made up for. */
+  /** Start of the flush, Unix ms. It is later than the tick if a missed tick was caught up. */
   readonly beganAtMs: number;
-  /** When it ended, Unix ms. */
+  /** End of the flush, Unix ms. */
   readonly decidedAtMs: number;
-  /** Place of the instance among the live ones; null: it ended before it was asked. */
+  /** The instance's position among live peers, or null if the flush ended before that mattered. */
   readonly position: number | null;
-  /** How long it waited for the instances before it, ms. */
+  /** Time spent waiting for earlier instances, ms. */
   readonly waitedMs: number;
   /** Key of the group. */
   readonly groupKey: string;
@@ -26,27 +29,27 @@ export interface NotificationDecision {
   readonly groupLabels: Readonly<Record<string, string>>;
   /** Name of the receiver. */
   readonly receiver: string;
-  /** Type of the integration; null: all of the receiver. */
+  /** Integration type, or null for all of the receiver's integrations. */
   readonly integration: string | null;
-  /** Its place among those of its type in the receiver; null: all of the receiver. */
+  /** Index among the receiver's integrations of this type, or null for all. */
   readonly index: number | null;
   /** sent, skipped, suppressed, failed, held or stopped. */
   readonly outcome: string;
-  /** Why, in a few words that are always the same. */
+  /** A short, fixed reason. */
   readonly reason: string;
-  /** What the receiver answered, or the error; cut. */
+  /** The receiver's response or the error, truncated. */
   readonly detail: string;
   /** Time between two ticks of the group, ms. */
   readonly groupIntervalMs: number;
-  /** After which the same is told again, ms. */
+  /** Interval after which an unchanged notification is repeated, ms. */
   readonly repeatIntervalMs: number;
-  /** When the target had last been told before, Unix ms; null: never, or not asked. */
+  /** Time of the previous notification to this target, Unix ms, or null if there was none or it was not looked up. */
   readonly lastToldAtMs: number | null;
-  /** Instance that had the claim to the target; null: nobody, as far as was asked. */
+  /** The instance that held the target's claim, or null if none is known. */
   readonly claimHolder: string | null;
-  /** The log was away: it was sent without a claim, and may have been sent by others too. */
+  /** True if the log was unavailable, so the notification was sent without a claim and may be a duplicate. */
   readonly failOpen: boolean;
-  /** How often sending was tried. */
+  /** Number of send attempts. */
   readonly attempts: number;
   /** The first attempts and the last ones. */
   readonly answers: readonly {
@@ -61,9 +64,9 @@ export interface NotificationDecision {
   readonly firing: number;
   /** Alerts of the group that were resolved, suppressed ones included. */
   readonly resolved: number;
-  /** Alerts that were kept back. */
+  /** Number of suppressed alerts. */
   readonly suppressed: number;
-  /** The alerts of the group, those that were kept back first; the others by the order of a notification. */
+  /** The group's alerts, suppressed ones first and the rest in notification order. */
   readonly alerts: readonly {
     readonly fingerprint: string;
     readonly labels: Readonly<Record<string, string>>;
@@ -72,13 +75,13 @@ export interface NotificationDecision {
     readonly inhibitedBy: string | null;
     readonly inhibitRule: string | null;
   }[];
-  /** How many alerts there is no room for above. */
+  /** Number of alerts omitted from the list for lack of space. */
   readonly alertsCut: number;
-  /** Time intervals that muted, or none of which was active, all alerts that were not inhibited. */
+  /** Time intervals that muted all uninhibited alerts, or the active intervals if none of them applied. */
   readonly mutedBy: readonly string[];
-  /** How often the instance had decided the same as in its record before, of the same target, without writing it down. */
+  /** Number of unrecorded repeats of this instance's previous decision for the same target. */
   readonly repeats: number;
-  /** When it last had, Unix ms; null: never. */
+  /** Time of the last such repeat, Unix ms, or null. */
   readonly lastRepeatMs: number | null;
 }
 

@@ -1,6 +1,9 @@
-/* Made from proto/avro/notification-entry.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/notification-entry.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** What one integration of a receiver was last told of a group. Topic nflog (compacted), key alerts cluster/group key:receiver/integration/index. */
+/**
+ * The last notification about a group to one of a receiver's integrations. Topic nflog (compacted), key alerts
+ * cluster/group key:receiver/integration/index.
+ */
 export interface NotificationEntry {
   /** Key of the group. */
   readonly groupKey: string;
@@ -8,19 +11,19 @@ export interface NotificationEntry {
   readonly receiver: string;
   /** Type of the integration. */
   readonly integration: string;
-  /** Its place among those of its type in the receiver. */
+  /** Index among the receiver's integrations of this type. */
   readonly index: number;
-  /** When it had been sent, Unix ms. */
+  /** Send time, Unix ms. */
   readonly timestampMs: number;
   /** XXH64 of the labels of each firing alert, 16 hexadecimal digits. */
   readonly firing: readonly string[];
-  /** The same of each resolved one. */
+  /** The same hash for each resolved alert. */
   readonly resolved: readonly string[];
-  /** What the integration remembers of the group; values are JSON. */
+  /** The integration's own state for the group, with JSON values. */
   readonly receiverData: Readonly<Record<string, string>>;
-  /** From when on it is as if nothing had been sent, Unix ms. */
+  /** Time after which the entry is ignored, Unix ms. */
   readonly expiresAtMs: number;
-  /** The claim that has ended with it; null: it was sent without one. */
+  /** The claim that this entry ends, or null if it was sent without one. */
   readonly claimId: string | null;
 }
 

@@ -1,8 +1,11 @@
-/* Made from proto/avro/parts.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/parts.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** What one source came to for an evaluation of a group of rules, as far as it belongs to one place. Topic partials, keyed by the group. */
+/**
+ * One source's partial results of a rule group evaluation, for one destination. Topic partials, keyed by the
+ * group.
+ */
 export interface Parts {
-  /** Identity of the group of rules: its file and name, and a hash of what it computes. */
+  /** Identity of the rule group: its file, its name and a hash of its computation. */
   readonly group: string;
   /** Partition of deduped. */
   readonly source: number;
@@ -10,7 +13,7 @@ export interface Parts {
   readonly timeMs: number;
   /** Whether another record of the same source and time follows. */
   readonly isOpen: boolean;
-  /** Tenants with something in them. */
+  /** Tenants with results. */
   readonly tenants: readonly {
     readonly tenant: string;
     readonly leaves: readonly {

@@ -1,12 +1,12 @@
-/* Made from proto/avro/reject.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/reject.avsc by tools/generate-avro.mjs. Do not edit. */
 
 /** A record that could not be processed, and why. Topic rejects, key source topic. */
 export interface Reject {
-  /** Who gave it up: dedup, or forward/<target>. */
+  /** The rejecting service: dedup or forward/<target>. */
   readonly by: string;
-  /** Bounded word, the one in metrics: corrupt-snappy, malformed, bad-headers, ... */
+  /** The reason code used in metrics, such as corrupt-snappy, malformed or bad-headers. */
   readonly reason: string;
-  /** Sentence for people. */
+  /** Human-readable explanation. */
   readonly detail: string;
   /** Topic it was read from. */
   readonly sourceTopic: string;
@@ -16,13 +16,13 @@ export interface Reject {
   readonly sourceOffset: number;
   /** Log time of the record, Unix ms. */
   readonly timestampMs: number;
-  /** Its key. */
+  /** The original key. */
   readonly key: Uint8Array | null;
-  /** Its headers. */
+  /** The original headers. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Its value, unless valueOmitted. */
+  /** The original value, unless valueOmitted is set. */
   readonly value: Uint8Array | null;
-  /** Whether there is a value that was too large to be kept here; it is at its source until retention takes it. */
+  /** True if the value was too large to include. It stays in the source topic until retention removes it. */
   readonly valueOmitted: boolean;
 }
 

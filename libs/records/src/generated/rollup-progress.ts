@@ -1,8 +1,11 @@
-/* Made from proto/avro/rollup-progress.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/rollup-progress.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** How far the groups of rules are recorded in a partition. Topic rollups, the last record of each transaction, header kind progress. */
+/**
+ * The progress of a partition's rule groups. It is the last record of each transaction in rollups (header kind:
+ * progress).
+ */
 export interface RollupProgress {
-  /** Time of the last evaluation of each group, Unix ms, by its identity. */
+  /** Last evaluation time by group identity, Unix ms. */
   readonly groups: Readonly<Record<string, number>>;
 }
 

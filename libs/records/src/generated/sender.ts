@@ -1,16 +1,19 @@
-/* Made from proto/avro/sender.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/sender.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** A sender whose series are of no pair, because it lacks one of the two labels. In samples (header kind: sender, key tenant) ingest says that it was heard; in clusters (same header, key tenant//sender/…) it stands for as long as it is. */
+/**
+ * A sender whose series are unpaired because it lacks an HA label. Ingest reports it in samples (header kind:
+ * sender, key tenant), and it stays in clusters (same header, key tenant//sender/…) while it keeps sending.
+ */
 export interface Sender {
   /** Tenant of the sender. */
   readonly tenant: string;
-  /** Value of its cluster label; null: it has none. */
+  /** Value of its cluster label, or null if it has none. */
   readonly cluster: string | null;
-  /** Value of its replica label; null: it has none. */
+  /** Value of its replica label, or null if it has none. */
   readonly replica: string | null;
-  /** Since when it is heard so: log time in clusters, ingest's clock in samples, Unix ms. */
+  /** Time first seen, Unix ms. It is log time in clusters and ingest's clock in samples. */
   readonly sinceMs: number;
-  /** When it was heard last, as sinceMs; in clusters some minutes late. */
+  /** Time last seen, on the same clock as sinceMs. In clusters it lags by a few minutes. */
   readonly heardAtMs: number;
 }
 

@@ -1,8 +1,11 @@
-/* Made from proto/avro/settings-in-force.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/settings-in-force.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** The settings by which a partition of samples is judged. Topic clusters (compacted; header kind: settings), key //settings. */
+/**
+ * The active settings of a partition of samples. Topic clusters (compacted; header kind: settings), key
+ * //settings.
+ */
 export interface SettingsInForce {
-  /** The newest ones, the oldest first: records of an open seam are judged by those of their place. */
+  /** Recent changes, oldest first. Records of an open seam use the settings that were active at their offset. */
   readonly changes: readonly {
     readonly fromOffset: number;
     readonly readAtMs: number;

@@ -1,20 +1,23 @@
-/* Made from proto/avro/settings.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/settings.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** Settings that bear on decisions. In a partition of samples (header kind: settings) they take their place among the records; in commands (same header) it is written down what came of it. Key //settings. */
+/**
+ * Settings that affect dedup's decisions. They take effect in order with the records of a partition of samples
+ * (header kind: settings), and their outcome is recorded in commands (same header). Key //settings.
+ */
 export interface Settings {
-  /** The instance of dedup whose configuration they are. */
+  /** The dedup instance that supplied the settings. */
   readonly instance: string;
-  /** When it read that configuration, Unix ms on its clock. */
+  /** Time the instance read its configuration, Unix ms on its own clock. */
   readonly readAtMs: number;
-  /** Of json, 16 hexadecimal digits: the same settings have the same one. */
+  /** Hash of the json field, as 16 hex digits. Equal settings have equal hashes. */
   readonly hash: string;
-  /** The settings, with keys in order. */
+  /** The settings as JSON with sorted keys. */
   readonly json: string;
-  /** What came of it: first, applied, renewed, unchanged, older; null while it is on its way. A reader copes with others. */
+  /** One of first, applied, renewed, unchanged or older, or null while pending. Readers must tolerate other values. */
   readonly outcome: string | null;
-  /** Partition of samples in which they are in force; null on the way. */
+  /** Partition of samples that the settings apply to, or null while pending. */
   readonly sourcePartition: number | null;
-  /** Offset of samples from which on records are judged by them; null on the way, or where they are not. */
+  /** First offset in samples that the settings apply to, or null if pending or not applied. */
   readonly fromOffset: number | null;
 }
 

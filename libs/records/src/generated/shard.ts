@@ -1,6 +1,9 @@
-/* Made from proto/avro/shard.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/shard.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** Which election a shard of a spread cluster follows. Topic clusters (compacted, header kind: shard), key tenant/cluster/shard. */
+/**
+ * The election that one shard of a spread cluster follows. Topic clusters (compacted, header kind: shard), key
+ * tenant/cluster/shard.
+ */
 export interface Shard {
   /** Tenant of the cluster. */
   readonly tenant: string;
@@ -8,15 +11,15 @@ export interface Shard {
   readonly cluster: string;
   /** Number of the shard, from 0. */
   readonly shard: number;
-  /** Epoch of the newest barrier; 0: there was none yet. */
+  /** Epoch of the newest barrier, or 0 if there was none yet. */
   readonly epoch: number;
-  /** The replica it elected; null: the shard waits for a barrier. */
+  /** The replica it elected, or null if the shard waits for a barrier. */
   readonly replica: string | null;
-  /** First samples record that waits for the next barrier; null where none does. */
+  /** First samples record that waits for the next barrier, or null if none does. */
   readonly waitingFromOffset: number | null;
   /** Offset of the samples record this was written for. */
   readonly sourceOffset: number;
-  /** Seams that are open, oldest first: their records are read again when the partition is taken over. */
+  /** Open seams, oldest first. The partition's next owner rereads their records. */
   readonly seams: readonly {
     readonly epoch: number;
     readonly replica: string;
@@ -26,9 +29,9 @@ export interface Shard {
     readonly forerunnerHighMs: number | null;
     readonly fromOffset: number | null;
   }[];
-  /** The partition's clock when this was written, Unix ms; null: by a version that knew of no fills. */
+  /** The partition's clock at the time of writing, Unix ms, or null if the writer predates fills. */
   readonly atMs: number | null;
-  /** Steps of fills that are open, oldest first: they are done again when the partition is taken over. */
+  /** Steps of open fills, oldest first. The partition's next owner replays them. */
   readonly fills: readonly {
     readonly kind: string;
     readonly offset: number;
@@ -38,7 +41,7 @@ export interface Shard {
     readonly standby: string;
     readonly targets: readonly string[];
   }[];
-  /** Which targets are down for which replica; null: nobody watches. */
+  /** Down targets per replica, or null if they are not tracked. */
   readonly watch: {
     readonly spentUntilMs: number | null;
     readonly replicas: readonly {
@@ -48,11 +51,11 @@ export interface Shard {
       readonly down: readonly { readonly target: string; readonly atMs: number; readonly intervalMs: number | null }[];
     }[];
   } | null;
-  /** First samples record that waits because its replica has lost scrapes; null: none does. */
+  /** First samples record that waits because its replica has lost scrapes, or null if none does. */
   readonly doubtFromOffset: number | null;
-  /** Log time from which on that waits no longer, Unix ms; null: nothing does. */
+  /** Log time at which that wait ends, Unix ms, or null if nothing is waiting. */
   readonly doubtUntilMs: number | null;
-  /** The replicas heard, by which a hole in their samples is told. */
+  /** The replicas seen, used to detect gaps in their samples. */
   readonly steps: readonly {
     readonly replica: string;
     readonly heardAtMs: number;

@@ -1,26 +1,26 @@
-/* Made from proto/avro/silence.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/silence.avsc by tools/generate-avro.mjs. Do not edit. */
 
 /** A silence. Topic silences (compacted), key alerts cluster/id. */
 export interface Silence {
   /** UUID. */
   readonly id: string;
-  /** It holds for alerts that fulfil all matchers of any set. */
+  /** The silence applies to alerts that satisfy all matchers of any one set. */
   readonly matcherSets: readonly (readonly {
     readonly type: string;
     readonly name: string;
     readonly value: string;
   }[])[];
-  /** From when on it holds, Unix ms. */
+  /** Start time, Unix ms. */
   readonly startsAtMs: number;
-  /** Until when it holds, Unix ms. */
+  /** End time, Unix ms. */
   readonly endsAtMs: number;
-  /** When it was last changed, Unix ms: of two versions the later one holds. */
+  /** Time of the last change, Unix ms. The later of two versions wins. */
   readonly updatedAtMs: number;
-  /** Who asked for it. */
+  /** Author of the silence. */
   readonly createdBy: string;
-  /** Why. */
+  /** Reason for the silence. */
   readonly comment: string;
-  /** What else is said of it. */
+  /** Additional annotations. */
   readonly annotations: Readonly<Record<string, string>>;
 }
 

@@ -1,12 +1,12 @@
-/* Made from proto/avro/tally.avsc by tools/generate-avro.mjs. Do not edit. */
+/* Generated from proto/avro/tally.avsc by tools/generate-avro.mjs. Do not edit. */
 
-/** What one transaction counted, until it is in the ledger. Topic tallies, no key. */
+/** The counts of one transaction, kept until they are in the ledger. Topic tallies, no key. */
 export interface Tally {
   /** Everything below this offset of samples is in the ledger. */
   readonly generation: number;
-  /** How many tallies there are before this one of this generation. */
+  /** Zero-based index of this tally within its generation. */
   readonly index: number;
-  /** To be added to those before. */
+  /** Increments to the earlier tallies. */
   readonly rows: readonly {
     readonly tenant: string;
     readonly cluster: string | null;
@@ -23,7 +23,7 @@ export interface Tally {
     readonly dropped: Readonly<Record<string, number>>;
     readonly widestSeamMs: number;
   }[];
-  /** Of seams that were read in this transaction. */
+  /** Progress of the seams read in this transaction. */
   readonly lanes: readonly { readonly cluster: string; readonly epoch: number; readonly through: number }[];
 }
 

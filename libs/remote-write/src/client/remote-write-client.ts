@@ -1,18 +1,15 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { REQUEST_HEADERS, type Protocol } from '../protocol.ts';
 import { Pool, type Dispatcher } from 'undici';
-import { authorizationOf, type Authorization } from './authorization.ts';
-import { connectOptions } from './connect-options.ts';
-import { Deadline } from './deadline.ts';
-import { type RemoteWriteClientOptions } from './options.ts';
-import { outcomeOf, type Answer, type WriteOutcome } from './outcome.ts';
+import { type Authorization, authorizationOf, connectOptions, type RemoteWriteClientOptions } from './options.ts';
+import { outcomeOf, type TargetResponse, type WriteOutcome } from './outcome.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const DEFAULT_CONNECTIONS = 16;
-/** An answer's body is read to this length, so that its connection can be used again; a longer one costs the connection. */
-const MAX_ANSWER_BYTES = 65_536;
+/** Responses up to this size are drained so that the connection can be reused. Longer ones close it. */
+const MAX_RESPONSE_BYTES = 65_536;
 const MAX_MESSAGE_CHARS = 300;
-const OF_THE_CONNECTION = new Set([
+const CONNECTION_HEADERS = new Set([
   'connection',
   'content-length',
   'expect',
@@ -21,17 +18,16 @@ const OF_THE_CONNECTION = new Set([
   'upgrade',
 ]);
 
-/** A body to send. */
 export interface WriteRequest {
-  /** A block of snappy. Not changed, and not looked at after the outcome. */
+  /** Snappy block. The client neither modifies nor retains it. */
   readonly body: Uint8Array;
   readonly protocol: Protocol;
-  /** How often this body was sent before; above 0 it is sent as `Retry-Attempt`. */
+  /** Number of earlier attempts, sent as `Retry-Attempt` if positive. */
   readonly attempt?: number;
   readonly signal?: AbortSignal;
 }
 
-/** Sends remote-write requests to one target, over connections that it keeps. Safe to use concurrently. */
+/** Sends remote-write requests to one target over a connection pool. It is safe for concurrent use. */
 export class RemoteWriteClient {
   readonly #pool: Pool;
   readonly #path: string;
@@ -40,14 +36,14 @@ export class RemoteWriteClient {
   readonly #authorization: Authorization;
   readonly #now: () => number;
 
-  /** @throws TypeError for an address or a header that is none; Error when a TLS file cannot be read */
+  /** @throws TypeError if the URL or a header is invalid, or Error if a TLS file cannot be read */
   constructor(options: RemoteWriteClientOptions) {
     const url = new URL(options.url);
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     this.#now = options.now ?? Date.now;
     this.#path = url.pathname + url.search;
     this.#authorization = authorizationOf(url, options.auth);
-    this.#headers = { ...checked(options.headers ?? {}), 'user-agent': options.userAgent ?? 'tandem' };
+    this.#headers = { ...validateHeaders(options.headers ?? {}), 'user-agent': options.userAgent ?? 'tandem' };
     this.#pool = new Pool(url.origin, {
       connections: options.maxConnections ?? DEFAULT_CONNECTIONS,
       // The deadline of a request covers both.
@@ -57,13 +53,13 @@ export class RemoteWriteClient {
     });
   }
 
-  /** Sends once. Never rejects: whatever happens is an outcome. Redirects are not followed. */
+  /** Makes one attempt, without following redirects. Failures are returned as outcomes and never thrown. */
   async send(request: WriteRequest): Promise<WriteOutcome> {
     const deadline = new Deadline(this.#timeoutMs, request.signal);
     try {
       const headers = await this.#headersOf(request);
       if (headers === undefined) {
-        return { outcome: 'retry', reason: 'credentials', message: 'cannot read the file of credentials' };
+        return { outcome: 'retry', reason: 'credentials', message: 'cannot read the credentials file' };
       }
       const answer = await this.#exchange(request.body, headers, deadline.signal);
       return outcomeOf(answer, this.#now());
@@ -75,7 +71,7 @@ export class RemoteWriteClient {
     }
   }
 
-  /** Waits for requests under way, then closes the connections. Idempotent. */
+  /** Waits for in-flight requests, then closes the connections. It is idempotent. */
   async close(): Promise<void> {
     if (!this.#pool.closed) await this.#pool.close();
   }
@@ -92,7 +88,7 @@ export class RemoteWriteClient {
     }
   }
 
-  async #exchange(body: Uint8Array, headers: Record<string, string>, signal: AbortSignal): Promise<Answer> {
+  async #exchange(body: Uint8Array, headers: Record<string, string>, signal: AbortSignal): Promise<TargetResponse> {
     const response = await this.#pool.request({ method: 'POST', path: this.#path, headers, body, signal });
     const { 'retry-after': retryAfter } = response.headers;
     return {
@@ -104,42 +100,77 @@ export class RemoteWriteClient {
 
   #describe(reason: string, error: unknown): string {
     if (reason === 'timeout') return `no answer within ${this.#timeoutMs} ms`;
-    if (reason === 'aborted') return 'the request was given up';
+    if (reason === 'aborted') return 'the request was aborted';
     return `cannot reach the target: ${causeOf(error)}`;
   }
 }
 
-/** The beginning of an answer's body; one that goes on for too long is cut off, connection and all. */
+/** Returns the start of a response body. An oversized body is abandoned along with its connection. */
 async function readStart(body: Dispatcher.ResponseData['body']): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of body as AsyncIterable<Buffer>) {
     if (length < MAX_MESSAGE_CHARS) chunks.push(chunk);
     length += chunk.length;
-    if (length > MAX_ANSWER_BYTES) break;
+    if (length > MAX_RESPONSE_BYTES) break;
   }
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** A text of somebody else's as part of a message: no line breaks or control characters, and not long. */
+/** Truncates untrusted text and strips line breaks and control characters. */
 function oneLine(text: string): string {
   const line = text.replace(/[\p{Cc}\s]+/gu, ' ').trim();
   return line.length > MAX_MESSAGE_CHARS ? `${line.slice(0, MAX_MESSAGE_CHARS)}…` : line;
 }
 
-/** What the driver says; it knows addresses and errors, not headers. An error of several addresses has no text. */
+/** Undici's errors never contain headers. An AggregateError over several addresses has no message of its own. */
 function causeOf(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return error.errors.map(causeOf).join(', ');
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The headers of an operator, checked, by their names in lower case. @throws TypeError */
-function checked(headers: Readonly<Record<string, string>>): Record<string, string> {
+/** Validates the configured headers and lower-cases their names. @throws TypeError */
+function validateHeaders(headers: Readonly<Record<string, string>>): Record<string, string> {
   for (const [name, value] of Object.entries(headers)) {
     validateHeaderName(name);
     validateHeaderValue(name, value);
-    if (OF_THE_CONNECTION.has(name.toLowerCase()))
-      throw new TypeError(`cannot send header "${name}": it is the client's own`);
+    if (CONNECTION_HEADERS.has(name.toLowerCase()))
+      throw new TypeError(`cannot send header "${name}": it is managed by the client`);
   }
   return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+}
+
+/** Aborts a signal on timeout or when the parent signal aborts, and remembers which happened. */
+class Deadline {
+  readonly #controller = new AbortController();
+  readonly #parent: AbortSignal | undefined;
+  readonly #timer: NodeJS.Timeout;
+  readonly #abort = (): void => this.#controller.abort();
+  #expired = false;
+
+  constructor(timeoutMs: number, parent: AbortSignal | undefined) {
+    this.#parent = parent;
+    this.#timer = setTimeout(() => {
+      this.#expired = true;
+      this.#abort();
+    }, timeoutMs);
+    parent?.addEventListener('abort', this.#abort);
+    if (parent?.aborted === true) this.#abort();
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  /** This is `undefined` until the signal aborts. */
+  get reason(): 'timeout' | 'aborted' | undefined {
+    if (!this.signal.aborted) return undefined;
+    return this.#expired ? 'timeout' : 'aborted';
+  }
+
+  /** Cancels the timer and unsubscribes from the parent signal. */
+  clear(): void {
+    clearTimeout(this.#timer);
+    this.#parent?.removeEventListener('abort', this.#abort);
+  }
 }

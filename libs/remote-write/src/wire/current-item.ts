@@ -1,26 +1,24 @@
-import { isStaleMarker } from '@tandem/prometheus/series';
+import { isStaleMarker, LabelHasher } from '@tandem/prometheus/series';
 import { type ItemView } from '../series-tracker.ts';
-import { NATIVE } from './items.ts';
-import { METRIC_TYPE, HISTOGRAM, RESET_HINT_GAUGE } from './tags.ts';
-import { reportOf, TargetOfSeries } from './target.ts';
-import { endsAsCounter } from './text.ts';
-import { enumAt, uint64At } from './varint.ts';
+import { type LabelSpan, NATIVE } from './series-state.ts';
+import { METRIC_TYPE, HISTOGRAM, RESET_HINT_GAUGE } from '../protobuf/tags.ts';
+import { enumAt, uint64At } from '../protobuf/varint.ts';
 import { type Walker } from './walker.ts';
+import { spanEquals } from '../protobuf/cursor.ts';
 
-/** The item a walk has come to, of the series that its walker stands on. Reads the request when it is asked. */
+/** A lazy view of one item in the walker's current series. */
 export class CurrentItem implements ItemView {
   readonly #walker: Walker;
   readonly #histogram: HistogramFields;
-  readonly #target: TargetOfSeries;
+  readonly #target: TargetHasher;
   #index = 0;
 
   constructor(walker: Walker) {
     this.#walker = walker;
     this.#histogram = new HistogramFields(walker);
-    this.#target = new TargetOfSeries(walker);
+    this.#target = new TargetHasher(walker);
   }
 
-  /** Moves to an item of the series stood on. */
   moveTo(index: number): void {
     this.#index = index;
   }
@@ -66,17 +64,17 @@ export class CurrentItem implements ItemView {
       case METRIC_TYPE.stateSet:
         return false;
       default:
-        return endsAsCounter(this.#walker.texts, series.metricFrom, series.metricTo);
+        return hasCounterSuffix(this.#walker.texts, series.metricFrom, series.metricTo);
     }
   }
 }
 
-/** What an item view says of a native histogram. Its fields are gone through once, at the first question. */
+/** Locates a native histogram's fields once, on first access. */
 class HistogramFields {
   readonly #walker: Walker;
-  /** Where the histogram that was read begins. */
+  /** Offset of the cached histogram. */
   #from = -1;
-  /** Where values are; -1 when they are left out, which means 0. */
+  /** Field offsets. An omitted field has offset -1 and value 0. */
   #countAt = -1;
   #countIsFloat = false;
   #sumAt = -1;
@@ -86,7 +84,7 @@ class HistogramFields {
     this.#walker = walker;
   }
 
-  /** Goes to histogram `index` of the series stood on. */
+  /** Moves to item `index` of the current series. */
   read(index: number): this {
     const { items } = this.#walker.series;
     const from = items.from(index);
@@ -109,7 +107,7 @@ class HistogramFields {
     return this.#hintAt >= 0 && enumAt(this.#walker.cursor.data, this.#hintAt) === RESET_HINT_GAUGE;
   }
 
-  /** The walker has passed the histogram, and so knows that its fields end where they should. */
+  /** The walker has already validated the field boundaries. */
   #readFields(from: number, to: number): void {
     const { cursor } = this.#walker;
     const resume = cursor.at;
@@ -126,7 +124,7 @@ class HistogramFields {
     cursor.at = resume;
   }
 
-  /** Of a field that is there twice, as of the two kinds of count, the later one holds. */
+  /** The last occurrence of a field wins, including between integer and float counts. */
   #noteField(tag: number, at: number): void {
     switch (tag) {
       case HISTOGRAM.countInt:
@@ -146,4 +144,90 @@ class HistogramFields {
 
 function isStaleAt(view: DataView, at: number): boolean {
   return at >= 0 && isStaleMarker(view.getInt32(at + 4, true), view.getInt32(at, true));
+}
+
+const encoder = new TextEncoder();
+const UP = encoder.encode('up');
+const JOB = encoder.encode('job');
+const INSTANCE = encoder.encode('instance');
+/** Prometheus writes these series for each scrape, in addition to `up`. */
+const SCRAPE_REPORTS = [
+  'scrape_duration_seconds',
+  'scrape_samples_scraped',
+  'scrape_samples_post_metric_relabeling',
+  'scrape_series_added',
+  'scrape_timeout_seconds',
+  'scrape_sample_limit',
+  'scrape_body_size_bytes',
+].map((name) => encoder.encode(name));
+const LONGEST_REPORT = Math.max(...SCRAPE_REPORTS.map(({ length }) => length));
+
+/** Only this many bytes of `job` and `instance` are hashed, because many 2.0 series can share one huge symbol. */
+const MAX_HASHED_BYTES = 4096;
+
+/** Lazily hashes the current series' scrape target. */
+export class TargetHasher {
+  readonly #walker: Walker;
+  readonly #name: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
+  #hasher: LabelHasher | undefined;
+  /** Offset of the series whose hash is cached. */
+  #from = -1;
+
+  constructor(walker: Walker) {
+    this.#walker = walker;
+  }
+
+  /**
+   * Hashes `job` and `instance` like a label's name and value, so targets that lack either remain distinct. The result
+   * is valid until the next series is hashed.
+   */
+  hash(): { readonly high: number; readonly low: number } {
+    const { texts, series } = this.#walker;
+    const view = (): DataView => new DataView(texts.buffer, texts.byteOffset, texts.byteLength);
+    this.#hasher ??= new LabelHasher(view());
+    if (series.from !== this.#from) this.#read(this.#hasher, texts);
+    return this.#hasher;
+  }
+
+  #read(hasher: LabelHasher, texts: Uint8Array): void {
+    const walker = this.#walker;
+    const span = this.#name;
+    let [jobFrom, jobTo, instanceFrom, instanceTo] = [0, 0, 0, 0];
+    for (let i = 0; i < walker.labelCount(); i++) {
+      walker.readLabel(i, span);
+      if (spanEquals(texts, span.nameFrom, span.nameTo, JOB)) [jobFrom, jobTo] = [span.valueFrom, span.valueTo];
+      else if (spanEquals(texts, span.nameFrom, span.nameTo, INSTANCE)) {
+        [instanceFrom, instanceTo] = [span.valueFrom, span.valueTo];
+      }
+    }
+    const [jobEnd, instanceEnd] = [
+      Math.min(jobTo, jobFrom + MAX_HASHED_BYTES),
+      Math.min(instanceTo, instanceFrom + MAX_HASHED_BYTES),
+    ];
+    hasher.hash(jobFrom, jobEnd, instanceFrom, instanceEnd);
+    this.#from = walker.series.from;
+  }
+}
+
+function isUp({ texts, series }: Walker): boolean {
+  return spanEquals(texts, series.metricFrom, series.metricTo, UP);
+}
+
+/** Classifies the current series as `up`, another scrape report, or neither. */
+function reportOf(walker: Walker): 'up' | 'scrape' | undefined {
+  const { texts, series } = walker;
+  if (isUp(walker)) return 'up';
+  if (series.metricTo - series.metricFrom > LONGEST_REPORT) return undefined;
+  const isReport = SCRAPE_REPORTS.some((name) => spanEquals(texts, series.metricFrom, series.metricTo, name));
+  return isReport ? 'scrape' : undefined;
+}
+
+const COUNTER_SUFFIXES = ['_total', '_count', '_sum', '_bucket'].map((suffix) => encoder.encode(suffix));
+
+/** Checks for a counter suffix, including the counter parts of histograms and summaries. */
+function hasCounterSuffix(data: Uint8Array, from: number, to: number): boolean {
+  for (const suffix of COUNTER_SUFFIXES) {
+    if (to - from >= suffix.length && spanEquals(data, to - suffix.length, to, suffix)) return true;
+  }
+  return false;
 }

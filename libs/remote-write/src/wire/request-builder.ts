@@ -1,35 +1,34 @@
 import { type Walker } from './walker.ts';
-import { SymbolSelection } from './symbol-selection.ts';
-import { V1, V2 } from './tags.ts';
-import { Writer } from './writer.ts';
+import { V1, V2 } from '../protobuf/tags.ts';
+import { Writer } from '../protobuf/writer.ts';
 
-/** Puts together a request out of series of another one. */
+/** Builds a request from series of another request. */
 export interface RequestBuilder {
-  /** Bytes of the request so far. */
-  readonly size: number;
   /**
-   * Takes the series the walker stands on.
+   * Adds the walker's current series.
    *
-   * @param order its labels, by their places; default as they come
+   * @param order indexes of the labels to write, by default all in their original order
    */
   add(order?: readonly number[]): void;
-  /** The request; belongs to the caller. */
+  /** The caller owns the result. */
   build(): Uint8Array;
 }
 
-/** A builder of requests of the protocol of the walker, whose series it takes. */
+/** Creates a builder for the walker's protocol. */
 export function builderFor(walker: Walker): RequestBuilder {
   return walker.protocol === 'v2' ? new BuilderV2(walker) : new BuilderV1(walker);
 }
 
-/** The metadata records of a 1.0 request that were met, of which two places in the walker's list are one; the caller's own. */
+/**
+ * Copies the 1.0 metadata records seen so far. `from` and `to` index the walker's list, with two entries per record.
+ */
 export function metadataOf({ metadata, cursor }: Walker, from = 0, to = metadata.length): Uint8Array {
   const out = new Writer();
   for (let i = from; i < to; i += 2) out.span(cursor.data, metadata.at(i), metadata.at(i + 1));
   return out.take();
 }
 
-/** Series of 1.0 stand alone: their bytes are copied. */
+/** A 1.0 series is self-contained, so its bytes can be copied. */
 class BuilderV1 implements RequestBuilder {
   readonly #walker: Walker;
   readonly #out = new Writer();
@@ -38,10 +37,6 @@ class BuilderV1 implements RequestBuilder {
 
   constructor(walker: Walker) {
     this.#walker = walker;
-  }
-
-  get size(): number {
-    return this.#out.length;
   }
 
   add(order?: readonly number[]): void {
@@ -66,7 +61,7 @@ class BuilderV1 implements RequestBuilder {
     this.#message.field(V1.series.label, this.#part.view());
   }
 
-  /** Copies the series' fields that are no labels. */
+  /** Copies all fields except labels. */
   #copyFields(): void {
     const { cursor, series } = this.#walker;
     const resume = cursor.at;
@@ -83,7 +78,7 @@ class BuilderV1 implements RequestBuilder {
     cursor.at = resume;
   }
 
-  /** Copies an exemplar without its labels that have no value. */
+  /** Copies an exemplar without its empty labels. */
   #copyExemplar(to: number): void {
     const { cursor } = this.#walker;
     this.#part.clear();
@@ -116,7 +111,7 @@ class BuilderV1 implements RequestBuilder {
   }
 }
 
-/** Series of 2.0 refer to symbols: the table is made anew, of those in use, and all references with it. */
+/** Builds a new symbol table of only the used symbols and remaps all references. */
 class BuilderV2 implements RequestBuilder {
   readonly #walker: Walker;
   readonly #symbols: SymbolSelection;
@@ -128,10 +123,6 @@ class BuilderV2 implements RequestBuilder {
   constructor(walker: Walker) {
     this.#walker = walker;
     this.#symbols = new SymbolSelection(walker);
-  }
-
-  get size(): number {
-    return this.#symbols.size + this.#out.length;
   }
 
   add(order?: readonly number[]): void {
@@ -154,7 +145,7 @@ class BuilderV2 implements RequestBuilder {
     return request.take();
   }
 
-  /** Goes through the series' fields once more and copies what are no labels; the walker has checked it all. */
+  /** Copies all fields except labels. The walker has already validated them. */
   #copyFields(): void {
     const { cursor, series } = this.#walker;
     const resume = cursor.at;
@@ -208,5 +199,35 @@ class BuilderV2 implements RequestBuilder {
       }
     }
     this.#message.field(V2.series.metadata, this.#part.view());
+  }
+}
+
+/** Builds a 2.0 symbol table of only the used symbols, numbered by first use. */
+export class SymbolSelection {
+  readonly #walker: Walker;
+  /** Maps old symbol numbers to new ones. */
+  readonly #mapped = new Map([[0, 0]]);
+  readonly #out = new Writer();
+
+  constructor(walker: Walker) {
+    this.#walker = walker;
+    this.#out.header(V2.request.symbol, 0);
+  }
+
+  /** Returns a symbol's new number, adding it to the table if necessary. */
+  map(symbol: number): number {
+    const known = this.#mapped.get(symbol);
+    if (known !== undefined) return known;
+    const next = this.#mapped.size;
+    this.#mapped.set(symbol, next);
+    const from = this.#walker.symbolFrom(symbol);
+    const to = this.#walker.symbolTo(symbol);
+    this.#out.header(V2.request.symbol, to - from);
+    this.#out.span(this.#walker.cursor.data, from, to);
+    return next;
+  }
+
+  writeTo(request: Writer): void {
+    request.span(this.#out.view(), 0, this.#out.length);
   }
 }

@@ -1,25 +1,24 @@
-import { Items } from './items.ts';
-import { type Machine } from './machine.ts';
+import { type WasmInstance } from './wasm-instance.ts';
 
-/** Where what is said of the series stood on begins, as an index of 32-bit words. As in `memory.as`. */
+/** Word index of the current series' fields. It must match `memory.as`. */
 const SERIES = 0x400 / 4;
 
-/** What a walker knows of the series it stands on. Offsets are into the request; -1 where there is nothing. */
+/** The walker's current series. Offsets are relative to the request, and -1 means absent. */
 export class SeriesState {
   readonly items: Items;
   readonly #words: Int32Array;
 
-  constructor(machine: Machine, itemsAt: number) {
-    this.#words = machine.words;
-    this.items = new Items(machine, itemsAt, SERIES + 14);
+  constructor(instance: WasmInstance, itemsAt: number) {
+    this.#words = instance.words;
+    this.items = new Items(instance, itemsAt, SERIES + 14);
   }
 
-  /** Where its field begins, the tag included. */
+  /** Offset of the field's tag. */
   get from(): number {
     return this.#words[SERIES] ?? 0;
   }
 
-  /** Where its message begins. */
+  /** Offset of the message after the tag and length. */
   get bodyFrom(): number {
     return this.#words[SERIES + 1] ?? 0;
   }
@@ -44,7 +43,7 @@ export class SeriesState {
     return this.#words[SERIES + 6] ?? 0;
   }
 
-  /** Its metric name, among the texts of the walker. */
+  /** Offset of the metric name in `Walker.texts`. */
   get metricFrom(): number {
     return this.#words[SERIES + 7] ?? 0;
   }
@@ -53,7 +52,7 @@ export class SeriesState {
     return this.#words[SERIES + 8] ?? 0;
   }
 
-  /** 2.0: where its metadata says the metric's type. */
+  /** Offset of the metric type in the 2.0 metadata. */
   get typeAt(): number {
     return this.#words[SERIES + 9] ?? 0;
   }
@@ -62,7 +61,7 @@ export class SeriesState {
     return this.#words[SERIES + 10] ?? 0;
   }
 
-  /** Fingerprint, when the walker was asked for it. */
+  /** The fingerprint is only set if the walk computes fingerprints. */
   get high(): number {
     return this.#words[SERIES + 12] ?? 0;
   }
@@ -71,7 +70,7 @@ export class SeriesState {
     return this.#words[SERIES + 13] ?? 0;
   }
 
-  /** 1.0: labels, 2.0: references. */
+  /** Number of labels (1.0) or references (2.0). */
   get labels(): number {
     return this.#words[SERIES + 15] ?? 0;
   }
@@ -83,4 +82,61 @@ export interface LabelSpan {
   nameTo: number;
   valueFrom: number;
   valueTo: number;
+}
+
+/** An item is a float sample or a native histogram. */
+export const FLOAT = 0;
+export const NATIVE = 1;
+
+/** An item's size and field offsets in 32-bit words. They must match `memory.as`. */
+const STRIDE = 8;
+const TIME = 4;
+const DROPPED = 6;
+
+/** The current series' float samples and native histograms, in wire order. */
+export class Items {
+  readonly #words: Int32Array;
+  readonly #doubles: Float64Array;
+  readonly #at: number;
+  readonly #lengthAt: number;
+
+  /** `at` is the list's byte address, and `lengthAt` is the word index of its length. */
+  constructor({ words, doubles }: WasmInstance, at: number, lengthAt: number) {
+    this.#words = words;
+    this.#doubles = doubles;
+    this.#at = at / 4;
+    this.#lengthAt = lengthAt;
+  }
+
+  get length(): number {
+    return this.#words[this.#lengthAt] ?? 0;
+  }
+
+  kind(index: number): number {
+    return this.#words[this.#at + index * STRIDE] ?? 0;
+  }
+
+  /** Offset of the field's tag. */
+  from(index: number): number {
+    return this.#words[this.#at + index * STRIDE + 1] ?? 0;
+  }
+
+  to(index: number): number {
+    return this.#words[this.#at + index * STRIDE + 2] ?? 0;
+  }
+
+  /** Offset of a float sample's value, or -1 if the value is omitted and therefore 0. */
+  valueAt(index: number): number {
+    return this.#words[this.#at + index * STRIDE + 3] ?? 0;
+  }
+
+  /** Unix ms. */
+  time(index: number): number {
+    return this.#doubles[(this.#at + index * STRIDE + TIME) / 2] ?? 0;
+  }
+
+  /** Marks an item for removal by a rewrite. */
+  drop(index: number): void {
+    this.#words[this.#at + index * STRIDE + DROPPED] = 1;
+  }
 }

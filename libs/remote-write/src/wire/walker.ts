@@ -1,14 +1,19 @@
 import { Int32List } from '@tandem/prometheus/series';
-
 import { type Failure } from '../problem.ts';
 import { type Protocol } from '../protocol.ts';
-import { type SeriesLimits } from '../series-limits.ts';
-import { Cursor } from './cursor.ts';
-import { DATA, REQUEST, type Machine, type WalkExports } from './machine.ts';
-import { onMachine, type Placed } from './machines.ts';
+import { Cursor } from '../protobuf/cursor.ts';
+import { DATA, REQUEST, type WasmInstance, type WalkExports } from './wasm-instance.ts';
+import { withInstance, type LoadedRequest } from './instance-pool.ts';
 import { SeriesState, type LabelSpan } from './series-state.ts';
 
-/** What a walk is for. */
+export interface SeriesLimits {
+  readonly maxLabels: number;
+  /** Maximum length of a label name in UTF-8. */
+  readonly maxNameBytes: number;
+  /** Maximum length of a label value in UTF-8. */
+  readonly maxValueBytes: number;
+}
+
 export interface WalkOptions {
   readonly clusterLabel: string | null;
   readonly replicaLabel: string | null;
@@ -16,13 +21,13 @@ export interface WalkOptions {
   readonly fingerprints?: boolean;
   /** Refuse labels that are not UTF-8. */
   readonly checkUtf8?: boolean;
-  /** Say which series exceed these, or may break a rule. */
+  /** Flag series that exceed these limits or may be invalid. */
   readonly seriesLimits?: SeriesLimits | undefined;
-  /** Of a rewrite: leave out the series of which no sample is kept. */
+  /** In a rewrite, drop series with no remaining samples. */
   readonly onlyKept?: boolean;
 }
 
-/** As in `memory.as`. */
+/** These constants must match `memory.as`. */
 const CLUSTER_NAME = 0x10000;
 const REPLICA_NAME = 0x14000;
 const MAX_NAME = 0x4000;
@@ -34,11 +39,11 @@ const CHECK_SERIES = 8;
 const LIMITS = 0x300 / 4;
 const REPLICA = 2;
 
-/** What the module says it stands on. */
+/** Return values of the module's `next`. */
 const SERIES = 1;
 const METADATA = 2;
 
-/** Words of what is said of a request, from {@link REQUEST} on; as in `module.as`. */
+/** Word offsets of the request-level results from {@link REQUEST}. They must match `module.as`. */
 export const REQUEST_FIELD = {
   textsAt: 3,
   symbolsAt: 4,
@@ -59,107 +64,106 @@ export const REQUEST_FIELD = {
   itemsAt: 19,
   listAt: 20,
   replicaValue: 21,
-  doubtful: 22,
+  suspectSeries: 22,
 } as const;
 
 const encoder = new TextEncoder();
-/** The names that are looked for, as bytes: they are the same for all requests. */
+/** Caches encoded label names, which rarely differ between requests. */
 const encoded = new Map<string, Uint8Array>();
-const MOST_ENCODED = 64;
+const MAX_CACHED_NAMES = 64;
 
-/** Goes through a request; its problems become failures. The walker, and views of what it gives, end with the call. */
+/** Walks a request and returns problems as failures. The walker and its views are only valid during the call. */
 export function walkOver<T>(
   protocol: Protocol,
   data: Uint8Array,
   options: WalkOptions,
   use: (walker: Walker) => T,
 ): T | Failure {
-  return onMachine(protocol, data, (placed) => use(new Walker(protocol, placed, data.length, options)));
+  return withInstance(protocol, data, (loaded) => use(new Walker(protocol, loaded, data.length, options)));
 }
 
 /**
- * Goes through the series of a request; everything it meets is checked as far as it is looked at. The walk itself is in
- * WebAssembly (`wasm/`), which leaves lists in its memory; this reads them.
+ * Iterates over a request's series and validates whatever it reads. The parser runs in WebAssembly (`wasm/`), and this
+ * class reads its results from the shared memory.
  */
 export class Walker {
   readonly protocol: Protocol;
-  readonly machine: Machine;
+  readonly instance: WasmInstance;
   readonly inPlace: boolean;
   readonly cursor: Cursor;
-  /** The series stood on, after {@link next} said true. */
+  /** The current series, valid after {@link next} returns true. */
   readonly series: SeriesState;
-  /** Metadata records met so far outside of series, as spans (from, to): 1.0 alone. */
+  /** Start and end offsets of the 1.0 metadata records seen so far. */
   readonly metadata = new Int32List();
   readonly walk: WalkExports;
   readonly #words: Int32Array;
 
-  /** @throws Invalid, by way of {@link walkOver}, when the symbols of a 2.0 request are wrong */
-  constructor(protocol: Protocol, { machine, inPlace }: Placed, length: number, options: WalkOptions) {
+  /** Traps on an invalid 2.0 symbol table, which {@link walkOver} turns into a failure. */
+  constructor(protocol: Protocol, { instance, inPlace }: LoadedRequest, length: number, options: WalkOptions) {
     this.protocol = protocol;
-    this.machine = machine;
+    this.instance = instance;
     this.inPlace = inPlace;
-    this.walk = machine.walk;
-    this.#words = machine.words;
-    const clusterLength = putName(machine, CLUSTER_NAME, options.clusterLabel);
-    const replicaLength = putName(machine, REPLICA_NAME, options.replicaLabel);
+    this.walk = instance.walk;
+    this.#words = instance.words;
+    const clusterLength = putName(instance, CLUSTER_NAME, options.clusterLabel);
+    const replicaLength = putName(instance, REPLICA_NAME, options.replicaLabel);
     const { seriesLimits: limits } = options;
     if (limits !== undefined) this.#words.set([limits.maxNameBytes, limits.maxValueBytes, limits.maxLabels], LIMITS);
-    this.walk.begin(protocol === 'v1' ? 1 : 2, length, purposeOf(options), clusterLength, replicaLength);
-    this.cursor = new Cursor(machine.bytes.subarray(DATA, DATA + length));
-    this.series = new SeriesState(machine, this.field('itemsAt'));
+    this.walk.begin(protocol === 'v1' ? 1 : 2, length, flagsOf(options), clusterLength, replicaLength);
+    this.cursor = new Cursor(instance.bytes.subarray(DATA, DATA + length));
+    this.series = new SeriesState(instance, this.field('itemsAt'));
   }
 
-  /** What is said of the request as a whole. */
+  /** Reads a request-level result. */
   field(name: keyof typeof REQUEST_FIELD): number {
     return this.#words[REQUEST + REQUEST_FIELD[name]] ?? 0;
   }
 
-  /** A walk over what a rewrite has left of the request, where this walk was: nothing more is to be asked of it. */
-  again(length: number, options: WalkOptions): Walker {
-    const { protocol, machine, inPlace } = this;
-    return new Walker(protocol, { machine, inPlace }, length, options);
+  /** Starts a new walk over the rewritten request. This walker must not be used afterwards. */
+  restart(length: number, options: WalkOptions): Walker {
+    const { protocol, instance, inPlace } = this;
+    return new Walker(protocol, { instance, inPlace }, length, options);
   }
 
-  /** Oldest time of a request that was summed up, Unix ms. */
+  /** Oldest timestamp after summing the request, Unix ms. */
   get oldestMs(): number {
-    return this.machine.doubles[TIMES] ?? 0;
+    return this.instance.doubles[TIMES] ?? 0;
   }
 
-  /** Newest time of a request that was summed up, Unix ms. */
+  /** Newest timestamp after summing the request, Unix ms. */
   get newestMs(): number {
-    return this.machine.doubles[TIMES + 1] ?? 0;
+    return this.instance.doubles[TIMES + 1] ?? 0;
   }
 
   /** Moves to the next series; false at the end. */
   next(): boolean {
-    return this.#settle(this.walk.next());
+    return this.#skipMetadata(this.walk.next());
   }
 
   /**
-   * Writes the series stood on anew, without its replica label and the items that are marked as dropped, and moves to the
-   * next one; false at the end. The cursor's bytes up to there are spoilt.
+   * Rewrites the current series without its replica label and dropped items, then advances like {@link next}. This
+   * overwrites the bytes before the new position.
    */
   rewriteNext(dropped: number): boolean {
-    return this.#settle(this.walk.rewriteNext(dropped));
+    return this.#skipMetadata(this.walk.rewriteNext(dropped));
   }
 
-  /** Where the bytes of label texts are: in the request, or in a copy of it where a rewrite would move them. */
+  /** The bytes that hold label text. They are a copy of the request if a rewrite would move the symbols. */
   get texts(): Uint8Array {
     const at = this.field('textsAt');
-    return at === DATA ? this.cursor.data : this.machine.bytes.subarray(at, at + this.cursor.data.length);
+    return at === DATA ? this.cursor.data : this.instance.bytes.subarray(at, at + this.cursor.data.length);
   }
 
-  /** 1.0: labels, 2.0: references, of the series stood on. */
+  /** Number of labels (1.0) or references (2.0) in the current series. */
   get length(): number {
     return this.series.labels;
   }
 
-  /** Labels of the series stood on. */
   labelCount(): number {
     return this.protocol === 'v1' ? this.series.labels : this.series.labels / 2;
   }
 
-  /** Where label `index` of the series is. */
+  /** Stores the offsets of the current series' label `index` in `into`. */
   readLabel(index: number, into: LabelSpan): void {
     if (this.protocol === 'v2') {
       into.nameFrom = this.symbolFrom(this.ref(index * 2));
@@ -175,28 +179,24 @@ export class Walker {
     into.valueTo = (this.#words[at + 3] ?? 0) - DATA;
   }
 
-  /** Whether label `index` of the series is the replica's. */
   isReplica(index: number): boolean {
     const at = this.protocol === 'v1' ? this.#labelAt(index) + 4 : this.#symbolAt(this.ref(index * 2)) + 2;
     return this.#words[at] === REPLICA;
   }
 
-  /** 2.0: reference `index` of the labels of the series. */
+  /** Returns label reference `index` of the current 2.0 series. */
   ref(index: number): number {
     return this.#words[this.field('labelsAt') / 4 + index] ?? 0;
   }
 
-  /** 2.0: how many symbols there are. */
   get symbols(): number {
     return this.field('symbols');
   }
 
-  /** 2.0: where a symbol's text begins. */
   symbolFrom(symbol: number): number {
     return (this.#words[this.#symbolAt(symbol)] ?? 0) - DATA;
   }
 
-  /** 2.0: where a symbol's text ends. */
   symbolTo(symbol: number): number {
     return (this.#words[this.#symbolAt(symbol) + 1] ?? 0) - DATA;
   }
@@ -209,7 +209,7 @@ export class Walker {
     return this.field('symbolsAt') / 4 + symbol * 4;
   }
 
-  #settle(first: number): boolean {
+  #skipMetadata(first: number): boolean {
     let found = first;
     for (; found === METADATA; found = this.walk.rewriteNext(0)) {
       this.metadata.push(this.series.from);
@@ -219,7 +219,7 @@ export class Walker {
   }
 }
 
-function purposeOf({ fingerprints, checkUtf8, onlyKept, seriesLimits }: WalkOptions): number {
+function flagsOf({ fingerprints, checkUtf8, onlyKept, seriesLimits }: WalkOptions): number {
   return (
     (fingerprints === true ? FINGERPRINTS : 0) |
     (checkUtf8 === true ? CHECK_UTF8 : 0) |
@@ -228,15 +228,15 @@ function purposeOf({ fingerprints, checkUtf8, onlyKept, seriesLimits }: WalkOpti
   );
 }
 
-function putName(machine: Machine, at: number, name: string | null): number {
+function putName(instance: WasmInstance, at: number, name: string | null): number {
   if (name === null) return 0;
   let bytes = encoded.get(name);
   if (bytes === undefined) {
     bytes = encoder.encode(name);
     if (bytes.length > MAX_NAME) throw new RangeError(`cannot look for a label whose name has ${bytes.length} bytes`);
-    if (encoded.size >= MOST_ENCODED) encoded.clear();
+    if (encoded.size >= MAX_CACHED_NAMES) encoded.clear();
     encoded.set(name, bytes);
   }
-  machine.bytes.set(bytes, at);
+  instance.bytes.set(bytes, at);
   return bytes.length;
 }

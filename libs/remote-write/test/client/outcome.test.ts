@@ -1,29 +1,29 @@
 import { describe, expect, it } from '@jest/globals';
-import { outcomeOf, type WriteOutcome } from '../../src/client/outcome.ts';
-import { retryAfterMs } from '../../src/client/retry-after.ts';
+import { outcomeOf, retryAfterMs, type WriteOutcome } from '../../src/client/outcome.ts';
+import { backoffMs } from '../../src/client/index.ts';
 
 const NOW = Date.UTC(2026, 0, 1, 12, 0, 0);
 const answer = (status: number, retryAfter?: string): WriteOutcome =>
   outcomeOf({ status, retryAfter, text: 'because' }, NOW);
 
-describe('an answer', () => {
+describe('a response', () => {
   it.each([200, 202, 204, 299])('%d is delivered', (status) => {
     expect(answer(status)).toEqual({ outcome: 'delivered', status });
   });
 
-  it.each([400, 409, 413, 415, 422])('%d judges the content: it is refused', (status) => {
+  it.each([400, 409, 413, 415, 422])('%d is a permanent rejection', (status) => {
     expect(answer(status)).toEqual({ outcome: 'refused', status, message: `the target answered ${status}: because` });
   });
 
-  it.each([301, 307, 401, 403, 404, 407, 408])('%d is cured by an operator: it is to be tried again', (status) => {
+  it.each([301, 307, 401, 403, 404, 407, 408])('%d is retried, because an operator can fix it', (status) => {
     expect(answer(status)).toMatchObject({ outcome: 'retry', reason: 'not-accepted', status });
   });
 
-  it.each([500, 502, 503, 504])('%d is to be tried again', (status) => {
+  it.each([500, 502, 503, 504])('%d is retried', (status) => {
     expect(answer(status)).toMatchObject({ outcome: 'retry', reason: 'server-error', status });
   });
 
-  it('429 is to be tried again, after the time it names', () => {
+  it('429 is retried after Retry-After', () => {
     expect(answer(429, '7')).toMatchObject({ outcome: 'retry', reason: 'throttled', retryAfterMs: 7000 });
   });
 
@@ -40,11 +40,22 @@ describe('Retry-After', () => {
     ['99999999', 3_600_000],
     ['Thu, 01 Jan 2026 12:00:30 GMT', 30_000],
     ['Thu, 01 Jan 2026 11:00:00 GMT', 0],
-  ])('%j is a wait', (header, waitMs) => {
+  ])('%j is parsed', (header, waitMs) => {
     expect(retryAfterMs(header, NOW)).toBe(waitMs);
   });
 
-  it.each([undefined, '', '-5', '1.5', 'soon'])('%j is none', (header) => {
+  it.each([undefined, '', '-5', '1.5', 'soon'])('%j is ignored', (header) => {
     expect(retryAfterMs(header, NOW)).toBeUndefined();
+  });
+});
+
+describe('the back-off', () => {
+  it('begins with 30 ms and doubles to 5 s', () => {
+    const waits = Array.from({ length: 10 }, (_, i) => backoffMs(i + 1));
+    expect(waits).toEqual([30, 60, 120, 240, 480, 960, 1920, 3840, 5000, 5000]);
+  });
+
+  it('stays at 5 s however long an outage lasts', () => {
+    expect(backoffMs(100_000)).toBe(5000);
   });
 });

@@ -31,7 +31,7 @@ afterEach(async () => {
 });
 
 describe('a request', () => {
-  it('is a POST of the body as it is, with the headers of 1.0', async () => {
+  it('posts the body unchanged with the 1.0 headers', async () => {
     await expect(clientOf({ userAgent: 'tandem/1' }).send({ body: BODY, protocol: 'v1' })).resolves.toEqual({
       outcome: 'delivered',
       status: 204,
@@ -57,7 +57,7 @@ describe('a request', () => {
     });
   });
 
-  it("has the operator's headers, but for those that are the protocol's", async () => {
+  it('includes configured headers without overriding protocol headers', async () => {
     await clientOf({ headers: { 'X-Scope-OrgID': 'team', 'Content-Type': 'text/plain' } }).send({
       body: BODY,
       protocol: 'v1',
@@ -70,13 +70,13 @@ describe('a request', () => {
     });
   });
 
-  it("refuses to be made with headers that are the connection's, or none", () => {
+  it('cannot use connection headers, invalid headers or an invalid URL', () => {
     expect(() => clientOf({ headers: { 'Content-Length': '5' } })).toThrow('cannot send header "Content-Length"');
     expect(() => clientOf({ headers: { 'x-a': 'b\nc: d' } })).toThrow('Invalid character in header content');
     expect(() => clientOf({ url: 'not an address' })).toThrow('Invalid URL');
   });
 
-  it('uses its connection again', async () => {
+  it('reuses its connection', async () => {
     const client = clientOf({ maxConnections: 1 });
     for (const reply of [204, 400, 503, 204]) {
       target.reply = { status: reply, body: reply === 204 ? '' : 'x'.repeat(10_000) };
@@ -89,7 +89,7 @@ describe('a request', () => {
 describe('authorisation', () => {
   const authorizationOf = (index: number): string | undefined => target.received[index]?.headers.authorization;
 
-  it('is basic, from the options or the address', async () => {
+  it('uses basic auth from the options or the URL', async () => {
     await clientOf({ auth: { kind: 'basic', username: 'u', password: 'p:ä' } }).send({ body: BODY, protocol: 'v1' });
     await clientOf({ url: target.url.replace('//', '//u:p%40@') }).send({ body: BODY, protocol: 'v1' });
     expect(authorizationOf(0)).toBe(`Basic ${Buffer.from('u:p:ä').toString('base64')}`);
@@ -106,14 +106,14 @@ describe('authorisation', () => {
     expect([authorizationOf(0), authorizationOf(1)]).toEqual(['Bearer first', 'Bearer the second']);
   });
 
-  it('takes the password of basic from a file too', async () => {
+  it('reads a basic auth password from a file', async () => {
     const passwordFile = join(folder, 'password');
     await writeFile(passwordFile, 'secret\n');
     await clientOf({ auth: { kind: 'basic', username: 'u', passwordFile } }).send({ body: BODY, protocol: 'v1' });
     expect(authorizationOf(0)).toBe(`Basic ${Buffer.from('u:secret').toString('base64')}`);
   });
 
-  it('that cannot be read is no reason to send without, or to drop', async () => {
+  it('retries without sending if the file is unreadable', async () => {
     const client = clientOf({ auth: { kind: 'bearer', tokenFile: join(folder, 'missing') } });
     await expect(client.send({ body: BODY, protocol: 'v1' })).resolves.toMatchObject({
       outcome: 'retry',
@@ -122,7 +122,7 @@ describe('authorisation', () => {
     expect(target.received).toHaveLength(0);
   });
 
-  it('is in no outcome and in no print of the client', async () => {
+  it('never appears in outcomes or when the client is inspected', async () => {
     const tokenFile = join(folder, 'token');
     await writeFile(tokenFile, 'hush\r\nhush');
     const client = clientOf({ auth: { kind: 'bearer', tokenFile }, headers: { 'x-key': 'hush' } });
@@ -133,8 +133,8 @@ describe('authorisation', () => {
   });
 });
 
-describe('what goes wrong', () => {
-  it('is told with the first of what the target says', async () => {
+describe('a failed request', () => {
+  it('quotes the start of the response', async () => {
     target.reply = { status: 400, body: `out of order\n\u001b[31m${'x'.repeat(1_000_000)}` };
     const outcome = await clientOf().send({ body: BODY, protocol: 'v1' });
     expect(outcome).toMatchObject({ outcome: 'refused', status: 400 });
@@ -151,7 +151,7 @@ describe('what goes wrong', () => {
     expect(target.received).toHaveLength(1);
   });
 
-  it('passes on how long to wait', async () => {
+  it('reports Retry-After', async () => {
     target.reply = { status: 503, headers: { 'retry-after': 'Thu, 01 Jan 2026 00:00:10 GMT' } };
     const client = clientOf({ now: () => Date.UTC(2026, 0, 1) });
     await expect(client.send({ body: BODY, protocol: 'v1' })).resolves.toMatchObject({
@@ -161,7 +161,7 @@ describe('what goes wrong', () => {
     });
   });
 
-  it('is tried again when the connection breaks', async () => {
+  it('is retryable if the connection breaks', async () => {
     target.reply = 'reset';
     const client = clientOf();
     await expect(client.send({ body: BODY, protocol: 'v1' })).resolves.toMatchObject({
@@ -172,7 +172,7 @@ describe('what goes wrong', () => {
     await expect(client.send({ body: BODY, protocol: 'v1' })).resolves.toMatchObject({ outcome: 'delivered' });
   });
 
-  it('is tried again when nobody listens', async () => {
+  it('is retryable if the connection is refused', async () => {
     const { url } = target;
     await target.close();
     const outcome = await clientOf({ url }).send({ body: BODY, protocol: 'v1' });
@@ -180,7 +180,7 @@ describe('what goes wrong', () => {
     expect('message' in outcome && outcome.message).toContain('ECONNREFUSED');
   });
 
-  it('is tried again when the answer takes too long', async () => {
+  it('is retryable after a timeout', async () => {
     target.reply = 'hang';
     await expect(clientOf({ timeoutMs: 50 }).send({ body: BODY, protocol: 'v1' })).resolves.toMatchObject({
       outcome: 'retry',
@@ -189,7 +189,7 @@ describe('what goes wrong', () => {
     });
   });
 
-  it('ends when the caller gives up, before and during', async () => {
+  it('ends if the caller aborts before or during it', async () => {
     target.reply = 'hang';
     const client = clientOf();
     const given = new AbortController();
@@ -200,7 +200,7 @@ describe('what goes wrong', () => {
     await expect(client.send({ body: BODY, protocol: 'v1', signal: given.signal })).resolves.toMatchObject(aborted);
   });
 
-  it('is an outcome even after the client was closed', async () => {
+  it('returns an outcome even after the client is closed', async () => {
     const client = clientOf();
     await client.close();
     await expect(client.send({ body: BODY, protocol: 'v1' })).resolves.toMatchObject({ outcome: 'retry' });

@@ -3,7 +3,6 @@ import { createServer, type IncomingHttpHeaders, type RequestListener, type Serv
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import { type AddressInfo } from 'node:net';
 
-/** What a target was sent. */
 export interface Received {
   readonly method: string | undefined;
   readonly url: string | undefined;
@@ -11,13 +10,13 @@ export interface Received {
   readonly body: Buffer;
 }
 
-/** How a target answers; `hang`: not at all, `reset`: it closes the connection. */
+/** `hang` never responds, and `reset` closes the connection. */
 export type Reply =
   | 'hang'
   | 'reset'
   | { readonly status: number; readonly headers?: Readonly<Record<string, string>>; readonly body?: string };
 
-/** A remote-write target on loopback that answers as it is told. */
+/** A remote-write target on loopback with a configurable reply. */
 export class Target {
   readonly received: Received[] = [];
   reply: Reply = { status: 204 };

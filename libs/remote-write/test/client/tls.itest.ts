@@ -29,14 +29,14 @@ async function send(tls: RemoteWriteTls): Promise<WriteOutcome> {
 }
 
 describe('TLS', () => {
-  it('delivers to a target of a private authority, with a certificate of its own', async () => {
+  it('delivers with a private CA and a client certificate', async () => {
     const { caFile, client } = certificates;
     await expect(send({ caFile, certFile: client.certFile, keyFile: client.keyFile })).resolves.toMatchObject({
       outcome: 'delivered',
     });
   });
 
-  it('does not trust an authority it was not told of, unless told not to look', async () => {
+  it('rejects an unknown CA unless verification is disabled', async () => {
     const { certFile, keyFile } = certificates.client;
     await expect(send({ certFile, keyFile })).resolves.toMatchObject({ outcome: 'retry', reason: 'network' });
     await expect(send({ certFile, keyFile, insecureSkipVerify: true })).resolves.toMatchObject({
@@ -44,14 +44,14 @@ describe('TLS', () => {
     });
   });
 
-  it('does not take a certificate of another name', async () => {
+  it('rejects a certificate for another name', async () => {
     const { caFile, client } = certificates;
     const tls = { caFile, certFile: client.certFile, keyFile: client.keyFile };
     await expect(send({ ...tls, serverName: 'elsewhere.example' })).resolves.toMatchObject({ outcome: 'retry' });
     await expect(send({ ...tls, serverName: 'localhost' })).resolves.toMatchObject({ outcome: 'delivered' });
   });
 
-  it('says at once when a file is missing', () => {
+  it('fails immediately if a file is missing', () => {
     expect(() => new RemoteWriteClient({ url: target.url, tls: { caFile: '/missing.pem' } })).toThrow('ENOENT');
   });
 });

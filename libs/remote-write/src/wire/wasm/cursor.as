@@ -1,16 +1,15 @@
-// Reads protobuf. A length is checked before it is followed, and a message to have ended where its length said, so that
-// nothing is read further behind a request than its slack.
+// Reads protobuf. Every length and message end is checked, so reads never go beyond the padding after the request.
 import { DATA, fail } from './memory';
 import { FIELD_ZERO, LENGTH, LONG_VARINT, MANY_FIELDS, OVER_32_BITS, OVER_64_BITS, RUNS_PAST, TIMESTAMP, WIRE_TYPE } from './problem';
 
-/** Where the next byte is. */
+/** Address of the next byte. */
 export let at: u32 = 0;
 
 export function moveTo(address: u32): void {
   at = address;
 }
 
-/** Fields beside labels and samples cost a sender two bytes and compress to nothing, so a walk at ingest has a budget of them. */
+/** Ingest limits fields other than labels and samples, which take two bytes each and compress to almost nothing. */
 let budget: u32 = u32.MAX_VALUE;
 
 export function setBudget(isBounded: bool): void {
@@ -27,7 +26,7 @@ function byte(): u32 {
   return value;
 }
 
-/** A varint of at most 32 bits: a tag, a length or a reference. */
+/** Reads a varint of at most 32 bits. */
 export function uint32(): u32 {
   const first = byte();
   return first < 0x80 ? first : longUint32(first);
@@ -45,21 +44,21 @@ function longUint32(first: u32): u32 {
   return value | (last << 28);
 }
 
-/** A field's tag: number << 3 | wire type. */
+/** Reads a tag: field number << 3 | wire type. */
 export function tag(): u32 {
   const value = uint32();
   if (value < 8) fail(FIELD_ZERO, <i32>(at - 1 - DATA));
   return value;
 }
 
-/** Reads a length and returns where what it measures ends, which is at most `stop`. */
+/** Reads a length prefix and returns the field's end, which must not exceed `stop`. */
 export function end(stop: u32): u32 {
   const length = uint32();
   if (at > stop || length > <u32>(stop - at)) fail(LENGTH, <i32>(at - DATA), <i32>length);
   return at + length;
 }
 
-/** Passes over the value of a field of any kind. */
+/** Skips a field's value. */
 export function skip(tagged: u32, stop: u32): void {
   spend();
   switch (tagged & 7) {
@@ -90,23 +89,22 @@ function skipVarint(): void {
   fail(LONG_VARINT, <i32>(at - 1 - DATA));
 }
 
-/** The distance of two times is a whole number that every part of the stream can hold. */
+/** This bound keeps the difference of any two timestamps a safe integer. */
 const LARGEST: i64 = 0xf_ffff_ffff_ffff;
 
-/** A signed 64-bit varint, within ±2^52. */
+/** Reads a signed 64-bit varint within ±2^52. */
 export function int64(): f64 {
   const word = load<u64>(at);
-  if (!isOfSixBytes(word)) return longInt64();
+  if (!isSixByteVarint(word)) return longInt64();
   at += 6;
   return sixBytes(word);
 }
 
-/** Whether a word begins with a varint of six bytes, as times of these decades have. */
-export function isOfSixBytes(word: u64): bool {
+/** Checks for a six-byte varint, which is the size of present-day timestamps. */
+export function isSixByteVarint(word: u64): bool {
   return (word & 0x0000_8080_8080_8080) == 0x0000_0080_8080_8080;
 }
 
-/** The value of such a varint. */
 export function sixBytes(word: u64): f64 {
   return <f64>(
     ((word & 0x7f) |

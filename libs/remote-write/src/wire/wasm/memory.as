@@ -1,66 +1,66 @@
-// Where things are in the memory, and the parts of it that JavaScript reads; `module.ts` knows the same numbers.
+// Defines the memory layout. `wasm-instance.ts`, `walker.ts` and `series-state.ts` repeat some of these constants.
 
-/** The request: where `snappy.wat` puts what it inflates. Below it, its input, there is room once that is done. */
+/** `snappy.wat` writes the request here. The space below holds the compressed input and is free afterwards. */
 export const DATA: u32 = 0x400000;
 
-/** Names of the labels that are looked for, at most 16 KiB each. */
+/** Names of the HA labels, at most 16 KiB each. */
 export const CLUSTER_NAME: u32 = 0x10000;
 export const REPLICA_NAME: u32 = 0x14000;
 export const MAX_NAME: i32 = 0x4000;
 
-/** The labels of the series before, as bytes: what is the same there need not be looked at again. */
-export const BEFORE: u32 = 0x20000;
-export const MAX_BEFORE: u32 = 0x8000;
-/** Of more labels nothing is kept: to find what differs would take too long. */
-export const MOST_KEPT: u32 = 64;
+/** A copy of the previous series' label bytes, used to skip identical labels. */
+export const PREVIOUS_LABELS: u32 = 0x20000;
+export const MAX_PREVIOUS_BYTES: u32 = 0x8000;
+/** Series with more labels are not cached, because diffing them would be too slow. */
+export const MAX_CACHED_LABELS: u32 = 64;
 
-/** Zeros behind the request: a varint or a double that begins inside of it ends there. */
+/** Zero padding after the request terminates any varint or double that starts inside it. */
 export const SLACK: u32 = 64;
 
-/** What a series may have: bytes of a label's name and value, labels; 32-bit integers that JavaScript writes. */
+/** JavaScript writes three 32-bit limits here: name bytes, value bytes and label count. */
 export const LIMITS: u32 = 0x300;
-/** What is said of the series stood on: 32-bit integers, in the order of `SERIES_FIELD` in `module.ts`. */
+/** The current series' fields as 32-bit integers, read by `series-state.ts`. */
 export const SERIES: u32 = 0x400;
-/** What is said of the request: 32-bit integers, in the order of `REQUEST_FIELD` in `module.ts`. */
+/** Request-level results as 32-bit integers, in the order of `REQUEST_FIELD` in `walker.ts`. */
 export const REQUEST: u32 = 0x500;
 /** The oldest and the newest time of a request, as doubles. */
 export const TIMES: u32 = 0x5f0;
 
-/** What a request is read for. */
+/** Walk flags. */
 export const FINGERPRINTS: i32 = 1;
 export const CHECK_UTF8: i32 = 2;
-/** Of a rewrite: a series of which no sample is kept goes, whatever else it came with. */
+/** A rewrite drops series with no remaining samples, even if they have exemplars or metadata. */
 export const ONLY_KEPT: i32 = 4;
-/** Say which series may not be as they should be. */
+/** The walk flags series that may be invalid. */
 export const CHECK_SERIES: i32 = 8;
 
-/** What a label's name means to us. */
+/** Label roles. */
 export const NONE: i32 = 0;
 export const CLUSTER: i32 = 1;
 export const REPLICA: i32 = 2;
 export const METRIC_NAME: i32 = 3;
 
-/** Strides of the lists. Label: name from, to, value from, to; role. */
+/** List entry sizes follow. Label: name start and end, value start and end, role. */
 export const LABEL: u32 = 32;
-/** Label laid out as by all writers: length of its name, of its value (a byte each), role; length of its field; hash high, low. */
+/** Label in standard layout: name and value length (a byte each), role, field length, hash high and low. */
 export const PLAIN: u32 = 16;
-/** Symbol: from, to, role; whether it is in use for anything but the value of the replica label. */
+/** Symbol: start, end, role, and whether it is used other than as the replica label's value. */
 export const SYMBOL: u32 = 16;
-/** Label, as two symbols: name (in the upper bits its role), value; hash high, low. */
+/** Symbol pair: name (with the role in the upper bits), value, hash high and low. */
 export const PAIR: u32 = 16;
-/** Item: kind, from, to, where its value is; time (a double); whether it is dropped. */
+/** Item: kind, start, end, value offset, timestamp (a double), dropped flag. */
 export const ITEM: u32 = 32;
-/** Packed run of references: where its length is, from, to. */
+/** Packed run of references: address of its length, start, end. */
 export const RUN: u32 = 12;
 /** Span: from, to. */
 export const SPAN: u32 = 8;
-/** Listed for a tracker: fingerprint high, low of its series; time (a double). */
+/** Sample in a tracker's batch: fingerprint high and low, timestamp (a double). */
 export const LISTED: u32 = 16;
 
 export const FLOAT: i32 = 0;
 export const NATIVE: i32 = 1;
 
-/** Stops with a problem, whose text `problem-text.ts` has. */
+/** Stores a problem number and traps. The messages are in `walk-error.ts`. */
 export function fail(problem: i32, a: i32 = 0, b: i32 = 0): void {
   store<i32>(REQUEST, problem);
   store<i32>(REQUEST, a, 4);
@@ -68,12 +68,12 @@ export function fail(problem: i32, a: i32 = 0, b: i32 = 0): void {
   unreachable();
 }
 
-/** Offset into the request, for JavaScript; -1 where there is nothing. */
+/** Converts an address to a request offset for JavaScript. Address 0 becomes -1. */
 export function offset(address: u32): i32 {
   return address == 0 ? -1 : <i32>(address - DATA);
 }
 
-/** Moves bytes to lower addresses; what lies behind either end is left alone, as far as it is still to be read. */
+/** Moves bytes to a lower address without overwriting unread input. */
 export function moveDown(target: u32, source: u32, length: u32): void {
   let to = target;
   let from = source;
@@ -86,7 +86,7 @@ export function moveDown(target: u32, source: u32, length: u32): void {
     return;
   }
   const words = source + (length & ~15);
-  // A word is stored where nothing is left to be read, because the target is below the source.
+  // The target is below the source, so each store only overwrites bytes that were already read.
   for (; from < words; from += 16) {
     v128.store(to, v128.load(from));
     to += 16;
@@ -97,7 +97,6 @@ export function moveDown(target: u32, source: u32, length: u32): void {
   }
 }
 
-/** Whether two texts are the same. */
 export function sameBytes(a: u32, b: u32, length: u32): bool {
   if (length >= 16) {
     const last = length - 16;
@@ -118,7 +117,7 @@ export function sameBytes(a: u32, b: u32, length: u32): bool {
   return true;
 }
 
-/** How many bytes are the same, of at most so many. */
+/** Returns the length of the common prefix, up to `most`. */
 export function sameLength(a: u32, b: u32, most: u32): u32 {
   for (let i: u32 = 0; i < most; i += 16) {
     const same = i8x16.bitmask(i8x16.eq(v128.load(a + i), v128.load(b + i)));

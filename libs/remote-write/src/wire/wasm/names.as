@@ -1,8 +1,8 @@
-// The names of the labels of a series of 2.0.
+// Validates the label names of a 2.0 series.
 import { SYMBOL } from './memory';
-import * as sound from './sound';
+import * as validate from './validate';
 
-/** Whether the names of labels, a list of references that ends at `to`, are within the limits, and ascend. */
+/** Checks that the names referenced between `refs` and `to` are sorted and within the limits. */
 export function areOrdered(refs: u32, to: u32, symbols: u32): bool {
   let lastFrom: u32 = 0;
   let lastTo: u32 = 0;
@@ -10,7 +10,7 @@ export function areOrdered(refs: u32, to: u32, symbols: u32): bool {
     const symbol = symbols + load<u32>(ref) * SYMBOL;
     const nameFrom = load<u32>(symbol);
     const nameTo = load<u32>(symbol, 4);
-    if (!sound.isName(nameFrom, nameTo) || (ref > refs && !sound.isBefore(lastFrom, lastTo, nameFrom, nameTo))) return false;
+    if (!validate.isName(nameFrom, nameTo) || (ref > refs && !validate.isBefore(lastFrom, lastTo, nameFrom, nameTo))) return false;
     lastFrom = nameFrom;
     lastTo = nameTo;
   }

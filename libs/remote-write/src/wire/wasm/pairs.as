@@ -1,59 +1,59 @@
-// The labels of a series of 2.0: two symbols each. A table has those that were met in the request, with their hashes. And mostly
-// a series has the labels of the one before, but for one or two: what is known of them is kept, and only what differs is looked at.
-import { BEFORE, CHECK_SERIES, fail, FINGERPRINTS, NONE, PAIR, REPLICA, sameLength, SYMBOL } from './memory';
+// Reads 2.0 labels, which are pairs of symbols. A table caches the hashes of the pairs seen in the request.
+// Consecutive series usually differ in only one or two labels, so only the differences are processed.
+import { PREVIOUS_LABELS, CHECK_SERIES, fail, FINGERPRINTS, NONE, PAIR, REPLICA, sameLength, SYMBOL } from './memory';
 import { LONG_LABELS } from './problem';
 import * as series from './series';
-import * as sound from './sound';
+import * as validate from './validate';
 import * as text from './text';
 
-/** There are fewer symbols than this: above is a role. */
+/** Symbol numbers fit in this many bits, and the remaining bits hold the role. */
 const ROLE_SHIFT: u32 = 30;
 const NAME_BITS: u32 = (1 << ROLE_SHIFT) - 1;
-/** A label that is not; and what `replicaValue` is where there are several. */
+/** FREE marks an empty slot. SEVERAL is the `replicaValue` of a request with more than one replica. */
 const FREE: u32 = 0xffff_ffff;
 const SEVERAL: u32 = 0xffff_fffe;
-/** Slots of the largest table of labels, as a power of two; and how far from where it should be a label is looked for. */
-const MOST_SLOTS: u32 = 16;
+/** Base-2 logarithm of the maximum table size, and the maximum probe distance. */
+const MAX_SLOTS: u32 = 16;
 const PROBES: u32 = 8;
 /** Bytes of a label in the list of references, which JavaScript reads. */
 const REFS: u32 = 8;
 /**
- * Bytes of the labels that are learned: two references of a byte may stand for kilobytes, and all of them are to be hashed.
- * Where a request is taken in, half of it is let through: what was taken is not refused later.
+ * Limits the total bytes hashed, because two one-byte references can stand for kilobytes. Ingest allows only half, so
+ * that later stages never reject an accepted request.
  */
-const MOST_LEARNED: u32 = 0x1000_0000;
+const MAX_LABEL_BYTES: u32 = 0x1000_0000;
 /**
- * A request that is taken in is not hashed, so the table would serve to count the labels learned alone. It is made when their bytes,
- * counted as often as they are met, are more than this.
+ * Ingest does not hash labels and needs the table only to count distinct label bytes. It builds the table once the
+ * label bytes, including repeats, exceed this.
  */
-const MOST_WITHOUT_TABLE: u32 = 0x80_0000;
-/** Of longer runs of references nothing is kept: to find what differs would take too long. */
-const MOST_BYTES: u32 = 64;
-/** Names of a series that are not where the series before had them, after which it is taken for another kind of series. */
-const MOST_STRANGERS: u32 = 3;
+const MAX_WITHOUT_TABLE: u32 = 0x80_0000;
+/** Longer runs of references are not cached, because diffing them would be too slow. */
+const MAX_BYTES: u32 = 64;
+/** After this many mismatched names, the rest of the previous series is discarded. */
+const MAX_MISMATCHES: u32 = 3;
 
-let purpose: i32 = 0;
+let walkFlags: i32 = 0;
 let symbolsAt: u32 = 0;
 let symbols: u32 = 0;
-/** Added to the address of a symbol's text: they may have been copied, because a rewrite would move them. */
+/** Distance from a symbol's text to its copy, if the request was copied. */
 let copied: u32 = 0;
-/** The table: slots are found by both symbols. What finds no room takes another's. */
+/** The table is keyed by both symbols. A pair that finds no free slot evicts another. */
 let tableAt: u32 = 0;
 let lastSlot: u32 = 0;
 let hasTable: bool = false;
-/** The symbol that the replica labels met have as their value. */
+/** Value symbol of the replica labels seen so far. */
 let replicaValue: u32 = FREE;
-/** Whether a label was met whose value is too long. */
-export let hasLong: bool = false;
+/** True once an oversized label value has been seen. */
+export let hasLongValue: bool = false;
 
 /**
- * References of the labels read last, name and value by turns. And beside them: length of both, of the name's (a byte each), role
- * (16 bits); nothing; hash high, low.
+ * `refsAt` holds the cached labels' references, alternating name and value. Each entry at `listAt` holds the encoded
+ * lengths of the pair and the name (a byte each), the role (16 bits), padding, and the hash.
  */
 export let refsAt: u32 = 0;
 let listAt: u32 = 0;
 let listed: u32 = 0;
-/** Where they were; and after which of those bytes a label ends, a bit each. */
+/** Byte range of the cached references, and a bitmask of the bytes that end a label. */
 let bytesFrom: u32 = 0;
 let bytesTo: u32 = 0;
 let ends: u64 = 0;
@@ -61,33 +61,33 @@ let ends: u64 = 0;
 let high: u32 = 0;
 let low: u32 = 0;
 let roles: u32 = 0;
-/** Bytes of the labels learned. */
-let learned: u32 = 0;
-let strangers: u32 = 0;
-/** Whether there is a name that the series before had not, or none that it had. */
+/** Total bytes of the labels added to the table. */
+let labelBytes: u32 = 0;
+let mismatches: u32 = 0;
+/** True if the label names differ from the previous series. */
 export let haveOtherNames: bool = false;
 
-/** Places the table for the labels of so many symbols, and lists for so many references; returns where they end. */
-export function place(address: u64, symbolCount: u32, references: u32): u64 {
+/** Allocates the table and reference lists, and returns their end. */
+export function allocate(address: u64, symbolCount: u32, references: u32): u64 {
   tableAt = <u32>address;
-  // Few labels share a place in a table of twice to four times as many.
-  const slots: u32 = 1 << min<u32>(MOST_SLOTS, 33 - clz<u32>(symbolCount | 1));
+  // Two to four slots per symbol keep collisions rare.
+  const slots: u32 = 1 << min<u32>(MAX_SLOTS, 33 - clz<u32>(symbolCount | 1));
   lastSlot = slots - 1;
   listAt = tableAt + (slots + PROBES) * PAIR;
-  // While they are read, those of the series before may still be there.
+  // The previous series' labels may still be listed while the new ones are read.
   const list = address + (<u64>slots + PROBES) * PAIR + (<u64>references + 2) * PAIR;
   refsAt = <u32>list;
   return list + (<u64>references + 2) * REFS;
 }
 
 export function begin(flags: i32, at: u32, count: u32, copy: u32): void {
-  purpose = flags;
+  walkFlags = flags;
   symbolsAt = at;
   symbols = count;
   copied = copy;
   replicaValue = FREE;
-  hasLong = false;
-  learned = 0;
+  hasLongValue = false;
+  labelBytes = 0;
   hasTable = false;
   if ((flags & CHECK_SERIES) == 0) beginTable();
   forget();
@@ -98,40 +98,39 @@ function beginTable(): void {
   hasTable = true;
 }
 
-/** Forgets the labels read last. */
 export function forget(): void {
   listed = bytesFrom = bytesTo = 0;
   high = low = roles = 0;
 }
 
-/** Where the references of those read last end. */
+/** Returns the end of the cached references. */
 export function refsTo(): u32 {
   return refsAt + listed * REFS;
 }
 
-/** Keeps the references as bytes: a rewrite is about to write over them. */
-export function rescue(): void {
-  if (bytesTo - bytesFrom > MOST_BYTES) {
+/** Saves the reference bytes before a rewrite overwrites them. */
+export function saveBytes(): void {
+  if (bytesTo - bytesFrom > MAX_BYTES) {
     forget();
     return;
   }
-  for (let i: u32 = 0; i < MOST_BYTES; i += 16) v128.store(BEFORE + i, v128.load(bytesFrom + i));
-  bytesTo = BEFORE + (bytesTo - bytesFrom);
-  bytesFrom = BEFORE;
+  for (let i: u32 = 0; i < MAX_BYTES; i += 16) v128.store(PREVIOUS_LABELS + i, v128.load(bytesFrom + i));
+  bytesTo = PREVIOUS_LABELS + (bytesTo - bytesFrom);
+  bytesFrom = PREVIOUS_LABELS;
 }
 
-/** Reads the first run of references of a series, as far as they have one or two bytes; returns where it had to stop. */
+/** Reads a series' first run while its references have one or two bytes. Returns the address where it stopped. */
 export function read(from: u32, to: u32): u32 {
-  if (to - from > MOST_BYTES || bytesTo - bytesFrom > MOST_BYTES) forget();
+  if (to - from > MAX_BYTES || bytesTo - bytesFrom > MAX_BYTES) forget();
   let at = from;
   let known = bytesFrom;
   let label: u32 = 0;
   let endsNow: u64 = 0;
   haveOtherNames = false;
-  strangers = 0;
+  mismatches = 0;
   while (true) {
     const same = sameLength(at, known, min<u32>(bytesTo - known, to - at));
-    // Ends of the labels that are the same as a whole.
+    // These bits mark the ends of fully identical labels.
     const sameEnds = same == 0 ? 0 : (ends >> (known - bytesFrom)) & (<u64>-1 >> (64 - same));
     const sameTo = 64 - <u32>clz<u64>(sameEnds);
     label += <u32>popcnt<u64>(sameEnds);
@@ -145,10 +144,10 @@ export function read(from: u32, to: u32): u32 {
     const name = short(refs, isLongName);
     const value = short(rest, isLongValue);
     const size = 2 + isLongName + isLongValue;
-    // A reference of three bytes, or more; one without a value; one to nothing.
+    // Stop at a reference that has three or more bytes, lacks a value or is out of range.
     if ((((refs >> 8) & isLongName << 7) | ((rest >> 8) & isLongValue << 7)) != 0) break;
     if (at + size > to || name >= symbols || value >= symbols) break;
-    known += makePlace(label, name);
+    known += freeSlot(label, name);
     store<u8>(listAt + label * PAIR, size);
     store<u8>(listAt + label * PAIR, 1 + isLongName, 1);
     put(label, name, value);
@@ -170,11 +169,11 @@ function short(bytes: u32, isLong: u32): u32 {
   return (bytes & 0x7f) | ((bytes >> 1) & (0x3f80 * isLong));
 }
 
-/** Makes a place in the lists free for a label of this name; returns how long the references are that have gone for it. */
-function makePlace(label: u32, name: u32): u32 {
+/** Frees a list slot for a label with this name. Returns the encoded length of the removed references. */
+function freeSlot(label: u32, name: u32): u32 {
   if (label < listed && load<u32>(refsAt + label * REFS) == name) return release(label);
   haveOtherNames = true;
-  if (strangers++ == MOST_STRANGERS) {
+  if (mismatches++ == MAX_MISMATCHES) {
     const gone = remove(label, listed);
     listed++;
     return gone;
@@ -187,7 +186,7 @@ function makePlace(label: u32, name: u32): u32 {
   return 0;
 }
 
-/** Removes labels up to another one; returns how long their references are. */
+/** Removes a range of labels and returns their encoded length. */
 function remove(from: u32, to: u32): u32 {
   let length: u32 = 0;
   haveOtherNames = true;
@@ -203,7 +202,7 @@ function move(from: u32, to: u32): void {
   store<u64>(refsAt + to * REFS, load<u64>(refsAt + from * REFS));
 }
 
-/** Takes what a label adds to what is known of all; returns how long its references are. */
+/** Subtracts a label from the totals and returns its encoded length. */
 function release(label: u32): u32 {
   const entry = listAt + label * PAIR;
   high -= load<u32>(entry, 8);
@@ -231,7 +230,7 @@ function put(label: u32, name: u32, value: u32): void {
   if (role != NONE) roles++;
 }
 
-/** Says what the labels that have a role say about the series. */
+/** Records the series' cluster, replica and metric name. */
 function noteRoles(): void {
   let at = bytesFrom;
   let left = roles;
@@ -248,7 +247,7 @@ function noteRoles(): void {
   }
 }
 
-/** Says what a label with a role says, whose references are from `nameFrom` to `nameTo`, and from `from` to `to`. */
+/** Records a label with a role. The two ranges locate its name and value references. */
 function note(role: i32, value: u32, nameFrom: u32, nameTo: u32, from: u32, to: u32): void {
   const symbol = symbolsAt + value * SYMBOL;
   series.noteLabel(role, load<u32>(symbol), load<u32>(symbol, 4));
@@ -269,22 +268,22 @@ export function add(name: u32, value: u32, nameFrom: u32, nameTo: u32, from: u32
   if (role != NONE) note(role, value, nameFrom, nameTo, from, to);
 }
 
-/** Checks a label without the table, however often it is met; returns its role. */
+/** Validates a label without using the table and returns its role. */
 function check(name: u32, value: u32): i32 {
   const nameSymbol = symbolsAt + name * SYMBOL;
   const valueSymbol = symbolsAt + value * SYMBOL;
   const valueFrom = load<u32>(valueSymbol);
   const valueTo = load<u32>(valueSymbol, 4);
-  learned += load<u32>(nameSymbol, 4) - load<u32>(nameSymbol) + (valueTo - valueFrom);
-  if (learned > MOST_WITHOUT_TABLE) {
-    learned = 0;
+  labelBytes += load<u32>(nameSymbol, 4) - load<u32>(nameSymbol) + (valueTo - valueFrom);
+  if (labelBytes > MAX_WITHOUT_TABLE) {
+    labelBytes = 0;
     beginTable();
   }
-  if (!sound.isValue(valueFrom, valueTo)) hasLong = true;
+  if (!validate.isValue(valueFrom, valueTo)) hasLongValue = true;
   return load<i32>(nameSymbol, 8);
 }
 
-/** Finds a label in the table, or learns of it. */
+/** Looks up a label in the table, adding it if necessary. */
 function find(name: u32, value: u32): u32 {
   const first = tableAt + ((name * 0x9e37_79b1 + value) & lastSlot) * PAIR;
   let pair = first;
@@ -295,12 +294,12 @@ function find(name: u32, value: u32): u32 {
     pair += PAIR;
   }
   if (load<u32>(pair, 4) != FREE) pair = first;
-  learn(name, value, pair);
+  insertPair(name, value, pair);
   return pair;
 }
 
-/** The replica label, and one of empty value, which is no label, add nothing to a fingerprint. */
-function learn(name: u32, value: u32, pair: u32): void {
+/** The replica label and empty labels do not contribute to the fingerprint. */
+function insertPair(name: u32, value: u32, pair: u32): void {
   const nameSymbol = symbolsAt + name * SYMBOL;
   const valueSymbol = symbolsAt + value * SYMBOL;
   const role = load<i32>(nameSymbol, 8);
@@ -309,11 +308,11 @@ function learn(name: u32, value: u32, pair: u32): void {
   store<u32>(pair, name | (<u32>role << ROLE_SHIFT));
   store<u32>(pair, value, 4);
   store<u64>(pair, 0, 8);
-  learned += load<u32>(nameSymbol, 4) - load<u32>(nameSymbol) + (valueTo - valueFrom);
-  if (learned > (purpose & CHECK_SERIES ? MOST_LEARNED / 2 : MOST_LEARNED)) fail(LONG_LABELS);
+  labelBytes += load<u32>(nameSymbol, 4) - load<u32>(nameSymbol) + (valueTo - valueFrom);
+  if (labelBytes > (walkFlags & CHECK_SERIES ? MAX_LABEL_BYTES / 2 : MAX_LABEL_BYTES)) fail(LONG_LABELS);
   noteUse(nameSymbol, valueSymbol, role == REPLICA ? value : FREE);
-  if ((purpose & CHECK_SERIES) && !sound.isValue(valueFrom, valueTo)) hasLong = true;
-  if ((purpose & FINGERPRINTS) == 0 || valueFrom == valueTo || role == REPLICA) return;
+  if ((walkFlags & CHECK_SERIES) && !validate.isValue(valueFrom, valueTo)) hasLongValue = true;
+  if ((walkFlags & FINGERPRINTS) == 0 || valueFrom == valueTo || role == REPLICA) return;
   text.hash(load<u32>(nameSymbol) + copied, load<u32>(nameSymbol, 4) + copied, valueFrom, valueTo);
   store<u32>(pair, text.hashHigh, 8);
   store<u32>(pair, text.hashLow, 12);
@@ -326,7 +325,7 @@ function noteUse(nameSymbol: u32, valueSymbol: u32, replica: u32): void {
   else if (replicaValue != replica) replicaValue = SEVERAL;
 }
 
-/** The one symbol that is the value of all replica labels, and nothing else; -1: there are no such labels, -2: it is otherwise. */
+/** Returns the symbol used by all replica labels and nothing else, -1 without replica labels, or -2 otherwise. */
 export function ownReplicaValue(): i32 {
   if (replicaValue == FREE) return -1;
   if (replicaValue == SEVERAL || load<i32>(symbolsAt + replicaValue * SYMBOL, 12) != 0) return -2;

@@ -1,37 +1,36 @@
-// The labels at the beginning of a series of 1.0 that are laid out as by all writers: name, then value, lengths of one byte.
-// Mostly they are those of the series before, but for one or two: what is known of them is kept, and only what differs is
-// looked at.
-import { BEFORE, CHECK_UTF8, CHECK_SERIES, FINGERPRINTS, LABEL, MAX_BEFORE, MOST_KEPT, NONE, PLAIN, REPLICA, sameBytes, sameLength } from './memory';
+// Reads the leading labels of a 1.0 series that have the standard layout: name, then value, with one-byte lengths.
+// Consecutive series usually differ in only one or two labels, so only the differences are processed.
+import { PREVIOUS_LABELS, CHECK_UTF8, CHECK_SERIES, FINGERPRINTS, LABEL, MAX_PREVIOUS_BYTES, MAX_CACHED_LABELS, NONE, PLAIN, REPLICA, sameBytes, sameLength } from './memory';
 import * as series from './series';
-import * as sound from './sound';
+import * as validate from './validate';
 import * as text from './text';
 
 const SERIES_LABEL: u32 = 0x0a;
 const LABEL_NAME: u32 = 0x0a;
 const LABEL_VALUE: u32 = 0x12;
 
-let purpose: i32 = 0;
+let walkFlags: i32 = 0;
 let listAt: u32 = 0;
 let listTo: u32 = 0;
-/** Where the bytes of the labels listed are: side by side. */
+/** Contiguous byte range of the listed labels. */
 let bytesFrom: u32 = 0;
 let bytesTo: u32 = 0;
 /** Sum of the hashes of the labels listed, and how many of them have a role. */
 let high: u32 = 0;
 let low: u32 = 0;
 let roles: u32 = 0;
-/** Whether they are no ascending names within the limits. */
-export let areOdd: bool = false;
+/** True if the labels are unsorted or violate the limits. */
+export let areSuspect: bool = false;
 
-/** Places the list for so many labels; returns where it ends. */
-export function place(address: u64, most: u32): u64 {
+/** Allocates the label list and returns its end. */
+export function allocate(address: u64, most: u32): u64 {
   listAt = <u32>address;
-  // While they are read, those of the series before may still be there.
+  // The previous series' labels may still be listed while the new ones are read.
   return address + (2 * <u64>most + 2) * PLAIN;
 }
 
 export function begin(flags: i32): void {
-  purpose = flags;
+  walkFlags = flags;
   forget();
 }
 
@@ -39,14 +38,14 @@ function forget(): void {
   listTo = listAt;
   bytesFrom = bytesTo = 0;
   high = low = roles = 0;
-  areOdd = false;
+  areSuspect = false;
 }
 
 export function count(): u32 {
   return (listTo - listAt) / PLAIN;
 }
 
-/** Where the name of the last one is; for a series that has some. */
+/** Returns the address of the last label's name. The list must not be empty. */
 export function lastNameFrom(): u32 {
   return bytesTo - load<u32>(listTo - PLAIN, 4) + 4;
 }
@@ -55,21 +54,21 @@ export function lastNameTo(): u32 {
   return lastNameFrom() + load<u8>(listTo - PLAIN);
 }
 
-/** Keeps the labels as bytes: a rewrite is about to write over them. */
-export function rescue(): void {
+/** Saves the label bytes before a rewrite overwrites them. */
+export function saveBytes(): void {
   const length = bytesTo - bytesFrom;
-  if (length > MAX_BEFORE) {
+  if (length > MAX_PREVIOUS_BYTES) {
     forget();
     return;
   }
-  for (let i: u32 = 0; i < length; i += 16) v128.store(BEFORE + i, v128.load(bytesFrom + i));
-  bytesFrom = BEFORE;
-  bytesTo = BEFORE + length;
+  for (let i: u32 = 0; i < length; i += 16) v128.store(PREVIOUS_LABELS + i, v128.load(bytesFrom + i));
+  bytesFrom = PREVIOUS_LABELS;
+  bytesTo = PREVIOUS_LABELS + length;
 }
 
-/** Reads the labels from an address on, and returns where the first thing is that is none of them. */
+/** Reads labels in standard layout and returns the address of the first other field. */
 export function read(from: u32, stop: u32): u32 {
-  if (areOdd || count() > MOST_KEPT) forget();
+  if (areSuspect || count() > MAX_CACHED_LABELS) forget();
   let at = from;
   let known = bytesFrom;
   let label = listAt;
@@ -86,10 +85,10 @@ export function read(from: u32, stop: u32): u32 {
     const nameFrom = at + 4;
     const nameTo = nameFrom + load<u8>(at, 3);
     const valueTo = nameTo + 2 + load<u8>(nameTo, 1);
-    // With the length below 128, and all parts within it, so are their lengths.
+    // If the total length is below 128, the nested lengths are too.
     if (load<u8>(at) != SERIES_LABEL || length > 0x7f || valueTo != at + 2 + length || valueTo > stop) break;
     if (load<u8>(at, 2) != LABEL_NAME || load<u8>(nameTo) != LABEL_VALUE) break;
-    // Those that the series before had, and this one has not.
+    // Remove labels that only the previous series had.
     while (label < listTo && isBefore(known, nameFrom, nameTo)) known += remove(label);
     if (label < listTo && hasName(known, nameFrom, nameTo)) known += release(label);
     else {
@@ -108,9 +107,9 @@ export function read(from: u32, stop: u32): u32 {
   return at;
 }
 
-/** Whether the name of the label whose field is at an address is before another one. */
+/** Checks whether the label at `field` sorts before the given name. */
 function isBefore(field: u32, nameFrom: u32, nameTo: u32): bool {
-  return sound.isBefore(field + 4, field + 4 + load<u8>(field, 3), nameFrom, nameTo);
+  return validate.isBefore(field + 4, field + 4 + load<u8>(field, 3), nameFrom, nameTo);
 }
 
 function hasName(field: u32, nameFrom: u32, nameTo: u32): bool {
@@ -118,12 +117,12 @@ function hasName(field: u32, nameFrom: u32, nameTo: u32): bool {
   return nameTo - nameFrom == length && sameBytes(nameFrom, field + 4, length);
 }
 
-/** Checks that a name comes after that of the label before it, whose field is so long. */
+/** Checks that a name sorts after the preceding label, whose field has `lengthBefore` bytes. */
 function checkOrder(at: u32, lengthBefore: u32, nameFrom: u32, nameTo: u32): void {
-  if ((purpose & CHECK_SERIES) && !isBefore(at - lengthBefore, nameFrom, nameTo)) areOdd = true;
+  if ((walkFlags & CHECK_SERIES) && !isBefore(at - lengthBefore, nameFrom, nameTo)) areSuspect = true;
 }
 
-/** Takes what a label adds to what is known of all; returns how long its field was. */
+/** Subtracts a label from the totals and returns its field length. */
 function release(label: u32): u32 {
   high -= load<u32>(label, 8);
   low -= load<u32>(label, 12);
@@ -150,12 +149,12 @@ function put(label: u32, nameFrom: u32, nameTo: u32, valueTo: u32): void {
   store<u32>(label, valueTo - nameFrom + 4, 4);
   store<u64>(label, 0, 8);
   if (role != NONE) roles++;
-  if ((purpose & CHECK_UTF8) && !text.isAscii(nameFrom, valueTo)) {
+  if ((walkFlags & CHECK_UTF8) && !text.isAscii(nameFrom, valueTo)) {
     text.requireUtf8(nameFrom, nameTo);
     text.requireUtf8(valueFrom, valueTo);
   }
-  if ((purpose & CHECK_SERIES) && !(sound.isName(nameFrom, nameTo) && sound.isPlainValue(valueFrom, valueTo))) areOdd = true;
-  if ((purpose & FINGERPRINTS) == 0 || valueFrom == valueTo || role == REPLICA) return;
+  if ((walkFlags & CHECK_SERIES) && !(validate.isName(nameFrom, nameTo) && validate.isPlainValue(valueFrom, valueTo))) areSuspect = true;
+  if ((walkFlags & FINGERPRINTS) == 0 || valueFrom == valueTo || role == REPLICA) return;
   text.hash(nameFrom, nameTo, valueFrom, valueTo);
   store<u32>(label, text.hashHigh, 8);
   store<u32>(label, text.hashLow, 12);
@@ -163,7 +162,7 @@ function put(label: u32, nameFrom: u32, nameTo: u32, valueTo: u32): void {
   low += text.hashLow;
 }
 
-/** Says what the labels that have a role say about the series. */
+/** Records the series' cluster, replica and metric name. */
 function noteRoles(): void {
   let at = bytesFrom;
   let left = roles;
@@ -179,7 +178,7 @@ function noteRoles(): void {
   }
 }
 
-/** Lists them for JavaScript, from an address on. */
+/** Writes the label list to `address` for JavaScript. */
 export function list(address: u32): void {
   let at = bytesFrom;
   let listed = address;

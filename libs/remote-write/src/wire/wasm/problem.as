@@ -1,4 +1,4 @@
-// What can be wrong with a request; `problem-text.ts` has the texts, by these numbers.
+// `walk-error.ts` maps these problem numbers to messages.
 export const FIELD_ZERO: i32 = 1;
 export const LENGTH: i32 = 2;
 export const WIRE_TYPE: i32 = 3;

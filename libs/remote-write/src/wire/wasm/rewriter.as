@@ -1,5 +1,5 @@
-// Moves what is kept of a request to its front. Everything before `read` was moved or left out; what is written never
-// overtakes what is read, because nothing written here is longer than what it stands for.
+// Compacts a request in place. Everything before `read` has been moved or dropped. The output is never longer than the
+// input it replaces, so writing never overtakes reading.
 import { DATA, ITEM, moveDown, ONLY_KEPT, SPAN } from './memory';
 import * as runs from './runs';
 import * as series from './series';
@@ -16,8 +16,8 @@ let written: u32 = 0;
 export let changed: i32 = 0;
 export let keptSeries: i32 = 0;
 
-/** Places the list of so many cuts; returns where it ends. */
-export function place(address: u64, cuts: u64): u64 {
+/** Allocates the list of cuts and returns its end. */
+export function allocate(address: u64, cuts: u64): u64 {
   cutsAt = <u32>address;
   return address + (cuts + 2) * SPAN;
 }
@@ -29,7 +29,7 @@ export function begin(protocol: i32, flags: i32): void {
   changed = keptSeries = 0;
 }
 
-/** Writes the series stood on, without its replica label and the items that are marked as dropped. */
+/** Writes the current series without its replica label and dropped items. */
 export function write(dropped: i32): void {
   const items = <i32>((series.items - series.firstItem()) / ITEM);
   const kept = items - dropped;
@@ -52,13 +52,13 @@ export function write(dropped: i32): void {
   store<u8>(written, isV2 ? SERIES_V2 : SERIES_V1);
   written = runs.writeVarint(written + 1, series.to - series.bodyFrom - removed);
   read = series.bodyFrom;
-  leaveOut(labelCuts, cuts);
+  applyCuts(labelCuts, cuts);
   keepTo(series.to);
 }
 
 /**
- * Writes a series of 2.0 of which two references go that lie side by side in the only run it has, its length and the run's
- * of one byte; false where it is otherwise.
+ * This fast path removes two adjacent references from a 2.0 series with a single run and one-byte lengths. It returns
+ * false for any other layout.
  */
 function writePlain(): bool {
   const span = series.firstSpan();
@@ -66,13 +66,13 @@ function writePlain(): bool {
   const cutTo = load<u32>(span, 12);
   const cutFrom = load<u32>(span);
   if (series.spans != span + 2 * SPAN || load<u32>(span, 4) != load<u32>(span, 8)) return false;
-  // Of references that are not in the run nothing is known here.
+  // References outside the run need the general path.
   if (body != series.from + 2 || !runs.isOne(body + 1) || cutTo > body + 2 + load<u8>(body, 1)) return false;
   const removed = cutTo - cutFrom;
   changed = 1;
   keepTo(series.from);
   const lengths = load<u32>(series.from);
-  // Both lengths are in one byte, and so are what is left of them: tag, length, tag, length.
+  // The word holds tag, length, tag, length. Both lengths shrink and still fit in one byte.
   store<u32>(written, lengths - ((removed << 8) | (removed << 24)));
   written += 4;
   read = body + 2;
@@ -82,13 +82,13 @@ function writePlain(): bool {
   return true;
 }
 
-/** Keeps the rest; returns how many bytes there are now. */
+/** Keeps the remaining input and returns the new length. */
 export function finish(stop: u32): i32 {
   keepTo(stop);
   return <i32>(written - DATA);
 }
 
-/** Lists what has to go for the replica label to be gone; returns where the list ends. */
+/** Lists the cuts that remove the replica label and returns the list's end. */
 function cutReplica(): u32 {
   if (isV2) return series.spans == series.firstSpan() ? cutsAt : runs.cutReplica(cutsAt);
   let cut = cutsAt;
@@ -98,7 +98,7 @@ function cutReplica(): u32 {
   return cut;
 }
 
-/** Lists the items that are dropped, behind what is there. */
+/** Appends cuts for the dropped items. */
 function cutItems(cuts: u32): u32 {
   let cut = cuts;
   for (let item = series.firstItem(); item < series.items; item += ITEM) {
@@ -107,8 +107,8 @@ function cutItems(cuts: u32): u32 {
   return cut;
 }
 
-/** Merges the two lists of cuts, each ascending, neither touching the other. */
-function leaveOut(middle: u32, stop: u32): void {
+/** Merges and applies two sorted, disjoint lists of cuts. */
+function applyCuts(middle: u32, stop: u32): void {
   let label = cutsAt;
   let item = middle;
   while (label < middle || item < stop) {

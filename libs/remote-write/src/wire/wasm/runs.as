@@ -1,13 +1,13 @@
-// The packed runs of references of a series of 2.0: usually one, but a writer may make several, and mix in references by
-// themselves.
+// Tracks the packed runs of references in a 2.0 series. There is usually one, but protobuf allows several, mixed with
+// unpacked references.
 import { RUN, SPAN } from './memory';
 import * as series from './series';
 
 let runsAt: u32 = 0;
 let runs: u32 = 0;
 
-/** Places the list of so many runs; returns where it ends. */
-export function place(address: u64, most: u32): u64 {
+/** Allocates the list of runs and returns its end. */
+export function allocate(address: u64, most: u32): u64 {
   runsAt = <u32>address;
   return address + (<u64>most + 1) * RUN;
 }
@@ -16,7 +16,6 @@ export function reset(): void {
   runs = runsAt;
 }
 
-/** Adds one whose length is at an address. */
 export function add(lengthAt: u32, from: u32, to: u32): void {
   store<i32>(runs, <i32>lengthAt);
   store<i32>(runs, <i32>from, 4);
@@ -30,8 +29,8 @@ export function isOne(lengthAt: u32): bool {
 }
 
 /**
- * Turns the spans of the replica label into cuts: where a span is in a packed run, the run's length is written anew (over
- * the old one), and what that leaves of the old length is cut too. Returns where the cuts end.
+ * Converts the replica label's spans into cuts and returns their end. The length of an affected run is overwritten,
+ * and any leftover length bytes are cut too.
  */
 export function cutReplica(cuts: u32): u32 {
   let span = series.firstSpan();

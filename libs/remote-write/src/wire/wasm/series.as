@@ -1,17 +1,17 @@
-// What is known of the series stood on. Addresses are 0 where there is nothing.
+// Holds the state of the current series. Address 0 means absent.
 import * as cursor from './cursor';
 import { CHECK_SERIES, CLUSTER, FLOAT, ITEM, LISTED, METRIC_NAME, NATIVE, offset, REPLICA, SERIES, SPAN } from './memory';
-import * as sound from './sound';
+import * as validate from './validate';
 
 export const SAMPLE_VALUE: u32 = 0x09;
 export const SAMPLE_TIMESTAMP: u32 = 0x10;
 const HISTOGRAM_TIMESTAMP: u32 = 0x78;
 
-/** Where the lists of items and of the spans that make up the replica label begin. */
+/** Addresses of the item list and of the replica label's span list. */
 let itemsAt: u32 = 0;
 let spansAt: u32 = 0;
 
-/** Whether histograms are looked into. */
+/** True if histograms are validated. */
 let checks: bool = false;
 
 export let from: u32 = 0;
@@ -28,27 +28,27 @@ export let exemplars: i32 = 0;
 export let metadata: i32 = 0;
 export let high: u32 = 0;
 export let low: u32 = 0;
-/** Whether it has to be looked at again before it goes on. */
-export let isDoubtful: bool = false;
+/** True if the series needs full validation in TypeScript. */
+export let isSuspect: bool = false;
 /** Ends of the lists. */
 export let items: u32 = 0;
 export let spans: u32 = 0;
 
-/** Places the lists for so many items and spans; returns where they end. */
-export function place(address: u64, mostItems: u32, mostSpans: u32): u64 {
+/** Allocates the item and span lists, and returns their end. */
+export function allocate(address: u64, maxItems: u32, maxSpans: u32): u64 {
   itemsAt = <u32>address;
-  const end = address + (<u64>mostItems + 1) * ITEM;
+  const end = address + (<u64>maxItems + 1) * ITEM;
   spansAt = <u32>end;
-  return end + (<u64>mostSpans + 2) * SPAN;
+  return end + (<u64>maxSpans + 2) * SPAN;
 }
 
 export function begin(flags: i32): void {
   checks = (flags & CHECK_SERIES) != 0;
-  if (checks) sound.begin();
+  if (checks) validate.begin();
 }
 
-export function doubt(): void {
-  isDoubtful = true;
+export function markSuspect(): void {
+  isSuspect = true;
 }
 
 export function reset(fieldFrom: u32, messageFrom: u32, messageTo: u32): void {
@@ -58,7 +58,7 @@ export function reset(fieldFrom: u32, messageFrom: u32, messageTo: u32): void {
   clusterFrom = clusterTo = replicaFrom = replicaTo = metricFrom = metricTo = typeAt = 0;
   exemplars = metadata = 0;
   high = low = 0;
-  isDoubtful = false;
+  isSuspect = false;
   items = itemsAt;
   spans = spansAt;
 }
@@ -95,7 +95,7 @@ export function addSpan(spanFrom: u32, spanTo: u32): void {
   spans += SPAN;
 }
 
-/** Keeps the value of a label that matters. */
+/** Records the value of a label with a role. */
 export function noteLabel(role: i32, valueFrom: u32, valueTo: u32): void {
   if (role == CLUSTER) {
     clusterFrom = valueFrom;
@@ -109,16 +109,16 @@ export function noteLabel(role: i32, valueFrom: u32, valueTo: u32): void {
   }
 }
 
-/** Bytes of a sample's field as all writers lay it out, with a time of these decades. */
+/** Size of a sample field in standard layout with a present-day timestamp. */
 const PLAIN_SAMPLE: u32 = 18;
 
-/** Reads the float samples from an address on that are laid out as by all writers; returns where the first other thing is. */
+/** Reads float samples in standard layout and returns the address of the first other field. */
 export function readPlainSamples(from: u32, stop: u32): u32 {
   let address = from;
-  // Tag and length of the field, tag of the value: both protocols have the same.
+  // The field's tag and length and the value's tag are the same in both protocols.
   while (address + PLAIN_SAMPLE <= stop && (load<u32>(address) & 0xff_ffff) == 0x09_1012) {
     const time = load<u64>(address, 12);
-    if (load<u8>(address, 11) != SAMPLE_TIMESTAMP || !cursor.isOfSixBytes(time)) break;
+    if (load<u8>(address, 11) != SAMPLE_TIMESTAMP || !cursor.isSixByteVarint(time)) break;
     addItem(FLOAT, address, address + PLAIN_SAMPLE, address + 3, cursor.sixBytes(time));
     address += PLAIN_SAMPLE;
   }
@@ -142,7 +142,7 @@ export function readSample(fieldFrom: u32, stop: u32): void {
   readOddSample(fieldFrom, sampleTo);
 }
 
-/** A sample in another order, with fields left out, or with more. */
+/** Reads a sample with reordered, omitted or extra fields. */
 function readOddSample(fieldFrom: u32, sampleTo: u32): void {
   let valueAt: u32 = 0;
   let time: f64 = 0;
@@ -169,7 +169,7 @@ export function readHistogram(fieldFrom: u32, stop: u32): void {
     else cursor.skip(tag, histogramTo);
   }
   cursor.finish(histogramTo);
-  if (checks && !sound.isHistogram(start, histogramTo)) isDoubtful = true;
+  if (checks && !validate.isHistogram(start, histogramTo)) isSuspect = true;
   addItem(NATIVE, fieldFrom, histogramTo, 0, time);
 }
 
@@ -184,12 +184,12 @@ function addItem(kind: i32, itemFrom: u32, itemTo: u32, valueAt: u32, time: f64)
   items = item + ITEM;
 }
 
-/** Whether it has nothing but labels. */
+/** Checks whether the series has only labels. */
 export function isBare(): bool {
   return items == itemsAt && exemplars == 0 && metadata == 0;
 }
 
-/** Lists the items for a tracker, from an address on; returns where the list ends. */
+/** Appends the items to the tracker's batch and returns its new end. */
 export function list(address: u32): u32 {
   let to = address;
   for (let item = itemsAt; item < items; item += ITEM) {
@@ -201,7 +201,7 @@ export function list(address: u32): u32 {
   return to;
 }
 
-/** Tells JavaScript. */
+/** Publishes the series for JavaScript. */
 export function publish(): void {
   store<i32>(SERIES, offset(from));
   store<i32>(SERIES, offset(bodyFrom), 4);

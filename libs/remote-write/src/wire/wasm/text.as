@@ -1,4 +1,4 @@
-// What label texts are: ASCII, UTF-8, one of the names that matter; and their hash.
+// Validates, classifies and hashes label text.
 import { CLUSTER, CLUSTER_NAME, DATA, fail, METRIC_NAME, NONE, REPLICA, REPLICA_NAME, sameBytes } from './memory';
 import { UTF8 } from './problem';
 
@@ -8,13 +8,12 @@ const METRIC_NAME_TEXT: u64 = 0x5f5f_656d_616e_5f5f;
 let clusterLength: u32 = 0;
 let replicaLength: u32 = 0;
 
-/** Says how long the names that are looked for are; 0: there is none. */
+/** Sets the lengths of the HA label names. A length of 0 disables that label. */
 export function setNames(cluster: i32, replica: i32): void {
   clusterLength = cluster;
   replicaLength = replica;
 }
 
-/** What a label's name means. */
 export function roleOf(from: u32, to: u32): i32 {
   const length = to - from;
   if (length == 0) return NONE;
@@ -23,7 +22,7 @@ export function roleOf(from: u32, to: u32): i32 {
   return length == 8 && load<u64>(from) == METRIC_NAME_TEXT ? METRIC_NAME : NONE;
 }
 
-/** Whether no byte has its top bit set. What lies behind the text is read, too, and does not count. */
+/** This reads past the end of the text but ignores those bytes. */
 export function isAscii(from: u32, to: u32): bool {
   let address = from;
   for (; address + 16 <= to; address += 16) if (i8x16.bitmask(v128.load(address)) != 0) return false;
@@ -53,7 +52,9 @@ function isUtf8(from: u32, to: u32): bool {
   return true;
 }
 
-/** The hash of a label, of which a series' fingerprint is the sum: bit for bit that of `LabelHasher` in @tandem/prometheus/series. */
+/**
+ * A fingerprint is the sum of its label hashes, which must exactly match `LabelHasher` in @tandem/prometheus/series.
+ */
 export let hashHigh: u32 = 0;
 export let hashLow: u32 = 0;
 
@@ -67,7 +68,7 @@ export function hash(nameFrom: u32, nameTo: u32, valueFrom: u32, valueTo: u32): 
   hashLow = finishHash(hashLow);
 }
 
-/** Takes in a text by words; the last one overlaps the one before, or is what there is of a short text. */
+/** Hashes text in 32-bit words. The last word may overlap the previous one, or be partial for short text. */
 function absorb(from: u32, to: u32): void {
   let high = hashHigh;
   let low = hashLow;

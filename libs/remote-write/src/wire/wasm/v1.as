@@ -1,9 +1,9 @@
-// Goes through a `prometheus.WriteRequest`.
+// Parses a `prometheus.WriteRequest`.
 import * as cursor from './cursor';
 import { CHECK_SERIES, CHECK_UTF8, FINGERPRINTS, LABEL, NONE, REPLICA, REQUEST, SERIES } from './memory';
 import * as plain from './plain';
 import * as series from './series';
-import * as sound from './sound';
+import * as validate from './validate';
 import * as text from './text';
 
 const REQUEST_SERIES: u32 = 0x0a;
@@ -15,21 +15,21 @@ const SERIES_HISTOGRAM: u32 = 0x22;
 const LABEL_NAME: u32 = 0x0a;
 const LABEL_VALUE: u32 = 0x12;
 
-let purpose: i32 = 0;
-/** Labels of the series stood on, for JavaScript: first those that `plain` knows, filled in when they are asked for. */
+let walkFlags: i32 = 0;
+/** The current series' labels for JavaScript. The leading entries come from `plain` and are filled in on demand. */
 let labelsAt: u32 = 0;
 let labels: u32 = 0;
-/** Whether there are others, and they are no ascending names within the limits. */
-let isOdd: bool = false;
+/** True if a label outside the fast path is unsorted or violates the limits. */
+let hasSuspectLabel: bool = false;
 
-/** Places the lists for so many labels; returns where they end. */
-export function place(address: u64, most: u32): u64 {
+/** Allocates the label lists and returns their end. */
+export function allocate(address: u64, most: u32): u64 {
   labelsAt = <u32>address;
-  return plain.place(address + (<u64>most + 1) * LABEL, most);
+  return plain.allocate(address + (<u64>most + 1) * LABEL, most);
 }
 
 export function begin(flags: i32): void {
-  purpose = flags;
+  walkFlags = flags;
   labels = labelsAt;
   plain.begin(flags);
 }
@@ -44,7 +44,7 @@ export function next(stop: u32): i32 {
       return 1;
     }
     if (tag == REQUEST_METADATA) {
-      passTexts(cursor.end(stop));
+      skipStrings(cursor.end(stop));
       series.reset(from, from, cursor.at);
       return 2;
     }
@@ -54,7 +54,7 @@ export function next(stop: u32): i32 {
   return 0;
 }
 
-/** Tells JavaScript of the labels. */
+/** Publishes the labels for JavaScript. */
 export function publish(): void {
   plain.list(labelsAt);
   store<i32>(SERIES, <i32>((labels - labelsAt) / LABEL), 60);
@@ -63,18 +63,18 @@ export function publish(): void {
 
 function readSeries(from: u32, to: u32): void {
   series.reset(from, cursor.at, to);
-  isOdd = false;
+  hasSuspectLabel = false;
   const next = plain.read(cursor.at, to);
   labels = labelsAt + plain.count() * LABEL;
   cursor.moveTo(series.readPlainSamples(next, to));
   while (cursor.at < to) readField(to);
   cursor.finish(to);
-  if (purpose & CHECK_SERIES) checkSeries();
+  if (walkFlags & CHECK_SERIES) checkSeries();
 }
 
 function checkSeries(): void {
   const isNamed = series.metricTo != series.metricFrom;
-  if (isOdd || plain.areOdd || !isNamed || !sound.isCount((labels - labelsAt) / LABEL)) series.doubt();
+  if (hasSuspectLabel || plain.areSuspect || !isNamed || !validate.isCount((labels - labelsAt) / LABEL)) series.markSuspect();
 }
 
 function readField(stop: u32): void {
@@ -85,7 +85,7 @@ function readField(stop: u32): void {
   else if (tag == SERIES_HISTOGRAM) series.readHistogram(from, stop);
   else if (tag == SERIES_EXEMPLAR) {
     series.countExemplar();
-    passExemplar(cursor.end(stop));
+    skipExemplar(cursor.end(stop));
   } else cursor.skip(tag, stop);
 }
 
@@ -107,17 +107,17 @@ function readLabelField(from: u32, to: u32): void {
     } else cursor.skip(tag, to);
   }
   cursor.finish(to);
-  if (purpose & CHECK_UTF8) {
+  if (walkFlags & CHECK_UTF8) {
     text.requireUtf8(nameFrom, nameTo);
     text.requireUtf8(valueFrom, valueTo);
   }
-  if (purpose & CHECK_SERIES) checkLabel(nameFrom, nameTo, valueFrom, valueTo);
+  if (walkFlags & CHECK_SERIES) checkLabel(nameFrom, nameTo, valueFrom, valueTo);
   addLabel(nameFrom, nameTo, valueFrom, valueTo);
   const role = text.roleOf(nameFrom, nameTo);
   store<i32>(labels - LABEL, role, 16);
   series.noteLabel(role, valueFrom, valueTo);
   if (role == REPLICA) series.addSpan(from, to);
-  if ((purpose & FINGERPRINTS) == 0 || valueFrom == valueTo || role == REPLICA) return;
+  if ((walkFlags & FINGERPRINTS) == 0 || valueFrom == valueTo || role == REPLICA) return;
   text.hash(nameFrom, nameTo, valueFrom, valueTo);
   series.addToFingerprint(text.hashHigh, text.hashLow);
 }
@@ -132,34 +132,36 @@ function addLabel(nameFrom: u32, nameTo: u32, valueFrom: u32, valueTo: u32): voi
 
 /** Checks a label, and that its name comes after the one before it. */
 function checkLabel(nameFrom: u32, nameTo: u32, valueFrom: u32, valueTo: u32): void {
-  if (!sound.isName(nameFrom, nameTo) || !sound.isPlainValue(valueFrom, valueTo)) isOdd = true;
+  if (!validate.isName(nameFrom, nameTo) || !validate.isPlainValue(valueFrom, valueTo)) hasSuspectLabel = true;
   const listed = (labels - labelsAt) / LABEL;
   if (listed == 0) return;
   const isFirst = listed == plain.count();
   const lastFrom = isFirst ? plain.lastNameFrom() : load<u32>(labels - LABEL);
   const lastTo = isFirst ? plain.lastNameTo() : load<u32>(labels - LABEL, 4);
-  if (!sound.isBefore(lastFrom, lastTo, nameFrom, nameTo)) isOdd = true;
+  if (!validate.isBefore(lastFrom, lastTo, nameFrom, nameTo)) hasSuspectLabel = true;
 }
 
-function passExemplar(to: u32): void {
+function skipExemplar(to: u32): void {
   while (cursor.at < to) {
     const tag = cursor.tag();
-    // The same field as in a series.
+    // Exemplars use the same label field as series.
     if (tag != SERIES_LABEL) cursor.skip(tag, to);
-    else if (!passTexts(cursor.end(to))) isOdd = true;
+    else if (!skipStrings(cursor.end(to))) hasSuspectLabel = true;
   }
   cursor.finish(to);
 }
 
-/** Passes over a label of an exemplar, or metadata: their texts have the numbers up to five. Tells whether a label has a value. */
-function passTexts(to: u32): bool {
+/**
+ * Skips an exemplar label or metadata record, whose strings are in fields 1 to 5. Returns whether a label has a value.
+ */
+function skipStrings(to: u32): bool {
   cursor.spend();
   let hasValue = false;
   while (cursor.at < to) {
     const tag = cursor.tag();
     const from = cursor.at;
     cursor.skip(tag, to);
-    if ((purpose & CHECK_UTF8) && (tag & 7) == 2 && tag < 0x30) {
+    if ((walkFlags & CHECK_UTF8) && (tag & 7) == 2 && tag < 0x30) {
       cursor.moveTo(from);
       const textTo = cursor.end(to);
       if (tag == LABEL_VALUE) hasValue = textTo != cursor.at;

@@ -1,13 +1,13 @@
-// Goes through an `io.prometheus.write.v2.Request`.
+// Parses an `io.prometheus.write.v2.Request`.
 import * as cursor from './cursor';
 import { CHECK_SERIES, CHECK_UTF8, DATA, fail, offset, REQUEST, SERIES, SYMBOL } from './memory';
 import { ODD_EXEMPLAR, ODD_REFERENCES, REFERENCE, SYMBOL_ZERO } from './problem';
 import * as names from './names';
-import * as need from './need';
+import * as capacity from './capacity';
 import * as pairs from './pairs';
 import * as runs from './runs';
 import * as series from './series';
-import * as sound from './sound';
+import * as validate from './validate';
 import * as text from './text';
 
 const REQUEST_SYMBOL: u32 = 0x22;
@@ -22,34 +22,34 @@ const METADATA_TYPE: u32 = 0x08;
 const METADATA_HELP: u32 = 0x18;
 const METADATA_UNIT: u32 = 0x20;
 
-let purpose: i32 = 0;
+let walkFlags: i32 = 0;
 let symbolsAt: u32 = 0;
-/** How many symbols there are. */
+/** Number of symbols. */
 let known: u32 = 0;
-/** References of the series stood on, name and value by turns: first those that `pairs` knows. */
+/** End of the current series' references, alternating name and value. The leading entries come from `pairs`. */
 let refs: u32 = 0;
-/** Whether the names of its labels are in order; and whether some were read one by one. */
+/** Whether the label names are sorted, and whether any were read outside the fast path. */
 let areOrdered: bool = true;
 let hasOthers: bool = false;
 /** Span of the name reference read last, whose value reference has yet to come. */
 let nameFrom: u32 = 0;
 let nameTo: u32 = 0;
 
-/** Places the table of so many symbols, and the lists for so many references and runs of them; returns where they end. */
-export function place(address: u64, symbols: u32, references: u32, mostRuns: u32): u64 {
+/** Allocates the symbol table and the reference and run lists, and returns their end. */
+export function allocate(address: u64, symbols: u32, references: u32, maxRuns: u32): u64 {
   symbolsAt = <u32>address;
-  return runs.place(pairs.place(address + <u64>symbols * SYMBOL, symbols, references), mostRuns);
+  return runs.allocate(pairs.allocate(address + <u64>symbols * SYMBOL, symbols, references), maxRuns);
 }
 
-/** Collects the symbols, which may be behind series, and goes back to the beginning. */
+/** Collects the symbols, which may follow series, and rewinds. */
 export function begin(flags: i32, stop: u32, copied: u32): void {
-  purpose = flags;
+  walkFlags = flags;
   known = 0;
   hasOthers = false;
   while (cursor.at < stop) {
     const tag = cursor.tag();
-    if (tag == REQUEST_SERIES && !need.isLate) {
-      // No symbols are behind it.
+    if (tag == REQUEST_SERIES && !capacity.hasLateSymbols) {
+      // No symbols follow.
       cursor.moveTo(stop);
       break;
     }
@@ -100,7 +100,7 @@ export function next(stop: u32): i32 {
   return 0;
 }
 
-/** Tells JavaScript of the references. */
+/** Publishes the reference count for JavaScript. */
 export function publish(): void {
   store<i32>(SERIES, <i32>((refs - pairs.refsAt) / 4), 60);
 }
@@ -113,7 +113,7 @@ function readSeries(from: u32, to: u32): void {
   while (cursor.at < to) readField(to);
   cursor.finish(to);
   if ((refs - pairs.refsAt) & 4) fail(ODD_REFERENCES, offset(from));
-  if (purpose & CHECK_SERIES) checkSeries();
+  if (walkFlags & CHECK_SERIES) checkSeries();
 }
 
 function checkSeries(): void {
@@ -121,10 +121,10 @@ function checkSeries(): void {
   hasOthers = refs != pairs.refsTo();
   if (hadOthers || hasOthers || pairs.haveOtherNames) areOrdered = names.areOrdered(pairs.refsAt, refs, symbolsAt);
   const isNamed = series.metricTo != series.metricFrom;
-  if (pairs.hasLong || !isNamed || !sound.isCount((refs - pairs.refsAt) / 8) || !areOrdered) series.doubt();
+  if (pairs.hasLongValue || !isNamed || !validate.isCount((refs - pairs.refsAt) / 8) || !areOrdered) series.markSuspect();
 }
 
-/** Reads the fields that all writers begin with, and up to the first thing that is otherwise: lengths of one byte. */
+/** Reads the leading fields while they have the standard layout with one-byte lengths. */
 function readPlainFields(stop: u32): void {
   const tagAt = cursor.at;
   const from = tagAt + 2;
@@ -139,7 +139,7 @@ function readPlainFields(stop: u32): void {
   }
   const next = series.readPlainSamples(to, stop);
   cursor.moveTo(next);
-  // Metadata without anything, as of a sender that knows none.
+  // A sender without metadata writes an empty message.
   if (next + 2 > stop || load<u16>(next) != SERIES_METADATA) return;
   series.countMetadata();
   cursor.moveTo(next + 2);
@@ -189,9 +189,9 @@ function readRefs(from: u32, to: u32): void {
   cursor.finish(to);
 }
 
-/** Adds a reference that is not one of a plain run: to a name and to a value by turns. */
+/** Adds a reference outside the fast path. Names and values alternate. */
 function addRef(from: u32, ref: u32, to: u32): void {
-  // Nothing was read there of this series: the list is about the one before, and written over.
+  // The list still holds the previous series and is about to be overwritten.
   if (refs == pairs.refsAt) pairs.forget();
   const isName = ((refs - pairs.refsAt) & 4) == 0;
   store<u32>(refs, ref);
@@ -218,7 +218,7 @@ function checkExemplar(to: u32): void {
   let count = 0;
   while (cursor.at < to) {
     const tag = cursor.tag();
-    // The same fields as in a series.
+    // Exemplars use the same reference fields as series.
     if (tag == SERIES_REFS) {
       const stop = cursor.end(to);
       for (; cursor.at < stop; count++) useSymbol(cursor.uint32());
@@ -234,7 +234,7 @@ function checkExemplar(to: u32): void {
 
 function checkMetadata(to: u32): void {
   const from = cursor.at;
-  // Nothing but a type, as most.
+  // Most metadata has only a type.
   if (to - from == 2 && (load<u16>(from) & 0x80ff) == METADATA_TYPE) {
     series.noteType(from + 1);
     cursor.moveTo(to);
@@ -244,7 +244,7 @@ function checkMetadata(to: u32): void {
     const tag = cursor.tag();
     if (tag == METADATA_HELP || tag == METADATA_UNIT) useSymbol(cursor.uint32());
     else {
-      // Of several messages of metadata, which are one to protobuf, the last type holds.
+      // Protobuf merges repeated messages, so the last type wins.
       if (tag == METADATA_TYPE) series.noteType(cursor.at);
       cursor.skip(tag, to);
     }

@@ -1,0 +1,55 @@
+import { type LogRecord } from '@tandem/log';
+
+import { AvroRecord, type AvroResult } from './avro-record.ts';
+import {
+  NOTIFICATION_DECISION_FINGERPRINT,
+  NOTIFICATION_DECISION_SCHEMA,
+  type NotificationDecision,
+} from '../generated/notification-decision.ts';
+import { notificationDecisionRecord } from './records.ts';
+import { HEADER, RECORD_VERSION } from '../headers/common.ts';
+
+const FIELDS = [
+  'cluster',
+  'instance',
+  'writer',
+  'sequence',
+  'decidedAtMs',
+  'groupKey',
+  'receiver',
+  'outcome',
+] as const satisfies readonly (keyof NotificationDecision)[];
+
+/** The identifying fields of a decision, without the labels, texts and responses that make up most of its size. */
+export type DecisionOutline = Pick<NotificationDecision, (typeof FIELDS)[number]> & {
+  readonly alerts: readonly Pick<NotificationDecision['alerts'][number], 'fingerprint'>[];
+};
+
+const WHOLE = { schema: NOTIFICATION_DECISION_SCHEMA, fingerprint: NOTIFICATION_DECISION_FINGERPRINT };
+const { fields, ...named } = NOTIFICATION_DECISION_SCHEMA;
+const wanted: ReadonlySet<string> = new Set(FIELDS);
+
+/** This reader schema skips all other fields. It is never used for writing. */
+const outline = new AvroRecord<DecisionOutline>({
+  schema: {
+    ...named,
+    fields: [
+      ...fields.filter(({ name }) => wanted.has(name)),
+      {
+        name: 'alerts',
+        type: {
+          type: 'array',
+          items: { type: 'record', name: 'DecidedAlert', fields: [{ name: 'fingerprint', type: 'string' }] },
+        },
+      },
+    ],
+  },
+  fingerprint: 'outline',
+  previous: [WHOLE],
+});
+
+/** Decodes only the outline, which is much faster. Records of other versions are decoded in full. */
+export function decodeDecisionOutline(record: Pick<LogRecord, 'value' | 'headers'>): AvroResult<DecisionOutline> {
+  const isOurs = record.headers[HEADER.version] === String(RECORD_VERSION);
+  return isOurs ? outline.decode(record) : notificationDecisionRecord.decode(record);
+}

@@ -1,0 +1,159 @@
+import { Buffer } from 'node:buffer';
+import { AvroRecord, type AvroResult, type EncodedRecord, KindRecord } from './avro-record.ts';
+import { ALERT_FINGERPRINT, ALERT_SCHEMA, type Alert } from '../generated/alert.ts';
+import { CLUSTER_FINGERPRINT, CLUSTER_SCHEMA, type Cluster } from '../generated/cluster.ts';
+import { COMMAND_FINGERPRINT, COMMAND_SCHEMA, type Command } from '../generated/command.ts';
+import { ELECTION_FINGERPRINT, ELECTION_SCHEMA, type Election } from '../generated/election.ts';
+import { LEDGER_ROW_FINGERPRINT, LEDGER_ROW_SCHEMA, type LedgerRow } from '../generated/ledger-row.ts';
+import { MEMBER_FINGERPRINT, MEMBER_SCHEMA, type Member } from '../generated/member.ts';
+import {
+  NOTIFICATION_ENTRY_FINGERPRINT,
+  NOTIFICATION_ENTRY_SCHEMA,
+  type NotificationEntry,
+} from '../generated/notification-entry.ts';
+import { PARTS_FINGERPRINT, PARTS_SCHEMA, type Parts } from '../generated/parts.ts';
+import { REJECT_FINGERPRINT, REJECT_SCHEMA, type Reject } from '../generated/reject.ts';
+import {
+  SETTINGS_IN_FORCE_FINGERPRINT,
+  SETTINGS_IN_FORCE_SCHEMA,
+  type SettingsInForce,
+} from '../generated/settings-in-force.ts';
+import { SETTINGS_FINGERPRINT, SETTINGS_SCHEMA, type Settings } from '../generated/settings.ts';
+import { SILENCE_FINGERPRINT, SILENCE_SCHEMA, type Silence } from '../generated/silence.ts';
+import { TALLY_FINGERPRINT, TALLY_SCHEMA, type Tally } from '../generated/tally.ts';
+import { SETTINGS_KIND } from '../headers/common.ts';
+import { ALERT_GROUP_FINGERPRINT, ALERT_GROUP_SCHEMA, type AlertGroup } from '../generated/alert-group.ts';
+import { FORGOTTEN_FINGERPRINT, FORGOTTEN_SCHEMA, type Forgotten } from '../generated/forgotten.ts';
+import {
+  NOTIFICATION_CLAIM_FINGERPRINT,
+  NOTIFICATION_CLAIM_SCHEMA,
+  type NotificationClaim,
+} from '../generated/notification-claim.ts';
+import {
+  NOTIFICATION_DECISION_FINGERPRINT,
+  NOTIFICATION_DECISION_SCHEMA,
+  type NotificationDecision,
+} from '../generated/notification-decision.ts';
+import {
+  ROLLUP_PROGRESS_FINGERPRINT,
+  ROLLUP_PROGRESS_SCHEMA,
+  type RollupProgress,
+} from '../generated/rollup-progress.ts';
+import { SENDER_FINGERPRINT, SENDER_SCHEMA, type Sender } from '../generated/sender.ts';
+
+/** Records of the topic `elections`. */
+export const electionRecord = new AvroRecord<Election>({ schema: ELECTION_SCHEMA, fingerprint: ELECTION_FINGERPRINT });
+
+/** Records of the topic `clusters`. */
+export const clusterRecord = new AvroRecord<Cluster>({ schema: CLUSTER_SCHEMA, fingerprint: CLUSTER_FINGERPRINT });
+
+/** Records of the topic `commands`, and commands in `samples`. */
+export const commandRecord = new AvroRecord<Command>({ schema: COMMAND_SCHEMA, fingerprint: COMMAND_FINGERPRINT });
+
+/** Settings in `samples`, and their outcome in `commands`. */
+export const settingsRecord = new KindRecord<Settings>(SETTINGS_KIND, {
+  schema: SETTINGS_SCHEMA,
+  fingerprint: SETTINGS_FINGERPRINT,
+});
+
+/** A partition's active settings in `clusters`. */
+export const settingsInForceRecord = new KindRecord<SettingsInForce>(SETTINGS_KIND, {
+  schema: SETTINGS_IN_FORCE_SCHEMA,
+  fingerprint: SETTINGS_IN_FORCE_FINGERPRINT,
+});
+
+/** Records of the topic `ledger`. */
+export const ledgerRowRecord = new AvroRecord<LedgerRow>({
+  schema: LEDGER_ROW_SCHEMA,
+  fingerprint: LEDGER_ROW_FINGERPRINT,
+});
+
+/** Records of the topic `tallies`. */
+export const tallyRecord = new AvroRecord<Tally>({ schema: TALLY_SCHEMA, fingerprint: TALLY_FINGERPRINT });
+
+/** Records of the topic `partials`. */
+export const partsRecord = new AvroRecord<Parts>({ schema: PARTS_SCHEMA, fingerprint: PARTS_FINGERPRINT });
+
+/** Alerts in the topic `alerts`. */
+export const alertRecord = new AvroRecord<Alert>({ schema: ALERT_SCHEMA, fingerprint: ALERT_FINGERPRINT });
+
+/** Records of the topic `silences`. */
+export const silenceRecord = new AvroRecord<Silence>({ schema: SILENCE_SCHEMA, fingerprint: SILENCE_FINGERPRINT });
+
+/** Entries in the topic `nflog`. */
+export const notificationEntryRecord = new AvroRecord<NotificationEntry>({
+  schema: NOTIFICATION_ENTRY_SCHEMA,
+  fingerprint: NOTIFICATION_ENTRY_FINGERPRINT,
+});
+
+/** Records of the topic `members`. */
+export const memberRecord = new AvroRecord<Member>({ schema: MEMBER_SCHEMA, fingerprint: MEMBER_FINGERPRINT });
+
+const reject = new AvroRecord<Reject>({ schema: REJECT_SCHEMA, fingerprint: REJECT_FINGERPRINT });
+
+/** Space reserved for a reject's own fields. */
+const REJECT_MARGIN_BYTES = 4096;
+const MAX_DETAIL = 1000;
+
+/** Records of the topic `rejects`. */
+export const rejectRecord = {
+  /** Omits the value and sets `valueOmitted` if the record would exceed `maxBytes`. */
+  encode(value: Omit<Reject, 'valueOmitted'>, maxBytes: number): EncodedRecord {
+    const size = (value.value?.length ?? 0) + (value.key?.length ?? 0) + sizeOf(value.headers) + REJECT_MARGIN_BYTES;
+    const valueOmitted = value.value !== null && size > maxBytes;
+    return reject.encode({
+      ...value,
+      detail: value.detail.slice(0, MAX_DETAIL),
+      key: bufferOf(value.key),
+      value: valueOmitted ? null : bufferOf(value.value),
+      valueOmitted,
+    });
+  },
+  decode(record: Parameters<typeof reject.decode>[0]): AvroResult<Reject> {
+    return reject.decode(record);
+  },
+};
+
+function sizeOf(headers: Reject['headers']): number {
+  return Object.entries(headers).reduce((size, [name, value]) => size + 3 * (name.length + value.length) + 20, 0);
+}
+
+function bufferOf(bytes: Uint8Array | null): Buffer | null {
+  return bytes === null ? null : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
+/** Senders that lack an HA label. Ingest reports them in `samples`, and dedup tracks them in `clusters`. */
+export const senderRecord = new KindRecord<Sender>('sender', {
+  schema: SENDER_SCHEMA,
+  fingerprint: SENDER_FINGERPRINT,
+});
+
+/** The highest epoch of all forgotten clusters, in `clusters`. */
+export const forgottenRecord = new KindRecord<Forgotten>('forgotten', {
+  schema: FORGOTTEN_SCHEMA,
+  fingerprint: FORGOTTEN_FINGERPRINT,
+});
+
+/** Alert groups, in `alerts`. */
+export const alertGroupRecord = new KindRecord<AlertGroup>('group', {
+  schema: ALERT_GROUP_SCHEMA,
+  fingerprint: ALERT_GROUP_FINGERPRINT,
+});
+
+/** Claims, in `nflog`. */
+export const notificationClaimRecord = new KindRecord<NotificationClaim>('claim', {
+  schema: NOTIFICATION_CLAIM_SCHEMA,
+  fingerprint: NOTIFICATION_CLAIM_FINGERPRINT,
+});
+
+/** Flush outcomes, in `notifications`. */
+export const notificationDecisionRecord = new KindRecord<NotificationDecision>('decision', {
+  schema: NOTIFICATION_DECISION_SCHEMA,
+  fingerprint: NOTIFICATION_DECISION_FINGERPRINT,
+});
+
+/** The last recorded evaluation of each rule group, in `rollups`. */
+export const rollupProgressRecord = new KindRecord<RollupProgress>('progress', {
+  schema: ROLLUP_PROGRESS_SCHEMA,
+  fingerprint: ROLLUP_PROGRESS_FINGERPRINT,
+});

@@ -1,0 +1,41 @@
+import { type RecordHeaders } from '@tandem/log';
+
+import { HeaderReader } from './header-reader.ts';
+import { HEADER, RECORD_VERSION } from './common.ts';
+
+const WATERMARK_KIND = 'watermark';
+
+/** Watermark records in `deduped` have no body, so consumers of samples skip them. */
+export function isWatermark(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === WATERMARK_KIND;
+}
+
+/** Returns the headers of a watermark record, which has neither key nor value. */
+export function encodeWatermark(watermarkMs: number): RecordHeaders {
+  return {
+    [HEADER.version]: String(RECORD_VERSION),
+    [HEADER.kind]: WATERMARK_KIND,
+    [HEADER.watermark]: String(watermarkMs),
+  };
+}
+
+/**
+ * Returns the watermark that a `deduped` record holds or follows, Unix ms, or `undefined` if it is missing or invalid.
+ */
+export function watermarkOf(headers: RecordHeaders): number | undefined {
+  return new HeaderReader(headers).integer(HEADER.watermark);
+}
+
+/**
+ * Demotes the watermark of a record that a partition inherited through repartitioning. The parent's watermark does not
+ * show which evaluations the new partition has emitted parts for.
+ */
+export function withPastWatermark(headers: RecordHeaders): RecordHeaders {
+  const { [HEADER.watermark]: watermark, ...others } = headers;
+  return watermark === undefined ? headers : { ...others, [HEADER.pastWatermark]: watermark };
+}
+
+/** Checks whether a `deduped` record holds or follows a watermark, which means that its partition has had samples. */
+export function hasWatermark(headers: RecordHeaders): boolean {
+  return headers[HEADER.watermark] !== undefined || headers[HEADER.pastWatermark] !== undefined;
+}

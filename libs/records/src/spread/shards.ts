@@ -1,0 +1,50 @@
+import { AvroRecord, KindRecord } from '../avro/avro-record.ts';
+import { type Barrier, BARRIER_FINGERPRINT, BARRIER_SCHEMA } from '../generated/barrier.ts';
+import { type Heartbeat, HEARTBEAT_FINGERPRINT, HEARTBEAT_SCHEMA } from '../generated/heartbeat.ts';
+import { type Shard, SHARD_FINGERPRINT, SHARD_SCHEMA } from '../generated/shard.ts';
+import { clusterId } from '../keys.ts';
+
+/** A cluster that is too big for one partition. */
+export interface SpreadCluster {
+  readonly tenant: string;
+  readonly cluster: string;
+  /** A power of two; 1 is the same as not being listed. */
+  readonly shards: number;
+}
+
+/** Returns a cluster's shard count, which is 1 if it is not spread. */
+export type ShardsOf = (tenant: string, cluster: string) => number;
+
+/** Builds the shard count lookup. With an empty list, lookups allocate nothing. */
+export function spreadTable(list: readonly SpreadCluster[]): ShardsOf {
+  if (list.length === 0) return () => 1;
+  const shards = new Map(list.map((each) => [clusterId(each.tenant, each.cluster), each.shards]));
+  return (tenant, cluster) => shards.get(clusterId(tenant, cluster)) ?? 1;
+}
+
+/** Returns `tenant/cluster/shard`, which identifies one shard of a spread cluster. */
+export function shardId(tenant: string, cluster: string, shard: number): string {
+  return `${clusterId(tenant, cluster)}/${shard}`;
+}
+
+const encoder = new TextEncoder();
+
+/** Key of a shard's records in `samples`, `deduped` and `clusters`. */
+export function shardKey(tenant: string, cluster: string, shard: number): Uint8Array {
+  return encoder.encode(shardId(tenant, cluster, shard));
+}
+
+/** Heartbeats in the topic `heartbeats`, which also carries commands. */
+export const heartbeatRecord = new AvroRecord<Heartbeat>({
+  schema: HEARTBEAT_SCHEMA,
+  fingerprint: HEARTBEAT_FINGERPRINT,
+});
+
+/** Barriers carry a spread cluster's elections to its shards, in band in `samples`. */
+export const barrierRecord = new KindRecord<Barrier>('barrier', {
+  schema: BARRIER_SCHEMA,
+  fingerprint: BARRIER_FINGERPRINT,
+});
+
+/** The election that each shard follows, in `clusters`. */
+export const shardRecord = new KindRecord<Shard>('shard', { schema: SHARD_SCHEMA, fingerprint: SHARD_FINGERPRINT });

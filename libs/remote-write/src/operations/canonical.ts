@@ -1,0 +1,161 @@
+import { type Failure } from '../problem.ts';
+import { type Protocol } from '../protocol.ts';
+import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
+import { builderFor, metadataOf } from '../wire/request-builder.ts';
+import { type LabelSpan, NATIVE } from '../wire/series-state.ts';
+import { textOf } from '../protobuf/cursor.ts';
+import { fromMessage } from '@tandem/prometheus/histogram';
+import { readHistogram } from '../protobuf/histogram-message.ts';
+
+/** The series that were dropped for one reason. */
+export interface DroppedSeries {
+  readonly problem: SeriesProblem;
+  readonly series: number;
+  /** Samples and histograms. */
+  readonly samples: number;
+  /** Description of the first such series and its problem. */
+  readonly first: string;
+}
+
+export type Canonical =
+  | {
+      readonly ok: true;
+      /** Uncompressed body, owned by the caller. */
+      readonly body: Uint8Array;
+      /** Ordered by first occurrence. */
+      readonly dropped: readonly DroppedSeries[];
+    }
+  | Failure;
+
+/** Messages truncate a series to this many characters. */
+const MAX_SERIES_CHARS = 300;
+
+/**
+ * Sorts labels by name, removes empty labels and drops series that violate the remote-write spec or the limits. This
+ * is many times slower than a scan, so use it only if the scan found suspect series.
+ */
+export function toCanonical(protocol: Protocol, data: Uint8Array, limits: SeriesLimits): Canonical {
+  return walkOver(protocol, data, { clusterLabel: null, replicaLabel: null, checkUtf8: true }, (walker): Canonical => {
+    const builder = builderFor(walker);
+    const dropped = new Map<SeriesProblem, DroppedSeries>();
+    while (walker.next()) {
+      // Labels beyond the limit are not read, because there could be a huge number of them.
+      const labels = labelsOf(walker, limits.maxLabels);
+      const order = sortByName(walker.cursor.data, labels);
+      const ordered = order.flatMap((index) => labels[index] ?? []);
+      const fault = validateSeries(walker, ordered, limits);
+      if (fault === undefined)
+        builder.add(order.filter((index) => labels[index]?.valueFrom !== labels[index]?.valueTo));
+      else countDropped(dropped, fault, walker, ordered);
+    }
+    return { ok: true, body: Buffer.concat([builder.build(), metadataOf(walker)]), dropped: [...dropped.values()] };
+  });
+}
+
+function labelsOf(walker: Walker, limit: number): readonly LabelSpan[] {
+  return Array.from({ length: Math.min(limit, walker.labelCount()) }, (_, index) => {
+    const label = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
+    walker.readLabel(index, label);
+    return label;
+  });
+}
+
+/** Returns label indexes sorted bytewise by name. */
+function sortByName(data: Uint8Array, labels: readonly LabelSpan[]): readonly number[] {
+  const names = labels.map(({ nameFrom, nameTo }) => data.subarray(nameFrom, nameTo));
+  return names.map((_, index) => index).sort((a, b) => Buffer.compare(names[a] ?? data, names[b] ?? data));
+}
+
+function countDropped(
+  dropped: Map<SeriesProblem, DroppedSeries>,
+  { problem, text }: SeriesFault,
+  walker: Walker,
+  labels: readonly LabelSpan[],
+): void {
+  const known = dropped.get(problem) ?? { series: 0, samples: 0, first: `${seriesText(walker, labels)} ${text}` };
+  const samples = known.samples + walker.series.items.length;
+  dropped.set(problem, { ...known, problem, series: known.series + 1, samples });
+}
+
+/** Formats a series in PromQL notation, truncated if necessary. */
+function seriesText({ cursor: { data } }: Walker, labels: readonly LabelSpan[]): string {
+  const cut = (from: number, to: number): string => textOf(data, from, Math.min(to, from + MAX_SERIES_CHARS));
+  let text = '';
+  for (const { nameFrom, nameTo, valueFrom, valueTo } of labels) {
+    text += `${text === '' ? '' : ', '}${cut(nameFrom, nameTo)}=${JSON.stringify(cut(valueFrom, valueTo))}`;
+    if (text.length > MAX_SERIES_CHARS) return `{${text.slice(0, MAX_SERIES_CHARS)}…}`;
+  }
+  return `{${text}}`;
+}
+
+/** This is more than a histogram with the maximum number of buckets needs. */
+const MAX_HISTOGRAM_BYTES = 1_048_576;
+
+/** The reason a whole series is dropped, used as a metric label value. */
+export type SeriesProblem =
+  | 'no-metric-name'
+  | 'empty-label-name'
+  | 'duplicate-label'
+  | 'invalid-histogram'
+  | 'too-many-labels'
+  | 'label-name-too-long'
+  | 'label-value-too-long';
+
+/** `text` completes a sentence that starts with the series' name. */
+interface SeriesFault {
+  readonly problem: SeriesProblem;
+  readonly text: string;
+}
+
+/**
+ * Validates the current series against the limits and the remote-write 2.0 spec ("Labels", "Native histograms"), which
+ * Prometheus also applies to 1.0.
+ *
+ * @param labels the labels sorted by name, or any subset if there are too many
+ */
+function validateSeries(walker: Walker, labels: readonly LabelSpan[], limits: SeriesLimits): SeriesFault | undefined {
+  const { data } = walker.cursor;
+  const count = walker.labelCount();
+  if (count > limits.maxLabels) {
+    return { problem: 'too-many-labels', text: `has ${count} labels, more than ${limits.maxLabels}` };
+  }
+  let before: string | undefined;
+  let isNamed = false;
+  for (const label of labels) {
+    const fault = validateLabel(data, label, limits);
+    if (fault !== undefined) return fault;
+    const name = textOf(data, label.nameFrom, label.nameTo);
+    if (name === before) return { problem: 'duplicate-label', text: `has the label ${name} twice` };
+    isNamed ||= name === '__name__' && label.valueTo > label.valueFrom;
+    before = name;
+  }
+  return isNamed ? validateHistograms(walker) : { problem: 'no-metric-name', text: 'has no metric name' };
+}
+
+function validateLabel(
+  data: Uint8Array,
+  { nameFrom, nameTo, valueFrom, valueTo }: LabelSpan,
+  { maxNameBytes, maxValueBytes }: SeriesLimits,
+): SeriesFault | undefined {
+  if (nameFrom === nameTo) return { problem: 'empty-label-name', text: 'has a label without a name' };
+  if (nameTo - nameFrom > maxNameBytes) {
+    return { problem: 'label-name-too-long', text: `has a label whose name is longer than ${maxNameBytes} bytes` };
+  }
+  if (valueTo - valueFrom <= maxValueBytes) return undefined;
+  const text = `has a value of ${textOf(data, nameFrom, nameTo)} that is longer than ${maxValueBytes} bytes`;
+  return { problem: 'label-value-too-long', text };
+}
+
+function validateHistograms({ series: { items }, cursor }: Walker): SeriesFault | undefined {
+  const resume = cursor.at;
+  for (let index = 0; index < items.length; index++) {
+    if (items.kind(index) !== NATIVE) continue;
+    if (items.to(index) - items.from(index) > MAX_HISTOGRAM_BYTES) {
+      return { problem: 'invalid-histogram', text: `has a histogram of more than ${MAX_HISTOGRAM_BYTES} bytes` };
+    }
+    const read = fromMessage(readHistogram(cursor, items.from(index)));
+    if (!read.ok) return { problem: 'invalid-histogram', text: `has an invalid histogram: ${read.error}` };
+  }
+  cursor.at = resume;
+  return undefined;
+}

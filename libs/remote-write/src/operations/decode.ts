@@ -1,0 +1,125 @@
+import { isStaleMarker, type Label } from '@tandem/prometheus/series';
+import { type Failure } from '../problem.ts';
+import { type Protocol } from '../protocol.ts';
+import { FLOAT, type LabelSpan, NATIVE } from '../wire/series-state.ts';
+import { textOf } from '../protobuf/cursor.ts';
+import { type Walker, walkOver } from '../wire/walker.ts';
+import { type HistogramMessage } from '@tandem/prometheus/histogram';
+import { CurrentItem } from '../wire/current-item.ts';
+import { readHistogram } from '../protobuf/histogram-message.ts';
+
+export interface DecodedSample {
+  /** NaN for a stale marker. */
+  readonly value: number;
+  /** Unix ms. */
+  readonly timestampMs: number;
+  readonly stale: boolean;
+}
+
+export interface DecodedSeries {
+  /** Non-empty labels in request order. */
+  readonly labels: readonly Label[];
+  readonly samples: readonly DecodedSample[];
+  /** The times of its native histograms, Unix ms. */
+  readonly histogramTimestampsMs: readonly number[];
+}
+
+export type DecodeResult = { readonly ok: true; readonly series: readonly DecodedSeries[] } | Failure;
+
+/** Decodes a request into objects for the demo sink and tests. This is many times slower than a scan. */
+export function decode(protocol: Protocol, data: Uint8Array): DecodeResult {
+  const options = { clusterLabel: null, replicaLabel: null, checkUtf8: true };
+  return walkOver(protocol, data, options, (walker): DecodeResult => {
+    const series: DecodedSeries[] = [];
+    while (walker.next()) {
+      series.push({
+        labels: labelsOf(walker),
+        samples: samplesOf(walker),
+        histogramTimestampsMs: histogramTimesOf(walker),
+      });
+    }
+    return { ok: true, series };
+  });
+}
+
+/** Returns the current series' non-empty labels in request order. */
+function labelsOf(walker: Walker): Label[] {
+  const { data } = walker.cursor;
+  const span: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
+  const labels: Label[] = [];
+  for (let index = 0; index < walker.labelCount(); index++) {
+    walker.readLabel(index, span);
+    const { nameFrom, nameTo, valueFrom, valueTo } = span;
+    if (valueFrom === valueTo) continue;
+    labels.push({ name: textOf(data, nameFrom, nameTo), value: textOf(data, valueFrom, valueTo) });
+  }
+  return labels;
+}
+
+function samplesOf(walker: Walker): DecodedSample[] {
+  const { items } = walker.series;
+  const { view } = walker.cursor;
+  const samples: DecodedSample[] = [];
+  for (let i = 0; i < items.length; i++) {
+    if (items.kind(i) !== FLOAT) continue;
+    const at = items.valueAt(i);
+    const stale = at >= 0 && isStaleMarker(view.getInt32(at + 4, true), view.getInt32(at, true));
+    const value = at < 0 ? 0 : view.getFloat64(at, true);
+    samples.push({ value: stale ? NaN : value, timestampMs: items.time(i), stale });
+  }
+  return samples;
+}
+
+function histogramTimesOf(walker: Walker): number[] {
+  const { items } = walker.series;
+  const times: number[] = [];
+  for (let i = 0; i < items.length; i++) {
+    if (items.kind(i) !== FLOAT) times.push(items.time(i));
+  }
+  return times;
+}
+
+/** Receives a request's samples, series by series. */
+export interface SampleReader {
+  /**
+   * Returns an ID for the series, or a negative number to skip it. `high` and `low` are the signed halves of its
+   * fingerprint. `labels` decodes lazily and is only valid during the call.
+   */
+  series(high: number, low: number, labels: () => readonly Label[]): number;
+  sample(series: number, timestampMs: number, value: number): void;
+  /** Receives the stale markers of both floats and native histograms. */
+  stale(series: number, timestampMs: number): void;
+  histogram(series: number, timestampMs: number, message: HistogramMessage): void;
+}
+
+export type ReadResult = { readonly ok: true } | Failure;
+
+/** Passes the samples and native histograms of the selected series to the reader, in request order. */
+export function readSamples(protocol: Protocol, data: Uint8Array, reader: SampleReader): ReadResult {
+  const options = { clusterLabel: null, replicaLabel: null, fingerprints: true };
+  return walkOver(protocol, data, options, (walker): ReadResult => {
+    const item = new CurrentItem(walker);
+    const { view } = walker.cursor;
+    const readLabels = (): readonly Label[] => labelsOf(walker);
+    while (walker.next()) {
+      const { items, high, low } = walker.series;
+      const series = reader.series(high, low, readLabels);
+      if (series < 0) continue;
+      for (let index = 0; index < items.length; index++) {
+        const timestampMs = items.time(index);
+        if (items.kind(index) === NATIVE) {
+          item.moveTo(index);
+          if (item.stale) reader.stale(series, timestampMs);
+          else reader.histogram(series, timestampMs, readHistogram(walker.cursor, items.from(index)));
+          continue;
+        }
+        const at = items.valueAt(index);
+        const value = at < 0 ? 0 : view.getFloat64(at, true);
+        if (Number.isNaN(value) && isStaleMarker(view.getInt32(at + 4, true), view.getInt32(at, true))) {
+          reader.stale(series, timestampMs);
+        } else reader.sample(series, timestampMs, value);
+      }
+    }
+    return { ok: true };
+  });
+}

@@ -1,0 +1,262 @@
+import { shardOf } from '@tandem/prometheus/series';
+import { type Failure } from '../problem.ts';
+import { type Protocol } from '../protocol.ts';
+import { type IdentityLabels, scan, type Summary } from './scan.ts';
+import { WalkError } from '../wire/walk-error.ts';
+import { builderFor, metadataOf, type RequestBuilder } from '../wire/request-builder.ts';
+import { spanEquals, textOf } from '../protobuf/cursor.ts';
+import { type Walker, walkOver } from '../wire/walker.ts';
+
+const DEFAULT_MAX_GROUPS = 4096;
+
+/** Overrides the cluster label, the replica label or both for all series of a request. */
+export interface NamedPair {
+  readonly cluster?: string;
+  readonly replica?: string;
+}
+
+export interface SplitOptions extends IdentityLabels {
+  /** Series that lack cluster or replica are grouped by their fingerprint modulo this. */
+  readonly partitions: number;
+  /** Returns a cluster's shard count, a power of two. Defaults to 1. */
+  readonly shardsOf?: (cluster: string) => number;
+  readonly named?: NamedPair;
+  /** More groups than this are refused (`too-many-groups`). Default 4096. */
+  readonly maxGroups?: number;
+}
+
+export type GroupKey =
+  | {
+      readonly kind: 'pair';
+      readonly cluster: string;
+      readonly replica: string;
+      /** Set only for a spread cluster. */
+      readonly shard?: number;
+    }
+  /** Series that lack the cluster or the replica, or both. */
+  | { readonly kind: 'series'; readonly partition: number }
+  /** The metadata records of a 1.0 request, which belong to no series. */
+  | { readonly kind: 'metadata' };
+
+/** A part of a request, which is itself a valid request. */
+export interface Group {
+  readonly key: GroupKey;
+  /** Uncompressed body, owned by the caller. */
+  readonly body: Uint8Array;
+  readonly summary: Summary;
+}
+
+/** Groups are ordered by their first series, with metadata last. */
+export type SplitResult = { readonly ok: true; readonly groups: readonly Group[] } | Failure;
+
+/**
+ * Splits a request by cluster, replica and shard, and its unpaired series by partition. Series keep their order within
+ * each group, and nothing is lost.
+ */
+export function split(protocol: Protocol, data: Uint8Array, options: SplitOptions): SplitResult {
+  const grouped = walkOver(protocol, data, { ...options, fingerprints: true, checkUtf8: true }, (walker): Parts => {
+    const grouping = new Grouping(walker, options);
+    while (walker.next()) grouping.add();
+    return { ok: true, parts: grouping.parts() };
+  });
+  if (!grouped.ok) return grouped;
+  const groups: Group[] = [];
+  for (const { key, body } of grouped.parts) {
+    const scanned = scan(protocol, body, options);
+    if (!scanned.ok) return scanned;
+    groups.push({ key, body, summary: scanned.summary });
+  }
+  return { ok: true, groups };
+}
+
+interface Parts {
+  readonly ok: true;
+  readonly parts: readonly Part[];
+}
+
+interface Part {
+  readonly key: GroupKey;
+  readonly body: Uint8Array;
+}
+
+interface OpenGroup {
+  readonly key: GroupKey;
+  readonly builder: RequestBuilder;
+}
+
+/** Caches the previous series' pair, because most requests have only one. */
+interface CachedPair {
+  readonly cluster: Uint8Array;
+  readonly replica: Uint8Array;
+  /** The groups seen so far, indexed by shard. */
+  readonly groups: (OpenGroup | undefined)[];
+  readonly shards: number;
+}
+
+class Grouping {
+  readonly #walker: Walker;
+  readonly #partitions: number;
+  readonly #maxGroups: number;
+  readonly #shardsOf: (cluster: string) => number;
+  readonly #groups = new Map<string, OpenGroup>();
+  /** Overrides from `named`, in UTF-8. */
+  readonly #cluster: Uint8Array | undefined;
+  readonly #replica: Uint8Array | undefined;
+  #last: CachedPair | undefined;
+
+  constructor(walker: Walker, options: SplitOptions) {
+    this.#walker = walker;
+    this.#partitions = options.partitions;
+    this.#maxGroups = options.maxGroups ?? DEFAULT_MAX_GROUPS;
+    this.#shardsOf = options.shardsOf ?? (() => 1);
+    const { cluster, replica } = options.named ?? {};
+    this.#cluster = cluster === undefined ? undefined : Buffer.from(cluster);
+    this.#replica = replica === undefined ? undefined : Buffer.from(replica);
+  }
+
+  /** Adds the current series to its group. */
+  add(): void {
+    const { series } = this.#walker;
+    const pair = this.#pairOfSeries();
+    if (pair === undefined) {
+      this.#groupOf({ kind: 'series', partition: (series.low >>> 0) % this.#partitions }).builder.add();
+      return;
+    }
+    const shard = shardOf(series, pair.shards);
+    const group = (pair.groups[shard] ??= this.#groupOf(keyOf(pair, shard)));
+    group.builder.add();
+  }
+
+  /** Returns the current series' pair if both cluster and replica are known. */
+  #pairOfSeries(): CachedPair | undefined {
+    const { series, cursor } = this.#walker;
+    const { clusterFrom, clusterTo, replicaFrom, replicaTo } = series;
+    if (this.#cluster === undefined && clusterFrom === clusterTo) return undefined;
+    if (this.#replica === undefined && replicaFrom === replicaTo) return undefined;
+    if (this.#last !== undefined && this.#belongsTo(this.#last)) return this.#last;
+    const cluster = this.#cluster ?? cursor.data.slice(clusterFrom, clusterTo);
+    const replica = this.#replica ?? cursor.data.slice(replicaFrom, replicaTo);
+    this.#last = { cluster, replica, groups: [], shards: this.#shardsOf(textOf(cluster, 0, cluster.length)) };
+    return this.#last;
+  }
+
+  #belongsTo({ cluster, replica }: CachedPair): boolean {
+    const { series, cursor } = this.#walker;
+    const { clusterFrom, clusterTo, replicaFrom, replicaTo } = series;
+    return (
+      (this.#cluster !== undefined || spanEquals(cursor.data, clusterFrom, clusterTo, cluster)) &&
+      (this.#replica !== undefined || spanEquals(cursor.data, replicaFrom, replicaTo, replica))
+    );
+  }
+
+  #groupOf(key: GroupKey): OpenGroup {
+    const name = nameOf(key);
+    let group = this.#groups.get(name);
+    if (group === undefined) {
+      if (this.#groups.size === this.#maxGroups) {
+        throw new WalkError('too-many-groups', `more than ${this.#maxGroups} clusters and replicas in one request`);
+      }
+      group = { key, builder: builderFor(this.#walker) };
+      this.#groups.set(name, group);
+    }
+    return group;
+  }
+
+  parts(): readonly Part[] {
+    const parts: Part[] = Array.from(this.#groups.values(), ({ key, builder }) => ({ key, body: builder.build() }));
+    if (this.#walker.metadata.length > 0) parts.push({ key: { kind: 'metadata' }, body: metadataOf(this.#walker) });
+    return parts;
+  }
+}
+
+function keyOf({ cluster, replica, shards }: CachedPair, shard: number): GroupKey {
+  const names = { cluster: textOf(cluster, 0, cluster.length), replica: textOf(replica, 0, replica.length) };
+  const pair = { kind: 'pair', ...names } as const;
+  return shards > 1 ? { ...pair, shard } : pair;
+}
+
+function nameOf(key: GroupKey): string {
+  switch (key.kind) {
+    case 'pair':
+      return JSON.stringify([key.cluster, key.replica, key.shard]);
+    case 'series':
+      return key.partition.toString();
+    case 'metadata':
+      return key.kind;
+  }
+}
+
+/** The bodies are uncompressed, in series order and owned by the caller. */
+export type SplitBySizeResult = { readonly ok: true; readonly bodies: readonly Uint8Array[] } | Failure;
+
+/**
+ * Repeatedly halves a request's series and metadata until each part has at most `maxBytes` uncompressed. It fails with
+ * `too-large` if a single series exceeds that. A request that fits is returned unchanged.
+ */
+export function splitBySize(protocol: Protocol, data: Uint8Array, maxBytes: number): SplitBySizeResult {
+  const bodies: Uint8Array[] = [];
+  const pending = [data];
+  for (let body = pending.pop(); body !== undefined; body = pending.pop()) {
+    if (body.length === 0) continue;
+    if (body.length <= maxBytes) bodies.push(body);
+    else {
+      const halved = halve(protocol, body, maxBytes);
+      if (!halved.ok) return halved;
+      pending.push(halved.second, halved.first);
+    }
+  }
+  return { ok: true, bodies };
+}
+
+interface Halves {
+  readonly ok: true;
+  readonly first: Uint8Array;
+  readonly second: Uint8Array;
+}
+
+const NO_LABELS = { clusterLabel: null, replicaLabel: null };
+
+function halve(protocol: Protocol, body: Uint8Array, maxBytes: number): Halves | Failure {
+  const counted = walkOver(protocol, body, NO_LABELS, (records) => {
+    let count = 0;
+    while (records.next()) count++;
+    return count > 0 ? ({ ok: true, count } as const) : halveMetadata(records, maxBytes);
+  });
+  if (!counted.ok || 'first' in counted) return counted;
+  return walkOver(protocol, body, NO_LABELS, (records) => halveSeries(records, counted.count, maxBytes));
+}
+
+/** Metadata records go into the second half. */
+function halveSeries(records: Walker, count: number, maxBytes: number): Halves {
+  const first = builderFor(records);
+  const second = builderFor(records);
+  const middle = Math.ceil(count / 2);
+  for (let i = 0; records.next(); i++) (i < middle ? first : second).add();
+  if (count === 1 && records.metadata.length === 0) throw tooLarge('a series', maxBytes);
+  return {
+    ok: true,
+    first: first.build(),
+    second: concat(second.build(), metadataOf(records)),
+  };
+}
+
+function halveMetadata(records: Walker, maxBytes: number): Halves {
+  const { length } = records.metadata;
+  // The request holds only unused symbols or unknown fields.
+  if (length === 0) return { ok: true, first: new Uint8Array(0), second: new Uint8Array(0) };
+  if (length === 2) throw tooLarge('a metadata record', maxBytes);
+  const middle = Math.ceil(length / 4) * 2;
+  return { ok: true, first: metadataOf(records, 0, middle), second: metadataOf(records, middle) };
+}
+
+function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
+  if (b.length === 0) return a;
+  const both = new Uint8Array(a.length + b.length);
+  both.set(a);
+  both.set(b, a.length);
+  return both;
+}
+
+function tooLarge(what: string, maxBytes: number): WalkError {
+  return new WalkError('too-large', `${what} alone is larger than ${maxBytes} bytes`);
+}

@@ -1,0 +1,47 @@
+import { compress } from './snappy.ts';
+import { type ByteSpan } from '../wire/wasm-instance.ts';
+import { elementsOfLent } from '../wire/instance-pool.ts';
+
+/** A literal up to this length stores its length in the tag byte. */
+const SHORT = 60;
+
+/**
+ * Updates a snappy block after a few of its decompressed bytes changed, without recompressing it. Elements that
+ * produce or copy the changed bytes become literals, and the others are reused.
+ *
+ * @param data the buffer that `inflate` lent for this block. Any other buffer is compressed from scratch.
+ */
+export function patchBlock(block: Uint8Array, data: Uint8Array, changed: ByteSpan): Uint8Array {
+  const elements = elementsOfLent(data, changed);
+  if (elements === undefined) return compress(data);
+  const added = elements.reduce((sum, { from, to, bytes }) => sum + literalLength(bytes) - (to - from), 0);
+  const patched = Buffer.allocUnsafeSlow(block.length + added);
+  let read = 0;
+  let written = 0;
+  for (const { from, to, bytes } of elements) {
+    patched.set(block.subarray(read, from), written);
+    written = writeLiteral(patched, written + from - read, data.subarray(bytes.from, bytes.to));
+    read = to;
+  }
+  patched.set(block.subarray(read), written);
+  return patched;
+}
+
+/** Returns the number of length bytes that follow a literal's tag byte. */
+function lengthSize(length: number): number {
+  return length <= SHORT ? 0 : Math.ceil((32 - Math.clz32(length - 1)) / 8);
+}
+
+function literalLength({ from, to }: ByteSpan): number {
+  return 1 + lengthSize(to - from) + to - from;
+}
+
+/** Returns the offset after the literal. */
+function writeLiteral(into: Uint8Array, at: number, bytes: Uint8Array): number {
+  const size = lengthSize(bytes.length);
+  let to = at;
+  into[to++] = (size === 0 ? bytes.length - 1 : SHORT + size - 1) << 2;
+  for (let i = 0; i < size; i++) into[to++] = (bytes.length - 1) >>> (8 * i);
+  into.set(bytes, to);
+  return to + bytes.length;
+}

@@ -1,0 +1,121 @@
+;; Decompresses snappy blocks in an imported memory, reading at address 0 and writing at OUT.
+;; Copies move 16 bytes at a time and may overshoot by 15. The next write overwrites the excess, and a spare page
+;; follows the output.
+;; Elements that write or copy the first KiB of output are noted below OUT, in five words each: start and end in the
+;; block, then output start, output end and copy source relative to OUT.
+;; A literal is its own source. wasm-instance.ts reads the notes.
+(module
+  ;; The memory holds 4 MiB of input, 8 MiB of output and a spare page. This must match wasm-instance.ts.
+  (import "env" "memory" (memory 193))
+  (global $OUT i32 (i32.const 0x400000))
+  (global $NOTES i32 (i32.const 0x3ff000))
+  ;; The 204th note is overwritten repeatedly, so a count of 203 means that notes may be missing.
+  (global $LAST_NOTE i32 (i32.const 0x3fffdc))
+  (global $NOTED i32 (i32.const 0x400400))
+
+  ;; Decompresses the block in [0, $stop) to exactly $length bytes. The caller has read the length prefix and
+  ;; checked that input and output fit. Returns the number of noted elements plus one, or 0 if the block is
+  ;; corrupt.
+  (func (export "inflate") (param $stop i32) (param $length i32) (result i32)
+    (local $at i32) (local $to i32) (local $end i32) (local $tag i32) (local $count i32) (local $bits i32)
+    (local $offset i32) (local $from i32) (local $next i32)
+    (local $start i32) (local $source i32) (local $note i32)
+    (local.set $note (global.get $NOTES))
+    (local.set $to (global.get $OUT))
+    (local.set $end (i32.add (global.get $OUT) (local.get $length)))
+
+    ;; Skip the length varint.
+    (loop $varint
+      (local.set $tag (i32.load8_u (local.get $at)))
+      (local.set $at (i32.add (local.get $at) (i32.const 1)))
+      (br_if $varint (i32.ge_u (local.get $tag) (i32.const 0x80))))
+
+    (block $corrupt
+      (loop $element
+        (if (i32.ge_u (local.get $at) (local.get $stop))
+          (then
+            (br_if $corrupt (i32.ne (local.get $to) (local.get $end)))
+            (return
+              (i32.add
+                (i32.const 1)
+                (i32.div_u (i32.sub (local.get $note) (global.get $NOTES)) (i32.const 20))))))
+        (local.set $start (local.get $at))
+        (local.set $tag (i32.load8_u (local.get $at)))
+        (local.set $at (i32.add (local.get $at) (i32.const 1)))
+
+        (if (i32.eqz (i32.and (local.get $tag) (i32.const 3)))
+          (then
+            ;; A literal. $count is one less than its length, so that no length wraps around.
+            (local.set $count (i32.shr_u (local.get $tag) (i32.const 2)))
+            (if (i32.ge_u (local.get $count) (i32.const 60))
+              (then
+                ;; The length follows in one to four bytes. Like the native decoder, require four to remain.
+                (br_if $corrupt (i32.lt_u (i32.sub (local.get $stop) (local.get $at)) (i32.const 4)))
+                (local.set $bits (i32.shl (i32.sub (local.get $count) (i32.const 59)) (i32.const 3)))
+                (local.set $count
+                  (i32.and
+                    (i32.load (local.get $at))
+                    (i32.shr_u (i32.const -1) (i32.sub (i32.const 32) (local.get $bits)))))
+                (local.set $at (i32.add (local.get $at) (i32.shr_u (local.get $bits) (i32.const 3))))))
+            (br_if $corrupt (i32.ge_u (local.get $count) (i32.sub (local.get $stop) (local.get $at))))
+            (br_if $corrupt (i32.ge_u (local.get $count) (i32.sub (local.get $end) (local.get $to))))
+            (local.set $count (i32.add (local.get $count) (i32.const 1)))
+            (local.set $from (local.get $at))
+            (local.set $source (local.get $to))
+            (local.set $at (i32.add (local.get $at) (local.get $count))))
+          (else
+            ;; A copy from $offset bytes back. The kind determines the size of the offset.
+            (if (i32.eq (i32.and (local.get $tag) (i32.const 3)) (i32.const 1))
+              (then
+                (br_if $corrupt (i32.ge_u (local.get $at) (local.get $stop)))
+                (local.set $count
+                  (i32.add (i32.and (i32.shr_u (local.get $tag) (i32.const 2)) (i32.const 7)) (i32.const 4)))
+                (local.set $offset
+                  (i32.or
+                    (i32.shl (i32.shr_u (local.get $tag) (i32.const 5)) (i32.const 8))
+                    (i32.load8_u (local.get $at))))
+                (local.set $at (i32.add (local.get $at) (i32.const 1))))
+              (else
+                (local.set $count (i32.add (i32.shr_u (local.get $tag) (i32.const 2)) (i32.const 1)))
+                (if (i32.eq (i32.and (local.get $tag) (i32.const 3)) (i32.const 2))
+                  (then
+                    (br_if $corrupt (i32.lt_u (i32.sub (local.get $stop) (local.get $at)) (i32.const 2)))
+                    (local.set $offset (i32.load16_u (local.get $at)))
+                    (local.set $at (i32.add (local.get $at) (i32.const 2))))
+                  (else
+                    (br_if $corrupt (i32.lt_u (i32.sub (local.get $stop) (local.get $at)) (i32.const 4)))
+                    (local.set $offset (i32.load (local.get $at)))
+                    (local.set $at (i32.add (local.get $at) (i32.const 4)))))))
+            (br_if $corrupt (i32.eqz (local.get $offset)))
+            (br_if $corrupt (i32.gt_u (local.get $offset) (i32.sub (local.get $to) (global.get $OUT))))
+            (br_if $corrupt (i32.gt_u (local.get $count) (i32.sub (local.get $end) (local.get $to))))
+            (local.set $from (i32.sub (local.get $to) (local.get $offset)))
+            (local.set $source (local.get $from))))
+
+        (local.set $next (i32.add (local.get $to) (local.get $count)))
+        (if (i32.lt_u (local.get $source) (global.get $NOTED))
+          (then
+            (i32.store (local.get $note) (local.get $start))
+            (i32.store offset=4 (local.get $note) (local.get $at))
+            (i32.store offset=8 (local.get $note) (i32.sub (local.get $to) (global.get $OUT)))
+            (i32.store offset=12 (local.get $note) (i32.sub (local.get $next) (global.get $OUT)))
+            (i32.store offset=16 (local.get $note) (i32.sub (local.get $source) (global.get $OUT)))
+            (if (i32.lt_u (local.get $note) (global.get $LAST_NOTE))
+              (then (local.set $note (i32.add (local.get $note) (i32.const 20)))))))
+        (if (i32.ge_u (i32.sub (local.get $to) (local.get $from)) (i32.const 16))
+          (then
+            (loop $words
+              (v128.store (local.get $to) (v128.load (local.get $from)))
+              (local.set $from (i32.add (local.get $from) (i32.const 16)))
+              (local.set $to (i32.add (local.get $to) (i32.const 16)))
+              (br_if $words (i32.lt_u (local.get $to) (local.get $next)))))
+          (else
+            ;; Source and target overlap, so the pattern repeats.
+            (loop $bytes
+              (i32.store8 (local.get $to) (i32.load8_u (local.get $from)))
+              (local.set $from (i32.add (local.get $from) (i32.const 1)))
+              (local.set $to (i32.add (local.get $to) (i32.const 1)))
+              (br_if $bytes (i32.lt_u (local.get $to) (local.get $next))))))
+        (local.set $to (local.get $next))
+        (br $element)))
+    (i32.const 0)))

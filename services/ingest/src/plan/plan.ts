@@ -1,0 +1,88 @@
+import { type Canonical, compress, inflate, rewrite, type Summary, toCanonical } from '@tandem/remote-write';
+
+import { limitsOf, tooManyEntries } from '../limits.ts';
+import { type IncomingRequest, scanRequest } from './request.ts';
+import { type Refusal, refusalOf, refuse } from '../refusal.ts';
+import { type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
+
+/** Validates a request and turns it into log records, reusing the received body if possible. It performs no I/O. */
+export function planRequest(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {
+  const inflated = inflate(request.body, settings.maxDecodedBytes, (data) => planInflated(request, data, settings));
+  if (!inflated.ok) return refusalOf(inflated);
+  const planned = inflated.value;
+  return 'dropped' in planned ? planCanonical(planned, settings) : planned;
+}
+
+/** A request with its invalid series removed. */
+type CanonicalRequest = Canonical & { readonly ok: true; readonly request: IncomingRequest };
+
+/** The result must not reference `data`, which the next request reuses. */
+function planInflated(
+  request: IncomingRequest,
+  data: Uint8Array,
+  settings: PlanSettings,
+): Plan | Refusal | CanonicalRequest {
+  const limits = limitsOf(settings.limits, request.tenant);
+  const scanned = scanRequest(request, data, limits);
+  if (!scanned.ok) return refusalOf(scanned);
+  const { suspectSeries, identity } = scanned.summary;
+  const { kind, cluster, replica } = identity;
+  if (settings.firstSeriesDecides && kind === 'mixed' && cluster !== undefined && replica !== undefined) {
+    return planInflated({ ...request, named: { cluster, replica } }, data, settings);
+  }
+  const tooMany = tooManyEntries(scanned.summary, limits);
+  if (tooMany !== undefined) return tooMany;
+  if (suspectSeries === 0) return dropFutureSamples(request, data, scanned.summary, settings);
+  const canonical = toCanonical(request.protocol, data, limits);
+  return canonical.ok ? { ...canonical, request } : refusalOf(canonical);
+}
+
+function planCanonical({ request, body, dropped }: CanonicalRequest, settings: PlanSettings): Plan | Refusal {
+  const scanned = scanRequest(request, body);
+  if (!scanned.ok) return refusalOf(scanned);
+  const plan = dropFutureSamples({ ...request, body: compress(body) }, body, scanned.summary, settings);
+  const [first] = dropped;
+  if (!plan.ok || first === undefined) return plan;
+  const series = dropped.reduce((sum, each) => sum + each.series, 0);
+  const reasons = dropped.map((each) => `${each.problem}: ${each.series}`).join(', ');
+  const refusal = refuse(400, first.problem, `${series} series were dropped (${reasons}); the first: ${first.first}`);
+  return withDropped(
+    plan,
+    refusal,
+    dropped.map(({ problem, samples }) => ({ reason: problem, samples })),
+  );
+}
+
+/** Adds a partial refusal to a plan, merging it with any earlier one. */
+function withDropped(plan: Plan, refusal: Refusal, dropped: PartialRefusal['dropped']): Plan {
+  const { partial } = plan;
+  const message = partial === undefined ? refusal.message : `${refusal.message}; ${partial.message}`;
+  return {
+    ...plan,
+    untouched: false,
+    partial: { ...refusal, message, dropped: [...dropped, ...(partial?.dropped ?? [])] },
+  };
+}
+
+/** Drops samples too far in the future, because one of them would make all following samples look late. */
+function dropFutureSamples(
+  request: IncomingRequest,
+  data: Uint8Array,
+  summary: Summary,
+  settings: PlanSettings,
+): Plan | Refusal {
+  const latestMs = request.receivedAtMs + settings.maxFutureMs;
+  if ((summary.maxTimestampMs ?? 0) <= latestMs) return planRecords(request, data, summary, settings);
+  const series = { advance: (_high: number, _low: number, timestampMs: number): boolean => timestampMs <= latestMs };
+  const rewritten = rewrite(request.protocol, data, { replicaLabel: null, series });
+  if (!rewritten.ok) return refusalOf(rewritten);
+  const scanned = scanRequest(request, rewritten.body);
+  if (!scanned.ok) return refusalOf(scanned);
+  const kept = { ...request, body: compress(rewritten.body) };
+  const plan = planRecords(kept, rewritten.body, scanned.summary, settings);
+  if (!plan.ok) return plan;
+  const { droppedSamples: samples } = rewritten;
+  const message = `${samples} samples are more than ${settings.maxFutureMs / 60_000} minutes in the future`;
+  const reason = 'too-far-in-future';
+  return withDropped(plan, refuse(400, reason, message), [{ reason, samples }]);
+}

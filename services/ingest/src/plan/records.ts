@@ -1,0 +1,181 @@
+import { type OutgoingRecord, partitionOf } from '@tandem/log';
+import { encodeSamplesHeaders, type SamplesHeaders, tenantKey, unpairedKey } from '@tandem/records';
+import { compress, type Group, type GroupKey, scan, splitBySize, type Summary } from '@tandem/remote-write';
+import { type Refusal, refusalOf, type RefusalReason, refuse } from '../refusal.ts';
+import { type IngestSettings } from '../settings.ts';
+import { type Partitioner } from './partitioner.ts';
+import { type IncomingRequest } from './request.ts';
+
+/** Settings completed with the log's partition counts. */
+export interface PlanSettings extends IngestSettings {
+  /** Partition count of `samples`. */
+  readonly partitions: number;
+  /** Number of leading partitions that receive unpaired series. Defaults to all. */
+  readonly unpairedPartitions?: number;
+  readonly partitioner: Partitioner;
+}
+
+/** Describes one planned record. */
+export interface Part {
+  readonly headers: SamplesHeaders;
+  /** Size of the compressed body. */
+  readonly sizeBytes: number;
+}
+
+/** The records to append for a request. */
+export interface Plan {
+  readonly ok: true;
+  readonly records: readonly OutgoingRecord[];
+  /** Descriptions of the records that splitting produced. It is empty if the request was not split. */
+  readonly parts: readonly Part[];
+  readonly summary: Summary;
+  /** True if the body is appended as received. */
+  readonly untouched: boolean;
+  /** The response to send after appending, if part of the request was dropped. */
+  readonly partial?: PartialRefusal;
+}
+
+export interface PartialRefusal extends Refusal {
+  readonly dropped: readonly { readonly reason: RefusalReason; readonly samples: number }[];
+}
+
+/** Cluster names end up in keys, headers and labels. This limit matches Mimir's maximum label value length. */
+const MAX_CLUSTER_LENGTH = 2048;
+
+/** Turns a validated request into records. It is only split if it has several keys or exceeds the record size. */
+export function planRecords(
+  request: IncomingRequest,
+  data: Uint8Array,
+  summary: Summary,
+  settings: PlanSettings,
+): Plan | Refusal {
+  const key = keyOf(summary);
+  if (key === 'nothing') return { ok: true, records: [], parts: [], summary, untouched: true };
+  if (key !== undefined && isTooLong(key)) return refuseTooLong();
+  const isWhole =
+    key !== undefined && (key.kind !== 'pair' || settings.partitioner.hasOneKey(request.tenant, key.cluster));
+  if (isWhole && request.body.length <= settings.maxRecordBytes) {
+    const whole = recordOf(request, headersOf(request, key, summary), key, settings);
+    return { ok: true, records: [whole], parts: [], summary, untouched: true };
+  }
+  return planSplit(request, data, summary, settings);
+}
+
+function isTooLong(key: GroupKey): boolean {
+  return key.kind === 'pair' && key.cluster.length > MAX_CLUSTER_LENGTH;
+}
+
+function refuseTooLong(): Refusal {
+  return refuse(400, 'cluster-too-long', `the cluster name is longer than ${MAX_CLUSTER_LENGTH} characters`);
+}
+
+/** Returns the key shared by the whole request, if there is one. */
+function keyOf(summary: Summary): GroupKey | 'nothing' | undefined {
+  if (summary.series === 0) return summary.metadata === 0 ? 'nothing' : { kind: 'metadata' };
+  const { identity } = summary;
+  if (identity.kind === 'mixed' || identity.cluster === undefined || identity.replica === undefined) return undefined;
+  return { kind: 'pair', cluster: identity.cluster, replica: identity.replica };
+}
+
+function planSplit(
+  request: IncomingRequest,
+  data: Uint8Array,
+  summary: Summary,
+  settings: PlanSettings,
+): Plan | Refusal {
+  const { protocol, tenant, labels, named } = request;
+  const { partitioner, partitions, unpairedPartitions = partitions } = settings;
+  const result = partitioner.split(tenant, protocol, data, { ...labels, partitions: unpairedPartitions, named });
+  if (!result.ok) return refusalOf(result);
+  const records: OutgoingRecord[] = [];
+  const parts: Part[] = [];
+  for (const group of result.groups) {
+    const refusal = addGroup(records, parts, request, group, settings);
+    if (refusal !== undefined) return refusal;
+  }
+  return { ok: true, records, parts, summary, untouched: false };
+}
+
+function addGroup(
+  records: OutgoingRecord[],
+  parts: Part[],
+  request: IncomingRequest,
+  group: Group,
+  settings: PlanSettings,
+): Refusal | undefined {
+  if (isTooLong(group.key)) return refuseTooLong();
+  const body = compress(group.body);
+  if (body.length <= settings.maxRecordBytes) {
+    const headers = headersOf(request, group.key, group.summary);
+    records.push(recordOf({ ...request, body }, headers, group.key, settings));
+    parts.push({ headers, sizeBytes: body.length });
+    return undefined;
+  }
+  // Aim below the limit using this body's compression ratio. Parts that are still too large are split again.
+  const aim = Math.floor((group.body.length * settings.maxRecordBytes * 0.8) / body.length);
+  const smaller = splitBySize(request.protocol, group.body, Math.min(aim, group.body.length - 1));
+  if (!smaller.ok)
+    return refuse(413, 'series-too-large', `one series exceeds the maximum record size: ${smaller.problem.message}`);
+  for (const [index, part] of smaller.bodies.entries()) {
+    const scanned = scan(request.protocol, part, request.labels);
+    if (!scanned.ok) return refusalOf(scanned);
+    const summary = settings.partitioner.summaryOfPart(group, scanned.summary, index);
+    const refusal = addGroup(records, parts, request, { key: group.key, body: part, summary }, settings);
+    if (refusal !== undefined) return refusal;
+  }
+  return undefined;
+}
+
+function recordOf(
+  request: IncomingRequest,
+  headers: SamplesHeaders,
+  key: GroupKey,
+  settings: PlanSettings,
+): OutgoingRecord {
+  const recordKey = recordKeyOf(request.tenant, key, settings.partitioner);
+  return {
+    topic: settings.topic,
+    partition: key.kind === 'series' ? key.partition : partitionOf(recordKey, settings.partitions),
+    key: recordKey,
+    value: request.body,
+    headers: encodeSamplesHeaders(headers),
+  };
+}
+
+function recordKeyOf(tenant: string, key: GroupKey, partitioner: Partitioner): Uint8Array {
+  switch (key.kind) {
+    case 'pair':
+      return partitioner.keyOf(tenant, key);
+    case 'metadata':
+      return tenantKey(tenant);
+    case 'series':
+      return unpairedKey(tenant, key.partition);
+  }
+}
+
+/** This runs for every request, and assignment is several times faster than object spread. */
+function headersOf(
+  { tenant, labels, protocol, receivedAtMs }: IncomingRequest,
+  key: GroupKey,
+  summary: Summary,
+): SamplesHeaders {
+  const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
+  const headers: Writable<SamplesHeaders> = {
+    tenant,
+    protocol: protocol === 'v1' ? '1.0' : '2.0',
+    samples: summary.samples + summary.histograms,
+    receivedAtMs,
+    downTargets: summary.downTargets,
+  };
+  if (key.kind === 'pair') {
+    headers.pair = { cluster: key.cluster, replica: key.replica };
+    if (key.shard !== undefined) headers.shard = key.shard;
+    if (labels.general !== undefined) headers.replicaLabel = labels.replicaLabel;
+  }
+  if (minTimestampMs !== undefined && maxTimestampMs !== undefined) headers.span = { minTimestampMs, maxTimestampMs };
+  if (upSamples > 0) headers.upSamples = upSamples;
+  if (downSamples > 0) headers.downSamples = downSamples;
+  return headers;
+}
+
+type Writable<T> = { -readonly [Property in keyof T]: T[Property] };

@@ -1,0 +1,55 @@
+import {
+  type NamedPair,
+  type Protocol,
+  scan,
+  type ScanResult,
+  type SeriesLimits,
+  type TenantLabels,
+} from '@tandem/remote-write';
+
+/** A request with valid headers. */
+export interface IncomingRequest {
+  readonly protocol: Protocol;
+  readonly tenant: string;
+  readonly labels: TenantLabels;
+  /** Cluster and replica from the URL, if given. */
+  readonly named: NamedPair;
+  /** Snappy block, as received. */
+  readonly body: Uint8Array;
+  /** Unix ms. */
+  readonly receivedAtMs: number;
+}
+
+/** A label that no series has. */
+const NO_LABEL = '\u0000';
+
+/**
+ * Reads the pair from a URL such as `/api/v1/write?cluster=prod&replica=a`. It overrides the HA labels, which leaves
+ * scraped series free to use `cluster` for something else.
+ */
+export function namedPairOf(query: URLSearchParams): NamedPair {
+  const cluster = query.get('cluster') ?? '';
+  const replica = query.get('replica') ?? '';
+  return { ...(cluster === '' ? {} : { cluster }), ...(replica === '' ? {} : { replica }) };
+}
+
+/**
+ * Scans an uncompressed request, applying any cluster or replica from its URL to all series. Series are only validated
+ * if `limits` is given.
+ */
+export function scanRequest(
+  { named: { cluster, replica }, labels, protocol }: IncomingRequest,
+  data: Uint8Array,
+  limits?: SeriesLimits,
+): ScanResult {
+  if (cluster === undefined && replica === undefined) return scan(protocol, data, labels, limits);
+  const unnamed = {
+    clusterLabel: cluster === undefined ? labels.clusterLabel : NO_LABEL,
+    replicaLabel: replica === undefined ? labels.replicaLabel : NO_LABEL,
+  };
+  const scanned = scan(protocol, data, unnamed, limits);
+  if (!scanned.ok || scanned.summary.identity.kind === 'mixed') return scanned;
+  const { identity } = scanned.summary;
+  const named = { ...identity, cluster: cluster ?? identity.cluster, replica: replica ?? identity.replica };
+  return { ok: true, summary: { ...scanned.summary, identity: named } };
+}
