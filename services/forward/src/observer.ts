@@ -1,7 +1,7 @@
 import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
 import { type LogRecord } from '@tandem/log';
 import { type Body, type RejectReason } from './convert.ts';
-import { type FailedAttempt } from './delivery.ts';
+import { type FailedAttempt, type Sender } from './delivery.ts';
 import { type FORWARD_METRICS } from './metrics.ts';
 
 /** Records metrics and logs for one partition and target. */
@@ -36,6 +36,18 @@ export class PartitionObserver {
     this.#source = where;
     this.#outage = where.outage;
     this.#now = now;
+  }
+
+  /** Wraps a sender so that the duration of each request is recorded. */
+  timed(sender: Sender): Sender {
+    return {
+      send: async (request) => {
+        const startMs = this.#now();
+        const outcome = await sender.send(request);
+        this.#metrics.duration.observe({ target: this.#target }, Math.max(0, this.#now() - startMs) / 1000);
+        return outcome;
+      },
+    };
   }
 
   delivered(body: Body): void {

@@ -102,7 +102,8 @@ export class PartitionForwarder {
       this.#reject(record, { code: 'unreadable', detail: body.detail }, body.samples);
       return true;
     }
-    const outcome = await deliver(body.body, { ...delivery, stopping, onRetry: observer.retry });
+    const sender = observer.timed(delivery.sender);
+    const outcome = await deliver(body.body, { ...delivery, sender, stopping, onRetry: observer.retry });
     if (outcome.outcome === 'unsettled') return false;
     if (outcome.outcome === 'delivered') observer.delivered(body);
     else this.#reject(record, { code: 'refused', detail: `HTTP ${outcome.status}: ${outcome.message}` }, body.samples);

@@ -12,7 +12,7 @@ import {
   type ReadRequest,
   type RecordBatch,
 } from '@tandem/log';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from '../src/metrics.ts';
 import { PartitionObserver, TargetOutage } from '../src/observer.ts';
@@ -90,7 +90,13 @@ interface Fixture {
 function setup(
   records: readonly LogRecord[],
   target: ScriptedTarget,
-  options: { failCommit?: boolean; lostFrom?: number; outage?: TargetOutage } = {},
+  options: {
+    failCommit?: boolean;
+    lostFrom?: number;
+    outage?: TargetOutage;
+    metrics?: Metrics;
+    now?: () => number;
+  } = {},
 ): Fixture {
   const commits: Commit[] = [];
   const waits: number[] = [];
@@ -120,7 +126,7 @@ function setup(
       yield { topic: claim.topic, partition: 0, records: [record], nextOffset: record.offset + 1, end, ...lost };
     }
   }
-  const metrics = createMetrics({ version: 'test', processMetrics: false }).instruments(FORWARD_METRICS);
+  const { metrics = createMetrics({ version: 'test', processMetrics: false }), now = () => T0 } = options;
   const forwarder = new PartitionForwarder({
     reader: { read, bounds: () => Promise.resolve({ start: 0, end: 0 }) },
     claim,
@@ -136,9 +142,9 @@ function setup(
     },
     observer: new PartitionObserver(
       { target: 'vm', topic: 'deduped', partition: 0, outage: options.outage ?? new TargetOutage('vm', NO_LOGGER) },
-      metrics,
+      metrics.instruments(FORWARD_METRICS),
       NO_LOGGER,
-      () => T0,
+      now,
     ),
     maxDecodedBytes: 1 << 20,
     onLost: (range) => losses.push(range),
@@ -292,4 +298,13 @@ describe('forwarding a partition', () => {
     await setup([recordOf(1)], new ScriptedTarget({ ...FAILED, retryAfterMs: 3_600_000 }), { outage }).run();
     expect(waits).toEqual([3600]);
   });
+});
+
+it('measures the duration of every request, whatever its outcome', async () => {
+  const target = new ScriptedTarget(FAILED, REFUSED);
+  const metrics = createMetrics({ version: 'test', processMetrics: false });
+  await setup([recordOf(0), recordOf(1)], target, { metrics, now: () => T0 + target.requests.length * 2000 }).run();
+  const text = await metrics.render();
+  expect(text).toContain('tandem_forward_request_duration_seconds_count{target="vm"} 3');
+  expect(text).toContain('tandem_forward_request_duration_seconds_sum{target="vm"} 6');
 });
