@@ -17,7 +17,7 @@ import { type AlertsClock } from './clock.ts';
 import { type BegunFlush } from './dispatch/flush-group.ts';
 import { type FlushObserver } from './notify/target-flush.ts';
 
-/** Full names of the topics of alerts. */
+/** Full topic names, including any prefix. */
 export interface AlertsTopics {
   readonly alerts: string;
   readonly silences: string;
@@ -25,79 +25,77 @@ export interface AlertsTopics {
   readonly members: string;
 }
 
-/** A configuration that is in force, and what was made of it. Replaced as a whole by a reload. */
+/** A loaded alertmanager.yml and its integrations. A reload replaces it as a whole. */
 export interface AlertsConfig {
   readonly config: AlertmanagerConfig;
-  /** Tells this configuration from others: instances of a cluster should have the same. */
+  /** Identifies the configuration. All instances of a cluster should have the same hash. */
   readonly hash: string;
-  /** By name of the receiver; one that no route names may be absent. */
+  /** Integrations by receiver name. Receivers that no route uses may be absent. */
   readonly integrations: ReadonlyMap<string, readonly Integration[]>;
 }
 
-/** What does not change while the service runs. Times in ms. */
+/** Settings that are fixed while the service runs. */
 export interface AlertsSettings {
-  /** `--cluster.label`: live instances with the same one on the same log are one cluster. */
+  /** `--cluster.label`: instances that share this label and a log form one cluster. */
   readonly cluster: string;
-  /** `--cluster.listen-address=` was given empty: the cluster is there all the same, and status says it is not. */
+  /** True if `--cluster.listen-address` is empty. Clustering still works, but the status reports it as disabled. */
   readonly clusterDisabled: boolean;
-  /** `--cluster.peer-timeout`: how long a flush waits for each instance before it. */
+  /** `--cluster.peer-timeout`: how long a flush waits for each instance ahead of this one. */
   readonly stepMs: number;
-  /** `--data.retention`: how long silences that are over, and entries of the notification log, are kept. */
+  /** `--data.retention`: how long expired silences and notification log entries are kept. */
   readonly retentionMs: number;
   /** `--alerts.gc-interval` */
   readonly alertsGcIntervalMs: number;
   /** `--data.maintenance-interval`: how often silences and entries that are past their retention are removed. */
   readonly maintenanceIntervalMs: number;
-  /** `--cluster.settle-timeout`: how long the first flush waits for a log that cannot be read. */
+  /** `--cluster.settle-timeout`: how long the first flush waits for an unavailable log. */
   readonly settleTimeoutMs: number;
-  /** `--dispatch.start-delay`: no flush before so long after the start. */
+  /** `--dispatch.start-delay`: the minimum time between startup and the first flush. */
   readonly startDelayMs: number;
-  /** `--alerts.per-alertname-limit`; 0: none. */
+  /** `--alerts.per-alertname-limit`, or 0 for no limit. */
   readonly perAlertnameLimit: number;
-  /** `--silences.max-silences`; 0: none. */
+  /** `--silences.max-silences`, or 0 for no limit. */
   readonly maxSilences: number;
-  /** `--silences.max-silence-size-bytes`; 0: none. */
+  /** `--silences.max-silence-size-bytes`, or 0 for no limit. */
   readonly maxSilenceSizeBytes: number;
-  /** `--log.silences`: who sets and ends silences here is logged. */
+  /** `--log.silences`: logs every silence that is set or expired through this instance. */
   readonly logSilences: boolean;
-  /** `--enable-feature=alert-names-in-metrics`: the count of alerts beyond the limit of their name tells the name. */
+  /** `--enable-feature=alert-names-in-metrics`: labels the counter of limited alerts with the alert name. */
   readonly alertNamesInMetrics: boolean;
-  /** `--enable-feature=group-key-in-metrics`: alerts are counted for each group. */
+  /** `--enable-feature=group-key-in-metrics`: counts alerts per group. */
   readonly groupKeysInMetrics: boolean;
   readonly matcherMode: MatcherMode;
-  /** Labels left out at intake, so that replicas whose alerts carry their names post the same alert. */
+  /** Labels dropped at intake, so that alerts that differ only in a replica label become one alert. */
   readonly dropLabels: ReadonlySet<string>;
-  /** Those left out of alerts that have another label as well. Default: none. */
+  /** Labels dropped only from alerts that also have a certain other label. Defaults to none. */
   readonly dropBeside?: readonly DroppedBeside[];
-  /** Who flushes a group: every instance after its wait, or the one that owns it. */
+  /** With `all`, every instance flushes a group after its wait. With `owners`, only the group's owner does. */
   readonly mode: 'all' | 'owners';
 }
 
-/** Who an instance is. */
 export interface AlertsInstance {
-  /** Stable: its place among the others is by it. */
+  /** A stable name. It determines the instance's position in the cluster. */
   readonly name: string;
   /** Advertised cluster address, `host:port`. */
   readonly address: string;
   readonly version: string;
 }
 
-/** Told of every flush on its way: the decision log, metrics. */
+/** Observes every flush. The decision log and the notification metrics implement this. */
 export interface AlertsObserver extends FlushObserver {
-  /** A flush has begun: what it leaves out before its wait, and whom it is for. */
+  /** Called when a flush begins, before its wait, even if no alert is suppressed. */
   suppressed(group: Group, suppression: Suppression, flush: BegunFlush): void;
 }
 
-/** What the service needs of the log. */
 export type AlertsLog = Pick<Log, 'append' | 'read' | 'bounds' | 'partitions'>;
 
-/** A topic that takes records of another store, where it knows none that are newer (SPEC.md, N2 and Z4). */
+/** A topic that accepts imported records, unless it already has newer versions. */
 export interface ImportTopic<T> {
-  /** @returns whether the log has them */
+  /** Returns whether the records were appended. */
   import(records: readonly T[]): Promise<boolean>;
 }
 
-/** What records of another store are put into, once it was read to its end. */
+/** The destination of an import. Both topics have been read to the end. */
 export interface ImportTopics {
   readonly silences: ImportTopic<Silence>;
   readonly nflog: ImportTopic<NotificationEntry>;
@@ -105,48 +103,47 @@ export interface ImportTopics {
   readonly nowMs: number;
 }
 
-/** How long the service waits for what. Times in ms. */
+/** Internal intervals and timeouts. */
 export interface AlertsTiming {
-  /** How often an instance tells of itself (SPEC.md, C1). Default 500. */
+  /** Interval between heartbeats. Defaults to 500. */
   readonly heartbeatMs: number;
-  /** Silence after which an instance is not there any more. Default 3000. */
+  /** Time without a heartbeat after which an instance is considered dead. Defaults to 3000. */
   readonly memberTimeoutMs: number;
-  /** Time after which the log counts as away. Default 3000. */
+  /** Time without a response after which the log is considered unavailable. Defaults to 3000. */
   readonly patienceMs: number;
-  /** How often a log that is away is tried again. Default 1000. */
+  /** Interval between retries while the log is unavailable. Defaults to 1000. */
   readonly retryMs: number;
-  /** How long an attempt to send that is under way may take to end when the instance stops. Default 3000. */
+  /** Time that an in-flight notification gets to finish at shutdown. Defaults to 3000. */
   readonly graceMs: number;
 }
 
-/** What the service is made of. */
 export interface AlertsOptions extends AlertsConfig {
-  /** Its topics are there. Belongs to the caller, who closes it after the service has stopped. */
+  /** The topics must exist. The caller closes the log after the service has stopped. */
   readonly log: AlertsLog;
   readonly topics: AlertsTopics;
   readonly settings: AlertsSettings;
   readonly instance: AlertsInstance;
   readonly timing?: Partial<AlertsTiming>;
   readonly observers: readonly AlertsObserver[];
-  /** Puts what another store knows into the log: called when the log was read, before the first flush. */
+  /** Imports external state. It is called after the log has been loaded and before the first flush. */
   readonly importInto?: (topics: ImportTopics) => Promise<void>;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** The instance's own clock. */
+  /** The local clock. */
   readonly clock: AlertsClock;
-  /** From 0 to 1; spreads retries. */
+  /** Returns a number from 0 to 1, for retry jitter. */
   readonly random: () => number;
-  /** A new UUID: of silences, claims and the life of the instance. */
+  /** Returns a new UUID for a silence, a claim or this run of the instance. */
   readonly newId: () => string;
 }
 
-/** The service. `start` resolves at once: what the log says is read behind it, and until then the status is `settling`. */
+/** `start` returns immediately and loads the log in the background. The status is `settling` until that is done. */
 export interface AlertsService extends Component {
   readonly backend: ApiBackend;
-  /** Log time: the instance's own clock, and how far the log's is from it. */
+  /** Log time, which is the local clock corrected by its offset from the log's clock. */
   readonly clock: AlertsClock;
-  /** Puts another configuration in force. Timing of groups whose routes stay goes on. Never rejects. */
+  /** Activates a new configuration. Groups whose routes are unchanged keep their timers. */
   reload(config: AlertsConfig): void;
-  /** Leaves these out at intake from now on, in place of {@link AlertsSettings.dropBeside}. */
+  /** Replaces {@link AlertsSettings.dropBeside}. */
   dropBeside(labels: readonly DroppedBeside[]): void;
 }

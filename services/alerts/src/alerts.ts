@@ -16,17 +16,17 @@ import { observeAlerts } from './metrics/observe-alerts.ts';
 import { SILENCE_METRICS } from './metrics/silences.ts';
 import { Intake } from './state/intake.ts';
 
-/** How often groups whose opening nobody told the log of are looked for, ms. */
+/** Interval at which the state looks for records that are missing from the log. */
 const SETTLE_EVERY_MS = 1000;
-/** Longest time a stop may take, ms. */
+/** Deadline for the whole shutdown. */
 const STOP_MS = 5000;
-/** Of which what waits to be appended may take, ms. */
+/** The part of that deadline that the final appends may use. */
 const LAST_APPEND_MS = 1000;
 
-/** How long a request for a list waits for the log to be read. */
+/** Maximum time a list request waits for the log to load. */
 const LIST_PATIENCE_MS = 5000;
 
-/** Puts the alerts service together; it begins with `start`. */
+/** Creates the alerts service. It does nothing until `start` is called. */
 export function createAlerts(options: AlertsOptions): AlertsService {
   return new Alerts(options);
 }
@@ -39,9 +39,9 @@ class Alerts implements AlertsService {
   readonly #options: AlertsOptions;
   readonly #parts: AlertsParts;
   readonly #context: PipelineContext;
-  /** Ends what goes on by itself. */
+  /** Stops the periodic tasks. */
   readonly #stopping = new AbortController();
-  /** Ends following and writing; last. */
+  /** Stops all reading and writing. It is aborted last. */
   readonly #life = new AbortController();
   /** Wakes the requests that wait for the log to be read. */
   readonly #loaded = new AbortController();
@@ -49,9 +49,9 @@ class Alerts implements AlertsService {
   readonly #nflogCounts;
   #pipeline: Pipeline;
   #dropBeside: readonly DroppedBeside[];
-  /** Pipelines before it that are sending still. */
+  /** Stopped dispatchers that still have notifications in flight. */
   readonly #ending = new Set<Promise<void>>();
-  /** Before it is used, groups are not there yet, as the log is still read. */
+  /** Undefined until the log is loaded or the settle timeout has passed. */
   #isDispatching = false;
   #isLoaded = false;
   #watchedUntilMs: number | undefined;
@@ -106,7 +106,7 @@ class Alerts implements AlertsService {
     this.#life.abort();
   }
 
-  /** Reads the log to its end, and lets the groups tick; where that takes too long, by what is known. */
+  /** Loads the log and starts dispatching. If loading takes too long, dispatching starts early from partial state. */
   async #load(): Promise<void> {
     const { settleTimeoutMs } = this.#options.settings;
     const loading = this.#readLog();
@@ -138,7 +138,7 @@ class Alerts implements AlertsService {
       ...topics.map((topic) => topic.follow()),
       retrying(() => nflog.follow(), reading),
       membersTopic.readToEnd().then(() => {
-        // Before this instance tells of itself: how long nobody was there.
+        // The last heartbeat before our first one shows since when the groups have been unattended.
         this.#watchedUntilMs = membership.heardBeforeMs;
         return this.#beat();
       }),
@@ -211,7 +211,7 @@ class Alerts implements AlertsService {
     if (membersTopic.tail !== undefined) await membership.collect(membersTopic.tail.partitions);
   }
 
-  /** One instance tidies up. */
+  /** Only the first instance collects garbage. */
   #isFirst(): boolean {
     return this.#parts.membership.position() === 0;
   }

@@ -1,13 +1,12 @@
-/** Time as the alerts service needs it. */
 export interface AlertsClock {
-  /** Log time as well as the instance can tell: its own clock, and how far the log's is from it. Unix ms, whole. */
+  /** Returns the time in whole Unix ms. Inside the service this is the instance's estimate of log time. */
   now(): number;
-  /** Resolves after a time, or at once when the signal aborts: whether the time has come. Never rejects. */
+  /** Resolves to true after `ms`, or to false as soon as the signal aborts. Never rejects. */
   sleep(ms: number, signal: AbortSignal): Promise<boolean>;
 }
 
 /**
- * Why waiting ends: nobody waits any more. One for all, as making one for each wait (as a signal does that is given none)
- * costs as much as a wait does.
+ * The shared reason for cancelling a wait. `abort()` without a reason creates a new exception each time, which costs
+ * as much as the wait itself.
  */
 export const OVER = new DOMException('nobody waits any more', 'AbortError');

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** How long all sliced work together may keep the event loop from everything else. */
+/** Maximum time for which all sliced work together may block the event loop. */
 const SLICE_MS = 10;
 
 // There is one event loop, so all callers take turns in one queue.
@@ -8,9 +8,9 @@ let queue: Promise<unknown> = Promise.resolve();
 let sliceEndsMs = 0;
 
 /**
- * Calls a function with each item, and lets requests, timers and signals through in between.
+ * Calls a function for each item, yielding regularly to the event loop.
  *
- * @throws the signal's reason when it aborts
+ * @throws the signal's reason if it aborts
  */
 export async function inSlices<Item>(
   items: Iterable<Item>,

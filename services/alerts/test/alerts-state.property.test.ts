@@ -31,7 +31,7 @@ const ROOT = buildRoutes({
 });
 const INTAKE = { resolveTimeoutMs: 3000, mode: 'default', dropLabels: new Set<string>() } as const;
 
-/** The partitions of a log that compacts at once, or never. */
+/** A model log that compacts either immediately or never. */
 class ModelLog {
   readonly partitions: LogRecord[][] = Array.from({ length: PARTITIONS }, () => []);
   readonly #ends = Array.from({ length: PARTITIONS }, () => 0);
@@ -65,7 +65,7 @@ function nameOf(key: Uint8Array | null): string {
   return Buffer.from(key ?? []).toString();
 }
 
-/** An instance without anything that takes time: it reads when it is told to. */
+/** An instance without timers or I/O. It reads only when the test says so. */
 class Reader {
   readonly state: AlertsState;
   readonly codec: AlertCodec;
@@ -99,7 +99,7 @@ class Reader {
     return written.length > 0;
   }
 
-  /** @returns whether there was anything to read */
+  /** Returns whether there was a record to read. */
   read(partition: number): boolean {
     const at = this.#next[partition] ?? 0;
     const record = this.#log.partitions[partition]?.find(({ offset }) => offset >= at);
@@ -115,7 +115,7 @@ class Reader {
     this.state.apply(decoded, record.timestampMs);
   }
 
-  /** What it knows: alerts but for when they were last received, and when groups were opened. */
+  /** Returns its alerts, without their update times, and its group openings. */
   known(): unknown {
     const alerts = [...this.state.alerts.entries()].map(([fingerprint, alert]) => ({
       fingerprint,
@@ -130,14 +130,14 @@ class Reader {
     };
   }
 
-  /** The groups it has, and by what they tick. */
+  /** Returns its groups and their timing. */
   ticking(): unknown {
     return [...this.groups.values()]
       .map(({ id, beat: { openedAtMs, firstStartsAtMs } }) => ({ id, openedAtMs, firstStartsAtMs }))
       .toSorted((a, b) => a.id.localeCompare(b.id));
   }
 
-  /** A flush told of everything. */
+  /** Simulates a successful flush. */
   #flush(id: string | undefined, nowMs: number): void {
     if (id !== undefined && this.groups.flushed(id, this.groups.alertsAt(id, nowMs))) this.state.groupEnded(id);
   }
@@ -207,7 +207,7 @@ class Play {
     else reader.do(one.kind, this.nowMs);
   }
 
-  /** Lets everybody read and append until nobody has anything to say. @returns rounds it took */
+  /** Lets all instances read and append until they are idle. Returns the number of rounds. */
   settle(): number {
     for (let round = 1; round <= 30; round++) {
       this.nowMs += 2000;
@@ -239,8 +239,8 @@ function posted({ name, n, lengthMs }: Extract<Step, { kind: 'post' }>, nowMs: n
 const steps = fc.array(step, { minLength: 1, maxLength: 80 });
 const instances = fc.integer({ min: 1, max: 5 });
 
-describe('whatever was posted to whom, and however slowly they read', () => {
-  it('all instances come to know the same, and have nothing more to say (W1 to W7)', () => {
+describe("with arbitrary posts and read delays", () => {
+  it("W1-W7: all instances converge and stop writing", () => {
     fc.assert(
       fc.property(instances, fc.boolean(), steps, (count, compactsAtOnce, todo) => {
         const play = new Play(count, compactsAtOnce);
@@ -253,7 +253,7 @@ describe('whatever was posted to whom, and however slowly they read', () => {
     );
   });
 
-  it('all instances tick their groups alike, and the log says so (W5)', () => {
+  it("W5: every group's timing matches its opening in the log", () => {
     fc.assert(
       fc.property(instances, fc.boolean(), steps, (count, compactsAtOnce, todo) => {
         const play = new Play(count, compactsAtOnce);
@@ -272,7 +272,7 @@ describe('whatever was posted to whom, and however slowly they read', () => {
     );
   });
 
-  it('whoever comes later reads the same from what compaction has left (W3, W6)', () => {
+  it("W3, W6: a new instance rebuilds the same state from the compacted log", () => {
     fc.assert(
       fc.property(instances, fc.boolean(), steps, (count, compactsAtOnce, todo) => {
         const play = new Play(count, compactsAtOnce);
@@ -287,8 +287,8 @@ describe('whatever was posted to whom, and however slowly they read', () => {
   });
 });
 
-describe('where each post is read by all before the next one', () => {
-  it('which instance takes it does not matter: one instance would know the same', () => {
+describe("when every instance reads each post before the next", () => {
+  it("the state equals that of a single instance, whichever instance receives a post", () => {
     const post = fc.record({
       kind: fc.constant('post' as const),
       to: by,

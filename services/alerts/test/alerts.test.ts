@@ -12,7 +12,7 @@ const beats = (process: Process): unknown =>
     .map(({ id, beat }) => ({ id, beat }))
     .toSorted((one, other) => one.id.localeCompare(other.id));
 const alertsOf = ({ service }: Process): readonly unknown[] => [...service.backend.alerts()];
-/** How many records were ever appended to a topic. */
+/** Counts the records ever appended to a topic. */
 const recordsOf = async ({ storage }: WholeWorld, topic: string): Promise<number> => {
   const log = new MemoryLog(storage);
   const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
@@ -29,7 +29,7 @@ const SILENCE = {
 const X = { labels: { alertname: 'X' } };
 
 describe('an instance', () => {
-  it('answers at once, and is settling until the log is read', async () => {
+  it("responds immediately and reports settling until the log is loaded", async () => {
     const world = new WholeWorld();
     const a = world.start({ name: 'a' });
     expect(a.service.backend.clusterStatus()).toBe('settling');
@@ -38,14 +38,14 @@ describe('an instance', () => {
     expect(a.service.backend.clusterStatus()).toBe('ready');
   });
 
-  it('takes a silence as soon as it answers', async () => {
+  it("accepts a silence right after startup", async () => {
     const world = new WholeWorld();
     const set = world.start({ name: 'a' }).service.backend.setSilence(undefined, SILENCE);
     await world.run(1000);
     expect((await set).kind).toBe('set');
   });
 
-  it('tells of what was posted, and of its end', async () => {
+  it("notifies when a posted alert fires and when it resolves", async () => {
     const world = new WholeWorld();
     const a = world.start({ name: 'a' });
     await world.run(1000);
@@ -57,7 +57,7 @@ describe('an instance', () => {
     expect(groupsOf(a)).toEqual([]);
   });
 
-  it('tells of nothing before --dispatch.start-delay is over, and then of everything', async () => {
+  it("holds all notifications until --dispatch.start-delay has passed", async () => {
     const world = new WholeWorld({ settings: { startDelayMs: 30_000 } });
     const a = world.start({ name: 'a' });
     await world.run(1000);
@@ -68,7 +68,7 @@ describe('an instance', () => {
     expect(reasons(world)).toEqual(['a: first notification']);
   });
 
-  it('refuses what is none, and takes the others of a post', async () => {
+  it("rejects invalid alerts and accepts the rest of the request", async () => {
     const world = new WholeWorld();
     const a = world.start({ name: 'a' });
     const answer = a.post({ labels: {} }, X);
@@ -80,7 +80,7 @@ describe('an instance', () => {
     expect(alertsOf(a)).toHaveLength(1);
   });
 
-  it('appends an alert that comes again only where it tells something new, as not from the second of a pair', async () => {
+  it("appends a reposted alert only if it changed, so not for the second replica of a pair", async () => {
     const world = new WholeWorld();
     const a = world.start({ name: 'a' });
     await world.run(1000);
@@ -96,7 +96,7 @@ describe('an instance', () => {
     expect(await post(300_000)).toBe(first + 1);
   });
 
-  it('leaves out what is beyond the limit of its name, and counts it', async () => {
+  it("drops and counts alerts over the per-alertname limit", async () => {
     const world = new WholeWorld({ settings: { perAlertnameLimit: 2 } });
     const a = world.start({ name: 'a' });
     const answer = a.post(...['1', '2', '3', '1'].map((n) => ({ labels: { alertname: 'X', n } })));
@@ -106,7 +106,7 @@ describe('an instance', () => {
     expect(await a.metrics.render()).toContain('alertmanager_alerts_limited_total 1');
   });
 
-  it('counts alerts for each group, and those left out by their names, where that is asked for', async () => {
+  it("labels metrics by group key and alert name when those features are enabled", async () => {
     const settings = { groupKeysInMetrics: true, alertNamesInMetrics: true, perAlertnameLimit: 1 };
     const world = new WholeWorld({ settings });
     const a = world.start({ name: 'a' });
@@ -123,7 +123,7 @@ describe('an instance', () => {
     expect(await a.metrics.render()).not.toContain(String.raw`alertname=\"X\"`);
   });
 
-  it('keeps alerts while the log is away, tells of them, and appends them when it is back', async () => {
+  it("buffers alerts and notifies during a log outage, and appends them afterwards", async () => {
     let reachable = true;
     const world = new WholeWorld();
     const a = world.start({ name: 'a', reachable: () => reachable });
@@ -144,7 +144,7 @@ describe('an instance', () => {
     expect(world.deliveries).toHaveLength(1);
   });
 
-  it('looks for what is past its retention, and counts when it could not remove it', async () => {
+  it("runs retention maintenance and counts its failures", async () => {
     let reachable = true;
     const world = new WholeWorld({
       config: CONFIG.replace('20s', '2s'),
@@ -167,7 +167,7 @@ describe('an instance', () => {
     expect(await a.metrics.render()).toContain('tandem_alerts_forgotten_total{topic="nflog"} 1');
   });
 
-  it('ends within its time, and releases what it does not send', async () => {
+  it("stops within its deadline and releases unused claims", async () => {
     const world = new WholeWorld({ receiver: () => ({ afterMs: 2000, outcome: SENT }) });
     const a = world.start({ name: 'a' });
     await world.run(1000);
@@ -183,7 +183,7 @@ describe('an instance', () => {
 });
 
 describe('instances on one log', () => {
-  it('tell once of what was posted to any of them', async () => {
+  it("notify once, whichever of them received the alert", async () => {
     const world = new WholeWorld();
     const all = ['a', 'b', 'c'].map((name) => world.start({ name }));
     await world.run(2000);
@@ -195,7 +195,7 @@ describe('instances on one log', () => {
     expect(new Set(all.map((one) => JSON.stringify(beats(one)))).size).toBe(1);
   });
 
-  it('know each other within two seconds, and stand in the order of their names', async () => {
+  it("discover each other within two seconds and are ordered by name", async () => {
     const world = new WholeWorld();
     const [b, a] = ['b', 'a'].map((name) => world.start({ name }));
     await world.run(2000);
@@ -208,7 +208,7 @@ describe('instances on one log', () => {
     expect(await b?.metrics.render()).toContain('alertmanager_peer_position 1');
   });
 
-  it('keep to the log what they knew, when all are killed and started again', async () => {
+  it("recover their state from the log after all are killed", async () => {
     const world = new WholeWorld();
     const first = world.start({ name: 'a' });
     await world.run(1000);
@@ -226,7 +226,7 @@ describe('instances on one log', () => {
     );
   });
 
-  it('tell of an end that came while nobody was there', async () => {
+  it("notify about an alert that resolved while all were down", async () => {
     const world = new WholeWorld();
     const first = world.start({ name: 'a' });
     await world.run(1000);
@@ -239,7 +239,7 @@ describe('instances on one log', () => {
     expect(reasons(world)).toEqual(['a: first notification', 'a: all alerts resolved']);
   });
 
-  it('tell of an end where the only instance died at telling of the beginning (N9)', async () => {
+  it("N9: send the resolved notification if the only instance died while sending the firing one", async () => {
     const world = new WholeWorld({ receiver: () => ({ afterMs: 500, outcome: SENT }) });
     const first = world.start({ name: 'a' });
     await world.run(1000);
@@ -252,7 +252,7 @@ describe('instances on one log', () => {
     expect(reasons(world)).toEqual(['a: first notification', 'a: all alerts resolved']);
   });
 
-  it('tell of an end where whoever told the beginning was alone with it, and died when the log had just come back', async () => {
+  it("send the resolved notification if the isolated sender of the firing one died just after the log came back", async () => {
     let reachable = true;
     const world = new WholeWorld({ partitions: 1 });
     const a = world.start({ name: 'a', reachable: () => reachable });
@@ -268,7 +268,7 @@ describe('instances on one log', () => {
     expect(reasons(world)).toEqual(['a: first notification', 'b: all alerts resolved']);
   });
 
-  it('forget an alert that is over when its time has come, on all instances', async () => {
+  it("all garbage-collect a resolved alert", async () => {
     const world = new WholeWorld({ settings: { alertsGcIntervalMs: 60_000 } });
     const [a, b] = [world.start({ name: 'a' }), world.start({ name: 'b' })];
     await world.run(1000);
@@ -283,7 +283,7 @@ describe('instances on one log', () => {
     ).toBe(true);
   });
 
-  it('share a silence, and refuse one when the log is away', async () => {
+  it("share silences, and reject new ones while the log is unavailable", async () => {
     let reachable = true;
     const world = new WholeWorld();
     const [a, b] = [world.start({ name: 'a' }), world.start({ name: 'b', reachable: () => reachable })];
@@ -305,7 +305,7 @@ describe('instances on one log', () => {
 });
 
 describe('a reload', () => {
-  it('keeps the timing of the groups whose routes stay, and tells nothing again', async () => {
+  it("keeps the timers of unchanged routes and repeats no notification", async () => {
     const world = new WholeWorld();
     const a = world.start({ name: 'a' });
     await world.run(1000);
@@ -318,7 +318,7 @@ describe('a reload', () => {
     expect(world.deliveries).toHaveLength(1);
   });
 
-  it('is followed by a stop that writes down what was being sent by the configuration before', async () => {
+  it("followed by a stop still records notifications in flight under the old configuration", async () => {
     const world = new WholeWorld({ receiver: () => ({ afterMs: 2000, outcome: SENT }) });
     const a = world.start({ name: 'a' });
     await world.run(1000);
@@ -333,7 +333,7 @@ describe('a reload', () => {
     expect(reasons(world)).toEqual(['a: first notification']);
   });
 
-  it('makes other groups of the alerts there are, and ends those there were', async () => {
+  it("regroups the existing alerts and ends the old groups", async () => {
     const world = new WholeWorld();
     const a = world.start({ name: 'a' });
     await world.run(1000);

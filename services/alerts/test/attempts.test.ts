@@ -18,7 +18,7 @@ const clock = {
   sleep: (_ms: number, signal: AbortSignal) => Promise.resolve(!signal.aborted),
 };
 
-/** Attempts that come to these outcomes; the flush is over within the last one. */
+/** Runs attempts with these outcomes. The flush deadline passes during the last one. */
 async function attempted(outcomes: readonly SendOutcome[]) {
   const over = new AbortController();
   const left = [...outcomes];
@@ -42,8 +42,8 @@ async function attempted(outcomes: readonly SendOutcome[]) {
   });
 }
 
-describe('attempts until the flush is over', () => {
-  it('fail as the last one that was answered did, as upstream counts it', async () => {
+describe("retries that reach the flush deadline", () => {
+  it("report the last failure that had a response, like Alertmanager", async () => {
     await expect(attempted([ERROR_500, CUT])).resolves.toEqual({
       outcome: 'failed',
       attempts: 2,
@@ -52,7 +52,7 @@ describe('attempts until the flush is over', () => {
     });
   });
 
-  it('fail as cut short where none was answered', async () => {
+  it("report the abort if no attempt had a response", async () => {
     await expect(attempted([CUT])).resolves.toMatchObject({ reason: 'contextDeadlineExceeded', attempts: 1 });
   });
 });

@@ -11,18 +11,18 @@ import {
 
 import { type VirtualTime } from './virtual-time.ts';
 
-/** How an instance gets on with the log. */
+/** The network conditions between an instance and the log. */
 export interface LogConduct {
   /** Whether the log can be reached now. */
   readonly reachable: () => boolean;
-  /** How long an append, a look at the end and a batch take, ms. */
+  /** Latency of an append, an end offset request or a batch. */
   readonly latencyMs: () => number;
 }
 
-/** How long it takes to notice that the log is away, and how often one looks whether it is back, ms. */
+/** Time to detect an outage, and the interval for checking whether it is over. */
 const LOOK_MS = 200;
 
-/** A log at the end of a line that takes its time, and is cut sometimes. */
+/** Wraps a log with latency and outages. */
 export class ConductedLog
   implements Pick<RecordReader, 'read' | 'bounds' | 'partitions'>, Pick<RecordAppender, 'append'>
 {

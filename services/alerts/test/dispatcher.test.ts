@@ -11,7 +11,7 @@ const outcomes = (stage: Stage): readonly string[] =>
   stage.told.map(({ instance, outcome }) => `${instance} ${outcome.kind}`);
 
 describe('one instance', () => {
-  it('tells of a group after group_wait, again when there is something new, and of its end', async () => {
+  it("notifies after group_wait, on changes and on resolution", async () => {
     const stage = new Stage();
     const a = await stage.instance({ name: 'a', position: () => 0 });
     a.put(firing(stage.time, { alertname: 'X', n: '1' }, { endsAtMs: START_MS + 50_000 }));
@@ -25,13 +25,13 @@ describe('one instance', () => {
       'some alerts resolved',
       'all alerts resolved',
     ]);
-    // 1 s and then every 20 s; each takes 15 ms to ask and to claim, and 10 ms to send.
+    // Ticks come at 1 s and then every 20 s. Reading and claiming take 15 ms, and sending takes 10 ms.
     expect(times(stage).map((ms) => Math.floor(ms / 1000))).toEqual([1, 41, 61, 81]);
     expect(a.groups.size).toBe(0);
     expect(stage.errors).toEqual([]);
   });
 
-  it('tells at once of what has been firing for longer than group_wait', async () => {
+  it("notifies immediately about an alert older than group_wait", async () => {
     const stage = new Stage();
     const a = await stage.instance({ name: 'a', position: () => 0 });
     a.put(firing(stage.time, { alertname: 'X' }, { startsAtMs: START_MS - 5000 }));
@@ -39,7 +39,7 @@ describe('one instance', () => {
     expect(times(stage)).toHaveLength(1);
   });
 
-  it('keeps its ticks an interval apart, whatever a flush takes', async () => {
+  it("keeps ticks one interval apart regardless of flush duration", async () => {
     let attempts = 0;
     const stage = new Stage({
       receiver: () => (attempts++ === 0 ? { afterMs: 7000, outcome: SENT } : { afterMs: 10, outcome: SENT }),
@@ -51,7 +51,7 @@ describe('one instance', () => {
     expect(stage.told.map(({ flush }) => flush.tickMs - START_MS)).toEqual([1000, 21_000, 41_000, 61_000]);
   });
 
-  it('lets the last of the ticks that a flush took the time of follow it', async () => {
+  it("runs only the last tick that was missed during a flush", async () => {
     const stage = new Stage({
       receiver: () => ({ afterMs: 12_000, outcome: SENT }),
       route: { groupIntervalMs: 5000, repeatIntervalMs: 1000 },
@@ -64,7 +64,7 @@ describe('one instance', () => {
     expect(outcomes(stage)).toEqual(['a failed', 'a failed']);
   });
 
-  it('keeps resolved alerts while the receiver fails, and tells of them when it does not', async () => {
+  it("keeps resolved alerts until a failing receiver recovers", async () => {
     let fails = true;
     const stage = new Stage({ receiver: () => ({ afterMs: 10, outcome: fails ? FAILED : SENT }) });
     const a = await stage.instance({ name: 'a', position: () => 0 });
@@ -83,7 +83,7 @@ describe('one instance', () => {
     expect(a.groups.size).toBe(0);
   });
 
-  it('sends nothing of resolved alerts where they are not wanted, and starts again with the next one', async () => {
+  it("omits resolved alerts without send_resolved and starts over with the next alert", async () => {
     const stage = new Stage({ sendResolved: false });
     const a = await stage.instance({ name: 'a', position: () => 0 });
     a.put(firing(stage.time, { alertname: 'X' }, { endsAtMs: START_MS + 10_000 }));
@@ -96,7 +96,7 @@ describe('one instance', () => {
     ]);
   });
 
-  it('does not tell of what is silenced, and does when the silence is over', async () => {
+  it("notifies about a silenced alert only after the silence expires", async () => {
     const stage = new Stage();
     const a = await stage.instance({ name: 'a', position: () => 0 });
     a.silences.put({
@@ -119,7 +119,7 @@ describe('one instance', () => {
 });
 
 describe('two instances', () => {
-  it('tell once: the second finds what the first has written', async () => {
+  it("notify once, because the second reads the entry of the first", async () => {
     const stage = new Stage();
     for (const instance of await both(stage)) instance.put(firing(stage.time, { alertname: 'X' }));
     await stage.run(60_000);
@@ -127,7 +127,7 @@ describe('two instances', () => {
     expect(outcomes(stage).slice(0, 2)).toEqual(['a sent', 'b skipped']);
   });
 
-  it('tell once when both believe that they are the first', async () => {
+  it("notify once when both believe they are first", async () => {
     const stage = new Stage();
     for (const name of ['a', 'b']) {
       const instance = await stage.instance({ name, position: () => 0 });
@@ -137,14 +137,14 @@ describe('two instances', () => {
     expect(stage.deliveries).toHaveLength(1);
   });
 
-  it('tell once when the receiver takes longer to answer than the second one waits', async () => {
+  it("notify once when the receiver is slower than the peer timeout", async () => {
     const stage = new Stage({ receiver: () => ({ afterMs: 15_000, outcome: SENT }) });
     for (const instance of await both(stage)) instance.put(firing(stage.time, { alertname: 'X' }));
     await stage.run(60_000);
     expect(stage.deliveries).toHaveLength(1);
   });
 
-  it('tell once when the clock of the one that told first is ahead (N7)', async () => {
+  it("N7: notify once when the first sender's clock is ahead", async () => {
     const stage = new Stage({ route: { groupIntervalMs: 20_000 } });
     const a = await stage.instance({ name: 'a', position: () => 0, skewMs: 9000 });
     const b = await stage.instance({ name: 'b', position: () => 1 });
@@ -158,7 +158,7 @@ describe('two instances', () => {
     ]);
   });
 
-  it('do not both try while the receiver fails, and tell once when it does no longer', async () => {
+  it("do not both retry a failing receiver, and notify once when it recovers", async () => {
     const tried: { readonly instance: string; readonly atMs: number }[] = [];
     const stage = new Stage({
       receiver: ({ instance, beganMs }) => {
@@ -173,7 +173,7 @@ describe('two instances', () => {
     expect(Math.min(...closest)).toBeGreaterThan(0);
   });
 
-  it('go on after the deadline when the one that was sending dies', async () => {
+  it("take over after the deadline when the sender dies", async () => {
     const stage = new Stage({
       receiver: ({ instance }) => ({ afterMs: 10, outcome: instance === 'a' ? FAILED : SENT }),
     });
@@ -188,7 +188,7 @@ describe('two instances', () => {
     expect(stage.deliveries.map(({ instance }) => instance)).toEqual(['b']);
   });
 
-  it('tell of the end where the one that was sending dies before it says so, and nothing fires any more (N9)', async () => {
+  it("N9: send a resolved notification if the sender died before recording", async () => {
     const stage = new Stage({ receiver: () => ({ afterMs: 500, outcome: SENT }) });
     const [a, b] = await both(stage);
     for (const instance of [a, b]) {
@@ -201,12 +201,12 @@ describe('two instances', () => {
       'a: first notification',
       'b: all alerts resolved',
     ]);
-    // Not before the claim of the dead has ended: it might have been only slow.
+    // The dead instance's claim must expire first, because it might only be slow.
     expect(times(stage)[1]).toBeGreaterThan(20_000);
     expect(b.groups.size).toBe(0);
   });
 
-  it('tell of the end once where the one that was told first takes long, and nothing fires meanwhile (N9)', async () => {
+  it("N9: send one resolved notification if the alerts resolve during a slow send", async () => {
     const stage = new Stage({ receiver: () => ({ afterMs: 12_000, outcome: SENT }) });
     for (const instance of await both(stage)) {
       instance.put(firing(stage.time, { alertname: 'X' }, { endsAtMs: START_MS + 4000 }));
@@ -218,7 +218,7 @@ describe('two instances', () => {
     ]);
   });
 
-  it('tell of an end that is uncertain also where the receiver fails when it is told first (N9)', async () => {
+  it("N9: retry a failed resolved notification after an abandoned claim", async () => {
     const stage = new Stage({
       receiver: ({ instance, beganMs }) => ({
         afterMs: 500,
@@ -238,7 +238,7 @@ describe('two instances', () => {
     ]);
   });
 
-  it('tell of nothing where the one that was to send gives up, and nothing fires any more (N9)', async () => {
+  it("N9: send nothing if the claim was released and the alerts have resolved", async () => {
     const stage = new Stage({
       receiver: () => ({ afterMs: 10, outcome: { outcome: 'failed', reason: 'clientError', message: '400' } }),
     });
@@ -249,7 +249,7 @@ describe('two instances', () => {
     expect(outcomes(stage).slice(0, 2)).toEqual(['a failed', 'b skipped']);
   });
 
-  it('go on at once when the one that was to send gives its claim up', async () => {
+  it("take over immediately when a claim is released", async () => {
     const stage = new Stage({
       receiver: ({ instance }) => ({
         afterMs: 10,
@@ -261,7 +261,7 @@ describe('two instances', () => {
     expect(outcomes(stage)).toEqual(['a failed', 'b sent']);
   });
 
-  it('each tell when the log is away, after their waits, and say so', async () => {
+  it("both notify after their waits during a log outage, and report failing open", async () => {
     let reachable = true;
     const conduct = { reachable: () => reachable };
     const stage = new Stage();
@@ -284,7 +284,7 @@ describe('two instances', () => {
     expect(outcomes(stage).slice(2)).toEqual(['a skipped', 'b skipped', 'a skipped', 'b skipped']);
   });
 
-  it('do not tell of what was resolved while they waited', async () => {
+  it("do not notify about an alert that resolved during the wait", async () => {
     const stage = new Stage({ stepMs: 5000 });
     const b = await stage.instance({ name: 'b', position: () => 1 });
     b.put(firing(stage.time, { alertname: 'X' }, { endsAtMs: START_MS + 3000 }));
@@ -295,7 +295,7 @@ describe('two instances', () => {
 });
 
 describe('after a restart of all instances', () => {
-  it('nothing is told again, and the next tick is where it would have been', async () => {
+  it("no notification is repeated and the ticks keep their schedule", async () => {
     const stage = new Stage({ route: { repeatIntervalMs: 30_000 } });
     const first = await stage.instance({ name: 'a', position: () => 0 });
     const alert = firing(stage.time, { alertname: 'X' });
@@ -317,7 +317,7 @@ describe('after a restart of all instances', () => {
     expect(stage.told.map(({ flush }) => flush.tickMs - START_MS)).toEqual([1000, 21_000, 41_000, 61_000]);
   });
 
-  it('a tick that nobody was there for is made up for at the start', async () => {
+  it("a missed tick runs at startup", async () => {
     const stage = new Stage();
     const second = await stage.instance({ name: 'a', position: () => 0, watchedUntilMs: START_MS - 60_000 });
     second.groups.put(firing(stage.time, { alertname: 'X' }), START_MS - 50_000);

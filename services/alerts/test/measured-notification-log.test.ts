@@ -4,7 +4,7 @@ import { type TargetState } from '@tandem/alertmanager';
 import { measuredNotificationLog, type NotificationLog } from '../src/index.ts';
 import { quietMetrics } from './decisions/fixtures.ts';
 
-it('counts what is asked of the notification log, how long it takes, and when it cannot be read', async () => {
+it("measures the number, duration and failures of notification log queries", async () => {
   let nowMs = 0;
   const answers: (TargetState | undefined)[] = [{}, undefined];
   const log: NotificationLog = {

@@ -11,11 +11,11 @@ import { VirtualTime } from './virtual-time.ts';
 const CLAIM = { owner: 'a', id: '1' };
 const SMALL = target('{}:{alertname="X"}');
 const OTHER = target('{}:{alertname="Y"}');
-/** Of labels that no record takes. */
+/** Its labels are too large for any record. */
 const HUGE = target(`{}:{x="${'x'.repeat(600_000)}"}`);
 
-describe('the notification log (N8)', () => {
-  it('goes on where an entry is too large for it: the entry is known here, and told of', async () => {
+describe("N8: the notification log", () => {
+  it("keeps an oversized entry locally, reports it and continues", async () => {
     const world = new World();
     const log = await world.open();
     await world.done(log.record(entry(HUGE), CLAIM));
@@ -25,7 +25,7 @@ describe('the notification log (N8)', () => {
     await expect(world.done(log.readToEnd(notificationKey(OTHER), world.signal))).resolves.toEqual({});
   });
 
-  it('appends what waits beside an entry that is too large', async () => {
+  it("appends the entries that are queued with an oversized one", async () => {
     const world = new World();
     const log = await world.open();
     world.isAway = true;
@@ -41,7 +41,7 @@ describe('the notification log (N8)', () => {
     expect(read).toMatchObject({ entry: { target: OTHER } });
   });
 
-  it('passes over a record that is none, and tells of it', async () => {
+  it("skips and reports an unreadable record", async () => {
     const world = new World();
     const log = await world.open();
     await world.put({ key: alertsKey('c', 'claim/%zz/{}'), value: null });
@@ -52,7 +52,7 @@ describe('the notification log (N8)', () => {
     expect(world.unreadable).toBe(4);
   });
 
-  it('keeps the newest entry of each target alone while the log is away, and ends the claims of all', async () => {
+  it("buffers only the newest entry per target during an outage, and ends all claims", async () => {
     const world = new World();
     const log = await world.open();
     await world.done(log.claim(SMALL, CLAIM, 600_000));
@@ -70,7 +70,7 @@ describe('the notification log (N8)', () => {
     expect(read?.claim).toBeUndefined();
   });
 
-  it('tries the log again one append at a time, however many entries wait', async () => {
+  it("retries with one append at a time, however many entries are pending", async () => {
     const world = new World();
     const log = await world.open();
     world.isAway = true;
@@ -82,11 +82,11 @@ describe('the notification log (N8)', () => {
   });
 });
 
-describe('an entry of more alerts than a record holds (N10)', () => {
+describe("N10: an entry that spans several records", () => {
   const many = { ...entry(SMALL), firing: hashes(0, 100_000), resolved: hashes(100_000, 150_000) };
   const later = { ...many, timestampMs: START_MS + 1 };
 
-  it('is known to other instances as it was told, and ends its claim', async () => {
+  it("reaches other instances intact and ends its claim", async () => {
     const world = new World();
     const [log, other] = [await world.open(), await world.open()];
     await world.done(log.claim(SMALL, CLAIM, 600_000));
@@ -97,7 +97,7 @@ describe('an entry of more alerts than a record holds (N10)', () => {
     expect(world.tooLarge).toEqual([]);
   });
 
-  it('gives way to the next one, be that larger or smaller', async () => {
+  it("is replaced by a larger or smaller one", async () => {
     const world = new World();
     const log = await world.open();
     const newest = { ...later, firing: hashes(7, 90_007), resolved: new Set<string>() };
@@ -111,7 +111,7 @@ describe('an entry of more alerts than a record holds (N10)', () => {
     }
   });
 
-  it('whose writer died before its last record leaves of the one before it what is not written over', async () => {
+  it("that is only partly written leaves the remaining parts of its predecessor", async () => {
     const world = new World();
     const log = await world.open();
     await world.done(log.record(many, undefined));
@@ -123,7 +123,7 @@ describe('an entry of more alerts than a record holds (N10)', () => {
     expect(read?.entry?.resolved.size).toBeLessThan(many.resolved.size);
   });
 
-  it('is forgotten whole when its time is over', async () => {
+  it("is deleted completely when it expires", async () => {
     const world = new World();
     const log = await world.open();
     await world.done(log.record(many, undefined));
@@ -135,13 +135,13 @@ describe('an entry of more alerts than a record holds (N10)', () => {
   });
 });
 
-/** A log that may be away, and who uses it. */
+/** A log that can fail, and its clients. */
 class World {
   readonly time = new VirtualTime(START_MS);
   readonly signal = new AbortController().signal;
   readonly tooLarge: string[] = [];
   isAway = false;
-  /** How many records of each append the log takes before it is away. */
+  /** The number of records of each append that are stored before it fails. */
   onlyFirst = Infinity;
   appends = 0;
   unreadable = 0;
@@ -151,7 +151,7 @@ class World {
     this.#storage.create({ name: 'nflog', partitions: 2, policy: 'compact', maxRecordBytes: 1_000_000 });
   }
 
-  /** How many keys have a value. */
+  /** Counts the keys that have a value. */
   get keys(): number {
     const partitions = [0, 1].map((partition) => this.#storage.partition('nflog', partition));
     return partitions.flatMap(({ records }) => records.filter(({ value }) => value !== null)).length;
@@ -181,7 +181,7 @@ class World {
     await this.done(new MemoryLog(this.#storage).append(records));
   }
 
-  /** What comes of something that takes no time. */
+  /** Awaits work that takes no simulated time. */
   async done<T>(work: Promise<T>): Promise<T> {
     await this.time.runUntil(this.time.nowMs + 10);
     return work;
@@ -196,7 +196,7 @@ class World {
   }
 }
 
-/** Hashes of alerts from one number to another. */
+/** Returns alert hashes for a range of numbers. */
 function hashes(from: number, to: number): ReadonlySet<string> {
   return new Set(Array.from({ length: to - from }, (_, index) => (from + index).toString(16).padStart(16, '0')));
 }

@@ -57,8 +57,8 @@ class Pair {
   }
 }
 
-describe('what was sent', () => {
-  it('is appended without being asked for, also where it was sent while an entry before it is on its way', async () => {
+describe("recorded entries", () => {
+  it("are appended automatically, even while an earlier append is in flight", async () => {
     const pair = new Pair();
     const [writer, reader] = [await pair.open(), await pair.open()];
     const entries = ['X', 'Y', 'Z'].map((name) => pair.entry(name));
@@ -75,11 +75,11 @@ describe('what was sent', () => {
       true,
       true,
     ]);
-    // The first one alone, the others together after it; none counts as recorded before it is.
+    // The first is appended alone and the rest together. No call resolves before its append.
     expect(recorded).toEqual([LATENCY_MS, 2 * LATENCY_MS, 2 * LATENCY_MS]);
   });
 
-  it('is appended when the log is back, all of it', async () => {
+  it("are all appended when the log is back", async () => {
     const pair = new Pair();
     const [writer, reader] = [await pair.open(), await pair.open()];
     pair.isReachable = false;

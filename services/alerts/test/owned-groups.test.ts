@@ -4,11 +4,11 @@ import { type Process, START_MS, WholeWorld } from './whole-world.ts';
 
 const groupsOf = ({ service }: Process): readonly unknown[] => [...service.backend.groups()];
 
-describe('where each group is of one instance', () => {
+describe("in owners mode", () => {
   const settings = { mode: 'owners' } as const;
   const many = Array.from({ length: 8 }, (_, n) => ({ labels: { alertname: `X${n}` } }));
 
-  it('each is flushed by its owner alone, and at once', async () => {
+  it("only the owner flushes a group, without waiting", async () => {
     const world = new WholeWorld({ settings });
     const all = ['a', 'b', 'c'].map((name) => world.start({ name }));
     await world.run(2000);
@@ -19,7 +19,7 @@ describe('where each group is of one instance', () => {
     expect(world.told).toHaveLength(8);
   });
 
-  it('is taken over when its owner dies, and its missed tick is made up for', async () => {
+  it("a dead owner's groups are taken over and their missed ticks run", async () => {
     const world = new WholeWorld({ settings });
     const all = ['a', 'b'].map((name) => world.start({ name }));
     await world.run(2000);
@@ -31,7 +31,7 @@ describe('where each group is of one instance', () => {
     expect(world.deliveries).toHaveLength(8);
   });
 
-  it('lets alerts leave everywhere when their end was told', async () => {
+  it("resolved alerts leave the groups of all instances after the notification", async () => {
     const world = new WholeWorld({ settings });
     const all = ['a', 'b', 'c'].map((name) => world.start({ name }));
     await world.run(2000);
@@ -42,9 +42,9 @@ describe('where each group is of one instance', () => {
   });
 
   it.each([1, 5, 20, 150])(
-    'tells of ends that came while an owner could not read the log (%i ms away)',
+    "alerts that resolved while an owner was cut off from the log are notified (%i ms latency)",
     async (latencyMs) => {
-      // It tidies up before the ends are told.
+      // Garbage collection runs before the resolved notifications are sent.
       const world = new WholeWorld({ settings: { ...settings, alertsGcIntervalMs: 9500 } });
       let reachable = true;
       const all = [world.start({ name: 'a', latencyMs, reachable: () => reachable }), world.start({ name: 'b' })];

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 
 import { inTime } from '../src/log/patience.ts';
 
-/** A clock of a process that stands still once: the timer it waits for then is over as soon as it goes on. */
+/** Simulates a process pause, after which the pending timer fires immediately. */
 function clockAmidAPause(): { readonly slept: number[]; sleep(ms: number, signal: AbortSignal): Promise<boolean> } {
   const slept: number[] = [];
   return {
@@ -17,15 +17,15 @@ function clockAmidAPause(): { readonly slept: number[]; sleep(ms: number, signal
   };
 }
 
-describe('the patience with the log', () => {
-  test('outlasts a pause of the process: the answer lies there, behind the timers', async () => {
+describe("the log timeout", () => {
+  test("survives a process pause during which the response arrived", async () => {
     const clock = { now: () => 0, ...clockAmidAPause() };
     const answer = nextTurn('the answer');
     const signal = new AbortController().signal;
     expect(await inTime(() => answer, { clock, patienceMs: 3000, signal })).toBe('the answer');
   });
 
-  test('is over after its time', async () => {
+  test("expires after the configured time", async () => {
     const slept: number[] = [];
     const clock = { now: () => 0, sleep: (ms: number) => Promise.resolve(slept.push(ms) > 0) };
     const signal = new AbortController().signal;

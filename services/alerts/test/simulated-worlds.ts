@@ -6,9 +6,9 @@ const CONFIG = `
 route: { receiver: team, group_by: [alertname], group_wait: 1s, group_interval: 12s, repeat_interval: 1h }
 receivers: [{ name: team }]
 `;
-/** What happens happens within. */
+/** All events happen within this time. */
 const EVENTS_MS = 60_000;
-/** After it nothing happens to the instances any more, so that what is to be told is told: two deadlines of flushes. */
+/** A fault-free period of two flush deadlines, which lets pending notifications go out. */
 const LENGTH_MS = 230_000;
 const HEARTBEAT_MS = 2500;
 const REPOST_MS = 10_000;
@@ -18,15 +18,15 @@ interface Span {
   readonly forMs: number;
 }
 
-/** What a world does to its instances, its log and its receiver. */
+/** A scenario of faults for the instances, the log and the receiver. */
 export interface World {
   readonly instances: readonly {
     readonly killedAtMs: number | undefined;
-    /** How long after it was killed it is started again; absent: never. */
+    /** Delay between the kill and the restart. Absent if the instance stays down. */
     readonly backAfterMs: number | undefined;
     readonly latencyMs: number;
     readonly skewMs: number;
-    /** When it could not reach the log. */
+    /** Periods in which the instance cannot reach the log. */
     readonly outage: Span | undefined;
   }[];
   readonly mode: 'all' | 'owners';
@@ -51,9 +51,9 @@ const instance = fc.record({
   skewMs: fc.constantFrom(0, 0, 200, -200, 3000, -3000),
   outage: sometimes(span),
 });
-/** Worlds of all kinds; one in four has no trouble. */
+/** Random scenarios, a quarter of them without faults. */
 export const world: fc.Arbitrary<World> = fc.record({
-  // The first one comes back, so that somebody is there to tell.
+  // The first instance always restarts, so that one is left to notify.
   instances: fc
     .tuple(instance, fc.array(instance, { maxLength: 4 }), fc.nat(3))
     .map(([first, others, calm]) =>
@@ -84,15 +84,14 @@ function within(one: Span | undefined, nowMs: number): boolean {
   return one !== undefined && ms >= one.fromMs && ms < one.fromMs + one.forMs;
 }
 
-/** A world that was played. */
 export interface Played {
   readonly world: WholeWorld;
   readonly alive: readonly Process[];
-  /** Whether the log could be reached all the time, and nobody died. */
+  /** True if there was no log outage and no crash. */
   readonly isCalm: boolean;
 }
 
-/** When nothing happens any more to instances and receiver, ms from the start. */
+/** Returns the end of the last fault, in ms from the start. */
 export function endOfTrouble({ instances, fails }: World): number {
   const spans = [fails, ...instances.map(({ outage }) => outage)].map((one) =>
     one === undefined ? 0 : one.fromMs + one.forMs,
@@ -103,7 +102,6 @@ export function endOfTrouble({ instances, fails }: World): number {
   return Math.max(...spans, ...lives);
 }
 
-/** Plays a world to its end. */
 export async function play({ instances, mode, fails, answerMs, posts }: World): Promise<Played> {
   const stage: WholeWorld = new WholeWorld({
     config: CONFIG,
@@ -119,7 +117,7 @@ export async function play({ instances, mode, fails, answerMs, posts }: World): 
   return { world: stage, alive: [...actors.values()], isCalm };
 }
 
-/** Starts an instance, and lets happen to it what is to. */
+/** Starts an instance and schedules its faults. */
 function live(
   stage: WholeWorld,
   actors: Map<number, Process>,
@@ -138,7 +136,7 @@ function live(
   if (backAfterMs !== undefined) stage.time.after(killedAtMs + backAfterMs, start);
 }
 
-/** Posts an alert again until it is over, as Prometheus does, to whoever lives. */
+/** Reposts an alert to the live instances until it resolves, as Prometheus does. */
 function postUntilOver(
   stage: WholeWorld,
   actors: ReadonlyMap<number, Process>,

@@ -14,10 +14,13 @@ const INTERVAL_MS = 20_000;
 const STEP_MS = 5000;
 const REPEAT_MS = 300_000;
 const LENGTH_MS = 600_000;
-/** After it nothing happens to the instances any more, so that what is to be told is told. */
+/** A fault-free period follows, which lets pending notifications go out. */
 const QUIET_MS = 250_000;
 
-/** Whoever fails until the deadline gives its claim up as that ends: others took it for dead, and told an end without a beginning. */
+/**
+ * A regression case. An instance that failed until its deadline released its claim just as it expired, so others
+ * assumed it had died and sent a resolved notification without a firing one.
+ */
 const FAILS_UNTIL_THE_DEADLINE: World = {
   instances: [
     { killedAtMs: undefined, latencyMs: 1, outage: undefined, skewMs: -200, wrongPosition: 0 },
@@ -31,20 +34,20 @@ const FAILS_UNTIL_THE_DEADLINE: World = {
   ],
 };
 
-/** What a world does to its instances, its log and its receiver. */
+/** A scenario of faults for the instances, the log and the receiver. */
 interface World {
   readonly instances: readonly {
-    /** Died at, ms from the start; killed without tidying up. */
+    /** Time of the crash, in ms from the start. */
     readonly killedAtMs: number | undefined;
     readonly latencyMs: number;
-    /** When it could not reach the log. */
+    /** Periods in which the instance cannot reach the log. */
     readonly outage: Span | undefined;
     readonly skewMs: number;
-    /** Its place, where what it knows of the others is not right. */
+    /** Overrides the position, to simulate a wrong view of the cluster. */
     readonly wrongPosition: number | undefined;
   }[];
   readonly receiver: {
-    /** When it answers 500. */
+    /** Periods in which the receiver returns 500. */
     readonly fails: Span | undefined;
     readonly answerMs: readonly [number, ...number[]];
   };
@@ -78,7 +81,7 @@ const instance = fc.record({
   wrongPosition: sometimes(fc.nat(2)),
 });
 const world: fc.Arbitrary<World> = fc.record({
-  // The first one lives, so that somebody is there to tell.
+  // The first instance survives, so that one is left to notify.
   instances: fc
     .tuple(instance, fc.array(instance, { maxLength: 4 }))
     .map(([first, others]) => [{ ...first, killedAtMs: undefined }, ...others]),
@@ -145,7 +148,7 @@ function deliver(stage: Stage, actor: Instance, alert: Alert): void {
   stage.time.after(3, () => actor.put(alert));
 }
 
-/** Deliveries that nothing asked for, by what was delivered before. */
+/** Finds deliveries that were redundant given the earlier ones. */
 function doubles(deliveries: readonly Delivery[]): readonly Delivery[] {
   const told = new Map<string, NotificationEntry>();
   const found: Delivery[] = [];
@@ -153,7 +156,7 @@ function doubles(deliveries: readonly Delivery[]): readonly Delivery[] {
     const known = told.get(delivery.key);
     const entry = entryOf(delivery.notification, delivery.endedMs);
     const flush = { firing: entry.firing, resolved: entry.resolved, sendResolved: true };
-    // Ticks are not known here: a repetition may be due as of when it was delivered.
+    // Tick times are unknown here, so a repeat is judged by its delivery time.
     if (!decideNotification(known, { ...flush, repeatIntervalMs: REPEAT_MS, nowMs: delivery.endedMs }).send) {
       found.push(delivery);
     }
@@ -169,7 +172,7 @@ function entryOf({ target, alerts }: Notification, timestampMs: number): Notific
   return { target, timestampMs, firing: hashes(false), resolved: hashes(true), receiverData: new Map(), expiresAtMs };
 }
 
-/** Groups that nobody was told the last state of. */
+/** Finds groups whose final state was never delivered. */
 function untold(deliveries: readonly Delivery[], alerts: readonly Alert[], nowMs: number): readonly string[] {
   const last = new Map<string, Delivery>();
   for (const delivery of deliveries) last.set(delivery.key, delivery);
@@ -191,8 +194,8 @@ function untold(deliveries: readonly Delivery[], alerts: readonly Alert[], nowMs
   });
 }
 
-describe('whatever happens to instances, log and receiver', () => {
-  it('every group is told of in the end, and nothing twice while the log can be reached and nobody dies', async () => {
+describe("under random instance, log and receiver faults", () => {
+  it("every group is eventually notified, with duplicates only around outages and crashes", async () => {
     const seen = { worlds: 0, deliveries: 0, doubles: 0, calm: 0 };
     await fc.assert(
       fc.asyncProperty(world, async (setting) => {
@@ -213,14 +216,14 @@ describe('whatever happens to instances, log and receiver', () => {
       }),
       { numRuns: 120, examples: [[FAILS_UNTIL_THE_DEADLINE]], endOnFailure: true },
     );
-    // The worlds are worth it: things were told, and some of them twice, where nobody could know.
+    // Check that the scenarios produced deliveries, including unavoidable duplicates.
     expect(seen.deliveries).toBeGreaterThan(seen.worlds);
     expect(seen.calm).toBeGreaterThan(3);
     expect(seen.doubles).toBeGreaterThan(0);
   });
 });
 
-/** A double is excused where the log was away for somebody, or somebody died, about then; both are told of. */
+/** A duplicate is acceptable if an instance lost the log or crashed around that time. */
 function isExcused(stage: Stage, { instances }: World, { key, beganMs }: Delivery): boolean {
   const failedOpen = stage.told.some(
     ({ flush, outcome }) => flush.target.groupKey === key && 'failOpen' in outcome && outcome.failOpen,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { inSlices } from '../src/slices.ts';
 
-test('long work lets other work and the event loop through, and ends when it is aborted', async () => {
+test("long work yields to other work and to the event loop, and stops when aborted", async () => {
   const stop = new AbortController();
   const endless = { [Symbol.iterator]: () => ({ next: () => ({ value: 0 }) }) };
   const long = inSlices(endless, () => undefined, stop.signal);

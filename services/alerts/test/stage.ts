@@ -30,7 +30,7 @@ export interface Delivery {
   readonly notification: Notification;
 }
 
-/** What the receiver does with an attempt. */
+/** Decides how the receiver responds to an attempt. */
 export type Receiver = (delivery: Omit<Delivery, 'endedMs'>) => {
   readonly afterMs: number;
   readonly outcome: SendOutcome;
@@ -39,7 +39,6 @@ export type Receiver = (delivery: Omit<Delivery, 'endedMs'>) => {
 export const SENT: SendOutcome = { outcome: 'sent', answer: '200 OK' };
 export const FAILED: SendOutcome = { outcome: 'retry', reason: 'serverError', message: '500' };
 
-/** How an instance is. */
 export interface InstanceOptions {
   readonly name: string;
   readonly position: () => number;
@@ -49,7 +48,6 @@ export interface InstanceOptions {
   readonly watchedUntilMs?: number;
 }
 
-/** How a stage is set. */
 export interface StageOptions {
   readonly route?: Partial<RouteSpec>;
   readonly stepMs?: number;
@@ -57,12 +55,12 @@ export interface StageOptions {
   readonly sendResolved?: boolean;
 }
 
-/** Instances on one simulated log and one simulated time, in front of one receiver. */
+/** Dispatchers that share a simulated log, clock and receiver. */
 export class Stage {
   readonly time = new VirtualTime(START_MS);
   readonly storage = new MemoryLogStorage(() => this.time.nowMs);
   readonly deliveries: Delivery[] = [];
-  /** What each instance said of its flushes, in order. */
+  /** The outcomes of all flushes, in order. */
   readonly told: { readonly instance: string; readonly flush: TargetFlush; readonly outcome: TargetOutcome }[] = [];
   readonly suppressions: Suppression[] = [];
   readonly errors: unknown[] = [];
@@ -88,32 +86,29 @@ export class Stage {
     });
   }
 
-  /** An instance that has begun to follow the log. */
+  /** Creates an instance that follows the log. */
   async instance(options: InstanceOptions): Promise<Instance> {
     const opening = Instance.open(this, options, this.#options);
     await this.run(0);
     return opening;
   }
 
-  /** Lets time pass. */
   run(ms: number): Promise<void> {
     return this.time.runUntil(this.time.nowMs + ms);
   }
 }
 
-/** How an instance is doing. */
 interface Life {
   dead: boolean;
   readonly stopping: AbortController;
 }
 
-/** What an instance is made of. */
 interface Inside extends StageOptions {
   readonly log: NotificationTopic;
   readonly life: Life;
 }
 
-/** One instance of the alerts service, as far as flushes go. */
+/** The dispatching part of one instance. */
 export class Instance {
   readonly dispatcher: Dispatcher;
   readonly groups: GroupTable;
@@ -179,18 +174,17 @@ export class Instance {
     return new Instance(stage, options, { ...stageOptions, log, life });
   }
 
-  /** An alert is in the log now, and the instance has read it. */
+  /** Simulates reading an alert that was just appended. */
   put(alert: Alert): void {
     if (!this.#life.dead) this.dispatcher.put(alert, this.#stage.time.nowMs);
   }
 
-  /** Ends as a process does that is killed: nothing of it happens any more, and nothing is tidied up. */
+  /** Simulates a crash, without any cleanup. */
   kill(): void {
     this.#life.dead = true;
     this.#life.stopping.abort();
   }
 
-  /** Ends in order. */
   async stop(): Promise<void> {
     this.#life.stopping.abort();
     await this.dispatcher.stopped();
@@ -208,7 +202,7 @@ export class Instance {
         const attempt = { instance: this.name, key: groupKey, beganMs, notification };
         const { afterMs, outcome } = receiver(attempt);
         const reached = await time.clock().sleep(afterMs, this.#life.dead ? new AbortController().signal : signal);
-        // A receiver that has taken a request has taken it, whether or not anybody lives to hear of it.
+        // An accepted request counts as delivered even if the sender dies before the response.
         if (reached && outcome.outcome === 'sent') deliveries.push({ ...attempt, endedMs: time.nowMs });
         if (this.#life.dead) return new Promise(() => undefined);
         return reached ? outcome : { outcome: 'retry', reason: 'contextDeadlineExceeded', message: 'too late' };

@@ -7,7 +7,7 @@ import { TopicTail, type TopicTailOptions } from '../src/log/topic-tail.ts';
 const ended = new AbortController();
 ended.abort();
 
-/** A log that cannot say where the last of its partitions begins, as long as it is told not to. */
+/** A log that fails to return the bounds of its last partition until the test allows it. */
 class HalfLog implements Pick<TopicTailOptions['reader'], 'read' | 'bounds' | 'partitions'> {
   readonly followed: number[] = [];
   isWhole = false;
@@ -28,7 +28,7 @@ class HalfLog implements Pick<TopicTailOptions['reader'], 'read' | 'bounds' | 'p
 }
 
 describe('a tail', () => {
-  it('follows each partition once, however often it was opened in vain', async () => {
+  it("follows each partition once, even after failed attempts to open", async () => {
     const reader = new HalfLog();
     const open = (): Promise<TopicTail> =>
       TopicTail.open({

@@ -8,7 +8,7 @@ interface Timer {
   readonly run: () => void;
 }
 
-/** Time that passes when it is told to, and stands still while there is anything to do. */
+/** Simulated time. It advances only on request, and only when no work is pending. */
 export class VirtualTime {
   #nowMs: number;
   #order = 0;
@@ -22,19 +22,18 @@ export class VirtualTime {
     return this.#nowMs;
   }
 
-  /** Calls a function after a time; the function returned cancels it. */
+  /** Schedules a callback and returns a function that cancels it. */
   after(ms: number, run: () => void): () => void {
     const timer: Timer = { atMs: this.#nowMs + Math.max(0, ms), order: this.#order++, run };
     this.#timers.add(timer);
     return () => this.#timers.delete(timer);
   }
 
-  /** Resolves after a time. */
   pause(ms: number): Promise<void> {
     return new Promise((resolve) => this.after(ms, resolve));
   }
 
-  /** A clock of one instance, off by some milliseconds. */
+  /** Returns an instance's clock, with an optional skew. */
   clock(skewMs = 0): AlertsClock {
     return {
       now: () => this.#nowMs + skewMs,
@@ -42,7 +41,7 @@ export class VirtualTime {
     };
   }
 
-  /** Lets time pass until then, timer by timer. */
+  /** Advances to a time, firing the timers in order. */
   async runUntil(untilMs: number): Promise<void> {
     for (;;) {
       await settle();
@@ -81,12 +80,12 @@ export class VirtualTime {
   }
 }
 
-/** Turns of the event loop in a row after which nothing that was begun can still be under way: one may only have begun it. */
+/** The number of consecutive event loop turns after which no started work can still be pending. */
 const QUIET_TURNS = 2;
 
 /**
- * Lets everything happen that waits for nothing but its turn, however many turns that takes: if time moved before, what
- * happens in a world would depend on how long its chains of promises are, and on how busy the machine is.
+ * Runs all ready work, however many turns that takes. If time advanced earlier, results would depend on the length of
+ * promise chains and on machine load.
  */
 async function settle(): Promise<void> {
   for (

@@ -6,11 +6,11 @@ import { play, world, type Played, type World } from './simulated-worlds.ts';
 import { doubles, isRecordedLate, isUncertainEnd, lateFor, toldOpenly, unresolved } from './whole-verdicts.ts';
 import { type Process } from './whole-world.ts';
 
-/** Worlds of these seeds are played each time; whoever changes the service plays others as well. */
+/** These seeds always run. Try others too when you change the service. */
 const SEEDS = [-1061833557, 5, 20 + testSeed()] as const;
 const WORLDS_PER_SEED = 20;
 
-/** What an instance ended with: all are to have the same. */
+/** Returns an instance's final state, which must be the same for all. */
 function ending({ service: { backend } }: Process): string {
   const alerts = [...backend.alerts()].map(({ labels, startsAtMs, endsAtMs }) => [[...labels], startsAtMs, endsAtMs]);
   const groups = [...backend.groups()].map(({ id, beat, alerts: held }) => [id, beat, [...held.keys()].toSorted()]);
@@ -18,7 +18,7 @@ function ending({ service: { backend } }: Process): string {
   return JSON.stringify([alerts.map((one) => JSON.stringify(one)).toSorted(), groups.toSorted(), members]);
 }
 
-/** What is wrong with a world that was played. */
+/** Lists the violations in a finished scenario. */
 function wrongs(setting: World, played: Played): object {
   const { world: stage, alive } = played;
   const unexcused = doubles(stage.deliveries).filter((double) => {
@@ -34,9 +34,9 @@ function wrongs(setting: World, played: Played): object {
   };
 }
 
-describe('whatever happens to whole instances, their log and their receiver', () => {
+describe("the full service under random instance, log and receiver faults", () => {
   it.each(SEEDS)(
-    'groups are told in time and to their ends, twice only where the log was away or somebody died at it, and all end alike (seed %i)',
+    "notifies on time and on resolution, duplicates only around outages and crashes, and converges (seed %i)",
     async (seed) => {
       const seen = { deliveries: 0, calm: 0, doubles: 0 };
       await fc.assert(
@@ -52,7 +52,7 @@ describe('whatever happens to whole instances, their log and their receiver', ()
         }),
         { numRuns: WORLDS_PER_SEED, seed, endOnFailure: true },
       );
-      // The worlds are worth it.
+      // Check that the scenarios are not trivial.
       expect(seen.deliveries).toBeGreaterThan(WORLDS_PER_SEED);
       expect(seen.calm).toBeGreaterThan(0);
     },

@@ -3,14 +3,14 @@ import { alertHash, decideNotification, type Notification, type NotificationEntr
 import { endOfTrouble, type World } from './simulated-worlds.ts';
 import { START_MS, type Delivery, type WholeWorld } from './whole-world.ts';
 
-/** A notification is told by then after its alert was posted, or trouble was over: a tick, the last place, retries. */
+/** Allowed delay after a post or after the last fault. It covers a tick, the longest wait and retries. */
 const BOUND_MS = 45_000;
-/** How long a record may take that nothing hinders, ms. */
+/** Time allowed for recording a notification without faults. */
 const RECORD_MS = 1000;
-/** How long what waits for the log may take when it is back, ms. */
+/** Time allowed for appending buffered records after an outage. */
 const BACK_MS = 5000;
 
-/** A delivery that nothing asked for, and what had been told of its group until then. */
+/** A redundant delivery, with the earlier deliveries for its group. */
 export interface Double {
   readonly delivery: Delivery;
   readonly before: readonly Delivery[];
@@ -23,7 +23,7 @@ function entryOf({ target, alerts }: Notification, timestampMs: number): Notific
   return { target, timestampMs, firing: hashes(false), resolved: hashes(true), receiverData: new Map(), expiresAtMs };
 }
 
-/** Deliveries that nothing asked for, by what was delivered before. */
+/** Finds deliveries that were redundant given the earlier ones. */
 export function doubles(deliveries: readonly Delivery[]): readonly Double[] {
   const told = new Map<string, Delivery[]>();
   return inOrder(deliveries).flatMap((delivery) => {
@@ -42,22 +42,19 @@ export function doubles(deliveries: readonly Delivery[]): readonly Double[] {
   });
 }
 
-/** Whether the record of a delivery in `notifications` says that the log could not be asked. */
+/** Reports whether the delivery's decision is marked as fail-open. */
 export function toldOpenly({ told }: WholeWorld, { notification }: Delivery): boolean {
   return told.some(
     ({ outcome }) => outcome.kind === 'sent' && outcome.failOpen && outcome.alerts === notification.alerts,
   );
 }
 
-/**
- * Whether others could not know of a delivery by then: who told it died before it had recorded it, or could not reach the log
- * to do so.
- */
+/** Reports whether a delivery was still unrecorded at that time, because its sender had died or lost the log. */
 export function isRecordedLate(stage: WholeWorld, setting: World, one: Delivery, untilMs: number): boolean {
   return diedUnrecorded(stage, setting, one) || outageIn(setting, one, untilMs) !== undefined;
 }
 
-/** Who dies between a send and its record has told, and nobody knows (decision 21). */
+/** If an instance dies between sending and recording, no other instance can know about the notification. */
 function diedUnrecorded({ deaths }: WholeWorld, setting: World, one: Delivery): boolean {
   const outage = outageIn(setting, one, one.endedMs + RECORD_MS);
   const recordedMs = one.endedMs + RECORD_MS;
@@ -65,7 +62,7 @@ function diedUnrecorded({ deaths }: WholeWorld, setting: World, one: Delivery): 
   return deaths.some(({ instance, atMs }) => instance === one.instance && atMs >= one.beganMs && atMs <= latestMs);
 }
 
-/** When who delivered could not reach the log, in the time from then until another one. */
+/** Finds a log outage of the sender between the delivery and a later time. */
 function outageIn(
   { instances }: World,
   { instance, beganMs }: Delivery,
@@ -79,8 +76,8 @@ function outageIn(
 }
 
 /**
- * Whether an end was told of which nobody had heard the beginning, because somebody had claimed to tell it and died, or could
- * not reach the log to give that up (SPEC.md, N9). The same end twice is none of it.
+ * Reports whether a resolved notification without a firing one is explained by an abandoned claim, whose owner died or
+ * could not release it. This does not excuse a duplicate resolved notification.
  */
 export function isUncertainEnd(
   { deaths }: WholeWorld,
@@ -102,8 +99,8 @@ function endsOf(notification: Notification | undefined): ReadonlySet<string> {
 }
 
 /**
- * Groups whose last delivery says that something fires, though everything is over in the end. Who could not reach the log to
- * claim or to record, and died before it could, leaves nothing that others could know by.
+ * Finds groups whose last delivery is firing although all alerts resolved. A sender that lost the log and died before
+ * it could claim or record is excused, because it left no trace.
  */
 export function unresolved(stage: WholeWorld, setting: World): readonly string[] {
   const last = new Map(inOrder(stage.deliveries).map((one) => [one.key, one]));
@@ -114,7 +111,7 @@ export function unresolved(stage: WholeWorld, setting: World): readonly string[]
     .map(({ key }) => key);
 }
 
-/** Alerts that fired for long enough after all trouble, and were not told of in time. */
+/** Finds alerts that fired long enough after the last fault but were not notified in time. */
 export function lateFor({ deliveries }: WholeWorld, setting: World): readonly string[] {
   return setting.posts
     .filter(({ atMs, lengthMs, name, n }) => {

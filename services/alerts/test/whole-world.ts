@@ -30,13 +30,12 @@ export interface Delivery {
   readonly notification: Notification;
 }
 
-/** What the receiver does with an attempt. */
+/** Decides how the receiver responds to an attempt. */
 export type Receiver = (attempt: Omit<Delivery, 'endedMs'>) => {
   readonly afterMs: number;
   readonly outcome: SendOutcome;
 };
 
-/** How a world is. */
 export interface WorldOptions {
   readonly config?: string;
   readonly receiver?: Receiver;
@@ -45,7 +44,6 @@ export interface WorldOptions {
   readonly heartbeatMs?: number;
 }
 
-/** How an instance gets on. */
 export interface ProcessOptions {
   readonly name: string;
   readonly reachable?: () => boolean;
@@ -54,7 +52,7 @@ export interface ProcessOptions {
   readonly settings?: Partial<AlertsSettings>;
 }
 
-/** Routes of most tests. */
+/** The routes that most tests use. */
 export const CONFIG = `
 route: { receiver: team, group_by: [alertname], group_wait: 1s, group_interval: 20s, repeat_interval: 1h }
 receivers: [{ name: team }]
@@ -82,16 +80,16 @@ const SETTINGS: AlertsSettings = {
   mode: 'all',
 };
 
-/** How long it takes to notice that the log is away, and how often one looks whether it is back, ms. */
+/** Time to detect an outage, and the interval for checking whether it is over. */
 const LOOK_MS = 200;
 
-/** Whole instances of the service on one log in memory and one simulated time, in front of one receiver. */
+/** Full service instances that share an in-memory log, a simulated clock and a receiver. */
 export class WholeWorld {
   readonly time = new VirtualTime(START_MS);
   readonly storage = new MemoryLogStorage(() => this.time.nowMs);
   readonly deliveries: Delivery[] = [];
   readonly told: { readonly instance: string; readonly flush: TargetFlush; readonly outcome: TargetOutcome }[] = [];
-  /** Who was killed, and when. */
+  /** The killed instances and the times of their deaths. */
   readonly deaths: { readonly instance: string; readonly atMs: number }[] = [];
   readonly #options: WorldOptions;
   #ids = 0;
@@ -103,12 +101,10 @@ export class WholeWorld {
     }
   }
 
-  /** An instance that was started. */
   start(options: ProcessOptions): Process {
     return new Process(this, options, this.#options);
   }
 
-  /** Lets time pass. */
   run(ms: number): Promise<void> {
     return this.time.runUntil(this.time.nowMs + ms);
   }
@@ -156,7 +152,7 @@ export class Process {
     void this.service.start(new AbortController().signal);
   }
 
-  /** Posts alerts; their labels as names and values, and what else there is of them. */
+  /** Posts alerts, with their labels given as plain objects. */
   post(
     ...alerts: readonly {
       readonly labels: Readonly<Record<string, string>>;
@@ -173,13 +169,12 @@ export class Process {
     );
   }
 
-  /** Ends as a process does that is killed: nothing of it happens any more, and nothing is tidied up. */
+  /** Simulates a crash, without any cleanup. */
   kill(): void {
     this.#isDead = true;
     this.#world.deaths.push({ instance: this.name, atMs: this.#world.time.nowMs });
   }
 
-  /** What is made of an alertmanager.yml. */
   config(text: string): AlertsConfig {
     const read = readAlertmanagerConfig(text);
     if (!read.ok) throw new Error(read.problems.map(({ message }) => message).join('\n'));
@@ -187,7 +182,7 @@ export class Process {
     return { config: read.config, hash: text, integrations: new Map(names.map((name) => [name, [this.#webhook()]])) };
   }
 
-  /** What a process does that is dead. */
+  /** A dead process never continues. */
   async #alive(): Promise<void> {
     if (this.#isDead) await new Promise(() => undefined);
   }
@@ -252,7 +247,7 @@ export class Process {
         const attempt = { instance: this.name, key: groupKey, beganMs: time.nowMs, notification };
         const { afterMs, outcome } = this.#receiver(attempt);
         const reached = await time.clock().sleep(afterMs, signal);
-        // A receiver that has taken a request has taken it, whether or not anybody lives to hear of it.
+        // An accepted request counts as delivered even if the sender dies before the response.
         if (reached && outcome.outcome === 'sent') deliveries.push({ ...attempt, endedMs: time.nowMs });
         await this.#alive();
         return reached ? outcome : { outcome: 'retry', reason: 'contextDeadlineExceeded', message: 'too late' };

@@ -11,32 +11,32 @@ import { RequestLimiter } from './http/limits.ts';
 import { pageHandlers } from '../pages/page-routes.ts';
 import { gone, healthy, notFound, onlyMethods, V1_PATHS } from './http/plain-routes.ts';
 
-/** The version of Alertmanager whose API this is. */
+/** The Alertmanager version whose API is implemented. */
 export const COMPATIBLE_VERSION = '0.34.0';
 
-/** What the API is made of. */
 export interface ApiOptions {
   readonly backend: ApiBackend;
-  /** `--web.route-prefix`: before every path; "" or `/alerts`. */
+  /** `--web.route-prefix`, such as "" or `/alerts`. */
   readonly routePrefix: string;
   /** Syntax of matchers in parameters. */
   readonly matcherMode: MatcherMode;
   readonly metrics: Metrics;
-  /** `--web.get-concurrency`: GET requests at once; 0: as many as there are CPUs, 8 at least. */
+  /** `--web.get-concurrency`. 0 means the number of CPUs, but at least 8. */
   readonly getConcurrency: number;
-  /** `--web.timeout`, ms: 503 after it; 0: none. */
+  /** `--web.timeout`, after which a request gets a 503. 0 disables it. */
   readonly timeoutMs: number;
-  /** Of the program. */
+  /** Tandem's version. */
   readonly version: string;
-  /** Whether there is more than alerts at the address: health, and what is not found, are then not answered here. */
+  /** True if other services share the listener. Health checks and unknown paths are then left to them. */
   readonly isShared?: boolean;
-  /** A further condition of `/-/ready`. */
+  /** An additional condition for `/-/ready`. */
   readonly readiness?: ReadinessCheck | undefined;
 }
 
 /**
- * The HTTP surface of Alertmanager 0.34 but for `/-/reload` and `/debug/pprof/`: API v2, what is left of v1, health,
- * redirects; and plain pages in place of its own. Metrics are the server's. Routes of exact paths may stand beside them and come first.
+ * Returns the routes of Alertmanager 0.34: API v2, the v1 stubs, health checks and redirects, with simple pages in
+ * place of its UI. `/-/reload`, `/debug/pprof/` and `/metrics` are not included. Other routes with exact paths take
+ * precedence.
  */
 export function apiRoutes(options: ApiOptions): readonly Route[] {
   const prefix = options.routePrefix;
@@ -58,7 +58,7 @@ export function apiRoutes(options: ApiOptions): readonly Route[] {
   ];
 }
 
-/** What is answered where nobody else answers it. */
+/** Returns the routes that are served only when alerts has the listener to itself. */
 function ownRoutes(
   { routePrefix: prefix, backend, readiness }: ApiOptions,
   at: (path: string, name: string, handler: Handler) => Route,
@@ -84,7 +84,7 @@ function redirects(prefix: string): readonly Route[] {
   ];
 }
 
-/** A handler that is asked only for paths that are clean; others are sent to what they mean. */
+/** Wraps a handler so that non-canonical paths are redirected to their canonical form. */
 function clean(handler: Handler): Handler {
   return (request) => {
     if (/%(?![\dA-Fa-f]{2})/.test(request.path)) return { status: 400, body: '400 Bad Request' };
@@ -93,7 +93,7 @@ function clean(handler: Handler): Handler {
   };
 }
 
-/** A path without `.`, `..` and empty segments. */
+/** Removes `.`, `..` and empty segments. */
 function cleanPath(path: string): string {
   if (!/\/(?:\.{0,2}\/|\.{1,2}$)/.test(path)) return path;
   const segments: string[] = [];

@@ -15,12 +15,12 @@ import { getSilences } from './silences/get-silences.ts';
 import { deleteSilence, getSilence } from './silences/one-silence.ts';
 import { postSilence } from './silences/post-silence.ts';
 
-/** Below the route prefix. */
+/** Relative to the route prefix. */
 export const API_PATH = '/api/v2';
 const SILENCE = '/silence/';
 const SILENCE_TEMPLATE = '/silence/{silenceID}';
 
-/** Operations by path below `/api/v2`, and method. */
+/** Operations by path under `/api/v2`, then by method. */
 const OPERATIONS: ReadonlyMap<string, ReadonlyMap<string, Operation>> = new Map([
   ['/status', new Map([['GET', getStatus]])],
   ['/receivers', new Map([['GET', getReceivers]])],
@@ -48,24 +48,24 @@ const OPERATIONS: ReadonlyMap<string, ReadonlyMap<string, Operation>> = new Map(
   ],
 ]);
 
-/** Version 2 of Alertmanager's API: finds the operation of a request and refuses what is none, as go-openapi does. */
+/** Routes requests to the operations of API v2, and rejects invalid ones the way go-openapi does. */
 export class ApiV2 {
   readonly #prefix: string;
   readonly #context: OperationContext;
 
-  /** @param routePrefix what stands before `/api/v2`, without a slash at its end */
+  /** @param routePrefix the path before `/api/v2`, without a trailing slash */
   constructor(routePrefix: string, context: OperationContext) {
     this.#prefix = `${routePrefix}${API_PATH}`;
     this.#context = context;
   }
 
-  /** The template of a request's path: what metrics know its handler by. */
+  /** Returns the path template of a request, for the `handler` label. */
   readonly handlerOf = ({ path }: HttpRequest): string => {
     const { template } = placeOf(path.slice(this.#prefix.length));
     return OPERATIONS.has(template) ? `${API_PATH}${template}` : 'other';
   };
 
-  /** Answers a request below `/api/v2/`. */
+  /** Handles a request under `/api/v2/`. */
   readonly answer = async (request: HttpRequest): Promise<HttpResponse> =>
     isPreflight(request) ? preflight(request) : withApiHeaders(request, await this.#answer(request));
 
@@ -93,7 +93,7 @@ function notAllowed(method: string, allow: string): HttpResponse {
   return { ...answer, headers: { ...answer.headers, allow } };
 }
 
-/** A slash at the end of a path makes no other path. */
+/** Ignores a trailing slash. */
 function placeOf(path: string): { readonly template: string; readonly id: string } {
   const place = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
   const segment = place.startsWith(SILENCE) ? place.slice(SILENCE.length) : '';
@@ -101,7 +101,7 @@ function placeOf(path: string): { readonly template: string; readonly id: string
   return { template: SILENCE_TEMPLATE, id: decoded(segment) };
 }
 
-/** What escapes stand for; as it is where they are no UTF-8: then it is no id either. */
+/** Percent-decodes a segment. Invalid UTF-8 is left as it is and later fails the ID check. */
 function decoded(segment: string): string {
   try {
     return decodeURIComponent(segment);
@@ -121,12 +121,12 @@ async function readBody(
   return response === undefined ? readJson(read.bytes) : { kind: 'refused', response };
 }
 
-/** The JSON of a silence that fits into the log is smaller, and no other operation but posting alerts needs a body. */
+/** Any silence that fits in the log has smaller JSON. Only `POST /alerts` needs a larger body. */
 const MAX_SILENCE_BODY_BYTES = 4 * 1_048_576;
 /** Enough for 50,000 alerts with a dozen labels and annotations each. */
 const MAX_JSON_VALUES = 1_000_000;
 
-/** Parsing cannot be interrupted, so the size is looked at first. */
+/** Checks the size up front, because parsing cannot be interrupted. */
 function sizeRefusal(bytes: Buffer, template: string): HttpResponse | undefined {
   if (template !== '/alerts' && bytes.length > MAX_SILENCE_BODY_BYTES) {
     return message(

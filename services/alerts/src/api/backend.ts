@@ -9,48 +9,45 @@ import {
   type WantedSilence,
 } from '@tandem/alertmanager';
 
-/** What keeps an alert back at the moment. Sorted; empty where nothing does. */
+/** The current reasons why an alert is suppressed. Both lists are sorted. */
 export interface AlertSuppression {
-  /** Ids of silences. */
+  /** Silence IDs. */
   readonly silencedBy: readonly string[];
-  /** Fingerprints of sources. */
+  /** Fingerprints of the inhibiting alerts. */
   readonly inhibitedBy: readonly string[];
 }
 
-/** What came of a wish to set a silence. */
 export type SetSilenceOutcome =
   | { readonly kind: 'set'; readonly id: string }
-  /** The error is upstream's, without `invalid silence: `. */
+  /** The error is Alertmanager's, without the `invalid silence: ` prefix. */
   | { readonly kind: 'invalid'; readonly error: string }
   | { readonly kind: 'not-found' }
-  /** `--silences.max-silences` or `--silences.max-silence-size-bytes`; the error is upstream's. */
+  /** The number or size limit for silences was exceeded. The error is Alertmanager's. */
   | { readonly kind: 'limited'; readonly error: string }
-  /** Silences are nowhere but in the log. */
+  /** The log is unavailable, and silences are stored nowhere else. */
   | { readonly kind: 'log-away'; readonly error: string };
 
-/** What came of a wish to end a silence. */
 export type ExpireSilenceOutcome = 'expired' | 'already-expired' | 'not-found' | 'log-away';
 
-/** The configuration that is in force. */
 export interface ConfigInForce {
-  /** It as upstream would marshal it, secrets masked: `config.original`. */
+  /** The `config.original` field: the configuration as Alertmanager marshals it, with secrets masked. */
   readonly original: string;
   readonly root: Route;
-  /** In the order of the file. */
+  /** Receivers in file order. */
   readonly receivers: readonly { readonly name: string; readonly labels: ReadonlyMap<string, string> }[];
 }
 
-/** What API v2 asks of the service. Times are log time, Unix ms. */
+/** The service as API v2 sees it. Times are log time, Unix ms. */
 export interface ApiBackend {
   now(): number;
   config(): ConfigInForce;
-  /** What became of each alert of a post, in its order. Resolves when the log has them, or when they are kept because it is away. */
+  /** Returns one outcome per alert, in order, once the alerts are in the log or buffered because it is unavailable. */
   putAlerts(posted: readonly PostedAlert[]): Promise<readonly Outcome<Alert>[]>;
-  /** Every alert that is known, those that are over included. */
+  /** Returns all known alerts, including resolved ones. */
   alerts(): Iterable<Alert>;
   groups(): Iterable<Group>;
   suppressionOf(alert: Alert): AlertSuppression;
-  /** Names of the time intervals that mute a group now; empty where none does. */
+  /** Returns the names of the time intervals that currently mute a group. */
   mutedBy(group: Group): readonly string[];
   silences(): Iterable<Silence>;
   silence(id: string): Silence | undefined;
@@ -58,11 +55,11 @@ export interface ApiBackend {
   expireSilence(id: string): Promise<ExpireSilenceOutcome>;
   /** The live instances, this one included. */
   members(): readonly Member[];
-  /** `disabled`: `--cluster.listen-address=`. `settling`: the log is not read to its end yet. */
+  /** Returns `disabled` if `--cluster.listen-address` is empty, and `settling` while the log is loading. */
   clusterStatus(): 'ready' | 'settling' | 'disabled';
-  /** Whether the log has been read to its end since the start. Before that, lists are not whole. */
+  /** Reports whether the log has been read to the end since startup. Lists are incomplete until then. */
   isLoaded(): boolean;
-  /** Waits a few seconds for that at most. */
+  /** Waits up to a few seconds for the log to load. */
   waitUntilLoaded(): Promise<boolean>;
   /** Name of this instance, and when it started. */
   readonly self: { readonly name: string; readonly startedAtMs: number };

@@ -5,18 +5,16 @@ import { type JsonBody } from './json/read-json.ts';
 import { type ApiBackend } from './backend.ts';
 import { message } from './http/answers.ts';
 
-/** A request to an operation of the API: checked as far as its path, method and media types go. */
+/** A request whose path, method and media types have been validated. */
 export interface OperationRequest {
   readonly query: URLSearchParams;
-  /** What stands for `{silenceID}` in the path; "" where nothing does. */
+  /** The `{silenceID}` path parameter, or "". */
   readonly id: string;
-  /** What the body holds. */
   readonly body: JsonBody;
-  /** Aborts when nobody waits for the answer any more. */
+  /** Aborts when the response is no longer needed. */
   readonly signal: AbortSignal;
 }
 
-/** What operations work with. */
 export interface OperationContext {
   readonly backend: ApiBackend;
   readonly matcherMode: MatcherMode;
@@ -24,10 +22,10 @@ export interface OperationContext {
   readonly versionInfo: string;
 }
 
-/** One method of one path of the API. */
+/** Handles one method on one API path. */
 export type Operation = (request: OperationRequest, context: OperationContext) => HttpResponse | Promise<HttpResponse>;
 
-/** Keeps an operation from answering before the log is read: a tool would take a silence that is not listed for missing. */
+/** Delays an operation until the log is loaded. Otherwise a client could conclude that a silence does not exist. */
 export function whenLoaded(operation: Operation): Operation {
   return async (request, context) => {
     if (await context.backend.waitUntilLoaded()) return operation(request, context);

@@ -24,24 +24,22 @@ import {
   type SetSilenceOutcome,
 } from './backend.ts';
 
-/** What the API is answered by. */
 export interface ServiceBackendParts extends Pick<ApiBackend, 'isLoaded' | 'waitUntilLoaded'> {
   readonly clock: AlertsClock;
   readonly state: AlertsState;
   readonly intake: Intake;
   readonly silences: SilenceTopic;
   readonly membership: Membership;
-  /** What the configuration in force made of the alerts. */
   readonly pipeline: () => Pipeline;
   readonly status: () => ReturnType<ApiBackend['clusterStatus']>;
   readonly self: ApiBackend['self'];
 }
 
-/** What API v2 asks of the service, answered by its parts. */
+/** Serves API v2 from the running service. */
 export class ServiceBackend implements ApiBackend {
   readonly self: ApiBackend['self'];
   readonly #parts: ServiceBackendParts;
-  /** What was made of the configuration in force. */
+  /** The formatted configuration, cached until the next reload. */
   #config: { readonly pipeline: Pipeline; readonly inForce: ConfigInForce } | undefined;
 
   constructor(parts: ServiceBackendParts) {

@@ -1,19 +1,18 @@
 import { type SendOutcome } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
-/** What came of an attempt. */
 export type Answer = NotificationDecision['answers'][number];
 
-/** Of many attempts these many at the beginning and at the end are told of (SPEC.md, D2). */
+/** A decision keeps only the first and the last few attempts. */
 const FIRST = 3;
 const LAST = 7;
 const MAX_MESSAGE = 500;
 
-/** The attempts of one flush, in bounded room. */
+/** A bounded history of the attempts of one flush. */
 export class AttemptTrail {
   readonly #answers: Answer[] = [];
 
-  /** @param atMs when it ended, Unix ms @param attempt its number, from 1 */
+  /** Adds an attempt that ended at `atMs`. Attempts are numbered from 1. */
   add(outcome: SendOutcome, attempt: number, { atMs, durationMs }: { atMs: number; durationMs: number }): void {
     const failed = outcome.outcome === 'sent' ? undefined : outcome;
     const message = outcome.outcome === 'sent' ? outcome.answer : outcome.message;
@@ -33,7 +32,7 @@ export class AttemptTrail {
   }
 }
 
-/** A message of another system, in bounded room. */
+/** Truncates a message from a receiver. */
 export function cut(message: string): string {
   return message.length <= MAX_MESSAGE ? message : `${message.slice(0, MAX_MESSAGE - 1)}…`;
 }

@@ -4,12 +4,12 @@ import { type DecisionPlace } from './index-row.ts';
 
 const PLACE = /^(-?\d{1,16})\.(\d{1,9})\.(\d{1,16})$/u;
 
-/** A place as clients are given it to go on from. */
+/** Encodes a position as an opaque pagination cursor. */
 export function encodeCursor({ timeMs, partition, offset }: DecisionPlace): string {
   return Buffer.from(`${timeMs}.${partition}.${offset}`).toString('base64url');
 }
 
-/** The place of a cursor; `undefined` where it is none. */
+/** Returns `undefined` for an invalid cursor. */
 export function decodeCursor(cursor: string): DecisionPlace | undefined {
   const match = PLACE.exec(Buffer.from(cursor, 'base64url').toString('latin1'));
   if (match === null) return undefined;

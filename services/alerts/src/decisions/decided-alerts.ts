@@ -1,14 +1,12 @@
 import { formatMatchers, type FlushedAlert, type LabelSet, type Suppression } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
-/** The most alerts of a decision, and the most UTF-16 units of their labels (SPEC.md, D2). */
+/** Limits per decision on the number of alerts and on the length of their labels in UTF-16 units. */
 const MAX_ALERTS = 64;
 const MAX_LABELS = 49_152;
 
-/** An alert as a decision tells of it. */
 export type DecidedAlert = NotificationDecision['alerts'][number];
 
-/** What a decision says of the alerts of its group. */
 export type DecidedAlerts = Pick<
   NotificationDecision,
   'alerts' | 'alertsCut' | 'firing' | 'resolved' | 'suppressed' | 'mutedBy'
@@ -23,7 +21,7 @@ const NOTHING_LOOKED_AT: DecidedAlerts = {
   mutedBy: [],
 };
 
-/** The alerts of a flush, those that were kept back first, as many as there is room for. */
+/** Lists as many alerts of a flush as fit in a decision, suppressed ones first. */
 export function decidedAlerts(suppression: Suppression | undefined): DecidedAlerts {
   if (suppression === undefined) return NOTHING_LOOKED_AT;
   const { inhibited, silenced, muted, alerts: left, mutedBy } = suppression;
@@ -53,12 +51,11 @@ function decidedAlert({ fingerprint, labels, resolved }: FlushedAlert, by: Parti
   return { ...own, silencedBy: [], inhibitedBy: null, inhibitRule: null, ...by };
 }
 
-/** Labels as records have them. */
 export function recordOf(labels: LabelSet): Readonly<Record<string, string>> {
   return Object.fromEntries(labels);
 }
 
-/** How many of the first alerts there is room for. */
+/** Returns how many leading alerts fit within the limits. */
 function roomFor(alerts: readonly DecidedAlert[]): number {
   let units = 0;
   const end = alerts.slice(0, MAX_ALERTS).findIndex(({ labels }) => {

@@ -11,36 +11,33 @@ import {
   type WholeDecision,
 } from './index-row.ts';
 
-/** What an index holds at most. */
 export interface DecisionIndexLimits {
-  /** How old a decision may be, ms. */
   readonly maxAgeMs: number;
-  /** Memory, estimated. */
+  /** Estimated memory. */
   readonly maxBytes: number;
 }
 
-/** A part of what was found, the newest first. */
 export interface FoundPlaces {
   readonly places: readonly DecisionPlace[];
-  /** Whether there is more behind the last one. */
+  /** True if there are more matches after this page. */
   readonly more: boolean;
 }
 
-/** Rows that may wait for their place before they are put there. */
+/** Maximum number of unsorted rows buffered before a merge. */
 const MAX_INCOMING = 4096;
-/** Writers whose last sequence is remembered, in each partition. */
+/** Maximum number of writer and partition pairs whose last sequence number is remembered. */
 const MAX_WRITERS = 10_000;
 
 /**
- * What is asked of decisions, answered from memory (SPEC.md, D6 to D8). Rows are put in their order when somebody asks: they
- * come partition by partition while the topic is read for the first time, and nearly in order from then on.
+ * An in-memory index of decisions. Rows are sorted lazily, because they arrive partition by partition during the
+ * initial load and nearly in order after it.
  */
 export class DecisionIndex {
   readonly #limits: DecisionIndexLimits;
   readonly #table = new RowTable();
   readonly #rows = new IndexColumns();
   #incoming: IndexRow[] = [];
-  /** The last sequence of each writer in each partition. */
+  /** The last sequence number per writer and partition. It exposes duplicates from retried appends. */
   readonly #sequences = new Map<string, number>();
   #wholeFromMs = -Infinity;
 
@@ -52,7 +49,7 @@ export class DecisionIndex {
     return this.#rows.size + this.#incoming.length;
   }
 
-  /** Memory, estimated. */
+  /** Estimated memory. */
   get bytes(): number {
     return this.size * ROW_BYTES + this.#table.bytes;
   }
@@ -63,16 +60,16 @@ export class DecisionIndex {
     return this.#rows.size === 0 ? undefined : this.#rows.timeMs(this.#rows.begin);
   }
 
-  /** From when on nothing was left out for want of room, Unix ms; `-Infinity`: nothing was. */
+  /** The time since which no decision was evicted for lack of memory, or `-Infinity` if none ever was. */
   get wholeFromMs(): number {
     this.#settle();
     return this.#wholeFromMs;
   }
 
   /**
-   * Takes a decision as it stands in the log, unless it has it.
+   * Indexes a decision unless it is a duplicate.
    *
-   * @param whole reads the whole of it: asked only where it has labels that are new
+   * @param whole decodes the full record, and is called only if its labels are new to the index
    */
   add(decision: DecisionOutline, whole: () => WholeDecision, place: RecordPlace): void {
     if (this.#isDouble(decision, place.partition)) return;
@@ -80,14 +77,14 @@ export class DecisionIndex {
     if (this.#incoming.length >= MAX_INCOMING) this.#settle();
   }
 
-  /** Forgets what is too old at a time, Unix ms. */
+  /** Evicts decisions older than the maximum age. */
   forget(nowMs: number): void {
     this.#settle();
     const end = this.#rows.firstFrom({ timeMs: nowMs - this.#limits.maxAgeMs, partition: 0, offset: 0 });
     while (this.#rows.begin < end) this.#dropOldest();
   }
 
-  /** What is wanted, the newest first; `after`: what is before that alone. */
+  /** Finds matching decisions, newest first. `after` is the last position of the previous page. */
   search(filter: DecisionFilter, limit: number, after?: DecisionPlace): FoundPlaces {
     this.#settle();
     const { sinceMs = -Infinity, untilMs = Infinity } = filter;
@@ -114,7 +111,7 @@ export class DecisionIndex {
     return false;
   }
 
-  /** Puts what has come in its place, and forgets the oldest where there is no room. */
+  /** Merges the buffered rows, then evicts the oldest ones until the index fits its memory limit. */
   #settle(): void {
     if (this.#incoming.length === 0) return;
     this.#rows.merge(this.#incoming.toSorted(comparePlaces));
@@ -132,7 +129,7 @@ export class DecisionIndex {
 
 type RowFilter = (at: number) => boolean;
 
-/** Asks of each row no more than the filter does, and once what rows have in common. */
+/** Compiles a filter. It tests only the conditions that are set, and each interned value only once. */
 function rowFilter(filter: DecisionFilter, rows: IndexColumns, table: RowTable): RowFilter {
   const { instances, outcomes, receiver, group, alert } = filter;
   const limits = table.idLimits;
@@ -161,7 +158,7 @@ function rowFilter(filter: DecisionFilter, rows: IndexColumns, table: RowTable):
 
 const EVERY: RowFilter = () => true;
 
-/** Most lists have most of their alerts in common. */
+/** Caches per alert as well, because most lists share most of their alerts. */
 function alertsFilter(filter: DecisionFilter, table: RowTable): (id: number) => boolean {
   const { labels: labelsLimit, alerts: alertsLimit } = table.idLimits;
   const ofLabels = once(labelsLimit, (id) => {
@@ -173,7 +170,7 @@ function alertsFilter(filter: DecisionFilter, table: RowTable): (id: number) => 
 
 const [YES, NO] = [1, 2];
 
-/** Asks once of each number: a look into an array of bytes is several times as fast as one into a map. */
+/** Memoizes a predicate over IDs. A byte array is several times faster than a map here. */
 function once(idLimit: number, ask: (id: number) => boolean): (id: number) => boolean {
   const answers = new Uint8Array(idLimit);
   return (id) => {

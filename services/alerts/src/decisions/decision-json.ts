@@ -5,7 +5,9 @@ import { decisionInWords, timeOf } from './decision-words.ts';
 type DecidedAlert = NotificationDecision['alerts'][number];
 type Answer = NotificationDecision['answers'][number];
 
-/** A decision as the API and the command line give it to programs. Times are RFC 3339 in UTC; what is not there is null. */
+/**
+ * Returns the JSON form of a decision for the API and the CLI. Times are RFC 3339 in UTC, and missing values are null.
+ */
 export function decisionJson(decision: NotificationDecision): Readonly<Record<string, unknown>> {
   const { cluster, instance, position, waitedMs, groupKey, groupLabels, receiver, integration, index } = decision;
   const { outcome, reason, detail, claimHolder, failOpen, attempts, mutedBy, repeats } = decision;

@@ -11,37 +11,36 @@ import { decisionBeforeWait, decisionOfTarget, type Decided, type Decider } from
 import { DecisionQueue } from './decision-queue.ts';
 import { decisionKey, Repeats } from './repeats.ts';
 
-/** What a decision log is made of. */
 export interface DecisionLogOptions extends Decider {
   readonly log: Pick<RecordAppender, 'append'> & Pick<RecordReader, 'partitions'>;
   /** Full name of the topic `notifications`. */
   readonly topic: string;
-  /** One life of the instance: no two have the same. */
+  /** A unique ID for this run of the instance. */
   readonly writer: string;
   readonly clock: AlertsClock;
   readonly metrics: Metrics;
-  /** The log is away; decisions are kept, and it is tried again. */
+  /** Called when an append fails. The decisions stay queued and are retried. */
   readonly onFailure: (error: unknown) => void;
-  /** Decisions that may wait for the log. Default 10 000. */
+  /** Maximum number of queued decisions. Defaults to 10,000. */
   readonly maxQueued?: number;
-  /** Bytes of them. Default 16 MiB. */
+  /** Defaults to 16 MiB. */
   readonly maxQueuedBytes?: number;
-  /** How long to wait before the log is tried again, ms. Default 1000. */
+  /** Delay before a failed append is retried. Defaults to 1000. */
   readonly retryMs?: number;
 }
 
-/** What a stop gives to what waits, ms: within what a process has for its end. */
+/** Time allowed for draining the queue. It fits within the shutdown deadline of the process. */
 const STOP_MS = 2000;
 const DEFAULTS = { maxQueued: 10_000, maxQueuedBytes: 16 * 1_048_576, retryMs: 1000 };
 
 const encoder = new TextEncoder();
 
 /**
- * Writes down how flushes ended, and why, in the topic `notifications` (SPEC.md, D1 to D6). Flushes never wait for it, and it
- * never throws: what cannot be written is counted.
+ * Records how each flush ended, and why, in the `notifications` topic. It never blocks a flush and never throws.
+ * Decisions that cannot be written are counted.
  */
 export class DecisionLog {
-  /** For the dispatcher: told of flushes before their wait, of their attempts and of their ends. */
+  /** Pass this to the service as one of its observers. */
   readonly observer: AlertsObserver;
   readonly #options: DecisionLogOptions;
   readonly #queue: DecisionQueue;
@@ -69,12 +68,12 @@ export class DecisionLog {
     };
   }
 
-  /** How many decisions wait for the log. */
+  /** The number of decisions waiting to be appended. */
   get queued(): number {
     return this.#queue.size;
   }
 
-  /** Appends what waits, for two seconds at most; what is left is dropped and counted, as is what comes later. */
+  /** Drains the queue for up to two seconds. Remaining and later decisions are dropped and counted. */
   stop(): Promise<void> {
     return this.#queue.stop(STOP_MS);
   }

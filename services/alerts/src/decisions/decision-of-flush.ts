@@ -6,10 +6,9 @@ import { type FlushPassage, type TargetFlush, type TargetOutcome } from '../noti
 import { cut, type Answer } from './attempt-trail.ts';
 import { decidedAlerts, recordOf } from './decided-alerts.ts';
 
-/** A decision, before it is known whether and as which of its writer's it is written. */
+/** A decision before repeat detection and sequence numbering. */
 export type Decided = Omit<NotificationDecision, 'writer' | 'sequence' | 'repeats' | 'lastRepeatMs'>;
 
-/** Who decides. */
 export interface Decider {
   /** Name of the alerts cluster. */
   readonly cluster: string;
@@ -17,10 +16,10 @@ export interface Decider {
   readonly instance: string;
 }
 
-/** A receiver without integrations: upstream's way to be told nothing. */
+/** The reason for skipping a receiver without integrations, Alertmanager's idiom for discarding alerts. */
 export const NO_INTEGRATIONS = 'no integrations';
 
-/** How the flush of a group to one integration ended. */
+/** Builds the decision for a finished flush to one integration. */
 export function decisionOfTarget(
   { cluster, instance }: Decider,
   flush: TargetFlush,
@@ -46,7 +45,7 @@ export function decisionOfTarget(
   };
 }
 
-/** How the flush of a group ended before its wait, for all integrations; `undefined`: it goes on. */
+/** Builds the decision for a flush that ends before its wait. Returns `undefined` if the flush continues. */
 export function decisionBeforeWait(
   { cluster, instance }: Decider,
   { group, suppression, flush }: { group: Group; suppression: Suppression; flush: BegunFlush },
@@ -103,7 +102,7 @@ function whatEnded(outcome: TargetOutcome, instance: string): Ended {
   }
 }
 
-/** Whoever sends without failing open has the claim. */
+/** An instance that sends without failing open holds the claim. */
 function tried(
   { kind, attempts, failOpen }: Extract<TargetOutcome, { kind: 'sent' | 'failed' }>,
   instance: string,
@@ -111,7 +110,7 @@ function tried(
   return { outcome: kind, attempts, failOpen, claimHolder: failOpen ? null : instance };
 }
 
-/** What kept all alerts back: each stage that did, in the order of the pipeline. */
+/** Names every stage that suppressed alerts, in pipeline order. */
 function reasonOf({ inhibited, muted, mutedBy, silenced }: Suppression): string {
   const stages = [
     inhibited.length > 0 ? 'inhibited' : '',

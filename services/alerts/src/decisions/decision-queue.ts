@@ -2,41 +2,39 @@ import { LogError, partitionOf, type OutgoingRecord, type RecordAppender, type R
 
 import { type AlertsClock } from '../clock.ts';
 
-/** Why a decision is not in the log. */
 export type DropReason = 'queue-full' | 'too-large' | 'stopped';
 
 /** A record without its partition. */
 export type Unplaced = Omit<OutgoingRecord, 'topic' | 'partition'> & { readonly key: Uint8Array };
 
-/** What the queue needs, and whom it tells. */
 export interface DecisionQueueOptions {
   readonly appender: Pick<RecordAppender, 'append'>;
   readonly reader: Pick<RecordReader, 'partitions'>;
   readonly topic: string;
   readonly clock: Pick<AlertsClock, 'sleep'>;
-  /** Records that may wait, and their bytes. */
+  /** Queue capacity. */
   readonly maxRecords: number;
   readonly maxBytes: number;
-  /** How long to wait before the log is tried again, ms. */
+  /** Delay before a failed append is retried. */
   readonly retryMs: number;
   readonly onAppended: (records: number) => void;
   readonly onDropped: (reason: DropReason, records: number) => void;
-  /** The log is away; it is tried again. */
+  /** Called when an append fails and will be retried. */
   readonly onFailure: (error: unknown) => void;
 }
 
-/** The most that one append takes. */
+/** Limits for a single append. */
 const BATCH_RECORDS = 500;
 const BATCH_BYTES = 524_288;
 
-/** Appends records in their order, in batches, and keeps them while the log is away (SPEC.md, D5). */
+/** Appends records in order and in batches, and buffers them while the log is unavailable. */
 export class DecisionQueue {
   readonly #options: DecisionQueueOptions;
   readonly #waiting: Unplaced[] = [];
   readonly #ended = new AbortController();
   #bytes = 0;
   #partitions: number | undefined;
-  /** Records of a batch that was too large are appended one by one. */
+  /** The number of records from an oversized batch that remain to be appended one by one. */
   #alone = 0;
   #stopping = false;
   #writing: Promise<void> | undefined;
@@ -49,7 +47,7 @@ export class DecisionQueue {
     return this.#waiting.length;
   }
 
-  /** Takes a record, or drops it and says so. Never waits. */
+  /** Queues a record or reports it as dropped. Never blocks. */
   put(record: Unplaced): void {
     const bytes = sizeOf(record);
     const refused = this.#refusal(bytes);
@@ -68,7 +66,7 @@ export class DecisionQueue {
     return this.#waiting.length >= maxRecords || this.#bytes + bytes > maxBytes ? 'queue-full' : undefined;
   }
 
-  /** Appends what waits, for so long at most, ms; what is left then is dropped. */
+  /** Drains the queue until the timeout, then drops the rest. */
   async stop(patienceMs: number): Promise<void> {
     this.#stopping = true;
     const { signal } = this.#ended;
@@ -83,7 +81,7 @@ export class DecisionQueue {
 
   async #write(): Promise<void> {
     const { clock, retryMs } = this.#options;
-    // What comes in the same turn goes into the same batch.
+    // Let records queued in the same tick join this batch.
     await Promise.resolve();
     while (this.#waiting.length > 0 && !this.#ended.signal.aborted) {
       if (!(await this.#appendSome())) await clock.sleep(retryMs, this.#ended.signal);
@@ -91,7 +89,7 @@ export class DecisionQueue {
     this.#writing = undefined;
   }
 
-  /** @returns whether to go on at once */
+  /** Appends one batch. Returns false if the caller should back off. */
   async #appendSome(): Promise<boolean> {
     const { appender, reader, topic, onAppended, onFailure } = this.#options;
     const batch = this.#waiting.slice(0, this.#batchSize());

@@ -12,60 +12,59 @@ import { DecisionIndex } from './decision-index.ts';
 import { type DecisionPlace, type WholeDecision } from './index-row.ts';
 import { readPlaces } from './read-places.ts';
 
-/** What the index of decisions follows, and its bounds. */
 export interface DecisionTopicOptions {
   readonly reader: RecordReader;
   /** Full name of the topic `notifications`. */
   readonly topic: string;
-  /** Name of the alerts cluster: decisions of others on the same log are left out. */
+  /** Name of the alerts cluster. Decisions of other clusters on the same log are ignored. */
   readonly cluster: string;
   readonly clock: AlertsClock;
   readonly metrics: Metrics;
-  /** Told of what keeps the index from the log; it is tried again. */
+  /** Called when the topic cannot be read. Opening it is retried. */
   readonly onError: (error: unknown) => void;
-  /** How far back it goes, ms. Default 30 days. */
+  /** Defaults to 30 days. */
   readonly maxAgeMs?: number;
-  /** Its memory, estimated. Default 128 MiB. */
+  /** Limit on the estimated memory of the index. Defaults to 128 MiB. */
   readonly maxBytes?: number;
 }
 
-/** Decisions that were asked for, the newest first. */
+/** One page of matching decisions, newest first. */
 export interface FoundDecisions {
   readonly decisions: readonly NotificationDecision[];
-  /** Where to go on; absent: there are no more. */
+  /** The position to continue from. It is absent on the last page. */
   readonly next?: DecisionPlace | undefined;
-  /** Whether the log had been read to its end as of the request (SPEC.md, D9). */
+  /** True if the index had caught up with the log as of the request. */
   readonly complete: boolean;
-  /** Decisions before then are not looked at: they are too old, or there was no room for them, Unix ms. */
+  /** Decisions before this time (Unix ms) were not searched, because they were too old or did not fit in memory. */
   readonly fromMs: number;
 }
 
-/** What is wanted of the decisions. */
 export interface DecisionQuery {
   readonly filter: DecisionFilter;
   readonly limit: number;
-  /** Where to go on. */
   readonly after?: DecisionPlace | undefined;
 }
 
 const DEFAULTS = { maxAgeMs: 30 * 86_400_000, maxBytes: 128 * 1_048_576 };
-/** Between two attempts to follow the topic, ms. */
+/** Delay between attempts to open the topic. */
 const RETRY_MS = 1000;
-/** How long a query waits for the index to come to the end of the log, ms: it is right behind, or it is far behind. */
+/**
+ * Time a query waits for the index to catch up. It is short because the index is either nearly current or far behind.
+ */
 const CATCH_UP_MS = 500;
-/** How long a query waits for the records, ms. */
+/** Time a query waits for the records to be read. */
 const READ_MS = 5000;
-/** Small batches, and others have their turn between two: decoding one holds up everything else. */
+/** Decoding blocks the event loop, so batches are small and other work runs between them. */
 const BATCH_BYTES = 262_144;
 
-/** The decisions in the topic `notifications`, by an index in memory that follows it (SPEC.md, D7 to D9). */
+/** Searches the `notifications` topic through an in-memory index that follows it. */
 export class DecisionTopic {
   readonly #options: DecisionTopicOptions;
   readonly #index: DecisionIndex;
   readonly #maxAgeMs: number;
   readonly #counts;
   readonly #ended = new AbortController();
-  /** Batches of all partitions, one after the other. */
+  /** Serializes the batches of all partitions. */
   #turns: Promise<unknown> = Promise.resolve();
   #tail: TopicTail | undefined;
 
@@ -77,7 +76,7 @@ export class DecisionTopic {
     options.metrics.beforeRender(() => this.#measure());
   }
 
-  /** Begins to follow the topic, behind the call: until it has been read, answers are not complete. */
+  /** Starts following the topic in the background. Results are marked incomplete until it has been read. */
   start(): void {
     void this.#follow();
   }
@@ -86,12 +85,7 @@ export class DecisionTopic {
     this.#ended.abort();
   }
 
-  /**
-   * Finds decisions.
-   *
-   * @returns `log-away` where the records cannot be read in time
-   * @throws {LogError} where waiting does not help
-   */
+  /** Finds decisions. Returns `log-away` if the records cannot be read in time. */
   async search({ filter, limit, after }: DecisionQuery): Promise<FoundDecisions | 'log-away'> {
     const { clock, reader, topic } = this.#options;
     const complete = (await this.#inTime(CATCH_UP_MS, (signal) => this.#catchUp(signal))) ?? false;
@@ -138,7 +132,7 @@ export class DecisionTopic {
     return (await this.#tail?.readAllToEnd(signal)) ?? false;
   }
 
-  /** Does something for so long at most, ms; `undefined`: it took longer, or the log cannot be asked. */
+  /** Returns `undefined` if the work fails or takes longer than `ms`. */
   async #inTime<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
     const end = new AbortController();
     const late = this.#options.clock.sleep(ms, AbortSignal.any([end.signal, this.#ended.signal])).then(() => undefined);
@@ -156,7 +150,7 @@ export class DecisionTopic {
   }
 }
 
-/** The whole decision, read at most once. Its outline could be read, and so can it. */
+/** Decodes the full decision lazily and at most once. This should succeed, because its outline was readable. */
 function wholeOf(record: LogRecord): () => WholeDecision {
   let whole: WholeDecision | undefined;
   return () => {

@@ -3,7 +3,7 @@ import { type NotificationDecision } from '@tandem/records';
 
 import { NO_INTEGRATIONS } from './decision-of-flush.ts';
 
-/** A decision in words: what was done, and why. One line of English, no names of targets. */
+/** Summarizes the outcome of a decision and its reason in one line, without naming the target. */
 export function decisionInWords(decision: NotificationDecision): string {
   return [ending(decision), keptBack(decision), waited(decision), failedOpen(decision), repeated(decision)]
     .filter((part) => part !== '')
@@ -52,7 +52,7 @@ function skipped({ reason, lastToldAtMs, repeatIntervalMs }: NotificationDecisio
   }
 }
 
-/** What kept alerts back, the same once. */
+/** Lists each distinct cause of suppression once. */
 function keptBack({ suppressed, alerts, mutedBy, reason, alertsCut }: NotificationDecision): string {
   if (suppressed === 0) return '';
   const bySilence = new Map<string, number>();
@@ -95,7 +95,7 @@ function count(counts: Map<string, number>, what: string): void {
   counts.set(what, (counts.get(what) ?? 0) + 1);
 }
 
-/** A time as API v2 writes it. */
+/** Formats a time like API v2. */
 export function timeOf(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }

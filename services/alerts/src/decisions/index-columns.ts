@@ -1,6 +1,6 @@
 import { comparePlaces, type DecisionPlace, type IndexRow } from './index-row.ts';
 
-/** Memory of a row: two numbers of 8 bytes and five of 4, and a quarter of room to grow. */
+/** A row has two 8-byte and five 4-byte numbers, plus a quarter of spare capacity. */
 export const ROW_BYTES = 48;
 
 const MIN_ROWS = 1024;
@@ -11,8 +11,8 @@ const WIDE = 2;
 const NARROW = 5;
 
 /**
- * Rows in the order of their places, as bare numbers side by side: hundreds of thousands are looked through in milliseconds, and
- * the garbage collector has nothing to look at. They are numbered from `begin` to before `end`.
+ * Rows sorted by position and stored in typed arrays, which are fast to scan and cost the garbage collector nothing.
+ * Live rows are numbered from `begin` up to but excluding `end`.
  */
 export class IndexColumns {
   begin = 0;
@@ -59,7 +59,7 @@ export class IndexColumns {
     };
   }
 
-  /** The first row that is not before a place. */
+  /** Finds the first row at or after a position. */
   firstFrom(place: DecisionPlace): number {
     let [low, high] = [this.begin, this.end];
     while (low < high) {
@@ -70,13 +70,13 @@ export class IndexColumns {
     return low;
   }
 
-  /** Puts rows where they belong. @param rows in their order */
+  /** Merges in rows that are already sorted. */
   merge(rows: readonly IndexRow[]): void {
     this.#reserve(rows.length);
     let from = this.end - 1;
     this.end += rows.length;
     let to = this.end - 1;
-    // From behind, so that nothing is overwritten that is still to be moved.
+    // Merge from the end, so that no row is overwritten before it has moved.
     for (const row of rows.toReversed()) {
       for (; from >= this.begin && comparePlaces(this.place(from), row) > 0; from--) this.#copy(from, to--);
       this.#set(to--, row);
@@ -93,7 +93,7 @@ export class IndexColumns {
     this.#narrow.copyWithin(NARROW * to, NARROW * from, NARROW * (from + 1));
   }
 
-  /** Makes room for more behind the last: that of rows which are gone, where that is enough. */
+  /** Makes room at the end, reusing the space of evicted rows if that is enough. */
   #reserve(more: number): void {
     const capacity = this.#wide.length / WIDE;
     if (this.end + more <= capacity) return;

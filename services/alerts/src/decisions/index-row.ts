@@ -6,7 +6,7 @@ import { type DecisionOutline, type NotificationDecision } from '@tandem/records
 import { labelsOf, type DecisionSubject } from './decision-filter.ts';
 import { InternTable } from './interned.ts';
 
-/** Where a decision stands in the log, and when it was made: by these, in this order, decisions are sorted. */
+/** The sort key of a decision, which also locates it in the log. */
 export interface DecisionPlace {
   /** Time of the decision, Unix ms. */
   readonly timeMs: number;
@@ -14,13 +14,12 @@ export interface DecisionPlace {
   readonly offset: number;
 }
 
-/** Where a record stands. */
 export type RecordPlace = Pick<DecisionPlace, 'partition' | 'offset'>;
 
-/** What is looked up in the whole of a decision. */
+/** The fields that require decoding the full record. */
 export type WholeDecision = Pick<NotificationDecision, 'groupLabels' | 'alerts'>;
 
-/** What the index has of a decision: numbers in the tables of {@link RowTable}. */
+/** An indexed decision. These fields are IDs in the {@link RowTable}. */
 export interface IndexRow extends DecisionPlace {
   readonly outcome: number;
   readonly instance: number;
@@ -28,26 +27,26 @@ export interface IndexRow extends DecisionPlace {
   readonly alerts: number;
 }
 
-/** Memory of anything in a table; of a label beside its texts; of a reference: estimated, bytes. */
+/** Estimated overhead of a table entry, a label and a reference. */
 const ENTRY_BYTES = 160;
 const LABEL_BYTES = 72;
 const REFERENCE_BYTES = 8;
 
-/** Makes rows, in which what many decisions have in common is there once. */
+/** Builds index rows and interns the values they share. */
 export class RowTable {
   readonly #subjects = new InternTable<DecisionSubject>();
-  /** Lists of numbers of label sets. */
+  /** Lists of label set IDs. */
   readonly #alerts = new InternTable<readonly number[]>();
   readonly #labels = new InternTable<LabelSet>();
-  /** Outcomes, and instances. */
+  /** Outcomes and instance names. */
   readonly #names = new InternTable<string>();
 
-  /** Memory of what rows have in common, estimated. */
+  /** Estimated memory of the interned values. */
   get bytes(): number {
     return this.#names.bytes + this.#subjects.bytes + this.#alerts.bytes + this.#labels.bytes;
   }
 
-  /** What its numbers of each kind are below. */
+  /** The exclusive upper bound of each kind of ID. */
   get idLimits(): Readonly<Record<'names' | 'subjects' | 'alerts' | 'labels', number>> {
     return {
       names: this.#names.idLimit,
@@ -57,7 +56,7 @@ export class RowTable {
     };
   }
 
-  /** An outcome, or an instance. */
+  /** Returns an outcome or an instance name. */
   name(id: number): string {
     return this.#names.valueOf(id) ?? '';
   }
@@ -66,7 +65,7 @@ export class RowTable {
     return this.#subjects.valueOf(id);
   }
 
-  /** Numbers of the labels of each alert of a list. */
+  /** Returns the label set IDs of an alert list. */
   alerts(id: number): readonly number[] {
     return this.#alerts.valueOf(id) ?? [];
   }
@@ -75,7 +74,7 @@ export class RowTable {
     return this.#labels.valueOf(id);
   }
 
-  /** @param whole reads the whole decision: asked only where it has anything new */
+  /** @param whole decodes the full record, and is called only for values that are not interned yet */
   rowOf(decision: DecisionOutline, whole: () => WholeDecision, { partition, offset }: RecordPlace): IndexRow {
     return {
       timeMs: decision.decidedAtMs,
@@ -88,7 +87,7 @@ export class RowTable {
     };
   }
 
-  /** The index does without a row from now on. */
+  /** Releases the interned values of an evicted row. */
   release({ outcome, instance, subject, alerts }: IndexRow): void {
     this.#names.release(outcome);
     this.#names.release(instance);
@@ -122,7 +121,7 @@ export class RowTable {
   }
 }
 
-/** A text in bounded room. */
+/** Hashes long keys to bound their size. */
 function shortOf(text: string): string {
   return text.length <= 64 ? text : createHash('sha1').update(text).digest('base64');
 }
@@ -131,7 +130,6 @@ function bytesOf(labels: Readonly<Record<string, string>>): number {
   return Object.entries(labels).reduce((sum, [name, value]) => sum + LABEL_BYTES + name.length + value.length, 0);
 }
 
-/** The order of decisions: by time, then partition, then offset. */
 export function comparePlaces(a: DecisionPlace, b: DecisionPlace): number {
   return a.timeMs - b.timeMs || a.partition - b.partition || a.offset - b.offset;
 }

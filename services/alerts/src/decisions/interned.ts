@@ -5,24 +5,24 @@ interface Shared<T> {
   uses: number;
 }
 
-/** Keeps each value once for as long as somebody uses it. Users have its number. */
+/** Interns values under numeric IDs, with reference counting. */
 export class InternTable<T> {
   readonly #ids = new Map<string, number>();
   readonly #byId: (Shared<T> | undefined)[] = [];
-  /** Numbers below the limit that nobody has: those that are there at a time are nearly numbered through from 0. */
+  /** Released IDs. Reusing them keeps the ID range dense. */
   readonly #freeIds: number[] = [];
-  /** Memory of all values, estimated. */
+  /** Estimated memory of all values. */
   bytes = 0;
 
-  /** All numbers are below it. */
+  /** The exclusive upper bound of all IDs. */
   get idLimit(): number {
     return this.#byId.length;
   }
 
   /**
-   * The number of the value of a key, used once more.
+   * Returns the ID for a key and adds a reference.
    *
-   * @param make makes it where it is not there, and tells its memory
+   * @param make creates the value and estimates its size if the key is new
    */
   use(key: string, make: () => { readonly value: T; readonly bytes: number }): number {
     const known = this.#ids.get(key);
@@ -32,12 +32,11 @@ export class InternTable<T> {
     return id;
   }
 
-  /** The value of a number that is used. */
   valueOf(id: number): T | undefined {
     return this.#byId[id]?.value;
   }
 
-  /** One use has ended. @returns the value, where that was the last one */
+  /** Drops a reference. Returns the value if that was the last one. */
   release(id: number): T | undefined {
     const known = this.#byId[id];
     if (known === undefined) return undefined;

@@ -8,16 +8,15 @@ import { type DecisionQuery, type DecisionTopic, type FoundDecisions } from './d
 import { timeOf } from './decision-words.ts';
 import { readFilter } from './read-filter.ts';
 
-/** What the routes answer from. */
 export interface NotificationRoutesOptions {
   readonly decisions: Pick<DecisionTopic, 'search'>;
-  /** `--web.route-prefix`: before every path; "" or `/alerts`. */
+  /** `--web.route-prefix`, such as "" or `/alerts`. */
   readonly routePrefix: string;
   /** Syntax of matchers in parameters. */
   readonly matcherMode: MatcherMode;
 }
 
-/** Below the route prefix. */
+/** Relative to the route prefix. */
 const PATH = '/api/v2/tandem/notifications';
 const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1000;
@@ -33,7 +32,7 @@ const PARAMETERS: ReadonlySet<string> = new Set([
   'cursor',
 ]);
 
-/** `GET /api/v2/tandem/notifications`: how flushes ended and why, the newest first. Errors are JSON strings, as API v2's. */
+/** `GET /api/v2/tandem/notifications` lists decisions, newest first. Errors are JSON strings, as in API v2. */
 export function notificationRoutes(options: NotificationRoutesOptions): readonly Route[] {
   const handler = async (request: HttpRequest): Promise<HttpResponse> => {
     const tooLarge = patternSizeProblem(request.query.values());

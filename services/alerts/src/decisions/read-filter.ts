@@ -11,13 +11,13 @@ import {
 
 import { OUTCOMES, type DecisionFilter, type GroupFilter } from './decision-filter.ts';
 
-/** A filter as people write it: in parameters of a request, in flags of a command. */
+/** An unparsed filter from query parameters or command-line flags. */
 export interface WrittenFilter {
-  /** A regular expression of the whole name. */
+  /** A regular expression that must match the whole name. */
   readonly receiver?: string | undefined;
-  /** A group key, or matchers of the group's labels. */
+  /** A group key, or matchers for the group's labels. */
   readonly group?: string | undefined;
-  /** Matchers, each of which one alert fulfils. */
+  /** Matchers that must all match the same alert. */
   readonly filter?: readonly string[] | undefined;
   readonly outcome?: readonly string[] | undefined;
   readonly instance?: readonly string[] | undefined;
@@ -26,7 +26,7 @@ export interface WrittenFilter {
   readonly untilMs?: number | undefined;
 }
 
-/** Reads a filter. The error names what is wrong. */
+/** Parses a filter. The error names the invalid part. */
 export function readFilter(written: WrittenFilter, mode: MatcherMode): Outcome<DecisionFilter> {
   const receiver = readReceiver(written.receiver);
   if (!receiver.ok) return receiver;
@@ -56,7 +56,7 @@ function readReceiver(text: string | undefined): Outcome<DecisionFilter['receive
   return success((name) => compiled.value.testExact(name));
 }
 
-/** Keys of groups have matchers of routes, a colon, and labels; matchers have one pair of braces at most. */
+/** A group key contains `}:{` between its route and its labels. Matchers have at most one pair of braces. */
 function readGroup(text: string | undefined, mode: MatcherMode): Outcome<GroupFilter | undefined> {
   if (text === undefined || text === '') return success(undefined);
   if (text.startsWith('{') && text.includes('}:{')) return success({ key: text });

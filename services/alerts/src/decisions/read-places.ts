@@ -3,12 +3,11 @@ import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type DecisionPlace } from './index-row.ts';
 
-/** Records so far apart are read in one go. */
+/** Records up to this many offsets apart are fetched in one read. */
 const MAX_GAP = 32;
-/** What one read asks for at a time, bytes. */
 const BATCH_BYTES = 262_144;
 
-/** Neighbouring records of a partition, the first and the last one included. */
+/** An inclusive range of offsets in a partition. */
 interface Run {
   readonly partition: number;
   readonly first: number;
@@ -16,9 +15,8 @@ interface Run {
 }
 
 /**
- * Reads decisions from where they stand in the log; one that is there no longer is left out.
- *
- * @returns in the order of the places; `undefined` where the signal aborts before all are read
+ * Reads decisions in the order of the given positions, skipping any that the log has deleted. Returns `undefined` if
+ * the signal aborts first.
  */
 export async function readPlaces(
   reader: Pick<RecordReader, 'read'>,

@@ -5,15 +5,15 @@ import { type NotificationDecision } from '@tandem/records';
 
 import { type Decided } from './decision-of-flush.ts';
 
-/** For how long the same decision is only counted before it is written again, ms (SPEC.md, D3). */
+/** A repeated decision is only counted for this long, and then written again. */
 const TOLD_AGAIN_MS = 4 * 3_600_000;
-/** Receivers of groups that are remembered (SPEC.md, D4). */
+/** Maximum number of group and receiver pairs to remember. */
 const MAX_GROUPS = 100_000;
 
-/** What repeated a decision before it is written. */
+/** The repeats of the previous decision, reported with the next one that is written. */
 export type RepeatCount = Pick<NotificationDecision, 'repeats' | 'lastRepeatMs'>;
 
-/** What was decided last of a target. */
+/** The last decision written for a target. */
 interface Told {
   readonly gist: string;
   readonly writtenAtMs: number;
@@ -21,7 +21,7 @@ interface Told {
   lastRepeatMs: number | null;
 }
 
-/** What was decided last of a receiver of a group: for all integrations at once, or for each. */
+/** The last decisions for a group's receiver. They cover either the whole receiver or each integration. */
 interface GroupTold {
   isWhole: boolean;
   readonly byTarget: Map<string, Told>;
@@ -29,9 +29,9 @@ interface GroupTold {
 
 const NEVER: RepeatCount = { repeats: 0, lastRepeatMs: null };
 
-/** Tells decisions that say something new from those that repeat the one before, of one instance (SPEC.md, D3 and D4). */
+/** Detects decisions that only repeat this instance's previous decision for the same target. */
 export class Repeats {
-  /** Those asked for longest ago first. */
+  /** Ordered from least to most recently used. */
   readonly #groups = new Map<string, GroupTold>();
   readonly #maxGroups: number;
 
@@ -39,7 +39,7 @@ export class Repeats {
     this.#maxGroups = maxGroups;
   }
 
-  /** What to say of repeats in a decision that is to be written; `undefined`: it is a repeat itself. */
+  /** Returns the repeat count to write with a new decision, or `undefined` if the decision is itself a repeat. */
   take(decided: Decided): RepeatCount | undefined {
     const isWhole = decided.integration === null;
     const { byTarget, isTurn } = this.#group(decided, isWhole);
@@ -55,7 +55,7 @@ export class Repeats {
     return known === undefined ? NEVER : { repeats: known.repeats, lastRepeatMs: known.lastRepeatMs };
   }
 
-  /** @returns also whether it turns from decisions for all integrations to those for each, or back: then all is new */
+  /** Also reports a switch between whole-receiver and per-integration decisions, after which nothing is a repeat. */
   #group({ groupKey, receiver }: Decided, isWhole: boolean): GroupTold & { readonly isTurn: boolean } {
     const key = `${groupKey}:${receiver}`;
     const group = this.#groups.get(key) ?? { isWhole, byTarget: new Map<string, Told>() };
@@ -75,7 +75,7 @@ export class Repeats {
   }
 }
 
-/** Key of a decision's record: its target's, or that of the receiver where it is for all integrations. */
+/** Returns the record key, which names the target or, for a decision about all integrations, the receiver. */
 export function decisionKey({ groupKey, receiver, integration, index }: Decided): string {
   if (integration === null || index === null) return `${groupKey}:${receiver}`;
   return notificationKey({ groupKey, receiver, integration, index });
@@ -85,7 +85,7 @@ function isRepeat(known: Told | undefined, gist: string, { decidedAtMs }: Decide
   return known !== undefined && gist !== '' && known.gist === gist && decidedAtMs - known.writtenAtMs < TOLD_AGAIN_MS;
 }
 
-/** What must be the same in a repeat, in bounded room; empty where there is no such thing. */
+/** Hashes the fields that must be equal in a repeat. Returns "" for outcomes that are always written. */
 function gistOf(decided: Decided): string {
   const { outcome, reason, claimHolder, mutedBy, alerts, firing, resolved, suppressed } = decided;
   if (outcome !== 'skipped' && outcome !== 'suppressed' && outcome !== 'held') return '';

@@ -29,11 +29,11 @@ export interface FlushContext extends Omit<NotifyContext, 'read'> {
   readonly onEnded: (id: string) => void;
 }
 
-/** A flush of a group, before its wait. */
+/** A flush of a group, as known before its wait. */
 export interface BegunFlush {
   /** Time of the tick, Unix ms. */
   readonly tickMs: number;
-  /** How many integrations the receiver has: with none it ends here. */
+  /** The number of integrations of the receiver. The flush ends here if there are none. */
   readonly integrations: number;
 }
 

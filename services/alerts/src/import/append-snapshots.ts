@@ -4,26 +4,23 @@ import { type Metrics } from '@tandem/runtime/telemetry';
 import { type ImportTopic, type ImportTopics } from '../alerts-options.ts';
 import { IMPORT_METRICS } from '../metrics/import.ts';
 
-/** What snapshot files of Alertmanager hold. */
 export interface Snapshots {
   readonly silences: readonly Silence[];
   readonly entries: readonly NotificationEntry[];
 }
 
-/** What appending needs. */
 export interface AppendSnapshotsOptions extends ImportTopics {
   /** `--data.retention`, ms. */
   readonly retentionMs: number;
   readonly metrics: Metrics;
 }
 
-/** Records of one append: a log takes no batch of any size. */
+/** Records per append, because the log limits the size of a batch. */
 const BATCH = 500;
 
 /**
- * Appends what is not past its time. The topics must be read to their end before: what is newer in them stays.
- *
- * @returns false where the log is away; what it has taken by then it takes again without effect
+ * Appends the unexpired records. The topics must have been read to the end, so that newer records are kept. Returns
+ * false if the log is unavailable. Repeating a partial import is harmless.
  */
 export async function appendSnapshots(snapshots: Snapshots, options: AppendSnapshotsOptions): Promise<boolean> {
   const { silences, nflog, nowMs, retentionMs, metrics } = options;

@@ -7,26 +7,26 @@ import { TandemError } from '@tandem/runtime/errors';
 
 import { type Snapshots } from './append-snapshots.ts';
 
-/** Says which files the log has: removing it makes them new. */
+/** Lists the imported files. Deleting it causes them to be imported again. */
 const MARKER = 'tandem-imported.json';
 
-/** Digests of the files by their names; of one that is not there, nothing. */
+/** Digests by file name. Missing files have no entry. */
 type Digests = Readonly<Record<string, string>>;
 
-/** The snapshot files in a `--storage.path` of Alertmanager. */
+/** The snapshot files in Alertmanager's `--storage.path`. */
 export class SnapshotDirectory {
   readonly #directory: string;
   #digests: Digests = {};
 
-  /** @param directory `--storage.path`; it need not be there */
+  /** The directory does not have to exist. */
   constructor(directory: string) {
     this.#directory = directory;
   }
 
   /**
-   * Reads the files, unless the log has them: then, and where there are none, `undefined`.
+   * Reads the snapshots. Returns `undefined` if there are none or they were already imported.
    *
-   * @throws {TandemError} `TANDEM_ALERTS_SNAPSHOT` where one cannot be read: upstream does not start with it either
+   * @throws {TandemError} `TANDEM_ALERTS_SNAPSHOT` for an unreadable file, which also stops Alertmanager from starting
    */
   async read(): Promise<Snapshots | undefined> {
     const [silences, nflog] = [await this.#bytes('silences'), await this.#bytes('nflog')];
@@ -34,7 +34,7 @@ export class SnapshotDirectory {
     const marked = await this.#marked();
     const isNews = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
     if (!isNews) return undefined;
-    // Most starts have none to read.
+    // Loaded lazily, because most starts have nothing to import.
     const { readNflogSnapshot, readSilencesSnapshot } = await import('@tandem/alertmanager/snapshot');
     return {
       silences: this.#records('silences', silences, readSilencesSnapshot),
@@ -43,10 +43,10 @@ export class SnapshotDirectory {
   }
 
   /**
-   * The log has what was read: it is not read again. Without this a silence that was ended here, and has been forgotten
-   * since, would come back from a file in which it goes on.
+   * Marks the files as imported. Otherwise a silence that was since expired and garbage-collected would be revived
+   * from the snapshot.
    *
-   * @throws Error where the marker cannot be written
+   * @throws Error if the marker cannot be written
    */
   async markImported(): Promise<void> {
     const marker = path.join(this.#directory, MARKER);
@@ -77,7 +77,7 @@ export class SnapshotDirectory {
     }
   }
 
-  /** `undefined` where there is no such file. */
+  /** Returns `undefined` if the file does not exist. */
   async #bytes(file: string): Promise<Buffer | undefined> {
     try {
       return await readFile(path.join(this.#directory, file));

@@ -5,7 +5,6 @@ import { type ImportTopics } from '../alerts-options.ts';
 import { appendSnapshots, type AppendSnapshotsOptions, type Snapshots } from './append-snapshots.ts';
 import { SnapshotDirectory } from './snapshot-directory.ts';
 
-/** What an import needs. */
 export interface SnapshotImportOptions {
   /** `--storage.path` */
   readonly directory: string;
@@ -15,17 +14,17 @@ export interface SnapshotImportOptions {
   readonly metrics: Metrics;
 }
 
-/** Puts what was read into the topics, which were read to their end. @throws Error where the log does not take it */
+/** Appends the snapshots to the topics. @throws Error if the log is unavailable */
 export type SnapshotImport = (topics: ImportTopics) => Promise<void>;
 
-/** Each waits for the log as long as its topics do. */
+/** Each attempt is bounded by the log timeout of the topics. */
 const ATTEMPTS = 3;
 
 /**
- * Reads the snapshot files of an Alertmanager that was here before, if they are new: `undefined` where there is nothing to
- * import.
+ * Reads the snapshot files that an Alertmanager left behind. Returns `undefined` if there is nothing new to import.
  *
- * @throws {TandemError} `TANDEM_ALERTS_SNAPSHOT` where one cannot be read: better no start than to tell everybody again
+ * @throws {TandemError} `TANDEM_ALERTS_SNAPSHOT` for an unreadable file, since starting without it would repeat every
+ * notification
  */
 export async function snapshotImport(options: SnapshotImportOptions): Promise<SnapshotImport | undefined> {
   const directory = new SnapshotDirectory(options.directory);

@@ -4,7 +4,6 @@ import { type LogRecord } from '@tandem/log';
 
 import { type Written } from './written.ts';
 
-/** What a record of `alerts` came to. */
 export type DecodedAlertRecord =
   | { readonly kind: 'alert'; readonly fingerprint: string; readonly alert: Alert; readonly receivedBy: string }
   | { readonly kind: 'alert-forgotten'; readonly fingerprint: string }
@@ -12,20 +11,16 @@ export type DecodedAlertRecord =
   | { readonly kind: 'group-ended'; readonly id: string }
   | { readonly kind: 'unreadable'; readonly problem: string };
 
-/** Fingerprints are hexadecimal, and so no key of an alert looks like one of a group. */
+/** Fingerprints are hexadecimal, so an alert's key never has this prefix. */
 const GROUP = 'group/';
 
-/** The records of one alerts cluster in `alerts`. */
+/** Encodes and decodes one cluster's records in the `alerts` topic. */
 export class AlertCodec {
   readonly #cluster: string;
   readonly #instance: string;
   readonly #prefix: string;
   readonly #decoder = new TextDecoder();
 
-  /**
-   * @param cluster name of the alerts cluster
-   * @param instance name of the instance that writes
-   */
   constructor(cluster: string, instance: string) {
     this.#cluster = cluster;
     this.#instance = instance;
@@ -57,7 +52,7 @@ export class AlertCodec {
     return { key: alertsKey(this.#cluster, GROUP + id), value: null };
   }
 
-  /** Reads a record; `undefined`: it is another cluster's. */
+  /** Returns `undefined` for a record of another cluster. */
   decode(record: LogRecord): DecodedAlertRecord | undefined {
     const text = record.key === null ? '' : this.#decoder.decode(record.key);
     if (!text.startsWith(this.#prefix)) return undefined;

@@ -1,10 +1,10 @@
 import { type NotificationEntry } from '@tandem/alertmanager';
 
-/** Most alerts that one record of an entry tells of: 17 bytes for each, and twice the group's key, fit into 1 MiB. */
+/** At 17 bytes each, this many alerts and two copies of the group key fit in 1 MiB. */
 const ALERTS_PER_RECORD = 40_000;
 const NONE: ReadonlySet<string> = new Set();
 
-/** An entry as its records have it: the first part is that of the entry's own key, the others have keys of their own (SPEC.md, N10). */
+/** Splits an entry into record-sized parts. The first uses the entry's key, and the others have their own keys. */
 export function partsOf(entry: NotificationEntry): readonly NotificationEntry[] {
   const count = entry.firing.size + entry.resolved.size;
   if (count <= ALERTS_PER_RECORD) return [entry];
@@ -21,9 +21,9 @@ export function partsOf(entry: NotificationEntry): readonly NotificationEntry[] 
   });
 }
 
-/** The parts of entries as they were read, until the first one comes, which is written last. */
+/** Buffers the extra parts of entries until the first part arrives, which is written last. */
 export class EntryParts {
-  /** By key of the target, and place. */
+  /** Parts by target key and part index. */
   readonly #parts = new Map<string, Map<number, NotificationEntry>>();
 
   put(key: string, place: number, part: NotificationEntry): void {
@@ -36,10 +36,7 @@ export class EntryParts {
     if (parts?.delete(place) === true && parts.size === 0) this.#parts.delete(key);
   }
 
-  /**
-   * The whole entry. Of a part that is not there, or is another entry's by now, nothing is known: what it told of is told
-   * again.
-   */
+  /** Reassembles an entry. If a part is missing or was overwritten, its alerts are unknown and get notified again. */
   join(key: string, first: NotificationEntry): NotificationEntry {
     const parts = this.#parts.get(key);
     if (parts === undefined) return first;
@@ -48,13 +45,13 @@ export class EntryParts {
       if (part.timestampMs !== first.timestampMs) continue;
       for (const hash of part.firing) firing.add(hash);
       for (const hash of part.resolved) resolved.add(hash);
-      // Only when it ends is asked for still.
+      // Only the expiry time is needed from now on.
       parts.set(place, { ...part, firing: NONE, resolved: NONE });
     }
     return { ...first, firing, resolved };
   }
 
-  /** Keys and places of what is past its time. */
+  /** Yields the key and index of each expired part. */
   *expired(nowMs: number): IterableIterator<readonly [key: string, place: number]> {
     for (const [key, parts] of this.#parts) {
       for (const [place, { expiresAtMs }] of parts) if (expiresAtMs <= nowMs) yield [key, place];

@@ -3,12 +3,11 @@ import { type RecordReader } from '@tandem/log';
 import { retrying, type Retrying } from './retrying.ts';
 import { TopicTail, type TopicTailOptions } from './topic-tail.ts';
 
-/** What is followed, and how. */
 export interface FollowedTopicOptions extends Pick<TopicTailOptions, 'topic' | 'apply'>, Retrying {
   readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
 }
 
-/** A topic that is followed as soon as the log can be asked for it. */
+/** Opens a {@link TopicTail} in the background, retrying until the log is available. */
 export class FollowedTopic {
   readonly #options: FollowedTopicOptions;
   readonly #opened: Promise<TopicTail | undefined>;
@@ -20,17 +19,17 @@ export class FollowedTopic {
     this.#opened = new Promise((resolve) => (this.#open = resolve));
   }
 
-  /** Its tail; `undefined` as long as the log could not be asked for the topic. */
+  /** Undefined until the topic has been opened. */
   get tail(): TopicTail | undefined {
     return this.#tail;
   }
 
-  /** Its tail as soon as there is one; `undefined`: it was given up. */
+  /** Waits for the topic to open. Resolves to `undefined` if the signal aborts first. */
   opened(): Promise<TopicTail | undefined> {
     return this.#opened;
   }
 
-  /** Begins to follow. Never rejects. */
+  /** Starts following the topic. Never rejects. */
   async follow(): Promise<void> {
     await retrying(async () => {
       this.#tail = await TopicTail.open(this.#options);
@@ -38,7 +37,7 @@ export class FollowedTopic {
     this.#open(this.#tail);
   }
 
-  /** Waits until everything is applied that was acknowledged before. @returns false where it was given up */
+  /** Waits until all records acknowledged before the call are applied. Returns false if the signal aborts first. */
   async readToEnd(): Promise<boolean> {
     const tail = await this.#opened;
     return tail !== undefined && retrying(() => tail.readAllToEnd(this.#options.signal), this.#options);

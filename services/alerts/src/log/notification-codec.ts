@@ -18,14 +18,14 @@ import { type LogRecord } from '@tandem/log';
 import { partsOf } from './entry-parts.ts';
 import { type Written } from './written.ts';
 
-/** A claim as it is written: until when it holds is counted from the append time of its record. */
+/** A claim as stored. Its duration counts from the append time of the record. */
 export type WrittenClaim = Omit<Claim, 'untilMs'> & { readonly forMs: number };
 
-/** What a record of `nflog` came to; the key is that of its target. */
+/** A decoded `nflog` record with the key of its target. */
 export type DecodedNotification =
   | { readonly ok: true; readonly key: string; readonly record: NotificationRecord }
   | { readonly ok: true; readonly key: string; readonly record: 'forgotten' }
-  /** A part of an entry behind its first one; without an entry it is forgotten. */
+  /** An extra part of an entry, or its tombstone if `part` is absent. */
   | {
       readonly ok: true;
       readonly key: string;
@@ -33,23 +33,22 @@ export type DecodedNotification =
     }
   | { readonly ok: false; readonly problem: string };
 
-/** Group keys begin with a brace, and so no key of an entry looks like one of a claim, or of a part. */
+/** Group keys start with a brace, so an entry's key never matches these patterns. */
 const CLAIM = /^claim\/([^/]*)\/(.*)$/su;
 const PART = /^part\/(\d+)\/(.*)$/su;
 
-/** The records of one alerts cluster in `nflog`. */
+/** Encodes and decodes one cluster's records in the `nflog` topic. */
 export class NotificationCodec {
   readonly #cluster: string;
   readonly #prefix: string;
   readonly #decoder = new TextDecoder();
 
-  /** @param cluster name of the alerts cluster */
   constructor(cluster: string) {
     this.#cluster = cluster;
     this.#prefix = this.#decoder.decode(alertsKey(cluster, ''));
   }
 
-  /** The records of an entry, in the order in which they are to be appended: whoever reads the last one has read all. */
+  /** Returns the records of an entry in append order. The main record is last, so its reader has seen all parts. */
   entry(entry: NotificationEntry, claimId: string | undefined): readonly Written[] {
     const key = notificationKey(entry.target);
     return partsOf(entry)
@@ -81,29 +80,28 @@ export class NotificationCodec {
     return this.releaseOf(notificationKey(target), owner);
   }
 
-  /** The same, by the key of the target. */
   releaseOf(key: string, owner: string): Written {
     return { key: this.#claimKey(owner, key), value: null };
   }
 
-  /** The entry of a target is past its time. */
+  /** Returns the tombstone for an expired entry. */
   forgotten(key: string): Written {
     return { key: alertsKey(this.#cluster, key), value: null };
   }
 
-  /** A part of an entry is past its time. */
+  /** Returns the tombstone for an expired part. */
   partForgotten(key: string, place: number): Written {
     return this.forgotten(partKey(key, place));
   }
 
-  /** Reads a record; `undefined`: it is another cluster's. */
+  /** Returns `undefined` for a record of another cluster. */
   decode(record: LogRecord): DecodedNotification | undefined {
     const text = record.key === null ? '' : this.#decoder.decode(record.key);
     if (!text.startsWith(this.#prefix)) return undefined;
     try {
       return decodeKeyed(record, text.slice(this.#prefix.length));
     } catch (error) {
-      // An owner that is not encoded, or data that is no JSON: whoever follows the log must not end by it.
+      // A badly encoded owner or invalid JSON must not stop the reader.
       return { ok: false, problem: describeError(error) };
     }
   }

@@ -18,26 +18,24 @@ import { inTime } from './patience.ts';
 import { TopicTail, type TopicTailOptions } from './topic-tail.ts';
 import { type Written } from './written.ts';
 
-/** What the notification log is made of. */
 export interface NotificationTopicOptions extends Omit<TopicTailOptions, 'apply'> {
   readonly appender: Pick<RecordAppender, 'append'>;
   readonly clock: AlertsClock;
-  /** The alerts cluster: instances of others on the same log are not looked at. */
+  /** Name of the alerts cluster. Records of other clusters are ignored. */
   readonly cluster: string;
-  /** How long the log is waited for, ms. */
   readonly patienceMs: number;
-  /** How often what could not be appended is tried again, ms. */
+  /** Interval between retries of a failed append. */
   readonly retryMs: number;
-  /** Told of a record that cannot be read. */
   readonly onUnreadable: (record: LogRecord, problem: string) => void;
-  /** Told of an entry that is too large for the log: no other instance learns that the target was told. */
+  /** Called for an entry that is too large for the log. Other instances will not learn of that notification. */
   readonly onTooLarge: (target: NotificationTarget) => void;
 }
 
-/** What came of an append. */
 type Appended = 'appended' | 'away' | 'too-large';
 
-/** How long it is remembered that a target may have been told by somebody who died, ms: long enough for a flush (N9). */
+/**
+ * An abandoned claim shows that its owner may have notified the target. It is kept long enough for a flush to see it.
+ */
 const UNCERTAIN_MS = 3_600_000;
 
 /** Records of one target. */
@@ -46,21 +44,21 @@ interface Writing {
   readonly written: readonly Written[];
 }
 
-/** An entry that is not in the log yet, and the end of its claim. */
+/** An entry that is not in the log yet, with the release of its claim. */
 interface Pending extends Writing {
   readonly ending: readonly Written[];
 }
 
 type Readable = Extract<DecodedNotification, { ok: true }>;
 
-/** The notification log on the topic `nflog` (SPEC.md, N1 to N9). */
+/** The notification log, stored in the `nflog` topic. */
 export class NotificationTopic implements NotificationLog {
   readonly #options: NotificationTopicOptions;
   readonly #codec: NotificationCodec;
   readonly #states = new Map<string, TargetState>();
   readonly #changes = new Map<string, Set<() => void>>();
   readonly #parts = new EntryParts();
-  /** What was sent and is not in the log yet, by target: of each the newest entry. */
+  /** The newest entry of each target that has yet to be appended. */
   readonly #pending = new Map<string, Pending>();
   #flushing: Promise<boolean> | undefined;
   #isTryingAgain = false;
@@ -71,29 +69,29 @@ export class NotificationTopic implements NotificationLog {
     this.#codec = new NotificationCodec(options.cluster);
   }
 
-  /** A notification log that follows its topic. @throws {LogError} where it cannot be asked for */
+  /** Creates the log and follows its topic. @throws {LogError} if the log is unavailable */
   static async open(options: NotificationTopicOptions): Promise<NotificationTopic> {
     const log = new NotificationTopic(options);
     await log.follow();
     return log;
   }
 
-  /** Begins to follow the topic: until then it counts as away. @throws {LogError} where it cannot be asked for */
+  /** Starts following the topic, which counts as unavailable until then. @throws {LogError} if it cannot be opened */
   async follow(): Promise<void> {
     this.#tail ??= await TopicTail.open({ ...this.#options, apply: (record) => this.#apply(record) });
   }
 
-  /** Waits until everything is read that was acknowledged before the call. @throws {LogError} where the log is away */
+  /** Waits until all records acknowledged before the call are read. @throws {LogError} if the log is unavailable */
   async readAllToEnd(signal: AbortSignal): Promise<boolean> {
     return (await this.#tail?.readAllToEnd(signal)) ?? false;
   }
 
-  /** How many targets are known. */
+  /** The number of known targets. */
   get size(): number {
     return this.#states.size;
   }
 
-  /** How many entries are not in the log yet. */
+  /** The number of entries waiting to be appended. */
   get pending(): number {
     return this.#pending.size;
   }
@@ -129,7 +127,7 @@ export class NotificationTopic implements NotificationLog {
     await this.#append([{ target, written: [this.#codec.release(target, claim.owner)] }]);
   }
 
-  /** Puts entries of another store into the log; those that it knows newer stay (N2). @returns whether the log has them */
+  /** Appends the imported entries that are newer than the known ones. Returns whether that succeeded. */
   async import(entries: readonly NotificationEntry[]): Promise<boolean> {
     const isNews = (entry: NotificationEntry): boolean => {
       const known = this.known(notificationKey(entry.target)).entry;
@@ -142,11 +140,7 @@ export class NotificationTopic implements NotificationLog {
     return appended === 'appended';
   }
 
-  /**
-   * Removes entries that are past their time, and claims of instances that died with them.
-   *
-   * @returns how many; `undefined` where the log is away
-   */
+  /** Deletes expired entries and abandoned claims. Returns their number, or `undefined` if the log is unavailable. */
   async collect(nowMs: number): Promise<number | undefined> {
     const tail = this.#tail;
     if (tail === undefined) return undefined;
@@ -182,9 +176,9 @@ export class NotificationTopic implements NotificationLog {
     });
   }
 
-  /** Appends what waits. @returns whether the log has all that waited at the call */
+  /** Appends pending entries. Returns whether all that were pending at the call are now in the log. */
   async #flush(): Promise<boolean> {
-    // What is under way was begun before the call, and need not have everything.
+    // An append in flight started before this call, so it may lack some entries.
     if (this.#flushing !== undefined && !(await this.#flushing)) return false;
     if (this.#pending.size === 0) return true;
     this.#flushing ??= this.#flushOnce().finally(() => (this.#flushing = undefined));
@@ -199,7 +193,7 @@ export class NotificationTopic implements NotificationLog {
     return outcome === 'appended';
   }
 
-  /** An entry that is too large for the log must not hold up the others: without it nothing would be read to its end again. */
+  /** Isolates and drops oversized entries. They would otherwise block the rest, and with them every `readToEnd`. */
   async #flushOneByOne(batch: readonly Pending[]): Promise<boolean> {
     for (const one of batch) {
       const outcome = await this.#append([withEnding(one)]);
@@ -212,7 +206,7 @@ export class NotificationTopic implements NotificationLog {
     return true;
   }
 
-  /** Waits no more, unless something newer of the target has taken its place. */
+  /** Removes a pending entry, unless a newer one has replaced it. */
   #settled(one: Pending): void {
     const key = notificationKey(one.target);
     if (this.#pending.get(key) === one) this.#pending.delete(key);
@@ -235,7 +229,7 @@ export class NotificationTopic implements NotificationLog {
     return (await this.#inTime(appending, signal)) ?? 'away';
   }
 
-  /** Claims go where the entries of their target go: their order is the order of one partition. */
+  /** A target's claims and entries share a partition, so all instances see them in the same order. */
   #outgoing({ target, written }: Writing, tail: TopicTail): readonly OutgoingRecord[] {
     const partition = this.#partitionOf(notificationKey(target), tail);
     return written.map((record) => ({ topic: this.#options.topic, partition, ...record }));
@@ -282,14 +276,13 @@ function withEnding({ target, written, ending }: Pending): Writing {
   return { target, written: [...written, ...ending] };
 }
 
-/** What an append that was refused comes to. */
 function refusalOf(error: unknown): Appended {
   return error instanceof LogError && error.reason === 'too-large' ? 'too-large' : 'away';
 }
 
 function changed(state: TargetState, record: NotificationRecord | 'forgotten', appendedAtMs: number): TargetState {
   if (record !== 'forgotten') return applyNotification(state, record, appendedAtMs);
-  // An entry that is not past its time was written since whoever forgot the one before it looked.
+  // An unexpired entry is newer than the one this tombstone was meant for.
   const isPast = state.entry === undefined || state.entry.expiresAtMs <= appendedAtMs;
   return isPast ? { claim: state.claim } : state;
 }

@@ -1,25 +1,22 @@
 import { OVER, type AlertsClock } from '../clock.ts';
 
-/** How long the log is waited for. */
 export interface Patience {
   readonly clock: AlertsClock;
-  /** Time after which it counts as away, ms. */
+  /** Time after which the log is considered unavailable. */
   readonly patienceMs: number;
-  /** Ends the wait. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Patience is counted in parts: when a process that stood still goes on, the timer it was waiting for is over before the answer
- * that has come meanwhile is looked at. So a pause costs one part, and the log does not count as away for it.
+ * The timeout is slept in several parts. When a paused process resumes, its timer fires before it sees a response that
+ * arrived during the pause. That way a pause costs only one part and is not mistaken for an outage.
  */
 const PARTS = 10;
 
 /**
- * Does something with the log for as long as patience lasts.
+ * Runs a log operation. Returns `undefined` if it fails, times out or is aborted.
  *
- * @param work is told by its signal when nobody waits for it any more; it may go on all the same
- * @returns `undefined` where the log was away (it failed, or took too long), or the signal aborted
+ * @param work gets a signal that aborts when its result is no longer needed, but may keep running
  */
 export async function inTime<T>(
   work: (end: AbortSignal) => Promise<T>,

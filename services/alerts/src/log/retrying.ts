@@ -1,17 +1,15 @@
 import { type AlertsClock } from '../clock.ts';
 
-/** How something is tried again. */
 export interface Retrying {
   readonly clock: AlertsClock;
-  /** Pause after a failure, ms. */
+  /** Delay after a failure. */
   readonly retryMs: number;
-  /** Ends trying. */
   readonly signal: AbortSignal;
-  /** Told of each failure. */
+  /** Called for each failure. */
   readonly onError: (error: unknown) => void;
 }
 
-/** Does something until it succeeds. @returns false where the signal aborts before */
+/** Retries until the work succeeds. Returns false if the signal aborts first. */
 export async function retrying(work: () => Promise<unknown>, options: Retrying): Promise<boolean> {
   const { clock, retryMs, signal, onError } = options;
   while (!signal.aborted) {

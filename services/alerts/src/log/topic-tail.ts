@@ -6,35 +6,36 @@ import {
   type RecordReader,
 } from '@tandem/log';
 
-/** What a tail follows. */
 export interface TopicTailOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
   readonly topic: string;
-  /** Where to begin in a partition; without it where the partition does. */
+  /** Returns the offset to start from. Defaults to the start of the partition. */
   readonly from?: (partition: number) => Promise<number>;
-  /** Upper bound of the bytes of one batch; without it the log's. */
+  /** Defaults to the log's own limit. */
   readonly maxBatchBytes?: number;
-  /** Waited for before each batch is applied. */
+  /** Awaited before each batch is applied. */
   readonly turn?: () => Promise<unknown>;
-  /** Told of every record, in the order of its partition. */
+  /** Called for every record, in partition order. */
   readonly apply: (record: LogRecord, partition: number) => void;
-  /** Ends the tail. */
   readonly signal: AbortSignal;
-  /** Told of a partition that cannot be followed any more. */
+  /** Called when a partition can no longer be followed. */
   readonly onError: (error: unknown) => void;
 }
 
-/** Under steady writes something is always unread. After the first load a barrier waits this many batches more at most. */
+/**
+ * Under steady writes the tail never quite catches up. After the initial load, a barrier waits for at most this many
+ * extra batches.
+ */
 const CHASED_BATCHES = 8;
 
-/** Follows all partitions of a topic, and tells when a partition has been read to its end. */
+/** Follows all partitions of a topic and lets callers wait until it has caught up. */
 export class TopicTail {
   readonly #options: TopicTailOptions;
   readonly #positions = new Map<number, number>();
-  /** The position when a partition last had nothing unread. A compacted topic has shown every key only then. */
+  /** The offset at which each partition was last fully read. Only then has a compacted topic shown every key. */
   readonly #caughtUp = new Map<number, number>();
   readonly #waiting = new Set<() => void>();
-  /** Questions for the end of a partition: the one under way, and the one that all who came since share. */
+  /** End offset requests per partition: the one in flight, and the next one, which all later callers share. */
   readonly #asked = new Map<number, Promise<unknown>>();
   readonly #toAsk = new Map<number, Promise<number>>();
 
@@ -42,7 +43,7 @@ export class TopicTail {
     this.#options = options;
   }
 
-  /** Begins to follow, all partitions or none. @throws {LogError} where the topic cannot be asked for */
+  /** Starts following all partitions, or none. @throws {LogError} if the log is unavailable */
   static async open(options: TopicTailOptions): Promise<TopicTail> {
     const tail = new TopicTail(options);
     const partitions = await options.reader.partitions(options.topic);
@@ -59,23 +60,22 @@ export class TopicTail {
     return this.#positions.size;
   }
 
-  /** Waits until all partitions are read to their ends. @throws {LogError} where the log cannot be asked for them */
+  /** Waits until all partitions are read to the end. @throws {LogError} if the log is unavailable */
   async readAllToEnd(signal: AbortSignal): Promise<boolean> {
     const read = await Promise.all([...this.#positions.keys()].map((partition) => this.readToEnd(partition, signal)));
     return read.every(Boolean);
   }
 
   /**
-   * Waits until everything is applied that was acknowledged before the call.
+   * Waits until all records acknowledged before the call are applied. Returns false if the signal aborts first.
    *
-   * @returns false where the signal aborts before
-   * @throws {LogError} where the log cannot be asked for its end
+   * @throws {LogError} if the end offset cannot be fetched
    */
   async readToEnd(partition: number, signal: AbortSignal): Promise<boolean> {
     return this.#reach(this.#caughtUp, partition, await this.#end(partition), signal);
   }
 
-  /** Waits until everything below an offset is applied. @returns false where the signal aborts before */
+  /** Waits until all records before an offset are applied. Returns false if the signal aborts first. */
   readTo(partition: number, end: number, signal: AbortSignal): Promise<boolean> {
     return this.#reach(this.#positions, partition, end, signal);
   }
@@ -93,7 +93,7 @@ export class TopicTail {
     return !signal.aborted;
   }
 
-  /** The end of a partition at or after the call: many who ask at once ask together. */
+  /** Fetches an end offset that is no older than the call. Concurrent callers share one request. */
   #end(partition: number): Promise<number> {
     const toAsk = this.#toAsk.get(partition);
     if (toAsk !== undefined) return toAsk;
@@ -112,7 +112,7 @@ export class TopicTail {
     return asking;
   }
 
-  /** The first read has an end, because no batch tells of last offsets whose tombstones have been removed. */
+  /** The first read is bounded, because no batch reports trailing offsets whose tombstones were compacted away. */
   async #follow(partition: number, { start, end }: PartitionBounds): Promise<void> {
     if (start < end) await this.#read(partition, { from: start, until: end, catchUp: true });
     const from = Math.max(end, this.#positions.get(partition) ?? 0);

@@ -1,13 +1,13 @@
 import { type AlertsClock } from '../clock.ts';
 
-/** Share of a new measurement in what is believed. */
+/** Weight of a new measurement in the moving average. */
 const WEIGHT = 0.2;
-/** A measurement that took longer says little, ms. */
+/** Slower round trips are too imprecise to use. */
 const MAX_ROUND_TRIP_MS = 1000;
-/** By how much time may stand still rather than go back, ms; beyond it the clock was set. */
+/** The clock stands still rather than step back by up to this much. A larger step means that a clock was reset. */
 const MAX_STILL_MS = 2000;
 
-/** Log time: an instance's own clock, and how far the log's is from it as its own records tell. Never goes back a little. */
+/** Estimates log time from the local clock and the append times of this instance's heartbeats. */
 export class LogClock implements AlertsClock {
   readonly #own: AlertsClock;
   #offsetMs: number | undefined;
@@ -17,7 +17,7 @@ export class LogClock implements AlertsClock {
     this.#own = own;
   }
 
-  /** How far the log's clock is ahead, ms; 0 as long as nothing was measured. */
+  /** The lead of the log's clock over the local one, or 0 before the first measurement. */
   get offsetMs(): number {
     return this.#offsetMs ?? 0;
   }
@@ -32,11 +32,13 @@ export class LogClock implements AlertsClock {
     return this.#own.sleep(ms, signal);
   }
 
-  /** A record of this instance was read back: when it was sent (by the own clock), and appended (by the log's), Unix ms. */
+  /**
+   * Updates the offset from a record that was just read back. `sentAtMs` is local time and `appendedAtMs` is log time.
+   */
   measured(sentAtMs: number, appendedAtMs: number): void {
     const roundTripMs = this.#own.now() - sentAtMs;
     if (roundTripMs < 0 || roundTripMs > MAX_ROUND_TRIP_MS) return;
-    // It was appended at some time in between; where that fits to what is believed, nothing is learnt.
+    // The append happened during the round trip. An estimate within those bounds needs no correction.
     const leastMs = appendedAtMs - sentAtMs - roundTripMs;
     const mostMs = appendedAtMs - sentAtMs;
     const offsetMs = this.#offsetMs;

@@ -4,27 +4,25 @@ import { type LogRecord } from '@tandem/log';
 
 import { type Written } from '../log/written.ts';
 
-/** A heartbeat as it is written. Times are Unix ms. */
+/** Times are Unix ms. */
 export interface Heartbeat {
   readonly member: Member;
   readonly startedAtMs: number;
-  /** By the clock of the instance itself. */
+  /** The sender's local time. */
   readonly sentAtMs: number;
 }
 
-/** What a record of `members` came to. */
 export type DecodedMember =
   | { readonly kind: 'heard'; readonly heartbeat: Heartbeat }
   | { readonly kind: 'left'; readonly name: string }
   | { readonly kind: 'unreadable'; readonly problem: string };
 
-/** The records of one alerts cluster in `members`. */
+/** Encodes and decodes one cluster's records in the `members` topic. */
 export class MemberCodec {
   readonly #cluster: string;
   readonly #prefix: string;
   readonly #decoder = new TextDecoder();
 
-  /** @param cluster name of the alerts cluster */
   constructor(cluster: string) {
     this.#cluster = cluster;
     this.#prefix = this.#decoder.decode(alertsKey(cluster, ''));
@@ -38,7 +36,7 @@ export class MemberCodec {
     return { key: this.#key(name), value: null };
   }
 
-  /** Reads a record; `undefined`: it is another cluster's. */
+  /** Returns `undefined` for a record of another cluster. */
   decode(record: LogRecord): DecodedMember | undefined {
     const text = record.key === null ? '' : this.#decoder.decode(record.key);
     if (!text.startsWith(this.#prefix)) return undefined;

@@ -7,30 +7,28 @@ import { type Written } from '../log/written.ts';
 import { type LogClock } from './log-clock.ts';
 import { MemberCodec } from './member-codec.ts';
 
-/** Silence after which an instance that did not say good-bye is forgotten, ms. */
+/** Time after which an instance that vanished without leaving is deleted. */
 const FORGOTTEN_MS = 24 * 3_600_000;
 
-/** What membership needs. */
 export interface MembershipOptions {
   readonly cluster: string;
   readonly topic: string;
   readonly appender: Pick<RecordAppender, 'append'>;
   readonly own: Omit<Member, 'configHash'>;
   readonly startedAtMs: number;
-  /** Silence after which an instance is not there any more, ms. */
+  /** Time without a heartbeat after which an instance is considered dead. */
   readonly timeoutMs: number;
-  /** The instance's own clock. */
+  /** The local clock. */
   readonly clock: AlertsClock;
   readonly logClock: LogClock;
   readonly patienceMs: number;
   readonly signal: AbortSignal;
-  /** Told of a heartbeat that failed, and of a record that cannot be read. */
+  /** Called for a failed heartbeat or an unreadable record. */
   readonly onError: (error: unknown) => void;
-  /** Told when instances have come or gone. */
   readonly onChange: () => void;
 }
 
-/** The live instances of a cluster, this one among them (SPEC.md, C1 to C3). */
+/** Sends heartbeats and tracks the live instances of the cluster. */
 export class Membership {
   readonly #options: MembershipOptions;
   readonly #codec: MemberCodec;
@@ -49,44 +47,45 @@ export class Membership {
     this.#live = [{ ...options.own, configHash }];
   }
 
-  /** Another configuration is in force: the next heartbeat says so. */
+  /** Sets the hash that the following heartbeats announce. */
   set configHash(hash: string) {
     this.#configHash = hash;
     this.#look();
   }
 
-  /** When anybody of the cluster was last heard before this life of the instance, log time, Unix ms. */
+  /** The log time of the newest record from another instance or from an earlier run of this one. */
   get heardBeforeMs(): number | undefined {
     return this.#heardBeforeMs;
   }
 
-  /** Names of instances that are not heard any more, and did not say good-bye. */
+  /** Returns the names of instances that stopped sending heartbeats without leaving. */
   failed(): readonly string[] {
     return this.#table.gone(this.#table.lastHeardMs() ?? 0);
   }
 
-  /** The live instances by name, this one included. As long as nothing can be heard, those there were before (C2). */
+  /**
+   * Returns the live instances sorted by name, including this one. The list is frozen while the log is unavailable.
+   */
   live(): readonly Member[] {
     return this.#live;
   }
 
-  /** Place of this instance among the live ones. */
+  /** Returns the index of this instance among the live ones. */
   position(): number {
     return this.#live.findIndex(({ name }) => name === this.#options.own.name);
   }
 
-  /** Whether a group is this instance's, where each is of one. */
+  /** Reports whether this instance flushes the group in `owners` mode. */
   owns(groupId: string): boolean {
     const names = this.#live.map(({ name }) => name);
     return ownerOf(groupId, names) === this.#options.own.name;
   }
 
-  /** Other instances that have a configuration of their own. */
+  /** Returns the live instances whose configuration differs from ours. */
   differing(): readonly Member[] {
     return this.#live.filter(({ configHash }) => configHash !== this.#configHash);
   }
 
-  /** A record of the topic. */
   apply(record: LogRecord): void {
     const decoded = this.#codec.decode(record);
     if (decoded === undefined) return;
@@ -109,7 +108,7 @@ export class Membership {
     this.#look();
   }
 
-  /** Tells of this instance, unless it is still telling. @param partitions of the topic */
+  /** Sends a heartbeat, unless the previous one is still in flight. */
   async beat(partitions: number): Promise<void> {
     if (this.#isBeating) return;
     this.#isBeating = true;
@@ -124,14 +123,14 @@ export class Membership {
     }
   }
 
-  /** Says good-bye; where the log is away the others notice by themselves. */
+  /** Announces that this instance is leaving. If that fails, the others notice the missing heartbeats. */
   async leave(partitions: number): Promise<void> {
     const { clock, patienceMs } = this.#options;
     const goodBye = [this.#codec.left(this.#options.own.name)];
     await inTime(() => this.#append(goodBye, partitions), { clock, patienceMs, signal: new AbortController().signal });
   }
 
-  /** Removes instances that went long ago without a good-bye. */
+  /** Deletes instances that vanished long ago without leaving. */
   async collect(partitions: number): Promise<void> {
     const heardMs = this.#table.lastHeardMs() ?? 0;
     const gone = this.#table.gone(heardMs - FORGOTTEN_MS);

@@ -1,6 +1,6 @@
 import { gauge, type Instruments } from '@tandem/runtime/telemetry';
 
-/** Metrics of the instances of a cluster; `alertmanager_` ones mean what Alertmanager's of the same name mean. */
+/** Metrics prefixed with `alertmanager_` have the same meaning as in Alertmanager. */
 export const CLUSTER_METRICS = {
   enabled: gauge({
     name: 'alertmanager_cluster_enabled',
@@ -37,5 +37,4 @@ export const CLUSTER_METRICS = {
   }),
 };
 
-/** The instruments of the cluster. */
 export type ClusterMetrics = Instruments<typeof CLUSTER_METRICS>;

@@ -1,6 +1,5 @@
 import { gauge } from '@tandem/runtime/telemetry';
 
-/** Metrics of the configuration in force and of the program, by upstream's names. */
 export const CONFIGURATION_METRICS = {
   hash: gauge({
     name: 'alertmanager_config_hash',

@@ -1,6 +1,5 @@
 import { gauge, histogram, counter, type Instruments } from '@tandem/runtime/telemetry';
 
-/** Metrics of routing and of groups, as Alertmanager's of these names. */
 export const DISPATCHER_METRICS = {
   groups: gauge({ name: 'alertmanager_dispatcher_aggregation_groups', help: 'Groups of alerts that are open.' }),
   processing: histogram({
@@ -23,5 +22,4 @@ export const DISPATCHER_METRICS = {
   }),
 };
 
-/** The instruments of the dispatcher. */
 export type DispatcherMetrics = Instruments<typeof DISPATCHER_METRICS>;

@@ -1,6 +1,6 @@
 import { counter, gauge, histogram } from '@tandem/runtime/telemetry';
 
-/** Metrics of the API and the pages, named as Alertmanager's. `handler` is a template, `other` where none is asked for. */
+/** The `handler` label is a path template, or `other` for unknown paths. */
 export const HTTP_METRICS = {
   duration: histogram({
     name: 'alertmanager_http_request_duration_seconds',

@@ -1,6 +1,5 @@
 import { counter } from '@tandem/runtime/telemetry';
 
-/** Metrics of the import of Alertmanager's snapshot files. */
 export const IMPORT_METRICS = {
   records: counter({
     name: 'tandem_alerts_imported_records_total',

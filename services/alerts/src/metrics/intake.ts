@@ -1,6 +1,6 @@
 import { counter, gauge, type Instruments } from '@tandem/runtime/telemetry';
 
-/** Metrics of alerts as they are received and kept; `alertmanager_` ones mean what Alertmanager's of the same name mean. */
+/** Metrics prefixed with `alertmanager_` have the same meaning as in Alertmanager. */
 export const INTAKE_METRICS = {
   alerts: gauge({
     name: 'alertmanager_alerts',
@@ -65,5 +65,4 @@ export const INTAKE_METRICS = {
   }),
 };
 
-/** The instruments of intake. */
 export type IntakeMetrics = Instruments<typeof INTAKE_METRICS>;

@@ -1,9 +1,11 @@
 import { counter, gauge, histogram } from '@tandem/runtime/telemetry';
 
-/** What a look into a log in memory takes, and one that waits for the log to its end, s. */
+/** Buckets in seconds, from an in-memory lookup to a slow read to the end of the log. */
 const LOOKS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
-/** Metrics of the notification log, and of what tells why. Those named `alertmanager_` mean what upstream's do. */
+/**
+ * Metrics of the notification and decision logs. The `alertmanager_` ones have the same meaning as in Alertmanager.
+ */
 export const NFLOG_METRICS = {
   queries: counter({
     name: 'alertmanager_nflog_queries_total',

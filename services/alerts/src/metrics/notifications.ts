@@ -12,10 +12,10 @@ import { counter, histogram, type Instruments, type Metrics } from '@tandem/runt
 import { type AlertsObserver } from '../alerts-options.ts';
 import { type TargetFlush, type TargetOutcome } from '../notify/target-flush.ts';
 
-/** `receiver_name` is there with the feature `receiver-name-in-metrics` alone. */
+/** `receiver_name` is set only with the `receiver-name-in-metrics` feature. */
 const INTEGRATION = ['integration', 'receiver_name'] as const;
 
-/** Metrics of notifications, named as Alertmanager's and meaning the same. */
+/** These metrics have the same names and meanings as in Alertmanager. */
 export const NOTIFICATION_METRICS = {
   notifications: counter({
     name: 'alertmanager_notifications_total',
@@ -64,13 +64,12 @@ const MUTED: Readonly<Record<MutedBy['reason'], string>> = {
   'not-active-time': 'active_time_interval',
 };
 
-/** What series of an integration are told apart by. */
 interface IntegrationLabels {
   readonly integration: string;
   readonly receiver_name?: string;
 }
 
-/** Counts what becomes of notifications. */
+/** Counts notifications, attempts and suppressed alerts. */
 export class NotificationMetrics implements AlertsObserver {
   readonly #instruments: Instruments<typeof NOTIFICATION_METRICS>;
   readonly #withReceivers: boolean;
@@ -81,7 +80,7 @@ export class NotificationMetrics implements AlertsObserver {
     this.#withReceivers = withReceivers;
   }
 
-  /** Shows every series from the start, at 0: of all types of integrations, or of each receiver's own where receivers are told. */
+  /** Creates zero-valued series for every integration type, or for each receiver's if receiver names are enabled. */
   initialise(integrations: ReadonlyMap<string, readonly Integration[]>): void {
     for (const labels of this.#known(integrations)) {
       const { notifications, requests, failedRequests, latency, failed } = this.#instruments;

@@ -9,18 +9,16 @@ import { DISPATCHER_METRICS } from './dispatcher.ts';
 import { INTAKE_METRICS } from './intake.ts';
 import { SILENCE_METRICS } from './silences.ts';
 
-/** What is looked at. */
 export interface ObservedAlerts {
   readonly options: Pick<AlertsOptions, 'metrics' | 'settings' | 'instance'>;
   readonly parts: AlertsParts;
   readonly backend: ApiBackend;
-  /** The configuration in force. */
   readonly config: () => AlertsConfig;
 }
 
 const MS = 1000;
 
-/** Sets the gauges of what is known elsewhere before each rendering. */
+/** Initializes the service's gauges and refreshes them before each scrape. */
 export function observeAlerts(observed: ObservedAlerts): void {
   const { metrics, instance, settings } = observed.options;
   const intake = metrics.instruments(INTAKE_METRICS);
@@ -56,7 +54,7 @@ async function observeStates({ options: { metrics, settings }, backend }: Observ
       states: await countStates(alerts.values(), backend),
     })),
   );
-  // Groups end, and their series with them.
+  // Drop the series of groups that have ended.
   gauges.alerts.reset();
   for (const { group, states } of counted) {
     for (const [state, count] of states) {
@@ -65,7 +63,6 @@ async function observeStates({ options: { metrics, settings }, backend }: Observ
   }
 }
 
-/** How many alerts are in each state. */
 async function countStates(
   alerts: Iterable<Alert>,
   backend: ApiBackend,

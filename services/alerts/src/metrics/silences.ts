@@ -1,6 +1,5 @@
 import { counter, gauge, type Instruments } from '@tandem/runtime/telemetry';
 
-/** Metrics of silences, as Alertmanager's of these names. */
 export const SILENCE_METRICS = {
   silences: gauge({
     name: 'alertmanager_silences',
@@ -17,5 +16,4 @@ export const SILENCE_METRICS = {
   }),
 };
 
-/** The instruments of silences. */
 export type SilenceMetrics = Instruments<typeof SILENCE_METRICS>;

@@ -4,35 +4,32 @@ import { type FailureReason, type Integration, type Notification, type SendOutco
 const FIRST_MS = 500;
 const FACTOR = 1.5;
 const MAX_MS = 60_000;
-/** Share of a pause by which it varies, up and down. */
+/** The fraction by which a delay varies in either direction. */
 const SPREAD = 0.5;
 
-/** How long to wait after `failures` failures in a row (1, 2, …), ms. @param random from 0 to 1 */
+/** Returns the delay after a number of consecutive failures, counted from 1. `random` is between 0 and 1. */
 export function backoffMs(failures: number, random: number): number {
   const pause = Math.min(FIRST_MS * FACTOR ** (failures - 1), MAX_MS);
   return Math.round(pause * (1 - SPREAD + 2 * SPREAD * random));
 }
 
-/** What came of sending with repetitions. */
 export type AttemptsOutcome =
   | { readonly outcome: 'sent'; readonly attempts: number; readonly sent: Extract<SendOutcome, { outcome: 'sent' }> }
   | { readonly outcome: 'failed'; readonly attempts: number; readonly reason: FailureReason; readonly message: string };
 
-/** What sending needs. */
 export interface AttemptsOptions {
   readonly clock: AlertsClock;
   readonly random: () => number;
-  /** Ends trying: the flush is over, or the instance stops. */
+  /** Stops retrying, at the flush deadline or at shutdown. */
   readonly signal: AbortSignal;
-  /** Ends an attempt that is under way. */
+  /** Aborts the attempt in flight. */
   readonly cut: AbortSignal;
-  /** Told of every attempt, and what it took. */
   readonly onAttempt: (outcome: SendOutcome, attempt: number, durationMs: number) => void;
 }
 
 /**
- * Sends until it succeeds, fails for good, or the signal aborts (alertmanager.md §1.9). Of an attempt that was cut short
- * nothing is known: then the failure before it is told.
+ * Sends until an attempt succeeds or fails permanently, or the signal aborts, like Alertmanager's `RetryStage`. An
+ * aborted attempt says nothing about the receiver, so the previous failure is reported instead.
  */
 export async function sendWithRetries(
   integration: Integration,

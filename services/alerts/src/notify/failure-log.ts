@@ -5,7 +5,7 @@ import { type TargetFlush } from './target-flush.ts';
 
 const REMINDER_MS = 60_000;
 
-/** Logs that an integration fails, once a minute at most, and that it works again. */
+/** Logs the failures of each integration at most once a minute, and logs its recovery. */
 export class FailureLog {
   readonly #logger: Logger;
   readonly #clock: AlertsClock;

@@ -4,7 +4,7 @@ import { type AlertsClock } from '../clock.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { type NotificationLog } from './notification-log.ts';
 
-/** A notification log whose queries are counted, as upstream counts them; the rest it does as it did. */
+/** Wraps a notification log to record Alertmanager's query metrics. */
 export function measuredNotificationLog(
   log: NotificationLog,
   metrics: Metrics,

@@ -1,24 +1,23 @@
 import { type Claim, type NotificationEntry, type NotificationTarget, type TargetState } from '@tandem/alertmanager';
 
-/** The notification log, as a flush needs it. Targets are named by their keys (`notificationKey`). */
+/** The notification log as a flush sees it. Keys come from `notificationKey`. */
 export interface NotificationLog {
   /**
-   * The state of a target with everything that was acknowledged before the call, by whichever instance.
-   *
-   * @returns `undefined` where the log cannot be read in time
+   * Returns a target's state, including every record that was acknowledged to any instance before the call. Returns
+   * `undefined` if the log cannot be read in time.
    */
   readToEnd(key: string, signal: AbortSignal): Promise<TargetState | undefined>;
-  /** The state of a target as far as it was read. */
+  /** Returns a target's state as read so far. */
   known(key: string): TargetState;
-  /** Appends a claim that holds for `forMs` from its append time on. @returns whether the log has it */
+  /** Appends a claim that lasts for `forMs` from its append time. Returns whether the append succeeded. */
   claim(target: NotificationTarget, claim: Omit<Claim, 'untilMs'>, forMs: number): Promise<boolean>;
   /**
-   * Writes down what was sent, and ends the claim. Known here at once; where the log is away it is kept, and appended before
-   * anything else when the log is back.
+   * Records a notification and ends its claim. The entry is visible locally at once. If the log is unavailable, the
+   * entry is buffered and appended before the next read.
    */
   record(entry: NotificationEntry, claim: Omit<Claim, 'untilMs'> | undefined): Promise<void>;
-  /** Ends a claim by which nothing was sent. Where the log is away the claim ends by itself. */
+  /** Releases a claim under which nothing was sent. If the log is unavailable, the claim simply expires. */
   release(target: NotificationTarget, claim: Omit<Claim, 'untilMs'>): Promise<void>;
-  /** Resolves when something new of a target was read, or when the signal aborts. */
+  /** Resolves when the target's state changes or the signal aborts. */
   changed(key: string, signal: AbortSignal): Promise<void>;
 }

@@ -19,36 +19,35 @@ import { sendWithRetries, type AttemptsOutcome } from './attempts.ts';
 import { type NotificationLog } from './notification-log.ts';
 import { type FlushObserver, type FlushPassage, type TargetFlush, type TargetOutcome } from './target-flush.ts';
 
-/** What a flush needs from its instance. */
 export interface NotifyContext {
   readonly log: NotificationLog;
   readonly clock: AlertsClock;
-  /** Name of the instance: owner of its claims. */
+  /** The instance name, which is written into its claims. */
   readonly owner: string;
   readonly newClaimId: () => string;
-  /** From 0 to 1; spreads retries. */
+  /** Returns a number from 0 to 1, for retry jitter. */
   readonly random: () => number;
-  /** The alerts of a group as of now, without those that are suppressed. */
+  /** Returns the group's current alerts after inhibition, time intervals and silences. */
   readonly read: (flush: TargetFlush) => Suppression;
   readonly observer: FlushObserver;
   /** `--data.retention`, ms. */
   readonly retentionMs: number;
-  /** The instance stops. */
+  /** Aborts at shutdown and on reload. */
   readonly stopping: AbortSignal;
-  /** How long an attempt that is under way then may take to end, ms. */
+  /** Time that an attempt in flight gets to finish after `stopping` aborts. */
   readonly graceMs: number;
 }
 
-/** What is to be sent, decided by what was known then. */
+/** A notification that is due according to the latest read of the log. */
 interface Intended {
   readonly reason: NotificationReason;
   readonly alerts: readonly FlushedAlert[];
   readonly receiverData: ReceiverData;
-  /** When the target was last told, Unix ms; 0: never. */
+  /** Time of the target's previous notification in Unix ms, or 0 if there was none. */
   readonly toldAtMs: number;
 }
 
-/** A flush of a group to one integration, from its wait to its record (SPEC.md, "A flush"). Never rejects. */
+/** Flushes a group to one integration: wait, decide, claim, send, record. Never rejects. */
 export async function notifyTarget(flush: TargetFlush, context: NotifyContext): Promise<TargetOutcome> {
   const ending = new AbortController();
   const end = (): void => ending.abort(OVER);
@@ -69,23 +68,26 @@ export async function notifyTarget(flush: TargetFlush, context: NotifyContext): 
   }
 }
 
-/** How long a claim holds behind the deadline: who fails until then is alive, and has the time to say so (N9). */
+/**
+ * A claim outlasts the flush deadline by this much, so that an instance that fails until the deadline can release it
+ * and is not mistaken for dead.
+ */
 const RELEASE_MS = 1000;
 
-/** One run of {@link notifyTarget} after its wait. */
+/** The state of one {@link notifyTarget} call. `run` has the steps, and the methods follow in the same order. */
 class TargetNotifier {
   readonly #flush: TargetFlush;
   readonly #context: NotifyContext;
   readonly #key: string;
-  /** Aborts at the deadline, and when the instance stops. */
+  /** Aborts at the deadline or when the dispatcher stops. */
   readonly #signal: AbortSignal;
-  /** The claim it has asked for. */
+  /** The claim that this flush last tried to append. */
   #claim: Pick<Claim, 'owner' | 'id'> | undefined;
-  /** Whether the target may have been told by somebody who has not said so, before it was claimed here. */
+  /** True if an earlier claim was abandoned, so its owner may have notified the target without recording it. */
   #isUncertain = false;
-  /** Who has had the target instead. */
+  /** The other instance that last held the claim. */
   #holder = '';
-  /** What it has looked at last. */
+  /** The inputs of the latest decision, for the observer. */
   #seen: Pick<FlushPassage, 'suppression' | 'toldAtMs'> = {};
 
   constructor(flush: TargetFlush, context: NotifyContext, signal: AbortSignal) {
@@ -99,7 +101,6 @@ class TargetNotifier {
     return this.#seen;
   }
 
-  /** What the log says is asked for anew after each step: what was true before a claim need not be true behind it. */
   async run(): Promise<TargetOutcome> {
     const { log, stopping } = this.#context;
     while (!this.#isOver()) {
@@ -127,7 +128,7 @@ class TargetNotifier {
     const { alerts } = suppression;
     if (alerts.length === 0) return { kind: 'suppressed', suppression };
     const { tickMs, group, integration } = this.#flush;
-    // Whoever was told that an alert fires is told of its end, even if failed flushes let the entry expire.
+    // A receiver that saw an alert fire must see it resolve, even if failed flushes let the entry expire.
     const entry = alerts.every(({ resolved }) => resolved) ? state.entry : liveEntry(state, this.#context.clock.now());
     const decision = decideNotification(entry, {
       ...hashesOf(alerts),
@@ -142,14 +143,17 @@ class TargetNotifier {
     return { reason: decision.reason, alerts, receiverData, toldAtMs: state.entry?.timestampMs ?? 0 };
   }
 
-  /** By a claim of somebody else of which nobody knows what came, also where it has ended and is superseded by one's own. */
+  /** Checks for another flush's unfinished claim. The answer is remembered once our own claim has replaced it. */
   #mayHaveBeenTold(state: TargetState): boolean {
     const isOwn = state.claim !== undefined && state.claim.id === this.#claim?.id;
     if (!isOwn) this.#isUncertain = isUncertain(state);
     return this.#isUncertain;
   }
 
-  /** Asks for the claim, or waits where somebody else has it; `not-yet`: the log is to be read again. */
+  /**
+   * Appends a claim, or waits while another instance holds one. The first claim in the log wins, so only the next read
+   * shows whether ours did.
+   */
   async #obtain(state: TargetState): Promise<'yes' | 'not-yet' | 'nobody-asked'> {
     const { log, clock, owner, newClaimId } = this.#context;
     const standing = standingOf(state, this.#claim?.id, clock.now());
@@ -164,7 +168,7 @@ class TargetNotifier {
     return (await log.claim(this.#flush.target, this.#claim, forMs)) ? 'not-yet' : 'nobody-asked';
   }
 
-  /** Waits for something new of the target, or for the end of a claim. */
+  /** Waits until the target's state changes or the claim expires. */
   async #changeOrEnd(untilMs: number): Promise<void> {
     const { log, clock } = this.#context;
     const either = new AbortController();
@@ -175,7 +179,7 @@ class TargetNotifier {
     stop();
   }
 
-  /** Where it is uncertain what somebody else has told, the claim is left to end by itself: it stands for that now (N9). */
+  /** If our claim replaced an abandoned one, it is left to expire, so that it preserves the uncertainty. */
   async #giveUp(): Promise<void> {
     if (!this.#isUncertain) await this.#release();
   }
@@ -218,7 +222,7 @@ class TargetNotifier {
     }
   }
 
-  /** An attempt ends with the flush; where the instance stops, it is given a little time: it may have been received. */
+  /** Aborts an attempt. On a stop it first gets a grace period, because the receiver may already have accepted it. */
   async #cutSoon(cut: AbortController): Promise<void> {
     const { clock, stopping, graceMs } = this.#context;
     if (stopping.aborted) await clock.sleep(graceMs, cut.signal);
@@ -228,14 +232,14 @@ class TargetNotifier {
   async #record({ alerts, toldAtMs }: Intended, receiverData: ReceiverData): Promise<void> {
     const { clock, log, retentionMs } = this.#context;
     const { target, group } = this.#flush;
-    // Later than what it was decided by, whatever the clocks say: entries are merged by their times.
+    // Entries are merged by timestamp, so this one must be newer than its predecessor despite any clock skew.
     const timestampMs = Math.max(clock.now(), toldAtMs + 1);
     const expiresAtMs = entryExpiresAtMs(timestampMs, group.route.options, retentionMs);
     await log.record({ target, timestampMs, ...hashesOf(alerts), receiverData, expiresAtMs }, this.#claim);
   }
 }
 
-/** Only resolved alerts are left, of which the integration does not want to hear: it counts as told. */
+/** Only resolved alerts remain and `send_resolved` is off. This counts as sent. */
 const NOTHING_TO_SEND: AttemptsOutcome = { outcome: 'sent', attempts: 0, sent: { outcome: 'sent', answer: '' } };
 
 /** What a target was told, unless that has expired. */

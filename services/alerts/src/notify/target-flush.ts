@@ -18,28 +18,28 @@ export interface TargetFlush {
   /** Time of the tick, Unix ms. */
   readonly tickMs: number;
   readonly position: number;
-  /** How long those before it are waited for: position × step, ms. */
+  /** Time to wait for the instances ahead of this one, which is the position times the peer timeout. */
   readonly waitMs: number;
-  /** Log time by which it is over, Unix ms. */
+  /** The log time by which the flush must end, Unix ms. */
   readonly deadlineMs: number;
 }
 
-/** How a flush to one integration ended. Each is a record in `notifications` (SPEC.md, P2). */
+/** The result of a flush to one integration. The decision log records it. */
 export type TargetOutcome =
   | {
       readonly kind: 'sent';
       readonly reason: NotificationReason;
-      /** How often it was tried; 0: only resolved alerts were left, of which the integration does not want to hear. */
+      /** Zero if only resolved alerts remained and `send_resolved` is off. */
       readonly attempts: number;
       readonly answer: string;
-      /** The log could not be asked, and so nobody knows whether another instance has sent the same. */
+      /** True if the log was unavailable, so another instance may have sent the same notification. */
       readonly failOpen: boolean;
       readonly alerts: readonly FlushedAlert[];
     }
   | { readonly kind: 'skipped'; readonly reason: SkipReason }
-  /** Since the tick everything was resolved and told, or is suppressed now. */
+  /** Since the tick, every alert has either left the group or become suppressed. */
   | { readonly kind: 'suppressed'; readonly suppression: Suppression }
-  /** Another instance has been sending until the deadline. */
+  /** Another instance held the claim until the deadline. */
   | { readonly kind: 'held'; readonly owner: string }
   | {
       readonly kind: 'failed';
@@ -51,24 +51,22 @@ export type TargetOutcome =
   /** The instance stopped before it began to send. */
   | { readonly kind: 'stopped' };
 
-/** Whether the flush succeeded, so that resolved alerts may leave the group (SPEC.md, P3). */
+/** Reports whether the outcome allows resolved alerts to leave the group. */
 export function succeeded(outcome: TargetOutcome): boolean {
   return outcome.kind === 'sent' || outcome.kind === 'skipped' || outcome.kind === 'suppressed';
 }
 
-/** What a flush has met on its way, for those who ask why it ended as it did. Times are log time, Unix ms. */
+/** Details that explain the outcome of a flush. Times are log time, Unix ms. */
 export interface FlushPassage {
   readonly beganAtMs: number;
   readonly endedAtMs: number;
-  /** The alerts as they were looked at last; absent: it ended before it looked after its wait. */
+  /** The alerts at the last check. Absent if the flush ended before checking them after its wait. */
   readonly suppression?: Suppression | undefined;
-  /** When the target had been told before; absent: never, or not asked. */
+  /** Time of the target's previous notification, if one is known. */
   readonly toldAtMs?: number | undefined;
 }
 
-/** Told of a flush on its way. */
 export interface FlushObserver {
-  /** @param durationMs from the start of the attempt to its end */
   attempt(flush: TargetFlush, outcome: SendOutcome, attempt: number, durationMs: number): void;
   ended(flush: TargetFlush, outcome: TargetOutcome, passage: FlushPassage): void;
 }

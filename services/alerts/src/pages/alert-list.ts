@@ -5,19 +5,18 @@ import { type AlertView } from './views.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
-/** How alerts are listed. */
 export interface AlertListing {
   /** Unix ms. */
   readonly nowMs: number;
-  /** Labels that are told already. */
+  /** Labels that the group heading already shows. */
   readonly told?: Labels;
-  /** Names of alerts that may keep others back, by fingerprint. */
+  /** Alert names by fingerprint, used to name inhibiting alerts. */
   readonly names?: ReadonlyMap<string, string>;
-  /** Where a label leads to, where it leads anywhere. */
+  /** Returns the link target for a label. */
   readonly link?: (name: string, value: string) => string;
 }
 
-/** Alerts below each other: what is wrong first, then labels, the other annotations, since when, and what keeps it back. */
+/** Renders each alert's summary, labels, other annotations, start time and reasons for suppression. */
 export function alertList(alerts: readonly AlertView[], listing: AlertListing): Html {
   return html`<ul class="alerts">
     ${alerts.map((alert) => alertItem(alert, listing))}
@@ -41,7 +40,6 @@ function alertItem(alert: AlertView, { nowMs, told = {}, names, link }: AlertLis
   </li>`;
 }
 
-/** Labels beside each other. */
 export function labelChips(labels: Labels, link?: AlertListing['link']): readonly Html[] {
   return Object.entries(labels).map(([name, value]) => {
     const said = `${name}="${value}"`;

@@ -4,18 +4,17 @@ import { alertList, labelChips, type AlertListing } from './alert-list.ts';
 import { html, type Html } from './html.ts';
 import { type GroupView } from './views.ts';
 
-/** Alerts on one page; of more their number is told, and that a filter shows them. */
+/** Maximum number of alerts on the page. The rest are only counted. */
 const MAX_SHOWN = 1000;
 
 const KEPT_BACK = ['silenced', 'inhibited', 'muted'] as const;
 
-/** What a page of alerts was asked for. */
 export interface AlertsQuery extends Readonly<Record<(typeof KEPT_BACK)[number], boolean>> {
   readonly matchers: readonly Matcher[];
   readonly receiver: string;
 }
 
-/** Alerts by group, and the form to ask for others. */
+/** Renders the filter form and the alerts by group. */
 export function alertsPage(query: AlertsQuery, groups: readonly GroupView[], nowMs: number): Html {
   const total = groups.reduce((sum, { alerts }) => sum + alerts.length, 0);
   const count = total === 0 ? 'No alerts.' : `${counted(total, 'alert')} in ${counted(groups.length, 'group')}.`;
@@ -49,7 +48,7 @@ function box(name: string, checked: boolean): Html {
   return html`<label class="choice"><input type="checkbox" name="${name}" value="true" ${state} /> ${name}</label>`;
 }
 
-/** Whoever looks for an alert that is kept back shall not take it for gone. */
+/** Notes which alerts are hidden, so that a suppressed alert is not mistaken for a resolved one. */
 function leftOut(query: AlertsQuery): Html | undefined {
   const names = KEPT_BACK.filter((name) => !query[name]);
   if (names.length === 0) return undefined;

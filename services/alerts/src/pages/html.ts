@@ -6,7 +6,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** A piece of HTML, as opposed to a text that is to be shown. */
+/** Trusted markup, as opposed to text that needs escaping. */
 export class Html {
   readonly text: string;
 
@@ -15,10 +15,10 @@ export class Html {
   }
 }
 
-/** What may stand in a piece: texts and numbers are escaped, pieces stay, nothing is nothing. */
+/** Strings and numbers are escaped, markup is kept, and `undefined` renders as nothing. */
 export type HtmlValue = string | number | Html | readonly Html[] | undefined;
 
-/** A piece of HTML of a template: whatever is filled in is escaped, in attributes (in double quotes) as in text. */
+/** A template tag that escapes its values for use in text and in double-quoted attributes. */
 export function html(strings: TemplateStringsArray, ...values: readonly HtmlValue[]): Html {
   let text = strings[0] ?? '';
   for (const [index, value] of values.entries()) text += `${written(value)}${strings[index + 1] ?? ''}`;
@@ -32,7 +32,7 @@ function written(value: HtmlValue): string {
   return String(value).replaceAll(/[&<>"']/gu, (character) => ESCAPES[character] ?? character);
 }
 
-/** A link to an address that others gave: one that is not of the web is shown, and leads nowhere. */
+/** Links to an untrusted URL. Anything other than HTTP or HTTPS is rendered as plain text. */
 export function webLink(address: string, said: string): Html {
   if (!/^https?:\/\//iu.test(address)) return html`<span>${said}</span>`;
   return html`<a href="${address}" rel="noopener noreferrer nofollow">${said}</a>`;

@@ -12,25 +12,25 @@ import {
 
 import { type MatcherView } from './views.ts';
 
-/** The matchers of a page's `filter`: a list, in braces or not, as links in notifications have it. "" is none. */
+/** Parses a page's `filter`, a possibly empty list of matchers with optional braces, as used in notification links. */
 export function readFilter(filter: string, mode: MatcherMode): Outcome<readonly Matcher[]> {
   if (filter.trim() === '') return success([]);
   const parsed = parseMatchers(filter, mode);
   return parsed.ok ? success(parsed.value.matchers) : failure(parsed.error);
 }
 
-/** Matchers as parameters of the API: one each. */
+/** Converts each matcher to one `filter` parameter of the API. */
 export function filterParameters(matchers: readonly Matcher[]): URLSearchParams {
   return new URLSearchParams(matchers.map((matcher): [string, string] => ['filter', formatMatcher(matcher)]));
 }
 
-/** A place that silences alerts with all of these labels. */
+/** Returns a link to the form for a silence that matches all these labels. */
 export function newSilenceLink(labels: Readonly<Record<string, string>>): string {
   const matchers = Object.entries(labels).flatMap(([name, value]) => matcherOf('=', name, value));
   return `#/silences/new?${new URLSearchParams({ filter: formatMatchers(matchers) }).toString()}`;
 }
 
-/** Matchers of the API as text. */
+/** Formats the API's matcher objects as text. */
 export function matchersText(matchers: readonly MatcherView[]): string {
   return formatMatchers(
     matchers.flatMap(({ name, value, isRegex, isEqual }) => {
@@ -40,7 +40,7 @@ export function matchersText(matchers: readonly MatcherView[]): string {
   );
 }
 
-/** Matchers as the API takes them. */
+/** Converts matchers to the API's matcher objects. */
 export function matcherViews(matchers: readonly Matcher[]): readonly MatcherView[] {
   return matchers.map(({ type, name, value }) => ({
     name,

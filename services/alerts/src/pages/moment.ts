@@ -7,7 +7,7 @@ const UNITS: readonly (readonly [ms: number, said: string])[] = [
   [1000, 's'],
 ];
 
-/** A time of the API for people: to the second, and how far from now it is. */
+/** Renders an API timestamp to the second, followed by its distance from now. */
 export function moment(time: string, nowMs: number): Html {
   const distanceMs = Date.parse(time) - nowMs;
   const far = span(Math.abs(distanceMs));
@@ -15,7 +15,7 @@ export function moment(time: string, nowMs: number): Html {
   return html`<time datetime="${time}">${said}</time> (${distanceMs > 0 ? `in ${far}` : `${far} ago`})`;
 }
 
-/** A time that has passed, in its largest unit and the next one: `2 d 4 h`, `35 s`. */
+/** Formats a duration in its two largest units, such as `2 d 4 h` or `35 s`. */
 function span(ms: number): string {
   const first = UNITS.findIndex(([unit]) => ms >= unit);
   if (first === -1) return '0 s';

@@ -4,12 +4,12 @@ import { type Handler, type HttpResponse } from '@tandem/runtime/server';
 import { type OperationContext } from '../api/operation.ts';
 import { Pages } from './pages.ts';
 
-/** Everything comes from here, nothing is inline. */
+/** Allows only same-origin resources and nothing inline. */
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; " +
   "frame-ancestors 'self'";
 
-/** Files of the folder `assets`, by path below the route prefix. */
+/** The files in `assets`, with their paths under the route prefix. */
 const FILES: readonly (readonly [path: string, file: string, type: string])[] = [
   ['/', 'index.html', 'text/html; charset=utf-8'],
   ['/assets/page.js', 'page.js', 'text/javascript; charset=utf-8'],
@@ -17,7 +17,7 @@ const FILES: readonly (readonly [path: string, file: string, type: string])[] = 
   ['/assets/icon.svg', 'icon.svg', 'image/svg+xml'],
 ];
 
-/** The plain pages: a shell at `/`, and the pages that it shows. By path below the route prefix. */
+/** Returns the handlers for the shell at `/` and for the pages it loads, by path under the route prefix. */
 export function pageHandlers(context: OperationContext): ReadonlyMap<string, Handler> {
   const pages = new Pages(context);
   return new Map<string, Handler>([
@@ -30,7 +30,7 @@ export function pageHandlers(context: OperationContext): ReadonlyMap<string, Han
   ]);
 }
 
-/** The folder lies beside that of the sources and that of what is built of them. */
+/** The `assets` folder is a sibling of both the source and the build folder. */
 function fileHandler(file: string, type: string): Handler {
   const body = readFileSync(new URL(`../../assets/${file}`, import.meta.url));
   const headers = { 'content-type': type, 'cache-control': 'no-cache', 'content-security-policy': POLICY };

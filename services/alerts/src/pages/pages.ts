@@ -18,11 +18,11 @@ const HEADERS = {
   'content-type': 'text/html; charset=utf-8',
   'cache-control': 'no-store',
   'x-content-type-options': 'nosniff',
-  // Opened by itself a page has no scripts, and no styles.
+  // A page that is opened outside the shell gets no scripts or styles.
   'content-security-policy': "default-src 'none'; frame-ancestors 'none'",
 };
 
-/** Thrown where the API refuses what a page asks of it: shown in place of the page. */
+/** An error from the API, which is shown in place of the page. */
 class Refused extends Error {
   readonly status: number;
 
@@ -34,8 +34,8 @@ class Refused extends Error {
 }
 
 /**
- * The pages that the shell shows, as pieces of HTML: what the API says, and nothing else. Parameters are those that links
- * in notifications have.
+ * Renders the HTML fragments that the shell displays, using only API responses. The parameters match the links in
+ * notifications.
  */
 export class Pages {
   readonly #context: OperationContext;
@@ -44,7 +44,7 @@ export class Pages {
     this.#context = context;
   }
 
-  /** Alerts by group; those that are kept back if they are asked for. */
+  /** Lists alerts by group. Suppressed alerts are included only on request. */
   readonly alerts: Handler = this.#page(async ({ query, signal }) => {
     const asked = {
       matchers: this.#matchersOf(query),
@@ -59,27 +59,23 @@ export class Pages {
     return alertsPage(asked, (await this.#ask(signal, getGroups, parameters)) as readonly GroupView[], this.#nowMs);
   });
 
-  /** Silences by state. */
   readonly silences: Handler = this.#page(async ({ query, signal }) => {
     const matchers = this.#matchersOf(query);
     const silences = (await this.#ask(signal, getSilences, filterParameters(matchers))) as readonly SilenceView[];
     return silencesPage(matchers, silences, this.#nowMs);
   });
 
-  /** One silence. */
   readonly silence: Handler = this.#page(async ({ params, signal }) => {
     const silence = (await this.#ask(signal, getSilence, new URLSearchParams(), params['id'])) as SilenceView;
     const alerts = await this.#meantFor(signal, this.#read(matchersText(silence.matchers)));
     return silencePage(silence, alerts, this.#nowMs);
   });
 
-  /** The form of a new one. */
   readonly newSilence: Handler = this.#page(async ({ query, signal }) => {
     const matchers = this.#matchersOf(query);
     return newSilencePage(matchers, matchers.length === 0 ? [] : await this.#meantFor(signal, matchers), this.#nowMs);
   });
 
-  /** Cluster, version, configuration. */
   readonly status: Handler = this.#page(async ({ signal }) =>
     statusPage((await this.#ask(signal, getStatus, new URLSearchParams())) as StatusView, this.#nowMs),
   );
@@ -125,7 +121,7 @@ export class Pages {
   }
 }
 
-/** The API says why in a JSON text, or in an object with a `message`. */
+/** An API error is either a JSON string or an object with a `message`. */
 function saidIn(body: string): string {
   const said = JSON.parse(body) as string | { readonly message: string };
   return typeof said === 'string' ? said : said.message;

@@ -7,11 +7,11 @@ import { matchersText, matcherViews } from './matcher-text.ts';
 import { moment } from './moment.ts';
 import { type AlertView, type SilenceView } from './views.ts';
 
-/** Silences on one page, of each state. */
+/** Maximum number of silences shown per state. */
 const MAX_SHOWN = 500;
-/** Alerts shown as examples of those a silence is meant for. */
+/** Maximum number of matching alerts shown for a silence. */
 const MAX_EXAMPLES = 20;
-/** What lasts how long may be chosen, hours. */
+/** The durations offered for a new silence. */
 const DURATIONS: readonly (readonly [hours: number, said: string])[] = [
   [1, '1 hour'],
   [2, '2 hours'],
@@ -22,7 +22,7 @@ const DURATIONS: readonly (readonly [hours: number, said: string])[] = [
   [168, '1 week'],
 ];
 
-/** Silences by state, and the form to ask for others. */
+/** Renders the filter form and the silences by state. */
 export function silencesPage(matchers: readonly Matcher[], silences: readonly SilenceView[], nowMs: number): Html {
   const filter = matchers.length === 0 ? '' : formatMatchers(matchers);
   return html`<h1 tabindex="-1">Silences</h1>
@@ -58,7 +58,7 @@ function summary(silence: SilenceView, nowMs: number): Html {
   </li>`;
 }
 
-/** Why, by whom, and the time that matters next. */
+/** Renders the comment, the author and the relevant times. */
 function about({ comment, createdBy, startsAt, endsAt, status }: SilenceView, nowMs: number): Html {
   const start = status.state === 'pending' ? html`starts ${moment(startsAt, nowMs)}, ` : undefined;
   return html`<p>${comment}</p>
@@ -67,7 +67,7 @@ function about({ comment, createdBy, startsAt, endsAt, status }: SilenceView, no
     </p>`;
 }
 
-/** One silence, the alerts it is meant for, and the button that ends it. */
+/** Renders a silence, the alerts it matches and its Expire button. */
 export function silencePage(silence: SilenceView, alerts: readonly AlertView[], nowMs: number): Html {
   const { id, matchers, status } = silence;
   const text = matchersText(matchers);
@@ -84,7 +84,7 @@ export function silencePage(silence: SilenceView, alerts: readonly AlertView[], 
     ${affected(alerts, nowMs)}`;
 }
 
-/** The form of a new silence: first what it is meant for, which is shown; then for how long, by whom and why. */
+/** Renders the form for a new silence. It asks for matchers first, then previews them and asks for the rest. */
 export function newSilencePage(matchers: readonly Matcher[], alerts: readonly AlertView[], nowMs: number): Html {
   const filter = matchers.length === 0 ? '' : formatMatchers(matchers);
   return html`<h1 tabindex="-1">New silence</h1>

@@ -2,7 +2,6 @@ import { html, type Html } from './html.ts';
 import { moment } from './moment.ts';
 import { type StatusView } from './views.ts';
 
-/** The cluster, versions, and the configuration in force. */
 export function statusPage({ cluster, config, uptime, versionInfo }: StatusView, nowMs: number): Html {
   const peers = cluster.peers.map(({ name, address }) => html`<li>${name} <code>${address}</code></li>`);
   const versions = Object.entries(versionInfo).map(

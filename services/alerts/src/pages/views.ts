@@ -1,4 +1,4 @@
-/** What the API shows of an alert, as far as pages do. */
+/** The views in this file are the parts of API responses that the pages use. */
 export interface AlertView {
   readonly fingerprint: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -13,14 +13,12 @@ export interface AlertView {
   };
 }
 
-/** What the API shows of a group. */
 export interface GroupView {
   readonly labels: Readonly<Record<string, string>>;
   readonly receiver: { readonly name: string };
   readonly alerts: readonly AlertView[];
 }
 
-/** What the API shows of a silence. */
 export interface SilenceView {
   readonly id: string;
   readonly status: { readonly state: string };
@@ -31,7 +29,6 @@ export interface SilenceView {
   readonly comment: string;
 }
 
-/** What the API shows, and takes, of a matcher. */
 export interface MatcherView {
   readonly name: string;
   readonly value: string;
@@ -39,7 +36,6 @@ export interface MatcherView {
   readonly isEqual: boolean;
 }
 
-/** What the API says of the cluster. */
 export interface StatusView {
   readonly cluster: {
     readonly status: string;

@@ -14,30 +14,28 @@ import { checkTls } from './http/tls-material.ts';
 import { unsendableReceivers } from './unsendable.ts';
 import { Webhook } from './webhook/webhook.ts';
 
-/** What integrations need beside the configuration. */
 export interface IntegrationsOptions {
-  /** `--web.external-url`, as it is shown: without a `/` at its end. */
+  /** `--web.external-url` without a trailing slash. */
   readonly externalUrl: string;
   /** Version for `User-Agent: Alertmanager/<version>`. */
   readonly version: string;
-  /** Variables of the process, for `proxy_from_environment`. */
+  /** Environment variables, for `proxy_from_environment`. */
   readonly environment: Environment;
   /** Wall clock, Unix ms. Default `Date.now`. */
   readonly now?: () => number;
 }
 
-/** The integrations of a configuration. */
 export interface Integrations {
-  /** By the name of their receiver, for the receivers that routes name; in the order in which upstream builds them. */
+  /** Integrations by receiver name, in Alertmanager's order. Only receivers that a route uses are included. */
   readonly byReceiver: ReadonlyMap<string, readonly Integration[]>;
-  /** Waits for what is being sent, then closes all connections. Idempotent. */
+  /** Waits for requests in flight, then closes all connections. Idempotent. */
   close(): Promise<void>;
 }
 
 /**
- * Makes the integrations of the receivers that routes name.
+ * Creates the integrations of every receiver that a route uses.
  *
- * @throws {TandemError} `TANDEM_RECEIVERS_CONFIG` for what cannot be sent to yet, and for TLS files that cannot be used
+ * @throws {TandemError} `TANDEM_RECEIVERS_CONFIG` for unsupported settings and unusable TLS files
  */
 export function createIntegrations(config: AlertmanagerConfig, options: IntegrationsOptions): Integrations {
   const { refused } = unsendableReceivers(config);
@@ -67,7 +65,7 @@ function webhooksOf(receiver: ReceiverConfig, options: IntegrationsOptions): rea
   });
 }
 
-/** What can be found out before anything is sent. */
+/** Validates the settings that can be checked without sending anything. */
 function checkHttp(http: HttpConfig | undefined): void {
   if (http === undefined) return;
   checkTls(http.tls_config);

@@ -6,7 +6,7 @@ import { type HttpAnswer } from './http/answer.ts';
 
 const MAX_MESSAGE_CHARS = 300;
 
-/** What an answer means: 2xx is success, 5xx may pass, anything else will not (alertmanager.md §1.9). */
+/** Classifies a response like Alertmanager: 2xx is a success, 5xx is retried, and anything else fails permanently. */
 export function outcomeOf({ status, text }: HttpAnswer, clean: (text: string) => string): SendOutcome {
   if (status >= 200 && status < 300)
     return { outcome: 'sent', answer: `${status} ${STATUS_CODES[status] ?? ''}`.trim() };
@@ -15,7 +15,7 @@ export function outcomeOf({ status, text }: HttpAnswer, clean: (text: string) =>
   return { outcome: status >= 500 ? 'retry' : 'failed', reason: reasonOf(status), message };
 }
 
-/** The word of `alertmanager_notifications_failed_total{reason}` for a status. */
+/** Returns the `reason` label of `alertmanager_notifications_failed_total` for a status. */
 export function reasonOf(status: number): FailureReason {
   if (status === 401 || status === 403) return 'authError';
   if (status === 429) return 'rateLimited';
@@ -23,7 +23,7 @@ export function reasonOf(status: number): FailureReason {
   return status >= 500 && status < 600 ? 'serverError' : 'other';
 }
 
-/** A text of somebody else's as part of a message: no line breaks or control characters, and not long. */
+/** Truncates untrusted text and removes its line breaks and control characters. */
 export function oneLine(text: string): string {
   const line = text.replace(/[\p{Cc}\s]+/gu, ' ').trim();
   return line.length > MAX_MESSAGE_CHARS ? `${line.slice(0, MAX_MESSAGE_CHARS)}…` : line;

@@ -12,19 +12,18 @@ import {
 
 import { customPayload } from './webhook/custom-payload.ts';
 
-/** Kinds of integrations that notifications can be sent by. */
+/** The integration types that are implemented. */
 const SENDABLE: ReadonlySet<IntegrationKey> = new Set<IntegrationKey>(['webhook_configs']);
 const JWT_BEARER = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
 
-/** What cannot be sent to yet. */
 export interface UnsendableReceivers {
-  /** A sentence for each receiver that a route names, and each route. */
+  /** Errors about routes and about the receivers they use. */
   readonly refused: readonly string[];
-  /** A sentence for each receiver that no route names: nothing is sent to it anyway. */
+  /** Warnings about receivers that no route uses. */
   readonly unused: readonly string[];
 }
 
-/** Finds what this package cannot send yet: other integrations than webhooks, templates, and rare ways to log on. */
+/** Finds unsupported settings: integrations other than webhooks, templates, and rare authentication methods. */
 export function unsendableReceivers(config: AlertmanagerConfig): UnsendableReceivers {
   const used = receiversOf(config.route);
   const found = config.receivers.flatMap((receiver) =>

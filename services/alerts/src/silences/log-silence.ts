@@ -1,10 +1,9 @@
 import { formatMatchers, type Silence } from '@tandem/alertmanager';
 import { type Logger } from '@tandem/runtime/telemetry';
 
-/** What a request made of a silence. */
 export type SilenceRequest = 'create' | 'update' | 'expire';
 
-/** Logs who silenced what: the message and the names of upstream's line, by which people look for it. */
+/** Logs a silence change with Alertmanager's message and field names, so that existing log searches work. */
 export function logSilence(logger: Logger, change: SilenceRequest, silence: Silence): void {
   const { id, createdBy, comment, startsAtMs, endsAtMs, matcherSets } = silence;
   const [StartsAt, EndsAt] = [startsAtMs, endsAtMs].map((ms) => new Date(ms).toISOString());

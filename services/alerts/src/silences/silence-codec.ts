@@ -4,7 +4,6 @@ import { type LogRecord } from '@tandem/log';
 
 import { type Written } from '../log/written.ts';
 
-/** What a record of `silences` came to. */
 export type DecodedSilence =
   | { readonly kind: 'silence'; readonly silence: Silence }
   | { readonly kind: 'forgotten'; readonly id: string }
@@ -12,13 +11,12 @@ export type DecodedSilence =
 
 const MATCH_TYPES: Readonly<Record<string, MatchType>> = { '=': '=', '!=': '!=', '=~': '=~', '!~': '!~' };
 
-/** The records of one alerts cluster in `silences`. */
+/** Encodes and decodes one cluster's records in the `silences` topic. */
 export class SilenceCodec {
   readonly #cluster: string;
   readonly #prefix: string;
   readonly #decoder = new TextDecoder();
 
-  /** @param cluster name of the alerts cluster */
   constructor(cluster: string) {
     this.#cluster = cluster;
     this.#prefix = this.#decoder.decode(alertsKey(cluster, ''));
@@ -41,7 +39,7 @@ export class SilenceCodec {
     return { key: this.key(id), value: null };
   }
 
-  /** Reads a record; `undefined`: it is another cluster's. */
+  /** Returns `undefined` for a record of another cluster. */
   decode(record: LogRecord): DecodedSilence | undefined {
     const text = record.key === null ? '' : this.#decoder.decode(record.key);
     if (!text.startsWith(this.#prefix)) return undefined;
@@ -62,7 +60,7 @@ export class SilenceCodec {
   }
 }
 
-/** The matchers of a set, or why it is none. */
+/** Returns the compiled matchers or an error message. */
 function readSet(
   written: readonly { readonly type: string; readonly name: string; readonly value: string }[],
 ): readonly Matcher[] | string {

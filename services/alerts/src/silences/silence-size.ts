@@ -2,16 +2,16 @@ import { Buffer } from 'node:buffer';
 
 import { type Silence, type WantedSilence } from '@tandem/alertmanager';
 
-/** The largest value of one byte of a varint. */
+/** Each byte of a varint holds seven bits. */
 const VARINT_STEP = 0x80;
 const MS = 1000;
 const NANOS = 1_000_000;
 
 /**
- * How large a silence is as Alertmanager keeps it (protobuf `MeshSilence`), bytes: `--silences.max-silence-size-bytes` is of
- * that. The first set of matchers is there twice, as it was before there were several.
+ * Returns the size of a silence as Alertmanager's `MeshSilence` protobuf, which `--silences.max-silence-size-bytes`
+ * limits. That format stores the first matcher set twice for backward compatibility.
  *
- * @param expiresAtMs when it is to be forgotten, Unix ms
+ * @param expiresAtMs the end of the silence's retention, Unix ms
  */
 export function silenceSizeBytes(
   silence: Omit<Silence, 'matcherSets'> & Pick<WantedSilence, 'matcherSets'>,
@@ -30,7 +30,7 @@ export function silenceSizeBytes(
   return field(size) + field(timeSize(expiresAtMs));
 }
 
-/** An operator that is not `=` (which is 0, and left out) takes two bytes. */
+/** The operator takes two bytes, except for `=`, which is the zero value and is omitted. */
 function matcherSize(type: string, name: string, value: string): number {
   return (type === '=' ? 0 : 2) + text(name) + text(value);
 }
@@ -45,7 +45,7 @@ function text(value: string): number {
   return value === '' ? 0 : field(Buffer.byteLength(value));
 }
 
-/** A field of some length: its number, its length, itself. */
+/** A length-delimited field consists of a tag, a length and the payload. */
 function field(bytes: number): number {
   return 1 + varint(bytes) + bytes;
 }

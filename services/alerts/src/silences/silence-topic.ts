@@ -20,14 +20,12 @@ import { SilenceCodec } from './silence-codec.ts';
 import { type SilenceRequest } from './log-silence.ts';
 import { silenceSizeBytes } from './silence-size.ts';
 
-/** What silences need. Times in ms. */
 export interface SilenceTopicOptions {
   readonly cluster: string;
   readonly topic: string;
-  /** Holds them. */
   readonly table: SilenceTable;
   readonly appender: Pick<RecordAppender, 'append'>;
-  /** What follows the topic, as soon as the log can be asked for it; `undefined`: it was given up. */
+  /** Waits for the topic to open. Resolves to `undefined` at shutdown. */
   readonly tail: () => Promise<TopicTail | undefined>;
   readonly clock: AlertsClock;
   readonly patienceMs: number;
@@ -37,16 +35,15 @@ export interface SilenceTopicOptions {
   readonly maxSilences: number;
   readonly maxSilenceSizeBytes: number;
   readonly newId: () => string;
-  /** Told of what came of a request, when the log has it. */
+  /** Called once a requested change is in the log. */
   readonly onChanged: (change: SilenceRequest, silence: Silence) => void;
-  /** Told of a record that cannot be read. */
   readonly onUnreadable: (record: LogRecord, problem: string) => void;
 }
 
-/** Largest silence the log takes, bytes; leaves room for its key and headers. */
+/** The largest silence that fits in a record together with its key and headers. */
 const MAX_RECORD_BYTES = 900_000;
 
-/** The silences of a cluster: they are nowhere but in the log, and every change reads what it changes to its end first. */
+/** The silences of a cluster, stored only in the log. An update first reads the silence's partition to the end. */
 export class SilenceTopic {
   readonly table: SilenceTable;
   readonly #options: SilenceTopicOptions;
@@ -58,7 +55,6 @@ export class SilenceTopic {
     this.#codec = new SilenceCodec(options.cluster);
   }
 
-  /** A record of the topic. */
   apply(record: LogRecord): void {
     const decoded = this.#codec.decode(record);
     if (decoded === undefined) return;
@@ -67,7 +63,7 @@ export class SilenceTopic {
     else this.#options.onUnreadable(record, decoded.problem);
   }
 
-  /** Sets a silence (SPEC.md, Z1 and Z2): resolves when the log has it, and it holds here. */
+  /** Creates or updates a silence. Resolves once the change is in the log and applied locally. */
   async set(id: string | undefined, wanted: WantedSilence): Promise<SetSilenceOutcome> {
     const checked = this.#check(wanted);
     if ('kind' in checked) return checked;
@@ -81,7 +77,7 @@ export class SilenceTopic {
     return this.#limited(change) ?? this.#make(change, known);
   }
 
-  /** A silence that cannot fit into a record is refused before its regular expressions are compiled. */
+  /** Rejects a silence that cannot fit in a record before compiling its regular expressions. */
   #check(wanted: WantedSilence): Silence['matcherSets'] | SetSilenceOutcome {
     const leastBytes = silenceSizeBytes({ ...wanted, id: '', startsAtMs: 0, updatedAtMs: 0 }, 0);
     if (leastBytes > MAX_RECORD_BYTES) return this.#tooLarge(leastBytes);
@@ -106,7 +102,7 @@ export class SilenceTopic {
     return { kind: 'set', id: silence.id };
   }
 
-  /** Ends a silence: resolves when the log says so, and it is over here. */
+  /** Expires a silence. Resolves once the change is in the log and applied locally. */
   async expire(id: string): Promise<ExpireSilenceOutcome> {
     if (!(await this.#readToEnd(id))) return 'log-away';
     const known = this.table.get(id);
@@ -118,14 +114,14 @@ export class SilenceTopic {
     return 'expired';
   }
 
-  /** Puts silences of another store into the log; those that it knows newer stay (Z4). @returns whether the log has them */
+  /** Appends the imported silences that are newer than the known versions. Returns whether that succeeded. */
   import(silences: readonly Silence[]): Promise<boolean> {
     return this.#append(
       silences.filter((silence) => (this.table.get(silence.id)?.updatedAtMs ?? -1) < silence.updatedAtMs),
     );
   }
 
-  /** Removes silences that were over for the retention. @returns how many; `undefined` where the log is away */
+  /** Deletes silences past their retention. Returns their number, or `undefined` if the log is unavailable. */
   async collect(): Promise<number | undefined> {
     const { clock, retentionMs } = this.#options;
     const ids = this.table.forgettable(clock.now(), retentionMs);
@@ -157,12 +153,12 @@ export class SilenceTopic {
     return this.#write(silences.map((silence) => this.#codec.silence(silence)));
   }
 
-  /** Appends records, and waits until they are applied here. */
+  /** Appends records and waits until they are applied locally. */
   async #write(written: readonly Written[]): Promise<boolean> {
     if (written.length === 0) return true;
     const done = await inTime(async (signal) => {
       const tail = await this.#options.tail();
-      // Where it took too long, it was refused already.
+      // After a timeout the client has already received an error, so nothing may be written.
       if (tail === undefined || signal.aborted) return false;
       const positions = await this.#options.appender.append(written.map((record) => this.#outgoing(record, tail)));
       await Promise.all(positions.map(({ partition, offset }) => tail.readTo(partition, offset + 1, signal)));
@@ -183,7 +179,7 @@ function limit(error: string): SetSilenceOutcome {
   return { kind: 'limited', error };
 }
 
-/** A version is later than the one it was made of, whatever the clocks say: versions are merged by their times. */
+/** Versions are merged by timestamp, so an update must be newer than its predecessor despite any clock skew. */
 function later(known: Silence | undefined, nowMs: number): number {
   return known === undefined ? nowMs : Math.max(nowMs, known.updatedAtMs + 1);
 }

@@ -1,20 +1,20 @@
 import { isResolved, type Alert } from '@tandem/alertmanager';
 
-/** How many alerts of a name may be known at once (`--alerts.per-alertname-limit`). */
+/** Enforces `--alerts.per-alertname-limit`. */
 export class AlertnameLimit {
   readonly #limit: number;
   /** Fingerprints by name. */
   readonly #known = new Map<string, Set<string>>();
 
-  /** @param limit 0: none */
+  /** A limit of 0 admits everything. */
   constructor(limit: number) {
     this.#limit = limit;
   }
 
   /**
-   * Whether an alert may be taken: one that is known may; another takes a place, that of one that is over where all are taken.
+   * Admits an alert if it is already known or its name has a free slot. A resolved alert gives up its slot.
    *
-   * @param find an alert that is known
+   * @param find looks up a known alert
    */
   admits(
     fingerprint: string,
@@ -35,7 +35,6 @@ export class AlertnameLimit {
     return false;
   }
 
-  /** An alert is known. */
   add(fingerprint: string, { labels }: Alert): void {
     if (this.#limit === 0) return;
     const name = labels.get('alertname') ?? '';
@@ -43,7 +42,6 @@ export class AlertnameLimit {
     this.#known.set(name, known.add(fingerprint));
   }
 
-  /** An alert is known no more. */
   delete(fingerprint: string, { labels }: Alert): void {
     const name = labels.get('alertname') ?? '';
     const known = this.#known.get(name);

@@ -12,7 +12,7 @@ import {
 import { type DecodedAlertRecord } from '../log/alert-codec.ts';
 import { Outbox } from './outbox.ts';
 
-/** What a configuration makes of alerts. */
+/** The tables that alerts are sorted into under one configuration. */
 export interface Grouping {
   readonly groups: GroupTable;
   readonly inhibitor: Inhibitor;
@@ -24,14 +24,16 @@ export interface Grouping {
   retimed(id: string): void;
 }
 
-/** How long an instance waits for others to tell the log something before it does, ms. */
+/** Time to wait for another instance to write a missing record before writing it here. */
 const SETTLE_MS = 1000;
-/** How long it is remembered that a group was there, ms. */
+/** Time for which an ended group is remembered. */
 const ENDED_MS = 24 * 3_600_000;
 
 /**
- * The alerts and groups of a cluster as an instance knows them, and what it has to tell the log of them (SPEC.md, "The log of
- * alerts"). Does nothing by itself: records are given to it, what is to be appended is in its outbox.
+ * This instance's view of the cluster's alerts and groups (see "The log of alerts" in libs/alertmanager/SPEC.md).
+ *
+ * The state is passive. It queues the records to append in its outbox, and returns the timer changes that the caller
+ * must pass to the dispatcher.
  */
 export class AlertsState {
   readonly alerts = new AlertTable();
@@ -39,28 +41,26 @@ export class AlertsState {
   readonly outbox = new Outbox();
   readonly #instance: string;
   readonly #onForgotten: (fingerprint: string, alert: Alert) => void;
-  /** Groups of this instance of which the log does not say when they were opened, and since when it does not. */
+  /**
+   * Local groups whose opening is missing from the log. This map and the next three hold the time that was noticed.
+   */
   readonly #unsettled = new Map<string, number>();
-  /** Groups that are open by the log and of which this instance has no alert, and since when it knows. */
+  /** Groups that are open in the log but have no alerts here. */
   readonly #unheld = new Map<string, number>();
   /**
-   * Alerts, and groups, of which the last record that was read does not tell everything, and since when. Whoever wrote it may
-   * not know that, where compaction has left out what this instance has read.
+   * Alerts and groups whose last record lacks part of their merged state. Its writer may be unaware of that, if
+   * compaction removed a record that this instance has read.
    */
   readonly #doubtfulAlerts = new Map<string, number>();
   readonly #doubtfulGroups = new Map<string, number>();
   #grouping: Grouping | undefined;
 
-  /**
-   * @param instance name of the instance
-   * @param onForgotten told of an alert that is known no more
-   */
   constructor(instance: string, onForgotten: (fingerprint: string, alert: Alert) => void) {
     this.#instance = instance;
     this.#onForgotten = onForgotten;
   }
 
-  /** The groups that the log knows from now on are those of a grouping, which has its alerts already. */
+  /** Switches to a grouping that is already populated, and ends the groups that no longer exist. */
   use(grouping: Grouping, nowMs: number): void {
     const before = this.#grouping?.groups;
     this.#grouping = grouping;
@@ -70,7 +70,7 @@ export class AlertsState {
     for (const { id } of before?.values() ?? []) if (grouping.groups.get(id) === undefined) this.groupEnded(id);
   }
 
-  /** An alert was received here, at a log time. */
+  /** Accepts an alert that was posted to this instance. */
   receive(fingerprint: string, alert: Alert, nowMs: number): void {
     const known = this.alerts.received(fingerprint, alert, nowMs);
     if (known === undefined) return;
@@ -79,7 +79,7 @@ export class AlertsState {
     for (const { id } of this.#put(fingerprint, known, nowMs)) this.#tellOpening(id);
   }
 
-  /** A record of the log, appended at a log time. */
+  /** Applies a record from the `alerts` topic. */
   apply(record: Exclude<DecodedAlertRecord, { kind: 'unreadable' }>, appendedAtMs: number): void {
     switch (record.kind) {
       case 'alert':
@@ -97,14 +97,14 @@ export class AlertsState {
     }
   }
 
-  /** A group has ended here: everything of it was told. */
+  /** Notes that a local group has ended, and queues its tombstone if the log has its opening. */
   groupEnded(id: string): void {
     this.#unsettled.delete(id);
     if (this.openings.ended(id)) this.outbox.groupEnded(id);
     else this.outbox.groupNotOpened(id);
   }
 
-  /** Tells the log what nobody else has told it for a while. */
+  /** Queues the missing records that no other instance has written in time. */
   settle(nowMs: number): void {
     due(this.#unsettled, nowMs, (id) => this.#tellOpening(id));
     due(this.#doubtfulAlerts, nowMs, (fingerprint) => this.outbox.incomplete(fingerprint));
@@ -117,7 +117,7 @@ export class AlertsState {
     if (unheld.size > 0) this.#join(unheld, nowMs);
   }
 
-  /** Tells the log of groups that ended without anybody saying so, and of alerts that nobody needs any more. */
+  /** Queues tombstones for orphaned groups and for resolved alerts that have left all their groups. */
   collect(nowMs: number): void {
     const groups = this.#grouping?.groups;
     if (groups === undefined) return;
@@ -160,11 +160,11 @@ export class AlertsState {
     const standing = this.openings.opened(id, opening);
     const group = this.#grouping?.groups.get(id);
     if (isOwn && this.#grouping !== undefined && group === undefined) {
-      // It has ended before this was read back.
+      // The group ended before its opening was read back.
       this.groupEnded(id);
       return;
     }
-    // Compaction keeps the last record, and so the last one has to say what holds.
+    // Compaction keeps only the last record, so that record must have the winning opening.
     if (isSameOpening(standing, opening)) this.#doubtfulGroups.delete(id);
     else if (isOwn) this.outbox.groupOpened(id, standing);
     else this.#doubtfulGroups.set(id, appendedAtMs);
@@ -182,7 +182,7 @@ export class AlertsState {
       this.#unsettled.delete(id);
       grouping.retimed(id);
     } else {
-      // Alerts that fire have come since: it goes on as it is, and the log has to know.
+      // Firing alerts have arrived since, so the group continues and its opening must be written again.
       this.#unsettled.set(id, appendedAtMs);
       this.#tellOpening(id);
     }
@@ -198,8 +198,8 @@ export class AlertsState {
   }
 
   /**
-   * Takes alerts into groups of which the log says that they are open: they were over when they were read, before the log said
-   * so. Whoever knew them earlier may have died with the end untold.
+   * Adds resolved alerts to groups whose opening was read only after them. The instance that saw them fire may have
+   * died before sending the resolved notification.
    */
   #join(ids: ReadonlySet<string>, nowMs: number): void {
     const grouping = this.#grouping;
@@ -217,7 +217,7 @@ export class AlertsState {
     }
   }
 
-  /** A group ticks as the log says; where it says nothing, for now by what this instance has seen. */
+  /** Aligns a group's ticks with its opening in the log. Until there is one, the group keeps its local timing. */
   #adopt({ id, beat }: Group, atMs: number): void {
     const standing = this.openings.get(id);
     this.#unheld.delete(id);
@@ -238,7 +238,7 @@ export class AlertsState {
   }
 }
 
-/** Does something for what has waited long enough; it waits again from now on. */
+/** Runs `work` for each key that has waited long enough, and restarts its wait. */
 function due(waiting: Map<string, number>, nowMs: number, work: (key: string) => void): void {
   for (const [key, sinceMs] of waiting) {
     if (nowMs - sinceMs < SETTLE_MS) continue;

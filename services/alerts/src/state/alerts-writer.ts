@@ -8,28 +8,26 @@ import { type Written } from '../log/written.ts';
 import { type AlertsState } from './alerts-state.ts';
 import { writtenAlerts } from './written-alerts.ts';
 
-/** What the writer needs. */
 export interface AlertsWriterOptions {
   readonly state: Pick<AlertsState, 'outbox' | 'alerts'>;
   readonly codec: AlertCodec;
   readonly appender: Pick<RecordAppender, 'append'>;
   readonly topic: string;
-  /** What follows the topic, as soon as the log can be asked for it; `undefined`: it was given up. */
+  /** Waits for the topic to open. Resolves to `undefined` at shutdown. */
   readonly tail: () => Promise<TopicTail | undefined>;
   readonly clock: AlertsClock;
-  /** How long the log is waited for, ms. */
   readonly patienceMs: number;
-  /** How often what could not be appended is tried again, ms. */
+  /** Interval between retries of a failed append. */
   readonly retryMs: number;
   readonly signal: AbortSignal;
-  /** Told of an append that failed. */
+  /** Called when an append fails. */
   readonly onError: (error: unknown) => void;
 }
 
-/** Most records of one append. */
+/** Maximum number of records per append. */
 const MAX_RECORDS = 5000;
 
-/** Appends what an instance has to say of alerts: one append at a time, of everything that has come meanwhile. */
+/** Drains the outbox into the `alerts` topic, with one append in flight at a time. */
 export class AlertsWriter {
   readonly #options: AlertsWriterOptions;
   #current: Promise<boolean> | undefined;
@@ -40,15 +38,13 @@ export class AlertsWriter {
     this.#options = options;
   }
 
-  /** Whether the log was away when it was last tried. */
   get isAway(): boolean {
     return this.#isAway;
   }
 
   /**
-   * Appends what waits. Never rejects.
-   *
-   * @returns true: the log has all that waited at the call, and it was read back; false: it is kept, because the log is away
+   * Appends the outbox and waits to read it back. Returns false if the log is unavailable, in which case the records
+   * stay queued. Never rejects.
    */
   flush(): Promise<boolean> {
     if (this.#isAway) return Promise.resolve(false);
@@ -78,7 +74,7 @@ export class AlertsWriter {
     return true;
   }
 
-  /** What is under way may still come to the log: nothing is appended beside it. */
+  /** Retries until the log is back. It waits for the timed-out append first, because that may still succeed. */
   async #comeBack(appending: Promise<readonly Position[] | undefined>): Promise<void> {
     const { clock, retryMs, signal } = this.#options;
     let isBack = (await appending) !== undefined;
@@ -87,7 +83,7 @@ export class AlertsWriter {
     if (isBack && this.#options.state.outbox.size > 0) void this.flush();
   }
 
-  /** Never rejects; `undefined`: it failed, and what was to be appended waits again. */
+  /** On failure, puts the records back in the outbox and returns `undefined`. Never rejects. */
   async #append(): Promise<readonly Position[] | undefined> {
     const tail = await this.#options.tail();
     if (tail === undefined) return undefined;

@@ -16,28 +16,27 @@ import { type AlertnameLimit } from './alertname-limit.ts';
 import { type AlertsState } from './alerts-state.ts';
 import { type AlertsWriter } from './alerts-writer.ts';
 
-/** What intake needs. */
 export interface IntakeOptions {
   readonly state: AlertsState;
   readonly writer: Pick<AlertsWriter, 'flush'>;
   readonly limit: AlertnameLimit;
   readonly clock: AlertsClock;
-  /** As the configuration in force says. */
+  /** Returns the settings of the active configuration. */
   readonly settings: () => IntakeSettings;
-  /** Whether alerts that are left out are counted by their names. */
+  /** Enables the `alertname` label on the counter of limited alerts. */
   readonly namesInMetrics: boolean;
   readonly metrics: IntakeMetrics & Pick<DispatcherMetrics, 'processing'>;
 }
 
 const MS = 1000;
-/** Longest an alert may be, UTF-16 units of all its texts: three bytes each fit into a record of 1 MiB. */
+/** Maximum total length of an alert's strings in UTF-16 units. At three bytes each, they fit in a 1 MiB record. */
 const MAX_TEXT = 300_000;
-/** Most alerts that may wait for the log. */
+/** Outbox size at which new alerts are dropped. */
 const MAX_WAITING = 1_000_000;
 
 /**
- * Takes what is posted (SPEC.md, A1 to A4 and W1): all alerts of a post are appended together, and the answer waits for it. While
- * the log is away they are known here at once, and appended when it is back.
+ * Validates and stores posted alerts. The alerts of a request are appended together before it is answered. If the log
+ * is unavailable, they take effect locally and are appended when it is back.
  */
 export class Intake {
   readonly #options: IntakeOptions;
@@ -46,7 +45,7 @@ export class Intake {
     this.#options = options;
   }
 
-  /** What became of each alert, in order. One beyond the limit of its name is left out, and counted. Never rejects. */
+  /** Returns one outcome per alert, in order. Alerts over a limit are dropped and counted. Never rejects. */
   async put(posted: readonly PostedAlert[]): Promise<readonly Outcome<Alert>[]> {
     const { clock, settings, writer, metrics } = this.#options;
     const nowMs = clock.now();
@@ -70,7 +69,7 @@ export class Intake {
     return { ok: false, error: `alert is too large: its texts have more than ${MAX_TEXT} characters` };
   }
 
-  /** @returns whether it is within the limits */
+  /** Returns false if a limit drops the alert. */
   #receive(alert: Alert, nowMs: number): boolean {
     const { limit, state, metrics } = this.#options;
     const fingerprint = fingerprintOf(alert.labels);

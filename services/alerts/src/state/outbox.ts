@@ -1,25 +1,24 @@
 import { type GroupOpening } from '@tandem/alertmanager';
 
-/** What is to be said of a group: that it ended, that it was opened, or, in this order, both. */
+/** The records pending for a group: a tombstone, an opening, or both in that order. */
 export interface GroupChange {
   readonly ended: boolean;
   readonly opening?: GroupOpening | undefined;
 }
 
-/** What is to be appended to `alerts`. */
 export interface Outgoing {
   /** Fingerprints of alerts that were received here. */
   readonly received: ReadonlySet<string>;
-  /** Fingerprints of alerts of which the log's last record does not tell everything. */
+  /** Fingerprints of alerts whose last record lacks part of their merged state. */
   readonly incomplete: ReadonlySet<string>;
-  /** Fingerprints of alerts that are over, and nobody needs any more. */
+  /** Fingerprints of resolved alerts to delete. */
   readonly forgotten: ReadonlySet<string>;
   readonly groups: ReadonlyMap<string, GroupChange>;
 }
 
 /**
- * What waits to be appended: of each alert and of each group the newest only, so that it grows with what there is and not with
- * how long the log is away.
+ * Changes waiting to be appended. Only the newest state of each alert and group is kept, so the size does not depend
+ * on the length of an outage.
  */
 export class Outbox {
   #received = new Set<string>();
@@ -27,7 +26,6 @@ export class Outbox {
   #forgotten = new Set<string>();
   #groups = new Map<string, GroupChange>();
 
-  /** How many alerts and groups wait. */
   get size(): number {
     return this.#received.size + this.#incomplete.size + this.#forgotten.size + this.#groups.size;
   }
@@ -52,13 +50,12 @@ export class Outbox {
     this.#groups.set(id, { ended: true });
   }
 
-  /** A group has ended before anybody was told that it was opened. */
+  /** Cancels the pending opening of a group that has already ended. */
   groupNotOpened(id: string): void {
     if (this.#groups.get(id)?.ended === true) this.#groups.set(id, { ended: true });
     else this.#groups.delete(id);
   }
 
-  /** Takes everything out. */
   take(): Outgoing {
     const taken = {
       received: this.#received,
@@ -73,7 +70,7 @@ export class Outbox {
     return taken;
   }
 
-  /** Puts back what could not be appended; what has come since is newer. */
+  /** Requeues changes after a failed append. Changes queued since then take precedence. */
   putBack({ received, incomplete, forgotten, groups }: Outgoing): void {
     for (const fingerprint of received) this.#received.add(fingerprint);
     for (const fingerprint of incomplete) this.#incomplete.add(fingerprint);

@@ -4,7 +4,6 @@ import { type AlertCodec } from '../log/alert-codec.ts';
 import { type Written } from '../log/written.ts';
 import { type Outgoing } from './outbox.ts';
 
-/** What records are made from. */
 export interface WritingAlerts {
   readonly codec: AlertCodec;
   readonly alerts: Pick<AlertTable, 'ahead' | 'get'>;

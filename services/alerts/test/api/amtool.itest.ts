@@ -10,7 +10,7 @@ import { TestBackend } from './test-backend.ts';
 const AMTOOL = { binary: 'amtool' };
 const describeWithAmtool = await requires(amtool34);
 
-describeWithAmtool('amtool, while the log is away', () => {
+describeWithAmtool("amtool while the log is unavailable", () => {
   const backend = new TestBackend(CONFIG, { matcherMode: 'default' });
   let command = '';
   let server: HttpServer;
@@ -26,9 +26,9 @@ describeWithAmtool('amtool, while the log is away', () => {
     return output.trim();
   }
 
-  test('says why a silence is neither set nor ended', async () => {
+  test("shows why a silence cannot be added or expired", async () => {
     const add = ['silence', 'add', 'a=b', '--comment=x', '--author=y'];
-    // What stands before it is a warning, where the versions differ.
+    // A version mismatch warning may come first.
     const id = (await amtool(...add)).split('\n').at(-1) ?? '';
     backend.logAway = true;
     expect(await amtool(...add)).toContain('the log is away');

@@ -66,7 +66,7 @@ const WANTED = {
 };
 
 describe('posted alerts', () => {
-  test('that are null are refused by their place; nothing of the post is taken', async () => {
+  test("are all rejected if one is null, and the error gives its index", async () => {
     const api = new Api();
     expect(await api.post([{ labels: { alertname: 'A' } }, null])).toMatchObject({
       status: 422,
@@ -75,7 +75,7 @@ describe('posted alerts', () => {
     expect(await api.read('/alerts')).toEqual([]);
   });
 
-  test('are taken without the others of their post that are wrong, which are told of line by line (A4)', async () => {
+  test("A4: are accepted alongside invalid ones, which are reported one per line", async () => {
     const api = new Api();
     const refused = await api.post([{ labels: { alertname: 'A' } }, { labels: {} }, { labels: { a: '' } }]);
     expect(refused).toMatchObject({
@@ -85,7 +85,7 @@ describe('posted alerts', () => {
     expect(await api.read('/alerts')).toMatchObject([{ labels: { alertname: 'A' } }]);
   });
 
-  test('last for the resolve timeout where their end is Go’s zero time (A1)', async () => {
+  test("A1: get the resolve timeout if their end is Go’s zero time", async () => {
     const api = new Api();
     const zero = '0001-01-01T00:00:00Z';
     expect((await api.post([{ labels: { alertname: 'A' }, startsAt: zero, endsAt: zero }])).status).toBe(200);
@@ -93,7 +93,7 @@ describe('posted alerts', () => {
     expect(await api.read('/alerts')).toMatchObject([{ endsAt: expect.stringMatching(/^2026-01-01T00:05:00/) }]);
   });
 
-  test('that are ten thousand are taken at once', async () => {
+  test("are accepted ten thousand at a time", async () => {
     const api = new Api();
     const alerts = Array.from({ length: 10_000 }, (_, index) => ({ labels: { alertname: 'A', index: String(index) } }));
     expect((await api.post(alerts)).status).toBe(200);
@@ -103,19 +103,19 @@ describe('posted alerts', () => {
 });
 
 describe('silences', () => {
-  test('whose matchers are null are refused by their place', async () => {
+  test("with a null matcher are rejected with its index", async () => {
     const answer = await new Api().send('POST', '/silences', { body: JSON.stringify({ ...WANTED, matchers: [null] }) });
     expect(answer).toMatchObject({ status: 422, body: '{"code":602,"message":"matchers.0 in body is required"}' });
   });
 
-  test('whose ID has escapes that are no UTF-8 are refused, as every ID that is no UUID', async () => {
+  test("with invalid UTF-8 in the ID are rejected like any other non-UUID", async () => {
     const { status, body } = await new Api().send('GET', '/silence/%ff');
     expect(status).toBe(422);
     expect(JSON.parse(String(body))).toMatchObject({ code: 601 });
     await expect(new Api().send('GET', '/silence/%zz')).resolves.toMatchObject({ status: 400 });
   });
 
-  test('are neither set nor ended while the log is away: 503 with the reason', async () => {
+  test("cannot be set or expired during a log outage, and the 503 says why", async () => {
     const api = new Api();
     const id = '3c1e7d4a-5a0b-4a44-8a4e-000000000000';
     api.backend.addSilence(silenceOf(id, [[matcher('a', 'b')]]));
@@ -126,7 +126,7 @@ describe('silences', () => {
     expect(await api.read(`/silence/${id}`)).toMatchObject({ status: { state: 'active' } });
   });
 
-  test('of several sets of matchers have no form in this version of the API: 500 with their name', async () => {
+  test("with several matcher sets cause a 500 that names them", async () => {
     const api = new Api();
     const id = '3c1e7d4a-5a0b-4a44-8a4e-000000000001';
     api.backend.addSilence(silenceOf(id, [[matcher('a', 'b')], [matcher('c', 'd')]]));
@@ -143,14 +143,14 @@ describe('filters', () => {
     ['default', 'alertname=[x', 200],
     ['utf8-strict', 'ünï=x', 200],
     ['utf8-strict', 'alertname=a{', 400],
-  ] as const)('of mode %s: %s gives %i', async (matcherMode, filter, status) => {
+  ] as const)("in mode %s, %s returns %i", async (matcherMode, filter, status) => {
     const api = new Api({ matcherMode });
     expect((await api.send('GET', `/alerts?filter=${encodeURIComponent(filter)}`)).status).toBe(status);
   });
 });
 
-describe('what clients rely on', () => {
-  test('amtool: every member of versionInfo, and of cluster', async () => {
+describe("client compatibility", () => {
+  test("amtool gets every field of versionInfo and cluster", async () => {
     expect(await new Api().read('/status')).toEqual({
       cluster: { name: 'one', peers: [{ name: 'one', address: '127.0.0.1:9094' }], status: 'ready' },
       config: { original: expect.stringContaining('route:\n  receiver: default\n') },
@@ -185,7 +185,7 @@ describe('what clients rely on', () => {
     );
   });
 
-  test('Grafana: 200 from status, and not also below /alertmanager, which would make it a Mimir', async () => {
+  test("Grafana gets 200 from status, but not under /alertmanager, which would indicate Mimir", async () => {
     const api = new Api();
     expect((await api.send('GET', '/status')).status).toBe(200);
     const mimir = requestOf('GET', '/alertmanager/api/v2/status');
@@ -204,13 +204,13 @@ describe('what clients rely on', () => {
 describe('with a route prefix', () => {
   const api = new Api({ routePrefix: '/am/x' });
 
-  test('the API is below it, and names paths without it', async () => {
+  test("the API is served under it and omits it from error messages", async () => {
     expect((await api.send('GET', '/status')).status).toBe(200);
     const { body } = await api.send('GET', '/nope');
     expect(body).toBe('{"code":404,"message":"path /api/v2/nope was not found"}');
   });
 
-  test('everything else is sent to it', async () => {
+  test("other paths redirect to it", async () => {
     const location = async (path: string): Promise<unknown> => {
       const { status, headers } = await ask(api.routes(), path, requestOf('GET', path));
       return [status, headers?.['location']];
@@ -222,7 +222,7 @@ describe('with a route prefix', () => {
 });
 
 describe('limits', () => {
-  test('GET requests beyond those allowed at once are answered 503, and counted; others are not limited', async () => {
+  test("excess concurrent GET requests get a 503 and are counted, while other methods are unlimited", async () => {
     const api = new Api({ getConcurrency: 1 });
     const routes = api.routes();
     const status = (): Promise<HttpResponse> => ask(routes, '/api/v2/*', requestOf('GET', '/api/v2/alerts'));
@@ -240,7 +240,7 @@ describe('limits', () => {
   test.each([
     [10, '10ms'],
     [1500, '1.5s'],
-  ])('an answer that takes longer than %i ms is 503', async (timeoutMs, said) => {
+  ])("a request that takes longer than %i ms gets a 503", async (timeoutMs, said) => {
     const api = new Api({ timeoutMs });
     const late = new Promise<never>(() => undefined);
     api.backend.putAlerts = () => late;
@@ -250,7 +250,7 @@ describe('limits', () => {
     });
   });
 
-  test('requests are measured by template, method and status, and unknown paths are one', async () => {
+  test("requests are measured by template, method and status, with one label for all unknown paths", async () => {
     const api = new Api();
     const routes = api.routes();
     for (const path of ['/api/v2/silence/a', '/api/v2/silence/b', '/api/v2/no', '/api/v2/way']) {

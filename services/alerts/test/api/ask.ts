@@ -1,13 +1,12 @@
 import { Buffer } from 'node:buffer';
 import { type HttpRequest, type HttpResponse, type Route } from '@tandem/runtime/server';
 
-/** What a request is made of. */
 export interface Asked {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
 }
 
-/** A request as a handler sees it, without a network. */
+/** Builds a request for calling a handler directly. */
 export function requestOf(method: string, target: string, { headers = {}, body }: Asked = {}): HttpRequest {
   const [path = '', query = ''] = target.split('?');
   const bytes = Buffer.from(body ?? '', 'utf8');
@@ -26,7 +25,7 @@ export function requestOf(method: string, target: string, { headers = {}, body }
   };
 }
 
-/** Asks the route of a template; its handler is found by nothing else. */
+/** Calls the handler of the route with exactly this path template. */
 export async function ask(routes: readonly Route[], template: string, request: HttpRequest): Promise<HttpResponse> {
   const route = routes.find(({ path }) => path === template);
   if (route === undefined) throw new Error(`no route ${template}`);

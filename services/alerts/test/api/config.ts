@@ -1,4 +1,4 @@
-/** A configuration with all that shows in the API: receivers with labels, routes that go on, muting, inhibition. */
+/** A configuration with everything the API exposes: receiver labels, `continue`, muting and inhibition. */
 export const CONFIG = `
 route:
   receiver: default

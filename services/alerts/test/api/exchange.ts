@@ -2,14 +2,13 @@ import { request } from 'node:http';
 
 import { type ApiRequest } from './request.ts';
 
-/** What was answered. */
 export interface Answer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
 
-/** Headers by which answers are compared. */
+/** The response headers that are compared. */
 const COMPARED = [
   'content-type',
   'cache-control',
@@ -22,7 +21,7 @@ const COMPARED = [
   'access-control-allow-headers',
 ];
 
-/** A server under comparison: remembers the IDs of silences it gave. */
+/** A client for one of the compared servers. It remembers the silence IDs that the server returned. */
 export class Exchange {
   readonly #url: string;
   readonly #ids = new Map<string, string>();
@@ -31,7 +30,7 @@ export class Exchange {
     this.#url = url;
   }
 
-  /** Sends a request, and gives the answer without what differs from server to server: IDs, times of now. */
+  /** Sends a request and masks the server-specific IDs and current times in the response. */
   async send(wanted: ApiRequest): Promise<Answer> {
     const path = this.#filledIn(wanted.path);
     const body = wanted.body === undefined ? undefined : this.#filledIn(wanted.body);
@@ -52,7 +51,7 @@ export class Exchange {
   }
 }
 
-/** Times in one spelling (upstream gives alerts in the zone they were posted in), and those of now in none. */
+/** Normalizes times, which Alertmanager returns in the zone they were posted in, and masks current ones. */
 function withoutTimes(text: string, nowMs: number): string {
   return text.replaceAll(/(?<=At":")\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)(?=")/g, (time) => {
     const timeMs = Date.parse(time);
@@ -81,7 +80,7 @@ function exchange(url: string, { method, path, headers, body }: ApiRequest): Pro
   });
 }
 
-/** The methods a path has are in any order upstream. */
+/** Alertmanager lists the allowed methods in random order. */
 function inOrder(name: string, value: string): string {
   return name === 'allow' ? value.split(',').toSorted().join(',') : value;
 }

@@ -3,15 +3,15 @@ import fc from 'fast-check';
 import { JSON_TYPE, type ApiRequest } from './request.ts';
 
 const START = '2026-01-01T00:00:00Z';
-/** Long over, so that nothing of it is shown to others. */
+/** Far in the past, so that these alerts do not show up in other requests. */
 const END = '2026-01-02T00:00:00Z';
 
-/** Texts near to JSON: its signs, in any order. No null: an alert that is null ends the connection upstream. */
+/** Random sequences of JSON tokens. Null is excluded because a null alert makes Alertmanager drop the connection. */
 const nearlyJson = fc
   .array(fc.constantFrom('{', '}', '[', ']', ',', ':', '"', '\\', 'u00e9', 'nul', 'tru', '0', '-1.5e3', '.', ' ', 'é'))
   .map((parts) => `[${parts.join('')}`);
 
-/** Of any type, null too. */
+/** A value of any type, including null. */
 const anything = fc.oneof(
   fc.string(),
   fc.integer(),
@@ -22,7 +22,7 @@ const anything = fc.oneof(
   fc.dictionary(fc.string({ maxLength: 3 }), fc.oneof(fc.string(), fc.integer(), fc.constant(null)), { maxKeys: 1 }),
 );
 
-/** Of several names that are none any one is told of upstream: no more than one at once. */
+/** At most one invalid name is generated, because Alertmanager reports a random one of several. */
 const labels = fc.oneof(
   { weight: 3, arbitrary: fc.dictionary(fc.constantFrom('a', 'b', 'ü'), fc.string({ maxLength: 3 })) },
   { weight: 1, arbitrary: fc.dictionary(fc.constantFrom('a', ''), fc.string({ maxLength: 3 })) },
@@ -46,7 +46,7 @@ const time = fc.oneof(
   { weight: 1, arbitrary: anything },
   { weight: 1, arbitrary: fc.constant('0001-01-01T00:00:00Z') },
 );
-/** Always there, and past: an alert that lasts from now on would be shown to requests that follow. */
+/** Always set and in the past, because a firing alert would show up in later requests. */
 const end = fc.oneof(
   { weight: 4, arbitrary: spelledTime },
   { weight: 1, arbitrary: fc.oneof(fc.integer(), fc.boolean(), fc.constant({})) },
@@ -110,7 +110,7 @@ const silence = fc.record(
       { weight: 1, arbitrary: anything },
     ),
     startsAt: time,
-    // Never in the future: what is set would be there for others.
+    // Never in the future, because a created silence would show up in later requests.
     endsAt: time,
     createdBy: anything,
     comment: anything,
@@ -141,7 +141,7 @@ const read: fc.Arbitrary<ApiRequest> = fc
   )
   .map(([path, name, value]) => ({ method: 'GET', path: `/api/v2${path}?${name}=${encodeURIComponent(value)}` }));
 
-/** Requests as nobody writes them. */
+/** Random, mostly malformed requests. */
 export const anyRequest: fc.Arbitrary<ApiRequest> = fc.oneof(
   posted('/alerts', nearlyJson),
   posted('/alerts', fc.array(alert, { maxLength: 3 })),

@@ -1,6 +1,6 @@
 import { alert, FAR, filtered, get, post, START, JSON_TYPE, type ApiRequest } from './request.ts';
 
-/** Before anything is there. */
+/** Requests against an empty server. */
 export const EMPTY_REQUESTS: readonly ApiRequest[] = [
   get('/alerts'),
   get('/alerts/groups'),
@@ -8,7 +8,7 @@ export const EMPTY_REQUESTS: readonly ApiRequest[] = [
   get('/receivers'),
 ];
 
-/** What is posted, well and badly. */
+/** Valid and invalid posts. */
 export const INTAKE_REQUESTS: readonly ApiRequest[] = [
   post('/alerts', []),
   post('/alerts', [
@@ -24,7 +24,7 @@ export const INTAKE_REQUESTS: readonly ApiRequest[] = [
       { alertname: 'B', severity: 'warning', empty: '' },
       { annotations: { text: 'ünï \u2028 "quoted" \\ <b>&amp;\t\u0001\u007f' } },
     ),
-    // Of two names that are none upstream tells of either: each has an alert of its own.
+    // Alertmanager reports a random one of two invalid names, so each gets its own alert.
     alert({ alertname: 'C', 'name with space': 'v' }),
     alert({ alertname: 'C', ünï: 'ü' }),
     alert({ alertname: 'quiet', team: 'Z' }),
@@ -129,7 +129,7 @@ export const INTAKE_REQUESTS: readonly ApiRequest[] = [
   post('/alerts', [], { ...JSON_TYPE, origin: 'http://elsewhere' }),
 ];
 
-/** Times in every spelling. */
+/** Times in every format. */
 export const TIME_REQUESTS: readonly ApiRequest[] = [
   ...['2026-01-01T00:00:00.5Z', '2026-01-01T00:00:00.123+0200', '2026-01-01T00:00:00.1234+0200', '2026-01-01T00:00'],
   ...['2026-01-01 00:00:00', '2026-02-30', '2026-02-30T00:00:00Z', '2026-00-01', '26-01-01', '2026/01/01', '2026-1-01'],

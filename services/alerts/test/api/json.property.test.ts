@@ -4,23 +4,23 @@ import fc from 'fast-check';
 import { endOfFirstValue } from '../../src/api/json/json-syntax.ts';
 import { jsonLabels, jsonText } from '../../src/api/json/render-json.ts';
 
-/** Texts near to JSON: its signs, in any order. */
+/** Random sequences of JSON tokens. */
 const nearlyJson = fc
   .array(fc.constantFrom('{', '}', '[', ']', ',', ':', '"', '\\', 'u00e9', 'null', 'tru', '0', '-1.5e3', '.', ' ', 'é'))
   .map((parts) => parts.join(''));
 
-describe('the walk over JSON', () => {
-  test('goes over whatever JSON.parse reads, and stops behind it', () => {
+describe("the JSON scanner", () => {
+  test("accepts any value that JSON.parse does and stops right after it", () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom('', ' ', '\n{', ' x', ']]'), (value, behind) => {
         const text = JSON.stringify(value);
-        // A number goes on as long as its signs do; none of these is one.
+        // None of these suffixes can continue a number.
         expect(endOfFirstValue(text + behind)).toEqual({ ok: true, value: text.length });
       }),
     );
   });
 
-  test('ends where JSON.parse can read to, and refuses what it refuses', () => {
+  test("agrees with JSON.parse on where a value ends and on invalid input", () => {
     fc.assert(
       fc.property(nearlyJson, (text) => {
         const end = endOfFirstValue(text);
@@ -40,7 +40,7 @@ function isJson(text: string): boolean {
 }
 
 describe('rendered JSON', () => {
-  test('is read again as what it was, and may stand in HTML', () => {
+  test("round-trips and is safe in HTML", () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const json = jsonText(text);
@@ -50,7 +50,7 @@ describe('rendered JSON', () => {
     );
   });
 
-  test('has labels by name, whatever order they come in', () => {
+  test("sorts labels by name", () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string({ minLength: 1, maxLength: 3 }), fc.string()), (labels) => {
         const pairs = Object.entries(labels);

@@ -15,28 +15,27 @@ import { SILENCE_REQUESTS } from './silence-requests.ts';
 import { SURFACE_REQUESTS } from './surface-requests.ts';
 import { TestBackend } from './test-backend.ts';
 
-/** In this order: what is posted by some is read by others. */
+/** The order matters, because later requests read what earlier ones post. */
 const BEFORE = [...EMPTY_REQUESTS, ...INTAKE_REQUESTS];
-/** What depends on the syntax of matchers. */
+/** Requests that depend on the matcher syntax. */
 const MATCHERS = [...READ_REQUESTS, ...SILENCE_REQUESTS];
 const AFTER = [...MATCHERS, ...TIME_REQUESTS, ...SURFACE_REQUESTS];
 
 const describeWithAlertmanager = await requires(alertmanager34);
 
-/** A server of ours. */
 interface Subject {
   readonly url: string;
   stop(): Promise<unknown>;
 }
 
-/** How a server of ours, and Alertmanager beside it, are set. */
+/** The setup of our server and of the reference Alertmanager. */
 interface Comparison {
   readonly start: () => Promise<Subject>;
   readonly upstreamFlags?: readonly string[];
   readonly after: readonly ApiRequest[];
 }
 
-/** Sends the same requests to both, one by one, and holds one answer against the other. */
+/** Sends each request to both servers and compares the responses. */
 function describeAlike(title: string, { start, upstreamFlags = [], after }: Comparison): void {
   describeWithAlertmanager(`beside Alertmanager 0.34, ${title} answers alike`, () => {
     let upstream: Peer;
@@ -62,7 +61,7 @@ function describeAlike(title: string, { start, upstreamFlags = [], after }: Comp
 
     test.each(named(BEFORE))('%s', (_name, request) => expectSame(request));
 
-    test('upstream has noticed which groups are muted, which it does at their first flush', async () => {
+    test("Alertmanager marks muted groups at their first flush", async () => {
       const muted = { method: 'GET', path: '/api/v2/alerts/groups?receiver=team-X' };
       await until(async () => (await theirs.send(muted)).body.includes('"mutedBy":["always"]'), {
         what: 'a muted group',
@@ -72,7 +71,7 @@ function describeAlike(title: string, { start, upstreamFlags = [], after }: Comp
 
     test.each(named(after))('%s', (_name, request) => expectSame(request));
 
-    test('whatever is asked', async () => {
+    test("random requests get the same responses", async () => {
       await fc.assert(fc.asyncProperty(anyRequest, expectSame), { numRuns: 300 });
     });
   });
@@ -91,12 +90,12 @@ describeAlike('the API in strict UTF-8 mode', {
   after: MATCHERS,
 });
 
-/** The routes on the tables of the domain. */
+/** Serves the routes from in-memory tables. */
 function serveTables(matcherMode: MatcherMode): Promise<Subject> {
   return serve(new TestBackend(CONFIG, { matcherMode }), matcherMode);
 }
 
-/** `tandem alerts` as its users run it. */
+/** Starts a real `tandem alerts` process. */
 async function startProcess(): Promise<Subject> {
   const dir = tempDir('alerts-beside-upstream');
   const { url, process } = await launchAlerts({ config: CONFIG, dir: dir.path });

@@ -1,6 +1,6 @@
 import { filtered, get, type ApiRequest } from './request.ts';
 
-/** What is read of alerts and receivers. */
+/** Requests that read alerts and receivers. */
 export const READ_REQUESTS: readonly ApiRequest[] = [
   get('/alerts'),
   get('/alerts?active=false'),

@@ -5,7 +5,7 @@ import { type MatcherMode } from '@tandem/alertmanager';
 import { apiRoutes } from '../../src/index.ts';
 import { type TestBackend } from './test-backend.ts';
 
-/** The API over a network, on the tables of the domain. */
+/** Serves the API over HTTP from in-memory tables. */
 export async function serve(backend: TestBackend, matcherMode: MatcherMode = 'default'): Promise<HttpServer> {
   const metrics = createMetrics({ version: '1', processMetrics: false });
   const web = { routePrefix: '', getConcurrency: 0, timeoutMs: 0 };

@@ -1,6 +1,6 @@
 import { ALERTNAME, FAR, filtered, get, post, send, silence, START, type ApiRequest } from './request.ts';
 
-/** Silences: those set by some are read by others. */
+/** Silence requests. Later ones read what earlier ones set. */
 export const SILENCE_REQUESTS: readonly ApiRequest[] = [
   {
     ...post('/silences', silence([{ name: 'team', value: 'Z', isRegex: false }], { startsAt: START })),

@@ -39,16 +39,14 @@ import {
 
 const MEMBER: Member = { name: 'one', life: '1', address: '127.0.0.1:9094', configHash: '', version: '' };
 
-/** How it is set. */
 export interface TestBackendOptions {
   readonly clock?: () => number;
   readonly matcherMode?: MatcherMode;
 }
 
-/** What stands behind the API in tests: the tables of the domain, and no log. */
+/** An API backend with in-memory tables and no log. */
 export class TestBackend implements ApiBackend {
   readonly self = { name: 'one', startedAtMs: 1_700_000_000_000 };
-  /** Whether the log is away. */
   logAway = false;
   status: 'ready' | 'settling' | 'disabled' = 'ready';
   peers: readonly Member[] = [MEMBER];
@@ -84,7 +82,7 @@ export class TestBackend implements ApiBackend {
     this.#groups = new GroupTable(root);
   }
 
-  /** Never the same twice: what happens later is later. */
+  /** The time increases with every call. */
   now(): number {
     this.#lastMs = Math.max(this.#clock(), this.#lastMs + 1);
     return this.#lastMs;
@@ -137,7 +135,7 @@ export class TestBackend implements ApiBackend {
     return this.#silences.get(id);
   }
 
-  /** Puts a silence as it is. */
+  /** Stores a silence without validation. */
   addSilence(silence: Silence): void {
     this.#silences.put(silence);
   }

@@ -32,7 +32,7 @@ const decision = fc
     decisionOf({ ...own, groupKey: `{}:{g="${group}"}`, groupLabels: { g: group } }, labels),
   );
 
-/** Decisions as partitions have them: offsets and sequences count up. */
+/** Assigns increasing offsets and sequence numbers within each partition. */
 const placed = fc.array(fc.tuple(decision, fc.integer({ min: 0, max: 2 })), { maxLength: 60 }).map((all) => {
   const offsets = [0, 0, 0];
   return all.map(([one, partition], index): Placed => {
@@ -68,7 +68,7 @@ const filter = fc.record({
 
 const place = ({ timeMs, partition, offset }: DecisionPlace): DecisionPlace => ({ timeMs, partition, offset });
 
-/** The plain way: everything is looked at. */
+/** The reference implementation, a full scan. */
 function plainly(all: readonly Placed[], wanted: DecisionFilter): readonly DecisionPlace[] {
   return all
     .filter((one) => isWanted(wanted, one.decision))
@@ -80,7 +80,7 @@ function plainly(all: readonly Placed[], wanted: DecisionFilter): readonly Decis
 const add = (index: DecisionIndex, { decision: one, partition, offset }: Placed): void =>
   index.add(one, () => one, { partition, offset });
 
-/** Everything, page by page, each cursor as clients have it. */
+/** Fetches all pages, encoding and decoding each cursor as for a client. */
 function pages(index: DecisionIndex, wanted: DecisionFilter, limit: number): readonly DecisionPlace[] {
   const found: DecisionPlace[] = [];
   for (let after: DecisionPlace | undefined; ; after = decodeCursor(encodeCursor(found.at(-1) ?? fail()))) {
@@ -95,8 +95,8 @@ function fail(): never {
   throw new Error('more is behind nothing');
 }
 
-describe('the index of decisions', () => {
-  it('D7: says what a plain filter over all decisions says, whenever it is asked', () => {
+describe("the decision index", () => {
+  it("D7: always agrees with a full scan", () => {
     fc.assert(
       fc.property(
         placed,
@@ -114,7 +114,7 @@ describe('the index of decisions', () => {
     );
   });
 
-  it('D7: is the same in whatever order partitions are read', () => {
+  it("D7: does not depend on the order in which partitions are read", () => {
     fc.assert(
       fc.property(placed, filter, (all, wanted) => {
         const one = new DecisionIndex(EVERYTHING);
@@ -127,7 +127,7 @@ describe('the index of decisions', () => {
     );
   });
 
-  it('D6: has a decision that was appended twice once', () => {
+  it("D6: ignores a duplicate append", () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 59 }), fc.integer({ min: 1, max: 20 }), (all, from, count) => {
         const index = new DecisionIndex(EVERYTHING);
@@ -141,7 +141,7 @@ describe('the index of decisions', () => {
     );
   });
 
-  it('D7: forgets the oldest where there is no room, and what they had in memory', () => {
+  it("D7: evicts the oldest decisions at its limit and frees their memory", () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 8000 }), filter, (all, maxBytes, wanted) => {
         const index = new DecisionIndex({ maxAgeMs: Infinity, maxBytes });
@@ -159,7 +159,7 @@ describe('the index of decisions', () => {
     );
   });
 
-  it('D7: forgets what is too old, and is empty then', () => {
+  it("D7: evicts decisions that are too old", () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 70 }), (all, nowMs) => {
         const index = new DecisionIndex({ maxAgeMs: 20, maxBytes: Infinity });
@@ -172,7 +172,7 @@ describe('the index of decisions', () => {
     );
   });
 
-  it('D7: is right of tens of thousands that come partition by partition, while the oldest are forgotten', () => {
+  it("D7: stays correct while loading and evicting tens of thousands, partition by partition", () => {
     const ofPartition = (partition: number, from: number): readonly Placed[] =>
       Array.from({ length: 5000 }, (_, n) => {
         const timeMs = from + n * 3 + partition;
@@ -194,7 +194,7 @@ describe('the index of decisions', () => {
     expect(index.size).toBe(all.filter(({ timeMs }) => timeMs >= 40_000).length);
   });
 
-  it('D8: goes on behind the last decision that was given, whatever came since', () => {
+  it("D8: resumes after the cursor despite newer decisions", () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 1, max: 59 }), fc.integer({ min: 1, max: 10 }), (all, count, limit) => {
         const index = new DecisionIndex(EVERYTHING);

@@ -59,7 +59,7 @@ describe('the decision log', () => {
   });
   afterEach(() => log.close());
 
-  it('D1: tells who sent what, when, after which wait, and what the receiver answered', async () => {
+  it("D1: records the sender, alerts, time, wait and response", async () => {
     const decisions = open();
     decisions.observer.attempt(flush, { outcome: 'retry', reason: 'serverError', message: '503' }, 1, 20);
     decisions.observer.attempt(flush, { outcome: 'sent', answer: '200 OK' }, 2, 30);
@@ -110,7 +110,7 @@ describe('the decision log', () => {
     expect(decision?.alerts.map(({ labels }) => labels['n'])).toEqual(['1', '2', '3']);
   });
 
-  it('D1: tells which silences and which inhibiting alert kept which alerts back, without a wait', async () => {
+  it("D1: records the silences and the inhibiting alert of each suppressed alert, without a wait", async () => {
     const [first, second, third] = alerts;
     if (first === undefined || second === undefined || third === undefined) throw new Error('three alerts');
     const rule = { name: '', source: [], target: [], equal: [] };
@@ -142,7 +142,7 @@ describe('the decision log', () => {
     ]);
   });
 
-  it('D1: tells time intervals that muted a group, and receivers that have no integration', async () => {
+  it("D1: records muting time intervals and receivers without integrations", async () => {
     const muted: Suppression = {
       ...nothingSuppressed([]),
       muted: alerts,
@@ -159,7 +159,7 @@ describe('the decision log', () => {
     ]);
   });
 
-  it('D1: says that it failed open, and then that nobody had the claim', async () => {
+  it("D1: records a fail-open send without a claim holder", async () => {
     const decisions = open();
     const failed = { kind: 'failed', attempts: 1, reason: 'clientError', message: 'x'.repeat(900) } as const;
     decisions.observer.ended(flush, { ...failed, failOpen: true }, passageOf(left));
@@ -169,7 +169,7 @@ describe('the decision log', () => {
     expect(decision?.detail).toHaveLength(500);
   });
 
-  it('D2: cuts alerts and attempts, and says how many', async () => {
+  it("D2: truncates alerts and attempts and keeps their counts", async () => {
     const many = groupWith(Array.from({ length: 100 }, (_, n) => alertOf({ alertname: 'Down', n: `${n}` })));
     const other = flushOf(many.group);
     const decisions = open();
@@ -185,7 +185,7 @@ describe('the decision log', () => {
     expect(decision?.answers.map(({ attempt }) => attempt)).toEqual([1, 2, 3, 24, 25, 26, 27, 28, 29, 30]);
   });
 
-  it('D3: counts a decision that says the same as the one before, and tells of it in the next one', async () => {
+  it("D3: counts repeats and reports them with the next decision", async () => {
     const decisions = open();
     for (let tick = 0; tick < 5; tick++) {
       decisions.observer.ended(flush, SKIPPED, passageOf(left, { endedAtMs: T0 + tick }));
@@ -209,7 +209,7 @@ describe('the decision log', () => {
     expect(await metric('tandem_alerts_decisions_total{outcome="skipped"}')).toContain(' 6');
   });
 
-  it('D3: writes the same decision again after four hours of it', async () => {
+  it("D3: writes a repeated decision again after four hours", async () => {
     const decisions = open();
     for (let tick = 0; tick <= 100; tick++) {
       decisions.observer.ended(flush, SKIPPED, passageOf(left, { endedAtMs: T0 + tick * 300_000 }));
@@ -218,7 +218,7 @@ describe('the decision log', () => {
     expect((await decisionsIn(log)).map(({ repeats }) => repeats)).toEqual([0, 47, 47]);
   });
 
-  it('D3: tells of a skip again after a time in which the whole receiver was silenced', async () => {
+  it("D3: writes a skip again after the whole receiver was silenced", async () => {
     const decisions = open();
     const silenced = { ...nothingSuppressed([]), silenced: alerts.map((alert) => ({ alert, ids: ['s'] })) };
     const skip = (): void => decisions.observer.ended(flush, SKIPPED, passageOf(left));
@@ -234,7 +234,7 @@ describe('the decision log', () => {
     ]);
   });
 
-  it('D5: keeps decisions while the log is away, in their order, and appends them when it is back', async () => {
+  it("D5: buffers decisions during an outage and appends them in order", async () => {
     log.failWith(new LogError('unavailable', 'the log is away'));
     const decisions = open();
     for (let n = 0; n < 20; n++) decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(left));
@@ -248,7 +248,7 @@ describe('the decision log', () => {
     expect(await metric('tandem_alerts_decisions_written_total')).toContain(' 20');
   });
 
-  it('D5: drops what has no room, and what is left at its end, and counts both', async () => {
+  it("D5: drops and counts decisions on overflow and at shutdown", async () => {
     log.failWith(new LogError('unavailable', 'the log is away'));
     const decisions = open({ maxQueued: 5 });
     for (let n = 0; n < 8; n++) decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(left));
@@ -263,7 +263,7 @@ describe('the decision log', () => {
     expect(await metric('tandem_alerts_decisions_queued')).toBe('tandem_alerts_decisions_queued 0');
   });
 
-  it('D5: drops a record that is too large alone, and nothing beside it', async () => {
+  it("D5: drops only the oversized record of a batch", async () => {
     const append = (records: Parameters<MemoryLog['append']>[0]): ReturnType<MemoryLog['append']> => {
       const tooLarge = records.some(({ value }) => (value?.length ?? 0) > 1000);
       return tooLarge ? Promise.reject(new LogError('too-large', 'too large')) : log.append(records);
@@ -279,7 +279,7 @@ describe('the decision log', () => {
     expect(await metric(dropped)).toBe(`${dropped} 1`);
   });
 
-  it('D5: does not make a flush wait, and has ended within its patience', async () => {
+  it("D5: never blocks a flush and stops within its timeout", async () => {
     const never = new Promise<never>(() => undefined);
     const decisions = open({ log: { append: () => never, partitions: () => Promise.resolve(1) } });
     decisions.observer.ended(flush, SKIPPED, passageOf(left));

@@ -18,7 +18,7 @@ function suppressedOf(over: Partial<NotificationDecision>): NotificationDecision
   return decisionOf({ ...ended, alerts, firing: 3, ...over });
 }
 
-describe('a decision in words', () => {
+describe("the summary of a decision", () => {
   it.each<readonly [string, NotificationDecision, string]>([
     [
       'what was sent, how often it was tried, and how long was waited',
@@ -95,7 +95,7 @@ describe('a decision in words', () => {
       decisionOf({ outcome: 'postponed', reason: 'by moon' }),
       'postponed: by moon',
     ],
-  ])('tells %s', (_, decision, words) => {
+  ])("says %s", (_, decision, words) => {
     expect(decisionInWords(decision)).toBe(words);
   });
 });

@@ -18,14 +18,14 @@ export const T0 = Date.UTC(2026, 2, 1, 3, 12);
 export const TOPIC = 'notifications';
 export const PARTITIONS = 3;
 
-/** A log in memory whose append time is told. */
+/** Creates an in-memory log with a controllable append time. */
 export async function emptyLog(now: () => number = () => T0): Promise<MemoryLog> {
   const log = new MemoryLog(new MemoryLogStorage(now));
   await log.createTopics(topicSettings({ prefix: '', partitions: PARTITIONS }));
   return log;
 }
 
-/** Metrics without those of the process. */
+/** Creates a registry without process metrics. */
 export function quietMetrics(): Metrics {
   return createMetrics({ version: 'test', processMetrics: false });
 }
@@ -68,7 +68,6 @@ export function groupWith(alerts: readonly Alert[]): {
   return { group, alerts: table.alertsAt(group.id, T0) };
 }
 
-/** All alerts are left. */
 export function nothingSuppressed(alerts: readonly FlushedAlert[]): Suppression {
   return { alerts, inhibited: [], silenced: [], muted: [] };
 }
@@ -86,12 +85,12 @@ export function flushOf(group: Group, over: Partial<TargetFlush> = {}): TargetFl
   return { group, target, integration, ...times, ...over };
 }
 
-/** It began at its tick and took six seconds. */
+/** Describes a flush that began at its tick and took six seconds. */
 export function passageOf(suppression: Suppression | undefined, over: Partial<FlushPassage> = {}): FlushPassage {
   return { beganAtMs: T0, endedAtMs: T0 + 6000, suppression, ...over };
 }
 
-/** Everything in the topic, in the order of time. */
+/** Reads all decisions in time order. */
 export async function decisionsIn(log: MemoryLog): Promise<readonly NotificationDecision[]> {
   const records: LogRecord[] = [];
   for (let partition = 0; partition < PARTITIONS; partition++) {
@@ -144,7 +143,7 @@ const DECISION: NotificationDecision = {
   lastRepeatMs: null,
 };
 
-/** A decision; what is not said is that instance a sent the first notification of a group, of these alerts. */
+/** Builds a decision. By default, instance a sent the first notification for these alerts. */
 export function decisionOf(
   over: Partial<NotificationDecision> = {},
   alerts: readonly Readonly<Record<string, string>>[] = [],

@@ -18,17 +18,16 @@ import {
   TOPIC,
 } from './fixtures.ts';
 
-/** What a flush meets. */
 interface Circumstances {
-  /** What the notification log says of the target; `away`: it cannot be read. */
+  /** The target's state in the notification log, or `away` if the log is unavailable. */
   readonly state?: TargetState | 'away';
-  /** What comes of each attempt, which takes 100 ms. */
+  /** The outcome of each attempt. An attempt takes 100 ms. */
   readonly outcomes?: readonly SendOutcome[];
   readonly stopAfterMs?: number;
 }
 
-/** P2: every way to "done" is a decision in the topic, with what the flush has met on its way. */
-describe('flushes of one integration', () => {
+/** Every way in which a flush can end must produce a decision. */
+describe("the decision for a flush", () => {
   let log: MemoryLog;
   let time: VirtualTime;
   const { group, alerts } = groupWith([alertOf({ alertname: 'Down' })]);
@@ -104,7 +103,7 @@ describe('flushes of one integration', () => {
 
   const retry: SendOutcome = { outcome: 'retry', reason: 'serverError', message: '503' };
 
-  it('that is sent after a failed attempt: each attempt, when, and how long it took', async () => {
+  it("that succeeds on a retry has the time and duration of each attempt", async () => {
     const decision = await decided({ state: { entry: told }, outcomes: [retry] });
     expect(decision).toMatchObject({
       outcome: 'sent',
@@ -125,24 +124,24 @@ describe('flushes of one integration', () => {
     ]);
   });
 
-  it('that fails open: nobody has the claim', async () => {
+  it("that fails open has no claim holder", async () => {
     expect(await decided({ state: 'away' })).toMatchObject({ outcome: 'sent', failOpen: true, claimHolder: null });
   });
 
-  it('that fails for good', async () => {
+  it("that fails permanently is recorded", async () => {
     const refused: SendOutcome = { outcome: 'failed', reason: 'clientError', message: '400' };
     const failed = { outcome: 'failed', reason: 'clientError', detail: '400', attempts: 1, claimHolder: 'b' };
     expect(await decided({ outcomes: [refused] })).toMatchObject(failed);
   });
 
-  it('that has nothing new to tell: of which alerts, and when it was told', async () => {
+  it("that is skipped has the alerts and the time of the last notification", async () => {
     const firing = new Set(alerts.map(({ labels }) => alertHash(labels)));
     const decision = await decided({ state: { entry: { ...told, firing } } });
     expect(decision).toMatchObject({ outcome: 'skipped', reason: 'unchanged', lastToldAtMs: T0 - 60_000 });
     expect(decision.alerts.map(({ labels }) => labels)).toEqual([{ alertname: 'Down' }]);
   });
 
-  it('that is held by another instance until its deadline', async () => {
+  it("that another instance holds until the deadline is recorded", async () => {
     const claim = { owner: 'a', id: 'claim-a', untilMs: T0 + 10_000_000 };
     expect(await decided({ state: { claim } })).toMatchObject({
       outcome: 'held',
@@ -152,7 +151,7 @@ describe('flushes of one integration', () => {
     });
   });
 
-  it('that is stopped within its wait: for how long it had waited', async () => {
+  it("that is stopped while waiting has the time it waited", async () => {
     expect(await decided({ stopAfterMs: 2000 })).toMatchObject({
       outcome: 'stopped',
       waitedMs: 2000,

@@ -71,7 +71,7 @@ describe('GET /api/v2/tandem/notifications', () => {
   const numbered = (count: number): readonly NotificationDecision[] =>
     Array.from({ length: count }, (_, n) => decisionOf({ decidedAtMs: T0 + n, reason: String(n) }));
 
-  it('gives the newest first, with why in words', async () => {
+  it("lists the newest first, with a summary", async () => {
     await append(
       decisionOf({ decidedAtMs: T0 - 1000 }, [{ alertname: 'Down', n: '1' }]),
       decisionOf({ outcome: 'skipped', reason: 'unchanged', lastToldAtMs: T0 - 1000, attempts: 0, instance: 'b' }),
@@ -93,7 +93,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     });
   });
 
-  it('finds by receiver, group, labels of an alert, outcome, instance and time', async () => {
+  it("filters by receiver, group, alert labels, outcome, instance and time", async () => {
     await append(
       decisionOf({ reason: 'one', receiver: 'team-a', decidedAtMs: T0 + 1 }, [{ alertname: 'Down', env: 'prod' }]),
       decisionOf({ reason: 'two', receiver: 'team-b', decidedAtMs: T0 + 2, outcome: 'failed' }, [
@@ -121,7 +121,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(await reasons(`until=${(T0 + 2) / 1000}`)).toEqual(['one']);
   });
 
-  it('D8: goes on page by page behind what was given, whatever comes meanwhile', async () => {
+  it("D8: paginates consistently while new decisions arrive", async () => {
     await append(...numbered(5));
     const first = await page('limit=2');
     await append(decisionOf({ decidedAtMs: T0 + 100, reason: 'new' }));
@@ -132,7 +132,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(third.nextCursor).toBeNull();
   });
 
-  it('D9: says that it is not complete while the log is behind, and answers from what it has', async () => {
+  it("D9: returns partial results marked incomplete while the index lags", async () => {
     await append(...numbered(1));
     expect((await page()).complete).toBe(true);
     Object.assign(log, { bounds: () => Promise.resolve({ start: 0, end: 1000 }) });
@@ -141,7 +141,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(await found).toMatchObject({ complete: false, notifications: [{ reason: '0' }] });
   });
 
-  it('D7: begins anew from the log alone', async () => {
+  it("D7: rebuilds the index from the log", async () => {
     await append(...numbered(40));
     const before = await page('limit=40');
     topic.stop();
@@ -150,14 +150,14 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(await page('limit=40')).toEqual(before);
   });
 
-  it('forgets what is older than thirty days', async () => {
+  it("omits decisions older than thirty days", async () => {
     await append(...numbered(1));
     expect(await reasons('')).toEqual(['0']);
     await time.runUntil(T0 + 31 * 86_400_000);
     expect(await reasons('')).toEqual([]);
   });
 
-  it('D7: says from when on it has everything, where there was no room for thirty days', async () => {
+  it("D7: reports the start of its coverage if thirty days do not fit", async () => {
     topic.stop();
     topic = openTopic({ maxBytes: 1000 });
     await append(...numbered(20));
@@ -166,7 +166,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect([notifications.length < 20, from]).toEqual([true, oldest]);
   });
 
-  it('answers 503 where the log does not give the records', async () => {
+  it("returns 503 if the records cannot be read", async () => {
     await append(...numbered(1));
     await page();
     Object.assign(log, {
@@ -189,13 +189,13 @@ describe('GET /api/v2/tandem/notifications', () => {
     ['limit=1001', 'bad limit '],
     ['cursor=abc', 'bad cursor "abc": expected one of an answer'],
     ['receivers=a', 'unknown parameter "receivers": expected receiver, '],
-  ])('refuses %s and says why, as a JSON string', async (query, error) => {
+  ])("rejects %s with the reason as a JSON string", async (query, error) => {
     const { status, body, headers } = await get(query);
     expect([status, headers?.['content-type']]).toEqual([400, 'application/json']);
     expect(JSON.parse(String(body))).toContain(error);
   });
 
-  it('may be asked by pages of any origin, and is not kept', async () => {
+  it("allows any origin and forbids caching", async () => {
     const { headers } = await get('', { origin: 'http://console' });
     expect(headers).toMatchObject({ 'access-control-allow-origin': '*', 'cache-control': 'no-store', vary: 'Origin' });
   });

@@ -32,7 +32,7 @@ beforeEach(() => {
   for (const file of ['silences', 'nflog']) copyFileSync(new URL(`v034-${file}.bin`, FIXTURES), at(file));
 });
 
-/** A topic that remembers what it took. */
+/** A fake topic that keeps the imported records. */
 class Taken<T> implements ImportTopic<T> {
   readonly records: T[] = [];
   readonly batches: number[] = [];
@@ -58,8 +58,8 @@ async function imported(snapshots: Snapshots, nowMs = NOW_MS) {
   return { done, silences, nflog, text: await metrics.render() };
 }
 
-describe('moving over from Alertmanager', () => {
-  it('I2: sends nothing again that was sent: the same alerts are unchanged for every target', async () => {
+describe("migrating from Alertmanager", () => {
+  it("I2: repeats no notification for any target", async () => {
     const { nflog } = await imported(await readNow());
     const [firing, resolved] = ['1', '2'].map(
       (i) => new Set([alertHash(new Map(Object.entries({ alertname: 'A', i })))]),
@@ -73,7 +73,7 @@ describe('moving over from Alertmanager', () => {
     expect(decideNotification(undefined, now)).toEqual({ send: true, reason: 'first notification' });
   });
 
-  it('I4: keeps silences, and leaves out what is past its time, counted', async () => {
+  it("I4: keeps silences, and skips and counts expired records", async () => {
     const first = await imported(await readNow());
     expect(first.done).toBe(true);
     expect(first.silences.records).toHaveLength(3);
@@ -85,7 +85,7 @@ describe('moving over from Alertmanager', () => {
     expect(later.text).toContain('tandem_alerts_imported_records_total{file="nflog",outcome="expired"} 4');
   });
 
-  it('appends many in several batches, and is not done while the log is away', async () => {
+  it("appends in batches and fails while the log is unavailable", async () => {
     const { entries } = await readNow();
     const many = Array.from({ length: 300 }, () => entries).flat();
     const { nflog } = await imported({ silences: [], entries: many });
@@ -99,7 +99,7 @@ describe('moving over from Alertmanager', () => {
 describe('an import', () => {
   const options = { directory: folder.path, retentionMs: 120 * HOUR_MS, logger: NO_LOGGER, metrics: quietMetrics() };
 
-  it('I3: is made once', async () => {
+  it("I3: runs once", async () => {
     const topics = { silences: new Taken<Silence>(), nflog: new Taken<NotificationEntry>(), nowMs: NOW_MS };
     const run = await snapshotImport(options);
     await run?.(topics);
@@ -107,7 +107,7 @@ describe('an import', () => {
     await expect(snapshotImport(options)).resolves.toBeUndefined();
   });
 
-  it('that the log does not take is made at the next start', async () => {
+  it("that fails runs again at the next start", async () => {
     const away = new Taken<NotificationEntry>();
     away.isAway = true;
     const run = await snapshotImport(options);
@@ -119,7 +119,7 @@ describe('an import', () => {
 });
 
 describe('a storage directory', () => {
-  it('I3: is read once: not again when the log has it, until a file changes', async () => {
+  it("I3: is not imported again until a file changes", async () => {
     const directory = new SnapshotDirectory(folder.path);
     await expect(directory.read()).resolves.toBeDefined();
     await expect(new SnapshotDirectory(folder.path).read()).resolves.toBeDefined();
@@ -130,7 +130,7 @@ describe('a storage directory', () => {
     expect(snapshots.entries).toHaveLength(2);
   });
 
-  it('may have one of the files, none, or not be there', async () => {
+  it("may lack either file or not exist", async () => {
     rmSync(at('nflog'));
     await expect(readNow()).resolves.toMatchObject({ entries: [] });
     rmSync(at('silences'));
@@ -138,7 +138,7 @@ describe('a storage directory', () => {
     await expect(new SnapshotDirectory(at('missing')).read()).resolves.toBeUndefined();
   });
 
-  it('with a file that cannot be read is refused, with the place', async () => {
+  it("with a corrupt file is rejected with the position of the error", async () => {
     writeFileSync(at('nflog'), readFileSync(at('nflog')).subarray(0, 100));
     await expect(new SnapshotDirectory(folder.path).read()).rejects.toMatchObject({
       code: 'TANDEM_ALERTS_SNAPSHOT',

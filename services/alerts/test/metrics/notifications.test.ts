@@ -14,14 +14,14 @@ beforeEach(() => {
   metrics = quietMetrics();
 });
 
-/** The series of a name, as they are shown. */
+/** Returns the rendered series of a metric. */
 async function series(name: string): Promise<readonly string[]> {
   const text = await metrics.render();
   return text.split('\n').filter((line) => line.startsWith(`alertmanager_${name}{`));
 }
 
-describe('metrics of notifications', () => {
-  it('are there at 0 for every type of integration and every reason from the start', async () => {
+describe("notification metrics", () => {
+  it("start at 0 for every integration type and reason", async () => {
     new NotificationMetrics(metrics, false).initialise(integrations);
     await expect(series('notifications_total')).resolves.toHaveLength(18);
     await expect(series('notifications_total')).resolves.toContain(
@@ -34,7 +34,7 @@ describe('metrics of notifications', () => {
     );
   });
 
-  it('are those of each receiver where receivers are told', async () => {
+  it("have series per receiver when receiver names are enabled", async () => {
     const counted = new NotificationMetrics(metrics, true);
     counted.initialise(integrations);
     counted.ended(flush, {
@@ -50,7 +50,7 @@ describe('metrics of notifications', () => {
     ]);
   });
 
-  it('count notifications once and attempts each, with the reason of the last one', async () => {
+  it("count each notification and each attempt, with the reason of the last failure", async () => {
     const counted = new NotificationMetrics(metrics, false);
     counted.attempt(flush, { outcome: 'retry', reason: 'serverError', message: '' }, 1, 500);
     counted.attempt(flush, { outcome: 'failed', reason: 'clientError', message: '' }, 2, 6000);
@@ -93,7 +93,7 @@ describe('metrics of notifications', () => {
     await expect(series('notifications_total')).resolves.toEqual([]);
   });
 
-  it('count the alerts that are left out, by what keeps them back', async () => {
+  it("count suppressed alerts by reason", async () => {
     const counted = new NotificationMetrics(metrics, false);
     const [first, second] = alerts;
     if (first === undefined || second === undefined) throw new Error('there are two alerts');

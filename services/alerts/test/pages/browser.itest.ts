@@ -13,7 +13,7 @@ import { TestBackend } from '../api/test-backend.ts';
 
 const CHROMIUM = { binary: 'chromium', debianPackage: 'chromium' };
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-/** Tests run as root in containers, where there is no sandbox; nothing but the loopback is to be asked. */
+/** Tests run as root in containers, which rules out the sandbox. The browser must contact only loopback. */
 const FLAGS = ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-component-update'];
 const LONG = 'x'.repeat(300);
 const SIZES = { desktop: { width: 1280, height: 900 }, phone: { width: 360, height: 740 } };
@@ -83,7 +83,7 @@ describeWithChromium('the pages in a browser', () => {
       (['light', 'dark'] as const).map((colorScheme) => ({ place, size, colorScheme })),
     ),
   );
-  test.each(looks)('$place fits a $size, and can be read by everybody ($colorScheme)', async (look) => {
+  test.each(looks)("$place fits a $size and is accessible ($colorScheme)", async (look) => {
     await page.setViewportSize(SIZES[look.size]);
     await page.emulateMedia({ colorScheme: look.colorScheme });
     await open(look.place);
@@ -94,7 +94,7 @@ describeWithChromium('the pages in a browser', () => {
     expect(await page.evaluate(found)).toEqual([]);
   });
 
-  test('an alert is silenced from its place, and the silence ended', async () => {
+  test("an alert can be silenced from the list, and the silence expired", async () => {
     await open('/alerts');
     await page.locator('li', { hasText: 'Down' }).getByRole('link', { name: 'silence' }).click();
     await page.getByLabel('Creator').fill('kim');
@@ -106,7 +106,7 @@ describeWithChromium('the pages in a browser', () => {
     await page.getByRole('heading', { name: 'Silence expired' }).waitFor();
   });
 
-  test('nothing was refused by the policy of the pages, and no script failed', () => {
+  test("there are no content security policy violations or script errors", () => {
     expect(problems).toEqual([]);
   });
 });

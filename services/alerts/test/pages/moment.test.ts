@@ -10,6 +10,6 @@ test.each([
   ['2026-01-10T11:00:00Z', '2026-01-10 11:00:00 UTC', '1 h ago'],
   ['2026-01-08T07:59:59.999Z', '2026-01-08 07:59:59 UTC', '2 d 4 h ago'],
   ['2026-01-10T12:01:30.000Z', '2026-01-10 12:01:30 UTC', 'in 1 min 30 s'],
-])('%s is told as %s, %s', (time, said, distance) => {
+])("%s is shown as %s, %s", (time, said, distance) => {
   expect(moment(time, NOW).text).toBe(`<time datetime="${time}">${said}</time> (${distance})`);
 });

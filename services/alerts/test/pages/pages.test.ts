@@ -58,8 +58,8 @@ class Site {
 
 const filter = (text: string): string => `filter=${encodeURIComponent(text)}`;
 
-describe('the page of alerts', () => {
-  test('shows alerts by group, and how many', async () => {
+describe("the alerts page", () => {
+  test("shows and counts alerts by group", async () => {
     const site = new Site();
     await site.post({ alertname: 'A', instance: 'one' }, { alertname: 'A', instance: 'two' }, { alertname: 'B' });
     const page = await site.page('/pages/alerts');
@@ -68,14 +68,14 @@ describe('the page of alerts', () => {
     expect(page).toContain('instance=&quot;two&quot;');
   });
 
-  test('takes the parameters of links in notifications: matchers in braces, a receiver', async () => {
+  test("accepts the matchers and receiver of notification links", async () => {
     const site = new Site();
     await site.post({ alertname: 'A', team: 'X' }, { alertname: 'A' }, { alertname: 'B' });
     expect(await site.page(`/pages/alerts?${filter('{alertname="A",team=""}')}`)).toContain('1 alert in 1 group.');
     expect(await site.page('/pages/alerts?receiver=team-Y')).toContain('1 alert in 1 group.');
   });
 
-  test('shows what is silenced, inhibited or muted when it is asked for, and why', async () => {
+  test("shows silenced, inhibited and muted alerts on request, with the reason", async () => {
     const site = new Site();
     await site.post(
       { alertname: 'A' },
@@ -88,7 +88,7 @@ describe('the page of alerts', () => {
     expect(await site.page('/pages/alerts?inhibited=true')).toContain('inhibited by B');
   });
 
-  test('says since when an alert fires, in words as well', async () => {
+  test("shows the absolute and relative start time", async () => {
     const site = new Site();
     await site.post({ alertname: 'A' });
     expect(await site.page('/pages/alerts')).toMatch(
@@ -96,7 +96,7 @@ describe('the page of alerts', () => {
     );
   });
 
-  test('says that alerts are left out, and leads to all of them', async () => {
+  test("notes hidden alerts and links to the full list", async () => {
     const site = new Site();
     await site.post({ alertname: 'A' });
     await site.silence('alertname', 'A');
@@ -108,7 +108,7 @@ describe('the page of alerts', () => {
     expect(shown).not.toContain('Show all');
   });
 
-  test('lets nothing that was posted become part of it', async () => {
+  test("escapes posted content", async () => {
     const site = new Site();
     await site.post({ alertname: EVIL, [EVIL]: EVIL });
     const page = await site.page('/pages/alerts');
@@ -117,7 +117,7 @@ describe('the page of alerts', () => {
     expect(page).toContain('&lt;img');
   });
 
-  test('says why a filter is none', async () => {
+  test("explains an invalid filter", async () => {
     const answer = await new Site().get(`/pages/alerts?${filter('{<b>')}`);
     expect(answer.status).toBe(400);
     expect(String(answer.body)).toMatch(/role="alert"[^<]*bad matcher format: &lt;b&gt;/);
@@ -125,8 +125,8 @@ describe('the page of alerts', () => {
   });
 });
 
-describe('the pages of silences', () => {
-  test('show them by state, each with its own page, and a button that ends it', async () => {
+describe("the silence pages", () => {
+  test("list silences by state, each with a page and an Expire button", async () => {
     const site = new Site();
     await site.post({ alertname: 'A' });
     const id = await site.silence('alertname', 'A');
@@ -139,12 +139,12 @@ describe('the pages of silences', () => {
     expect(await site.page(`/pages/silences/${id}`, '/pages/silences/:id')).not.toContain('data-expire');
   });
 
-  test('say so where one is not known', async () => {
+  test("report an unknown silence", async () => {
     const target = '/pages/silences/3c1e7d4a-5a0b-4a44-8a4e-000000000000';
     expect((await new Site().get(target, '/pages/silences/:id')).status).toBe(404);
   });
 
-  test('ask for the matchers of a new one first, then for the rest, and show what they match', async () => {
+  test("ask for matchers first, then preview them and ask for the rest", async () => {
     const site = new Site();
     await site.post({ alertname: 'A', instance: '"quoted"' });
     expect(await site.page('/pages/silences/new')).not.toContain('data-silence');
@@ -164,7 +164,7 @@ describe('the pages of silences', () => {
   });
 });
 
-describe('the page of status', () => {
+describe("the status page", () => {
   test('shows the cluster, the version and the configuration', async () => {
     const page = await new Site().page('/pages/status');
     expect(page).toContain('127.0.0.1:9094');
@@ -173,7 +173,7 @@ describe('the page of status', () => {
 });
 
 describe('the shell', () => {
-  test('loads nothing from elsewhere, and lets nothing be loaded', async () => {
+  test("neither loads nor allows external resources", async () => {
     const site = new Site();
     const shell = await site.get('/');
     expect(shell.headers?.['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self'/);
@@ -185,8 +185,8 @@ describe('the shell', () => {
   });
 });
 
-describe('a piece of HTML', () => {
-  test('escapes texts, keeps pieces, and leaves out what is not there', () => {
+describe("the html tag", () => {
+  test("escapes strings, keeps markup and omits undefined", () => {
     expect(html`<p title="${`"'`}">${'<&>'}${html`<b>${1}</b>`}${undefined}${[html`x`, html`y`]}</p>`.text).toBe(
       '<p title="&quot;&#39;">&lt;&amp;&gt;<b>1</b>xy</p>',
     );

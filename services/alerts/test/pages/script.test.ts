@@ -6,7 +6,7 @@ import { until } from '@tandem/testing';
 
 const SCRIPT = readFileSync(new URL('../../assets/page.js', import.meta.url), 'utf8');
 
-/** What a request of the script was, and what it is answered. */
+/** A request made by the script. */
 interface Fetched {
   readonly url: string;
   readonly method: string;
@@ -17,7 +17,7 @@ type Listener = (event: unknown) => void;
 
 type Answers = Readonly<Record<string, { readonly status: number; readonly type: string; readonly body: string }>>;
 
-/** As much of a browser as the script touches. */
+/** A fake of the browser APIs that the script uses. */
 class Browser {
   readonly fetched: Fetched[] = [];
   readonly location = { hash: '' };
@@ -77,7 +77,7 @@ async function expectShown({ main }: Browser, text: string): Promise<void> {
   await until(() => main.innerHTML === text, { what: text });
 }
 
-describe('the script of the pages', () => {
+describe("the page script", () => {
   test('shows the page that the fragment names, with its parameters', async () => {
     const browser = new Browser().start('#/alerts?filter=%7Ba%3D%22b%22%7D');
     await expectShown(browser, 'page pages/alerts?filter=%7Ba%3D%22b%22%7D');
@@ -87,12 +87,12 @@ describe('the script of the pages', () => {
     expect(browser.document.title).toBe('Title · Tandem');
   });
 
-  test('shows alerts where the fragment names nothing', async () => {
+  test("shows alerts if the fragment is empty", async () => {
     await expectShown(new Browser().start(''), 'page pages/alerts');
   });
 
   test.each(['#/../api/v2/alerts', '#/alerts/../../x', '#/a/b/c', '#//elsewhere'])(
-    'asks nobody for %s',
+    "makes no request for %s",
     async (hash) => {
       const browser = new Browser().start(hash);
       await expectShown(browser, '<h1 tabindex="-1">There is no such page</h1>');
@@ -100,13 +100,13 @@ describe('the script of the pages', () => {
     },
   );
 
-  test('shows nothing that is not HTML', async () => {
+  test("does not display non-HTML responses", async () => {
     const answers = { 'pages/alerts': { status: 503, type: 'text/plain', body: '<script>' } };
     const browser = new Browser(answers).start('#/alerts');
     await expectShown(browser, '<h1 tabindex="-1">That cannot be shown</h1><p role="alert">Status 503</p>');
   });
 
-  test('creates a silence through the API, and goes to it', async () => {
+  test("creates a silence through the API and navigates to it", async () => {
     const created = { status: 200, type: 'application/json', body: '{"silenceID":"id1"}' };
     const browser = new Browser({ 'api/v2/silences': created }).start('#/silences/new');
     const matchers = [{ name: 'a', value: 'b', isRegex: false, isEqual: true }];
@@ -123,7 +123,7 @@ describe('the script of the pages', () => {
     expect(Date.parse(posted['endsAt'] ?? '') - Date.parse(posted['startsAt'] ?? '')).toBe(7_200_000);
   });
 
-  test('ends a silence through the API, and shows it again', async () => {
+  test("expires a silence through the API and reloads it", async () => {
     const browser = new Browser({ 'api/v2/silence/id1': { status: 200, type: '', body: '' } }).start('#/silences/id1');
     await expectShown(browser, 'page pages/silences/id1');
     browser.main.innerHTML = '';

@@ -5,15 +5,15 @@ import { type AnyValue } from '@tandem/alertmanager/config';
 import { customPayload } from '../../src/receivers/webhook/custom-payload.ts';
 import { webhookConfig } from './fixtures.ts';
 
-/** What a `payload` is sent as. */
+/** Returns the request body for a `payload`. */
 function sent(written: string): string {
   const payload = webhookConfig(`url: 'http://a/x', payload: ${written}`).receivers[0]?.webhook_configs[0]?.payload;
   const outcome = customPayload(payload ?? null);
   return outcome.ok ? outcome.value.trimEnd() : outcome.error;
 }
 
-describe('a payload of one’s own', () => {
-  // Each as Alertmanager 0.34 sent it.
+describe("a custom payload", () => {
+  // The expected bodies were captured from Alertmanager 0.34.
   it.each([
     ['"just text"', '"just text"'],
     ['"5"', '5'],
@@ -32,7 +32,7 @@ describe('a payload of one’s own', () => {
     expect(sent(written)).toBe(json);
   });
 
-  it('is JSON, or refused, whatever it is', () => {
+  it("is always either valid JSON or rejected", () => {
     const { value } = fc.letrec<{ value: AnyValue }>((tie) => ({
       value: fc.oneof(
         { maxDepth: 3 },

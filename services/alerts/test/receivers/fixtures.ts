@@ -1,19 +1,19 @@
 import { fingerprint, type FlushedAlert, type Notification } from '@tandem/alertmanager';
 import { readAlertmanagerConfig, type AlertmanagerConfig } from '@tandem/alertmanager/config';
 
-/** A configuration that must be one. */
+/** Parses a configuration that must be valid. */
 export function configOf(text: string): AlertmanagerConfig {
   const outcome = readAlertmanagerConfig(text);
   if (!outcome.ok) throw new Error(outcome.problems.map(({ message }) => message).join('\n'));
   return outcome.config;
 }
 
-/** A configuration with one webhook of one receiver `ops`; `webhook` is the inside of its mapping. */
+/** Builds a configuration with one receiver, `ops`. `webhook` is the YAML of its only webhook. */
 export function webhookConfig(webhook: string): AlertmanagerConfig {
   return configOf(`route: {receiver: ops}\nreceivers: [{name: ops, webhook_configs: [{${webhook}}]}]\n`);
 }
 
-/** An alert of a flush that is firing since 2026-11-22 01:00 UTC. */
+/** Builds an alert that has been firing since 2026-11-22 01:00 UTC. */
 export function flushedAlert(labels: Readonly<Record<string, string>>, own: Partial<FlushedAlert> = {}): FlushedAlert {
   const set = new Map(Object.entries(labels));
   return {

@@ -3,14 +3,13 @@ import { createServer, request, type IncomingHttpHeaders, type RequestListener, 
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 
-/** What a proxy was asked. */
 export interface Asked {
   readonly method: string | undefined;
   readonly url: string | undefined;
   readonly headers: IncomingHttpHeaders;
 }
 
-/** A forward proxy on loopback: passes requests on, and opens tunnels. */
+/** A forward proxy on loopback that relays requests and opens tunnels. */
 export class HttpProxy {
   readonly asked: Asked[] = [];
   readonly #server: Server;
@@ -42,7 +41,7 @@ export class HttpProxy {
     });
   }
 
-  /** @param tls absent: it is spoken to without */
+  /** Serves plain HTTP unless `tls` is given. */
   static async listen(tls?: ServerOptions): Promise<HttpProxy> {
     const proxy = new HttpProxy(tls);
     proxy.#server.listen(0, '127.0.0.1');

@@ -38,8 +38,8 @@ function authorizations(): readonly (string | undefined)[] {
   return receiver.received.map(({ headers }) => headers.authorization);
 }
 
-describe('tokens by client credentials', () => {
-  it('are asked for as Go’s client asks, and kept', async () => {
+describe("client credentials tokens", () => {
+  it("are requested the way Go’s client does, and cached", async () => {
     const integration = webhook(configured());
     await Promise.all([send(integration), send(integration)]);
     await send(integration);
@@ -51,7 +51,7 @@ describe('tokens by client credentials', () => {
     expect(headers['content-type']).toBe('application/x-www-form-urlencoded');
   });
 
-  it('are asked for in the body where the header is not taken, and from then on at once', async () => {
+  it("fall back to credentials in the body, and keep using that style", async () => {
     const asksForHeader = ({ headers }: Received): boolean => headers.authorization !== undefined;
     tokens.answer = (received) => (asksForHeader(received) ? { status: 401 } : token(tokens.received.length, 5));
     const integration = webhook(configured());
@@ -63,7 +63,7 @@ describe('tokens by client credentials', () => {
     );
   });
 
-  it('are asked for anew 10 s before their end', async () => {
+  it("are refreshed 10 s before they expire", async () => {
     let nowMs = 0;
     const integration = webhook(configured(), {}, () => nowMs);
     await send(integration);
@@ -74,7 +74,7 @@ describe('tokens by client credentials', () => {
     expect(authorizations()).toEqual(['Bearer access-1', 'Bearer access-1', 'Bearer access-2']);
   });
 
-  it('are asked for anew when the secret in its file has changed', async () => {
+  it("are refreshed when the secret file changes", async () => {
     const secret = path.join(folder.path, 'secret');
     writeFileSync(secret, 'first');
     const integration = webhook(configured(`client_secret_file: '${secret}'`));
@@ -88,7 +88,7 @@ describe('tokens by client credentials', () => {
     [{ status: 401, body: 'bad secret s+c' }, 'the server answered 401: bad secret <secret>'],
     [{ status: 200, body: 'access-1' }, 'the answer is no JSON object'],
     [{ status: 200, body: '{}' }, 'the answer has none'],
-  ])('that are not given are asked for again by the next attempt', async (reply, message) => {
+  ])("are requested again on the next attempt after a failure", async (reply, message) => {
     tokens.answer = () => reply;
     const integration = webhook(configured());
     await expect(send(integration)).resolves.toEqual({
@@ -100,7 +100,7 @@ describe('tokens by client credentials', () => {
     await expect(send(integration)).resolves.toMatchObject({ outcome: 'sent' });
   });
 
-  it('do not hold up a flush that is over', async () => {
+  it("do not delay a flush past its deadline", async () => {
     tokens.answer = () => 'hang';
     await expect(send(webhook(configured()), AbortSignal.timeout(100))).resolves.toMatchObject({
       outcome: 'retry',

@@ -57,7 +57,7 @@ afterAll(async () => {
   await receiver.close();
 });
 
-/** What each path was sent: bodies, and headers but those of the connection. */
+/** Returns the bodies and headers sent to each path, without connection headers. */
 function told(): ReadonlyMap<string | undefined, Told> {
   return new Map(
     receiver.received.map(({ url, body, headers }) => [
@@ -74,7 +74,7 @@ interface Told {
 }
 
 async function byUpstream(): Promise<void> {
-  // Firing ones begin now: those that began longer ago than group_wait are flushed before the others have come.
+  // Firing alerts start now. Ones older than group_wait would be flushed before the others arrive.
   const posted = ALERTS.map(({ labels, annotations, endsAtMs }) => ({
     labels,
     annotations,
@@ -98,7 +98,7 @@ async function byUpstream(): Promise<void> {
   await until(() => told().size === 4, { what: 'all four webhooks to be told' });
 }
 
-/** The same group, in the order that upstream has sent it in. */
+/** Sends the same group, with the alerts in Alertmanager's order. */
 async function byOurs(): Promise<void> {
   const sent = JSON.parse(receiver.last('/all').body) as {
     readonly alerts: readonly Sent[];
@@ -145,9 +145,9 @@ interface Sent {
   readonly generatorURL: string;
 }
 
-/** Ours are to the millisecond: of the times upstream was given none is finer, but that of the newest alert is not ours. */
+/** Our times have millisecond precision. So do the posted ones, but we do not set the time of the newest alert. */
 describeWith('a webhook', () => {
-  it('is told by ours what Alertmanager 0.34 tells it, byte for byte', async () => {
+  it("receives the same bytes as from Alertmanager 0.34", async () => {
     await byUpstream();
     const theirs = told();
     expect(JSON.parse(theirs.get('/all')?.body ?? '{}')).toMatchObject({ alerts: { length: 4 } });

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { proxyRule } from '../../src/receivers/http/proxy-rule.ts';
 import { webhookConfig } from './fixtures.ts';
 
-/** The proxy of a URL by an `http_config`; `undefined`: none. */
+/** Returns the proxy that an `http_config` selects for a URL, if any. */
 function proxyOf(url: string, http: string, environment: Readonly<Record<string, string>> = {}): string | undefined {
   const config = webhookConfig(`url: 'http://a/x', http_config: {${http}}`);
   const settings = config.receivers[0]?.webhook_configs[0]?.http_config;
@@ -34,21 +34,21 @@ describe('no_proxy', () => {
     ['http://localhost:81/', 'a.example', true],
     ['http://127.0.0.2/', 'a.example', true],
     ['http://[::1]/', 'a.example', true],
-  ])('%s by %s: direct is %s', (url, noProxy, direct) => {
+  ])("%s with %s: direct is %s", (url, noProxy, direct) => {
     const proxy = proxyOf(url, `proxy_url: 'http://proxy:3128', no_proxy: '${noProxy}'`);
     expect(proxy).toBe(direct ? undefined : 'http://proxy:3128/');
   });
 
-  it('is not needed for a proxy that is meant for everything, loopback too', () => {
+  it("when unset lets proxy_url apply to everything, including loopback", () => {
     expect(proxyOf('http://127.0.0.1/', "proxy_url: 'http://proxy:3128'")).toBe('http://proxy:3128/');
     expect(proxyOf('http://a.example/', '')).toBeUndefined();
   });
 });
 
-describe('proxy_from_environment', () => {
+describe("proxy_from_environment", () => {
   const environment = { HTTP_PROXY: 'plain:1', https_proxy: 'https://secure:2', NO_PROXY: 'inside' };
 
-  it('takes the proxy of the scheme, upper case first', () => {
+  it("selects the proxy by scheme and prefers uppercase variables", () => {
     const http = 'proxy_from_environment: true';
     expect(proxyOf('http://a/', http, environment)).toBe('http://plain:1/');
     expect(proxyOf('https://a/', http, environment)).toBe('https://secure:2/');

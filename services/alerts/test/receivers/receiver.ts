@@ -10,7 +10,6 @@ import { createSecureServer, type Http2SecureServer, type SecureServerOptions } 
 import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, type Socket } from 'node:net';
 
-/** What was received. */
 export interface Received {
   readonly method: string | undefined;
   readonly url: string | undefined;
@@ -19,23 +18,21 @@ export interface Received {
   readonly body: string;
 }
 
-/** How a path answers. */
 export interface Reply {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
 }
 
-/** What answers: a reply, or `hang`: nothing. */
+/** A reply, or `hang` to never respond. */
 export type Answering = (received: Received) => Reply | 'hang';
 
-/** How a receiver speaks. */
 export interface ReceiverOptions {
   readonly tls?: SecureServerOptions;
   readonly http2?: boolean;
 }
 
-/** A receiver on loopback that remembers what it was sent. */
+/** A receiver on loopback that records its requests. */
 export class Receiver {
   readonly received: Received[] = [];
   answer: Answering = () => ({ status: 200, body: 'ok' });
@@ -64,12 +61,11 @@ export class Receiver {
     return receiver;
   }
 
-  /** A URL of it; by another name of loopback where one is given. */
+  /** Returns a URL of this receiver, optionally under another loopback host name. */
   url(path: string, host = '127.0.0.1'): string {
     return `${this.#scheme}://${host}:${this.#port}${path}`;
   }
 
-  /** What a path was sent last. */
   last(path: string): Received {
     const found = this.received.findLast(({ url }) => url === path);
     if (found === undefined) throw new Error(`nothing came to ${path}`);

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { Redactor } from '../../src/receivers/http/redactor.ts';
 
 describe('a redactor', () => {
-  it('takes out a URL, its path, its user and its tokens, however they are quoted', () => {
+  it("removes a URL and its path, user and tokens, however they are quoted", () => {
     const redactor = new Redactor();
     redactor.learnUrl(new URL('https://us%40er:p%40ss@hooks.example/services/T0001/abcdefgh?key=ijklmnop'));
     expect(redactor.clean('no hook /services/T0001/abcdefgh?key=ijklmnop')).toBe('no hook <secret>');
@@ -13,7 +13,7 @@ describe('a redactor', () => {
     expect(redactor.clean('nothing')).toBe('nothing');
   });
 
-  it('leaves nothing of what it has learned, even where one secret is in another', () => {
+  it("removes every secret, even if one contains another", () => {
     fc.assert(
       fc.property(
         fc.array(fc.string({ minLength: 9 }), { minLength: 1, maxLength: 5 }),

@@ -5,7 +5,7 @@ import { notification, webhookConfig } from './fixtures.ts';
 
 const made: Integrations[] = [];
 
-/** The one webhook of a configuration; closed by `closeAll`. */
+/** Creates the only webhook of a configuration. `closeAll` closes it. */
 export function webhook(written: string, environment: Environment = {}, now: () => number = Date.now): Integration {
   const options = { externalUrl: 'http://am.example', version: '0.34.0', environment, now };
   const integrations = createIntegrations(webhookConfig(written), options);
@@ -15,7 +15,6 @@ export function webhook(written: string, environment: Environment = {}, now: () 
   return integration;
 }
 
-/** Sends one notification, once. */
 export function send(
   integration: Integration,
   signal: AbortSignal = new AbortController().signal,
@@ -24,12 +23,11 @@ export function send(
   return integration.send(notification(own), signal);
 }
 
-/** Sends one notification by a webhook that is made for it. */
+/** Sends one notification through a new webhook. */
 export function sendBy(written: string, environment?: Environment): Promise<SendOutcome> {
   return send(webhook(written, environment));
 }
 
-/** Closes what was made. */
 export async function closeAll(): Promise<void> {
   await Promise.all(made.splice(0).map((integrations) => integrations.close()));
 }

@@ -10,7 +10,7 @@ function payload(...args: Parameters<typeof standardPayload>): Record<string, un
   return JSON.parse(standardPayload(...args)) as Record<string, unknown>;
 }
 
-describe('the payload of a webhook', () => {
+describe("the webhook payload", () => {
   it('is what Alertmanager 0.34 sends, byte for byte', () => {
     const alerts = [
       flushedAlert({ alertname: 'A', i: '2' }, { resolved: true, endsAtMs: Date.UTC(2026, 10, 22, 1, 30, 0, 500) }),
@@ -31,7 +31,7 @@ describe('the payload of a webhook', () => {
     );
   });
 
-  it('leaves out the alerts behind the first max_alerts and is about those that are left', () => {
+  it("truncates to max_alerts and describes only the remaining alerts", () => {
     const alerts = [
       flushedAlert({ alertname: 'A', i: '1', shared: 'x' }, { resolved: true }),
       flushedAlert({ alertname: 'A', i: '2', shared: 'x' }, { resolved: true }),
@@ -47,14 +47,14 @@ describe('the payload of a webhook', () => {
     expect(payload(notification({ alerts }), { ...ALL, maxAlerts: 3 })).toMatchObject({ truncatedAlerts: 0 });
   });
 
-  it('takes an empty annotation of the first alert for common where the others have none', () => {
+  it("treats an empty annotation of the first alert as common if the others lack it", () => {
     const first = flushedAlert({ i: '1' }, { annotations: new Map([['e', '']]) });
     const second = flushedAlert({ i: '2' });
     expect(payload(notification({ alerts: [first, second] }), ALL)['commonAnnotations']).toEqual({ e: '' });
     expect(payload(notification({ alerts: [second, first] }), ALL)['commonAnnotations']).toEqual({});
   });
 
-  it('sorts labels by their bytes, whatever they look like', () => {
+  it("sorts labels in byte order", () => {
     const labels = { b: '1', '10': '2', '9': '3', '\u{10000}': '4', '\uffee': '5', B: '6' };
     const json = standardPayload(notification({ alerts: [flushedAlert(labels)] }), ALL);
     expect(json).toContain('"labels":{"10":"2","9":"3","B":"6","b":"1","\uffee":"5","\u{10000}":"4"}');
@@ -67,7 +67,7 @@ describe('times', () => {
     [1, '1970-01-01T00:00:00.001Z'],
     [120, '1970-01-01T00:00:00.12Z'],
     [600_000, '1970-01-01T00:10:00Z'],
-  ])('%d ms are %s: no zeros at the end of a fraction', (ms, text) => {
+  ])("%d ms is %s, without trailing zeros", (ms, text) => {
     expect(formatGoTime(ms)).toBe(text);
   });
 });

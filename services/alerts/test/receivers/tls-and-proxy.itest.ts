@@ -13,7 +13,7 @@ let certificates: Certificates;
 let proxy: HttpProxy;
 let plain: Receiver;
 let secure: Receiver;
-/** Asks for a certificate of the client. */
+/** Requires a client certificate. */
 let mutual: Receiver;
 
 beforeAll(async () => {
@@ -35,7 +35,7 @@ afterEach(async () => {
   await closeAll();
 });
 
-/** A webhook to a receiver, with the inside of its `http_config`. */
+/** Configures a webhook for a receiver with the given `http_config` fields. */
 function to(receiver: Receiver, http: string): string {
   return `url: '${receiver.url('/hook')}', http_config: {${http}}`;
 }
@@ -45,7 +45,7 @@ function trusting(more = ''): string {
 }
 
 describe('TLS', () => {
-  it('speaks HTTP/2 where it may and the receiver can', async () => {
+  it("uses HTTP/2 if it is enabled and the receiver supports it", async () => {
     await expect(sendBy(to(secure, trusting()))).resolves.toMatchObject({ outcome: 'sent' });
     expect(secure.last('/hook')).toMatchObject({ version: '2.0', method: 'POST' });
     expect(JSON.parse(secure.last('/hook').body)).toMatchObject({ version: '4' });
@@ -53,20 +53,20 @@ describe('TLS', () => {
     expect(secure.last('/hook').version).toBe('1.1');
   });
 
-  it('does not trust an authority it was not told of, unless told not to look', async () => {
+  it("rejects an unknown CA unless verification is disabled", async () => {
     await expect(sendBy(to(secure, ''))).resolves.toMatchObject({ outcome: 'retry', reason: 'other' });
     const blind = 'tls_config: {insecure_skip_verify: true}';
     await expect(sendBy(to(secure, blind))).resolves.toMatchObject({ outcome: 'sent' });
   });
 
-  it('does not take a certificate of another name', async () => {
+  it("rejects a certificate for another name", async () => {
     await expect(sendBy(to(secure, trusting(', server_name: elsewhere.example')))).resolves.toMatchObject({
       outcome: 'retry',
     });
     await expect(sendBy(to(secure, trusting(', server_name: localhost')))).resolves.toMatchObject({ outcome: 'sent' });
   });
 
-  it('keeps to the versions it is allowed', async () => {
+  it("respects the configured versions", async () => {
     const tls = { key: certificates.server.key, cert: certificates.server.cert };
     const old = await Receiver.listen({ tls: { ...tls, maxVersion: 'TLSv1.2' } });
     await expect(sendBy(to(old, trusting(', min_version: TLS13')))).resolves.toMatchObject({ outcome: 'retry' });
@@ -74,9 +74,9 @@ describe('TLS', () => {
     await old.close();
   });
 
-  it('shows its certificate, and another one when the files have changed', async () => {
+  it("presents a client certificate and reloads it when the files change", async () => {
     const own = { cert: path.join(folder.path, 'own.pem'), key: path.join(folder.path, 'own.key') };
-    // At first a certificate that the receiver’s authority has not made.
+    // Start with a certificate that the receiver’s CA did not sign.
     copyFileSync(certificates.caFile, own.cert);
     const shown = trusting(`, cert_file: '${own.cert}', key_file: '${own.key}'`);
     const { client } = certificates;
@@ -93,7 +93,7 @@ describe('TLS', () => {
 });
 
 describe('tokens', () => {
-  it('are asked for by TLS and a proxy of their own', async () => {
+  it("are fetched with their own TLS and proxy settings", async () => {
     secure.answer = () => ({ status: 200, body: '{"access_token": "t-1"}' });
     const ways = `tls_config: {ca_file: '${certificates.caFile}'}, proxy_url: 'http://${proxy.address}'`;
     const oauth2 = `oauth2: {client_id: i, client_secret: s, token_url: '${secure.url('/token')}', ${ways}}`;
@@ -105,7 +105,7 @@ describe('tokens', () => {
 });
 
 describe('a proxy', () => {
-  it('passes on what is plain, and is told who asks', async () => {
+  it("relays plain HTTP and receives the proxy credentials", async () => {
     const by = `proxy_url: 'http://pu:p%40p@${proxy.address}', proxy_connect_header: {X-Pc: [a]}`;
     await expect(sendBy(to(plain, by))).resolves.toMatchObject({ outcome: 'sent' });
     const [asked] = proxy.asked;
@@ -114,7 +114,7 @@ describe('a proxy', () => {
     expect(asked?.headers).not.toHaveProperty('x-pc');
   });
 
-  it('opens tunnels to what is not, with the headers that are meant for it', async () => {
+  it("tunnels HTTPS and receives the CONNECT headers", async () => {
     const by = `proxy_url: 'http://${proxy.address}', proxy_connect_header: {X-Pc: [a, b]}`;
     await expect(sendBy(to(secure, `${by}, ${trusting()}`))).resolves.toMatchObject({ outcome: 'sent' });
     expect(proxy.asked).toMatchObject([
@@ -123,22 +123,22 @@ describe('a proxy', () => {
     expect(secure.last('/hook').headers).not.toHaveProperty('x-pc');
   });
 
-  it('is passed by for what no_proxy names', async () => {
+  it("is bypassed for hosts in no_proxy", async () => {
     const by = `proxy_url: 'http://${proxy.address}', no_proxy: example.org`;
     await expect(sendBy(to(plain, by))).resolves.toMatchObject({ outcome: 'sent' });
     expect(proxy.asked).toEqual([]);
   });
 
-  it('comes from the environment where that is asked for', async () => {
+  it("is taken from the environment if configured", async () => {
     const url = plain.url('/hook', 'receiver.example');
     const environment = { HTTP_PROXY: proxy.address };
     const outcome = await sendBy(`url: '${url}', http_config: {proxy_from_environment: true}`, environment);
-    // No such host: the proxy says so, not the resolver.
+    // The error for the unknown host comes from the proxy, not from the resolver.
     expect(outcome).toMatchObject({ outcome: 'retry', reason: 'serverError' });
     expect(proxy.asked).toMatchObject([{ method: 'POST', url }]);
   });
 
-  it('may be spoken to by TLS itself', async () => {
+  it("can itself use TLS", async () => {
     const { server } = certificates;
     const safe = await HttpProxy.listen({ key: server.key, cert: server.cert });
     const by = `proxy_url: 'https://${safe.address}', ${trusting()}`;
@@ -149,7 +149,7 @@ describe('a proxy', () => {
     await safe.close();
   });
 
-  it('that refuses is no answer of the receiver', async () => {
+  it("error is not mistaken for the receiver's response", async () => {
     const { address } = proxy;
     await expect(
       sendBy(`url: 'https://127.0.0.1:1/hook', http_config: {proxy_url: 'http://${address}'}`),

@@ -5,7 +5,7 @@ import { configOf, webhookConfig } from './fixtures.ts';
 
 const OPTIONS = { externalUrl: 'http://am.example', version: '0.34.0', environment: {} };
 
-describe('what cannot be sent to yet', () => {
+describe("unsupported settings", () => {
   it.each([
     ["url: 'http://{{ .Host }}/x'", 'url is a template'],
     ["url: 'http://a/x', payload: {a: ['{{ .Status }}']}", 'payload is a template'],
@@ -27,14 +27,14 @@ describe('what cannot be sent to yet', () => {
     expect(() => createIntegrations(config, OPTIONS)).toThrow(sentence);
   });
 
-  it('is said of routes whose labels are templates', () => {
+  it("include templates in route labels", () => {
     const config = configOf(
       "route: {receiver: ops, routes: [{matchers: [a=b], labels: {team: '{{ .Status }}'}}]}\nreceivers: [{name: ops}]\n",
     );
     expect(unsendableReceivers(config).refused).toEqual(['a route cannot be used yet: its label "team" is a template']);
   });
 
-  it('is only remarked of receivers that no route names', () => {
+  it("are only a warning in unused receivers", () => {
     const config = configOf(
       "route: {receiver: ops}\nreceivers: [{name: ops}, {name: idle, webhook_configs: [{url: 'http://{{ . }}'}]}]\n",
     );
@@ -45,7 +45,7 @@ describe('what cannot be sent to yet', () => {
     expect([...createIntegrations(config, OPTIONS).byReceiver]).toEqual([['ops', []]]);
   });
 
-  it('is a certificate that is none, or is not there', () => {
+  it("include an invalid or missing certificate", () => {
     const unreadable = webhookConfig("url: 'http://a/x', http_config: {tls_config: {ca_file: /missing.pem}}");
     const none = webhookConfig("url: 'http://a/x', http_config: {tls_config: {ca: none}}");
     const message = 'cannot use http_config of receiver "ops", webhook_configs[0]';

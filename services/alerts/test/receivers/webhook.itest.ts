@@ -49,14 +49,14 @@ describe('a webhook', () => {
     [304, 'failed', 'other'],
     [500, 'retry', 'serverError'],
     [503, 'retry', 'serverError'],
-  ])('takes %d for %s, %s', async (status, outcome, reason) => {
+  ])("classifies %d as %s, %s", async (status, outcome, reason) => {
     receiver.answer = () => ({ status });
     const result = await sendBy(`url: '${receiver.url('/')}'`);
     expect(result.outcome).toBe(outcome);
     expect('reason' in result ? result.reason : undefined).toBe(reason);
   });
 
-  it('quotes what the receiver says, on one line and without what it should not know', async () => {
+  it("quotes the response on one line with secrets redacted", async () => {
     receiver.answer = ({ url = '' }) => ({ status: 500, body: `no\n hook ${url}, nor pass-word${'x'.repeat(1000)}` });
     const url = receiver.url('/services/T000000001/tokentoken').replace('http://', 'http://user:pass-word@');
     const outcome = await sendBy(`url: '${url}'`);
@@ -95,7 +95,7 @@ describe('a webhook', () => {
     });
   });
 
-  it('reads its URL from a file again when it has changed, without white space', async () => {
+  it("rereads and trims url_file when it changes", async () => {
     const urlFile = file('url', ` ${receiver.url('/one')}\n`);
     const integration = webhook(`url_file: '${urlFile}'`);
     await expect(send(integration)).resolves.toMatchObject({ outcome: 'sent' });
@@ -111,7 +111,7 @@ describe('a webhook', () => {
 });
 
 describe('http_config', () => {
-  it('authorises by user and password, the password of a file that may change', async () => {
+  it("uses basic auth and rereads the password file", async () => {
     const password = file('password', ' one\n');
     const basic = `basic_auth: {username: u, password_file: '${password}'}`;
     const integration = webhook(`url: '${receiver.url('/')}', http_config: {${basic}}`);
@@ -128,12 +128,12 @@ describe('http_config', () => {
     ['authorization: {type: Token, credentials: abc}', 'Token abc'],
     ['authorization: {credentials: abc}', 'Bearer abc'],
     ['bearer_token: abc', 'Bearer abc'],
-  ])('authorises by %s', async (http, authorization) => {
+  ])("authenticates with %s", async (http, authorization) => {
     await sendBy(`url: '${receiver.url('/')}', http_config: {${http}}`);
     expect(receiver.last('/').headers.authorization).toBe(authorization);
   });
 
-  it('goes by the user of the URL first, as upstream does', async () => {
+  it("prefers the user info in the URL, like Alertmanager", async () => {
     const url = receiver.url('/').replace('http://', 'http://u2:p2@');
     await sendBy(`url: '${url}', http_config: {basic_auth: {username: u, password: p}}`);
     expect(receiver.last('/').headers.authorization).toBe(`Basic ${Buffer.from('u2:p2').toString('base64')}`);
@@ -146,7 +146,7 @@ describe('http_config', () => {
     expect(receiver.last('/').headers['x-my']).toBe('v1, v2, s1, from-file');
   });
 
-  it('tries again later where a file of it cannot be read', async () => {
+  it("retries if one of its files cannot be read", async () => {
     const basic = "basic_auth: {username: u, password_file: '/missing/password'}";
     await expect(sendBy(`url: '${receiver.url('/')}', http_config: {${basic}}`)).resolves.toMatchObject({
       outcome: 'retry',
@@ -156,7 +156,7 @@ describe('http_config', () => {
   });
 });
 
-describe('redirections', () => {
+describe("redirects", () => {
   const SECRETS = `http_config: {authorization: {credentials: token-1}, http_headers: {X-Open: {values: [o]}, X-Secret: {secrets: [s]}}}`;
 
   it.each([
@@ -165,7 +165,7 @@ describe('redirections', () => {
     [303, 'GET', ''],
     [307, 'POST', 'body'],
     [308, 'POST', 'body'],
-  ])('of %d are followed by %s', async (status, method, body) => {
+  ])("with status %d are followed with %s", async (status, method, body) => {
     receiver.answer = ({ url }) => (url === '/' ? { status, headers: { location: '/next' } } : { status: 200 });
     await expect(sendBy(`url: '${receiver.url('/')}'`)).resolves.toMatchObject({ outcome: 'sent' });
     const next = receiver.last('/next');
@@ -174,7 +174,7 @@ describe('redirections', () => {
     expect(next.headers).not.toHaveProperty('referer');
   });
 
-  it('within a host take the credentials along, to another host only what is no secret', async () => {
+  it("keep credentials on the same host and drop secrets for other hosts", async () => {
     receiver.answer = ({ url = '' }) => {
       const location = { '/in': '/next', '/out': receiver.url('/next', 'localhost') }[url];
       return location === undefined ? { status: 200 } : { status: 307, headers: { location } };
@@ -192,7 +192,7 @@ describe('redirections', () => {
     expect(headers).not.toHaveProperty('x-secret');
   });
 
-  it('end after ten, and are not followed where that is forbidden', async () => {
+  it("stop after ten and can be disabled", async () => {
     receiver.answer = () => ({ status: 307, headers: { location: '/again' } });
     await expect(sendBy(`url: '${receiver.url('/')}'`)).resolves.toMatchObject({
       outcome: 'retry',

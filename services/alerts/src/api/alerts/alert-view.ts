@@ -4,7 +4,6 @@ import { jsonLabels, jsonText, jsonTexts, jsonTime } from '../json/render-json.t
 import { flagOf } from '../http/parameters.ts';
 import { type AlertSuppression, type ApiBackend } from '../backend.ts';
 
-/** Which alerts are asked for. */
 export interface AlertFilter {
   readonly matchers: readonly Matcher[];
   readonly active: boolean;
@@ -12,7 +11,6 @@ export interface AlertFilter {
   readonly inhibited: boolean;
 }
 
-/** The filter of a query whose matchers are read. */
 export function alertFilterOf(query: URLSearchParams, matchers: readonly Matcher[]): AlertFilter {
   return {
     matchers,
@@ -22,7 +20,7 @@ export function alertFilterOf(query: URLSearchParams, matchers: readonly Matcher
   };
 }
 
-/** What keeps an alert back if it is asked for; `undefined` where it is not. Alerts that are over are not shown. */
+/** Returns the alert's suppression status, or `undefined` if the alert is resolved or filtered out. */
 export function shownSuppression(
   alert: Alert,
   filter: AlertFilter,
@@ -36,18 +34,16 @@ export function shownSuppression(
   return !filter.active && silencedBy.length === 0 && inhibitedBy.length === 0 ? undefined : suppression;
 }
 
-/** An alert as the API shows it. */
 export interface ShownAlert {
   readonly alert: Alert;
   readonly fingerprint: string;
-  /** Names. */
   readonly receivers: readonly string[];
   readonly suppression: AlertSuppression;
-  /** Names of time intervals that mute the group it is shown in. */
+  /** Names of the time intervals that mute the enclosing group. */
   readonly mutedBy: readonly string[];
 }
 
-/** `gettableAlert`. */
+/** Renders a `gettableAlert`. */
 export function renderAlert({ alert, fingerprint: id, receivers, suppression, mutedBy }: ShownAlert): string {
   const { silencedBy, inhibitedBy } = suppression;
   const suppressed = silencedBy.length > 0 || inhibitedBy.length > 0 || mutedBy.length > 0;

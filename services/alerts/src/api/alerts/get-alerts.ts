@@ -19,7 +19,7 @@ export const getAlerts: Operation = whenLoaded(async ({ query, signal }, { backe
   const config = backend.config();
   const wanted = wantedReceivers(config, receivers.value);
   const shown: ShownAlert[] = [];
-  // The alerts as they are now: others come while the answer is made.
+  // Iterate over a copy, because more alerts arrive while the response is built.
   await inSlices(
     [...backend.alerts()],
     (alert) => {
@@ -37,7 +37,7 @@ export const getAlerts: Operation = whenLoaded(async ({ query, signal }, { backe
   return listed(list);
 });
 
-/** Names of the receivers that a filter lets through. */
+/** Returns the names of the receivers that match a filter. */
 export function wantedReceivers(config: ConfigInForce, filter: ReceiverFilter): ReadonlySet<string> {
   return new Set(
     shownReceivers(config)

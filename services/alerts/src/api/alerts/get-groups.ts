@@ -17,7 +17,7 @@ import { type Operation, whenLoaded } from '../operation.ts';
 import { alertFilterOf, renderAlert, shownSuppression, type AlertFilter } from './alert-view.ts';
 import { wantedReceivers } from './get-alerts.ts';
 
-/** A group, and those of its alerts that are asked for. */
+/** A group with the alerts that match the filter. */
 interface ShownGroup {
   readonly group: Group;
   readonly receiver: string;
@@ -43,7 +43,7 @@ class GroupsPage {
   readonly #signal: AbortSignal;
   readonly #groups: ShownGroup[] = [];
   readonly #suppressions = new Map<string, AlertSuppression>();
-  /** By fingerprint: names of the receivers of each group that shows the alert. */
+  /** For each fingerprint, the receivers of all groups that list the alert. */
   readonly #receivers = new Map<string, string[]>();
 
   constructor(backend: ApiBackend, filter: AlertFilter, signal: AbortSignal) {
@@ -56,7 +56,7 @@ class GroupsPage {
     return this.#stepThrough(groups, (group) => this.#takeGroup(group));
   }
 
-  /** One group may hold all alerts, so the work gives way after each alert. */
+  /** Yields after each alert, because a single group may hold all of them. */
   #stepThrough<Item>(items: readonly Item[], stepsOf: (item: Item) => Iterable<void>): Promise<void> {
     function* steps(): Generator<void> {
       for (const item of items) yield* stepsOf(item);

@@ -9,14 +9,14 @@ import { isRequestUri } from '../json/request-uri.ts';
 import { type Operation } from '../operation.ts';
 
 const PARSING = 'parsing alerts body from "" failed, because';
-/** What Go calls the part of an alert that is not in `Alert`. */
+/** Go's name for the anonymous struct with the fields that `Alert` lacks. */
 const POSTABLE =
   'value of type struct { Annotations models.LabelSet "json:\\"annotations,omitempty\\""; ' +
   'EndsAt strfmt.DateTime "json:\\"endsAt,omitempty\\""; StartsAt strfmt.DateTime "json:\\"startsAt,omitempty\\"" }';
-/** Go's zero time, 1 January of year 1: what Go clients send for a time that is not set. */
+/** Go's zero time, 1 January of year 1. Go clients send it for an unset time. */
 const GO_ZERO_MS = -62_135_596_800_000;
 
-/** `POST /alerts`: valid alerts are taken, whatever the others of the post are like. */
+/** `POST /alerts`. Valid alerts are accepted even if others in the request are invalid. */
 export const postAlerts: Operation = async ({ body }, { backend }) => {
   if (body.kind === 'empty') return refusal(602, 'alerts in body is required');
   if (body.kind === 'malformed') return refusal(400, `${PARSING} ${body.error}`);
@@ -33,7 +33,7 @@ export const postAlerts: Operation = async ({ body }, { backend }) => {
   return errors.length === 0 ? bare(200) : message(400, errors.join('\n'));
 };
 
-/** Prometheus posts 256 alerts at once by default, which stay together. */
+/** Large enough to keep Prometheus' default batch of 256 alerts together. */
 const BATCH = 1024;
 
 async function putInBatches(posted: readonly PostedAlert[], backend: ApiBackend): Promise<readonly Outcome<Alert>[]> {
@@ -43,7 +43,7 @@ async function putInBatches(posted: readonly PostedAlert[], backend: ApiBackend)
   return (await Promise.all(outcomes)).flat();
 }
 
-/** An alert as it was written; what is not there is `undefined`. */
+/** An alert before validation. */
 interface WrittenAlert {
   labels?: LabelSet | undefined;
   annotations?: LabelSet | undefined;
@@ -52,7 +52,7 @@ interface WrittenAlert {
   generatorUrl?: string | undefined;
 }
 
-/** `undefined` stands for an alert that is null. */
+/** Decodes a null alert as `undefined`. */
 async function decodeAlerts(value: unknown): Promise<Outcome<readonly (WrittenAlert | undefined)[]>> {
   const decoding = new GoDecoding();
   const alerts = decoding.outcome(decoding.array(value, 'value of type models.PostableAlerts') ?? []);
@@ -67,7 +67,7 @@ async function decodeAlerts(value: unknown): Promise<Outcome<readonly (WrittenAl
   return success(written);
 }
 
-/** Two passes, as there: which of two mistakes is told of depends on it. */
+/** Decodes in two passes like Alertmanager, so that the same error is reported when there are several. */
 function decodeAlert(value: unknown): Outcome<WrittenAlert | undefined> {
   const first = new GoDecoding();
   const object = first.object(value, POSTABLE);
@@ -107,7 +107,7 @@ function postedAlert(alert: WrittenAlert | undefined): PostedAlert {
   };
 }
 
-/** A time, or `undefined` where it is Go's way of saying that it is not set. */
+/** Maps Go's zero time to `undefined`. */
 export function setTime(timeMs: number | undefined): number | undefined {
   return timeMs === GO_ZERO_MS ? undefined : timeMs;
 }

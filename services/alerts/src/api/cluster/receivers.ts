@@ -6,7 +6,7 @@ import { jsonLabels, jsonText } from '../json/render-json.ts';
 import { type ConfigInForce } from '../backend.ts';
 import { type Operation } from '../operation.ts';
 
-/** The receivers of a configuration, each with its name among its labels. */
+/** Returns the configured receivers, each with a `name` label added. */
 export function shownReceivers({ receivers }: ConfigInForce): readonly ShownReceiver[] {
   return receivers.map(({ name, labels }) => ({ name, labels: new Map([...labels, ['name', name]]) }));
 }

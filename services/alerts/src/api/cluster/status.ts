@@ -3,15 +3,14 @@ import { jsonText, jsonTime } from '../json/render-json.ts';
 import { type ApiBackend } from '../backend.ts';
 import { type Operation } from '../operation.ts';
 
-/** What the program says of itself in `versionInfo`. */
 export interface VersionInfo {
-  /** Version of Alertmanager that the API is that of: clients go by it. */
+  /** The compatible Alertmanager version, which clients check. */
   readonly compatible: string;
-  /** Its own version. */
+  /** Tandem's version. */
   readonly version: string;
 }
 
-/** `versionInfo`: every member, as amtool insists. */
+/** Renders `versionInfo`. amtool requires every field. */
 export function renderVersionInfo({ compatible, version }: VersionInfo): string {
   const members = {
     branch: 'tandem',

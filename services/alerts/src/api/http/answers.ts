@@ -5,41 +5,40 @@ import { jsonText } from '../json/render-json.ts';
 
 const JSON_HEADERS = { 'content-type': 'application/json' };
 
-/** 200 with a JSON document: Go's encoder ends each with a newline. */
+/** Responds 200 with a JSON document and the trailing newline that Go's encoder adds. */
 export function document(json: string): HttpResponse {
   return { status: 200, headers: JSON_HEADERS, body: `${json}\n` };
 }
 
-/** 200 with a list. */
+/** Responds 200 with a JSON array. */
 export function listed(list: JsonList): HttpResponse {
   return { status: 200, headers: JSON_HEADERS, body: list.end() };
 }
 
-/** A status whose body is one JSON string, which Alertmanager's clients show. */
+/** Responds with a single JSON string, which Alertmanager's clients display. */
 export function message(status: number, text: string): HttpResponse {
   return { status, headers: JSON_HEADERS, body: `${jsonText(text)}\n` };
 }
 
-/** A status and nothing else. */
 export function bare(status: number): HttpResponse {
   return { status };
 }
 
 /**
- * What go-openapi answers to a request that is none of its description's. Its own codes (601 wrong type, 602 required, 612 too few)
- * go with 422.
+ * Builds go-openapi's response to a request that violates the OpenAPI spec. Its own codes (601 wrong type, 602
+ * required, 612 too few items) are sent with status 422.
  */
 export function refusal(code: number, text: string): HttpResponse {
   const status = code >= 600 ? 422 : code;
   return { status, headers: JSON_HEADERS, body: `{"code":${code},"message":${jsonText(text)}}` };
 }
 
-/** What Go's `http.Error` answers. */
+/** Mirrors Go's `http.Error`. */
 export function plainError(status: number, text: string, headers: Readonly<Record<string, string>> = {}): HttpResponse {
   return { status, headers: { ...headers, 'x-content-type-options': 'nosniff' }, body: `${text}\n` };
 }
 
-/** What Go's `http.Redirect` answers: with a page to those that read one. */
+/** Mirrors Go's `http.Redirect`, which adds an HTML body for GET and HEAD. */
 export function redirect(status: 301 | 302 | 307, location: string, method: string): HttpResponse {
   if (method !== 'GET' && method !== 'HEAD') return { status, headers: { location } };
   const said = { 301: 'Moved Permanently', 302: 'Found', 307: 'Temporary Redirect' }[status];

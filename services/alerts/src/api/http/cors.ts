@@ -1,16 +1,15 @@
 import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 
-/** `OPTIONS` goes without saying; `DELETE` does not, so that no page of another origin ends a silence. */
+/** `DELETE` is omitted so that a page from another origin cannot expire a silence. */
 const METHODS: ReadonlySet<string> = new Set(['GET', 'POST', 'HEAD', 'OPTIONS']);
-/** In order: a browser asks for them so. */
+/** Sorted, as browsers list them in a preflight request. */
 const HEADERS: readonly string[] = ['accept', 'content-type', 'x-requested-with'];
 
-/** Whether a browser asks what another origin's page may do. */
 export function isPreflight({ method, headers }: HttpRequest): boolean {
   return method === 'OPTIONS' && headerOf(headers['access-control-request-method']) !== '';
 }
 
-/** The answer to it: 204, and what is allowed, if all that is asked for is. */
+/** Responds 204, with the CORS headers only if everything requested is allowed. */
 export function preflight({ headers }: HttpRequest): HttpResponse {
   const vary = { vary: 'Origin, Access-Control-Request-Method, Access-Control-Request-Headers' };
   const method = headerOf(headers['access-control-request-method']);
@@ -28,7 +27,7 @@ export function preflight({ headers }: HttpRequest): HttpResponse {
   };
 }
 
-/** What every answer of the API says, on the origin of who asked among others. */
+/** Adds the cache and CORS headers that every API response has. */
 export function withApiHeaders({ method, headers }: HttpRequest, response: HttpResponse): HttpResponse {
   const allowed = headerOf(headers.origin) !== '' && METHODS.has(method);
   return {

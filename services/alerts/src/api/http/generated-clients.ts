@@ -1,15 +1,15 @@
 import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 
 /**
- * Failures that the description of the API knows, by operation: clients that were generated from it, `amtool` among them, show the text of these
- * and of any other the number alone.
+ * An error status that the OpenAPI spec declares for each operation. Generated clients such as `amtool` show the
+ * message of a declared error, but only the status code of any other.
  */
 const DESCRIBED: ReadonlyMap<string, number> = new Map([
   ['POST /silences', 400],
   ['DELETE /silence/{silenceID}', 500],
 ]);
 
-/** An answer as who asked can read it: 503 is not in that description, and so generated clients are given what is. */
+/** Replaces 503, which the OpenAPI spec lacks, with a declared status if the client is a generated one. */
 export function legibleTo(http: HttpRequest, template: string, answer: HttpResponse): HttpResponse {
   if (answer.status !== 503 || !isGenerated(http)) return answer;
   return { ...answer, status: DESCRIBED.get(`${http.method} ${template}`) ?? answer.status };

@@ -7,15 +7,14 @@ import { type Instruments } from '@tandem/runtime/telemetry';
 import { type HTTP_METRICS } from '../../metrics/http.ts';
 import { message, plainError } from './answers.ts';
 
-/** Of the requests there may be at once, and how long one may take. */
 export interface Limits {
-  /** `--web.get-concurrency`: GET requests at once; 0: as many as there are CPUs, 8 at least. */
+  /** `--web.get-concurrency`. 0 means the number of CPUs, but at least 8. */
   readonly getConcurrency: number;
-  /** `--web.timeout`, ms: 503 after it, whatever becomes of the request; 0: none. */
+  /** `--web.timeout`, after which the client gets a 503 even if the request later succeeds. 0 disables it. */
   readonly timeoutMs: number;
 }
 
-/** Handlers that keep to the limits, and are measured. */
+/** Applies the concurrency limit and the timeout to handlers, and records their metrics. */
 export class RequestLimiter {
   readonly #limits: Limits;
   readonly #metrics: Instruments<typeof HTTP_METRICS>;
@@ -30,7 +29,7 @@ export class RequestLimiter {
     metrics.limitExceeded.inc({ method: 'get' }, 0);
   }
 
-  /** @param name of the handler in metrics: a template, or what tells it from the request */
+  /** @param name the `handler` label, or a function that derives it from the request */
   wrap(name: string | ((request: HttpRequest) => string), handler: Handler): Handler {
     return async (request) => {
       const beganMs = performance.now();
@@ -85,7 +84,7 @@ function methodLabel(method: string): string {
   return METHODS.has(method) ? method.toLowerCase() : 'unknown';
 }
 
-/** As Go prints durations: `500ms`, `1.5s`, `1m0s`, `2h0m0s`. */
+/** Formats a duration like Go: `500ms`, `1.5s`, `1m0s`, `2h0m0s`. */
 function goDuration(ms: number): string {
   if (ms < 1000) return `${ms}ms`;
   const minutes = Math.floor(ms / 60_000);

@@ -6,12 +6,12 @@ import { refusal } from './answers.ts';
 const JSON_TYPE = 'application/json';
 const TOKEN = /^[\w!#$%&'*+.^`|~-]+/;
 
-/** Whether a request has a body, as far as its headers say. */
+/** Reports whether the headers announce a body. */
 export function hasBody({ headers }: HttpRequest): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
 }
 
-/** What is answered to a request whose body is no JSON (400, 415), or that takes no JSON (406); `undefined` where it is fine. */
+/** Returns an error response if the body is not JSON (400, 415) or the client does not accept JSON (406). */
 export function mediaTypeRefusal(request: HttpRequest): HttpResponse | undefined {
   if (hasBody(request)) return contentTypeRefusal(request.headers['content-type']);
   return accepts(request.headers.accept)
@@ -31,7 +31,7 @@ function contentTypeRefusal(header: string | undefined): HttpResponse | undefine
   return refusal(415, `unsupported media type ${quote(mediaType)}, only [${JSON_TYPE}] are allowed`);
 }
 
-/** What Go's `mime.ParseMediaType` says against a media type. */
+/** Returns the error that Go's `mime.ParseMediaType` would report. */
 function problemOf(value: string): string | undefined {
   const [type = '', ...parameters] = value.split(';');
   const [main, sub, rest] = type.trim().split('/');
@@ -42,7 +42,7 @@ function problemOf(value: string): string | undefined {
   return parameters.every(isParameter) ? undefined : 'mime: invalid media parameter';
 }
 
-/** A parameter, or nothing: a semicolon may end the header. */
+/** Accepts an empty parameter too, because the header may end in a semicolon. */
 function isParameter(parameter: string): boolean {
   return parameter.trim() === '' || /^\s*[^\s=]+=(?:"[^"]*"|[^\s"]+)\s*$/u.test(parameter);
 }

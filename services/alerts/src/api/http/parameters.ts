@@ -10,16 +10,16 @@ import {
   type Outcome,
 } from '@tandem/alertmanager';
 
-/** Everything else is no: go-openapi refuses no spelling. */
+/** go-openapi reads every other value as false and rejects none. */
 const YES: ReadonlySet<string> = new Set(['true', '1', 'yes', 'ok', 'y', 'on', 'selected', 'checked', 't', 'enabled']);
 
-/** A boolean that is on unless it is given: of several the last one holds, an empty one is not given. */
+/** Reads a boolean parameter that is true when absent or empty. The last occurrence wins. */
 export function flagOf(query: URLSearchParams, name: string): boolean {
   const value = query.getAll(name).at(-1) ?? '';
   return value === '' || YES.has(value.toLowerCase());
 }
 
-/** The matchers of a parameter that may be given several times: one each. The error is upstream's. */
+/** Parses a repeatable parameter that holds one matcher each time. The error is Alertmanager's. */
 export function matchersOf(query: URLSearchParams, name: string, mode: MatcherMode): Outcome<readonly Matcher[]> {
   const matchers: Matcher[] = [];
   for (const text of query.getAll(name)) {
@@ -30,17 +30,15 @@ export function matchersOf(query: URLSearchParams, name: string, mode: MatcherMo
   return success(matchers);
 }
 
-/** A receiver of the configuration, as the API shows it. */
 export interface ShownReceiver {
   readonly name: string;
-  /** `name` among them. */
+  /** Includes a `name` label. */
   readonly labels: LabelSet;
 }
 
-/** Whether a receiver is one of those that were asked for. */
 export type ReceiverFilter = (receiver: ShownReceiver) => boolean;
 
-/** The receivers that `receiver` (a regular expression of the whole name) and `receiver_matchers` ask for. */
+/** Builds a filter from `receiver`, an anchored regular expression, and `receiver_matchers`. */
 export function receiverFilterOf(query: URLSearchParams, mode: MatcherMode): Outcome<ReceiverFilter> {
   const named = nameFilterOf(query.getAll('receiver').at(-1) ?? '');
   if (!named.ok) return failure(`failed to parse receiver param: ${named.error}`);
@@ -49,7 +47,7 @@ export function receiverFilterOf(query: URLSearchParams, mode: MatcherMode): Out
   return success(({ name, labels }) => named.value(name) && matchesAll(labelled.value, labels));
 }
 
-/** The matchers that labels of receivers are held against. */
+/** Parses the matchers for receiver labels. */
 export function receiverMatchersOf(query: URLSearchParams, mode: MatcherMode): Outcome<readonly Matcher[]> {
   const matchers = matchersOf(query, 'receiver_matchers', mode);
   return matchers.ok ? matchers : failure(`failed to parse receiver_matchers param: ${matchers.error}`);

@@ -6,7 +6,7 @@ const DATE = String.raw`(?<year>\d{4})-(?<month>\d\d)-(?<day>\d\d)`;
 const CLOCK = String.raw`(?<hour>\d\d?):(?<minute>\d\d)`;
 const SECOND = String.raw`:(?<second>\d\d)`;
 
-/** The spellings of go-openapi's `date-time`; fractions may follow a comma, as Go reads them. */
+/** The formats of go-openapi's `date-time`. Go also accepts a comma before the fraction. */
 const SPELLINGS: readonly RegExp[] = [
   new RegExp(String.raw`^${DATE}T${CLOCK}${SECOND}(?:[.,](?<fraction>\d+))?(?:Z|(?<offset>[+-]\d\d:\d\d))?$`),
   new RegExp(String.raw`^${DATE}T${CLOCK}${SECOND}[.,](?<fraction>\d{3}|\d{6})(?<offset>[+-]\d{4})$`),
@@ -15,7 +15,7 @@ const SPELLINGS: readonly RegExp[] = [
   new RegExp(`^${DATE}$`),
 ];
 
-/** A time as go-openapi reads it, Unix ms (finer fractions are cut off). "" is the Unix epoch. The error is Go's. */
+/** Parses a time like go-openapi, truncated to Unix ms. "" is the Unix epoch. The error is Go's. */
 export function parseDateTime(text: string): Outcome<number> {
   if (text === '') return success(0);
   for (const spelling of SPELLINGS) {
@@ -26,7 +26,7 @@ export function parseDateTime(text: string): Outcome<number> {
   return failure(`parsing time ${goQuote(text)}${problemOf(text)}`);
 }
 
-/** What a spelling has: what it does not name is not there. */
+/** The named groups of a matched format. */
 type Parts = Readonly<Partial<Record<string, string>>>;
 
 function timeOf(parts: Parts): number | undefined {
@@ -35,7 +35,7 @@ function timeOf(parts: Parts): number | undefined {
   if (hour > 23 || minute > 59 || second > 59 || offsetMs === undefined) return undefined;
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
-  // A day that the month has not would have become one of the next month.
+  // An out-of-range day rolls over into another month.
   if (date.getUTCMonth() !== month - 1 || date.getUTCDate() !== day) return undefined;
   const fractionMs = Number((parts['fraction'] ?? '').slice(0, 3).padEnd(3, '0'));
   return date.setUTCHours(hour, minute, second, fractionMs) - offsetMs;
@@ -55,7 +55,7 @@ function numbersOf(parts: Parts): Numbers {
   };
 }
 
-/** `undefined` where it is none; Go takes up to 24 hours and 60 minutes. */
+/** Returns `undefined` for an invalid offset. Go accepts up to 24 hours and 60 minutes. */
 function offsetOf(offset: string | undefined): number | undefined {
   if (offset === undefined) return 0;
   const [hours, minutes] = [Number(offset.slice(1, 3)), Number(offset.slice(-2))];
@@ -63,7 +63,7 @@ function offsetOf(offset: string | undefined): number | undefined {
   return (offset.startsWith('-') ? -1 : 1) * (hours * 60 + minutes) * 60_000;
 }
 
-/** Why the last spelling, a mere date, does not fit either: that is what Go tells of. */
+/** Explains why the text is not a plain date. Go tries that format last and reports its error. */
 function problemOf(text: string): string {
   const cannot = (rest: string, element: string): string =>
     ` as "2006-01-02": cannot parse ${goQuote(rest)} as "${element}"`;
@@ -77,7 +77,7 @@ function problemOf(text: string): string {
   return text.length > 10 ? `: extra text: ${goQuote(text.slice(10))}` : ': day out of range';
 }
 
-/** Package `time` quotes in its own way: whatever is not printable ASCII as its bytes. */
+/** Quotes like Go's `time` package, which escapes every byte that is not printable ASCII. */
 function goQuote(text: string): string {
   let quoted = '';
   for (const byte of Buffer.from(text, 'utf8')) {

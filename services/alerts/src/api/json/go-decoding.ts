@@ -4,28 +4,27 @@ import { failure, success, type LabelSet, type Outcome } from '@tandem/alertmana
 
 import { parseDateTime } from './date-time.ts';
 
-/** A JSON object. */
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** How a member of an object is taken, by its name in lower case. */
+/** Field decoders by lowercase field name. */
 export type Members = Readonly<Record<string, (value: unknown) => void>>;
 
 /**
- * Fills values as one pass of Go's `encoding/json` fills structs: names of members in any case, null leaves what is there. Of what
- * is wrong a time or a URI is told of, as these end the pass; else the first member of a wrong type.
+ * Emulates one pass of Go's `encoding/json` over a struct. Field names are case-insensitive and null is ignored. A bad
+ * time or URI aborts Go's pass, so that error wins. Otherwise the first type mismatch is reported.
  */
 export class GoDecoding {
-  /** What ends a pass. */
+  /** An error that aborts the pass in Go. */
   #fatal: string | undefined;
   #mismatch: string | undefined;
 
-  /** What a pass came to: what it filled, or what was wrong. */
+  /** Returns the decoded value, or the error of this pass. */
   outcome<Filled>(filled: Filled): Outcome<Filled> {
     const error = this.#fatal ?? this.#mismatch;
     return error === undefined ? success(filled) : failure(error);
   }
 
-  /** An object, or `undefined` where there is none: null, or a mismatch that is kept. */
+  /** Returns `undefined` for null and for a type mismatch, which is recorded. */
   object(value: unknown, type: string): JsonObject | undefined {
     if (value === null || value === undefined) return undefined;
     if (typeof value === 'object' && !Array.isArray(value)) return value as JsonObject;
@@ -33,12 +32,11 @@ export class GoDecoding {
     return undefined;
   }
 
-  /** Each member that has a place, in the order written. */
+  /** Decodes the known fields in document order. */
   members(object: JsonObject, members: Members): void {
     for (const [name, value] of Object.entries(object)) members[name.toLowerCase()]?.(value);
   }
 
-  /** An array, or `undefined`. */
   array(value: unknown, type: string): readonly unknown[] | undefined {
     if (value === null || value === undefined) return undefined;
     if (Array.isArray(value)) return value as readonly unknown[];
@@ -47,9 +45,9 @@ export class GoDecoding {
   }
 
   /**
-   * An escaped half of a surrogate pair is the replacement character, as it is to Go.
+   * Decodes a string. As in Go, a lone surrogate becomes the replacement character.
    *
-   * @param field as Go names it: `Alert.generatorURL`
+   * @param field Go's name for the field, such as `Alert.generatorURL`
    */
   text(value: unknown, field: string): string | undefined {
     if (typeof value === 'string') return toUSVString(value);
@@ -57,21 +55,19 @@ export class GoDecoding {
     return undefined;
   }
 
-  /** @param field as Go names it */
   flag(value: unknown, field: string): boolean | undefined {
     if (typeof value === 'boolean') return value;
     if (value !== null) this.mismatch(value, `struct field ${field} of type bool`);
     return undefined;
   }
 
-  /** @param field as Go names it */
   uri(value: unknown, field: string): string | undefined {
     if (typeof value === 'string') return toUSVString(value);
     if (value !== null) this.#fatal ??= mismatchOf(value, textIn(field));
     return undefined;
   }
 
-  /** A time, Unix ms. @param field as Go names it */
+  /** Decodes a time as Unix ms. */
   time(value: unknown, field: string): number | undefined {
     if (value === null) return undefined;
     const time = typeof value === 'string' ? parseDateTime(value) : failure(mismatchOf(value, textIn(field)));
@@ -80,11 +76,7 @@ export class GoDecoding {
     return undefined;
   }
 
-  /**
-   * Names with their values, added to those that are known already: a member may be written twice, in another case.
-   *
-   * @param field as Go names it
-   */
+  /** Decodes labels and merges them into `known`, because a field may appear twice with different capitalisation. */
   labels(value: unknown, field: string, known: LabelSet | undefined): LabelSet | undefined {
     const object = this.object(value, `struct field ${field} of type models.LabelSet`);
     if (object === undefined) return undefined;
@@ -92,7 +84,7 @@ export class GoDecoding {
     return new Map([...(known ?? []), ...pairs]);
   }
 
-  /** A value of another type than the one that belongs there. */
+  /** Records a type mismatch. */
   mismatch(value: unknown, type: string): void {
     this.#mismatch ??= mismatchOf(value, type);
   }

@@ -1,22 +1,21 @@
 import { Buffer } from 'node:buffer';
 
-/** Characters kept as text. What is joined of many pieces keeps every piece alive until it is bytes. */
+/** Characters buffered before encoding. A concatenated string keeps all its pieces alive until then. */
 const CHUNK_LENGTH = 65_536;
 
-/** A list as a JSON document, written item by item: bytes soon, so that long ones cost no more than their bytes. */
+/** Builds a JSON array item by item. It encodes early, so a long list needs little more memory than its bytes. */
 export class JsonList {
   readonly #chunks: Buffer[] = [];
   #pending = '[';
   #separator = '';
 
-  /** @param json of an item */
   add(json: string): void {
     this.#pending += this.#separator + json;
     this.#separator = ',';
     if (this.#pending.length >= CHUNK_LENGTH) this.#write();
   }
 
-  /** The document, which ends with a newline as Go's encoder has it. */
+  /** Returns the document, with the trailing newline that Go's encoder adds. */
   end(): Buffer {
     this.#pending += ']\n';
     this.#write();

@@ -10,12 +10,11 @@ const LITERALS: ReadonlyMap<string, string> = new Map([
 ]);
 const UNEXPECTED_END = 'unexpected EOF';
 
-/** What is expected next. */
 type Expectation = 'value' | 'first-element' | 'first-key' | 'key' | 'colon' | 'after';
 
 /**
- * Walks over the first value of a JSON text and says where it ends, or what is wrong with it: in the words of Go's
- * `encoding/json`, which clients of Alertmanager know.
+ * Scans the first value of a JSON text and returns its end offset. Syntax errors use the wording of Go's
+ * `encoding/json`, which Alertmanager's clients know.
  */
 export function endOfFirstValue(text: string): Outcome<number> {
   return new JsonWalk(text).run();
@@ -23,7 +22,7 @@ export function endOfFirstValue(text: string): Outcome<number> {
 
 class JsonWalk {
   readonly #text: string;
-  /** Of the objects (`}`) and arrays (`]`) that are open, how each ends. */
+  /** The closing brackets of the open objects and arrays. */
   readonly #open: ('}' | ']')[] = [];
   #at = 0;
   #expected: Expectation = 'value';
@@ -147,7 +146,7 @@ class JsonWalk {
     return this.#digits('in exponent of numeric literal');
   }
 
-  /** Nothing but a point or an exponent follows a leading zero. */
+  /** Only a decimal point or an exponent may follow a leading zero. */
   #zero(): string | undefined {
     this.#at++;
     return undefined;
@@ -179,7 +178,7 @@ function invalid(character: string, where: string): string {
   return `invalid character ${quoteCharacter(character)} ${where}`;
 }
 
-/** Go reads bytes: of a character beyond ASCII it names the first one. */
+/** Go scans bytes, so it reports only the first byte of a non-ASCII character. */
 function quoteCharacter(character: string): string {
   if (character === "'") return String.raw`'\''`;
   if (character === '"') return `'"'`;

@@ -2,13 +2,13 @@ import { Buffer } from 'node:buffer';
 
 import { endOfFirstValue } from './json-syntax.ts';
 
-/** What a body holds: nothing, a value, or no JSON (the error is Go's). */
+/** A parsed request body. The error is Go's. */
 export type JsonBody =
   | { readonly kind: 'empty' }
   | { readonly kind: 'value'; readonly value: unknown }
   | { readonly kind: 'malformed'; readonly error: string };
 
-/** Reads the first JSON value of a body; what follows it is passed over, as Go's decoder does. */
+/** Parses the first JSON value of a body and ignores the rest, like Go's decoder. */
 export function readJson(bytes: Buffer): JsonBody {
   const text = bytes.toString('utf8');
   try {

@@ -1,6 +1,6 @@
 import { sortedNames, type LabelSet } from '@tandem/alertmanager';
 
-/** What JSON must escape, and what Go's encoder escapes besides, so that JSON may stand in HTML. */
+/** Characters that JSON must escape, plus the ones Go escapes to make JSON safe in HTML. */
 const ESCAPED = /["\\<>&\u0000-\u001f\u2028\u2029\ud800-\udfff]/;
 const FOR_HTML = /[<>&\u2028\u2029]/g;
 const HTML_ESCAPES: Readonly<Record<string, string>> = {
@@ -11,18 +11,17 @@ const HTML_ESCAPES: Readonly<Record<string, string>> = {
   '\u2029': String.raw`\u2029`,
 };
 
-/** A text as Go's `encoding/json` writes it. */
+/** Encodes a string like Go's `encoding/json`. */
 export function jsonText(text: string): string {
   if (!ESCAPED.test(text)) return `"${text}"`;
   return JSON.stringify(text).replace(FOR_HTML, (character) => HTML_ESCAPES[character] ?? character);
 }
 
-/** A list of texts. */
 export function jsonTexts(texts: readonly string[]): string {
   return `[${texts.map(jsonText).join(',')}]`;
 }
 
-/** A label set as an object, by name. */
+/** Encodes a label set as an object sorted by name. */
 export function jsonLabels(labels: LabelSet): string {
   let json = '';
   for (const name of sortedNames(labels)) {
@@ -31,7 +30,7 @@ export function jsonLabels(labels: LabelSet): string {
   return `{${json}}`;
 }
 
-/** A time (Unix ms) as `"2026-01-01T00:00:00.000Z"`: UTC, three decimals. */
+/** Encodes Unix ms as `"2026-01-01T00:00:00.000Z"`. */
 export function jsonTime(timeMs: number): string {
   return `"${new Date(timeMs).toISOString()}"`;
 }

@@ -1,12 +1,12 @@
 const SCHEME = /^([A-Za-z][\w+.-]*):/;
-/** Signs that Go takes in a host as they are, percent-encoded bytes beyond ASCII, and whatever is beyond ASCII. */
+/** Go accepts these ASCII characters in a host, plus non-ASCII ones, either raw or percent-encoded. */
 const HOST = /^(?:[\w.~!$&'()*+,;=:[\]<>"-]|%[89A-Fa-f][\dA-Fa-f]|[^\0-\x7f])*$/u;
 const USER_INFO = /^(?:[\w.:~!$&'()*+,;=@-]|%[\dA-Fa-f]{2})*$/u;
 const PATH = /^(?:[^%]|%[\dA-Fa-f]{2})*$/u;
 
 /**
- * Whether a text is a `uri` to go-openapi: what Go's `url.ParseRequestURI` takes, an absolute URI or an absolute path. Query and
- * fragment may be anything.
+ * Checks go-openapi's `uri` format, which is an absolute URI or path as accepted by Go's `url.ParseRequestURI`. The
+ * query and fragment are not checked.
  */
 export function isRequestUri(text: string): boolean {
   if (/[\0-\x1f\x7f]/.test(text)) return false;
@@ -17,7 +17,7 @@ export function isRequestUri(text: string): boolean {
   return scheme !== '' && rest.startsWith('//') ? isHierarchical(rest.slice(2)) : PATH.test(rest);
 }
 
-/** What follows the two slashes: an authority, and maybe a path. */
+/** Checks the authority and optional path after `//`. */
 function isHierarchical(rest: string): boolean {
   const slash = rest.indexOf('/');
   if (slash === -1) return isAuthority(rest);

@@ -30,7 +30,7 @@ export const getSilences: Operation = whenLoaded(async ({ query, signal }, { bac
   return listed(list);
 });
 
-/** A silence is asked for by its own matchers, not by what they match. */
+/** The filter is compared with the silence's matchers, not with the alerts they match. */
 function hasMatchers({ matcherSets }: Silence, wanted: readonly Matcher[]): boolean {
   return wanted.every((one) =>
     matcherSets.some((matchers) =>
@@ -39,7 +39,7 @@ function hasMatchers({ matcherSets }: Silence, wanted: readonly Matcher[]): bool
   );
 }
 
-/** What ends, or begins, next comes first; of what is over the latest. */
+/** Sorts active silences by end, pending ones by start, and expired ones by most recent end. */
 function inOrder(state: SilenceState, silences: readonly Silence[]): readonly Silence[] {
   const rank: (silence: Silence) => number = {
     active: ({ endsAtMs }: Silence) => endsAtMs,

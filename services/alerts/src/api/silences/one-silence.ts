@@ -6,7 +6,7 @@ import { type Operation, whenLoaded } from '../operation.ts';
 import { renderSilence } from './silence-view.ts';
 
 const DASHED = '[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}';
-/** What go-openapi takes for a `uuid`: as URN, between two signs of any kind, with dashes, without. */
+/** go-openapi's `uuid` format: a URN, wrapped in any two characters, with dashes or without. */
 const UUID = new RegExp(`^(?:urn:uuid:${DASHED}|.${DASHED}.|${DASHED}|[0-9a-f]{32})$`, 'iu');
 
 /** `GET /silence/{silenceID}` */
@@ -19,7 +19,7 @@ export const getSilence: Operation = whenLoaded(({ id }, { backend }) => {
   return json.ok ? document(json.value) : message(500, json.error);
 });
 
-/** `DELETE /silence/{silenceID}`: the silence ends now, and is kept for its retention. */
+/** `DELETE /silence/{silenceID}`. The silence expires now and is kept for the retention period. */
 export const deleteSilence: Operation = async ({ id }, { backend }) => {
   const problem = problemOf(id);
   if (problem !== undefined) return problem;

@@ -15,12 +15,12 @@ import { type SetSilenceOutcome } from '../backend.ts';
 import { type Operation } from '../operation.ts';
 
 const PARSING = 'parsing silence body from "" failed, because';
-/** What Go calls the part of a silence that is not in `Silence`. */
+/** Go's name for the anonymous struct with the field that `Silence` lacks. */
 const POSTABLE = 'value of type struct { ID string "json:\\"id,omitempty\\"" }';
-/** Lower than every time: what a start that is not set is compared as. */
+/** An unset time compares as earlier than any other. */
 const NOT_SET = Number.NEGATIVE_INFINITY;
 
-/** `POST /silences`: a new silence, or another version of a known one. */
+/** `POST /silences` creates or updates a silence. */
 export const postSilence: Operation = async ({ body }, { backend }) => {
   if (body.kind === 'empty') return refusal(602, 'silence in body is required');
   if (body.kind === 'malformed') return refusal(400, `${PARSING} ${body.error}`);
@@ -51,7 +51,7 @@ function answerTo(outcome: SetSilenceOutcome): HttpResponse {
   }
 }
 
-/** A silence as it was written; what is not there is `undefined`. */
+/** A silence before validation. */
 interface WrittenSilence {
   id?: string | undefined;
   matchers?: readonly (WrittenMatcher | undefined)[] | undefined;
@@ -69,7 +69,7 @@ interface WrittenMatcher {
   isEqual?: boolean | undefined;
 }
 
-/** Two passes, as there: which of two mistakes is told of depends on it. */
+/** Decodes in two passes like Alertmanager, so that the same error is reported when there are several. */
 function decodeSilence(value: unknown): Outcome<WrittenSilence> {
   const first = new GoDecoding();
   const object = first.object(value, POSTABLE) ?? {};
@@ -108,7 +108,6 @@ function decodeMatcher(decoding: GoDecoding, value: unknown): WrittenMatcher | u
   return matcher;
 }
 
-/** A silence that has all it must have. */
 interface CompleteSilence extends Omit<WantedSilence, 'startsAtMs'> {
   readonly id: string | undefined;
   readonly startsAtMs: number;
@@ -118,7 +117,7 @@ type Checked =
   | { readonly ok: true; readonly value: CompleteSilence }
   | { readonly ok: false; readonly code: number; readonly error: string };
 
-/** What is missing is told of in the order of the description's names. */
+/** Reports the first missing field in alphabetical order, as go-openapi does. */
 function checkRequired(written: WrittenSilence): Checked {
   const { id, comment, createdBy, endsAtMs, startsAtMs, matchers, annotations = new Map<string, string>() } = written;
   if (comment === undefined) return required('comment');

@@ -2,7 +2,7 @@ import { failure, silenceState, success, type Matcher, type Outcome, type Silenc
 
 import { jsonLabels, jsonText, jsonTime } from '../json/render-json.ts';
 
-/** `gettableSilence`. One of several sets of matchers has no form in this version of the API. */
+/** Renders a `gettableSilence`. API v2 cannot represent a silence with several matcher sets. */
 export function renderSilence(silence: Silence, nowMs: number): Outcome<string> {
   const [matchers = [], ...others] = silence.matcherSets;
   if (others.length > 0) {

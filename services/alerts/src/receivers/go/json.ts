@@ -1,9 +1,8 @@
 import { compareText } from '@tandem/alertmanager';
 
-/** What can be written: a map’s entries are sorted by name. */
 export type GoValue = null | boolean | bigint | number | string | readonly GoValue[] | ReadonlyMap<string, GoValue>;
 
-/** What Go escapes beside what must be, so that JSON may stand in HTML and in JavaScript. */
+/** Go also escapes these characters, to make JSON safe in HTML and JavaScript. */
 const ESCAPED: ReadonlyMap<string, string> = new Map([
   ['<', String.raw`\u003c`],
   ['>', String.raw`\u003e`],
@@ -12,7 +11,7 @@ const ESCAPED: ReadonlyMap<string, string> = new Map([
   ['\u2029', String.raw`\u2029`],
 ]);
 
-/** JSON as Go's `encoding/json` writes it: names of maps in the order of their bytes, HTML escaped. Numbers are finite. */
+/** Encodes like Go's `encoding/json`, with map keys in byte order and HTML escaped. Numbers must be finite. */
 export function formatGoJson(value: GoValue): string {
   if (typeof value === 'string') return formatText(value);
   if (typeof value === 'bigint') return value.toString();
@@ -21,7 +20,7 @@ export function formatGoJson(value: GoValue): string {
   return `[${(value as readonly GoValue[]).map(formatGoJson).join(',')}]`;
 }
 
-/** An object as Go writes a struct: its members in the order given. */
+/** Encodes an object like a Go struct, with its fields in the given order. */
 export function formatGoStruct(members: readonly (readonly [name: string, json: string])[]): string {
   return `{${members.map(([name, json]) => `"${name}":${json}`).join(',')}}`;
 }
@@ -32,7 +31,7 @@ function formatMap(map: ReadonlyMap<string, GoValue>): string {
 }
 
 function formatText(text: string): string {
-  // What is no character cannot have come in as UTF-8: Go would have read the replacement character.
+  // A lone surrogate is not valid UTF-8, so Go would have read the replacement character.
   const sound = text.replaceAll(/\p{Surrogate}/gu, '\ufffd');
   return JSON.stringify(sound).replaceAll(/[<>&\u2028\u2029]/gu, (sign) => ESCAPED.get(sign) ?? sign);
 }

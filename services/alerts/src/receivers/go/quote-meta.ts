@@ -1,4 +1,4 @@
-/** A text with the signs of regular expressions escaped, as Go's `regexp.QuoteMeta`. */
+/** Mirrors Go's `regexp.QuoteMeta`. */
 export function quoteMeta(text: string): string {
   return text.replaceAll(/[\\.+*?()|[\]{}^$]/gu, String.raw`\$&`);
 }

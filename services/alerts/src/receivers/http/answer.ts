@@ -1,16 +1,14 @@
 import type { Dispatcher } from 'undici';
 
-/** An answer is read to this length, so that its connection can be used again; a longer one costs the connection. */
+/** A response up to this size is drained so that its connection can be reused. A longer one closes the connection. */
 const MAX_BYTES = 65_536;
 
-/** What was answered. */
 export interface HttpAnswer {
   readonly status: number;
   /** The body, or its first 64 KiB. */
   readonly text: string;
 }
 
-/** Reads an answer. */
 export async function readAnswer({ statusCode, body }: Dispatcher.ResponseData): Promise<HttpAnswer> {
   const chunks: Buffer[] = [];
   let length = 0;

@@ -6,12 +6,11 @@ import { proxyRule, type Environment, type ProxyRule, type ProxySettings } from 
 import { decoded, type Redactor } from './redactor.ts';
 import { TlsMaterial, type TlsOptions } from './tls-material.ts';
 
-/** How long a connection may take to be made, ms; Go's default dialer gives up after as long. */
+/** The same timeout as Go's default dialer. */
 const CONNECT_TIMEOUT_MS = 30_000;
-/** Connections to one address. */
+/** Maximum number of connections per origin. */
 const MAX_CONNECTIONS = 16;
 
-/** What decides how requests travel. */
 export interface ConnectionsOptions {
   readonly proxy: ProxySettings & Pick<HttpConfig, 'proxy_connect_header'>;
   readonly tls: TlsConfig;
@@ -20,28 +19,28 @@ export interface ConnectionsOptions {
   readonly redactor: Redactor;
 }
 
-/** The connections of one `http_config`: kept, by proxy or direct, and made anew when a TLS file has changed. */
+/** The direct and proxied connection pools of one `http_config`. They are recreated when a TLS file changes. */
 export class Connections {
   readonly #options: ConnectionsOptions;
   readonly #material: TlsMaterial;
   readonly #proxyFor: ProxyRule;
-  /** By the proxy and the scheme of what is asked for: few. */
+  /** Keyed by target scheme and proxy, so the map stays small. */
   #dispatchers = new Map<string, Dispatcher>();
   #tls: TlsOptions | undefined;
 
-  /** @throws TypeError for a proxy that is no URL */
+  /** @throws TypeError for an invalid proxy URL */
   constructor(options: ConnectionsOptions) {
     this.#options = options;
     this.#material = new TlsMaterial(options.tls);
     this.#proxyFor = proxyRule(options.proxy, options.environment);
   }
 
-  /** What sends to a URL. @throws Error where a TLS file cannot be read, or the proxy is of no kind that is spoken */
+  /** Returns the pool for a URL. @throws Error if a TLS file is unreadable or the proxy scheme is unsupported */
   async to(url: URL): Promise<Dispatcher> {
-    // It takes longer to load than all else here, and nothing is sent at the start.
+    // undici is slow to load and is not needed at startup.
     const [undici, tls] = await Promise.all([import('undici'), this.#material.read()]);
     if (tls !== this.#tls) {
-      // Requests under way end on the connections they have.
+      // Requests in flight finish on their existing connections.
       void this.close();
       this.#dispatchers = new Map();
       this.#tls = tls;
@@ -55,7 +54,7 @@ export class Connections {
     return made;
   }
 
-  /** Waits for requests under way, then closes. */
+  /** Waits for requests in flight, then closes the pools. */
   async close(): Promise<void> {
     await Promise.all([...this.#dispatchers.values()].map((dispatcher) => dispatcher.close()));
   }
@@ -72,7 +71,7 @@ export class Connections {
     if (token !== undefined) redactor.learn(token);
     redactor.learn(decoded(proxy.password));
     const proxyTls = { ...tls };
-    // It is the name of the target.
+    // The server name applies to the target, not to the proxy.
     delete proxyTls.servername;
     return new ProxyAgent({
       ...this.#shared(),
@@ -86,18 +85,18 @@ export class Connections {
     });
   }
 
-  /** The deadline is the caller's signal. */
+  /** Disables undici's timeouts, because the caller's signal sets the deadline. */
   #shared(): Agent.Options {
     return { allowH2: this.#options.http2, connections: MAX_CONNECTIONS, headersTimeout: 0, bodyTimeout: 0 };
   }
 }
 
 /**
- * Connections to a proxy that is asked for tunnels. A proxy that breaks one off is asked again at once by undici, for as long
- * as a request waits, if it is not told that this is the request's own failure.
+ * Makes a failed CONNECT fail the request. Otherwise undici reconnects in a tight loop to a proxy that drops the
+ * tunnel, for as long as the request waits.
  */
 function tunnelPool(pool: Dispatcher): Dispatcher {
-  // One of its overloads: the other takes a callback.
+  // Only the promise overload is wrapped, not the callback one.
   const ask = pool.connect.bind(pool);
   const connect = async (request: Dispatcher.ConnectOptions): Promise<Tunnel> => {
     try {
@@ -111,7 +110,6 @@ function tunnelPool(pool: Dispatcher): Dispatcher {
 
 type Tunnel = Dispatcher.ConnectData;
 
-/** A request's way to its target. */
 interface ProxiedRoute {
   readonly url: URL;
   readonly proxy: URL;
@@ -122,7 +120,7 @@ function isHttp({ protocol }: URL): boolean {
   return protocol === 'http:' || protocol === 'https:';
 }
 
-/** `Basic …` by the user of a URL; `undefined` where it has none. */
+/** Returns the `Basic …` header for a URL's user info, if it has any. */
 export function basicOf({ username, password }: URL): string | undefined {
   if (username === '' && password === '') return undefined;
   return `Basic ${Buffer.from(`${decoded(username)}:${decoded(password)}`).toString('base64')}`;

@@ -5,10 +5,9 @@ import { basicOf } from './connections.ts';
 import { ClientCredentials } from './oauth2.ts';
 import { textSource, type TextSource } from './text-source.ts';
 
-/** Headers by name. */
 export type HeaderLists = Record<string, string[]>;
 
-/** Says who is asking, by one `http_config`: `Authorization`, and the headers of the operator. */
+/** Provides the `Authorization` header and the custom headers of one `http_config`. */
 export class Credentials {
   readonly #context: ClientContext;
   readonly #authorization: TextSource | undefined;
@@ -30,10 +29,10 @@ export class Credentials {
   }
 
   /**
-   * Headers of a request. A user in the URL goes before what is configured.
+   * Returns the headers for a request. User info in the URL overrides the configured credentials.
    *
-   * @param trusted whether the address is the one that was configured, or below it: others see no secret
-   * @throws Error where a file cannot be read or no token can be had
+   * @param trusted whether the host is the configured one or a subdomain, since other hosts get no secrets
+   * @throws Error if a file cannot be read or a token cannot be fetched
    */
   async headers(url: URL, trusted: boolean): Promise<HeaderLists> {
     const headers: HeaderLists = Object.fromEntries(

@@ -1,4 +1,4 @@
-/** A signal that aborts after a time, or when another one does; tells which, and leaves nothing behind. */
+/** A signal that aborts after a timeout or together with its parent, and remembers which came first. */
 export class Deadline {
   readonly #controller = new AbortController();
   readonly #parent: AbortSignal;
@@ -6,7 +6,7 @@ export class Deadline {
   readonly #abort = (): void => this.#controller.abort();
   #expired = false;
 
-  /** @param timeoutMs 0: none */
+  /** A timeout of 0 disables the timer. */
   constructor(timeoutMs: number, parent: AbortSignal) {
     this.#parent = parent;
     if (timeoutMs > 0) this.#timer = setTimeout(() => this.#expire(), timeoutMs);
@@ -18,12 +18,12 @@ export class Deadline {
     return this.#controller.signal;
   }
 
-  /** Whether the time was over first. */
+  /** True if the timeout came first. */
   get expired(): boolean {
     return this.#expired;
   }
 
-  /** Ends the timer and lets go of the other signal. */
+  /** Cancels the timer and detaches from the parent signal. */
   clear(): void {
     clearTimeout(this.#timer);
     this.#parent.removeEventListener('abort', this.#abort);

@@ -6,27 +6,27 @@ import { type ClientContext } from './client-context.ts';
 import { Connections } from './connections.ts';
 import { Credentials } from './credentials.ts';
 
-/** As Go's client: the eleventh redirection is one too many. */
+/** The limit is taken from Go's client. */
 const MAX_REDIRECTS = 10;
-/** Answers behind which a body is not sent again. */
+/** These redirects drop the request body. */
 const BECOMES_GET: ReadonlySet<number> = new Set([301, 302, 303]);
 const KEEPS_METHOD: ReadonlySet<number> = new Set([307, 308]);
 
-/** One request of a chain of redirections. */
+/** One request in a redirect chain. */
 interface Hop {
   readonly url: URL;
   readonly method: 'POST' | 'GET';
   readonly body: string | undefined;
 }
 
-/** Speaks HTTP as an `http_config` says. Safe to use concurrently. */
+/** An HTTP client configured by an `http_config`. It is safe for concurrent use. */
 export class HttpClient {
   readonly #context: ClientContext;
   readonly #connections: Connections;
   readonly #credentials: Credentials;
   readonly #followRedirects: boolean;
 
-  /** @throws TypeError for a proxy that is no URL */
+  /** @throws TypeError for an invalid proxy URL */
   constructor(config: HttpConfig, context: ClientContext) {
     this.#context = context;
     this.#followRedirects = config.follow_redirects;
@@ -40,9 +40,9 @@ export class HttpClient {
   }
 
   /**
-   * Posts JSON, and follows redirections where it may.
+   * Posts JSON, following redirects if they are enabled.
    *
-   * @throws Error where there is no answer, or no credentials; its text may have secrets in it
+   * @throws Error if there is no response or the credentials are unavailable. The message may contain secrets.
    */
   async postJson(url: URL, body: string, signal: AbortSignal): Promise<HttpAnswer> {
     let hop: Hop = { url, method: 'POST', body };
@@ -57,7 +57,7 @@ export class HttpClient {
     }
   }
 
-  /** Waits for requests under way, then closes the connections. */
+  /** Waits for requests in flight, then closes the connections. */
   async close(): Promise<void> {
     await Promise.all([this.#connections.close(), this.#credentials.close()]);
   }
@@ -82,13 +82,13 @@ function nextHop(hop: Hop, { statusCode, headers }: Dispatcher.ResponseData): Ho
   return keeps ? { ...hop, url } : { url, method: 'GET', body: undefined };
 }
 
-/** Whether an address is the first one or below it, and not less safe: Go's rule, and that of HTTPS besides. */
+/** Trusts the original host and its subdomains, like Go, but never a downgrade from HTTPS. */
 function isTrusted(url: URL, first: URL): boolean {
   if (first.protocol === 'https:' && url.protocol !== 'https:') return false;
   return url.hostname === first.hostname || url.hostname.endsWith(`.${first.hostname}`);
 }
 
-/** A token is fetched for whoever needs it: one that gives up does not end it for the others. */
+/** Stops waiting without cancelling the work, because other requests may share the same token fetch. */
 async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   let stop = (): void => undefined;
   const aborted = new Promise<never>((_resolve, reject) => {

@@ -5,28 +5,25 @@ import { type ClientContext } from './client-context.ts';
 import { readAnswer, type HttpAnswer } from './answer.ts';
 import { textSource, type TextSource } from './text-source.ts';
 
-/** `oauth2` of a configuration. */
 export type OAuth2Config = NonNullable<HttpConfig['oauth2']>;
 
-/** A token is not used any more this long before its end, ms. */
+/** A token is replaced this long before it expires. */
 const EARLY_MS = 10_000;
-/** How long a token is waited for, ms. */
 const FETCH_TIMEOUT_MS = 30_000;
 
-/** A token that was given. */
 interface Token {
-  /** As it stands in a header. */
+  /** The header value. */
   readonly authorization: string;
-  /** Unix ms; infinite where nothing was said. */
+  /** Unix ms, or infinity if the server gave no lifetime. */
   readonly expiresAtMs: number;
-  /** Of which secret it is. */
+  /** The client secret that obtained this token. */
   readonly secret: string;
 }
 
-/** Where the server wants the client's name and secret. */
+/** The part of the request that carries the client ID and secret. */
 type Style = 'header' | 'body';
 
-/** Tokens by client credentials (RFC 6749 §4.4), kept until shortly before their end. */
+/** Fetches tokens with the client credentials grant (RFC 6749 §4.4) and caches them until shortly before expiry. */
 export class ClientCredentials {
   readonly #config: OAuth2Config;
   readonly #context: ClientContext;
@@ -35,7 +32,7 @@ export class ClientCredentials {
   readonly #closing = new AbortController();
   #token: Token | undefined;
   #fetching: Promise<Token> | undefined;
-  /** What has worked; at first the header is tried, then the body, as Go's client does. */
+  /** The style that worked. Like Go's client, the first fetch tries the header and then the body. */
   #style: Style | undefined;
 
   constructor(config: OAuth2Config, http2: boolean, context: ClientContext) {
@@ -45,18 +42,18 @@ export class ClientCredentials {
     this.#secret = textSource(config.client_secret.reveal(), config.client_secret_file);
   }
 
-  /** The `Authorization` of the next request. @throws Error where no token can be had */
+  /** Returns the `Authorization` header value. @throws Error if a token cannot be fetched */
   async authorization(): Promise<string> {
     const secret = await this.#secret();
     const token = this.#token;
     if (token?.secret === secret && token.expiresAtMs - EARLY_MS > this.#context.now()) return token.authorization;
-    // Requests at the same time share one.
+    // Concurrent requests share one fetch.
     this.#fetching ??= this.#fetch(secret).finally(() => (this.#fetching = undefined));
     this.#token = await this.#fetching;
     return this.#token.authorization;
   }
 
-  /** Gives up what is being asked for, and closes the connections. */
+  /** Aborts any fetch in flight and closes the connections. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#connections.close();
@@ -129,12 +126,12 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   } catch {
-    // Said below, without the text: it may hold a token.
+    // The error below omits the body, which may contain a token.
   }
   throw new Error('cannot fetch a token: the answer is no JSON object');
 }
 
-/** `Bearer`, whatever its case, and where nothing is said. */
+/** Normalizes the case of `Bearer`, which is also the default. */
 function tokenType(type: string): string {
   return type === '' || type.toLowerCase() === 'bearer' ? 'Bearer' : type;
 }

@@ -2,18 +2,17 @@ import { BlockList, isIP } from 'node:net';
 
 import { formatGoUrl, type HttpConfig } from '@tandem/alertmanager/config';
 
-/** Variables of the process, for `proxy_from_environment`. */
+/** Environment variables, for `proxy_from_environment`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What says which proxy a request goes by. */
 export type ProxySettings = Pick<HttpConfig, 'proxy_url' | 'no_proxy' | 'proxy_from_environment'>;
 
-/** The proxy for a URL; `undefined`: none. @throws TypeError where it is no URL */
+/** Returns the proxy for a URL, or `undefined` to connect directly. @throws TypeError for an invalid proxy URL */
 export type ProxyRule = (url: URL) => URL | undefined;
 
 /**
- * Which proxy a request goes by, as Go's `httpproxy` decides: never one to localhost or a loopback address, except by a
- * `proxy_url` without `no_proxy`.
+ * Selects proxies like Go's `httpproxy`. Localhost and loopback addresses are proxied only if `proxy_url` is set
+ * without `no_proxy`.
  */
 export function proxyRule(settings: ProxySettings, environment: Environment): ProxyRule {
   const { proxy_url: proxyUrl, no_proxy: noProxy } = settings;
@@ -36,10 +35,13 @@ function environmentRule(environment: Environment): ProxyRule {
   };
 }
 
-/** What a request goes to directly, by one entry of `no_proxy`. */
+/** Tests a host and port against one `no_proxy` entry. */
 type DirectEntry = (host: string, port: string) => boolean;
 
-/** `a.example` (and what is below), `.a.example` (what is below), addresses, networks, each with a port or without; `*`. */
+/**
+ * Parses `no_proxy`. An entry is `*`, a network, an IP address, `a.example` (with subdomains) or `.a.example`
+ * (subdomains only). Addresses and names may have a port.
+ */
 function directHosts(noProxy: string): (url: URL) => boolean {
   const entries = noProxy
     .split(',')
@@ -77,7 +79,7 @@ function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
 }
 
-/** A host without the brackets of IPv6. */
+/** Strips the brackets from an IPv6 host. */
 function bareHost({ hostname }: URL): string {
   return hostname.replace(/^\[(.*)\]$/u, '$1').toLowerCase();
 }

@@ -1,15 +1,15 @@
 import { MASK } from '@tandem/alertmanager/config';
 
-/** What of a URL is long enough to be a token: of shorter pieces, an answer may have the same by chance. */
+/** Minimum length for a URL segment to count as a token. Shorter ones could appear in a response by chance. */
 const MIN_PIECE = 8;
-/** So that tokens that are changed for years do not pile up. */
+/** Keeps rotated tokens from piling up. */
 const MAX_KNOWN = 256;
 
-/** Takes secrets out of texts that are shown: of answers that quote the request, and of errors. */
+/** Removes secrets from errors and from responses that echo the request. */
 export class Redactor {
   readonly #known = new Set<string>();
 
-  /** From here on this is a secret. */
+  /** Registers a secret. */
   learn(secret: string): void {
     if (secret === '' || this.#known.has(secret)) return;
     const [oldest] = this.#known;
@@ -17,7 +17,7 @@ export class Redactor {
     this.#known.add(secret);
   }
 
-  /** From here on a URL, its path and query, whom it names, and whatever of it may be a token are secrets. */
+  /** Registers a URL, its path, query and user info, and every segment that could be a token. */
   learnUrl(url: URL): void {
     const { href, pathname, search, username, password } = url;
     for (const text of [href, pathname + search, pathname, search.slice(1)]) if (text.length > 1) this.learn(text);
@@ -26,14 +26,14 @@ export class Redactor {
     for (const piece of pieces) if (piece.length >= MIN_PIECE) this.learn(piece);
   }
 
-  /** A text with `<secret>` in place of every secret. */
+  /** Replaces every known secret with `<secret>`. */
   clean(text: string): string {
     const longestFirst = [...this.#known].toSorted((a, b) => b.length - a.length);
     return longestFirst.reduce((cleaned, secret) => cleaned.replaceAll(secret, MASK), text);
   }
 }
 
-/** What escapes stand for; as it is where they are none. */
+/** Percent-decodes a string, or returns it unchanged if it is malformed. */
 export function decoded(text: string): string {
   try {
     return decodeURIComponent(text);

@@ -1,9 +1,9 @@
 import { followFile, readSecretFile } from '@tandem/runtime/config/text-file';
 
-/** Where a text comes from: the configuration, or a file. */
+/** Reads a value that is configured either inline or in a file. */
 export type TextSource = () => Promise<string>;
 
-/** A text of the configuration, or the trimmed one of a file where a file is named. */
+/** Returns a source for the trimmed contents of `file` if that is set, and for `text` otherwise. */
 export function textSource(text: string, file: string): TextSource {
   if (file === '') return () => Promise.resolve(text);
   return followFile(file, readSecretFile);

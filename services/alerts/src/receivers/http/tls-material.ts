@@ -12,16 +12,15 @@ const VERSIONS: ReadonlyMap<string, SecureVersion> = new Map([
   ['TLS12', 'TLSv1.2'],
   ['TLS13', 'TLSv1.3'],
 ]);
-/** OpenSSL offers TLS 1.0 and 1.1 at this level alone. */
+/** OpenSSL offers TLS 1.0 and 1.1 only at this security level. */
 const OLD_CIPHERS = 'DEFAULT@SECLEVEL=0';
 
-/** How a connection by TLS is made. */
 export type TlsOptions = Pick<
   ConnectionOptions,
   'ca' | 'cert' | 'key' | 'servername' | 'rejectUnauthorized' | 'minVersion' | 'maxVersion' | 'ciphers'
 >;
 
-/** What `tls_config` says, with its files as they are now. */
+/** Builds TLS options from a `tls_config` and the current contents of its files. */
 export class TlsMaterial {
   readonly #config: TlsConfig;
   readonly #sources: readonly TextSource[];
@@ -36,7 +35,7 @@ export class TlsMaterial {
     });
   }
 
-  /** The same object as before where nothing has changed. @throws Error where a file cannot be read */
+  /** Returns the same object as long as nothing has changed. @throws Error if a file cannot be read */
   async read(): Promise<TlsOptions> {
     const texts = await Promise.all(this.#sources.map((source) => source()));
     if (this.#options === undefined || texts.some((text, index) => text !== this.#texts[index])) {
@@ -47,16 +46,16 @@ export class TlsMaterial {
   }
 }
 
-/** Reads what `tls_config` names, and tries whether it can be used. @throws Error where it cannot */
+/** Loads the certificates and key of a `tls_config`. @throws Error if they are unusable */
 export function checkTls(config: TlsConfig): void {
   const texts = materialOf(config).map(({ text, file }) => (file === '' ? text : readPemFile(file)));
   createSecureContext(tlsOptions(config, texts));
-  // OpenSSL passes over what is no certificate.
+  // OpenSSL silently ignores a CA that is not a certificate.
   const [ca = ''] = texts;
   if (ca !== '') new X509Certificate(ca);
 }
 
-/** CA, certificate, key: as texts or as files. */
+/** Returns the CA, the certificate and the key, in that order. */
 function materialOf(config: TlsConfig): readonly { readonly text: string; readonly file: string }[] {
   return [
     { text: config.ca, file: config.ca_file },
@@ -78,7 +77,7 @@ function tlsOptions(config: TlsConfig, [ca = '', cert = '', key = '']: readonly 
   };
 }
 
-/** What is not empty: an empty certificate is none. */
+/** Drops empty values, which mean "not set". */
 function written(texts: Readonly<Record<string, string>>): TlsOptions {
   return Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== ''));
 }

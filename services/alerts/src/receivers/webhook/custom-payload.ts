@@ -4,9 +4,8 @@ import { readAnyValue, type AnyValue } from '@tandem/alertmanager/config';
 import { formatGoJson, type GoValue } from '../go/json.ts';
 
 /**
- * A `payload` of the configuration as JSON. As upstream has it, each text is read again as YAML and is what that says,
- * unless that is a text; names that are no texts are left out. The error says why it cannot be sent: it is a template, or
- * no JSON.
+ * Encodes a custom `payload` as JSON. As in Alertmanager, a string that parses as another YAML type is replaced by
+ * that value, and non-string keys are dropped. Fails for templates and for values that JSON cannot represent.
  */
 export function customPayload(payload: AnyValue): Outcome<string> {
   try {

@@ -4,17 +4,16 @@ import { formatGoJson, formatGoStruct } from '../go/json.ts';
 import { quoteMeta } from '../go/quote-meta.ts';
 import { formatGoTime, ZERO_TIME } from '../go/time.ts';
 
-/** What of a payload is the same for all notifications of a webhook. */
 export interface StandardPayloadOptions {
   /** `--web.external-url`. */
   readonly externalUrl: string;
-  /** Alerts behind this many are left out and counted; 0: none is. */
+  /** Alerts beyond this number are truncated and counted. 0 means no limit. */
   readonly maxAlerts: number;
 }
 
 /**
- * What a webhook is told, version 4 of the format: byte for byte what Alertmanager 0.34 sends. Common labels, status and
- * all else are of the alerts that are not left out.
+ * Builds the version 4 webhook payload, byte for byte as Alertmanager 0.34 does. The status and the common labels and
+ * annotations are computed after truncation.
  */
 export function standardPayload(
   notification: Notification,
@@ -53,7 +52,9 @@ function formatAlert(alert: FlushedAlert): string {
   ]);
 }
 
-/** What the first set has and no other contradicts: one that is not there is as good as an empty one, as upstream has it. */
+/**
+ * Returns the pairs of the first set that all others share. As in Alertmanager, a missing value equals an empty one.
+ */
 function common([first, ...others]: readonly LabelSet[]): LabelSet {
   const kept = [...(first ?? [])].filter(([name, value]) => others.every((set) => (set.get(name) ?? '') === value));
   return new Map(kept);

@@ -9,15 +9,14 @@ import { oneLine, outcomeOf } from '../send-outcome.ts';
 import { customPayload } from './custom-payload.ts';
 import { standardPayload } from './standard-payload.ts';
 
-/** What a webhook is beside its configuration. */
 export interface WebhookOptions {
-  /** Its place among the webhooks of its receiver. */
+  /** The index in the receiver's `webhook_configs`. */
   readonly index: number;
   /** `--web.external-url`. */
   readonly externalUrl: string;
 }
 
-/** Tells a webhook: one POST of JSON for each attempt. */
+/** The webhook integration. Each attempt is one JSON POST. */
 export class Webhook implements Integration {
   readonly type = 'webhook';
   readonly index: number;
@@ -28,7 +27,7 @@ export class Webhook implements Integration {
   readonly #url: TextSource;
   readonly #payload: (notification: Notification) => string;
 
-  /** @throws Error where the configuration is one that cannot be sent to, see `unsendableReceivers` */
+  /** @throws Error for an unsupported configuration (see `unsendableReceivers`) */
   constructor(config: WebhookConfig, { index, externalUrl }: WebhookOptions, context: ClientContext) {
     this.index = index;
     this.sendResolved = config.send_resolved;
@@ -39,7 +38,7 @@ export class Webhook implements Integration {
     this.#payload = payloadOf(config, externalUrl);
   }
 
-  /** Sends once; an answer other than 2xx is an outcome, and so is none. */
+  /** Makes one attempt. Error responses and network failures are returned as outcomes. */
   async send(notification: Notification, signal: AbortSignal): Promise<SendOutcome> {
     const url = await this.#readUrl();
     if (typeof url === 'string') return { outcome: 'failed', reason: 'other', message: url };
@@ -54,12 +53,12 @@ export class Webhook implements Integration {
     }
   }
 
-  /** Waits for what is being sent, then closes the connections. */
+  /** Waits for requests in flight, then closes the connections. */
   async close(): Promise<void> {
     await this.#client.close();
   }
 
-  /** The URL, or why there is none: the file may say anything. */
+  /** Returns the URL or an error message. It is validated each time because `url_file` can contain anything. */
   async #readUrl(): Promise<URL | string> {
     let written: string;
     try {
@@ -100,12 +99,12 @@ function payloadOf(config: WebhookConfig, externalUrl: string): (notification: N
   return () => custom.value;
 }
 
-/** What `AbortSignal.timeout` aborts with. */
+/** Recognizes the abort reason of `AbortSignal.timeout`. */
 function isTimeout(reason: unknown): boolean {
   return typeof reason === 'object' && reason !== null && 'name' in reason && reason.name === 'TimeoutError';
 }
 
-/** What went wrong, in one line: drivers wrap causes, and an error of several addresses has no text. */
+/** Flattens an error and its causes into one line. A failure on several addresses has no message of its own. */
 function causeOf(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return error.errors.map(causeOf).join(', ');
   if (!(error instanceof Error)) return String(error);
