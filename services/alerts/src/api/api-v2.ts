@@ -1,19 +1,15 @@
 import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
-
-import { getAlerts } from './alerts/get-alerts.ts';
-import { getGroups } from './alerts/get-groups.ts';
-import { postAlerts } from './alerts/post-alerts.ts';
-import { getReceivers } from './cluster/receivers.ts';
-import { getStatus } from './cluster/status.ts';
-import { message, refusal } from './http/answers.ts';
-import { isPreflight, preflight, withApiHeaders } from './http/cors.ts';
-import { legibleTo } from './http/generated-clients.ts';
-import { hasBody, mediaTypeRefusal } from './http/media-types.ts';
+import { getAlerts, getGroups } from './get-alerts.ts';
+import { postAlerts } from './post-alerts.ts';
+import { getReceivers } from './receivers.ts';
+import { getStatus } from './status.ts';
+import { messageResponse, openApiError } from './responses.ts';
+import { isPreflight, preflight, withApiHeaders } from './cors.ts';
+import { hasBody, checkMediaTypes } from './media-types.ts';
 import { countValues, type JsonBody, readJson } from './json/read-json.ts';
-import { type Operation, type OperationContext } from './operation.ts';
-import { getSilences } from './silences/get-silences.ts';
-import { deleteSilence, getSilence } from './silences/one-silence.ts';
-import { postSilence } from './silences/post-silence.ts';
+import { type Operation, type OperationContext } from './backend.ts';
+import { deleteSilence, getSilence, getSilences } from './silences.ts';
+import { postSilence } from './post-silence.ts';
 
 /** Relative to the route prefix. */
 export const API_PATH = '/api/v2';
@@ -60,27 +56,27 @@ export class ApiV2 {
   }
 
   /** Returns the path template of a request, for the `handler` label. */
-  readonly handlerOf = ({ path }: HttpRequest): string => {
-    const { template } = placeOf(path.slice(this.#prefix.length));
+  readonly handlerLabel = ({ path }: HttpRequest): string => {
+    const { template } = matchPath(path.slice(this.#prefix.length));
     return OPERATIONS.has(template) ? `${API_PATH}${template}` : 'other';
   };
 
   /** Handles a request under `/api/v2/`. */
-  readonly answer = async (request: HttpRequest): Promise<HttpResponse> =>
-    isPreflight(request) ? preflight(request) : withApiHeaders(request, await this.#answer(request));
+  readonly handle = async (request: HttpRequest): Promise<HttpResponse> =>
+    isPreflight(request) ? preflight(request) : withApiHeaders(request, await this.#handle(request));
 
-  async #answer(http: HttpRequest): Promise<HttpResponse> {
+  async #handle(http: HttpRequest): Promise<HttpResponse> {
     const path = http.path.slice(this.#prefix.length);
-    const { template, id } = placeOf(path);
+    const { template, id } = matchPath(path);
     const methods = OPERATIONS.get(template);
-    if (methods === undefined) return refusal(404, `path ${API_PATH}${path} was not found`);
+    if (methods === undefined) return openApiError(404, `path ${API_PATH}${path} was not found`);
     const operation = methods.get(http.method);
     if (operation === undefined) return notAllowed(http.method, [...methods.keys()].join(','));
-    const refused = mediaTypeRefusal(http);
+    const refused = checkMediaTypes(http);
     if (refused !== undefined) return refused;
     const body = await readBody(http, template);
     if (body.kind === 'refused') return body.response;
-    return legibleTo(
+    return adaptForGeneratedClient(
       http,
       template,
       await operation({ query: http.query, id, body, signal: http.signal }, this.#context),
@@ -89,20 +85,20 @@ export class ApiV2 {
 }
 
 function notAllowed(method: string, allow: string): HttpResponse {
-  const answer = refusal(405, `method ${method} is not allowed, but [${allow}] are`);
+  const answer = openApiError(405, `method ${method} is not allowed, but [${allow}] are`);
   return { ...answer, headers: { ...answer.headers, allow } };
 }
 
 /** Ignores a trailing slash. */
-function placeOf(path: string): { readonly template: string; readonly id: string } {
-  const place = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
-  const segment = place.startsWith(SILENCE) ? place.slice(SILENCE.length) : '';
-  if (segment === '' || segment.includes('/')) return { template: place, id: '' };
-  return { template: SILENCE_TEMPLATE, id: decoded(segment) };
+function matchPath(path: string): { readonly template: string; readonly id: string } {
+  const trimmed = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
+  const segment = trimmed.startsWith(SILENCE) ? trimmed.slice(SILENCE.length) : '';
+  if (segment === '' || segment.includes('/')) return { template: trimmed, id: '' };
+  return { template: SILENCE_TEMPLATE, id: decodeSegment(segment) };
 }
 
 /** Percent-decodes a segment. Invalid UTF-8 is left as it is and later fails the ID check. */
-function decoded(segment: string): string {
+function decodeSegment(segment: string): string {
   try {
     return decodeURIComponent(segment);
   } catch {
@@ -117,7 +113,7 @@ async function readBody(
   if (!hasBody(http)) return { kind: 'empty' };
   const read = await http.readBody();
   if (read.outcome === 'refused') return { kind: 'refused', response: read.response };
-  const response = sizeRefusal(read.bytes, template);
+  const response = checkBodySize(read.bytes, template);
   return response === undefined ? readJson(read.bytes) : { kind: 'refused', response };
 }
 
@@ -127,13 +123,32 @@ const MAX_SILENCE_BODY_BYTES = 4 * 1_048_576;
 const MAX_JSON_VALUES = 1_000_000;
 
 /** Checks the size up front, because parsing cannot be interrupted. */
-function sizeRefusal(bytes: Buffer, template: string): HttpResponse | undefined {
+function checkBodySize(bytes: Buffer, template: string): HttpResponse | undefined {
   if (template !== '/alerts' && bytes.length > MAX_SILENCE_BODY_BYTES) {
-    return message(
+    return messageResponse(
       400,
       `silence exceeded maximum size: ${bytes.length} bytes of JSON (limit: ${MAX_SILENCE_BODY_BYTES} bytes)`,
     );
   }
   if (bytes.length <= MAX_JSON_VALUES || countValues(bytes) <= MAX_JSON_VALUES) return undefined;
-  return message(400, `the body has more than ${MAX_JSON_VALUES} JSON values; send it in several requests`);
+  return messageResponse(400, `the body has more than ${MAX_JSON_VALUES} JSON values; send it in several requests`);
+}
+
+/**
+ * An error status that the OpenAPI spec declares for each operation. Generated clients such as `amtool` show the
+ * message of a declared error, but only the status code of any other.
+ */
+const DECLARED_ERRORS: ReadonlyMap<string, number> = new Map([
+  ['POST /silences', 400],
+  ['DELETE /silence/{silenceID}', 500],
+]);
+
+/** Replaces 503, which the OpenAPI spec lacks, with a declared status if the client is a generated one. */
+function adaptForGeneratedClient(http: HttpRequest, template: string, answer: HttpResponse): HttpResponse {
+  if (answer.status !== 503 || !isGenerated(http)) return answer;
+  return { ...answer, status: DECLARED_ERRORS.get(`${http.method} ${template}`) ?? answer.status };
+}
+
+function isGenerated({ headers }: HttpRequest): boolean {
+  return headers['user-agent']?.startsWith('Go-http-client/') === true && headers.accept === 'application/json';
 }

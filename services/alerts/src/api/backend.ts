@@ -1,6 +1,7 @@
 import {
   type Alert,
   type Group,
+  type MatcherMode,
   type Member,
   type Outcome,
   type PostedAlert,
@@ -8,6 +9,10 @@ import {
   type Silence,
   type WantedSilence,
 } from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
+import { type ExpireSilenceOutcome, type SetSilenceOutcome } from '../silences/silence-topic.ts';
+import { type JsonBody } from './json/read-json.ts';
+import { messageResponse } from './responses.ts';
 
 /** The current reasons why an alert is suppressed. Both lists are sorted. */
 export interface AlertSuppression {
@@ -17,19 +22,7 @@ export interface AlertSuppression {
   readonly inhibitedBy: readonly string[];
 }
 
-export type SetSilenceOutcome =
-  | { readonly kind: 'set'; readonly id: string }
-  /** The error is Alertmanager's, without the `invalid silence: ` prefix. */
-  | { readonly kind: 'invalid'; readonly error: string }
-  | { readonly kind: 'not-found' }
-  /** The number or size limit for silences was exceeded. The error is Alertmanager's. */
-  | { readonly kind: 'limited'; readonly error: string }
-  /** The log is unavailable, and silences are stored nowhere else. */
-  | { readonly kind: 'log-away'; readonly error: string };
-
-export type ExpireSilenceOutcome = 'expired' | 'already-expired' | 'not-found' | 'log-away';
-
-export interface ConfigInForce {
+export interface ActiveConfig {
   /** The `config.original` field: the configuration as Alertmanager marshals it, with secrets masked. */
   readonly original: string;
   readonly root: Route;
@@ -40,7 +33,7 @@ export interface ConfigInForce {
 /** The service as API v2 sees it. Times are log time, Unix ms. */
 export interface ApiBackend {
   now(): number;
-  config(): ConfigInForce;
+  config(): ActiveConfig;
   /** Returns one outcome per alert, in order, once the alerts are in the log or buffered because it is unavailable. */
   putAlerts(posted: readonly PostedAlert[]): Promise<readonly Outcome<Alert>[]>;
   /** Returns all known alerts, including resolved ones. */
@@ -63,4 +56,33 @@ export interface ApiBackend {
   waitUntilLoaded(): Promise<boolean>;
   /** Name of this instance, and when it started. */
   readonly self: { readonly name: string; readonly startedAtMs: number };
+}
+
+/** A request whose path, method and media types have been validated. */
+interface OperationRequest {
+  readonly query: URLSearchParams;
+  /** The `{silenceID}` path parameter, or "". */
+  readonly id: string;
+  readonly body: JsonBody;
+  /** Aborts when the response is no longer needed. */
+  readonly signal: AbortSignal;
+}
+
+export interface OperationContext {
+  readonly backend: ApiBackend;
+  readonly matcherMode: MatcherMode;
+  /** `versionInfo`, as JSON. */
+  readonly versionInfo: string;
+}
+
+/** Handles one method on one API path. */
+export type Operation = (request: OperationRequest, context: OperationContext) => HttpResponse | Promise<HttpResponse>;
+
+/** Delays an operation until the log is loaded. Otherwise a client could conclude that a silence does not exist. */
+export function whenLoaded(operation: Operation): Operation {
+  return async (request, context) => {
+    if (await context.backend.waitUntilLoaded()) return operation(request, context);
+    const answer = messageResponse(503, 'the log is still loading, try again');
+    return { ...answer, headers: { ...answer.headers, 'retry-after': '1' } };
+  };
 }

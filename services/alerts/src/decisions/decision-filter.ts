@@ -1,10 +1,21 @@
-import { matchesAll, type LabelSet, type Matcher } from '@tandem/alertmanager';
+import {
+  compileAnchored,
+  failure,
+  type LabelSet,
+  type Matcher,
+  type MatcherMode,
+  matchesAll,
+  type Outcome,
+  parseMatcher,
+  parseMatchers,
+  success,
+} from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
 export const OUTCOMES = ['sent', 'skipped', 'suppressed', 'failed', 'held', 'stopped'] as const;
 
 /** Selects groups by key or by label matchers. */
-export type GroupFilter = { readonly key: string } | { readonly matchers: readonly Matcher[] };
+type GroupFilter = { readonly key: string } | { readonly matchers: readonly Matcher[] };
 
 /** A decision must meet every condition that is set. */
 export interface DecisionFilter {
@@ -35,8 +46,8 @@ export function isWanted(filter: DecisionFilter, decision: NotificationDecision)
     decidedAtMs < (filter.untilMs ?? Infinity) &&
     filter.instances?.has(instance) !== false &&
     filter.outcomes?.has(outcome) !== false &&
-    isSubjectWanted(filter, subject) &&
-    areAlertsWanted(
+    matchesSubject(filter, subject) &&
+    matchesAlerts(
       filter,
       decision.alerts.map(({ labels }) => labelsOf(labels)),
     )
@@ -44,17 +55,91 @@ export function isWanted(filter: DecisionFilter, decision: NotificationDecision)
 }
 
 /** Applies the receiver and group conditions of a filter. */
-export function isSubjectWanted({ receiver, group }: DecisionFilter, subject: DecisionSubject): boolean {
+export function matchesSubject({ receiver, group }: DecisionFilter, subject: DecisionSubject): boolean {
   if (receiver?.(subject.receiver) === false) return false;
   if (group === undefined) return true;
   return 'key' in group ? group.key === subject.groupKey : matchesAll(group.matchers, subject.groupLabels);
 }
 
 /** Applies the alert matchers of a filter. */
-export function areAlertsWanted({ alert }: DecisionFilter, alerts: readonly LabelSet[]): boolean {
+export function matchesAlerts({ alert }: DecisionFilter, alerts: readonly LabelSet[]): boolean {
   return alert === undefined || alert.length === 0 || alerts.some((labels) => matchesAll(alert, labels));
 }
 
 export function labelsOf(record: Readonly<Record<string, string>>): LabelSet {
   return new Map(Object.entries(record));
+}
+
+/** An unparsed filter from query parameters or command-line flags. */
+interface RawFilter {
+  /** A regular expression that must match the whole name. */
+  readonly receiver?: string | undefined;
+  /** A group key, or matchers for the group's labels. */
+  readonly group?: string | undefined;
+  /** Matchers that must all match the same alert. */
+  readonly filter?: readonly string[] | undefined;
+  readonly outcome?: readonly string[] | undefined;
+  readonly instance?: readonly string[] | undefined;
+  /** Unix ms. */
+  readonly sinceMs?: number | undefined;
+  readonly untilMs?: number | undefined;
+}
+
+/** Parses a filter. The error names the invalid part. */
+export function readFilter(written: RawFilter, mode: MatcherMode): Outcome<DecisionFilter> {
+  const receiver = readReceiver(written.receiver);
+  if (!receiver.ok) return receiver;
+  const group = readGroup(written.group, mode);
+  if (!group.ok) return group;
+  const alert = readMatchers(written.filter, mode);
+  if (!alert.ok) return alert;
+  const outcomes = readOutcomes(written.outcome);
+  if (!outcomes.ok) return outcomes;
+  const { instance, sinceMs, untilMs } = written;
+  const instances = instance === undefined || instance.length === 0 ? undefined : new Set(instance);
+  return success({
+    receiver: receiver.value,
+    group: group.value,
+    alert: alert.value,
+    outcomes: outcomes.value,
+    instances,
+    sinceMs,
+    untilMs,
+  });
+}
+
+function readReceiver(text: string | undefined): Outcome<DecisionFilter['receiver']> {
+  if (text === undefined || text === '') return success(undefined);
+  const compiled = compileAnchored(text);
+  if (!compiled.ok) return failure(`failed to parse receiver param: ${compiled.error}`);
+  return success((name) => compiled.value.testExact(name));
+}
+
+/** A group key contains `}:{` between its route and its labels. Matchers have at most one pair of braces. */
+function readGroup(text: string | undefined, mode: MatcherMode): Outcome<GroupFilter | undefined> {
+  if (text === undefined || text === '') return success(undefined);
+  if (text.startsWith('{') && text.includes('}:{')) return success({ key: text });
+  const parsed = parseMatchers(text, mode);
+  return parsed.ok ? success(parsed.value) : failure(`bad group: ${parsed.error}`);
+}
+
+function readMatchers(
+  texts: readonly string[] | undefined,
+  mode: MatcherMode,
+): Outcome<readonly Matcher[] | undefined> {
+  if (texts === undefined || texts.length === 0) return success(undefined);
+  const matchers: Matcher[] = [];
+  for (const text of texts) {
+    const parsed = parseMatcher(text, mode);
+    if (!parsed.ok) return failure(`bad matcher format: ${parsed.error}`);
+    matchers.push(...parsed.value.matchers);
+  }
+  return success(matchers);
+}
+
+function readOutcomes(names: readonly string[] | undefined): Outcome<ReadonlySet<string> | undefined> {
+  if (names === undefined || names.length === 0) return success(undefined);
+  const unknown = names.find((name) => !OUTCOMES.some((outcome) => outcome === name));
+  if (unknown === undefined) return success(new Set(names));
+  return failure(`bad outcome "${unknown}": expected one of ${OUTCOMES.join(', ')}`);
 }

@@ -1,24 +1,24 @@
 import { type DecisionOutline } from '@tandem/records';
 
-import { areAlertsWanted, isSubjectWanted, type DecisionFilter } from './decision-filter.ts';
+import { matchesAlerts, matchesSubject, type DecisionFilter } from './decision-filter.ts';
 import { IndexColumns, ROW_BYTES } from './index-columns.ts';
 import {
-  comparePlaces,
+  comparePositions,
   RowTable,
-  type DecisionPlace,
+  type DecisionPosition,
   type IndexRow,
-  type RecordPlace,
-  type WholeDecision,
+  type RecordPosition,
+  type DecisionLabels,
 } from './index-row.ts';
 
-export interface DecisionIndexLimits {
+interface DecisionIndexLimits {
   readonly maxAgeMs: number;
   /** Estimated memory. */
   readonly maxBytes: number;
 }
 
-export interface FoundPlaces {
-  readonly places: readonly DecisionPlace[];
+interface FoundPositions {
+  readonly positions: readonly DecisionPosition[];
   /** True if there are more matches after this page. */
   readonly more: boolean;
 }
@@ -39,7 +39,7 @@ export class DecisionIndex {
   #incoming: IndexRow[] = [];
   /** The last sequence number per writer and partition. It exposes duplicates from retried appends. */
   readonly #sequences = new Map<string, number>();
-  #wholeFromMs = -Infinity;
+  #completeFromMs = -Infinity;
 
   constructor(limits: DecisionIndexLimits) {
     this.#limits = limits;
@@ -56,14 +56,14 @@ export class DecisionIndex {
 
   /** Time of the oldest decision, Unix ms. */
   get oldestMs(): number | undefined {
-    this.#settle();
+    this.#mergeIncoming();
     return this.#rows.size === 0 ? undefined : this.#rows.timeMs(this.#rows.begin);
   }
 
   /** The time since which no decision was evicted for lack of memory, or `-Infinity` if none ever was. */
-  get wholeFromMs(): number {
-    this.#settle();
-    return this.#wholeFromMs;
+  get completeFromMs(): number {
+    this.#mergeIncoming();
+    return this.#completeFromMs;
   }
 
   /**
@@ -71,37 +71,37 @@ export class DecisionIndex {
    *
    * @param whole decodes the full record, and is called only if its labels are new to the index
    */
-  add(decision: DecisionOutline, whole: () => WholeDecision, place: RecordPlace): void {
-    if (this.#isDouble(decision, place.partition)) return;
-    this.#incoming.push(this.#table.rowOf(decision, whole, place));
-    if (this.#incoming.length >= MAX_INCOMING) this.#settle();
+  add(decision: DecisionOutline, whole: () => DecisionLabels, position: RecordPosition): void {
+    if (this.#isDuplicate(decision, position.partition)) return;
+    this.#incoming.push(this.#table.rowOf(decision, whole, position));
+    if (this.#incoming.length >= MAX_INCOMING) this.#mergeIncoming();
   }
 
   /** Evicts decisions older than the maximum age. */
-  forget(nowMs: number): void {
-    this.#settle();
+  evictExpired(nowMs: number): void {
+    this.#mergeIncoming();
     const end = this.#rows.firstFrom({ timeMs: nowMs - this.#limits.maxAgeMs, partition: 0, offset: 0 });
     while (this.#rows.begin < end) this.#dropOldest();
   }
 
   /** Finds matching decisions, newest first. `after` is the last position of the previous page. */
-  search(filter: DecisionFilter, limit: number, after?: DecisionPlace): FoundPlaces {
-    this.#settle();
+  search(filter: DecisionFilter, limit: number, after?: DecisionPosition): FoundPositions {
+    this.#mergeIncoming();
     const { sinceMs = -Infinity, untilMs = Infinity } = filter;
     const rows = this.#rows;
     const isWanted = rowFilter(filter, rows, this.#table);
-    const places: DecisionPlace[] = [];
+    const positions: DecisionPosition[] = [];
     const begin = rows.firstFrom({ timeMs: sinceMs, partition: 0, offset: 0 });
     const end = rows.firstFrom({ timeMs: untilMs, partition: 0, offset: 0 });
     for (let at = Math.min(end, after ? rows.firstFrom(after) : end) - 1; at >= begin; at--) {
       if (!isWanted(at)) continue;
-      if (places.length === limit) return { places, more: true };
-      places.push(rows.place(at));
+      if (positions.length === limit) return { positions, more: true };
+      positions.push(rows.position(at));
     }
-    return { places, more: false };
+    return { positions, more: false };
   }
 
-  #isDouble({ writer, sequence }: DecisionOutline, partition: number): boolean {
+  #isDuplicate({ writer, sequence }: DecisionOutline, partition: number): boolean {
     const key = `${partition}/${writer}`;
     const last = this.#sequences.get(key);
     if (last !== undefined && sequence <= last) return true;
@@ -112,12 +112,12 @@ export class DecisionIndex {
   }
 
   /** Merges the buffered rows, then evicts the oldest ones until the index fits its memory limit. */
-  #settle(): void {
+  #mergeIncoming(): void {
     if (this.#incoming.length === 0) return;
-    this.#rows.merge(this.#incoming.toSorted(comparePlaces));
+    this.#rows.merge(this.#incoming.toSorted(comparePositions));
     this.#incoming = [];
     while (this.bytes > this.#limits.maxBytes && this.#rows.size > 0) {
-      this.#wholeFromMs = Math.max(this.#wholeFromMs, this.#rows.timeMs(this.#rows.begin) + 1);
+      this.#completeFromMs = Math.max(this.#completeFromMs, this.#rows.timeMs(this.#rows.begin) + 1);
       this.#dropOldest();
     }
   }
@@ -133,27 +133,27 @@ type RowFilter = (at: number) => boolean;
 function rowFilter(filter: DecisionFilter, rows: IndexColumns, table: RowTable): RowFilter {
   const { instances, outcomes, receiver, group, alert } = filter;
   const limits = table.idLimits;
-  const asked: RowFilter[] = [];
+  const tests: RowFilter[] = [];
   if (outcomes !== undefined) {
-    const ofOutcome = once(limits.names, (id) => outcomes.has(table.name(id)));
-    asked.push((at) => ofOutcome(rows.outcome(at)));
+    const ofOutcome = memoize(limits.names, (id) => outcomes.has(table.name(id)));
+    tests.push((at) => ofOutcome(rows.outcome(at)));
   }
   if (instances !== undefined) {
-    const ofInstance = once(limits.names, (id) => instances.has(table.name(id)));
-    asked.push((at) => ofInstance(rows.instance(at)));
+    const ofInstance = memoize(limits.names, (id) => instances.has(table.name(id)));
+    tests.push((at) => ofInstance(rows.instance(at)));
   }
   if (receiver !== undefined || group !== undefined) {
-    const ofSubject = once(limits.subjects, (id) => {
+    const ofSubject = memoize(limits.subjects, (id) => {
       const subject = table.subject(id);
-      return subject !== undefined && isSubjectWanted(filter, subject);
+      return subject !== undefined && matchesSubject(filter, subject);
     });
-    asked.push((at) => ofSubject(rows.subject(at)));
+    tests.push((at) => ofSubject(rows.subject(at)));
   }
   if (alert !== undefined && alert.length > 0) {
     const ofAlerts = alertsFilter(filter, table);
-    asked.push((at) => ofAlerts(rows.alerts(at)));
+    tests.push((at) => ofAlerts(rows.alerts(at)));
   }
-  return asked.reduce((all, one) => (all === EVERY ? one : (at) => all(at) && one(at)), EVERY);
+  return tests.reduce((all, one) => (all === EVERY ? one : (at) => all(at) && one(at)), EVERY);
 }
 
 const EVERY: RowFilter = () => true;
@@ -161,22 +161,22 @@ const EVERY: RowFilter = () => true;
 /** Caches per alert as well, because most lists share most of their alerts. */
 function alertsFilter(filter: DecisionFilter, table: RowTable): (id: number) => boolean {
   const { labels: labelsLimit, alerts: alertsLimit } = table.idLimits;
-  const ofLabels = once(labelsLimit, (id) => {
+  const ofLabels = memoize(labelsLimit, (id) => {
     const labels = table.labels(id);
-    return labels !== undefined && areAlertsWanted(filter, [labels]);
+    return labels !== undefined && matchesAlerts(filter, [labels]);
   });
-  return once(alertsLimit, (id) => table.alerts(id).some(ofLabels));
+  return memoize(alertsLimit, (id) => table.alerts(id).some(ofLabels));
 }
 
 const [YES, NO] = [1, 2];
 
 /** Memoizes a predicate over IDs. A byte array is several times faster than a map here. */
-function once(idLimit: number, ask: (id: number) => boolean): (id: number) => boolean {
+function memoize(idLimit: number, test: (id: number) => boolean): (id: number) => boolean {
   const answers = new Uint8Array(idLimit);
   return (id) => {
     const known = answers[id];
     if (known === YES || known === NO) return known === YES;
-    const isWanted = ask(id);
+    const isWanted = test(id);
     answers[id] = isWanted ? YES : NO;
     return isWanted;
   };

@@ -2,14 +2,18 @@ import { notificationDecisionRecord } from '@tandem/records';
 import { type RecordAppender, type RecordReader } from '@tandem/log';
 import { type Metrics } from '@tandem/runtime/telemetry';
 
-import { type AlertsObserver } from '../alerts-options.ts';
-import { type AlertsClock } from '../clock.ts';
+import { type AlertsClock } from '../time/clock.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
-import { type TargetFlush } from '../notify/target-flush.ts';
-import { AttemptTrail } from './attempt-trail.ts';
-import { decisionBeforeWait, decisionOfTarget, type Decided, type Decider } from './decision-of-flush.ts';
+import { type AlertsObserver, type TargetFlush } from '../dispatch/observer.ts';
+import {
+  AttemptHistory,
+  type DraftDecision,
+  type Decider,
+  decisionBeforeWait,
+  decisionOfTarget,
+} from './build-decision.ts';
 import { DecisionQueue } from './decision-queue.ts';
-import { decisionKey, Repeats } from './repeats.ts';
+import { decisionKey, RepeatDetector } from './repeats.ts';
 
 export interface DecisionLogOptions extends Decider {
   readonly log: Pick<RecordAppender, 'append'> & Pick<RecordReader, 'partitions'>;
@@ -44,8 +48,8 @@ export class DecisionLog {
   readonly observer: AlertsObserver;
   readonly #options: DecisionLogOptions;
   readonly #queue: DecisionQueue;
-  readonly #repeats = new Repeats();
-  readonly #trails = new WeakMap<TargetFlush, AttemptTrail>();
+  readonly #repeats = new RepeatDetector();
+  readonly #histories = new WeakMap<TargetFlush, AttemptHistory>();
   readonly #counts;
   #sequence = 0;
 
@@ -55,15 +59,15 @@ export class DecisionLog {
     this.#queue = this.#openQueue();
     this.observer = {
       attempt: (flush, outcome, attempt, durationMs) => {
-        this.#trail(flush).add(outcome, attempt, { atMs: options.clock.now(), durationMs });
+        this.#history(flush).add(outcome, attempt, options.clock.now(), durationMs);
       },
-      ended: (flush, outcome, passage) => {
-        const answers = this.#trail(flush).answers();
-        this.#decided(decisionOfTarget(options, flush, outcome, { ...passage, answers }));
+      ended: (flush, outcome, details) => {
+        const answers = this.#history(flush).answers();
+        this.#write(decisionOfTarget(options, flush, outcome, details, answers));
       },
       suppressed: (group, suppression, flush) => {
-        const decided = decisionBeforeWait(options, { group, suppression, flush }, options.clock.now());
-        if (decided !== undefined) this.#decided(decided);
+        const decided = decisionBeforeWait(options, group, suppression, flush, options.clock.now());
+        if (decided !== undefined) this.#write(decided);
       },
     };
   }
@@ -78,13 +82,13 @@ export class DecisionLog {
     return this.#queue.stop(STOP_MS);
   }
 
-  #trail(flush: TargetFlush): AttemptTrail {
-    const known = this.#trails.get(flush) ?? new AttemptTrail();
-    this.#trails.set(flush, known);
+  #history(flush: TargetFlush): AttemptHistory {
+    const known = this.#histories.get(flush) ?? new AttemptHistory();
+    this.#histories.set(flush, known);
     return known;
   }
 
-  #decided(decided: Decided): void {
+  #write(decided: DraftDecision): void {
     this.#counts.decisions.inc({ outcome: decided.outcome });
     const repeats = this.#repeats.take(decided);
     if (repeats === undefined) {

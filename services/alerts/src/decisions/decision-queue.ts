@@ -1,13 +1,13 @@
 import { LogError, partitionOf, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
 
-import { type AlertsClock } from '../clock.ts';
+import { type AlertsClock } from '../time/clock.ts';
 
-export type DropReason = 'queue-full' | 'too-large' | 'stopped';
+type DropReason = 'queue-full' | 'too-large' | 'stopped';
 
 /** A record without its partition. */
-export type Unplaced = Omit<OutgoingRecord, 'topic' | 'partition'> & { readonly key: Uint8Array };
+type QueuedRecord = Omit<OutgoingRecord, 'topic' | 'partition'> & { readonly key: Uint8Array };
 
-export interface DecisionQueueOptions {
+interface DecisionQueueOptions {
   readonly appender: Pick<RecordAppender, 'append'>;
   readonly reader: Pick<RecordReader, 'partitions'>;
   readonly topic: string;
@@ -30,7 +30,7 @@ const BATCH_BYTES = 524_288;
 /** Appends records in order and in batches, and buffers them while the log is unavailable. */
 export class DecisionQueue {
   readonly #options: DecisionQueueOptions;
-  readonly #waiting: Unplaced[] = [];
+  readonly #waiting: QueuedRecord[] = [];
   readonly #ended = new AbortController();
   #bytes = 0;
   #partitions: number | undefined;
@@ -48,9 +48,9 @@ export class DecisionQueue {
   }
 
   /** Queues a record or reports it as dropped. Never blocks. */
-  put(record: Unplaced): void {
+  put(record: QueuedRecord): void {
     const bytes = sizeOf(record);
-    const refused = this.#refusal(bytes);
+    const refused = this.#dropReason(bytes);
     if (refused !== undefined) {
       this.#options.onDropped(refused, 1);
       return;
@@ -60,18 +60,18 @@ export class DecisionQueue {
     this.#writing ??= this.#write();
   }
 
-  #refusal(bytes: number): DropReason | undefined {
+  #dropReason(bytes: number): DropReason | undefined {
     const { maxRecords, maxBytes } = this.#options;
     if (this.#stopping) return 'stopped';
     return this.#waiting.length >= maxRecords || this.#bytes + bytes > maxBytes ? 'queue-full' : undefined;
   }
 
   /** Drains the queue until the timeout, then drops the rest. */
-  async stop(patienceMs: number): Promise<void> {
+  async stop(timeoutMs: number): Promise<void> {
     this.#stopping = true;
     const { signal } = this.#ended;
     if (this.#writing !== undefined) {
-      await Promise.race([this.#writing, this.#options.clock.sleep(patienceMs, signal)]);
+      await Promise.race([this.#writing, this.#options.clock.sleep(timeoutMs, signal)]);
     }
     this.#ended.abort();
     const left = this.#waiting.splice(0).length;
@@ -84,13 +84,13 @@ export class DecisionQueue {
     // Let records queued in the same tick join this batch.
     await Promise.resolve();
     while (this.#waiting.length > 0 && !this.#ended.signal.aborted) {
-      if (!(await this.#appendSome())) await clock.sleep(retryMs, this.#ended.signal);
+      if (!(await this.#appendBatch())) await clock.sleep(retryMs, this.#ended.signal);
     }
     this.#writing = undefined;
   }
 
   /** Appends one batch. Returns false if the caller should back off. */
-  async #appendSome(): Promise<boolean> {
+  async #appendBatch(): Promise<boolean> {
     const { appender, reader, topic, onAppended, onFailure } = this.#options;
     const batch = this.#waiting.slice(0, this.#batchSize());
     try {
@@ -131,6 +131,6 @@ export class DecisionQueue {
   }
 }
 
-function sizeOf({ key, value }: Unplaced): number {
+function sizeOf({ key, value }: QueuedRecord): number {
   return key.length + (value?.length ?? 0);
 }

@@ -1,18 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-
-import { decodeDecisionOutline, notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
+import { decodeDecisionOutline, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 import { type LogRecord, type RecordReader } from '@tandem/log';
 import { type Metrics } from '@tandem/runtime/telemetry';
-
-import { type AlertsClock } from '../clock.ts';
+import { type AlertsClock } from '../time/clock.ts';
 import { TopicTail } from '../log/topic-tail.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { type DecisionFilter } from './decision-filter.ts';
 import { DecisionIndex } from './decision-index.ts';
-import { type DecisionPlace, type WholeDecision } from './index-row.ts';
-import { readPlaces } from './read-places.ts';
+import { type DecisionPosition, type DecisionLabels } from './index-row.ts';
 
-export interface DecisionTopicOptions {
+interface DecisionTopicOptions {
   readonly reader: RecordReader;
   /** Full name of the topic `notifications`. */
   readonly topic: string;
@@ -32,7 +29,7 @@ export interface DecisionTopicOptions {
 export interface FoundDecisions {
   readonly decisions: readonly NotificationDecision[];
   /** The position to continue from. It is absent on the last page. */
-  readonly next?: DecisionPlace | undefined;
+  readonly next?: DecisionPosition | undefined;
   /** True if the index had caught up with the log as of the request. */
   readonly complete: boolean;
   /** Decisions before this time (Unix ms) were not searched, because they were too old or did not fit in memory. */
@@ -42,7 +39,7 @@ export interface FoundDecisions {
 export interface DecisionQuery {
   readonly filter: DecisionFilter;
   readonly limit: number;
-  readonly after?: DecisionPlace | undefined;
+  readonly after?: DecisionPosition | undefined;
 }
 
 const DEFAULTS = { maxAgeMs: 30 * 86_400_000, maxBytes: 128 * 1_048_576 };
@@ -88,13 +85,13 @@ export class DecisionTopic {
   /** Finds decisions. Returns `log-away` if the records cannot be read in time. */
   async search({ filter, limit, after }: DecisionQuery): Promise<FoundDecisions | 'log-away'> {
     const { clock, reader, topic } = this.#options;
-    const complete = (await this.#inTime(CATCH_UP_MS, (signal) => this.#catchUp(signal))) ?? false;
-    this.#index.forget(clock.now());
-    const fromMs = Math.max(clock.now() - this.#maxAgeMs, this.#index.wholeFromMs);
-    const { places, more } = this.#index.search(filter, limit, after);
-    const decisions = await this.#inTime(READ_MS, (signal) => readPlaces(reader, topic, places, signal));
+    const complete = (await this.#withTimeout(CATCH_UP_MS, (signal) => this.#catchUp(signal))) ?? false;
+    this.#index.evictExpired(clock.now());
+    const fromMs = Math.max(clock.now() - this.#maxAgeMs, this.#index.completeFromMs);
+    const { positions, more } = this.#index.search(filter, limit, after);
+    const decisions = await this.#withTimeout(READ_MS, (signal) => readDecisions(reader, topic, positions, signal));
     if (decisions === undefined) return 'log-away';
-    return { decisions, next: more ? places.at(-1) : undefined, complete, fromMs };
+    return { decisions, next: more ? positions.at(-1) : undefined, complete, fromMs };
   }
 
   async #follow(): Promise<void> {
@@ -108,7 +105,7 @@ export class DecisionTopic {
           topic,
           from: (partition) => reader.offsetAt(topic, partition, fromMs),
           maxBatchBytes: BATCH_BYTES,
-          turn: () => (this.#turns = this.#turns.then(() => nextTurn())),
+          beforeBatch: () => (this.#turns = this.#turns.then(() => nextTurn())),
           apply: (record, partition) => this.#apply(record, partition),
           signal,
           onError,
@@ -124,7 +121,7 @@ export class DecisionTopic {
     const decoded = decodeDecisionOutline(record);
     if (!decoded.ok) this.#counts.unreadable.inc();
     else if (decoded.value.cluster === this.#options.cluster) {
-      this.#index.add(decoded.value, wholeOf(record), { partition, offset: record.offset });
+      this.#index.add(decoded.value, lazyDecode(record), { partition, offset: record.offset });
     }
   }
 
@@ -133,7 +130,7 @@ export class DecisionTopic {
   }
 
   /** Returns `undefined` if the work fails or takes longer than `ms`. */
-  async #inTime<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
+  async #withTimeout<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
     const end = new AbortController();
     const late = this.#options.clock.sleep(ms, AbortSignal.any([end.signal, this.#ended.signal])).then(() => undefined);
     try {
@@ -151,12 +148,68 @@ export class DecisionTopic {
 }
 
 /** Decodes the full decision lazily and at most once. This should succeed, because its outline was readable. */
-function wholeOf(record: LogRecord): () => WholeDecision {
-  let whole: WholeDecision | undefined;
+function lazyDecode(record: LogRecord): () => DecisionLabels {
+  let whole: DecisionLabels | undefined;
   return () => {
     if (whole !== undefined) return whole;
     const decoded = notificationDecisionRecord.decode(record);
     whole = decoded.ok ? decoded.value : { groupLabels: {}, alerts: [] };
     return whole;
   };
+}
+
+/** Records up to this many offsets apart are fetched in one read. */
+const MAX_GAP = 32;
+
+/** An inclusive range of offsets in a partition. */
+interface Run {
+  readonly partition: number;
+  readonly first: number;
+  last: number;
+}
+
+/**
+ * Reads decisions in the order of the given positions, skipping any that the log has deleted. Returns `undefined` if
+ * the signal aborts first.
+ */
+async function readDecisions(
+  reader: Pick<RecordReader, 'read'>,
+  topic: string,
+  positions: readonly DecisionPosition[],
+  signal: AbortSignal,
+): Promise<readonly NotificationDecision[] | undefined> {
+  const wanted = new Set(positions.map(nameOf));
+  const found = new Map<string, NotificationDecision>();
+  const runs = runsOf(positions);
+  await Promise.all(
+    runs.map(async ({ partition, first, last }) => {
+      const request = { topic, partition, from: first, until: last + 1, maxBatchBytes: BATCH_BYTES, signal };
+      for await (const { records } of reader.read(request)) {
+        for (const record of records) take(record, partition);
+      }
+    }),
+  );
+  if (signal.aborted) return undefined;
+  return positions.flatMap((position) => found.get(nameOf(position)) ?? []);
+
+  function take(record: LogRecord, partition: number): void {
+    const name = nameOf({ partition, offset: record.offset });
+    if (!wanted.has(name)) return;
+    const decoded = notificationDecisionRecord.decode(record);
+    if (decoded.ok) found.set(name, decoded.value);
+  }
+}
+
+function nameOf({ partition, offset }: Pick<DecisionPosition, 'partition' | 'offset'>): string {
+  return `${partition}/${offset}`;
+}
+
+function runsOf(positions: readonly DecisionPosition[]): readonly Run[] {
+  const runs: Run[] = [];
+  for (const { partition, offset } of positions.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {
+    const run = runs.at(-1);
+    if (run?.partition === partition && offset - run.last <= MAX_GAP) run.last = offset;
+    else runs.push({ partition, first: offset, last: offset });
+  }
+  return runs;
 }

@@ -1,4 +1,4 @@
-import { comparePlaces, type DecisionPlace, type IndexRow } from './index-row.ts';
+import { comparePositions, type DecisionPosition, type IndexRow } from './index-row.ts';
 
 /** A row has two 8-byte and five 4-byte numbers, plus a quarter of spare capacity. */
 export const ROW_BYTES = 48;
@@ -44,14 +44,14 @@ export class IndexColumns {
     return this.#narrow[NARROW * at + 4] ?? 0;
   }
 
-  place(at: number): DecisionPlace {
+  position(at: number): DecisionPosition {
     const offset = this.#wide[WIDE * at + 1] ?? 0;
     return { timeMs: this.timeMs(at), partition: this.#narrow[NARROW * at] ?? 0, offset };
   }
 
   row(at: number): IndexRow {
     return {
-      ...this.place(at),
+      ...this.position(at),
       outcome: this.outcome(at),
       instance: this.instance(at),
       subject: this.subject(at),
@@ -60,11 +60,11 @@ export class IndexColumns {
   }
 
   /** Finds the first row at or after a position. */
-  firstFrom(place: DecisionPlace): number {
+  firstFrom(position: DecisionPosition): number {
     let [low, high] = [this.begin, this.end];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (comparePlaces(this.place(middle), place) < 0) low = middle + 1;
+      if (comparePositions(this.position(middle), position) < 0) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -78,7 +78,7 @@ export class IndexColumns {
     let to = this.end - 1;
     // Merge from the end, so that no row is overwritten before it has moved.
     for (const row of rows.toReversed()) {
-      for (; from >= this.begin && comparePlaces(this.place(from), row) > 0; from--) this.#copy(from, to--);
+      for (; from >= this.begin && comparePositions(this.position(from), row) > 0; from--) this.#copy(from, to--);
       this.#set(to--, row);
     }
   }

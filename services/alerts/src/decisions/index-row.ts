@@ -1,26 +1,23 @@
 import { createHash } from 'node:crypto';
-
 import { type LabelSet } from '@tandem/alertmanager';
 import { type DecisionOutline, type NotificationDecision } from '@tandem/records';
-
 import { labelsOf, type DecisionSubject } from './decision-filter.ts';
-import { InternTable } from './interned.ts';
 
 /** The sort key of a decision, which also locates it in the log. */
-export interface DecisionPlace {
+export interface DecisionPosition {
   /** Time of the decision, Unix ms. */
   readonly timeMs: number;
   readonly partition: number;
   readonly offset: number;
 }
 
-export type RecordPlace = Pick<DecisionPlace, 'partition' | 'offset'>;
+export type RecordPosition = Pick<DecisionPosition, 'partition' | 'offset'>;
 
 /** The fields that require decoding the full record. */
-export type WholeDecision = Pick<NotificationDecision, 'groupLabels' | 'alerts'>;
+export type DecisionLabels = Pick<NotificationDecision, 'groupLabels' | 'alerts'>;
 
 /** An indexed decision. These fields are IDs in the {@link RowTable}. */
-export interface IndexRow extends DecisionPlace {
+export interface IndexRow extends DecisionPosition {
   readonly outcome: number;
   readonly instance: number;
   readonly subject: number;
@@ -75,7 +72,7 @@ export class RowTable {
   }
 
   /** @param whole decodes the full record, and is called only for values that are not interned yet */
-  rowOf(decision: DecisionOutline, whole: () => WholeDecision, { partition, offset }: RecordPlace): IndexRow {
+  rowOf(decision: DecisionOutline, whole: () => DecisionLabels, { partition, offset }: RecordPosition): IndexRow {
     return {
       timeMs: decision.decidedAtMs,
       partition,
@@ -99,7 +96,7 @@ export class RowTable {
     return this.#names.use(name, () => ({ value: name, bytes: ENTRY_BYTES + name.length }));
   }
 
-  #subject({ receiver, groupKey }: DecisionOutline, whole: () => WholeDecision): number {
+  #subject({ receiver, groupKey }: DecisionOutline, whole: () => DecisionLabels): number {
     return this.#subjects.use(`${groupKey}\0${receiver}`, () => {
       const { groupLabels } = whole();
       const bytes = ENTRY_BYTES + 2 * groupKey.length + 2 * receiver.length + bytesOf(groupLabels);
@@ -107,9 +104,9 @@ export class RowTable {
     });
   }
 
-  #alertList({ alerts }: DecisionOutline, whole: () => WholeDecision): number {
+  #alertList({ alerts }: DecisionOutline, whole: () => DecisionLabels): number {
     const fingerprints = alerts.map(({ fingerprint }) => fingerprint);
-    return this.#alerts.use(shortOf(fingerprints.join()), () => ({
+    return this.#alerts.use(shortKey(fingerprints.join()), () => ({
       value: fingerprints.map((fingerprint, at) =>
         this.#labels.use(fingerprint, () => {
           const labels = whole().alerts[at]?.labels ?? {};
@@ -122,7 +119,7 @@ export class RowTable {
 }
 
 /** Hashes long keys to bound their size. */
-function shortOf(text: string): string {
+function shortKey(text: string): string {
   return text.length <= 64 ? text : createHash('sha1').update(text).digest('base64');
 }
 
@@ -130,6 +127,66 @@ function bytesOf(labels: Readonly<Record<string, string>>): number {
   return Object.entries(labels).reduce((sum, [name, value]) => sum + LABEL_BYTES + name.length + value.length, 0);
 }
 
-export function comparePlaces(a: DecisionPlace, b: DecisionPlace): number {
+export function comparePositions(a: DecisionPosition, b: DecisionPosition): number {
   return a.timeMs - b.timeMs || a.partition - b.partition || a.offset - b.offset;
+}
+
+interface Shared<T> {
+  readonly key: string;
+  readonly value: T;
+  readonly bytes: number;
+  uses: number;
+}
+
+/** Interns values under numeric IDs, with reference counting. */
+class InternTable<T> {
+  readonly #ids = new Map<string, number>();
+  readonly #byId: (Shared<T> | undefined)[] = [];
+  /** Released IDs. Reusing them keeps the ID range dense. */
+  readonly #freeIds: number[] = [];
+  /** Estimated memory of all values. */
+  bytes = 0;
+
+  /** The exclusive upper bound of all IDs. */
+  get idLimit(): number {
+    return this.#byId.length;
+  }
+
+  /**
+   * Returns the ID for a key and adds a reference.
+   *
+   * @param make creates the value and estimates its size if the key is new
+   */
+  use(key: string, make: () => { readonly value: T; readonly bytes: number }): number {
+    const known = this.#ids.get(key);
+    const id = known ?? this.#add({ key, ...make(), uses: 0 });
+    const shared = this.#byId[id];
+    if (shared !== undefined) shared.uses += 1;
+    return id;
+  }
+
+  valueOf(id: number): T | undefined {
+    return this.#byId[id]?.value;
+  }
+
+  /** Drops a reference. Returns the value if that was the last one. */
+  release(id: number): T | undefined {
+    const known = this.#byId[id];
+    if (known === undefined) return undefined;
+    known.uses -= 1;
+    if (known.uses > 0) return undefined;
+    this.#ids.delete(known.key);
+    this.#byId[id] = undefined;
+    this.#freeIds.push(id);
+    this.bytes -= known.bytes;
+    return known.value;
+  }
+
+  #add(shared: Shared<T>): number {
+    const id = this.#freeIds.pop() ?? this.#byId.length;
+    this.#byId[id] = shared;
+    this.#ids.set(shared.key, id);
+    this.bytes += shared.bytes;
+    return id;
+  }
 }

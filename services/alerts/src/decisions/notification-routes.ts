@@ -1,14 +1,13 @@
 import { failure, type MatcherMode, type Outcome, patternSizeProblem, success } from '@tandem/alertmanager';
 import { parseTime } from '@tandem/runtime/config/point-in-time';
 import { type HttpRequest, type HttpResponse, type Route } from '@tandem/runtime/server';
-
-import { decodeCursor, encodeCursor } from './cursor.ts';
-import { decisionJson } from './decision-json.ts';
+import { decisionJson, formatTime } from './format-decision.ts';
 import { type DecisionQuery, type DecisionTopic, type FoundDecisions } from './decision-topic.ts';
-import { timeOf } from './decision-words.ts';
-import { readFilter } from './read-filter.ts';
+import { readFilter } from './decision-filter.ts';
+import { Buffer } from 'node:buffer';
+import { type DecisionPosition } from './index-row.ts';
 
-export interface NotificationRoutesOptions {
+interface NotificationRoutesOptions {
   readonly decisions: Pick<DecisionTopic, 'search'>;
   /** `--web.route-prefix`, such as "" or `/alerts`. */
   readonly routePrefix: string;
@@ -40,7 +39,7 @@ export function notificationRoutes(options: NotificationRoutesOptions): readonly
     const query = readQuery(request.query, options.matcherMode);
     if (!query.ok) return answer(request, 400, query.error);
     const found = await options.decisions.search(query.value);
-    if (found === 'log-away') return answer(request, 503, 'cannot read notifications: the log is away');
+    if (found === 'log-away') return answer(request, 503, 'cannot read notifications: the log is unavailable');
     return answer(request, 200, pageJson(found));
   };
   return [{ method: 'GET', path: `${options.routePrefix}${PATH}`, handler }];
@@ -51,7 +50,7 @@ function pageJson({ decisions, next, complete, fromMs }: FoundDecisions): unknow
     notifications: decisions.map(decisionJson),
     nextCursor: next === undefined ? null : encodeCursor(next),
     complete,
-    from: timeOf(fromMs),
+    from: formatTime(fromMs),
   };
 }
 
@@ -105,5 +104,22 @@ function readPage(query: URLSearchParams): Outcome<Pick<DecisionQuery, 'limit' |
   const cursor = query.get('cursor');
   if (cursor === null || cursor === '') return success({ limit });
   const after = decodeCursor(cursor);
-  return after === undefined ? failure(`bad cursor "${cursor}": expected one of an answer`) : success({ limit, after });
+  return after === undefined
+    ? failure(`bad cursor "${cursor}": expected the nextCursor of an earlier response`)
+    : success({ limit, after });
+}
+
+const CURSOR = /^(-?\d{1,16})\.(\d{1,9})\.(\d{1,16})$/u;
+
+/** Encodes a position as an opaque pagination cursor. */
+export function encodeCursor({ timeMs, partition, offset }: DecisionPosition): string {
+  return Buffer.from(`${timeMs}.${partition}.${offset}`).toString('base64url');
+}
+
+/** Returns `undefined` for an invalid cursor. */
+export function decodeCursor(cursor: string): DecisionPosition | undefined {
+  const match = CURSOR.exec(Buffer.from(cursor, 'base64url').toString('latin1'));
+  if (match === null) return undefined;
+  const [timeMs = 0, partition = 0, offset = 0] = match.slice(1).map(Number);
+  return { timeMs, partition, offset };
 }

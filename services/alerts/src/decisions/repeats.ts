@@ -3,36 +3,36 @@ import { createHash } from 'node:crypto';
 import { notificationKey } from '@tandem/alertmanager';
 import { type NotificationDecision } from '@tandem/records';
 
-import { type Decided } from './decision-of-flush.ts';
+import { type DraftDecision } from './build-decision.ts';
 
 /** A repeated decision is only counted for this long, and then written again. */
-const TOLD_AGAIN_MS = 4 * 3_600_000;
+const REWRITE_AFTER_MS = 4 * 3_600_000;
 /** Maximum number of group and receiver pairs to remember. */
 const MAX_GROUPS = 100_000;
 
 /** The repeats of the previous decision, reported with the next one that is written. */
-export type RepeatCount = Pick<NotificationDecision, 'repeats' | 'lastRepeatMs'>;
+type RepeatCount = Pick<NotificationDecision, 'repeats' | 'lastRepeatMs'>;
 
 /** The last decision written for a target. */
-interface Told {
-  readonly gist: string;
+interface LastDecision {
+  readonly digest: string;
   readonly writtenAtMs: number;
   repeats: number;
   lastRepeatMs: number | null;
 }
 
 /** The last decisions for a group's receiver. They cover either the whole receiver or each integration. */
-interface GroupTold {
+interface GroupDecisions {
   isWhole: boolean;
-  readonly byTarget: Map<string, Told>;
+  readonly byTarget: Map<string, LastDecision>;
 }
 
 const NEVER: RepeatCount = { repeats: 0, lastRepeatMs: null };
 
 /** Detects decisions that only repeat this instance's previous decision for the same target. */
-export class Repeats {
+export class RepeatDetector {
   /** Ordered from least to most recently used. */
-  readonly #groups = new Map<string, GroupTold>();
+  readonly #groups = new Map<string, GroupDecisions>();
   readonly #maxGroups: number;
 
   constructor(maxGroups = MAX_GROUPS) {
@@ -40,32 +40,32 @@ export class Repeats {
   }
 
   /** Returns the repeat count to write with a new decision, or `undefined` if the decision is itself a repeat. */
-  take(decided: Decided): RepeatCount | undefined {
+  take(decided: DraftDecision): RepeatCount | undefined {
     const isWhole = decided.integration === null;
-    const { byTarget, isTurn } = this.#group(decided, isWhole);
+    const { byTarget, hasSwitched } = this.#group(decided, isWhole);
     const key = decisionKey(decided);
     const known = byTarget.get(key);
-    const gist = gistOf(decided);
-    if (!isTurn && isRepeat(known, gist, decided)) {
+    const digest = digestOf(decided);
+    if (!hasSwitched && isRepeat(known, digest, decided)) {
       known.repeats += 1;
       known.lastRepeatMs = decided.decidedAtMs;
       return undefined;
     }
-    byTarget.set(key, { gist, writtenAtMs: decided.decidedAtMs, ...NEVER });
+    byTarget.set(key, { digest, writtenAtMs: decided.decidedAtMs, ...NEVER });
     return known === undefined ? NEVER : { repeats: known.repeats, lastRepeatMs: known.lastRepeatMs };
   }
 
   /** Also reports a switch between whole-receiver and per-integration decisions, after which nothing is a repeat. */
-  #group({ groupKey, receiver }: Decided, isWhole: boolean): GroupTold & { readonly isTurn: boolean } {
+  #group({ groupKey, receiver }: DraftDecision, isWhole: boolean): GroupDecisions & { readonly hasSwitched: boolean } {
     const key = `${groupKey}:${receiver}`;
-    const group = this.#groups.get(key) ?? { isWhole, byTarget: new Map<string, Told>() };
+    const group = this.#groups.get(key) ?? { isWhole, byTarget: new Map<string, LastDecision>() };
     this.#groups.delete(key);
     this.#groups.set(key, group);
-    const isTurn = group.isWhole !== isWhole;
-    if (isTurn) for (const [target, told] of group.byTarget) group.byTarget.set(target, { ...told, gist: '' });
+    const hasSwitched = group.isWhole !== isWhole;
+    if (hasSwitched) for (const [target, last] of group.byTarget) group.byTarget.set(target, { ...last, digest: '' });
     group.isWhole = isWhole;
     this.#forgetOldest();
-    return { ...group, isTurn };
+    return { ...group, hasSwitched };
   }
 
   #forgetOldest(): void {
@@ -76,17 +76,26 @@ export class Repeats {
 }
 
 /** Returns the record key, which names the target or, for a decision about all integrations, the receiver. */
-export function decisionKey({ groupKey, receiver, integration, index }: Decided): string {
+export function decisionKey({ groupKey, receiver, integration, index }: DraftDecision): string {
   if (integration === null || index === null) return `${groupKey}:${receiver}`;
   return notificationKey({ groupKey, receiver, integration, index });
 }
 
-function isRepeat(known: Told | undefined, gist: string, { decidedAtMs }: Decided): known is Told {
-  return known !== undefined && gist !== '' && known.gist === gist && decidedAtMs - known.writtenAtMs < TOLD_AGAIN_MS;
+function isRepeat(
+  known: LastDecision | undefined,
+  digest: string,
+  { decidedAtMs }: DraftDecision,
+): known is LastDecision {
+  return (
+    known !== undefined &&
+    digest !== '' &&
+    known.digest === digest &&
+    decidedAtMs - known.writtenAtMs < REWRITE_AFTER_MS
+  );
 }
 
 /** Hashes the fields that must be equal in a repeat. Returns "" for outcomes that are always written. */
-function gistOf(decided: Decided): string {
+function digestOf(decided: DraftDecision): string {
   const { outcome, reason, claimHolder, mutedBy, alerts, firing, resolved, suppressed } = decided;
   if (outcome !== 'skipped' && outcome !== 'suppressed' && outcome !== 'held') return '';
   const ofAlerts = alerts.map(({ fingerprint, resolved: over, silencedBy, inhibitedBy }) => [
@@ -95,6 +104,6 @@ function gistOf(decided: Decided): string {
     silencedBy,
     inhibitedBy,
   ]);
-  const gist = JSON.stringify([outcome, reason, claimHolder, mutedBy, firing, resolved, suppressed, ofAlerts]);
-  return createHash('sha1').update(gist).digest('base64');
+  const digest = JSON.stringify([outcome, reason, claimHolder, mutedBy, firing, resolved, suppressed, ofAlerts]);
+  return createHash('sha1').update(digest).digest('base64');
 }

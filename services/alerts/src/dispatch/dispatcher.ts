@@ -1,155 +1,274 @@
-import { tickAfter, tickBefore, type Alert, type Group, type GroupBeat } from '@tandem/alertmanager';
+import {
+  alertHash,
+  flushTimeoutMs,
+  type Group,
+  type GroupPlace,
+  type Integration,
+  isResolved,
+  isUncertain,
+  notificationKey,
+  type NotificationTarget,
+  type SilenceTable,
+  suppress,
+  type Suppression,
+  type TargetState,
+  tickAfter,
+  tickBefore,
+} from '@tandem/alertmanager';
+import { type AlertsState, type TimerChange } from '../state/alerts-state.ts';
+import { type AlertsWriter } from '../state/alerts-writer.ts';
+import { notifyTarget, type NotifyContext } from './notify.ts';
+import { type AlertsObserver, type TargetOutcome } from './observer.ts';
+import { inSlices } from '../time/slices.ts';
+import { type Routing } from './routing.ts';
 
-import { flushGroup, type FlushContext } from './flush-group.ts';
-
-/** How a dispatcher begins. Times are log time, Unix ms. */
-export interface DispatcherOptions extends FlushContext {
-  /** Until when somebody looked after the groups: ticks between then and now are made up for. Absent: nobody ever did. */
-  readonly watchedUntilMs?: number | undefined;
-  /** No group is flushed before. */
-  readonly notBeforeMs?: number | undefined;
-  /** Whether a group is this instance's to flush; absent: all are. Ticks of others are passed over. */
+/** The dependencies of a dispatcher that stay the same across reloads. */
+export interface DispatchContext extends Omit<NotifyContext, 'read' | 'stopping'> {
+  readonly state: AlertsState;
+  readonly writer: Pick<AlertsWriter, 'flush'>;
+  readonly silences: SilenceTable;
+  readonly observer: AlertsObserver;
+  /** Returns the number of instances that get to send before this one. */
+  readonly position: () => number;
+  /** The wait per position (`--cluster.peer-timeout`). */
+  readonly stepMs: number;
+  /** Reports whether this instance flushes a group. By default it flushes all of them. */
   readonly owns?: ((group: Group) => boolean) | undefined;
-  /** Told of a tick that was passed over. */
-  readonly onPassedOver?: ((group: Group) => void) | undefined;
-  /** Told of what should not happen: a flush that threw. */
+  /** No group is flushed before this log time. */
+  readonly notBeforeMs?: number | undefined;
+  /** Called when a flush throws, which indicates a bug. */
   readonly onError: (error: unknown, group: Group) => void;
 }
 
-/** A group that is watched. */
-interface Watch {
+type DispatchRouting = Pick<Routing, 'groups' | 'inhibitor' | 'times' | 'integrations'>;
+
+interface GroupTimer {
   readonly id: string;
-  /** Ends the sleep until the next tick, because that may be another one now. */
-  waking: AbortController;
-  /** The tick that was looked after last. */
+  /** Interrupts the sleep, so that the next tick is computed again. */
+  wake: AbortController;
   lastTickMs?: number | undefined;
-  /** The tick that was passed over last, where none was flushed since. */
-  passedMs?: number | undefined;
-  /** The tick that is being flushed. */
-  flushingMs?: number | undefined;
+  /** The last tick left to another owner, unless this instance has flushed the group since. */
+  skippedTickMs?: number | undefined;
+  flushingTickMs?: number | undefined;
   done: Promise<void>;
 }
 
-/** Lets the groups tick (SPEC.md, G2 and G3). Of the ticks in a flush the last one follows it. */
+/** Up to this many silences, matching an alert against them costs no more than the rest of its flush. */
+const MANY_SILENCES = 20;
+
+/**
+ * Groups the alerts under one configuration, runs a timer for each group, and flushes the group at every tick.
+ * notify.ts takes each flush from there to an integration. A reload replaces the dispatcher.
+ */
 export class Dispatcher {
-  readonly #options: DispatcherOptions;
-  readonly #watches = new Map<string, Watch>();
+  readonly #routing: DispatchRouting;
+  readonly #context: DispatchContext;
+  readonly #handledUntilMs: number | undefined;
+  readonly #timers = new Map<string, GroupTimer>();
+  readonly #stopping = new AbortController();
 
-  constructor(options: DispatcherOptions) {
-    this.#options = options;
-    options.stopping.addEventListener('abort', () => this.#wakeAll(), { once: true });
+  /** @param handledUntilMs the log time up to which an earlier dispatcher, if any, handled the ticks */
+  constructor(routing: DispatchRouting, context: DispatchContext, handledUntilMs: number | undefined) {
+    this.#routing = routing;
+    this.#context = context;
+    this.#handledUntilMs = handledUntilMs;
   }
 
-  /** Begins to tick, for the groups there are. */
+  /** Sorts all known alerts into groups and starts their timers. The state adds later alerts to the same groups. */
   start(): void {
-    for (const group of this.#options.groups.values()) this.#watch(group);
-  }
-
-  /** An alert came, at a log time. @returns the groups it opened */
-  put(alert: Alert, atMs: number, fingerprint?: string): readonly Group[] {
-    const opened = this.#options.groups.put(alert, atMs, fingerprint);
-    for (const group of opened) this.#watch(group);
-    return opened;
-  }
-
-  /** Lets groups tick that were opened otherwise. */
-  watch(opened: readonly Group[]): void {
-    for (const group of opened) this.#watch(group);
-  }
-
-  /** A group ticks at other times from now on, or is gone. */
-  retimed(id: string): void {
-    this.#watches.get(id)?.waking.abort();
-  }
-
-  /** Instances have come or gone: groups may be this one's now, whose ticks nobody was there for. */
-  ownersChanged(): void {
-    for (const watch of this.#watches.values()) if (watch.passedMs !== undefined) watch.waking.abort();
-  }
-
-  /** The earliest tick that is being flushed; `undefined` where none is. */
-  flushingSinceMs(): number | undefined {
-    const ticks = [...this.#watches.values()].flatMap(({ flushingMs }) =>
-      flushingMs === undefined ? [] : [flushingMs],
-    );
-    return ticks.length === 0 ? undefined : ticks.reduce((least, tick) => Math.min(least, tick));
-  }
-
-  /** Resolves when no group ticks any more: the instance is stopping. */
-  async stopped(): Promise<void> {
-    await Promise.all([...this.#watches.values()].map(({ done }) => done));
-  }
-
-  #wakeAll(): void {
-    for (const { waking } of this.#watches.values()) waking.abort();
-  }
-
-  #watch({ id }: Group): void {
-    if (this.#watches.has(id) || this.#options.stopping.aborted) return;
-    const watch: Watch = { id, waking: new AbortController(), done: Promise.resolve() };
-    this.#watches.set(id, watch);
-    watch.done = this.#tick(watch);
-  }
-
-  async #tick(watch: Watch): Promise<void> {
-    const { groups, clock, stopping } = this.#options;
-    for (;;) {
-      const group = groups.get(watch.id);
-      const dueMs = group && this.#due(group, watch);
-      if (group === undefined || dueMs === undefined) break;
-      const beginsMs = Math.max(dueMs, this.#options.notBeforeMs ?? dueMs);
-      const isDue = await clock.sleep(beginsMs - clock.now(), watch.waking.signal);
-      if (stopping.aborted) break;
-      if (isDue) await this.#lookAfter(watch, dueMs);
-      else watch.waking = new AbortController();
-    }
-    // In the same turn as the look at the group: one that opens from here on is watched anew.
-    this.#watches.delete(watch.id);
-  }
-
-  #due(group: Group, { lastTickMs, passedMs }: Watch): number {
-    if (passedMs !== undefined && this.#owns(group)) return passedMs;
-    return lastTickMs === undefined
-      ? this.#firstDue(group.beat)
-      : nextDue(group.beat, lastTickMs, this.#options.clock.now());
-  }
-
-  /** A tick that nobody was there for is made up for at once; otherwise the next one. */
-  #firstDue(beat: GroupBeat): number {
-    const { clock, watchedUntilMs } = this.#options;
+    const { groups, inhibitor } = this.#routing;
+    const { state, clock } = this.#context;
     const nowMs = clock.now();
-    const missed = tickBefore(beat, nowMs);
-    if (missed !== undefined && (watchedUntilMs === undefined || missed > watchedUntilMs)) return missed;
-    return tickAfter(beat, nowMs - 1);
+    const previous = state.groups;
+    for (const [fingerprint, alert] of state.alerts.entries()) {
+      inhibitor.put(fingerprint, alert);
+      if (!isResolved(alert, nowMs)) {
+        // At startup a group opens as of its first alert. After a reload, a new group opens now.
+        groups.put(alert, previous === undefined ? alert.updatedAtMs : nowMs, fingerprint);
+        continue;
+      }
+      // A resolved alert joins only the groups that still owe a notification for it.
+      groups.restore(alert, fingerprint, (group) => {
+        if (previous?.get(group.id)?.alerts.has(fingerprint) === true) return true;
+        if (state.openings.get(group.id) === undefined) return false;
+        const hash = alertHash(alert.labels);
+        return this.#targetKeys(group).some((key) => mayShowFiring(this.#context.log.known(key), hash));
+      });
+    }
+    state.setGrouping(this.#routing, nowMs);
+    for (const { id } of groups.values()) this.#startTimer(id);
+  }
+
+  /** Applies the changes that an update of the state returned. */
+  updateTimers(changes: readonly TimerChange[]): void {
+    for (const { kind, id } of changes) {
+      if (kind === 'opened') this.#startTimer(id);
+      else this.#timers.get(id)?.wake.abort();
+    }
+  }
+
+  /** Reconsiders skipped ticks after a membership change, because this instance may own their groups now. */
+  ownersChanged(): void {
+    for (const timer of this.#timers.values()) if (timer.skippedTickMs !== undefined) timer.wake.abort();
+  }
+
+  /** Stops all timers and flushes. Returns the log time up to which every tick was handled completely. */
+  stop(): number {
+    let untilMs = this.#context.clock.now();
+    for (const { flushingTickMs, wake } of this.#timers.values()) {
+      if (flushingTickMs !== undefined) untilMs = Math.min(untilMs, flushingTickMs - 1);
+      wake.abort();
+    }
+    this.#stopping.abort();
+    return untilMs;
+  }
+
+  /** Resolves when the last flush has ended after `stop`. */
+  async stopped(): Promise<void> {
+    await Promise.all([...this.#timers.values()].map(({ done }) => done));
+  }
+
+  #startTimer(id: string): void {
+    if (this.#timers.has(id) || this.#stopping.signal.aborted) return;
+    const timer: GroupTimer = { id, wake: new AbortController(), done: Promise.resolve() };
+    this.#timers.set(id, timer);
+    timer.done = this.#run(timer);
+  }
+
+  /** Sleeps from tick to tick for as long as the group exists. Flushes of one group never overlap. */
+  async #run(timer: GroupTimer): Promise<void> {
+    const { clock, notBeforeMs } = this.#context;
+    for (;;) {
+      const group = this.#routing.groups.get(timer.id);
+      if (group === undefined) break;
+      const tickMs = this.#nextTick(group, timer);
+      const isDue = await clock.sleep(Math.max(tickMs, notBeforeMs ?? tickMs) - clock.now(), timer.wake.signal);
+      if (this.#stopping.signal.aborted) break;
+      if (isDue) await this.#tick(timer, tickMs);
+      else timer.wake = new AbortController();
+    }
+    // No await may separate this from the lookup, or a group that reopened in between would get no timer.
+    this.#timers.delete(timer.id);
+  }
+
+  /** If ticks were missed during a long flush or while no instance ran, the latest of them is due immediately. */
+  #nextTick(group: Group, { lastTickMs, skippedTickMs }: GroupTimer): number {
+    if (skippedTickMs !== undefined && this.#owns(group)) return skippedTickMs;
+    const nowMs = this.#context.clock.now();
+    const latestMs = tickBefore(group.beat, nowMs);
+    if (latestMs !== undefined && latestMs > (lastTickMs ?? this.#handledUntilMs ?? -Infinity)) return latestMs;
+    return tickAfter(group.beat, lastTickMs ?? nowMs - 1);
+  }
+
+  async #tick(timer: GroupTimer, tickMs: number): Promise<void> {
+    const group = this.#routing.groups.get(timer.id);
+    if (group === undefined) return;
+    timer.lastTickMs = Math.max(tickMs, timer.lastTickMs ?? tickMs);
+    if (!this.#owns(group)) {
+      timer.skippedTickMs = tickMs;
+      void this.#removeNotifiedByOwner(group);
+      return;
+    }
+    timer.skippedTickMs = undefined;
+    timer.flushingTickMs = tickMs;
+    try {
+      await this.#flush(group, tickMs);
+    } catch (error) {
+      this.#context.onError(error, group);
+    } finally {
+      timer.flushingTickMs = undefined;
+    }
+  }
+
+  /** Flushes a group to all integrations of its receiver concurrently. */
+  async #flush(group: Group, tickMs: number): Promise<void> {
+    const { groups, inhibitor, times } = this.#routing;
+    const { clock, silences, observer, stepMs, state, writer } = this.#context;
+    const stopping = this.#stopping.signal;
+    if (silences.size > MANY_SILENCES) {
+      // Warm the silence table's cache in slices, so that the synchronous matching below is cheap.
+      await inSlices([...group.alerts], ([fingerprint, { labels }]) => {
+        if (!stopping.aborted) silences.silencedBy(fingerprint, labels, clock.now());
+      });
+      if (stopping.aborted) return;
+    }
+
+    // Apply inhibition, time intervals and silences. Each integration does this again after its wait.
+    const suppressors = { inhibitor, times, silences };
+    const read = (): Suppression => {
+      const nowMs = clock.now();
+      return suppress(groups.alertsAt(group.id, nowMs), group.route.options, { tickMs, nowMs }, suppressors);
+    };
+    const alertsAtTick = groups.alertsAt(group.id, tickMs);
+    const suppression = read();
+    const integrations = this.#integrations(group);
+    observer.suppressed(group, suppression, { tickMs, integrations: integrations.length });
+
+    if (suppression.alerts.length > 0) {
+      const position = this.#context.position();
+      const waitMs = position * stepMs;
+      const deadlineMs = clock.now() + flushTimeoutMs(group.beat.groupIntervalMs, waitMs);
+      const outcomes = await Promise.all(
+        integrations.map((integration) => {
+          const target = targetOf(group, integration);
+          const flush = { group, target, integration, tickMs, position, waitMs, deadlineMs };
+          return notifyTarget(flush, { ...this.#context, stopping, read });
+        }),
+      );
+      // After a failure the resolved alerts stay in the group, and the next tick tries again.
+      if (!outcomes.every(succeeded)) return;
+    }
+
+    const isEmpty = groups.flushed(group.id, alertsAtTick);
+    if (isEmpty) {
+      state.groupEnded(group.id);
+      void writer.flush();
+    }
+  }
+
+  /**
+   * Removes the resolved alerts that another owner has already notified. It reads the notification log to the end,
+   * because after an outage an instance may see an alert before it sees the notification that the alert fired.
+   */
+  async #removeNotifiedByOwner(group: Group): Promise<void> {
+    const { clock, log } = this.#context;
+    const nowMs = clock.now();
+    if (![...group.alerts.values()].some((alert) => isResolved(alert, nowMs))) return;
+    // A separate signal keeps the number of listeners on the stop signal small.
+    const { signal } = new AbortController();
+    const states = await Promise.all(this.#targetKeys(group).map((key) => log.readToEnd(key, signal)));
+    for (const [fingerprint, alert] of group.alerts) {
+      if (!isResolved(alert, nowMs)) continue;
+      const hash = alertHash(alert.labels);
+      if (states.every((state) => state !== undefined && !mayShowFiring(state, hash))) {
+        this.#routing.groups.leave(group.id, fingerprint);
+      }
+    }
   }
 
   #owns(group: Group): boolean {
-    return this.#options.owns?.(group) ?? true;
+    return this.#context.owns?.(group) ?? true;
   }
 
-  async #lookAfter(watch: Watch, tickMs: number): Promise<void> {
-    const group = this.#options.groups.get(watch.id);
-    if (group === undefined) return;
-    watch.lastTickMs = Math.max(tickMs, watch.lastTickMs ?? tickMs);
-    if (!this.#owns(group)) {
-      watch.passedMs = tickMs;
-      this.#options.onPassedOver?.(group);
-      return;
-    }
-    watch.passedMs = undefined;
-    watch.flushingMs = tickMs;
-    try {
-      await flushGroup(group, tickMs, this.#options);
-    } catch (error) {
-      this.#options.onError(error, group);
-    } finally {
-      watch.flushingMs = undefined;
-    }
+  #integrations({ route }: GroupPlace): readonly Integration[] {
+    return this.#routing.integrations.get(route.options.receiver) ?? [];
+  }
+
+  #targetKeys(group: GroupPlace): readonly string[] {
+    return this.#integrations(group).map((integration) => notificationKey(targetOf(group, integration)));
   }
 }
 
-/** The tick after another one; where several have passed meanwhile, the last of them, which is due. */
-function nextDue(beat: GroupBeat, tickMs: number, nowMs: number): number {
-  const passed = tickBefore(beat, nowMs);
-  return passed !== undefined && passed > tickMs ? passed : tickAfter(beat, tickMs);
+function targetOf({ group, route }: GroupPlace, { type, index }: Integration): NotificationTarget {
+  return { groupKey: group.key, receiver: route.options.receiver, integration: type, index };
+}
+
+/** Reports whether the outcome allows resolved alerts to leave the group. */
+function succeeded(outcome: TargetOutcome): boolean {
+  return outcome.kind === 'sent' || outcome.kind === 'skipped' || outcome.kind === 'suppressed';
+}
+
+/** Reports whether a target last saw the alert firing, or may have under a claim that was never completed. */
+function mayShowFiring(state: TargetState, hash: string): boolean {
+  return state.entry?.firing.has(hash) === true || isUncertain(state);
 }

@@ -1,11 +1,15 @@
 import { createHash } from 'node:crypto';
 import { open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
+import { type NotificationEntry, type Silence } from '@tandem/alertmanager';
 
 import type { SnapshotOutcome } from '@tandem/alertmanager/snapshot';
 import { TandemError } from '@tandem/runtime/errors';
 
-import { type Snapshots } from './append-snapshots.ts';
+export interface Snapshots {
+  readonly silences: readonly Silence[];
+  readonly entries: readonly NotificationEntry[];
+}
 
 /** Lists the imported files. Deleting it causes them to be imported again. */
 const MARKER = 'tandem-imported.json';
@@ -32,8 +36,8 @@ export class SnapshotDirectory {
     const [silences, nflog] = [await this.#bytes('silences'), await this.#bytes('nflog')];
     this.#digests = { ...digestOf('silences', silences), ...digestOf('nflog', nflog) };
     const marked = await this.#marked();
-    const isNews = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
-    if (!isNews) return undefined;
+    const isNew = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
+    if (!isNew) return undefined;
     // Loaded lazily, because most starts have nothing to import.
     const { readNflogSnapshot, readSilencesSnapshot } = await import('@tandem/alertmanager/snapshot');
     return {

@@ -1,11 +1,24 @@
 import { describeError } from '@tandem/runtime/errors';
 import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import { SnapshotDirectory, type Snapshots } from './snapshot-directory.ts';
+import { silenceForgottenAtMs, type NotificationEntry, type Silence } from '@tandem/alertmanager';
+import { IMPORT_METRICS } from '../metrics/alerts.ts';
 
-import { type ImportTopics } from '../alerts-options.ts';
-import { appendSnapshots, type AppendSnapshotsOptions, type Snapshots } from './append-snapshots.ts';
-import { SnapshotDirectory } from './snapshot-directory.ts';
+/** A topic that accepts imported records, unless it already has newer versions. */
+export interface ImportTopic<T> {
+  /** Returns whether the records were appended. */
+  import(records: readonly T[]): Promise<boolean>;
+}
 
-export interface SnapshotImportOptions {
+/** The destination of an import. Both topics have been read to the end. */
+export interface ImportTopics {
+  readonly silences: ImportTopic<Silence>;
+  readonly nflog: ImportTopic<NotificationEntry>;
+  /** Log time, Unix ms. */
+  readonly nowMs: number;
+}
+
+interface SnapshotImportOptions {
   /** `--storage.path` */
   readonly directory: string;
   /** `--data.retention`, ms. */
@@ -31,12 +44,12 @@ export async function snapshotImport(options: SnapshotImportOptions): Promise<Sn
   const snapshots = await directory.read();
   if (snapshots === undefined) return undefined;
   return async (topics) => {
-    if (!(await appendPatiently(snapshots, { ...topics, ...options }))) {
-      throw new Error('cannot import the snapshots: the log is away; the next start tries again');
+    if (!(await appendWithRetries(snapshots, { ...topics, ...options }))) {
+      throw new Error('cannot import the snapshots: the log is unavailable; the next start tries again');
     }
     const { logger, directory: path } = options;
     const [silences, entries] = [snapshots.silences.length, snapshots.entries.length];
-    logger.info({ silences, entries, directory: path }, 'snapshots of Alertmanager are imported');
+    logger.info({ silences, entries, directory: path }, 'imported Alertmanager snapshots');
     await directory.markImported().catch((error: unknown) => {
       const problem = describeError(error);
       logger.warn(
@@ -47,9 +60,42 @@ export async function snapshotImport(options: SnapshotImportOptions): Promise<Sn
   };
 }
 
-async function appendPatiently(snapshots: Snapshots, options: AppendSnapshotsOptions): Promise<boolean> {
+async function appendWithRetries(snapshots: Snapshots, options: AppendSnapshotsOptions): Promise<boolean> {
   for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
     if (await appendSnapshots(snapshots, options)) return true;
   }
   return false;
+}
+
+interface AppendSnapshotsOptions extends ImportTopics {
+  /** `--data.retention`, ms. */
+  readonly retentionMs: number;
+  readonly metrics: Metrics;
+}
+
+/** Records per append, because the log limits the size of a batch. */
+const BATCH = 500;
+
+/**
+ * Appends the unexpired records. The topics must have been read to the end, so that newer records are kept. Returns
+ * false if the log is unavailable. Repeating a partial import is harmless.
+ */
+export async function appendSnapshots(snapshots: Snapshots, options: AppendSnapshotsOptions): Promise<boolean> {
+  const { silences, nflog, nowMs, retentionMs, metrics } = options;
+  const { records } = metrics.instruments(IMPORT_METRICS);
+  const kept = snapshots.silences.filter((silence) => silenceForgottenAtMs(silence, retentionMs) > nowMs);
+  const live = snapshots.entries.filter(({ expiresAtMs }) => expiresAtMs > nowMs);
+  if (!(await inBatches(kept, silences)) || !(await inBatches(live, nflog))) return false;
+  records.inc({ file: 'silences', outcome: 'taken' }, kept.length);
+  records.inc({ file: 'silences', outcome: 'expired' }, snapshots.silences.length - kept.length);
+  records.inc({ file: 'nflog', outcome: 'taken' }, live.length);
+  records.inc({ file: 'nflog', outcome: 'expired' }, snapshots.entries.length - live.length);
+  return true;
+}
+
+async function inBatches<T>(records: readonly T[], topic: ImportTopic<T>): Promise<boolean> {
+  for (let from = 0; from < records.length; from += BATCH) {
+    if (!(await topic.import(records.slice(from, from + BATCH)))) return false;
+  }
+  return true;
 }

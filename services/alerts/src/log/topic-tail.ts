@@ -5,6 +5,7 @@ import {
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
+import { retryUntilSuccess, type RetryOptions } from '../time/clock.ts';
 
 export interface TopicTailOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
@@ -14,7 +15,7 @@ export interface TopicTailOptions {
   /** Defaults to the log's own limit. */
   readonly maxBatchBytes?: number;
   /** Awaited before each batch is applied. */
-  readonly turn?: () => Promise<unknown>;
+  readonly beforeBatch?: () => Promise<unknown>;
   /** Called for every record, in partition order. */
   readonly apply: (record: LogRecord, partition: number) => void;
   readonly signal: AbortSignal;
@@ -36,8 +37,8 @@ export class TopicTail {
   readonly #caughtUp = new Map<number, number>();
   readonly #waiting = new Set<() => void>();
   /** End offset requests per partition: the one in flight, and the next one, which all later callers share. */
-  readonly #asked = new Map<number, Promise<unknown>>();
-  readonly #toAsk = new Map<number, Promise<number>>();
+  readonly #endRequests = new Map<number, Promise<unknown>>();
+  readonly #nextEndRequests = new Map<number, Promise<number>>();
 
   private constructor(options: TopicTailOptions) {
     this.#options = options;
@@ -95,21 +96,21 @@ export class TopicTail {
 
   /** Fetches an end offset that is no older than the call. Concurrent callers share one request. */
   #end(partition: number): Promise<number> {
-    const toAsk = this.#toAsk.get(partition);
-    if (toAsk !== undefined) return toAsk;
+    const queued = this.#nextEndRequests.get(partition);
+    if (queued !== undefined) return queued;
     const { reader, topic } = this.#options;
-    const before = this.#asked.get(partition) ?? Promise.resolve();
-    const asking = before.then(async () => {
-      this.#toAsk.delete(partition);
+    const before = this.#endRequests.get(partition) ?? Promise.resolve();
+    const request = before.then(async () => {
+      this.#nextEndRequests.delete(partition);
       const bounds = reader.bounds(topic, partition);
-      this.#asked.set(
+      this.#endRequests.set(
         partition,
         bounds.catch(() => undefined),
       );
       return (await bounds).end;
     });
-    this.#toAsk.set(partition, asking);
-    return asking;
+    this.#nextEndRequests.set(partition, request);
+    return request;
   }
 
   /** The first read is bounded, because no batch reports trailing offsets whose tombstones were compacted away. */
@@ -127,11 +128,11 @@ export class TopicTail {
   }
 
   async #read(partition: number, range: Pick<ReadRequest, 'from' | 'until' | 'catchUp'>): Promise<void> {
-    const { reader, topic, apply, turn, signal, maxBatchBytes } = this.#options;
+    const { reader, topic, apply, beforeBatch, signal, maxBatchBytes } = this.#options;
     const size = maxBatchBytes === undefined ? {} : { maxBatchBytes };
     const recent: number[] = [];
     for await (const batch of reader.read({ topic, partition, signal, ...range, ...size })) {
-      await turn?.();
+      await beforeBatch?.();
       for (const record of batch.records) apply(record, partition);
       recent.unshift(batch.nextOffset);
       const [longPassed = 0] = recent.splice(CHASED_BATCHES);
@@ -158,4 +159,45 @@ export class TopicTail {
 async function startOf(partition: number, { reader, topic, from }: TopicTailOptions): Promise<PartitionBounds> {
   const bounds = await reader.bounds(topic, partition);
   return from === undefined ? bounds : { ...bounds, start: await from(partition) };
+}
+
+interface FollowedTopicOptions extends Pick<TopicTailOptions, 'topic' | 'apply'>, RetryOptions {
+  readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
+}
+
+/** Opens a {@link TopicTail} in the background, retrying until the log is available. */
+export class FollowedTopic {
+  readonly #options: FollowedTopicOptions;
+  readonly #opened: Promise<TopicTail | undefined>;
+  #tail: TopicTail | undefined;
+  #open: (tail: TopicTail | undefined) => void = () => undefined;
+
+  constructor(options: FollowedTopicOptions) {
+    this.#options = options;
+    this.#opened = new Promise((resolve) => (this.#open = resolve));
+  }
+
+  /** Undefined until the topic has been opened. */
+  get tail(): TopicTail | undefined {
+    return this.#tail;
+  }
+
+  /** Waits for the topic to open. Resolves to `undefined` if the signal aborts first. */
+  opened(): Promise<TopicTail | undefined> {
+    return this.#opened;
+  }
+
+  /** Starts following the topic. Never rejects. */
+  async follow(): Promise<void> {
+    await retryUntilSuccess(async () => {
+      this.#tail = await TopicTail.open(this.#options);
+    }, this.#options);
+    this.#open(this.#tail);
+  }
+
+  /** Waits until all records acknowledged before the call are applied. Returns false if the signal aborts first. */
+  async readToEnd(): Promise<boolean> {
+    const tail = await this.#opened;
+    return tail !== undefined && retryUntilSuccess(() => tail.readAllToEnd(this.#options.signal), this.#options);
+  }
 }

@@ -1,4 +1,4 @@
-import { type AlertsClock } from '../clock.ts';
+import { type AlertsClock } from '../time/clock.ts';
 
 /** Weight of a new measurement in the moving average. */
 const WEIGHT = 0.2;
@@ -9,12 +9,12 @@ const MAX_STILL_MS = 2000;
 
 /** Estimates log time from the local clock and the append times of this instance's heartbeats. */
 export class LogClock implements AlertsClock {
-  readonly #own: AlertsClock;
+  readonly #local: AlertsClock;
   #offsetMs: number | undefined;
   #lastMs = 0;
 
   constructor(own: AlertsClock) {
-    this.#own = own;
+    this.#local = own;
   }
 
   /** The lead of the log's clock over the local one, or 0 before the first measurement. */
@@ -23,30 +23,30 @@ export class LogClock implements AlertsClock {
   }
 
   now(): number {
-    const nowMs = Math.round(this.#own.now() + this.offsetMs);
+    const nowMs = Math.round(this.#local.now() + this.offsetMs);
     if (nowMs > this.#lastMs || this.#lastMs - nowMs > MAX_STILL_MS) this.#lastMs = nowMs;
     return this.#lastMs;
   }
 
   sleep(ms: number, signal: AbortSignal): Promise<boolean> {
-    return this.#own.sleep(ms, signal);
+    return this.#local.sleep(ms, signal);
   }
 
   /**
    * Updates the offset from a record that was just read back. `sentAtMs` is local time and `appendedAtMs` is log time.
    */
-  measured(sentAtMs: number, appendedAtMs: number): void {
-    const roundTripMs = this.#own.now() - sentAtMs;
+  observe(sentAtMs: number, appendedAtMs: number): void {
+    const roundTripMs = this.#local.now() - sentAtMs;
     if (roundTripMs < 0 || roundTripMs > MAX_ROUND_TRIP_MS) return;
     // The append happened during the round trip. An estimate within those bounds needs no correction.
     const leastMs = appendedAtMs - sentAtMs - roundTripMs;
     const mostMs = appendedAtMs - sentAtMs;
     const offsetMs = this.#offsetMs;
-    if (offsetMs === undefined) this.#offsetMs = within(0, leastMs, mostMs);
-    else this.#offsetMs = offsetMs + WEIGHT * (within(offsetMs, leastMs, mostMs) - offsetMs);
+    if (offsetMs === undefined) this.#offsetMs = clamp(0, leastMs, mostMs);
+    else this.#offsetMs = offsetMs + WEIGHT * (clamp(offsetMs, leastMs, mostMs) - offsetMs);
   }
 }
 
-function within(value: number, least: number, most: number): number {
+function clamp(value: number, least: number, most: number): number {
   return Math.min(Math.max(value, least), most);
 }

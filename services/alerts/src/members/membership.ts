@@ -1,31 +1,28 @@
-import { compareText, MemberTable, ownerOf, type Member } from '@tandem/alertmanager';
-import { partitionOf, type LogRecord, type RecordAppender } from '@tandem/log';
-
-import { type AlertsClock } from '../clock.ts';
-import { inTime } from '../log/patience.ts';
-import { type Written } from '../log/written.ts';
+import { compareText, type Member, MemberTable, ownerOf } from '@tandem/alertmanager';
+import { type LogRecord, type RecordAppender } from '@tandem/log';
+import { type AlertsClock, withTimeout } from '../time/clock.ts';
+import { ClusterKeys, partitionByKey, type EncodedRecord } from '../log/keys.ts';
 import { type LogClock } from './log-clock.ts';
-import { MemberCodec } from './member-codec.ts';
+import { memberRecord } from '@tandem/records';
 
 /** Time after which an instance that vanished without leaving is deleted. */
-const FORGOTTEN_MS = 24 * 3_600_000;
+const RETENTION_MS = 24 * 3_600_000;
 
-export interface MembershipOptions {
+interface MembershipOptions {
   readonly cluster: string;
   readonly topic: string;
   readonly appender: Pick<RecordAppender, 'append'>;
   readonly own: Omit<Member, 'configHash'>;
   readonly startedAtMs: number;
   /** Time without a heartbeat after which an instance is considered dead. */
-  readonly timeoutMs: number;
+  readonly memberTimeoutMs: number;
   /** The local clock. */
   readonly clock: AlertsClock;
   readonly logClock: LogClock;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
   /** Called for a failed heartbeat or an unreadable record. */
   readonly onError: (error: unknown) => void;
-  readonly onChange: () => void;
 }
 
 /** Sends heartbeats and tracks the live instances of the cluster. */
@@ -34,14 +31,14 @@ export class Membership {
   readonly #codec: MemberCodec;
   readonly #table: MemberTable;
   #configHash: string;
-  #isBeating = false;
+  #isSending = false;
   #live: readonly Member[];
   #names = '';
-  #heardBeforeMs: number | undefined;
+  #othersSeenAtMs: number | undefined;
 
   constructor(options: MembershipOptions, configHash: string) {
     this.#options = options;
-    this.#table = new MemberTable(options.timeoutMs);
+    this.#table = new MemberTable(options.memberTimeoutMs);
     this.#codec = new MemberCodec(options.cluster);
     this.#configHash = configHash;
     this.#live = [{ ...options.own, configHash }];
@@ -50,12 +47,12 @@ export class Membership {
   /** Sets the hash that the following heartbeats announce. */
   set configHash(hash: string) {
     this.#configHash = hash;
-    this.#look();
+    this.#refresh();
   }
 
   /** The log time of the newest record from another instance or from an earlier run of this one. */
-  get heardBeforeMs(): number | undefined {
-    return this.#heardBeforeMs;
+  get othersSeenAtMs(): number | undefined {
+    return this.#othersSeenAtMs;
   }
 
   /** Returns the names of instances that stopped sending heartbeats without leaving. */
@@ -86,32 +83,33 @@ export class Membership {
     return this.#live.filter(({ configHash }) => configHash !== this.#configHash);
   }
 
-  apply(record: LogRecord): void {
+  /** Applies a record from the topic. Returns true if the set of live instances changed. */
+  apply(record: LogRecord): boolean {
     const decoded = this.#codec.decode(record);
-    if (decoded === undefined) return;
+    if (decoded === undefined) return false;
     switch (decoded.kind) {
-      case 'heard': {
+      case 'heartbeat': {
         const { member, sentAtMs } = decoded.heartbeat;
         this.#table.heard(member, record.timestampMs);
-        if (member.life === this.#options.own.life) this.#options.logClock.measured(sentAtMs, record.timestampMs);
-        else this.#heardBefore(record.timestampMs);
+        if (member.life === this.#options.own.life) this.#options.logClock.observe(sentAtMs, record.timestampMs);
+        else this.#sawOthersAt(record.timestampMs);
         break;
       }
       case 'left':
         this.#table.left(decoded.name, record.timestampMs);
-        this.#heardBefore(record.timestampMs);
+        this.#sawOthersAt(record.timestampMs);
         break;
       case 'unreadable':
         this.#options.onError(new Error(decoded.problem));
         break;
     }
-    this.#look();
+    return this.#refresh();
   }
 
   /** Sends a heartbeat, unless the previous one is still in flight. */
-  async beat(partitions: number): Promise<void> {
-    if (this.#isBeating) return;
-    this.#isBeating = true;
+  async sendHeartbeat(partitions: number): Promise<void> {
+    if (this.#isSending) return;
+    this.#isSending = true;
     const member = { ...this.#options.own, configHash: this.#configHash };
     const { startedAtMs, clock, onError } = this.#options;
     try {
@@ -119,23 +117,27 @@ export class Membership {
     } catch (error) {
       onError(error);
     } finally {
-      this.#isBeating = false;
+      this.#isSending = false;
     }
   }
 
   /** Announces that this instance is leaving. If that fails, the others notice the missing heartbeats. */
   async leave(partitions: number): Promise<void> {
-    const { clock, patienceMs } = this.#options;
-    const goodBye = [this.#codec.left(this.#options.own.name)];
-    await inTime(() => this.#append(goodBye, partitions), { clock, patienceMs, signal: new AbortController().signal });
+    const { clock, timeoutMs } = this.#options;
+    const tombstone = [this.#codec.left(this.#options.own.name)];
+    await withTimeout(() => this.#append(tombstone, partitions), {
+      clock,
+      timeoutMs,
+      signal: new AbortController().signal,
+    });
   }
 
   /** Deletes instances that vanished long ago without leaving. */
   async collect(partitions: number): Promise<void> {
-    const heardMs = this.#table.lastHeardMs() ?? 0;
-    const gone = this.#table.gone(heardMs - FORGOTTEN_MS);
+    const seenMs = this.#table.lastHeardMs() ?? 0;
+    const gone = this.#table.gone(seenMs - RETENTION_MS);
     if (gone.length === 0) return;
-    await inTime(
+    await withTimeout(
       () =>
         this.#append(
           gone.map((name) => this.#codec.left(name)),
@@ -145,33 +147,68 @@ export class Membership {
     );
   }
 
-  async #append(records: readonly Written[], partitions: number): Promise<void> {
+  async #append(records: readonly EncodedRecord[], partitions: number): Promise<void> {
     const { topic, appender } = this.#options;
-    await appender.append(
-      records.map((record) => ({
-        topic,
-        partition: partitionOf(record.key ?? new Uint8Array(), partitions),
-        ...record,
-      })),
-    );
+    await appender.append(records.map((record) => partitionByKey(record, topic, partitions)));
   }
 
-  #heardBefore(timeMs: number): void {
-    this.#heardBeforeMs = Math.max(this.#heardBeforeMs ?? timeMs, timeMs);
+  #sawOthersAt(timeMs: number): void {
+    this.#othersSeenAtMs = Math.max(this.#othersSeenAtMs ?? timeMs, timeMs);
   }
 
-  #look(): void {
-    this.#live = this.#listen();
+  #refresh(): boolean {
+    this.#live = this.#liveMembers();
     const names = this.#live.map(({ name, life }) => `${name} ${life}`).join('\n');
-    if (names === this.#names) return;
+    if (names === this.#names) return false;
     this.#names = names;
-    this.#options.onChange();
+    return true;
   }
 
-  #listen(): readonly Member[] {
-    const heardMs = this.#table.lastHeardMs();
-    const others = heardMs === undefined ? [] : this.#table.live(heardMs);
+  #liveMembers(): readonly Member[] {
+    const seenMs = this.#table.lastHeardMs();
+    const others = seenMs === undefined ? [] : this.#table.live(seenMs);
     const own = { ...this.#options.own, configHash: this.#configHash };
     return [own, ...others.filter(({ name }) => name !== own.name)].toSorted((a, b) => compareText(a.name, b.name));
+  }
+}
+
+/** Times are Unix ms. */
+interface Heartbeat {
+  readonly member: Member;
+  readonly startedAtMs: number;
+  /** The sender's local time. */
+  readonly sentAtMs: number;
+}
+
+type DecodedMember =
+  | { readonly kind: 'heartbeat'; readonly heartbeat: Heartbeat }
+  | { readonly kind: 'left'; readonly name: string }
+  | { readonly kind: 'unreadable'; readonly problem: string };
+
+/** Encodes and decodes one cluster's records in the `members` topic. */
+class MemberCodec {
+  readonly #keys: ClusterKeys;
+
+  constructor(cluster: string) {
+    this.#keys = new ClusterKeys(cluster);
+  }
+
+  heartbeat({ member, startedAtMs, sentAtMs }: Heartbeat): EncodedRecord {
+    return { key: this.#keys.encode(member.name), ...memberRecord.encode({ ...member, startedAtMs, sentAtMs }) };
+  }
+
+  left(name: string): EncodedRecord {
+    return { key: this.#keys.encode(name), value: null };
+  }
+
+  /** Returns `undefined` for a record of another cluster. */
+  decode(record: LogRecord): DecodedMember | undefined {
+    const key = this.#keys.decode(record.key);
+    if (key === undefined) return undefined;
+    if (record.value === null) return { kind: 'left', name: key };
+    const decoded = memberRecord.decode(record);
+    if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
+    const { startedAtMs, sentAtMs, ...member } = decoded.value;
+    return { kind: 'heartbeat', heartbeat: { member, startedAtMs, sentAtMs } };
   }
 }

@@ -1,7 +1,7 @@
 import { counter, gauge, histogram } from '@tandem/runtime/telemetry';
 
 /** Buckets in seconds, from an in-memory lookup to a slow read to the end of the log. */
-const LOOKS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
+const QUERY_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
 /**
  * Metrics of the notification and decision logs. The `alertmanager_` ones have the same meaning as in Alertmanager.
@@ -9,24 +9,24 @@ const LOOKS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 
 export const NFLOG_METRICS = {
   queries: counter({
     name: 'alertmanager_nflog_queries_total',
-    help: 'Number of notification log queries were received: each reads the log to its end.',
+    help: 'Notification log queries. Each one reads the log to the end.',
   }),
   queryErrors: counter({
     name: 'alertmanager_nflog_query_errors_total',
-    help: 'Number notification log received queries that failed: the log was away, or not read in time.',
+    help: 'Notification log queries that failed because the log was unavailable or too slow.',
   }),
   queryDuration: histogram({
     name: 'alertmanager_nflog_query_duration_seconds',
-    help: 'Duration of notification log query evaluation, until the log is read to its end.',
-    buckets: LOOKS,
+    help: 'Duration of notification log queries, including reading the log to the end.',
+    buckets: QUERY_BUCKETS,
   }),
   maintenance: counter({
     name: 'alertmanager_nflog_maintenance_total',
-    help: 'Times entries past their retention were looked for, which one instance of a cluster does.',
+    help: 'Maintenance runs that delete expired notification log entries. One instance per cluster does them.',
   }),
   maintenanceErrors: counter({
     name: 'alertmanager_nflog_maintenance_errors_total',
-    help: 'Times they could not be removed, because the log was away.',
+    help: 'Notification log maintenance runs that failed because the log was unavailable.',
   }),
   decisions: counter({
     name: 'tandem_alerts_decisions_total',
@@ -35,28 +35,28 @@ export const NFLOG_METRICS = {
   }),
   repeated: counter({
     name: 'tandem_alerts_decisions_repeated_total',
-    help: 'Decisions that are only counted in the notifications topic, because they repeat the one before.',
+    help: 'Decisions that repeated the previous one and were counted instead of written to the notifications topic.',
   }),
   written: counter({
     name: 'tandem_alerts_decisions_written_total',
-    help: 'Decisions that the notifications topic has.',
+    help: 'Decisions written to the notifications topic.',
   }),
   dropped: counter({
     name: 'tandem_alerts_decisions_dropped_total',
-    help: 'Decisions that the notifications topic does not have: queue-full, too-large, stopped.',
+    help: 'Decisions dropped before reaching the notifications topic, by reason: queue-full, too-large, stopped.',
     labels: ['reason'],
   }),
   retries: counter({
     name: 'tandem_alerts_decisions_append_failures_total',
-    help: 'Times decisions could not be appended; they are tried again.',
+    help: 'Failed appends of decisions. They are retried.',
   }),
   queued: gauge({
     name: 'tandem_alerts_decisions_queued',
-    help: 'Decisions that wait for the log.',
+    help: 'Decisions waiting to be appended.',
   }),
   queueCapacity: gauge({
     name: 'tandem_alerts_decisions_queue_capacity',
-    help: 'Decisions that may wait for the log; more are dropped.',
+    help: 'Maximum number of queued decisions. Further ones are dropped.',
   }),
   indexed: gauge({
     name: 'tandem_alerts_index_decisions',
@@ -64,7 +64,7 @@ export const NFLOG_METRICS = {
   }),
   indexBytes: gauge({
     name: 'tandem_alerts_index_bytes',
-    help: 'Memory of the index of the notifications topic, estimated.',
+    help: 'Estimated memory used by the index of the notifications topic.',
   }),
   indexOldest: gauge({
     name: 'tandem_alerts_index_oldest_timestamp_seconds',
@@ -72,6 +72,6 @@ export const NFLOG_METRICS = {
   }),
   unreadable: counter({
     name: 'tandem_alerts_index_unreadable_records_total',
-    help: 'Records of the notifications topic that cannot be read and are left out.',
+    help: 'Records in the notifications topic that were skipped because they could not be decoded.',
   }),
 } as const;

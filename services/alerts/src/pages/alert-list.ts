@@ -1,6 +1,5 @@
-import { html, webLink, type Html } from './html.ts';
+import { html, type Html, timestamp, webLink } from './html.ts';
 import { newSilenceLink } from './matcher-text.ts';
-import { moment } from './moment.ts';
 import { type AlertView } from './views.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -9,7 +8,7 @@ export interface AlertListing {
   /** Unix ms. */
   readonly nowMs: number;
   /** Labels that the group heading already shows. */
-  readonly told?: Labels;
+  readonly groupLabels?: Labels;
   /** Alert names by fingerprint, used to name inhibiting alerts. */
   readonly names?: ReadonlyMap<string, string>;
   /** Returns the link target for a label. */
@@ -23,17 +22,17 @@ export function alertList(alerts: readonly AlertView[], listing: AlertListing): 
   </ul>`;
 }
 
-function alertItem(alert: AlertView, { nowMs, told = {}, names, link }: AlertListing): Html {
+function alertItem(alert: AlertView, { nowMs, groupLabels = {}, names, link }: AlertListing): Html {
   const { labels, annotations, startsAt, generatorURL, status } = alert;
   const { summary, ...others } = annotations;
-  const own = Object.fromEntries(Object.entries(labels).filter(([name]) => !Object.hasOwn(told, name)));
+  const own = Object.fromEntries(Object.entries(labels).filter(([name]) => !Object.hasOwn(groupLabels, name)));
   return html`<li class="${status.state}">
     <h3>${labels['alertname'] ?? 'Alert'} <span class="state">${status.state}</span></h3>
     ${summary === undefined ? undefined : html`<p>${webLink(summary, summary)}</p>`}
     <p class="labels">${labelChips(own, link)}</p>
     ${annotationList(others)}
     <p class="quiet">
-      since ${moment(startsAt, nowMs)}${reasons(alert, names)}
+      since ${timestamp(startsAt, nowMs)}${reasons(alert, names)}
       ${generatorURL === undefined ? undefined : html` · ${webLink(generatorURL, 'source')}`} ·
       <a href="${newSilenceLink(labels)}">silence</a>
     </p>
@@ -42,10 +41,10 @@ function alertItem(alert: AlertView, { nowMs, told = {}, names, link }: AlertLis
 
 export function labelChips(labels: Labels, link?: AlertListing['link']): readonly Html[] {
   return Object.entries(labels).map(([name, value]) => {
-    const said = `${name}="${value}"`;
+    const caption = `${name}="${value}"`;
     return link === undefined
-      ? html`<code>${said}</code> `
-      : html`<a href="${link(name, value)}"><code>${said}</code></a> `;
+      ? html`<code>${caption}</code> `
+      : html`<a href="${link(name, value)}"><code>${caption}</code></a> `;
   });
 }
 

@@ -1,15 +1,15 @@
 import { formatMatchers, type Matcher } from '@tandem/alertmanager';
 
 import { alertList, labelChips, type AlertListing } from './alert-list.ts';
-import { html, type Html } from './html.ts';
+import { pluralize, html, type Html } from './html.ts';
 import { type GroupView } from './views.ts';
 
 /** Maximum number of alerts on the page. The rest are only counted. */
 const MAX_SHOWN = 1000;
 
-const KEPT_BACK = ['silenced', 'inhibited', 'muted'] as const;
+const SUPPRESSIONS = ['silenced', 'inhibited', 'muted'] as const;
 
-export interface AlertsQuery extends Readonly<Record<(typeof KEPT_BACK)[number], boolean>> {
+interface AlertsQuery extends Readonly<Record<(typeof SUPPRESSIONS)[number], boolean>> {
   readonly matchers: readonly Matcher[];
   readonly receiver: string;
 }
@@ -17,8 +17,8 @@ export interface AlertsQuery extends Readonly<Record<(typeof KEPT_BACK)[number],
 /** Renders the filter form and the alerts by group. */
 export function alertsPage(query: AlertsQuery, groups: readonly GroupView[], nowMs: number): Html {
   const total = groups.reduce((sum, { alerts }) => sum + alerts.length, 0);
-  const count = total === 0 ? 'No alerts.' : `${counted(total, 'alert')} in ${counted(groups.length, 'group')}.`;
-  const more = total > MAX_SHOWN ? ` The first ${MAX_SHOWN} are shown: a filter shows the others.` : '';
+  const count = total === 0 ? 'No alerts.' : `${pluralize(total, 'alert')} in ${pluralize(groups.length, 'group')}.`;
+  const more = total > MAX_SHOWN ? ` The first ${MAX_SHOWN} are shown. Use a filter to see the rest.` : '';
   const listing: AlertListing = {
     nowMs,
     names: namesOf(groups),
@@ -26,7 +26,7 @@ export function alertsPage(query: AlertsQuery, groups: readonly GroupView[], now
   };
   return html`<h1 tabindex="-1">Alerts</h1>
     ${form(query)}
-    <p>${count}${more} ${leftOut(query)}</p>
+    <p>${count}${more} ${hiddenNotice(query)}</p>
     ${firstAlerts(groups).map((group) => groupSection(group, listing))}`;
 }
 
@@ -36,8 +36,8 @@ function form({ matchers, receiver, ...flags }: AlertsQuery): Html {
     <label class="field wide">Matchers <input name="filter" value="${filter}" placeholder='{alertname="…"}' /></label>
     <label class="field">Receiver (regular expression) <input name="receiver" value="${receiver}" /></label>
     <fieldset>
-      <legend>Show as well</legend>
-      ${KEPT_BACK.map((name) => box(name, flags[name]))}
+      <legend>Also show</legend>
+      ${SUPPRESSIONS.map((name) => box(name, flags[name]))}
     </fieldset>
     <button>Show</button>
   </form>`;
@@ -49,11 +49,11 @@ function box(name: string, checked: boolean): Html {
 }
 
 /** Notes which alerts are hidden, so that a suppressed alert is not mistaken for a resolved one. */
-function leftOut(query: AlertsQuery): Html | undefined {
-  const names = KEPT_BACK.filter((name) => !query[name]);
+function hiddenNotice(query: AlertsQuery): Html | undefined {
+  const names = SUPPRESSIONS.filter((name) => !query[name]);
   if (names.length === 0) return undefined;
   const all = linkTo({ ...query, silenced: true, inhibited: true, muted: true });
-  return html`<span class="quiet">Left out: ${names.join(', ')} ones. <a href="${all}">Show all</a></span>`;
+  return html`<span class="quiet">Hidden: ${names.join(', ')} alerts. <a href="${all}">Show all</a></span>`;
 }
 
 function firstAlerts(groups: readonly GroupView[]): readonly GroupView[] {
@@ -68,7 +68,7 @@ function firstAlerts(groups: readonly GroupView[]): readonly GroupView[] {
 function groupSection({ labels, receiver, alerts }: GroupView, listing: AlertListing): Html {
   return html`<section>
     <h2>${receiver.name} <span class="labels">${labelChips(labels, listing.link)}</span></h2>
-    ${alertList(alerts, { ...listing, told: labels })}
+    ${alertList(alerts, { ...listing, groupLabels: labels })}
   </section>`;
 }
 
@@ -86,11 +86,6 @@ function linkTo(query: AlertsQuery): string {
   const parameters = new URLSearchParams();
   if (query.matchers.length > 0) parameters.set('filter', formatMatchers(query.matchers));
   if (query.receiver !== '') parameters.set('receiver', query.receiver);
-  for (const flag of KEPT_BACK) if (query[flag]) parameters.set(flag, 'true');
+  for (const flag of SUPPRESSIONS) if (query[flag]) parameters.set(flag, 'true');
   return `#/alerts?${parameters.toString()}`;
-}
-
-/** `1 alert`, `2 alerts`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

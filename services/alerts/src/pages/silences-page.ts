@@ -1,10 +1,8 @@
 import { formatMatchers, type Matcher } from '@tandem/alertmanager';
 
 import { alertList } from './alert-list.ts';
-import { counted } from './alerts-page.ts';
-import { html, type Html } from './html.ts';
+import { pluralize, html, type Html, timestamp } from './html.ts';
 import { matchersText, matcherViews } from './matcher-text.ts';
-import { moment } from './moment.ts';
 import { type AlertView, type SilenceView } from './views.ts';
 
 /** Maximum number of silences shown per state. */
@@ -12,7 +10,7 @@ const MAX_SHOWN = 500;
 /** Maximum number of matching alerts shown for a silence. */
 const MAX_EXAMPLES = 20;
 /** The durations offered for a new silence. */
-const DURATIONS: readonly (readonly [hours: number, said: string])[] = [
+const DURATIONS: readonly (readonly [hours: number, caption: string])[] = [
   [1, '1 hour'],
   [2, '2 hours'],
   [4, '4 hours'],
@@ -32,18 +30,18 @@ export function silencesPage(matchers: readonly Matcher[], silences: readonly Si
       <a class="button" href="#/silences/new">New silence</a>
     </form>
     ${silences.length === 0 ? html`<p>No silences.</p>` : undefined}
-    ${['active', 'pending', 'expired'].map((state) => ofState(state, silences, nowMs))}`;
+    ${['active', 'pending', 'expired'].map((state) => stateSection(state, silences, nowMs))}`;
 }
 
-function ofState(state: string, silences: readonly SilenceView[], nowMs: number): Html {
-  const those = silences.filter(({ status }) => status.state === state);
-  if (those.length === 0) return html``;
-  const more = those.length > MAX_SHOWN ? html`<p>The first ${MAX_SHOWN} are shown.</p>` : undefined;
+function stateSection(state: string, silences: readonly SilenceView[], nowMs: number): Html {
+  const matching = silences.filter(({ status }) => status.state === state);
+  if (matching.length === 0) return html``;
+  const more = matching.length > MAX_SHOWN ? html`<p>The first ${MAX_SHOWN} are shown.</p>` : undefined;
   return html`<section>
-    <h2 class="capital">${state} <span class="count">${those.length}</span></h2>
+    <h2 class="capital">${state} <span class="count">${matching.length}</span></h2>
     ${more}
     <ul>
-      ${those.slice(0, MAX_SHOWN).map((silence) => summary(silence, nowMs))}
+      ${matching.slice(0, MAX_SHOWN).map((silence) => summary(silence, nowMs))}
     </ul>
   </section>`;
 }
@@ -60,10 +58,10 @@ function summary(silence: SilenceView, nowMs: number): Html {
 
 /** Renders the comment, the author and the relevant times. */
 function about({ comment, createdBy, startsAt, endsAt, status }: SilenceView, nowMs: number): Html {
-  const start = status.state === 'pending' ? html`starts ${moment(startsAt, nowMs)}, ` : undefined;
+  const start = status.state === 'pending' ? html`starts ${timestamp(startsAt, nowMs)}, ` : undefined;
   return html`<p>${comment}</p>
     <p class="quiet">
-      ${createdBy} · ${start}${status.state === 'expired' ? 'ended' : 'ends'} ${moment(endsAt, nowMs)}
+      ${createdBy} · ${start}${status.state === 'expired' ? 'ended' : 'ends'} ${timestamp(endsAt, nowMs)}
     </p>`;
 }
 
@@ -99,10 +97,10 @@ export function newSilencePage(matchers: readonly Matcher[], alerts: readonly Al
 }
 
 function details(matchers: readonly Matcher[]): Html {
-  const [first, ...others] = DURATIONS.map(([hours, said]) => html`<option value="${hours}">${said}</option>`);
+  const [first, ...others] = DURATIONS.map(([hours, caption]) => html`<option value="${hours}">${caption}</option>`);
   return html`<form data-silence="${JSON.stringify(matcherViews(matchers))}">
     <label class="field"
-      >From now for
+      >Duration
       <select name="hours">
         ${first}${others}
       </select></label
@@ -117,7 +115,7 @@ function details(matchers: readonly Matcher[]): Html {
 function affected(alerts: readonly AlertView[], nowMs: number): Html {
   const more = alerts.length > MAX_EXAMPLES ? html`<p>The first ${MAX_EXAMPLES} are shown.</p>` : undefined;
   return html`<section>
-    <h2>${counted(alerts.length, 'alert')} ${alerts.length === 1 ? 'matches' : 'match'} now</h2>
+    <h2>${pluralize(alerts.length, 'alert')} ${alerts.length === 1 ? 'matches' : 'match'} now</h2>
     ${more} ${alertList(alerts.slice(0, MAX_EXAMPLES), { nowMs })}
   </section>`;
 }

@@ -1,5 +1,4 @@
-import { html, type Html } from './html.ts';
-import { moment } from './moment.ts';
+import { html, type Html, timestamp } from './html.ts';
 import { type StatusView } from './views.ts';
 
 export function statusPage({ cluster, config, uptime, versionInfo }: StatusView, nowMs: number): Html {
@@ -10,7 +9,7 @@ export function statusPage({ cluster, config, uptime, versionInfo }: StatusView,
         <dd>${value}</dd>`,
   );
   return html`<h1 tabindex="-1">Status</h1>
-    <p>Up since ${moment(uptime, nowMs)}</p>
+    <p>Up since ${timestamp(uptime, nowMs)}</p>
     <section>
       <h2>Cluster <span class="state">${cluster.status}</span></h2>
       <p>${cluster.name ?? 'No name'}</p>

@@ -7,11 +7,11 @@ import {
 } from '@tandem/alertmanager/config';
 import { TandemError } from '@tandem/runtime/errors';
 
-import { type ClientContext } from './http/client-context.ts';
-import { type Environment } from './http/proxy-rule.ts';
-import { Redactor } from './http/redactor.ts';
-import { checkTls } from './http/tls-material.ts';
-import { unsendableReceivers } from './unsendable.ts';
+import { type ClientContext } from './common/connections.ts';
+import { type Environment } from './common/proxy-rule.ts';
+import { Redactor } from './common/secrets.ts';
+import { checkTls } from './common/tls-material.ts';
+import { unsendableReceivers } from './unsupported.ts';
 import { Webhook } from './webhook/webhook.ts';
 
 export interface IntegrationsOptions {
@@ -57,7 +57,7 @@ function webhooksOf(receiver: ReceiverConfig, options: IntegrationsOptions): rea
   return receiver.webhook_configs.map((webhook, index) => {
     try {
       checkHttp(webhook.http_config);
-      return new Webhook(webhook, { index, externalUrl: options.externalUrl }, contextOf(options));
+      return new Webhook(webhook, index, options.externalUrl, contextOf(options));
     } catch (cause) {
       const message = `cannot use http_config of receiver "${receiver.name}", webhook_configs[${index}]`;
       throw new TandemError('TANDEM_RECEIVERS_CONFIG', message, { cause });
@@ -71,7 +71,7 @@ function checkHttp(http: HttpConfig | undefined): void {
   checkTls(http.tls_config);
   if (http.oauth2 === undefined) return;
   checkTls(http.oauth2.tls_config);
-  if (!URL.canParse(http.oauth2.token_url)) throw new TypeError('oauth2.token_url is no URL');
+  if (!URL.canParse(http.oauth2.token_url)) throw new TypeError('oauth2.token_url is not a valid URL');
 }
 
 function contextOf({ version, environment, now = Date.now }: IntegrationsOptions): ClientContext {

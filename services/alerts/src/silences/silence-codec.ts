@@ -1,10 +1,10 @@
 import { createMatcher, type Matcher, type MatchType, type Silence } from '@tandem/alertmanager';
-import { alertsKey, silenceRecord } from '@tandem/records';
+import { silenceRecord } from '@tandem/records';
 import { type LogRecord } from '@tandem/log';
 
-import { type Written } from '../log/written.ts';
+import { ClusterKeys, type EncodedRecord } from '../log/keys.ts';
 
-export type DecodedSilence =
+type DecodedSilence =
   | { readonly kind: 'silence'; readonly silence: Silence }
   | { readonly kind: 'forgotten'; readonly id: string }
   | { readonly kind: 'unreadable'; readonly problem: string };
@@ -13,20 +13,17 @@ const MATCH_TYPES: Readonly<Record<string, MatchType>> = { '=': '=', '!=': '!=',
 
 /** Encodes and decodes one cluster's records in the `silences` topic. */
 export class SilenceCodec {
-  readonly #cluster: string;
-  readonly #prefix: string;
-  readonly #decoder = new TextDecoder();
+  readonly #keys: ClusterKeys;
 
   constructor(cluster: string) {
-    this.#cluster = cluster;
-    this.#prefix = this.#decoder.decode(alertsKey(cluster, ''));
+    this.#keys = new ClusterKeys(cluster);
   }
 
   key(id: string): Uint8Array {
-    return alertsKey(this.#cluster, id);
+    return this.#keys.encode(id);
   }
 
-  silence(silence: Silence): Written {
+  silence(silence: Silence): EncodedRecord {
     const encoded = silenceRecord.encode({
       ...silence,
       matcherSets: silence.matcherSets.map((set) => set.map(({ type, name, value }) => ({ type, name, value }))),
@@ -35,15 +32,15 @@ export class SilenceCodec {
     return { key: this.key(silence.id), ...encoded };
   }
 
-  forgotten(id: string): Written {
+  tombstone(id: string): EncodedRecord {
     return { key: this.key(id), value: null };
   }
 
   /** Returns `undefined` for a record of another cluster. */
   decode(record: LogRecord): DecodedSilence | undefined {
-    const text = record.key === null ? '' : this.#decoder.decode(record.key);
-    if (!text.startsWith(this.#prefix)) return undefined;
-    if (record.value === null) return { kind: 'forgotten', id: text.slice(this.#prefix.length) };
+    const key = this.#keys.decode(record.key);
+    if (key === undefined) return undefined;
+    if (record.value === null) return { kind: 'forgotten', id: key };
     const decoded = silenceRecord.decode(record);
     if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
     const { matcherSets, annotations, ...rest } = decoded.value;

@@ -9,18 +9,29 @@ import {
   type SilenceTable,
   type WantedSilence,
 } from '@tandem/alertmanager';
-import { partitionOf, type LogRecord, type OutgoingRecord, type RecordAppender } from '@tandem/log';
+import { type LogRecord, partitionOf, type RecordAppender } from '@tandem/log';
 
-import { type ExpireSilenceOutcome, type SetSilenceOutcome } from '../api/backend.ts';
-import { type AlertsClock } from '../clock.ts';
-import { inTime } from '../log/patience.ts';
+import { type AlertsClock, withTimeout } from '../time/clock.ts';
 import { type TopicTail } from '../log/topic-tail.ts';
-import { type Written } from '../log/written.ts';
+import { partitionByKey, type EncodedRecord } from '../log/keys.ts';
 import { SilenceCodec } from './silence-codec.ts';
-import { type SilenceRequest } from './log-silence.ts';
 import { silenceSizeBytes } from './silence-size.ts';
 
-export interface SilenceTopicOptions {
+export type SetSilenceOutcome =
+  | { readonly kind: 'set'; readonly id: string }
+  /** The error is Alertmanager's, without the `invalid silence: ` prefix. */
+  | { readonly kind: 'invalid'; readonly error: string }
+  | { readonly kind: 'not-found' }
+  /** The number or size limit for silences was exceeded. The error is Alertmanager's. */
+  | { readonly kind: 'limited'; readonly error: string }
+  /** The log is unavailable, and silences are stored nowhere else. */
+  | { readonly kind: 'log-away'; readonly error: string };
+
+export type ExpireSilenceOutcome = 'expired' | 'already-expired' | 'not-found' | 'log-away';
+
+export type SilenceAction = 'create' | 'update' | 'expire';
+
+interface SilenceTopicOptions {
   readonly cluster: string;
   readonly topic: string;
   readonly table: SilenceTable;
@@ -28,7 +39,7 @@ export interface SilenceTopicOptions {
   /** Waits for the topic to open. Resolves to `undefined` at shutdown. */
   readonly tail: () => Promise<TopicTail | undefined>;
   readonly clock: AlertsClock;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
   readonly matcherMode: MatcherMode;
   readonly retentionMs: number;
@@ -36,7 +47,7 @@ export interface SilenceTopicOptions {
   readonly maxSilenceSizeBytes: number;
   readonly newId: () => string;
   /** Called once a requested change is in the log. */
-  readonly onChanged: (change: SilenceRequest, silence: Silence) => void;
+  readonly onChanged: (change: SilenceAction, silence: Silence) => void;
   readonly onUnreadable: (record: LogRecord, problem: string) => void;
 }
 
@@ -67,14 +78,14 @@ export class SilenceTopic {
   async set(id: string | undefined, wanted: WantedSilence): Promise<SetSilenceOutcome> {
     const checked = this.#check(wanted);
     if ('kind' in checked) return checked;
-    if (id !== undefined && !(await this.#readToEnd(id))) return AWAY;
+    if (id !== undefined && !(await this.#readToEnd(id))) return LOG_UNAVAILABLE;
     const known = id === undefined ? undefined : this.table.get(id);
     if (id !== undefined && known === undefined) return { kind: 'not-found' };
     const { clock, newId } = this.#options;
-    const nowMs = later(known, clock.now());
+    const nowMs = nextVersionMs(known, clock.now());
     const startsAtMs = wanted.startsAtMs ?? nowMs;
     const change = setSilence(known, { ...wanted, startsAtMs, matcherSets: checked }, nowMs, newId());
-    return this.#limited(change) ?? this.#make(change, known);
+    return this.#checkLimits(change) ?? this.#commit(change, known);
   }
 
   /** Rejects a silence that cannot fit in a record before compiling its regular expressions. */
@@ -94,8 +105,8 @@ export class SilenceTopic {
     return limit(`silence exceeded maximum size: ${bytes} bytes (limit: ${this.#maxBytes} bytes)`);
   }
 
-  async #make(change: SilenceChange, known: Silence | undefined): Promise<SetSilenceOutcome> {
-    if (!(await this.#append(changed(change)))) return AWAY;
+  async #commit(change: SilenceChange, known: Silence | undefined): Promise<SetSilenceOutcome> {
+    if (!(await this.#append(changed(change)))) return LOG_UNAVAILABLE;
     const { silence, expired } = change;
     if (expired !== undefined) this.#options.onChanged('expire', expired);
     this.#options.onChanged(silence.id === known?.id ? 'update' : 'create', silence);
@@ -107,7 +118,7 @@ export class SilenceTopic {
     if (!(await this.#readToEnd(id))) return 'log-away';
     const known = this.table.get(id);
     if (known === undefined) return 'not-found';
-    const expired = expireSilence(known, later(known, this.#options.clock.now()));
+    const expired = expireSilence(known, nextVersionMs(known, this.#options.clock.now()));
     if (expired === undefined) return 'already-expired';
     if (!(await this.#append([expired]))) return 'log-away';
     this.#options.onChanged('expire', expired);
@@ -125,10 +136,10 @@ export class SilenceTopic {
   async collect(): Promise<number | undefined> {
     const { clock, retentionMs } = this.#options;
     const ids = this.table.forgettable(clock.now(), retentionMs);
-    return (await this.#write(ids.map((id) => this.#codec.forgotten(id)))) ? ids.length : undefined;
+    return (await this.#write(ids.map((id) => this.#codec.tombstone(id)))) ? ids.length : undefined;
   }
 
-  #limited({ silence, expired }: SilenceChange): SetSilenceOutcome | undefined {
+  #checkLimits({ silence, expired }: SilenceChange): SetSilenceOutcome | undefined {
     const { maxSilences, retentionMs } = this.#options;
     const isNew = this.table.get(silence.id) === undefined;
     if (isNew && maxSilences > 0 && this.table.size >= maxSilences) {
@@ -142,7 +153,7 @@ export class SilenceTopic {
   }
 
   async #readToEnd(id: string): Promise<boolean> {
-    const read = await inTime(async (signal) => {
+    const read = await withTimeout(async (signal) => {
       const tail = await this.#options.tail();
       return tail?.readToEnd(partitionOf(this.#codec.key(id), tail.partitions), signal);
     }, this.#options);
@@ -154,33 +165,29 @@ export class SilenceTopic {
   }
 
   /** Appends records and waits until they are applied locally. */
-  async #write(written: readonly Written[]): Promise<boolean> {
+  async #write(written: readonly EncodedRecord[]): Promise<boolean> {
     if (written.length === 0) return true;
-    const done = await inTime(async (signal) => {
+    const done = await withTimeout(async (signal) => {
       const tail = await this.#options.tail();
       // After a timeout the client has already received an error, so nothing may be written.
       if (tail === undefined || signal.aborted) return false;
-      const positions = await this.#options.appender.append(written.map((record) => this.#outgoing(record, tail)));
+      const { appender, topic } = this.#options;
+      const positions = await appender.append(written.map((record) => partitionByKey(record, topic, tail.partitions)));
       await Promise.all(positions.map(({ partition, offset }) => tail.readTo(partition, offset + 1, signal)));
       return true;
     }, this.#options);
     return done === true;
   }
-
-  #outgoing(written: Written, { partitions }: TopicTail): OutgoingRecord {
-    const partition = partitionOf(written.key ?? new Uint8Array(), partitions);
-    return { topic: this.#options.topic, partition, ...written };
-  }
 }
 
-const AWAY: SetSilenceOutcome = { kind: 'log-away', error: 'the log cannot be reached' };
+const LOG_UNAVAILABLE: SetSilenceOutcome = { kind: 'log-away', error: 'the log cannot be reached' };
 
 function limit(error: string): SetSilenceOutcome {
   return { kind: 'limited', error };
 }
 
 /** Versions are merged by timestamp, so an update must be newer than its predecessor despite any clock skew. */
-function later(known: Silence | undefined, nowMs: number): number {
+function nextVersionMs(known: Silence | undefined, nowMs: number): number {
   return known === undefined ? nowMs : Math.max(nowMs, known.updatedAtMs + 1);
 }
 

@@ -1,31 +1,33 @@
 import {
-  AlertTable,
-  GroupOpenings,
-  isResolved,
-  isSameOpening,
   type Alert,
+  AlertTable,
   type Group,
+  GroupOpenings,
   type GroupTable,
   type Inhibitor,
+  isResolved,
+  isSameOpening,
+  type SilenceTable,
 } from '@tandem/alertmanager';
 
-import { type DecodedAlertRecord } from '../log/alert-codec.ts';
+import { type DecodedAlertRecord } from './alert-codec.ts';
+import { AlertnameLimit } from './alertname-limit.ts';
 import { Outbox } from './outbox.ts';
 
 /** The tables that alerts are sorted into under one configuration. */
 export interface Grouping {
   readonly groups: GroupTable;
   readonly inhibitor: Inhibitor;
-  /** An alert came, at a log time. @returns the groups it opened */
-  put(alert: Alert, atMs: number, fingerprint: string): readonly Group[];
-  /** Groups were opened otherwise, and tick from now on. */
-  watch(opened: readonly Group[]): void;
-  /** The ticks of a group are other ones from now on, or it is gone. */
-  retimed(id: string): void;
+}
+
+/** A group needs a timer because it `opened`, or its timer is `stale` because its ticks moved or it ended. */
+export interface TimerChange {
+  readonly kind: 'opened' | 'stale';
+  readonly id: string;
 }
 
 /** Time to wait for another instance to write a missing record before writing it here. */
-const SETTLE_MS = 1000;
+const REPAIR_AFTER_MS = 1000;
 /** Time for which an ended group is remembered. */
 const ENDED_MS = 24 * 3_600_000;
 
@@ -39,82 +41,90 @@ export class AlertsState {
   readonly alerts = new AlertTable();
   readonly openings = new GroupOpenings();
   readonly outbox = new Outbox();
+  readonly limit: AlertnameLimit;
   readonly #instance: string;
-  readonly #onForgotten: (fingerprint: string, alert: Alert) => void;
+  readonly #silences: SilenceTable;
   /**
-   * Local groups whose opening is missing from the log. This map and the next three hold the time that was noticed.
+   * Local groups whose opening is missing from the log.
+   * This map and the next three store when the gap was noticed.
    */
-  readonly #unsettled = new Map<string, number>();
+  readonly #unloggedGroups = new Map<string, number>();
   /** Groups that are open in the log but have no alerts here. */
-  readonly #unheld = new Map<string, number>();
+  readonly #remoteGroups = new Map<string, number>();
   /**
    * Alerts and groups whose last record lacks part of their merged state. Its writer may be unaware of that, if
    * compaction removed a record that this instance has read.
    */
-  readonly #doubtfulAlerts = new Map<string, number>();
-  readonly #doubtfulGroups = new Map<string, number>();
+  readonly #incompleteAlerts = new Map<string, number>();
+  readonly #incompleteGroups = new Map<string, number>();
   #grouping: Grouping | undefined;
 
-  constructor(instance: string, onForgotten: (fingerprint: string, alert: Alert) => void) {
+  constructor(instance: string, silences: SilenceTable, perAlertnameLimit: number) {
     this.#instance = instance;
-    this.#onForgotten = onForgotten;
+    this.#silences = silences;
+    this.limit = new AlertnameLimit(perAlertnameLimit);
+  }
+
+  /** The active groups. There are none until `setGrouping` is called. */
+  get groups(): GroupTable | undefined {
+    return this.#grouping?.groups;
   }
 
   /** Switches to a grouping that is already populated, and ends the groups that no longer exist. */
-  use(grouping: Grouping, nowMs: number): void {
+  setGrouping(grouping: Grouping, nowMs: number): void {
     const before = this.#grouping?.groups;
     this.#grouping = grouping;
-    this.#unsettled.clear();
-    this.#unheld.clear();
-    for (const group of grouping.groups.values()) this.#adopt(group, nowMs);
+    this.#unloggedGroups.clear();
+    this.#remoteGroups.clear();
+    for (const group of grouping.groups.values()) this.#alignTicks(group, nowMs);
     for (const { id } of before?.values() ?? []) if (grouping.groups.get(id) === undefined) this.groupEnded(id);
   }
 
   /** Accepts an alert that was posted to this instance. */
-  receive(fingerprint: string, alert: Alert, nowMs: number): void {
+  receive(fingerprint: string, alert: Alert, nowMs: number): readonly TimerChange[] {
+    this.limit.add(fingerprint, alert);
     const known = this.alerts.received(fingerprint, alert, nowMs);
-    if (known === undefined) return;
+    if (known === undefined) return [];
     this.outbox.received(fingerprint);
-    this.#doubtfulAlerts.set(fingerprint, nowMs);
-    for (const { id } of this.#put(fingerprint, known, nowMs)) this.#tellOpening(id);
+    this.#incompleteAlerts.set(fingerprint, nowMs);
+    const changes = this.#put(fingerprint, known, nowMs);
+    for (const { kind, id } of changes) if (kind === 'opened') this.#queueOpening(id);
+    return changes;
   }
 
   /** Applies a record from the `alerts` topic. */
-  apply(record: Exclude<DecodedAlertRecord, { kind: 'unreadable' }>, appendedAtMs: number): void {
+  apply(record: Exclude<DecodedAlertRecord, { kind: 'unreadable' }>, appendedAtMs: number): readonly TimerChange[] {
     switch (record.kind) {
       case 'alert':
-        this.#applyAlert(record, appendedAtMs);
-        break;
+        return this.#applyAlert(record, appendedAtMs);
       case 'alert-forgotten':
         this.#applyForgotten(record.fingerprint, appendedAtMs);
-        break;
+        return [];
       case 'group-opened':
-        this.#applyOpened(record, appendedAtMs);
-        break;
+        return this.#applyOpened(record, appendedAtMs);
       case 'group-ended':
-        this.#applyEnded(record.id, appendedAtMs);
-        break;
+        return this.#applyEnded(record.id, appendedAtMs);
     }
   }
 
   /** Notes that a local group has ended, and queues its tombstone if the log has its opening. */
   groupEnded(id: string): void {
-    this.#unsettled.delete(id);
+    this.#unloggedGroups.delete(id);
     if (this.openings.ended(id)) this.outbox.groupEnded(id);
-    else this.outbox.groupNotOpened(id);
+    else this.outbox.cancelOpening(id);
   }
 
   /** Queues the missing records that no other instance has written in time. */
-  settle(nowMs: number): void {
-    due(this.#unsettled, nowMs, (id) => this.#tellOpening(id));
-    due(this.#doubtfulAlerts, nowMs, (fingerprint) => this.outbox.incomplete(fingerprint));
-    due(this.#doubtfulGroups, nowMs, (id) => {
-      const standing = this.openings.get(id);
-      if (standing !== undefined) this.outbox.groupOpened(id, standing);
+  repairLog(nowMs: number): readonly TimerChange[] {
+    forEachDue(this.#unloggedGroups, nowMs, (id) => this.#queueOpening(id));
+    forEachDue(this.#incompleteAlerts, nowMs, (fingerprint) => this.outbox.incomplete(fingerprint));
+    forEachDue(this.#incompleteGroups, nowMs, (id) => {
+      const winner = this.openings.get(id);
+      if (winner !== undefined) this.outbox.groupOpened(id, winner);
     });
-    const unheld = new Set<string>();
-    due(this.#unheld, nowMs, (id) => unheld.add(id));
-    if (unheld.size > 0) this.#join(unheld, nowMs);
+    const remoteGroups = new Set<string>();
+    forEachDue(this.#remoteGroups, nowMs, (id) => remoteGroups.add(id));
+    return remoteGroups.size > 0 ? this.#restoreResolved(remoteGroups, nowMs) : [];
   }
 
   /** Queues tombstones for orphaned groups and for resolved alerts that have left all their groups. */
@@ -131,12 +141,13 @@ export class AlertsState {
   #applyAlert(
     { fingerprint, alert: record, receivedBy }: Extract<DecodedAlertRecord, { kind: 'alert' }>,
     appendedAtMs: number,
-  ): void {
+  ): readonly TimerChange[] {
     const { alert, isWhole } = this.alerts.apply(fingerprint, record, appendedAtMs);
     if (!isWhole && receivedBy === this.#instance) this.outbox.incomplete(fingerprint);
-    if (!isWhole || this.alerts.ahead(fingerprint) !== undefined) this.#doubtfulAlerts.set(fingerprint, appendedAtMs);
-    else this.#doubtfulAlerts.delete(fingerprint);
-    this.#put(fingerprint, alert, appendedAtMs);
+    if (!isWhole || this.alerts.ahead(fingerprint) !== undefined) this.#incompleteAlerts.set(fingerprint, appendedAtMs);
+    else this.#incompleteAlerts.delete(fingerprint);
+    this.limit.add(fingerprint, record);
+    return this.#put(fingerprint, alert, appendedAtMs);
   }
 
   #applyForgotten(fingerprint: string, appendedAtMs: number): void {
@@ -145,66 +156,71 @@ export class AlertsState {
     if (this.alerts.forget(fingerprint, appendedAtMs)) {
       this.#grouping?.inhibitor.delete(fingerprint, alert.labels);
       this.#grouping?.groups.forget(fingerprint);
-      this.#onForgotten(fingerprint, alert);
-      this.#doubtfulAlerts.delete(fingerprint);
+      this.#silences.forgetAlert(fingerprint);
+      this.limit.delete(fingerprint, alert);
+      this.#incompleteAlerts.delete(fingerprint);
     } else {
-      this.#doubtfulAlerts.set(fingerprint, appendedAtMs);
+      this.#incompleteAlerts.set(fingerprint, appendedAtMs);
     }
   }
 
   #applyOpened(
     { id, opening, openedBy }: Extract<DecodedAlertRecord, { kind: 'group-opened' }>,
     appendedAtMs: number,
-  ): void {
+  ): readonly TimerChange[] {
     const isOwn = openedBy === this.#instance;
-    const standing = this.openings.opened(id, opening);
+    const winner = this.openings.opened(id, opening);
     const group = this.#grouping?.groups.get(id);
     if (isOwn && this.#grouping !== undefined && group === undefined) {
       // The group ended before its opening was read back.
       this.groupEnded(id);
-      return;
+      return [];
     }
     // Compaction keeps only the last record, so that record must have the winning opening.
-    if (isSameOpening(standing, opening)) this.#doubtfulGroups.delete(id);
-    else if (isOwn) this.outbox.groupOpened(id, standing);
-    else this.#doubtfulGroups.set(id, appendedAtMs);
-    if (group !== undefined) this.#adopt(group, appendedAtMs);
-    else if (this.#grouping !== undefined) this.#unheld.set(id, appendedAtMs);
+    if (isSameOpening(winner, opening)) this.#incompleteGroups.delete(id);
+    else if (isOwn) this.outbox.groupOpened(id, winner);
+    else this.#incompleteGroups.set(id, appendedAtMs);
+    if (group !== undefined) return this.#alignTicks(group, appendedAtMs);
+    if (this.#grouping !== undefined) this.#remoteGroups.set(id, appendedAtMs);
+    return [];
   }
 
-  #applyEnded(id: string, appendedAtMs: number): void {
+  #applyEnded(id: string, appendedAtMs: number): readonly TimerChange[] {
     this.openings.ended(id);
-    this.#doubtfulGroups.delete(id);
-    this.#unheld.delete(id);
+    this.#incompleteGroups.delete(id);
+    this.#remoteGroups.delete(id);
     const grouping = this.#grouping;
-    if (grouping?.groups.get(id) === undefined) return;
+    if (grouping?.groups.get(id) === undefined) return [];
     if (grouping.groups.ended(id, appendedAtMs)) {
-      this.#unsettled.delete(id);
-      grouping.retimed(id);
-    } else {
-      // Firing alerts have arrived since, so the group continues and its opening must be written again.
-      this.#unsettled.set(id, appendedAtMs);
-      this.#tellOpening(id);
+      this.#unloggedGroups.delete(id);
+      return [{ kind: 'stale', id }];
     }
+    // Firing alerts have arrived since, so the group continues and its opening must be written again.
+    this.#unloggedGroups.set(id, appendedAtMs);
+    this.#queueOpening(id);
+    return [];
   }
 
-  #put(fingerprint: string, alert: Alert, atMs: number): readonly Group[] {
+  #put(fingerprint: string, alert: Alert, atMs: number): readonly TimerChange[] {
     const grouping = this.#grouping;
     if (grouping === undefined) return [];
     grouping.inhibitor.put(fingerprint, alert);
-    const opened = grouping.put(alert, atMs, fingerprint);
-    for (const group of opened) this.#adopt(group, atMs);
-    return opened;
+    const opened = grouping.groups.put(alert, atMs, fingerprint);
+    if (!isResolved(alert, atMs)) return this.#opened(opened, atMs);
+    // An alert that has resolved by the time it is read still belongs to any of its groups that is open in the log.
+    const restored = grouping.groups.restore(alert, fingerprint, ({ id }) => this.openings.get(id) !== undefined);
+    return this.#opened(restored, atMs);
   }
 
   /**
    * Adds resolved alerts to groups whose opening was read only after them. The instance that saw them fire may have
    * died before sending the resolved notification.
    */
-  #join(ids: ReadonlySet<string>, nowMs: number): void {
+  #restoreResolved(ids: ReadonlySet<string>, nowMs: number): readonly TimerChange[] {
     const grouping = this.#grouping;
-    if (grouping === undefined) return;
-    for (const id of ids) this.#unheld.delete(id);
+    if (grouping === undefined) return [];
+    const changes: TimerChange[] = [];
+    for (const id of ids) this.#remoteGroups.delete(id);
     for (const [fingerprint, alert] of this.alerts.entries()) {
       if (!isResolved(alert, nowMs)) continue;
       const opened = grouping.groups.restore(
@@ -212,26 +228,30 @@ export class AlertsState {
         fingerprint,
         ({ id }) => ids.has(id) && alert.endsAtMs >= (this.openings.get(id)?.openedAtMs ?? Infinity),
       );
-      grouping.watch(opened);
-      for (const group of opened) this.#adopt(group, nowMs);
+      changes.push(...this.#opened(opened, nowMs));
     }
+    return changes;
+  }
+
+  #opened(groups: readonly Group[], atMs: number): readonly TimerChange[] {
+    return groups.flatMap((group) => [{ kind: 'opened' as const, id: group.id }, ...this.#alignTicks(group, atMs)]);
   }
 
   /** Aligns a group's ticks with its opening in the log. Until there is one, the group keeps its local timing. */
-  #adopt({ id, beat }: Group, atMs: number): void {
-    const standing = this.openings.get(id);
-    this.#unheld.delete(id);
-    if (standing === undefined) {
-      this.#unsettled.set(id, this.#unsettled.get(id) ?? atMs);
-      return;
+  #alignTicks({ id, beat }: Group, atMs: number): readonly TimerChange[] {
+    const winner = this.openings.get(id);
+    this.#remoteGroups.delete(id);
+    if (winner === undefined) {
+      this.#unloggedGroups.set(id, this.#unloggedGroups.get(id) ?? atMs);
+      return [];
     }
-    this.#unsettled.delete(id);
-    if (standing.openedAtMs === beat.openedAtMs && standing.firstStartsAtMs === beat.firstStartsAtMs) return;
-    this.#grouping?.groups.openedAt(id, standing.openedAtMs, standing.firstStartsAtMs);
-    this.#grouping?.retimed(id);
+    this.#unloggedGroups.delete(id);
+    if (winner.openedAtMs === beat.openedAtMs && winner.firstStartsAtMs === beat.firstStartsAtMs) return [];
+    this.#grouping?.groups.openedAt(id, winner.openedAtMs, winner.firstStartsAtMs);
+    return [{ kind: 'stale', id }];
   }
 
-  #tellOpening(id: string): void {
+  #queueOpening(id: string): void {
     const group = this.#grouping?.groups.get(id);
     if (group === undefined || this.openings.get(id) !== undefined) return;
     this.outbox.groupOpened(id, this.openings.following(id, group.beat));
@@ -239,9 +259,9 @@ export class AlertsState {
 }
 
 /** Runs `work` for each key that has waited long enough, and restarts its wait. */
-function due(waiting: Map<string, number>, nowMs: number, work: (key: string) => void): void {
+function forEachDue(waiting: Map<string, number>, nowMs: number, work: (key: string) => void): void {
   for (const [key, sinceMs] of waiting) {
-    if (nowMs - sinceMs < SETTLE_MS) continue;
+    if (nowMs - sinceMs < REPAIR_AFTER_MS) continue;
     waiting.set(key, nowMs);
     work(key);
   }

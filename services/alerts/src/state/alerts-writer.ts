@@ -1,14 +1,13 @@
-import { partitionOf, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
+import { type Position, type RecordAppender } from '@tandem/log';
 
-import { type AlertsClock } from '../clock.ts';
-import { type AlertCodec } from '../log/alert-codec.ts';
-import { inTime } from '../log/patience.ts';
+import { type AlertsClock, withTimeout } from '../time/clock.ts';
+import { type AlertCodec } from './alert-codec.ts';
 import { type TopicTail } from '../log/topic-tail.ts';
-import { type Written } from '../log/written.ts';
+import { partitionByKey } from '../log/keys.ts';
 import { type AlertsState } from './alerts-state.ts';
-import { writtenAlerts } from './written-alerts.ts';
+import { encodeChanges } from './outbox.ts';
 
-export interface AlertsWriterOptions {
+interface AlertsWriterOptions {
   readonly state: Pick<AlertsState, 'outbox' | 'alerts'>;
   readonly codec: AlertCodec;
   readonly appender: Pick<RecordAppender, 'append'>;
@@ -16,7 +15,7 @@ export interface AlertsWriterOptions {
   /** Waits for the topic to open. Resolves to `undefined` at shutdown. */
   readonly tail: () => Promise<TopicTail | undefined>;
   readonly clock: AlertsClock;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Interval between retries of a failed append. */
   readonly retryMs: number;
   readonly signal: AbortSignal;
@@ -32,14 +31,10 @@ export class AlertsWriter {
   readonly #options: AlertsWriterOptions;
   #current: Promise<boolean> | undefined;
   #next: Promise<boolean> | undefined;
-  #isAway = false;
+  #isUnavailable = false;
 
   constructor(options: AlertsWriterOptions) {
     this.#options = options;
-  }
-
-  get isAway(): boolean {
-    return this.#isAway;
   }
 
   /**
@@ -47,39 +42,39 @@ export class AlertsWriter {
    * stay queued. Never rejects.
    */
   flush(): Promise<boolean> {
-    if (this.#isAway) return Promise.resolve(false);
+    if (this.#isUnavailable) return Promise.resolve(false);
     if (this.#current === undefined) return this.#begin();
     this.#next ??= this.#current.then(() => {
       this.#next = undefined;
-      return this.#isAway ? false : this.#begin();
+      return this.#isUnavailable ? false : this.#begin();
     });
     return this.#next;
   }
 
   #begin(): Promise<boolean> {
     if (this.#options.state.outbox.size === 0) return Promise.resolve(true);
-    this.#current = this.#once().finally(() => (this.#current = undefined));
+    this.#current = this.#flushOnce().finally(() => (this.#current = undefined));
     return this.#current;
   }
 
-  async #once(): Promise<boolean> {
+  async #flushOnce(): Promise<boolean> {
     const appending = this.#append();
-    const positions = await inTime(() => appending, this.#options);
+    const positions = await withTimeout(() => appending, this.#options);
     if (positions === undefined) {
-      this.#isAway = true;
-      void this.#comeBack(appending);
+      this.#isUnavailable = true;
+      void this.#retryWhileUnavailable(appending);
       return false;
     }
-    await inTime((signal) => this.#readBack(positions, signal), this.#options);
+    await withTimeout((signal) => this.#readBack(positions, signal), this.#options);
     return true;
   }
 
   /** Retries until the log is back. It waits for the timed-out append first, because that may still succeed. */
-  async #comeBack(appending: Promise<readonly Position[] | undefined>): Promise<void> {
+  async #retryWhileUnavailable(appending: Promise<readonly Position[] | undefined>): Promise<void> {
     const { clock, retryMs, signal } = this.#options;
     let isBack = (await appending) !== undefined;
     while (!isBack && (await clock.sleep(retryMs, signal))) isBack = (await this.#append()) !== undefined;
-    this.#isAway = false;
+    this.#isUnavailable = false;
     if (isBack && this.#options.state.outbox.size > 0) void this.flush();
   }
 
@@ -89,8 +84,8 @@ export class AlertsWriter {
     if (tail === undefined) return undefined;
     const { state, codec, clock } = this.#options;
     const outgoing = state.outbox.take();
-    const records = [...writtenAlerts(outgoing, { codec, alerts: state.alerts, nowMs: clock.now() })].map((written) =>
-      this.#outgoing(written, tail),
+    const records = [...encodeChanges(outgoing, codec, state.alerts, clock.now())].map((written) =>
+      partitionByKey(written, this.#options.topic, tail.partitions),
     );
     const positions: Position[] = [];
     try {
@@ -112,10 +107,5 @@ export class AlertsWriter {
     if (tail !== undefined) {
       await Promise.all([...ends].map(([partition, end]) => tail.readTo(partition, end, signal)));
     }
-  }
-
-  #outgoing(written: Written, { partitions }: TopicTail): OutgoingRecord {
-    const partition = partitionOf(written.key ?? new Uint8Array(), partitions);
-    return { topic: this.#options.topic, partition, ...written };
   }
 }

@@ -1,12 +1,14 @@
-import { type GroupOpening } from '@tandem/alertmanager';
+import { type AlertTable, type GroupOpening, isResolved } from '@tandem/alertmanager';
+import { type AlertCodec } from './alert-codec.ts';
+import { type EncodedRecord } from '../log/keys.ts';
 
 /** The records pending for a group: a tombstone, an opening, or both in that order. */
-export interface GroupChange {
+interface GroupChange {
   readonly ended: boolean;
   readonly opening?: GroupOpening | undefined;
 }
 
-export interface Outgoing {
+interface PendingChanges {
   /** Fingerprints of alerts that were received here. */
   readonly received: ReadonlySet<string>;
   /** Fingerprints of alerts whose last record lacks part of their merged state. */
@@ -51,12 +53,12 @@ export class Outbox {
   }
 
   /** Cancels the pending opening of a group that has already ended. */
-  groupNotOpened(id: string): void {
+  cancelOpening(id: string): void {
     if (this.#groups.get(id)?.ended === true) this.#groups.set(id, { ended: true });
     else this.#groups.delete(id);
   }
 
-  take(): Outgoing {
+  take(): PendingChanges {
     const taken = {
       received: this.#received,
       incomplete: this.#incomplete,
@@ -71,7 +73,7 @@ export class Outbox {
   }
 
   /** Requeues changes after a failed append. Changes queued since then take precedence. */
-  putBack({ received, incomplete, forgotten, groups }: Outgoing): void {
+  putBack({ received, incomplete, forgotten, groups }: PendingChanges): void {
     for (const fingerprint of received) this.#received.add(fingerprint);
     for (const fingerprint of incomplete) this.#incomplete.add(fingerprint);
     for (const fingerprint of forgotten) this.#forgotten.add(fingerprint);
@@ -80,5 +82,31 @@ export class Outbox {
       if (newer === undefined) this.#groups.set(id, older);
       else if (!newer.ended) this.#groups.set(id, { ended: older.ended, opening: newer.opening });
     }
+  }
+}
+
+/** Encodes queued changes. Alerts are written in their current state, which includes the queued one. */
+export function* encodeChanges(
+  { received, incomplete, forgotten, groups }: PendingChanges,
+  codec: AlertCodec,
+  alerts: AlertTable,
+  nowMs: number,
+): IterableIterator<EncodedRecord> {
+  for (const fingerprint of received) {
+    const alert = alerts.ahead(fingerprint);
+    if (alert !== undefined) yield codec.alert(fingerprint, alert);
+  }
+  for (const fingerprint of incomplete) {
+    const alert = alerts.get(fingerprint);
+    if (alert !== undefined && !received.has(fingerprint)) yield codec.alert(fingerprint, alert);
+  }
+  for (const fingerprint of forgotten) {
+    // The alert may have fired again since it was queued.
+    const alert = alerts.get(fingerprint);
+    if (alert !== undefined && isResolved(alert, nowMs)) yield codec.alertForgotten(fingerprint);
+  }
+  for (const [id, { ended, opening }] of groups) {
+    if (ended) yield codec.groupEnded(id);
+    if (opening !== undefined) yield codec.groupOpened(id, opening);
   }
 }

@@ -4,13 +4,12 @@ import { acquireBinary, amtool34, runToEnd } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { CONFIG } from './config.ts';
-import { serve } from './serve.ts';
-import { TestBackend } from './test-backend.ts';
+import { serve, TestBackend } from './test-backend.ts';
 
 const AMTOOL = { binary: 'amtool' };
 const describeWithAmtool = await requires(amtool34);
 
-describeWithAmtool("amtool while the log is unavailable", () => {
+describeWithAmtool('amtool while the log is unavailable', () => {
   const backend = new TestBackend(CONFIG, { matcherMode: 'default' });
   let command = '';
   let server: HttpServer;
@@ -26,14 +25,14 @@ describeWithAmtool("amtool while the log is unavailable", () => {
     return output.trim();
   }
 
-  test("shows why a silence cannot be added or expired", async () => {
+  test('shows why a silence cannot be added or expired', async () => {
     const add = ['silence', 'add', 'a=b', '--comment=x', '--author=y'];
     // A version mismatch warning may come first.
     const id = (await amtool(...add)).split('\n').at(-1) ?? '';
-    backend.logAway = true;
-    expect(await amtool(...add)).toContain('the log is away');
+    backend.logUnavailable = true;
+    expect(await amtool(...add)).toContain('the log is unavailable');
     expect(await amtool('silence', 'expire', id)).toContain('the log');
-    backend.logAway = false;
+    backend.logUnavailable = false;
     expect(await amtool('silence', 'query')).toContain(id);
   });
 });

@@ -3,8 +3,9 @@ import { createMetrics } from '@tandem/runtime/telemetry';
 import { createMatcher, type Matcher, type Silence } from '@tandem/alertmanager';
 import { type HttpResponse } from '@tandem/runtime/server';
 
-import { apiRoutes, type ApiOptions } from '../../src/index.ts';
-import { ask, requestOf, type Asked } from './ask.ts';
+import { apiRoutes } from '../../src/index.ts';
+import { type ApiOptions } from '../../src/web/routes.ts';
+import { callRoute, requestOf, type RequestOptions } from './call-route.ts';
 import { CONFIG } from './config.ts';
 import { TestBackend } from './test-backend.ts';
 
@@ -31,9 +32,9 @@ class Api {
       ...this.#options,
     });
 
-  send(method: string, target: string, asked: Asked = {}): Promise<HttpResponse> {
+  send(method: string, target: string, asked: RequestOptions = {}): Promise<HttpResponse> {
     const prefix = this.#options.routePrefix ?? '';
-    return ask(this.routes(), `${prefix}/api/v2/*`, requestOf(method, `${prefix}/api/v2${target}`, asked));
+    return callRoute(this.routes(), `${prefix}/api/v2/*`, requestOf(method, `${prefix}/api/v2${target}`, asked));
   }
 
   async read(target: string): Promise<unknown> {
@@ -66,7 +67,7 @@ const WANTED = {
 };
 
 describe('posted alerts', () => {
-  test("are all rejected if one is null, and the error gives its index", async () => {
+  test('are all rejected if one is null, and the error gives its index', async () => {
     const api = new Api();
     expect(await api.post([{ labels: { alertname: 'A' } }, null])).toMatchObject({
       status: 422,
@@ -75,7 +76,7 @@ describe('posted alerts', () => {
     expect(await api.read('/alerts')).toEqual([]);
   });
 
-  test("A4: are accepted alongside invalid ones, which are reported one per line", async () => {
+  test('A4: are accepted alongside invalid ones, which are reported one per line', async () => {
     const api = new Api();
     const refused = await api.post([{ labels: { alertname: 'A' } }, { labels: {} }, { labels: { a: '' } }]);
     expect(refused).toMatchObject({
@@ -85,7 +86,7 @@ describe('posted alerts', () => {
     expect(await api.read('/alerts')).toMatchObject([{ labels: { alertname: 'A' } }]);
   });
 
-  test("A1: get the resolve timeout if their end is Go’s zero time", async () => {
+  test('A1: get the resolve timeout if their end is Go’s zero time', async () => {
     const api = new Api();
     const zero = '0001-01-01T00:00:00Z';
     expect((await api.post([{ labels: { alertname: 'A' }, startsAt: zero, endsAt: zero }])).status).toBe(200);
@@ -93,7 +94,7 @@ describe('posted alerts', () => {
     expect(await api.read('/alerts')).toMatchObject([{ endsAt: expect.stringMatching(/^2026-01-01T00:05:00/) }]);
   });
 
-  test("are accepted ten thousand at a time", async () => {
+  test('are accepted ten thousand at a time', async () => {
     const api = new Api();
     const alerts = Array.from({ length: 10_000 }, (_, index) => ({ labels: { alertname: 'A', index: String(index) } }));
     expect((await api.post(alerts)).status).toBe(200);
@@ -103,30 +104,30 @@ describe('posted alerts', () => {
 });
 
 describe('silences', () => {
-  test("with a null matcher are rejected with its index", async () => {
+  test('with a null matcher are rejected with its index', async () => {
     const answer = await new Api().send('POST', '/silences', { body: JSON.stringify({ ...WANTED, matchers: [null] }) });
     expect(answer).toMatchObject({ status: 422, body: '{"code":602,"message":"matchers.0 in body is required"}' });
   });
 
-  test("with invalid UTF-8 in the ID are rejected like any other non-UUID", async () => {
+  test('with invalid UTF-8 in the ID are rejected like any other non-UUID', async () => {
     const { status, body } = await new Api().send('GET', '/silence/%ff');
     expect(status).toBe(422);
     expect(JSON.parse(String(body))).toMatchObject({ code: 601 });
     await expect(new Api().send('GET', '/silence/%zz')).resolves.toMatchObject({ status: 400 });
   });
 
-  test("cannot be set or expired during a log outage, and the 503 says why", async () => {
+  test('cannot be set or expired during a log outage, and the 503 says why', async () => {
     const api = new Api();
     const id = '3c1e7d4a-5a0b-4a44-8a4e-000000000000';
     api.backend.addSilence(silenceOf(id, [[matcher('a', 'b')]]));
-    api.backend.logAway = true;
+    api.backend.logUnavailable = true;
     const set = await api.send('POST', '/silences', { body: JSON.stringify(WANTED) });
-    expect(set).toMatchObject({ status: 503, body: '"the log is away"\n' });
+    expect(set).toMatchObject({ status: 503, body: '"the log is unavailable"\n' });
     expect((await api.send('DELETE', `/silence/${id}`)).status).toBe(503);
     expect(await api.read(`/silence/${id}`)).toMatchObject({ status: { state: 'active' } });
   });
 
-  test("with several matcher sets cause a 500 that names them", async () => {
+  test('with several matcher sets cause a 500 that names them', async () => {
     const api = new Api();
     const id = '3c1e7d4a-5a0b-4a44-8a4e-000000000001';
     api.backend.addSilence(silenceOf(id, [[matcher('a', 'b')], [matcher('c', 'd')]]));
@@ -143,14 +144,14 @@ describe('filters', () => {
     ['default', 'alertname=[x', 200],
     ['utf8-strict', 'ünï=x', 200],
     ['utf8-strict', 'alertname=a{', 400],
-  ] as const)("in mode %s, %s returns %i", async (matcherMode, filter, status) => {
+  ] as const)('in mode %s, %s returns %i', async (matcherMode, filter, status) => {
     const api = new Api({ matcherMode });
     expect((await api.send('GET', `/alerts?filter=${encodeURIComponent(filter)}`)).status).toBe(status);
   });
 });
 
-describe("client compatibility", () => {
-  test("amtool gets every field of versionInfo and cluster", async () => {
+describe('client compatibility', () => {
+  test('amtool gets every field of versionInfo and cluster', async () => {
     expect(await new Api().read('/status')).toEqual({
       cluster: { name: 'one', peers: [{ name: 'one', address: '127.0.0.1:9094' }], status: 'ready' },
       config: { original: expect.stringContaining('route:\n  receiver: default\n') },
@@ -185,18 +186,21 @@ describe("client compatibility", () => {
     );
   });
 
-  test("Grafana gets 200 from status, but not under /alertmanager, which would indicate Mimir", async () => {
+  test('Grafana gets 200 from status, but not under /alertmanager, which would indicate Mimir', async () => {
     const api = new Api();
     expect((await api.send('GET', '/status')).status).toBe(200);
     const mimir = requestOf('GET', '/alertmanager/api/v2/status');
-    expect((await ask(api.routes(), '/*', mimir)).status).toBe(404);
+    expect((await callRoute(api.routes(), '/*', mimir)).status).toBe(404);
   });
 
   test('prometheus-operator: healthy but not ready while the log is read', async () => {
     const api = new Api();
     api.backend.status = 'settling';
-    expect(await ask(api.routes(), '/-/healthy', requestOf('GET', '/-/healthy'))).toEqual({ status: 200, body: 'OK' });
-    expect(await ask(api.routes(), '/-/ready', requestOf('GET', '/-/ready'))).toMatchObject({ status: 503 });
+    expect(await callRoute(api.routes(), '/-/healthy', requestOf('GET', '/-/healthy'))).toEqual({
+      status: 200,
+      body: 'OK',
+    });
+    expect(await callRoute(api.routes(), '/-/ready', requestOf('GET', '/-/ready'))).toMatchObject({ status: 503 });
     expect(await api.read('/status')).toMatchObject({ cluster: { status: 'settling' } });
   });
 });
@@ -204,15 +208,15 @@ describe("client compatibility", () => {
 describe('with a route prefix', () => {
   const api = new Api({ routePrefix: '/am/x' });
 
-  test("the API is served under it and omits it from error messages", async () => {
+  test('the API is served under it and omits it from error messages', async () => {
     expect((await api.send('GET', '/status')).status).toBe(200);
     const { body } = await api.send('GET', '/nope');
     expect(body).toBe('{"code":404,"message":"path /api/v2/nope was not found"}');
   });
 
-  test("other paths redirect to it", async () => {
+  test('other paths redirect to it', async () => {
     const location = async (path: string): Promise<unknown> => {
-      const { status, headers } = await ask(api.routes(), path, requestOf('GET', path));
+      const { status, headers } = await callRoute(api.routes(), path, requestOf('GET', path));
       return [status, headers?.['location']];
     };
     expect(await location('/')).toEqual([302, '/am/x']);
@@ -222,14 +226,14 @@ describe('with a route prefix', () => {
 });
 
 describe('limits', () => {
-  test("excess concurrent GET requests get a 503 and are counted, while other methods are unlimited", async () => {
+  test('excess concurrent GET requests get a 503 and are counted, while other methods are unlimited', async () => {
     const api = new Api({ getConcurrency: 1 });
     const routes = api.routes();
-    const status = (): Promise<HttpResponse> => ask(routes, '/api/v2/*', requestOf('GET', '/api/v2/alerts'));
+    const status = (): Promise<HttpResponse> => callRoute(routes, '/api/v2/*', requestOf('GET', '/api/v2/alerts'));
     const [first, second, posted] = await Promise.all([
       status(),
       status(),
-      ask(routes, '/api/v2/*', requestOf('POST', '/api/v2/alerts', { body: '[]' })),
+      callRoute(routes, '/api/v2/*', requestOf('POST', '/api/v2/alerts', { body: '[]' })),
     ]);
     expect([first.status, second.status, posted.status]).toEqual([200, 503, 200]);
     expect(second.body).toBe('Limit of concurrent GET requests reached (1), try again later.\n\n');
@@ -240,7 +244,7 @@ describe('limits', () => {
   test.each([
     [10, '10ms'],
     [1500, '1.5s'],
-  ])("a request that takes longer than %i ms gets a 503", async (timeoutMs, said) => {
+  ])('a request that takes longer than %i ms gets a 503', async (timeoutMs, said) => {
     const api = new Api({ timeoutMs });
     const late = new Promise<never>(() => undefined);
     api.backend.putAlerts = () => late;
@@ -250,11 +254,11 @@ describe('limits', () => {
     });
   });
 
-  test("requests are measured by template, method and status, with one label for all unknown paths", async () => {
+  test('requests are measured by template, method and status, with one label for all unknown paths', async () => {
     const api = new Api();
     const routes = api.routes();
     for (const path of ['/api/v2/silence/a', '/api/v2/silence/b', '/api/v2/no', '/api/v2/way']) {
-      await ask(routes, '/api/v2/*', requestOf('GET', path));
+      await callRoute(routes, '/api/v2/*', requestOf('GET', path));
     }
     const metrics = await api.metrics.render();
     const counted = (handler: string, code: number): string =>

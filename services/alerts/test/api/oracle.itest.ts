@@ -10,10 +10,9 @@ import { anyRequest } from './fuzz-requests.ts';
 import { EMPTY_REQUESTS, INTAKE_REQUESTS, TIME_REQUESTS } from './intake-requests.ts';
 import { READ_REQUESTS } from './read-requests.ts';
 import { type ApiRequest } from './request.ts';
-import { serve } from './serve.ts';
+import { serve, TestBackend } from './test-backend.ts';
 import { SILENCE_REQUESTS } from './silence-requests.ts';
 import { SURFACE_REQUESTS } from './surface-requests.ts';
-import { TestBackend } from './test-backend.ts';
 
 /** The order matters, because later requests read what earlier ones post. */
 const BEFORE = [...EMPTY_REQUESTS, ...INTAKE_REQUESTS];
@@ -61,7 +60,7 @@ function describeAlike(title: string, { start, upstreamFlags = [], after }: Comp
 
     test.each(named(BEFORE))('%s', (_name, request) => expectSame(request));
 
-    test("Alertmanager marks muted groups at their first flush", async () => {
+    test('Alertmanager marks muted groups at their first flush', async () => {
       const muted = { method: 'GET', path: '/api/v2/alerts/groups?receiver=team-X' };
       await until(async () => (await theirs.send(muted)).body.includes('"mutedBy":["always"]'), {
         what: 'a muted group',
@@ -71,7 +70,7 @@ function describeAlike(title: string, { start, upstreamFlags = [], after }: Comp
 
     test.each(named(after))('%s', (_name, request) => expectSame(request));
 
-    test("random requests get the same responses", async () => {
+    test('random requests get the same responses', async () => {
       await fc.assert(fc.asyncProperty(anyRequest, expectSame), { numRuns: 300 });
     });
   });

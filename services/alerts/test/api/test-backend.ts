@@ -1,23 +1,23 @@
 import {
+  type Alert,
   buildRoutes,
   checkSilence,
   expireSilence,
   fingerprint,
+  type Group,
   GroupTable,
   Inhibitor,
-  receiveAgain,
-  setSilence,
-  SilenceTable,
-  success,
-  takeAlert,
-  TimeIntervals,
-  type Alert,
-  type Group,
   type MatcherMode,
   type Member,
   type Outcome,
   type PostedAlert,
+  receiveAgain,
+  setSilence,
   type Silence,
+  SilenceTable,
+  success,
+  takeAlert,
+  TimeIntervals,
   type WantedSilence,
 } from '@tandem/alertmanager';
 import {
@@ -28,14 +28,11 @@ import {
   type AlertmanagerConfig,
 } from '@tandem/alertmanager/config';
 import { randomUUID } from 'node:crypto';
-
-import {
-  type AlertSuppression,
-  type ApiBackend,
-  type ConfigInForce,
-  type ExpireSilenceOutcome,
-  type SetSilenceOutcome,
-} from '../../src/index.ts';
+import { apiRoutes } from '../../src/index.ts';
+import { createServer, type HttpServer } from '@tandem/runtime/server';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { type AlertSuppression, type ApiBackend, type ActiveConfig } from '../../src/api/backend.ts';
+import { type ExpireSilenceOutcome, type SetSilenceOutcome } from '../../src/silences/silence-topic.ts';
 
 const MEMBER: Member = { name: 'one', life: '1', address: '127.0.0.1:9094', configHash: '', version: '' };
 
@@ -47,10 +44,10 @@ export interface TestBackendOptions {
 /** An API backend with in-memory tables and no log. */
 export class TestBackend implements ApiBackend {
   readonly self = { name: 'one', startedAtMs: 1_700_000_000_000 };
-  logAway = false;
+  logUnavailable = false;
   status: 'ready' | 'settling' | 'disabled' = 'ready';
   peers: readonly Member[] = [MEMBER];
-  readonly #config: ConfigInForce;
+  readonly #config: ActiveConfig;
   readonly #times: TimeIntervals;
   readonly #inhibitor: Inhibitor;
   readonly #groups: GroupTable;
@@ -88,7 +85,7 @@ export class TestBackend implements ApiBackend {
     return this.#lastMs;
   }
 
-  config(): ConfigInForce {
+  config(): ActiveConfig {
     return this.#config;
   }
 
@@ -145,7 +142,7 @@ export class TestBackend implements ApiBackend {
   }
 
   #set(id: string | undefined, wanted: WantedSilence): SetSilenceOutcome {
-    if (this.logAway) return { kind: 'log-away', error: 'the log is away' };
+    if (this.logUnavailable) return { kind: 'log-away', error: 'the log is unavailable' };
     const known = id === undefined ? undefined : this.#silences.get(id);
     if (id !== undefined && known === undefined) return { kind: 'not-found' };
     const checked = checkSilence(wanted, this.#mode);
@@ -163,7 +160,7 @@ export class TestBackend implements ApiBackend {
   }
 
   #expire(id: string): ExpireSilenceOutcome {
-    if (this.logAway) return 'log-away';
+    if (this.logUnavailable) return 'log-away';
     const known = this.#silences.get(id);
     if (known === undefined) return 'not-found';
     const expired = expireSilence(known, this.now());
@@ -193,4 +190,15 @@ function configOf(yaml: string): AlertmanagerConfig {
   const outcome = readAlertmanagerConfig(yaml);
   if (outcome.ok) return outcome.config;
   throw new Error(outcome.problems.map(({ message }) => message).join('\n'));
+}
+
+/** Serves the API over HTTP from in-memory tables. */
+export async function serve(backend: TestBackend, matcherMode: MatcherMode = 'default'): Promise<HttpServer> {
+  const metrics = createMetrics({ version: '1', processMetrics: false });
+  const web = { routePrefix: '', getConcurrency: 0, timeoutMs: 0 };
+  const routes = apiRoutes({ backend, ...web, matcherMode, metrics, version: '1.0.0' });
+  const listenAddress = { host: '127.0.0.1', port: 0 };
+  const server = createServer({ listenAddress, routes, logger: NO_LOGGER, metrics });
+  await server.start();
+  return server;
 }

@@ -3,13 +3,13 @@ import { createMatcher, type Matcher, type MatchType } from '@tandem/alertmanage
 import { type NotificationDecision } from '@tandem/records';
 import fc from 'fast-check';
 
-import { decodeCursor, encodeCursor } from '../../src/decisions/cursor.ts';
+import { decodeCursor, encodeCursor } from '../../src/decisions/notification-routes.ts';
 import { isWanted, OUTCOMES, type DecisionFilter } from '../../src/decisions/decision-filter.ts';
 import { DecisionIndex } from '../../src/decisions/decision-index.ts';
-import { comparePlaces, type DecisionPlace } from '../../src/decisions/index-row.ts';
+import { comparePositions, type DecisionPosition } from '../../src/decisions/index-row.ts';
 import { decisionOf } from './fixtures.ts';
 
-interface Placed extends DecisionPlace {
+interface Placed extends DecisionPosition {
   readonly decision: NotificationDecision;
 }
 
@@ -66,37 +66,37 @@ const filter = fc.record({
   untilMs: maybe(fc.integer({ min: 0, max: 30 })),
 });
 
-const place = ({ timeMs, partition, offset }: DecisionPlace): DecisionPlace => ({ timeMs, partition, offset });
+const position = ({ timeMs, partition, offset }: DecisionPosition): DecisionPosition => ({ timeMs, partition, offset });
 
 /** The reference implementation, a full scan. */
-function plainly(all: readonly Placed[], wanted: DecisionFilter): readonly DecisionPlace[] {
+function fullScan(all: readonly Placed[], wanted: DecisionFilter): readonly DecisionPosition[] {
   return all
     .filter((one) => isWanted(wanted, one.decision))
-    .toSorted(comparePlaces)
+    .toSorted(comparePositions)
     .toReversed()
-    .map(place);
+    .map(position);
 }
 
 const add = (index: DecisionIndex, { decision: one, partition, offset }: Placed): void =>
   index.add(one, () => one, { partition, offset });
 
 /** Fetches all pages, encoding and decoding each cursor as for a client. */
-function pages(index: DecisionIndex, wanted: DecisionFilter, limit: number): readonly DecisionPlace[] {
-  const found: DecisionPlace[] = [];
-  for (let after: DecisionPlace | undefined; ; after = decodeCursor(encodeCursor(found.at(-1) ?? fail()))) {
-    const { places, more } = index.search(wanted, limit, after);
-    expect(places.length).toBeLessThanOrEqual(limit);
-    found.push(...places.map(place));
+function pages(index: DecisionIndex, wanted: DecisionFilter, limit: number): readonly DecisionPosition[] {
+  const found: DecisionPosition[] = [];
+  for (let after: DecisionPosition | undefined; ; after = decodeCursor(encodeCursor(found.at(-1) ?? fail()))) {
+    const { positions, more } = index.search(wanted, limit, after);
+    expect(positions.length).toBeLessThanOrEqual(limit);
+    found.push(...positions.map(position));
     if (!more) return found;
   }
 }
 
 function fail(): never {
-  throw new Error('more is behind nothing');
+  throw new Error('an empty page claims to have a successor');
 }
 
-describe("the decision index", () => {
-  it("D7: always agrees with a full scan", () => {
+describe('the decision index', () => {
+  it('D7: always agrees with a full scan', () => {
     fc.assert(
       fc.property(
         placed,
@@ -106,7 +106,7 @@ describe("the decision index", () => {
           const step = Math.ceil(all.length / (asked.length + 1));
           for (const [turn, [wanted, limit]] of asked.entries()) {
             for (const one of all.slice(turn * step, (turn + 1) * step)) add(index, one);
-            expect(pages(index, wanted, limit)).toEqual(plainly(all.slice(0, (turn + 1) * step), wanted));
+            expect(pages(index, wanted, limit)).toEqual(fullScan(all.slice(0, (turn + 1) * step), wanted));
           }
         },
       ),
@@ -114,7 +114,7 @@ describe("the decision index", () => {
     );
   });
 
-  it("D7: does not depend on the order in which partitions are read", () => {
+  it('D7: does not depend on the order in which partitions are read', () => {
     fc.assert(
       fc.property(placed, filter, (all, wanted) => {
         const one = new DecisionIndex(EVERYTHING);
@@ -127,7 +127,7 @@ describe("the decision index", () => {
     );
   });
 
-  it("D6: ignores a duplicate append", () => {
+  it('D6: ignores a duplicate append', () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 59 }), fc.integer({ min: 1, max: 20 }), (all, from, count) => {
         const index = new DecisionIndex(EVERYTHING);
@@ -141,38 +141,38 @@ describe("the decision index", () => {
     );
   });
 
-  it("D7: evicts the oldest decisions at its limit and frees their memory", () => {
+  it('D7: evicts the oldest decisions at its limit and frees their memory', () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 8000 }), filter, (all, maxBytes, wanted) => {
         const index = new DecisionIndex({ maxAgeMs: Infinity, maxBytes });
         for (const one of all) add(index, one);
         const found = pages(index, {}, 10);
         expect(index.bytes).toBeLessThanOrEqual(maxBytes);
-        const newest = plainly(all, {}).slice(0, index.size);
+        const newest = fullScan(all, {}).slice(0, index.size);
         expect(found).toEqual(newest);
-        const kept = all.filter((one) => newest.some((other) => comparePlaces(one, other) === 0));
-        expect(pages(index, wanted, 3)).toEqual(plainly(kept, wanted));
-        const whole = plainly(all, { sinceMs: index.wholeFromMs });
-        expect(pages(index, { sinceMs: index.wholeFromMs }, 10)).toEqual(whole);
-        expect(index.wholeFromMs === -Infinity).toBe(newest.length === all.length);
+        const kept = all.filter((one) => newest.some((other) => comparePositions(one, other) === 0));
+        expect(pages(index, wanted, 3)).toEqual(fullScan(kept, wanted));
+        const whole = fullScan(all, { sinceMs: index.completeFromMs });
+        expect(pages(index, { sinceMs: index.completeFromMs }, 10)).toEqual(whole);
+        expect(index.completeFromMs === -Infinity).toBe(newest.length === all.length);
       }),
     );
   });
 
-  it("D7: evicts decisions that are too old", () => {
+  it('D7: evicts decisions that are too old', () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 70 }), (all, nowMs) => {
         const index = new DecisionIndex({ maxAgeMs: 20, maxBytes: Infinity });
         for (const one of all) add(index, one);
-        index.forget(nowMs);
-        expect(pages(index, {}, 10)).toEqual(plainly(all, { sinceMs: nowMs - 20 }));
-        index.forget(1000);
+        index.evictExpired(nowMs);
+        expect(pages(index, {}, 10)).toEqual(fullScan(all, { sinceMs: nowMs - 20 }));
+        index.evictExpired(1000);
         expect([index.size, index.bytes]).toEqual([0, 0]);
       }),
     );
   });
 
-  it("D7: stays correct while loading and evicting tens of thousands, partition by partition", () => {
+  it('D7: stays correct while loading and evicting tens of thousands, partition by partition', () => {
     const ofPartition = (partition: number, from: number): readonly Placed[] =>
       Array.from({ length: 5000 }, (_, n) => {
         const timeMs = from + n * 3 + partition;
@@ -187,24 +187,24 @@ describe("the decision index", () => {
         for (const one of more) add(index, one);
         all.push(...more);
       }
-      index.forget(from + 15_000);
+      index.evictExpired(from + 15_000);
       const wanted = { sinceMs: from - 5000, instances: new Set(['i3']) };
-      expect(pages(index, wanted, 1000)).toEqual(plainly(all, wanted));
+      expect(pages(index, wanted, 1000)).toEqual(fullScan(all, wanted));
     }
     expect(index.size).toBe(all.filter(({ timeMs }) => timeMs >= 40_000).length);
   });
 
-  it("D8: resumes after the cursor despite newer decisions", () => {
+  it('D8: resumes after the cursor despite newer decisions', () => {
     fc.assert(
       fc.property(placed, fc.integer({ min: 1, max: 59 }), fc.integer({ min: 1, max: 10 }), (all, count, limit) => {
         const index = new DecisionIndex(EVERYTHING);
         for (const one of all.slice(0, count)) add(index, one);
         const first = index.search({}, limit);
         for (const one of all.slice(count)) add(index, one);
-        const last = first.places.at(-1);
+        const last = first.positions.at(-1);
         fc.pre(last !== undefined);
-        const rest = index.search({}, 100, last).places.map(place);
-        expect(rest).toEqual(plainly(all, {}).filter((one) => comparePlaces(one, last) < 0));
+        const rest = index.search({}, 100, last).positions.map(position);
+        expect(rest).toEqual(fullScan(all, {}).filter((one) => comparePositions(one, last) < 0));
       }),
     );
   });

@@ -4,8 +4,9 @@ import { LogError } from '@tandem/log';
 import { type MemoryLog } from '@tandem/log/memory';
 import { until } from '@tandem/testing';
 import { type Metrics } from '@tandem/runtime/telemetry';
+import { type DecisionLogOptions } from '../../src/decisions/decision-log.ts';
 
-import { DecisionLog, type DecisionLogOptions } from '../../src/index.ts';
+import { DecisionLog } from '../../src/index.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import {
   alertOf,
@@ -14,7 +15,7 @@ import {
   flushOf,
   groupWith,
   nothingSuppressed,
-  passageOf,
+  detailsOf,
   quietMetrics,
   T0,
   TOPIC,
@@ -59,7 +60,7 @@ describe('the decision log', () => {
   });
   afterEach(() => log.close());
 
-  it("D1: records the sender, alerts, time, wait and response", async () => {
+  it('D1: records the sender, alerts, time, wait and response', async () => {
     const decisions = open();
     decisions.observer.attempt(flush, { outcome: 'retry', reason: 'serverError', message: '503' }, 1, 20);
     decisions.observer.attempt(flush, { outcome: 'sent', answer: '200 OK' }, 2, 30);
@@ -70,7 +71,7 @@ describe('the decision log', () => {
       answer: '200 OK',
       failOpen: false,
     } as const;
-    decisions.observer.ended(flush, { ...sent, alerts }, passageOf(left, { toldAtMs: T0 - 1 }));
+    decisions.observer.ended(flush, { ...sent, alerts }, detailsOf(left, { lastNotifiedMs: T0 - 1 }));
     await decisions.stop();
     const [decision, ...others] = await decisionsIn(log);
     expect(others).toEqual([]);
@@ -110,7 +111,7 @@ describe('the decision log', () => {
     expect(decision?.alerts.map(({ labels }) => labels['n'])).toEqual(['1', '2', '3']);
   });
 
-  it("D1: records the silences and the inhibiting alert of each suppressed alert, without a wait", async () => {
+  it('D1: records the silences and the inhibiting alert of each suppressed alert, without a wait', async () => {
     const [first, second, third] = alerts;
     if (first === undefined || second === undefined || third === undefined) throw new Error('three alerts');
     const rule = { name: '', source: [], target: [], equal: [] };
@@ -142,7 +143,7 @@ describe('the decision log', () => {
     ]);
   });
 
-  it("D1: records muting time intervals and receivers without integrations", async () => {
+  it('D1: records muting time intervals and receivers without integrations', async () => {
     const muted: Suppression = {
       ...nothingSuppressed([]),
       muted: alerts,
@@ -159,17 +160,17 @@ describe('the decision log', () => {
     ]);
   });
 
-  it("D1: records a fail-open send without a claim holder", async () => {
+  it('D1: records a fail-open send without a claim holder', async () => {
     const decisions = open();
     const failed = { kind: 'failed', attempts: 1, reason: 'clientError', message: 'x'.repeat(900) } as const;
-    decisions.observer.ended(flush, { ...failed, failOpen: true }, passageOf(left));
+    decisions.observer.ended(flush, { ...failed, failOpen: true }, detailsOf(left));
     await decisions.stop();
     const [decision] = await decisionsIn(log);
     expect(decision).toMatchObject({ outcome: 'failed', reason: 'clientError', failOpen: true, claimHolder: null });
     expect(decision?.detail).toHaveLength(500);
   });
 
-  it("D2: truncates alerts and attempts and keeps their counts", async () => {
+  it('D2: truncates alerts and attempts and keeps their counts', async () => {
     const many = groupWith(Array.from({ length: 100 }, (_, n) => alertOf({ alertname: 'Down', n: `${n}` })));
     const other = flushOf(many.group);
     const decisions = open();
@@ -177,7 +178,7 @@ describe('the decision log', () => {
       decisions.observer.attempt(other, { outcome: 'retry', reason: 'serverError', message: '503' }, attempt, 1);
     }
     const failed = { kind: 'failed', attempts: 30, reason: 'serverError', message: '503', failOpen: false } as const;
-    decisions.observer.ended(other, failed, passageOf(nothingSuppressed(many.alerts)));
+    decisions.observer.ended(other, failed, detailsOf(nothingSuppressed(many.alerts)));
     await decisions.stop();
     const [decision] = await decisionsIn(log);
     expect(decision?.alerts).toHaveLength(64);
@@ -185,14 +186,14 @@ describe('the decision log', () => {
     expect(decision?.answers.map(({ attempt }) => attempt)).toEqual([1, 2, 3, 24, 25, 26, 27, 28, 29, 30]);
   });
 
-  it("D3: counts repeats and reports them with the next decision", async () => {
+  it('D3: counts repeats and reports them with the next decision', async () => {
     const decisions = open();
     for (let tick = 0; tick < 5; tick++) {
-      decisions.observer.ended(flush, SKIPPED, passageOf(left, { endedAtMs: T0 + tick }));
+      decisions.observer.ended(flush, SKIPPED, detailsOf(left, { endedAtMs: T0 + tick }));
     }
-    decisions.observer.ended(flush, SKIPPED, passageOf(nothingSuppressed(alerts.slice(1))));
-    decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(undefined));
-    decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(undefined));
+    decisions.observer.ended(flush, SKIPPED, detailsOf(nothingSuppressed(alerts.slice(1))));
+    decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(undefined));
+    decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(undefined));
     await decisions.stop();
     const written = (await decisionsIn(log)).map(({ outcome, repeats, lastRepeatMs }) => [
       outcome,
@@ -209,19 +210,19 @@ describe('the decision log', () => {
     expect(await metric('tandem_alerts_decisions_total{outcome="skipped"}')).toContain(' 6');
   });
 
-  it("D3: writes a repeated decision again after four hours", async () => {
+  it('D3: writes a repeated decision again after four hours', async () => {
     const decisions = open();
     for (let tick = 0; tick <= 100; tick++) {
-      decisions.observer.ended(flush, SKIPPED, passageOf(left, { endedAtMs: T0 + tick * 300_000 }));
+      decisions.observer.ended(flush, SKIPPED, detailsOf(left, { endedAtMs: T0 + tick * 300_000 }));
     }
     await decisions.stop();
     expect((await decisionsIn(log)).map(({ repeats }) => repeats)).toEqual([0, 47, 47]);
   });
 
-  it("D3: writes a skip again after the whole receiver was silenced", async () => {
+  it('D3: writes a skip again after the whole receiver was silenced', async () => {
     const decisions = open();
     const silenced = { ...nothingSuppressed([]), silenced: alerts.map((alert) => ({ alert, ids: ['s'] })) };
-    const skip = (): void => decisions.observer.ended(flush, SKIPPED, passageOf(left));
+    const skip = (): void => decisions.observer.ended(flush, SKIPPED, detailsOf(left));
     const silence = (): void => decisions.observer.suppressed(group, silenced, { tickMs: T0, integrations: 1 });
     for (const decide of [skip, skip, silence, silence, skip, skip, silence]) decide();
     await decisions.stop();
@@ -234,10 +235,10 @@ describe('the decision log', () => {
     ]);
   });
 
-  it("D5: buffers decisions during an outage and appends them in order", async () => {
-    log.failWith(new LogError('unavailable', 'the log is away'));
+  it('D5: buffers decisions during an outage and appends them in order', async () => {
+    log.failWith(new LogError('unavailable', 'the log is unavailable'));
     const decisions = open();
-    for (let n = 0; n < 20; n++) decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(left));
+    for (let n = 0; n < 20; n++) decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(left));
     await time.runUntil(T0 + 2500);
     expect([decisions.queued, failures.length]).toEqual([20, 3]);
     log.failWith();
@@ -248,13 +249,13 @@ describe('the decision log', () => {
     expect(await metric('tandem_alerts_decisions_written_total')).toContain(' 20');
   });
 
-  it("D5: drops and counts decisions on overflow and at shutdown", async () => {
-    log.failWith(new LogError('unavailable', 'the log is away'));
+  it('D5: drops and counts decisions on overflow and at shutdown', async () => {
+    log.failWith(new LogError('unavailable', 'the log is unavailable'));
     const decisions = open({ maxQueued: 5 });
-    for (let n = 0; n < 8; n++) decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(left));
+    for (let n = 0; n < 8; n++) decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(left));
     await settled();
     const stopping = decisions.stop();
-    decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(left));
+    decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(left));
     await time.runUntil(T0 + 3000);
     await stopping;
     const dropped = 'tandem_alerts_decisions_dropped_total';
@@ -263,26 +264,26 @@ describe('the decision log', () => {
     expect(await metric('tandem_alerts_decisions_queued')).toBe('tandem_alerts_decisions_queued 0');
   });
 
-  it("D5: drops only the oversized record of a batch", async () => {
+  it('D5: drops only the oversized record of a batch', async () => {
     const append = (records: Parameters<MemoryLog['append']>[0]): ReturnType<MemoryLog['append']> => {
       const tooLarge = records.some(({ value }) => (value?.length ?? 0) > 1000);
       return tooLarge ? Promise.reject(new LogError('too-large', 'too large')) : log.append(records);
     };
     const decisions = open({ log: { append, partitions: (topic) => log.partitions(topic) } });
     const large = groupWith([alertOf({ alertname: 'Down', text: 'x'.repeat(1000) })]);
-    decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(left));
-    decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(nothingSuppressed(large.alerts)));
-    decisions.observer.ended(flush, { kind: 'stopped' }, passageOf(left));
+    decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(left));
+    decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(nothingSuppressed(large.alerts)));
+    decisions.observer.ended(flush, { kind: 'stopped' }, detailsOf(left));
     await decisions.stop();
     expect((await decisionsIn(log)).map(({ sequence }) => sequence)).toEqual([1, 3]);
     const dropped = 'tandem_alerts_decisions_dropped_total{reason="too-large"}';
     expect(await metric(dropped)).toBe(`${dropped} 1`);
   });
 
-  it("D5: never blocks a flush and stops within its timeout", async () => {
+  it('D5: never blocks a flush and stops within its timeout', async () => {
     const never = new Promise<never>(() => undefined);
     const decisions = open({ log: { append: () => never, partitions: () => Promise.resolve(1) } });
-    decisions.observer.ended(flush, SKIPPED, passageOf(left));
+    decisions.observer.ended(flush, SKIPPED, detailsOf(left));
     const stopped = decisions.stop();
     await time.runUntil(T0 + 2000);
     await until(() => stopped.then(() => true), { what: 'the end' });

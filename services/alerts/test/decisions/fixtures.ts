@@ -11,8 +11,7 @@ import { notificationDecisionRecord, type NotificationDecision } from '@tandem/r
 import { topicSettings, type LogRecord } from '@tandem/log';
 import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-
-import { type FlushPassage, type TargetFlush } from '../../src/index.ts';
+import { type FlushDetails, type TargetFlush } from '../../src/dispatch/observer.ts';
 
 export const T0 = Date.UTC(2026, 2, 1, 3, 12);
 export const TOPIC = 'notifications';
@@ -86,7 +85,7 @@ export function flushOf(group: Group, over: Partial<TargetFlush> = {}): TargetFl
 }
 
 /** Describes a flush that began at its tick and took six seconds. */
-export function passageOf(suppression: Suppression | undefined, over: Partial<FlushPassage> = {}): FlushPassage {
+export function detailsOf(suppression: Suppression | undefined, over: Partial<FlushDetails> = {}): FlushDetails {
   return { beganAtMs: T0, endedAtMs: T0 + 6000, suppression, ...over };
 }
 

@@ -3,8 +3,10 @@ import { alertHash, type NotificationEntry, type SendOutcome, type TargetState }
 import { type NotificationDecision } from '@tandem/records';
 import { type MemoryLog } from '@tandem/log/memory';
 
-import { DecisionLog, type NotificationLog, type TargetFlush } from '../../src/index.ts';
-import { notifyTarget } from '../../src/notify/notify-target.ts';
+import { DecisionLog } from '../../src/index.ts';
+import { notifyTarget } from '../../src/dispatch/notify.ts';
+import { type TargetFlush } from '../../src/dispatch/observer.ts';
+import { type NotificationLog } from '../../src/nflog/notification-log.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import {
   alertOf,
@@ -19,19 +21,19 @@ import {
 } from './fixtures.ts';
 
 interface Circumstances {
-  /** The target's state in the notification log, or `away` if the log is unavailable. */
-  readonly state?: TargetState | 'away';
+  /** The target's state in the notification log, or `unavailable` if the log is unavailable. */
+  readonly state?: TargetState | 'unavailable';
   /** The outcome of each attempt. An attempt takes 100 ms. */
   readonly outcomes?: readonly SendOutcome[];
   readonly stopAfterMs?: number;
 }
 
 /** Every way in which a flush can end must produce a decision. */
-describe("the decision for a flush", () => {
+describe('the decision for a flush', () => {
   let log: MemoryLog;
   let time: VirtualTime;
   const { group, alerts } = groupWith([alertOf({ alertname: 'Down' })]);
-  const told: NotificationEntry = {
+  const lastEntry: NotificationEntry = {
     target: flushOf(group).target,
     timestampMs: T0 - 60_000,
     firing: new Set(),
@@ -46,7 +48,7 @@ describe("the decision for a flush", () => {
   });
   afterEach(() => log.close());
 
-  function flushMeeting(outcomes: readonly SendOutcome[]): TargetFlush {
+  function runFlush(outcomes: readonly SendOutcome[]): TargetFlush {
     const left = [...outcomes];
     const send = async (): Promise<SendOutcome> => {
       await time.pause(100);
@@ -56,9 +58,9 @@ describe("the decision for a flush", () => {
   }
 
   async function decided({ state = {}, outcomes = [], stopAfterMs }: Circumstances): Promise<NotificationDecision> {
-    let known: TargetState = state === 'away' ? {} : state;
+    let known: TargetState = state === 'unavailable' ? {} : state;
     const notifications: NotificationLog = {
-      readToEnd: () => Promise.resolve(state === 'away' ? undefined : known),
+      readToEnd: () => Promise.resolve(state === 'unavailable' ? undefined : known),
       known: () => known,
       claim: (_target, claim, forMs) => {
         known = { ...known, claim: known.claim ?? { ...claim, untilMs: time.nowMs + forMs } };
@@ -75,7 +77,7 @@ describe("the decision for a flush", () => {
     const stopping = new AbortController();
     const options = { log, topic: TOPIC, cluster: 'main', instance: 'b', writer: 'b-1', clock: time.clock() };
     const decisions = new DecisionLog({ ...options, metrics: quietMetrics(), onFailure: fail });
-    const flush = flushMeeting(outcomes);
+    const flush = runFlush(outcomes);
     const ended = notifyTarget(flush, {
       log: notifications,
       clock: time.clock(),
@@ -103,8 +105,8 @@ describe("the decision for a flush", () => {
 
   const retry: SendOutcome = { outcome: 'retry', reason: 'serverError', message: '503' };
 
-  it("that succeeds on a retry has the time and duration of each attempt", async () => {
-    const decision = await decided({ state: { entry: told }, outcomes: [retry] });
+  it('that succeeds on a retry has the time and duration of each attempt', async () => {
+    const decision = await decided({ state: { entry: lastEntry }, outcomes: [retry] });
     expect(decision).toMatchObject({
       outcome: 'sent',
       reason: 'first notification',
@@ -124,24 +126,28 @@ describe("the decision for a flush", () => {
     ]);
   });
 
-  it("that fails open has no claim holder", async () => {
-    expect(await decided({ state: 'away' })).toMatchObject({ outcome: 'sent', failOpen: true, claimHolder: null });
+  it('that fails open has no claim holder', async () => {
+    expect(await decided({ state: 'unavailable' })).toMatchObject({
+      outcome: 'sent',
+      failOpen: true,
+      claimHolder: null,
+    });
   });
 
-  it("that fails permanently is recorded", async () => {
+  it('that fails permanently is recorded', async () => {
     const refused: SendOutcome = { outcome: 'failed', reason: 'clientError', message: '400' };
     const failed = { outcome: 'failed', reason: 'clientError', detail: '400', attempts: 1, claimHolder: 'b' };
     expect(await decided({ outcomes: [refused] })).toMatchObject(failed);
   });
 
-  it("that is skipped has the alerts and the time of the last notification", async () => {
+  it('that is skipped has the alerts and the time of the last notification', async () => {
     const firing = new Set(alerts.map(({ labels }) => alertHash(labels)));
-    const decision = await decided({ state: { entry: { ...told, firing } } });
+    const decision = await decided({ state: { entry: { ...lastEntry, firing } } });
     expect(decision).toMatchObject({ outcome: 'skipped', reason: 'unchanged', lastToldAtMs: T0 - 60_000 });
     expect(decision.alerts.map(({ labels }) => labels)).toEqual([{ alertname: 'Down' }]);
   });
 
-  it("that another instance holds until the deadline is recorded", async () => {
+  it('that another instance holds until the deadline is recorded', async () => {
     const claim = { owner: 'a', id: 'claim-a', untilMs: T0 + 10_000_000 };
     expect(await decided({ state: { claim } })).toMatchObject({
       outcome: 'held',
@@ -151,7 +157,7 @@ describe("the decision for a flush", () => {
     });
   });
 
-  it("that is stopped while waiting has the time it waited", async () => {
+  it('that is stopped while waiting has the time it waited', async () => {
     expect(await decided({ stopAfterMs: 2000 })).toMatchObject({
       outcome: 'stopped',
       waitedMs: 2000,

@@ -71,7 +71,7 @@ describe('GET /api/v2/tandem/notifications', () => {
   const numbered = (count: number): readonly NotificationDecision[] =>
     Array.from({ length: count }, (_, n) => decisionOf({ decidedAtMs: T0 + n, reason: String(n) }));
 
-  it("lists the newest first, with a summary", async () => {
+  it('lists the newest first, with a summary', async () => {
     await append(
       decisionOf({ decidedAtMs: T0 - 1000 }, [{ alertname: 'Down', n: '1' }]),
       decisionOf({ outcome: 'skipped', reason: 'unchanged', lastToldAtMs: T0 - 1000, attempts: 0, instance: 'b' }),
@@ -93,7 +93,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     });
   });
 
-  it("filters by receiver, group, alert labels, outcome, instance and time", async () => {
+  it('filters by receiver, group, alert labels, outcome, instance and time', async () => {
     await append(
       decisionOf({ reason: 'one', receiver: 'team-a', decidedAtMs: T0 + 1 }, [{ alertname: 'Down', env: 'prod' }]),
       decisionOf({ reason: 'two', receiver: 'team-b', decidedAtMs: T0 + 2, outcome: 'failed' }, [
@@ -121,7 +121,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(await reasons(`until=${(T0 + 2) / 1000}`)).toEqual(['one']);
   });
 
-  it("D8: paginates consistently while new decisions arrive", async () => {
+  it('D8: paginates consistently while new decisions arrive', async () => {
     await append(...numbered(5));
     const first = await page('limit=2');
     await append(decisionOf({ decidedAtMs: T0 + 100, reason: 'new' }));
@@ -132,7 +132,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(third.nextCursor).toBeNull();
   });
 
-  it("D9: returns partial results marked incomplete while the index lags", async () => {
+  it('D9: returns partial results marked incomplete while the index lags', async () => {
     await append(...numbered(1));
     expect((await page()).complete).toBe(true);
     Object.assign(log, { bounds: () => Promise.resolve({ start: 0, end: 1000 }) });
@@ -141,7 +141,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(await found).toMatchObject({ complete: false, notifications: [{ reason: '0' }] });
   });
 
-  it("D7: rebuilds the index from the log", async () => {
+  it('D7: rebuilds the index from the log', async () => {
     await append(...numbered(40));
     const before = await page('limit=40');
     topic.stop();
@@ -150,14 +150,14 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(await page('limit=40')).toEqual(before);
   });
 
-  it("omits decisions older than thirty days", async () => {
+  it('omits decisions older than thirty days', async () => {
     await append(...numbered(1));
     expect(await reasons('')).toEqual(['0']);
     await time.runUntil(T0 + 31 * 86_400_000);
     expect(await reasons('')).toEqual([]);
   });
 
-  it("D7: reports the start of its coverage if thirty days do not fit", async () => {
+  it('D7: reports the start of its coverage if thirty days do not fit', async () => {
     topic.stop();
     topic = openTopic({ maxBytes: 1000 });
     await append(...numbered(20));
@@ -166,7 +166,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect([notifications.length < 20, from]).toEqual([true, oldest]);
   });
 
-  it("returns 503 if the records cannot be read", async () => {
+  it('returns 503 if the records cannot be read', async () => {
     await append(...numbered(1));
     await page();
     Object.assign(log, {
@@ -174,7 +174,7 @@ describe('GET /api/v2/tandem/notifications', () => {
     });
     const answer = get('');
     await time.runUntil(T0 + 10_000);
-    expect(await answer).toMatchObject({ status: 503, body: '"cannot read notifications: the log is away"\n' });
+    expect(await answer).toMatchObject({ status: 503, body: '"cannot read notifications: the log is unavailable"\n' });
   });
 
   it.each([
@@ -187,15 +187,15 @@ describe('GET /api/v2/tandem/notifications', () => {
     ['limit=0', 'bad limit "0": expected a whole number from 1 to 1000'],
     ['limit=1e3', 'bad limit '],
     ['limit=1001', 'bad limit '],
-    ['cursor=abc', 'bad cursor "abc": expected one of an answer'],
+    ['cursor=abc', 'bad cursor "abc": expected the nextCursor of an earlier response'],
     ['receivers=a', 'unknown parameter "receivers": expected receiver, '],
-  ])("rejects %s with the reason as a JSON string", async (query, error) => {
+  ])('rejects %s with the reason as a JSON string', async (query, error) => {
     const { status, body, headers } = await get(query);
     expect([status, headers?.['content-type']]).toEqual([400, 'application/json']);
     expect(JSON.parse(String(body))).toContain(error);
   });
 
-  it("allows any origin and forbids caching", async () => {
+  it('allows any origin and forbids caching', async () => {
     const { headers } = await get('', { origin: 'http://console' });
     expect(headers).toMatchObject({ 'access-control-allow-origin': '*', 'cache-control': 'no-store', vary: 'Origin' });
   });

@@ -12,10 +12,8 @@ import {
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
-import { type ImportTopic } from '../../src/index.ts';
-import { appendSnapshots, type Snapshots } from '../../src/import/append-snapshots.ts';
-import { SnapshotDirectory } from '../../src/import/snapshot-directory.ts';
-import { snapshotImport } from '../../src/import/snapshot-import.ts';
+import { appendSnapshots, type ImportTopic, snapshotImport } from '../../src/import/snapshot-import.ts';
+import { SnapshotDirectory, type Snapshots } from '../../src/import/snapshot-directory.ts';
 import { quietMetrics } from '../decisions/fixtures.ts';
 
 const FIXTURES = new URL('../../../../libs/alertmanager/test/snapshot/fixtures/', import.meta.url);
@@ -33,13 +31,13 @@ beforeEach(() => {
 });
 
 /** A fake topic that keeps the imported records. */
-class Taken<T> implements ImportTopic<T> {
+class FakeTopic<T> implements ImportTopic<T> {
   readonly records: T[] = [];
   readonly batches: number[] = [];
-  isAway = false;
+  isUnavailable = false;
 
   import(records: readonly T[]): Promise<boolean> {
-    if (this.isAway) return Promise.resolve(false);
+    if (this.isUnavailable) return Promise.resolve(false);
     this.records.push(...records);
     this.batches.push(records.length);
     return Promise.resolve(true);
@@ -53,13 +51,13 @@ async function readNow(): Promise<Snapshots> {
 }
 
 async function imported(snapshots: Snapshots, nowMs = NOW_MS) {
-  const [silences, nflog, metrics] = [new Taken<Silence>(), new Taken<NotificationEntry>(), quietMetrics()];
+  const [silences, nflog, metrics] = [new FakeTopic<Silence>(), new FakeTopic<NotificationEntry>(), quietMetrics()];
   const done = await appendSnapshots(snapshots, { silences, nflog, nowMs, retentionMs: 120 * HOUR_MS, metrics });
   return { done, silences, nflog, text: await metrics.render() };
 }
 
-describe("migrating from Alertmanager", () => {
-  it("I2: repeats no notification for any target", async () => {
+describe('migrating from Alertmanager', () => {
+  it('I2: repeats no notification for any target', async () => {
     const { nflog } = await imported(await readNow());
     const [firing, resolved] = ['1', '2'].map(
       (i) => new Set([alertHash(new Map(Object.entries({ alertname: 'A', i })))]),
@@ -73,7 +71,7 @@ describe("migrating from Alertmanager", () => {
     expect(decideNotification(undefined, now)).toEqual({ send: true, reason: 'first notification' });
   });
 
-  it("I4: keeps silences, and skips and counts expired records", async () => {
+  it('I4: keeps silences, and skips and counts expired records', async () => {
     const first = await imported(await readNow());
     expect(first.done).toBe(true);
     expect(first.silences.records).toHaveLength(3);
@@ -85,13 +83,19 @@ describe("migrating from Alertmanager", () => {
     expect(later.text).toContain('tandem_alerts_imported_records_total{file="nflog",outcome="expired"} 4');
   });
 
-  it("appends in batches and fails while the log is unavailable", async () => {
+  it('appends in batches and fails while the log is unavailable', async () => {
     const { entries } = await readNow();
     const many = Array.from({ length: 300 }, () => entries).flat();
     const { nflog } = await imported({ silences: [], entries: many });
     expect(nflog.batches).toEqual([500, 500, 200]);
-    nflog.isAway = true;
-    const options = { silences: new Taken<Silence>(), nflog, nowMs: NOW_MS, retentionMs: 0, metrics: quietMetrics() };
+    nflog.isUnavailable = true;
+    const options = {
+      silences: new FakeTopic<Silence>(),
+      nflog,
+      nowMs: NOW_MS,
+      retentionMs: 0,
+      metrics: quietMetrics(),
+    };
     await expect(appendSnapshots({ silences: [], entries }, options)).resolves.toBe(false);
   });
 });
@@ -99,27 +103,27 @@ describe("migrating from Alertmanager", () => {
 describe('an import', () => {
   const options = { directory: folder.path, retentionMs: 120 * HOUR_MS, logger: NO_LOGGER, metrics: quietMetrics() };
 
-  it("I3: runs once", async () => {
-    const topics = { silences: new Taken<Silence>(), nflog: new Taken<NotificationEntry>(), nowMs: NOW_MS };
+  it('I3: runs once', async () => {
+    const topics = { silences: new FakeTopic<Silence>(), nflog: new FakeTopic<NotificationEntry>(), nowMs: NOW_MS };
     const run = await snapshotImport(options);
     await run?.(topics);
     expect([topics.silences.records.length, topics.nflog.records.length]).toEqual([3, 4]);
     await expect(snapshotImport(options)).resolves.toBeUndefined();
   });
 
-  it("that fails runs again at the next start", async () => {
-    const away = new Taken<NotificationEntry>();
-    away.isAway = true;
+  it('that fails runs again at the next start', async () => {
+    const away = new FakeTopic<NotificationEntry>();
+    away.isUnavailable = true;
     const run = await snapshotImport(options);
-    await expect(run?.({ silences: new Taken<Silence>(), nflog: away, nowMs: NOW_MS })).rejects.toThrow(
-      'the log is away',
+    await expect(run?.({ silences: new FakeTopic<Silence>(), nflog: away, nowMs: NOW_MS })).rejects.toThrow(
+      'the log is unavailable',
     );
     await expect(snapshotImport(options)).resolves.toBeDefined();
   });
 });
 
 describe('a storage directory', () => {
-  it("I3: is not imported again until a file changes", async () => {
+  it('I3: is not imported again until a file changes', async () => {
     const directory = new SnapshotDirectory(folder.path);
     await expect(directory.read()).resolves.toBeDefined();
     await expect(new SnapshotDirectory(folder.path).read()).resolves.toBeDefined();
@@ -130,7 +134,7 @@ describe('a storage directory', () => {
     expect(snapshots.entries).toHaveLength(2);
   });
 
-  it("may lack either file or not exist", async () => {
+  it('may lack either file or not exist', async () => {
     rmSync(at('nflog'));
     await expect(readNow()).resolves.toMatchObject({ entries: [] });
     rmSync(at('silences'));
@@ -138,7 +142,7 @@ describe('a storage directory', () => {
     await expect(new SnapshotDirectory(at('missing')).read()).resolves.toBeUndefined();
   });
 
-  it("with a corrupt file is rejected with the position of the error", async () => {
+  it('with a corrupt file is rejected with the position of the error', async () => {
     writeFileSync(at('nflog'), readFileSync(at('nflog')).subarray(0, 100));
     await expect(new SnapshotDirectory(folder.path).read()).rejects.toMatchObject({
       code: 'TANDEM_ALERTS_SNAPSHOT',

@@ -8,8 +8,7 @@ import { requires } from '@tandem/testing/suites';
 import { chromium, type BrowserContext, type Page } from 'playwright-core';
 
 import { CONFIG } from '../api/config.ts';
-import { serve } from '../api/serve.ts';
-import { TestBackend } from '../api/test-backend.ts';
+import { serve, TestBackend } from '../api/test-backend.ts';
 
 const CHROMIUM = { binary: 'chromium', debianPackage: 'chromium' };
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -83,7 +82,7 @@ describeWithChromium('the pages in a browser', () => {
       (['light', 'dark'] as const).map((colorScheme) => ({ place, size, colorScheme })),
     ),
   );
-  test.each(looks)("$place fits a $size and is accessible ($colorScheme)", async (look) => {
+  test.each(looks)('$place fits a $size and is accessible ($colorScheme)', async (look) => {
     await page.setViewportSize(SIZES[look.size]);
     await page.emulateMedia({ colorScheme: look.colorScheme });
     await open(look.place);
@@ -94,7 +93,7 @@ describeWithChromium('the pages in a browser', () => {
     expect(await page.evaluate(found)).toEqual([]);
   });
 
-  test("an alert can be silenced from the list, and the silence expired", async () => {
+  test('an alert can be silenced from the list, and the silence expired', async () => {
     await open('/alerts');
     await page.locator('li', { hasText: 'Down' }).getByRole('link', { name: 'silence' }).click();
     await page.getByLabel('Creator').fill('kim');
@@ -106,7 +105,7 @@ describeWithChromium('the pages in a browser', () => {
     await page.getByRole('heading', { name: 'Silence expired' }).waitFor();
   });
 
-  test("there are no content security policy violations or script errors", () => {
+  test('there are no content security policy violations or script errors', () => {
     expect(problems).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import { type HttpResponse } from '@tandem/runtime/server';
 
 import { apiRoutes } from '../../src/index.ts';
 import { html } from '../../src/pages/html.ts';
-import { ask, requestOf } from '../api/ask.ts';
+import { callRoute, requestOf } from '../api/call-route.ts';
 import { CONFIG } from '../api/config.ts';
 import { TestBackend } from '../api/test-backend.ts';
 
@@ -26,7 +26,7 @@ class Site {
   async get(target: string, template = target.split('?')[0] ?? ''): Promise<HttpResponse> {
     const request = requestOf('GET', target);
     const id = template.endsWith('/:id') ? { id: target.split('/').at(-1) ?? '' } : {};
-    return ask(this.#routes, template, { ...request, params: id });
+    return callRoute(this.#routes, template, { ...request, params: id });
   }
 
   async page(target: string, template?: string): Promise<string> {
@@ -58,8 +58,8 @@ class Site {
 
 const filter = (text: string): string => `filter=${encodeURIComponent(text)}`;
 
-describe("the alerts page", () => {
-  test("shows and counts alerts by group", async () => {
+describe('the alerts page', () => {
+  test('shows and counts alerts by group', async () => {
     const site = new Site();
     await site.post({ alertname: 'A', instance: 'one' }, { alertname: 'A', instance: 'two' }, { alertname: 'B' });
     const page = await site.page('/pages/alerts');
@@ -68,14 +68,14 @@ describe("the alerts page", () => {
     expect(page).toContain('instance=&quot;two&quot;');
   });
 
-  test("accepts the matchers and receiver of notification links", async () => {
+  test('accepts the matchers and receiver of notification links', async () => {
     const site = new Site();
     await site.post({ alertname: 'A', team: 'X' }, { alertname: 'A' }, { alertname: 'B' });
     expect(await site.page(`/pages/alerts?${filter('{alertname="A",team=""}')}`)).toContain('1 alert in 1 group.');
     expect(await site.page('/pages/alerts?receiver=team-Y')).toContain('1 alert in 1 group.');
   });
 
-  test("shows silenced, inhibited and muted alerts on request, with the reason", async () => {
+  test('shows silenced, inhibited and muted alerts on request, with the reason', async () => {
     const site = new Site();
     await site.post(
       { alertname: 'A' },
@@ -88,7 +88,7 @@ describe("the alerts page", () => {
     expect(await site.page('/pages/alerts?inhibited=true')).toContain('inhibited by B');
   });
 
-  test("shows the absolute and relative start time", async () => {
+  test('shows the absolute and relative start time', async () => {
     const site = new Site();
     await site.post({ alertname: 'A' });
     expect(await site.page('/pages/alerts')).toMatch(
@@ -96,7 +96,7 @@ describe("the alerts page", () => {
     );
   });
 
-  test("notes hidden alerts and links to the full list", async () => {
+  test('notes hidden alerts and links to the full list', async () => {
     const site = new Site();
     await site.post({ alertname: 'A' });
     await site.silence('alertname', 'A');
@@ -108,7 +108,7 @@ describe("the alerts page", () => {
     expect(shown).not.toContain('Show all');
   });
 
-  test("escapes posted content", async () => {
+  test('escapes posted content', async () => {
     const site = new Site();
     await site.post({ alertname: EVIL, [EVIL]: EVIL });
     const page = await site.page('/pages/alerts');
@@ -117,7 +117,7 @@ describe("the alerts page", () => {
     expect(page).toContain('&lt;img');
   });
 
-  test("explains an invalid filter", async () => {
+  test('explains an invalid filter', async () => {
     const answer = await new Site().get(`/pages/alerts?${filter('{<b>')}`);
     expect(answer.status).toBe(400);
     expect(String(answer.body)).toMatch(/role="alert"[^<]*bad matcher format: &lt;b&gt;/);
@@ -125,8 +125,8 @@ describe("the alerts page", () => {
   });
 });
 
-describe("the silence pages", () => {
-  test("list silences by state, each with a page and an Expire button", async () => {
+describe('the silence pages', () => {
+  test('list silences by state, each with a page and an Expire button', async () => {
     const site = new Site();
     await site.post({ alertname: 'A' });
     const id = await site.silence('alertname', 'A');
@@ -139,12 +139,12 @@ describe("the silence pages", () => {
     expect(await site.page(`/pages/silences/${id}`, '/pages/silences/:id')).not.toContain('data-expire');
   });
 
-  test("report an unknown silence", async () => {
+  test('report an unknown silence', async () => {
     const target = '/pages/silences/3c1e7d4a-5a0b-4a44-8a4e-000000000000';
     expect((await new Site().get(target, '/pages/silences/:id')).status).toBe(404);
   });
 
-  test("ask for matchers first, then preview them and ask for the rest", async () => {
+  test('ask for matchers first, then preview them and ask for the rest', async () => {
     const site = new Site();
     await site.post({ alertname: 'A', instance: '"quoted"' });
     expect(await site.page('/pages/silences/new')).not.toContain('data-silence');
@@ -164,7 +164,7 @@ describe("the silence pages", () => {
   });
 });
 
-describe("the status page", () => {
+describe('the status page', () => {
   test('shows the cluster, the version and the configuration', async () => {
     const page = await new Site().page('/pages/status');
     expect(page).toContain('127.0.0.1:9094');
@@ -173,7 +173,7 @@ describe("the status page", () => {
 });
 
 describe('the shell', () => {
-  test("neither loads nor allows external resources", async () => {
+  test('neither loads nor allows external resources', async () => {
     const site = new Site();
     const shell = await site.get('/');
     expect(shell.headers?.['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self'/);
@@ -185,8 +185,8 @@ describe('the shell', () => {
   });
 });
 
-describe("the html tag", () => {
-  test("escapes strings, keeps markup and omits undefined", () => {
+describe('the html tag', () => {
+  test('escapes strings, keeps markup and omits undefined', () => {
     expect(html`<p title="${`"'`}">${'<&>'}${html`<b>${1}</b>`}${undefined}${[html`x`, html`y`]}</p>`.text).toBe(
       '<p title="&quot;&#39;">&lt;&amp;&gt;<b>1</b>xy</p>',
     );

@@ -77,7 +77,7 @@ async function expectShown({ main }: Browser, text: string): Promise<void> {
   await until(() => main.innerHTML === text, { what: text });
 }
 
-describe("the page script", () => {
+describe('the page script', () => {
   test('shows the page that the fragment names, with its parameters', async () => {
     const browser = new Browser().start('#/alerts?filter=%7Ba%3D%22b%22%7D');
     await expectShown(browser, 'page pages/alerts?filter=%7Ba%3D%22b%22%7D');
@@ -87,12 +87,12 @@ describe("the page script", () => {
     expect(browser.document.title).toBe('Title · Tandem');
   });
 
-  test("shows alerts if the fragment is empty", async () => {
+  test('shows alerts if the fragment is empty', async () => {
     await expectShown(new Browser().start(''), 'page pages/alerts');
   });
 
   test.each(['#/../api/v2/alerts', '#/alerts/../../x', '#/a/b/c', '#//elsewhere'])(
-    "makes no request for %s",
+    'makes no request for %s',
     async (hash) => {
       const browser = new Browser().start(hash);
       await expectShown(browser, '<h1 tabindex="-1">There is no such page</h1>');
@@ -100,13 +100,13 @@ describe("the page script", () => {
     },
   );
 
-  test("does not display non-HTML responses", async () => {
+  test('does not display non-HTML responses', async () => {
     const answers = { 'pages/alerts': { status: 503, type: 'text/plain', body: '<script>' } };
     const browser = new Browser(answers).start('#/alerts');
-    await expectShown(browser, '<h1 tabindex="-1">That cannot be shown</h1><p role="alert">Status 503</p>');
+    await expectShown(browser, '<h1 tabindex="-1">Cannot show this page</h1><p role="alert">Status 503</p>');
   });
 
-  test("creates a silence through the API and navigates to it", async () => {
+  test('creates a silence through the API and navigates to it', async () => {
     const created = { status: 200, type: 'application/json', body: '{"silenceID":"id1"}' };
     const browser = new Browser({ 'api/v2/silences': created }).start('#/silences/new');
     const matchers = [{ name: 'a', value: 'b', isRegex: false, isEqual: true }];
@@ -123,7 +123,7 @@ describe("the page script", () => {
     expect(Date.parse(posted['endsAt'] ?? '') - Date.parse(posted['startsAt'] ?? '')).toBe(7_200_000);
   });
 
-  test("expires a silence through the API and reloads it", async () => {
+  test('expires a silence through the API and reloads it', async () => {
     const browser = new Browser({ 'api/v2/silence/id1': { status: 200, type: '', body: '' } }).start('#/silences/id1');
     await expectShown(browser, 'page pages/silences/id1');
     browser.main.innerHTML = '';

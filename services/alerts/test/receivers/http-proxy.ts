@@ -3,7 +3,7 @@ import { createServer, request, type IncomingHttpHeaders, type RequestListener, 
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 
-export interface Asked {
+export interface ProxyRequest {
   readonly method: string | undefined;
   readonly url: string | undefined;
   readonly headers: IncomingHttpHeaders;
@@ -11,7 +11,7 @@ export interface Asked {
 
 /** A forward proxy on loopback that relays requests and opens tunnels. */
 export class HttpProxy {
-  readonly asked: Asked[] = [];
+  readonly asked: ProxyRequest[] = [];
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 

@@ -7,7 +7,7 @@ const CLOCK = String.raw`(?<hour>\d\d?):(?<minute>\d\d)`;
 const SECOND = String.raw`:(?<second>\d\d)`;
 
 /** The formats of go-openapi's `date-time`. Go also accepts a comma before the fraction. */
-const SPELLINGS: readonly RegExp[] = [
+const FORMATS: readonly RegExp[] = [
   new RegExp(String.raw`^${DATE}T${CLOCK}${SECOND}(?:[.,](?<fraction>\d+))?(?:Z|(?<offset>[+-]\d\d:\d\d))?$`),
   new RegExp(String.raw`^${DATE}T${CLOCK}${SECOND}[.,](?<fraction>\d{3}|\d{6})(?<offset>[+-]\d{4})$`),
   new RegExp(String.raw`^${DATE}T${CLOCK}Z?$`),
@@ -18,8 +18,8 @@ const SPELLINGS: readonly RegExp[] = [
 /** Parses a time like go-openapi, truncated to Unix ms. "" is the Unix epoch. The error is Go's. */
 export function parseDateTime(text: string): Outcome<number> {
   if (text === '') return success(0);
-  for (const spelling of SPELLINGS) {
-    const parts = spelling.exec(text)?.groups;
+  for (const format of FORMATS) {
+    const parts = format.exec(text)?.groups;
     const timeMs = parts === undefined ? undefined : timeOf(parts);
     if (timeMs !== undefined) return success(timeMs);
   }

@@ -4,16 +4,16 @@ import { failure, success, type LabelSet, type Outcome } from '@tandem/alertmana
 
 import { parseDateTime } from './date-time.ts';
 
-export type JsonObject = Readonly<Record<string, unknown>>;
+type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Field decoders by lowercase field name. */
-export type Members = Readonly<Record<string, (value: unknown) => void>>;
+type Members = Readonly<Record<string, (value: unknown) => void>>;
 
 /**
  * Emulates one pass of Go's `encoding/json` over a struct. Field names are case-insensitive and null is ignored. A bad
  * time or URI aborts Go's pass, so that error wins. Otherwise the first type mismatch is reported.
  */
-export class GoDecoding {
+export class GoDecoder {
   /** An error that aborts the pass in Go. */
   #fatal: string | undefined;
   #mismatch: string | undefined;

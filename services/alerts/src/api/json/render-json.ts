@@ -1,4 +1,5 @@
 import { sortedNames, type LabelSet } from '@tandem/alertmanager';
+import { Buffer } from 'node:buffer';
 
 /** Characters that JSON must escape, plus the ones Go escapes to make JSON safe in HTML. */
 const ESCAPED = /["\\<>&\u0000-\u001f\u2028\u2029\ud800-\udfff]/;
@@ -12,20 +13,20 @@ const HTML_ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Encodes a string like Go's `encoding/json`. */
-export function jsonText(text: string): string {
+export function jsonString(text: string): string {
   if (!ESCAPED.test(text)) return `"${text}"`;
   return JSON.stringify(text).replace(FOR_HTML, (character) => HTML_ESCAPES[character] ?? character);
 }
 
-export function jsonTexts(texts: readonly string[]): string {
-  return `[${texts.map(jsonText).join(',')}]`;
+export function jsonStrings(texts: readonly string[]): string {
+  return `[${texts.map(jsonString).join(',')}]`;
 }
 
 /** Encodes a label set as an object sorted by name. */
 export function jsonLabels(labels: LabelSet): string {
   let json = '';
   for (const name of sortedNames(labels)) {
-    json += `${json === '' ? '' : ','}${jsonText(name)}:${jsonText(labels.get(name) ?? '')}`;
+    json += `${json === '' ? '' : ','}${jsonString(name)}:${jsonString(labels.get(name) ?? '')}`;
   }
   return `{${json}}`;
 }
@@ -33,4 +34,32 @@ export function jsonLabels(labels: LabelSet): string {
 /** Encodes Unix ms as `"2026-01-01T00:00:00.000Z"`. */
 export function jsonTime(timeMs: number): string {
   return `"${new Date(timeMs).toISOString()}"`;
+}
+
+/** Characters buffered before encoding. A concatenated string keeps all its pieces alive until then. */
+const CHUNK_LENGTH = 65_536;
+
+/** Builds a JSON array item by item. It encodes early, so a long list needs little more memory than its bytes. */
+export class JsonList {
+  readonly #chunks: Buffer[] = [];
+  #pending = '[';
+  #separator = '';
+
+  add(json: string): void {
+    this.#pending += this.#separator + json;
+    this.#separator = ',';
+    if (this.#pending.length >= CHUNK_LENGTH) this.#write();
+  }
+
+  /** Returns the document, with the trailing newline that Go's encoder adds. */
+  end(): Buffer {
+    this.#pending += ']\n';
+    this.#write();
+    return Buffer.concat(this.#chunks);
+  }
+
+  #write(): void {
+    this.#chunks.push(Buffer.from(this.#pending, 'utf8'));
+    this.#pending = '';
+  }
 }

@@ -1,20 +1,12 @@
 import { type Integration, type Notification, type SendOutcome } from '@tandem/alertmanager';
 import { defaultHttpConfig, type WebhookConfig } from '@tandem/alertmanager/config';
 
-import { type ClientContext } from '../http/client-context.ts';
-import { Deadline } from '../http/deadline.ts';
-import { HttpClient } from '../http/http-client.ts';
-import { textSource, type TextSource } from '../http/text-source.ts';
-import { oneLine, outcomeOf } from '../send-outcome.ts';
-import { customPayload } from './custom-payload.ts';
-import { standardPayload } from './standard-payload.ts';
-
-export interface WebhookOptions {
-  /** The index in the receiver's `webhook_configs`. */
-  readonly index: number;
-  /** `--web.external-url`. */
-  readonly externalUrl: string;
-}
+import { type ClientContext } from '../common/connections.ts';
+import { Deadline } from '../common/deadline.ts';
+import { HttpClient } from '../common/http-client.ts';
+import { textSource, type TextSource } from '../common/secrets.ts';
+import { oneLine, outcomeOf } from '../common/response.ts';
+import { customPayload, standardPayload } from './payload.ts';
 
 /** The webhook integration. Each attempt is one JSON POST. */
 export class Webhook implements Integration {
@@ -28,7 +20,7 @@ export class Webhook implements Integration {
   readonly #payload: (notification: Notification) => string;
 
   /** @throws Error for an unsupported configuration (see `unsendableReceivers`) */
-  constructor(config: WebhookConfig, { index, externalUrl }: WebhookOptions, context: ClientContext) {
+  constructor(config: WebhookConfig, index: number, externalUrl: string, context: ClientContext) {
     this.index = index;
     this.sendResolved = config.send_resolved;
     this.#config = config;
@@ -47,7 +39,7 @@ export class Webhook implements Integration {
       const answer = await this.#client.postJson(url, this.#payload(notification), deadline.signal);
       return outcomeOf(answer, (text) => this.#clean(text));
     } catch (error) {
-      return this.#withoutAnswer(error, deadline, signal);
+      return this.#networkFailure(error, deadline, signal);
     } finally {
       deadline.clear();
     }
@@ -66,14 +58,14 @@ export class Webhook implements Integration {
     } catch (error) {
       return `cannot read url_file: ${causeOf(error)}`;
     }
-    this.#context.redactor.learn(written);
+    this.#context.redactor.add(written);
     if (written.includes('{{')) return 'cannot send: the URL in url_file is a template';
     const url = URL.canParse(written) ? new URL(written) : undefined;
     const isUsable = url?.protocol === 'http:' || url?.protocol === 'https:';
-    return url !== undefined && isUsable ? url : 'cannot send: the URL is none of http or https';
+    return url !== undefined && isUsable ? url : 'cannot send: the URL is not a valid http or https URL';
   }
 
-  #withoutAnswer(error: unknown, deadline: Deadline, signal: AbortSignal): SendOutcome {
+  #networkFailure(error: unknown, deadline: Deadline, signal: AbortSignal): SendOutcome {
     if (deadline.expired) {
       const message = `no answer within the timeout of ${this.#config.timeout} ms`;
       return { outcome: 'retry', reason: 'other', message };
@@ -86,7 +78,7 @@ export class Webhook implements Integration {
   }
 
   #clean(text: string): string {
-    return oneLine(this.#context.redactor.clean(text));
+    return oneLine(this.#context.redactor.redact(text));
   }
 }
 

@@ -1,0 +1,112 @@
+import { type Alert, type LabelSet, type Outcome, type PostedAlert, quote, success } from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
+import { inSlices } from '../time/slices.ts';
+import { type ApiBackend, type Operation } from './backend.ts';
+
+import { emptyResponse, messageResponse, openApiError } from './responses.ts';
+import { GoDecoder } from './json/go-decoding.ts';
+import { isRequestUri } from './json/request-uri.ts';
+
+const PARSING = 'parsing alerts body from "" failed, because';
+/** Go's name for the anonymous struct with the fields that `Alert` lacks. */
+const POSTABLE =
+  'value of type struct { Annotations models.LabelSet "json:\\"annotations,omitempty\\""; ' +
+  'EndsAt strfmt.DateTime "json:\\"endsAt,omitempty\\""; StartsAt strfmt.DateTime "json:\\"startsAt,omitempty\\"" }';
+/** Go's zero time, 1 January of year 1. Go clients send it for an unset time. */
+const GO_ZERO_MS = -62_135_596_800_000;
+
+/** `POST /alerts`. Valid alerts are accepted even if others in the request are invalid. */
+export const postAlerts: Operation = async ({ body }, { backend }) => {
+  if (body.kind === 'empty') return openApiError(602, 'alerts in body is required');
+  if (body.kind === 'malformed') return openApiError(400, `${PARSING} ${body.error}`);
+  const decoded = await decodeAlerts(body.value);
+  if (!decoded.ok) return openApiError(400, `${PARSING} ${decoded.error}`);
+  const posted: PostedAlert[] = [];
+  for (const [index, alert] of decoded.value.entries()) {
+    const problem = validateAlert(index, alert);
+    if (problem !== undefined) return problem;
+    posted.push(postedAlert(alert));
+  }
+  if (posted.length === 0) return emptyResponse(200);
+  const errors = (await putInBatches(posted, backend)).flatMap((outcome) => (outcome.ok ? [] : [outcome.error]));
+  return errors.length === 0 ? emptyResponse(200) : messageResponse(400, errors.join('\n'));
+};
+
+/** Large enough to keep Prometheus' default batch of 256 alerts together. */
+const BATCH = 1024;
+
+async function putInBatches(posted: readonly PostedAlert[], backend: ApiBackend): Promise<readonly Outcome<Alert>[]> {
+  const starts = Array.from({ length: Math.ceil(posted.length / BATCH) }, (_, batch) => batch * BATCH);
+  const outcomes: ReturnType<ApiBackend['putAlerts']>[] = [];
+  await inSlices(starts, (start) => outcomes.push(backend.putAlerts(posted.slice(start, start + BATCH))));
+  return (await Promise.all(outcomes)).flat();
+}
+
+/** An alert before validation. */
+interface RawAlert {
+  labels?: LabelSet | undefined;
+  annotations?: LabelSet | undefined;
+  startsAtMs?: number | undefined;
+  endsAtMs?: number | undefined;
+  generatorUrl?: string | undefined;
+}
+
+/** Decodes a null alert as `undefined`. */
+async function decodeAlerts(value: unknown): Promise<Outcome<readonly (RawAlert | undefined)[]>> {
+  const decoding = new GoDecoder();
+  const alerts = decoding.outcome(decoding.array(value, 'value of type models.PostableAlerts') ?? []);
+  if (!alerts.ok) return alerts;
+  const written: (RawAlert | undefined)[] = [];
+  const decoded: Outcome<RawAlert | undefined>[] = [];
+  await inSlices(alerts.value, (one) => decoded.push(decodeAlert(one)));
+  for (const alert of decoded) {
+    if (!alert.ok) return alert;
+    written.push(alert.value);
+  }
+  return success(written);
+}
+
+/** Decodes in two passes like Alertmanager, so that the same error is reported when there are several. */
+function decodeAlert(value: unknown): Outcome<RawAlert | undefined> {
+  const first = new GoDecoder();
+  const object = first.object(value, POSTABLE);
+  if (object === undefined) return first.outcome(undefined);
+  const alert: RawAlert = {};
+  first.members(object, {
+    annotations: (annotations) => (alert.annotations = first.labels(annotations, '.annotations', alert.annotations)),
+    endsat: (time) => (alert.endsAtMs = first.time(time, '.endsAt')),
+    startsat: (time) => (alert.startsAtMs = first.time(time, '.startsAt')),
+  });
+  const filled = first.outcome(alert);
+  if (!filled.ok) return filled;
+  const second = new GoDecoder();
+  second.members(object, {
+    generatorurl: (url) => (alert.generatorUrl = second.uri(url, 'Alert.generatorURL')),
+    labels: (labels) => (alert.labels = second.labels(labels, 'Alert.labels', alert.labels)),
+  });
+  return second.outcome(alert);
+}
+
+function validateAlert(index: number, alert: RawAlert | undefined): HttpResponse | undefined {
+  if (alert === undefined) return openApiError(602, `${index} in body is required`);
+  const { generatorUrl = '', labels } = alert;
+  if (generatorUrl !== '' && !isRequestUri(generatorUrl)) {
+    return openApiError(601, `${index}.generatorURL in body must be of type uri: ${quote(generatorUrl)}`);
+  }
+  return labels === undefined ? openApiError(602, `${index}.labels in body is required`) : undefined;
+}
+
+function postedAlert(alert: RawAlert | undefined): PostedAlert {
+  return {
+    labels: alert?.labels ?? new Map(),
+    annotations: alert?.annotations ?? new Map(),
+    startsAtMs: unlessZeroTime(alert?.startsAtMs),
+    endsAtMs: unlessZeroTime(alert?.endsAtMs),
+    generatorUrl: alert?.generatorUrl ?? '',
+  };
+}
+
+/** Maps Go's zero time to `undefined`. */
+export function unlessZeroTime(timeMs: number | undefined): number | undefined {
+  return timeMs === GO_ZERO_MS ? undefined : timeMs;
+}

@@ -1,0 +1,160 @@
+import {
+  type LabelSet,
+  type MatchType,
+  type Outcome,
+  type WantedMatcher,
+  type WantedSilence,
+} from '@tandem/alertmanager';
+import { type HttpResponse } from '@tandem/runtime/server';
+import { type SetSilenceOutcome } from '../silences/silence-topic.ts';
+
+import { unlessZeroTime } from './post-alerts.ts';
+import { jsonResponse, messageResponse, openApiError } from './responses.ts';
+import { GoDecoder } from './json/go-decoding.ts';
+import { jsonString } from './json/render-json.ts';
+import { type Operation } from './backend.ts';
+
+const PARSING = 'parsing silence body from "" failed, because';
+/** Go's name for the anonymous struct with the field that `Silence` lacks. */
+const POSTABLE = 'value of type struct { ID string "json:\\"id,omitempty\\"" }';
+/** An unset time compares as earlier than any other. */
+const NOT_SET = Number.NEGATIVE_INFINITY;
+
+/** `POST /silences` creates or updates a silence. */
+export const postSilence: Operation = async ({ body }, { backend }) => {
+  if (body.kind === 'empty') return openApiError(602, 'silence in body is required');
+  if (body.kind === 'malformed') return openApiError(400, `${PARSING} ${body.error}`);
+  const decoded = decodeSilence(body.value);
+  if (!decoded.ok) return openApiError(400, `${PARSING} ${decoded.error}`);
+  const checked = checkRequired(decoded.value);
+  if (!checked.ok) return openApiError(checked.code, checked.error);
+  const { id, startsAtMs, endsAtMs, ...silence } = checked.value;
+  const start = unlessZeroTime(startsAtMs);
+  const end = unlessZeroTime(endsAtMs) ?? NOT_SET;
+  if ((start ?? NOT_SET) >= end)
+    return messageResponse(400, 'Failed to create silence: start time must be before end time');
+  if (end < backend.now()) return messageResponse(400, "Failed to create silence: end time can't be in the past");
+  return toResponse(await backend.setSilence(id, { ...silence, startsAtMs: start, endsAtMs: end }));
+};
+
+function toResponse(outcome: SetSilenceOutcome): HttpResponse {
+  switch (outcome.kind) {
+    case 'set':
+      return jsonResponse(`{"silenceID":${jsonString(outcome.id)}}`);
+    case 'invalid':
+      return messageResponse(400, `invalid silence: ${outcome.error}`);
+    case 'limited':
+      return messageResponse(400, outcome.error);
+    case 'not-found':
+      return messageResponse(404, 'silence not found');
+    case 'log-away':
+      return messageResponse(503, outcome.error);
+  }
+}
+
+/** A silence before validation. */
+interface RawSilence {
+  id?: string | undefined;
+  matchers?: readonly (RawMatcher | undefined)[] | undefined;
+  startsAtMs?: number | undefined;
+  endsAtMs?: number | undefined;
+  createdBy?: string | undefined;
+  comment?: string | undefined;
+  annotations?: LabelSet | undefined;
+}
+
+interface RawMatcher {
+  name?: string | undefined;
+  value?: string | undefined;
+  isRegex?: boolean | undefined;
+  isEqual?: boolean | undefined;
+}
+
+/** Decodes in two passes like Alertmanager, so that the same error is reported when there are several. */
+function decodeSilence(value: unknown): Outcome<RawSilence> {
+  const first = new GoDecoder();
+  const object = first.object(value, POSTABLE) ?? {};
+  const silence: RawSilence = {};
+  first.members(object, { id: (id) => (silence.id = first.text(id, '.id')) });
+  const filled = first.outcome(silence);
+  if (!filled.ok) return filled;
+  const second = new GoDecoder();
+  second.members(object, {
+    annotations: (annotations) =>
+      (silence.annotations = second.labels(annotations, 'Silence.annotations', silence.annotations)),
+    comment: (comment) => (silence.comment = second.text(comment, 'Silence.comment')),
+    createdby: (author) => (silence.createdBy = second.text(author, 'Silence.createdBy')),
+    endsat: (time) => (silence.endsAtMs = second.time(time, 'Silence.endsAt')),
+    matchers: (matchers) => (silence.matchers = decodeMatchers(second, matchers)),
+    startsat: (time) => (silence.startsAtMs = second.time(time, 'Silence.startsAt')),
+  });
+  return second.outcome(silence);
+}
+
+function decodeMatchers(decoding: GoDecoder, value: unknown): RawSilence['matchers'] {
+  const matchers = decoding.array(value, 'struct field Silence.matchers of type models.Matchers');
+  return matchers?.map((one) => decodeMatcher(decoding, one));
+}
+
+function decodeMatcher(decoding: GoDecoder, value: unknown): RawMatcher | undefined {
+  const object = decoding.object(value, 'struct field Silence.matchers of type models.Matcher');
+  if (object === undefined) return undefined;
+  const matcher: RawMatcher = {};
+  decoding.members(object, {
+    isequal: (flag) => (matcher.isEqual = decoding.flag(flag, 'Matcher.matchers.isEqual')),
+    isregex: (flag) => (matcher.isRegex = decoding.flag(flag, 'Matcher.matchers.isRegex')),
+    name: (name) => (matcher.name = decoding.text(name, 'Matcher.matchers.name')),
+    value: (of) => (matcher.value = decoding.text(of, 'Matcher.matchers.value')),
+  });
+  return matcher;
+}
+
+interface CompleteSilence extends Omit<WantedSilence, 'startsAtMs'> {
+  readonly id: string | undefined;
+  readonly startsAtMs: number;
+}
+
+type Checked =
+  | { readonly ok: true; readonly value: CompleteSilence }
+  | { readonly ok: false; readonly code: number; readonly error: string };
+
+/** Reports the first missing field in alphabetical order, as go-openapi does. */
+function checkRequired(written: RawSilence): Checked {
+  const { id, comment, createdBy, endsAtMs, startsAtMs, matchers, annotations = new Map<string, string>() } = written;
+  if (comment === undefined) return required('comment');
+  if (createdBy === undefined) return required('createdBy');
+  if (endsAtMs === undefined) return required('endsAt');
+  const wanted = checkMatchers(matchers);
+  if (!wanted.ok) return wanted;
+  if (startsAtMs === undefined) return required('startsAt');
+  const known = id === '' ? undefined : id;
+  const matcherSets = [wanted.value];
+  return { ok: true, value: { id: known, comment, createdBy, endsAtMs, startsAtMs, matcherSets, annotations } };
+}
+
+type CheckedMatchers =
+  { readonly ok: true; readonly value: readonly WantedMatcher[] } | Extract<Checked, { ok: false }>;
+
+function checkMatchers(matchers: RawSilence['matchers']): CheckedMatchers {
+  if (matchers === undefined) return required('matchers');
+  if (matchers.length === 0) return { ok: false, code: 612, error: 'matchers in body should have at least 1 items' };
+  const wanted: WantedMatcher[] = [];
+  for (const [index, matcher] of matchers.entries()) {
+    if (matcher === undefined) return required(`matchers.${index}`);
+    const { name, value, isRegex, isEqual = true } = matcher;
+    if (isRegex === undefined) return required(`matchers.${index}.isRegex`);
+    if (name === undefined) return required(`matchers.${index}.name`);
+    if (value === undefined) return required(`matchers.${index}.value`);
+    wanted.push({ type: matchType(isEqual, isRegex), name, value });
+  }
+  return { ok: true, value: wanted };
+}
+
+function required(name: string): Extract<Checked, { ok: false }> {
+  return { ok: false, code: 602, error: `${name} in body is required` };
+}
+
+function matchType(isEqual: boolean, isRegex: boolean): MatchType {
+  if (isRegex) return isEqual ? '=~' : '!~';
+  return isEqual ? '=' : '!=';
+}

@@ -1,0 +1,116 @@
+import {
+  failure,
+  type Matcher,
+  type Outcome,
+  quote,
+  type Silence,
+  silenceState,
+  type SilenceState,
+  success,
+} from '@tandem/alertmanager';
+import { inSlices } from '../time/slices.ts';
+import { emptyResponse, jsonResponse, listResponse, messageResponse, openApiError } from './responses.ts';
+import { flagOf, matchersOf } from './parameters.ts';
+import { jsonLabels, JsonList, jsonString, jsonTime } from './json/render-json.ts';
+import { type Operation, whenLoaded } from './backend.ts';
+import { type HttpResponse } from '@tandem/runtime/server';
+
+/** `GET /silences` */
+export const getSilences: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
+  const matchers = matchersOf(query, 'filter', matcherMode);
+  if (!matchers.ok) return messageResponse(400, matchers.error);
+  const states = (['active', 'pending', 'expired'] as const).filter((state) => flagOf(query, state));
+  const nowMs = backend.now();
+  const shown: Record<SilenceState, Silence[]> = { active: [], pending: [], expired: [] };
+  await inSlices(
+    [...backend.silences()],
+    (silence) => {
+      if (hasMatchers(silence, matchers.value)) shown[silenceState(silence, nowMs)].push(silence);
+    },
+    signal,
+  );
+  const list = new JsonList();
+  for (const silence of states.flatMap((state) => sortSilences(state, shown[state]))) {
+    const json = renderSilence(silence, nowMs);
+    if (!json.ok) return messageResponse(500, json.error);
+    list.add(json.value);
+  }
+  return listResponse(list);
+});
+
+/** The filter is compared with the silence's matchers, not with the alerts they match. */
+function hasMatchers({ matcherSets }: Silence, wanted: readonly Matcher[]): boolean {
+  return wanted.every((one) =>
+    matcherSets.some((matchers) =>
+      matchers.some(({ type, name, value }) => type === one.type && name === one.name && value === one.value),
+    ),
+  );
+}
+
+/** Sorts active silences by end, pending ones by start, and expired ones by most recent end. */
+function sortSilences(state: SilenceState, silences: readonly Silence[]): readonly Silence[] {
+  const rank: (silence: Silence) => number = {
+    active: ({ endsAtMs }: Silence) => endsAtMs,
+    pending: ({ startsAtMs }: Silence) => startsAtMs,
+    expired: ({ endsAtMs }: Silence) => -endsAtMs,
+  }[state];
+  return silences.toSorted((a, b) => rank(a) - rank(b) || (a.id < b.id ? -1 : 1));
+}
+
+const DASHED = '[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}';
+/** go-openapi's `uuid` format: a URN, wrapped in any two characters, with dashes or without. */
+const UUID = new RegExp(`^(?:urn:uuid:${DASHED}|.${DASHED}.|${DASHED}|[0-9a-f]{32})$`, 'iu');
+
+/** `GET /silence/{silenceID}` */
+export const getSilence: Operation = whenLoaded(({ id }, { backend }) => {
+  const problem = validateId(id);
+  if (problem !== undefined) return problem;
+  const silence = backend.silence(id);
+  if (silence === undefined) return emptyResponse(404);
+  const json = renderSilence(silence, backend.now());
+  return json.ok ? jsonResponse(json.value) : messageResponse(500, json.error);
+});
+
+/** `DELETE /silence/{silenceID}`. The silence expires now and is kept for the retention period. */
+export const deleteSilence: Operation = async ({ id }, { backend }) => {
+  const problem = validateId(id);
+  if (problem !== undefined) return problem;
+  const outcome = await backend.expireSilence(id);
+  switch (outcome) {
+    case 'expired':
+    case 'already-expired':
+      return emptyResponse(200);
+    case 'not-found':
+      return emptyResponse(404);
+    case 'log-away':
+      return messageResponse(503, 'cannot expire the silence: the log is unavailable');
+  }
+};
+
+function validateId(id: string): HttpResponse | undefined {
+  return UUID.test(id) ? undefined : openApiError(601, `silenceID in path must be of type uuid: ${quote(id)}`);
+}
+
+/** Renders a `gettableSilence`. API v2 cannot represent a silence with several matcher sets. */
+function renderSilence(silence: Silence, nowMs: number): Outcome<string> {
+  const [matchers = [], ...others] = silence.matcherSets;
+  if (others.length > 0) {
+    return failure(
+      `cannot show silence ${silence.id}: it has several sets of matchers, which this API cannot represent`,
+    );
+  }
+  return success(
+    `{"id":${jsonString(silence.id)},"status":{"state":"${silenceState(silence, nowMs)}"},` +
+      `"updatedAt":${jsonTime(silence.updatedAtMs)},` +
+      (silence.annotations.size === 0 ? '' : `"annotations":${jsonLabels(silence.annotations)},`) +
+      `"comment":${jsonString(silence.comment)},"createdBy":${jsonString(silence.createdBy)},` +
+      `"endsAt":${jsonTime(silence.endsAtMs)},"matchers":[${matchers.map(renderMatcher).join(',')}],` +
+      `"startsAt":${jsonTime(silence.startsAtMs)}}`,
+  );
+}
+
+function renderMatcher({ type, name, value }: Matcher): string {
+  const isEqual = type === '=' || type === '=~';
+  const isRegex = type === '=~' || type === '!~';
+  return `{"isEqual":${isEqual},"isRegex":${isRegex},"name":${jsonString(name)},"value":${jsonString(value)}}`;
+}

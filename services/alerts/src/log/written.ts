@@ -1,3 +1,0 @@
-import { type OutgoingRecord } from '@tandem/log';
-
-export type Written = Pick<OutgoingRecord, 'key' | 'value' | 'headers'>;

@@ -1,0 +1,133 @@
+import { type Environment, type ProxyRule, proxyRule, type ProxySettings } from './proxy-rule.ts';
+import { percentDecode, type Redactor } from './secrets.ts';
+import { type HttpConfig, type TlsConfig } from '@tandem/alertmanager/config';
+import type * as Undici from 'undici';
+import type { Agent, Dispatcher } from 'undici';
+import { TlsMaterial, type TlsOptions } from './tls-material.ts';
+
+export interface ClientContext {
+  readonly userAgent: string;
+  readonly environment: Environment;
+  /** Collects every secret that is sent. */
+  readonly redactor: Redactor;
+  /** The wall clock in Unix ms, for token expiry. */
+  readonly now: () => number;
+}
+
+/** The same timeout as Go's default dialer. */
+const CONNECT_TIMEOUT_MS = 30_000;
+/** Maximum number of connections per origin. */
+const MAX_CONNECTIONS = 16;
+
+interface ConnectionsOptions {
+  readonly proxy: ProxySettings & Pick<HttpConfig, 'proxy_connect_header'>;
+  readonly tls: TlsConfig;
+  readonly http2: boolean;
+  readonly environment: Environment;
+  readonly redactor: Redactor;
+}
+
+/** The direct and proxied connection pools of one `http_config`. They are recreated when a TLS file changes. */
+export class Connections {
+  readonly #options: ConnectionsOptions;
+  readonly #material: TlsMaterial;
+  readonly #proxyFor: ProxyRule;
+  /** Keyed by target scheme and proxy, so the map stays small. */
+  #dispatchers = new Map<string, Dispatcher>();
+  #tls: TlsOptions | undefined;
+
+  /** @throws TypeError for an invalid proxy URL */
+  constructor(options: ConnectionsOptions) {
+    this.#options = options;
+    this.#material = new TlsMaterial(options.tls);
+    this.#proxyFor = proxyRule(options.proxy, options.environment);
+  }
+
+  /** Returns the pool for a URL. @throws Error if a TLS file is unreadable or the proxy scheme is unsupported */
+  async to(url: URL): Promise<Dispatcher> {
+    // undici is slow to load and is not needed at startup.
+    const [undici, tls] = await Promise.all([import('undici'), this.#material.read()]);
+    if (tls !== this.#tls) {
+      // Requests in flight finish on their existing connections.
+      void this.close();
+      this.#dispatchers = new Map();
+      this.#tls = tls;
+    }
+    const proxy = this.#proxyFor(url);
+    const key = proxy === undefined ? '' : `${url.protocol}${proxy.href}`;
+    const known = this.#dispatchers.get(key);
+    if (known !== undefined) return known;
+    const made = proxy === undefined ? this.#direct(undici, tls) : this.#proxied(undici, url, proxy, tls);
+    this.#dispatchers.set(key, made);
+    return made;
+  }
+
+  /** Waits for requests in flight, then closes the pools. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#dispatchers.values()].map((dispatcher) => dispatcher.close()));
+  }
+
+  #direct({ Agent: DirectAgent }: typeof Undici, tls: TlsOptions): Dispatcher {
+    return new DirectAgent({ ...this.#shared(), connect: { ...tls, timeout: CONNECT_TIMEOUT_MS } });
+  }
+
+  #proxied({ Pool, ProxyAgent }: typeof Undici, url: URL, proxy: URL, tls: TlsOptions): Dispatcher {
+    if (!isHttp(proxy)) throw new TypeError(`proxies of scheme "${proxy.protocol.slice(0, -1)}" are not supported`);
+    const { redactor, http2, proxy: settings } = this.#options;
+    const isTunnel = url.protocol === 'https:';
+    const token = basicOf(proxy);
+    if (token !== undefined) redactor.add(token);
+    redactor.add(percentDecode(proxy.password));
+    const proxyTls = { ...tls };
+    // The server name applies to the target, not to the proxy.
+    delete proxyTls.servername;
+    return new ProxyAgent({
+      ...this.#shared(),
+      uri: proxy.origin,
+      clientFactory: (origin: URL, options: object) => tunnelPool(new Pool(origin, options)),
+      proxyTunnel: isTunnel,
+      ...(token === undefined ? {} : { token }),
+      headers: isTunnel ? revealed(settings.proxy_connect_header) : {},
+      requestTls: { ...tls, allowH2: http2, timeout: CONNECT_TIMEOUT_MS },
+      proxyTls: { ...proxyTls, timeout: CONNECT_TIMEOUT_MS },
+    });
+  }
+
+  /** Disables undici's timeouts, because the caller's signal sets the deadline. */
+  #shared(): Agent.Options {
+    return { allowH2: this.#options.http2, connections: MAX_CONNECTIONS, headersTimeout: 0, bodyTimeout: 0 };
+  }
+}
+
+/**
+ * Makes a failed CONNECT fail the request. Otherwise undici reconnects in a tight loop to a proxy that drops the
+ * tunnel, for as long as the request waits.
+ */
+function tunnelPool(pool: Dispatcher): Dispatcher {
+  // Only the promise overload is wrapped, not the callback one.
+  const ask = pool.connect.bind(pool);
+  const connect = async (request: Dispatcher.ConnectOptions): Promise<Tunnel> => {
+    try {
+      return await ask(request);
+    } catch (cause) {
+      throw new Error('the proxy did not open a tunnel', { cause });
+    }
+  };
+  return Object.assign(pool, { connect });
+}
+
+type Tunnel = Dispatcher.ConnectData;
+
+function isHttp({ protocol }: URL): boolean {
+  return protocol === 'http:' || protocol === 'https:';
+}
+
+/** Returns the `Basic …` header for a URL's user info, if it has any. */
+export function basicOf({ username, password }: URL): string | undefined {
+  if (username === '' && password === '') return undefined;
+  return `Basic ${Buffer.from(`${percentDecode(username)}:${percentDecode(password)}`).toString('base64')}`;
+}
+
+function revealed(headers: HttpConfig['proxy_connect_header']): Record<string, string[]> {
+  return Object.fromEntries([...headers].map(([name, values]) => [name, values.map((value) => value.reveal())]));
+}

@@ -1,0 +1,53 @@
+import { MASK } from '@tandem/alertmanager/config';
+import { followFile, readSecretFile } from '@tandem/runtime/config/text-file';
+
+/** Minimum length for a URL segment to count as a token. Shorter ones could appear in a response by chance. */
+const MIN_PIECE = 8;
+/** Keeps rotated tokens from piling up. */
+const MAX_KNOWN = 256;
+
+/** Removes secrets from errors and from responses that echo the request. */
+export class Redactor {
+  readonly #known = new Set<string>();
+
+  /** Registers a secret. */
+  add(secret: string): void {
+    if (secret === '' || this.#known.has(secret)) return;
+    const [oldest] = this.#known;
+    if (this.#known.size >= MAX_KNOWN && oldest !== undefined) this.#known.delete(oldest);
+    this.#known.add(secret);
+  }
+
+  /** Registers a URL, its path, query and user info, and every segment that could be a token. */
+  addUrl(url: URL): void {
+    const { href, pathname, search, username, password } = url;
+    for (const text of [href, pathname + search, pathname, search.slice(1)]) if (text.length > 1) this.add(text);
+    for (const text of [username, password, percentDecode(username), percentDecode(password)]) this.add(text);
+    const pieces = [...pathname.split('/'), ...url.searchParams.values()];
+    for (const piece of pieces) if (piece.length >= MIN_PIECE) this.add(piece);
+  }
+
+  /** Replaces every known secret with `<secret>`. */
+  redact(text: string): string {
+    const longestFirst = [...this.#known].toSorted((a, b) => b.length - a.length);
+    return longestFirst.reduce((cleaned, secret) => cleaned.replaceAll(secret, MASK), text);
+  }
+}
+
+/** Percent-decodes a string, or returns it unchanged if it is malformed. */
+export function percentDecode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+/** Reads a value that is configured either inline or in a file. */
+export type TextSource = () => Promise<string>;
+
+/** Returns a source for the trimmed contents of `file` if that is set, and for `text` otherwise. */
+export function textSource(text: string, file: string): TextSource {
+  if (file === '') return () => Promise.resolve(text);
+  return followFile(file, readSecretFile);
+}

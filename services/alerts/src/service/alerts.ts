@@ -1,0 +1,294 @@
+import { type DroppedBeside } from '@tandem/alertmanager';
+import { describeError } from '@tandem/runtime/errors';
+
+import { type AlertsOptions, type AlertsService, timingOf } from './options.ts';
+import { type ApiBackend } from '../api/backend.ts';
+import { type DispatchContext, Dispatcher } from '../dispatch/dispatcher.ts';
+import { FailureLog } from '../dispatch/failure-log.ts';
+import { type AlertsConfig, createRouting, type Routing } from '../dispatch/routing.ts';
+import { ServiceBackend } from './api-backend.ts';
+import { type AlertsClock, withTimeout, CANCELLED, retryUntilSuccess } from '../time/clock.ts';
+import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/alerts.ts';
+import { NFLOG_METRICS } from '../metrics/nflog.ts';
+import { measuredNotificationLog } from '../nflog/notification-log.ts';
+import { registerGauges } from './gauges.ts';
+import { Intake } from './intake.ts';
+import { createStores, type Stores } from './stores.ts';
+
+/** Interval at which the state looks for records that are missing from the log. */
+const REPAIR_INTERVAL_MS = 1000;
+/** Deadline for the whole shutdown. */
+const STOP_MS = 5000;
+/** The part of that deadline that the final appends may use. */
+const LAST_APPEND_MS = 1000;
+
+/** Maximum time a list request waits for the log to load. */
+const LIST_TIMEOUT_MS = 5000;
+
+/** Creates the alerts service. It does nothing until `start` is called. */
+export function createAlerts(options: AlertsOptions): AlertsService {
+  return new Alerts(options);
+}
+
+class Alerts implements AlertsService {
+  readonly name = 'alerts';
+  readonly stopDeadlineMs = STOP_MS;
+  readonly backend: ApiBackend;
+  readonly clock: AlertsClock;
+  readonly #options: AlertsOptions;
+  readonly #stores: Stores;
+  readonly #context: DispatchContext;
+  /** Stops the periodic tasks. */
+  readonly #stopping = new AbortController();
+  /** Stops all reading and writing. It is aborted last. */
+  readonly #closed = new AbortController();
+  /** Wakes the requests that wait for the log to be read. */
+  readonly #loaded = new AbortController();
+  readonly #counts;
+  readonly #nflogCounts;
+  #routing: Routing;
+  #dropBeside: readonly DroppedBeside[];
+  /** Stopped dispatchers that still have notifications in flight. */
+  readonly #draining = new Set<Promise<void>>();
+  /** Undefined until the log is loaded or the settle timeout has passed. */
+  #dispatcher: Dispatcher | undefined;
+  #isLoaded = false;
+  #handledUntilMs: number | undefined;
+
+  constructor(options: AlertsOptions) {
+    this.#options = options;
+    this.#dropBeside = options.settings.dropBeside ?? [];
+    this.#nflogCounts = options.metrics.instruments(NFLOG_METRICS);
+    this.#counts = { ...options.metrics.instruments(INTAKE_METRICS), ...options.metrics.instruments(SILENCE_METRICS) };
+    this.#stores = createStores(options, this.#closed.signal, () => this.#dispatcher);
+    this.clock = this.#stores.clock;
+    this.#context = dispatchContext(options, this.#stores);
+    this.#routing = createRouting(options);
+    this.backend = this.#createBackend();
+    registerGauges({ options, stores: this.#stores, backend: this.backend, config: () => this.#routing });
+  }
+
+  start(): void {
+    void this.#load().then(() => this.#loaded.abort(CANCELLED));
+    void this.#every(timingOf(this.#options).heartbeatMs, () => this.#sendHeartbeat());
+    void this.#every(REPAIR_INTERVAL_MS, () => this.#repairLog());
+    const { alertsGcIntervalMs, maintenanceIntervalMs } = this.#options.settings;
+    void this.#every(alertsGcIntervalMs, () => this.#collectAlerts());
+    void this.#every(maintenanceIntervalMs, () => this.#maintain());
+  }
+
+  reload(config: AlertsConfig): void {
+    this.#stores.membership.configHash = config.hash;
+    this.#routing = createRouting(config);
+    if (this.#dispatcher !== undefined) this.#restartDispatcher();
+  }
+
+  dropBeside(labels: readonly DroppedBeside[]): void {
+    this.#dropBeside = labels;
+  }
+
+  async stop(): Promise<void> {
+    const { membership, membersTopic, writer } = this.#stores;
+    this.#stopping.abort();
+    this.#stopDispatcher();
+    await Promise.all(this.#draining);
+    const partitions = membersTopic.tail?.partitions;
+    await Promise.all([
+      this.#within(LAST_APPEND_MS, () => writer.flush()),
+      partitions === undefined ? undefined : this.#within(LAST_APPEND_MS, () => membership.leave(partitions)),
+    ]);
+    this.#closed.abort();
+  }
+
+  /** Loads the log and starts dispatching. If loading takes too long, dispatching starts early from partial state. */
+  async #load(): Promise<void> {
+    const { settleTimeoutMs } = this.#options.settings;
+    const loading = this.#readLog();
+    await Promise.race([loading, this.clock.sleep(settleTimeoutMs, this.#stopping.signal)]);
+    if (this.#stopping.signal.aborted) return;
+    if (!this.#isLoaded) {
+      this.#options.logger.warn({}, 'cannot read the log, notifying from partial state');
+      this.#restartDispatcher();
+      await loading;
+      if (this.#isStopping()) return;
+    }
+    // If dispatching began on partial state, regroup now that all of it is known.
+    if (this.#dispatcher !== undefined) this.#routing = createRouting(this.#routing);
+    this.#restartDispatcher();
+    this.#options.logger.info({ alerts: this.#stores.state.alerts.size }, 'alerts are read to the end of the log');
+  }
+
+  async #readLog(): Promise<void> {
+    const { alertsTopic, silencesTopic, membersTopic, membership, nflog } = this.#stores;
+    const topics = [alertsTopic, silencesTopic, membersTopic];
+    const reading = {
+      clock: this.clock,
+      retryMs: REPAIR_INTERVAL_MS,
+      signal: this.#closed.signal,
+      onError: () => undefined,
+    };
+    await Promise.all([
+      ...topics.map((topic) => topic.follow()),
+      retryUntilSuccess(() => nflog.follow(), reading),
+      membersTopic.readToEnd().then(() => {
+        // The last heartbeat before our first one shows since when the groups have been unattended.
+        this.#handledUntilMs = membership.othersSeenAtMs;
+        return this.#sendHeartbeat();
+      }),
+    ]);
+    await Promise.all([
+      ...topics.map((topic) => topic.readToEnd()),
+      retryUntilSuccess(() => nflog.readAllToEnd(this.#closed.signal), reading),
+    ]);
+    await this.#import();
+    this.#isLoaded = !this.#closed.signal.aborted;
+  }
+
+  async #import(): Promise<void> {
+    const { importInto, logger } = this.#options;
+    const { silences, nflog } = this.#stores;
+    try {
+      await importInto?.({ silences, nflog, nowMs: this.clock.now() });
+    } catch (error) {
+      logger.error({ error: describeError(error) }, 'cannot import external state');
+    }
+  }
+
+  /** Starts a dispatcher for the current routing. It takes over the ticks where the previous one stops. */
+  #restartDispatcher(): void {
+    const handledUntilMs = this.#stopDispatcher() ?? this.#handledUntilMs;
+    this.#dispatcher = new Dispatcher(this.#routing, this.#context, handledUntilMs);
+    this.#dispatcher.start();
+  }
+
+  /** Returns the log time up to which the dispatcher handled its ticks. Its sends finish in the background. */
+  #stopDispatcher(): number | undefined {
+    if (this.#dispatcher === undefined) return undefined;
+    const handledUntilMs = this.#dispatcher.stop();
+    const ending: Promise<void> = this.#dispatcher.stopped().finally(() => this.#draining.delete(ending));
+    this.#draining.add(ending);
+    return handledUntilMs;
+  }
+
+  async #sendHeartbeat(): Promise<void> {
+    const partitions = this.#stores.membersTopic.tail?.partitions;
+    if (partitions !== undefined) await this.#stores.membership.sendHeartbeat(partitions);
+  }
+
+  async #repairLog(): Promise<void> {
+    const { state, writer } = this.#stores;
+    if (this.#isLoaded) {
+      const changes = state.repairLog(this.clock.now());
+      this.#dispatcher?.updateTimers(changes);
+    }
+    if (state.outbox.size > 0) await writer.flush();
+  }
+
+  async #collectAlerts(): Promise<void> {
+    const { state, writer } = this.#stores;
+    if (!this.#isLoaded || !this.#isFirst()) return;
+    state.collect(this.clock.now());
+    await writer.flush();
+  }
+
+  async #maintain(): Promise<void> {
+    const { silences, nflog, membership, membersTopic } = this.#stores;
+    if (!this.#isLoaded || !this.#isFirst()) return;
+    const { topics } = this.#options;
+    this.#counts.maintenance.inc();
+    const removed = await silences.collect();
+    if (removed === undefined) this.#counts.maintenanceErrors.inc();
+    this.#counts.collected.inc({ topic: topics.silences }, removed ?? 0);
+    this.#nflogCounts.maintenance.inc();
+    const removedEntries = await nflog.collect(this.clock.now());
+    if (removedEntries === undefined) this.#nflogCounts.maintenanceErrors.inc();
+    this.#counts.collected.inc({ topic: topics.nflog }, removedEntries ?? 0);
+    if (membersTopic.tail !== undefined) await membership.collect(membersTopic.tail.partitions);
+  }
+
+  /** Only the first instance collects garbage. */
+  #isFirst(): boolean {
+    return this.#stores.membership.position() === 0;
+  }
+
+  #isStopping(): boolean {
+    return this.#stopping.signal.aborted;
+  }
+
+  async #every(ms: number, work: () => Promise<void>): Promise<void> {
+    while (await this.clock.sleep(ms, this.#stopping.signal)) await work();
+  }
+
+  async #within(timeoutMs: number, work: () => Promise<unknown>): Promise<void> {
+    await withTimeout(work, { clock: this.clock, timeoutMs, signal: this.#closed.signal });
+  }
+
+  #createBackend(): ServiceBackend {
+    const { settings, metrics, instance } = this.#options;
+    const { state, writer, silences, membership } = this.#stores;
+    const { matcherMode: mode, dropLabels } = settings;
+    const intake = new Intake({
+      state,
+      writer,
+      dispatcher: () => this.#dispatcher,
+      namesInMetrics: settings.alertNamesInMetrics,
+      clock: this.clock,
+      settings: () => {
+        const { resolve_timeout: resolveTimeoutMs } = this.#routing.config.global;
+        return { resolveTimeoutMs, mode, dropLabels, dropBeside: this.#dropBeside };
+      },
+      metrics: { ...metrics.instruments(INTAKE_METRICS), ...metrics.instruments(DISPATCHER_METRICS) },
+    });
+    return new ServiceBackend({
+      clock: this.clock,
+      state,
+      intake,
+      silences,
+      membership,
+      routing: () => this.#routing,
+      status: () => (settings.clusterDisabled ? 'disabled' : this.#isLoaded ? 'ready' : 'settling'),
+      isLoaded: () => this.#isLoaded,
+      waitUntilLoaded: async () => {
+        if (!this.#isLoaded) await this.clock.sleep(LIST_TIMEOUT_MS, this.#loaded.signal);
+        return this.#isLoaded;
+      },
+      self: { name: instance.name, startedAtMs: this.#options.clock.now() },
+    });
+  }
+}
+
+function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContext {
+  const { settings, observers, instance, random, newId, logger, metrics } = options;
+  const { clock, nflog, membership, silences, state, writer } = stores;
+  const { failedFlushes } = metrics.instruments(DISPATCHER_METRICS);
+  const failures = new FailureLog(logger, clock);
+  const hasOwners = settings.mode === 'owners';
+  return {
+    clock,
+    log: measuredNotificationLog(nflog, metrics, clock),
+    silences: silences.table,
+    state,
+    writer,
+    owner: instance.name,
+    newClaimId: newId,
+    random,
+    position: () => (hasOwners ? 0 : membership.position()),
+    owns: hasOwners ? (group) => membership.owns(group.group.key) : undefined,
+    stepMs: settings.stepMs,
+    retentionMs: settings.retentionMs,
+    graceMs: timingOf(options).graceMs,
+    notBeforeMs: settings.startDelayMs === 0 ? undefined : clock.now() + settings.startDelayMs,
+    observer: {
+      suppressed: (...args) => observers.forEach((observer) => observer.suppressed(...args)),
+      attempt: (flush, outcome, ...more) => {
+        failures.attempt(flush, outcome);
+        for (const observer of observers) observer.attempt(flush, outcome, ...more);
+      },
+      ended: (...args) => observers.forEach((observer) => observer.ended(...args)),
+    },
+    onError: (error, group) => {
+      failedFlushes.inc();
+      logger.error({ group: group.group.key, error: describeError(error) }, 'flush ended with an error');
+    },
+  };
+}

@@ -1,0 +1,125 @@
+import { type DroppedBeside, type MatcherMode } from '@tandem/alertmanager';
+import { type Component } from '@tandem/runtime/lifecycle';
+import { type Log } from '@tandem/log';
+import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
+
+import { type ApiBackend } from '../api/backend.ts';
+import { type AlertsClock } from '../time/clock.ts';
+import { type AlertsObserver } from '../dispatch/observer.ts';
+import { type AlertsConfig } from '../dispatch/routing.ts';
+import { type ImportTopics } from '../import/snapshot-import.ts';
+
+/** Full topic names, including any prefix. */
+interface AlertsTopics {
+  readonly alerts: string;
+  readonly silences: string;
+  readonly nflog: string;
+  readonly members: string;
+}
+
+/** Settings that are fixed while the service runs. */
+export interface AlertsSettings {
+  /** `--cluster.label`: instances that share this label and a log form one cluster. */
+  readonly cluster: string;
+  /** True if `--cluster.listen-address` is empty. Clustering still works, but the status reports it as disabled. */
+  readonly clusterDisabled: boolean;
+  /** `--cluster.peer-timeout`: how long a flush waits for each instance ahead of this one. */
+  readonly stepMs: number;
+  /** `--data.retention`: how long expired silences and notification log entries are kept. */
+  readonly retentionMs: number;
+  /** `--alerts.gc-interval` */
+  readonly alertsGcIntervalMs: number;
+  /** `--data.maintenance-interval`: how often silences and entries that are past their retention are removed. */
+  readonly maintenanceIntervalMs: number;
+  /** `--cluster.settle-timeout`: how long the first flush waits for an unavailable log. */
+  readonly settleTimeoutMs: number;
+  /** `--dispatch.start-delay`: the minimum time between startup and the first flush. */
+  readonly startDelayMs: number;
+  /** `--alerts.per-alertname-limit`, or 0 for no limit. */
+  readonly perAlertnameLimit: number;
+  /** `--silences.max-silences`, or 0 for no limit. */
+  readonly maxSilences: number;
+  /** `--silences.max-silence-size-bytes`, or 0 for no limit. */
+  readonly maxSilenceSizeBytes: number;
+  /** `--log.silences`: logs every silence that is set or expired through this instance. */
+  readonly logSilences: boolean;
+  /** `--enable-feature=alert-names-in-metrics`: labels the counter of limited alerts with the alert name. */
+  readonly alertNamesInMetrics: boolean;
+  /** `--enable-feature=group-key-in-metrics`: counts alerts per group. */
+  readonly groupKeysInMetrics: boolean;
+  readonly matcherMode: MatcherMode;
+  /** Labels dropped at intake, so that alerts that differ only in a replica label become one alert. */
+  readonly dropLabels: ReadonlySet<string>;
+  /** Labels dropped only from alerts that also have a certain other label. Defaults to none. */
+  readonly dropBeside?: readonly DroppedBeside[];
+  /** With `all`, every instance flushes a group after its wait. With `owners`, only the group's owner does. */
+  readonly mode: 'all' | 'owners';
+}
+
+export interface AlertsInstance {
+  /** A stable name. It determines the instance's position in the cluster. */
+  readonly name: string;
+  /** Advertised cluster address, `host:port`. */
+  readonly address: string;
+  readonly version: string;
+}
+
+export type AlertsLog = Pick<Log, 'append' | 'read' | 'bounds' | 'partitions'>;
+
+/** Internal intervals and timeouts. */
+interface AlertsTiming {
+  /** Interval between heartbeats. Defaults to 500. */
+  readonly heartbeatMs: number;
+  /** Time without a heartbeat after which an instance is considered dead. Defaults to 3000. */
+  readonly memberTimeoutMs: number;
+  /** Time without a response after which the log is considered unavailable. Defaults to 3000. */
+  readonly logTimeoutMs: number;
+  /** Interval between retries while the log is unavailable. Defaults to 1000. */
+  readonly retryMs: number;
+  /** Time that an in-flight notification gets to finish at shutdown. Defaults to 3000. */
+  readonly graceMs: number;
+}
+
+export interface AlertsOptions extends AlertsConfig {
+  /** The topics must exist. The caller closes the log after the service has stopped. */
+  readonly log: AlertsLog;
+  readonly topics: AlertsTopics;
+  readonly settings: AlertsSettings;
+  readonly instance: AlertsInstance;
+  readonly timing?: Partial<AlertsTiming>;
+  readonly observers: readonly AlertsObserver[];
+  /** Imports external state. It is called after the log has been loaded and before the first flush. */
+  readonly importInto?: (topics: ImportTopics) => Promise<void>;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** The local clock. */
+  readonly clock: AlertsClock;
+  /** Returns a number from 0 to 1, for retry jitter. */
+  readonly random: () => number;
+  /** Returns a new UUID for a silence, a claim or this run of the instance. */
+  readonly newId: () => string;
+}
+
+/** `start` returns immediately and loads the log in the background. The status is `settling` until that is done. */
+export interface AlertsService extends Component {
+  readonly backend: ApiBackend;
+  /** Log time, which is the local clock corrected by its offset from the log's clock. */
+  readonly clock: AlertsClock;
+  /** Activates a new configuration. Groups whose routes are unchanged keep their timers. */
+  reload(config: AlertsConfig): void;
+  /** Replaces {@link AlertsSettings.dropBeside}. */
+  dropBeside(labels: readonly DroppedBeside[]): void;
+}
+
+const DEFAULT_TIMING: AlertsTiming = {
+  heartbeatMs: 500,
+  memberTimeoutMs: 3000,
+  logTimeoutMs: 3000,
+  retryMs: 1000,
+  graceMs: 3000,
+};
+
+/** Returns the timing with its defaults filled in. */
+export function timingOf({ timing }: Pick<AlertsOptions, 'timing'>): AlertsTiming {
+  return { ...DEFAULT_TIMING, ...timing };
+}

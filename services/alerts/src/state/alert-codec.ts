@@ -1,0 +1,79 @@
+import { type Alert, type GroupOpening } from '@tandem/alertmanager';
+import { alertGroupRecord, alertRecord } from '@tandem/records';
+import { type LogRecord } from '@tandem/log';
+
+import { ClusterKeys, type EncodedRecord } from '../log/keys.ts';
+
+export type DecodedAlertRecord =
+  | { readonly kind: 'alert'; readonly fingerprint: string; readonly alert: Alert; readonly receivedBy: string }
+  | { readonly kind: 'alert-forgotten'; readonly fingerprint: string }
+  | { readonly kind: 'group-opened'; readonly id: string; readonly opening: GroupOpening; readonly openedBy: string }
+  | { readonly kind: 'group-ended'; readonly id: string }
+  | { readonly kind: 'unreadable'; readonly problem: string };
+
+/** Fingerprints are hexadecimal, so an alert's key never has this prefix. */
+const GROUP = 'group/';
+
+/** Encodes and decodes one cluster's records in the `alerts` topic. */
+export class AlertCodec {
+  readonly #keys: ClusterKeys;
+  readonly #instance: string;
+
+  constructor(cluster: string, instance: string) {
+    this.#keys = new ClusterKeys(cluster);
+    this.#instance = instance;
+  }
+
+  alert(fingerprint: string, alert: Alert): EncodedRecord {
+    const { labels, annotations, ...rest } = alert;
+    const encoded = alertRecord.encode({
+      ...rest,
+      labels: Object.fromEntries(labels),
+      annotations: Object.fromEntries(annotations),
+      receivedBy: this.#instance,
+    });
+    return { key: this.#keys.encode(fingerprint), ...encoded };
+  }
+
+  alertForgotten(fingerprint: string): EncodedRecord {
+    return { key: this.#keys.encode(fingerprint), value: null };
+  }
+
+  groupOpened(id: string, { openedAtMs, firstStartsAtMs, followsMs }: GroupOpening): EncodedRecord {
+    const opening = { openedAtMs, firstStartsAtMs, followsMs };
+    const encoded = alertGroupRecord.encode({ groupId: id, ...opening, openedBy: this.#instance });
+    return { key: this.#keys.encode(GROUP + id), ...encoded };
+  }
+
+  groupEnded(id: string): EncodedRecord {
+    return { key: this.#keys.encode(GROUP + id), value: null };
+  }
+
+  /** Returns `undefined` for a record of another cluster. */
+  decode(record: LogRecord): DecodedAlertRecord | undefined {
+    const key = this.#keys.decode(record.key);
+    if (key === undefined) return undefined;
+    return key.startsWith(GROUP) ? decodeGroup(record, key.slice(GROUP.length)) : decodeAlert(record, key);
+  }
+}
+
+function decodeAlert(record: LogRecord, fingerprint: string): DecodedAlertRecord {
+  if (record.value === null) return { kind: 'alert-forgotten', fingerprint };
+  const decoded = alertRecord.decode(record);
+  if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
+  const { labels, annotations, receivedBy, ...rest } = decoded.value;
+  const alert = { ...rest, labels: mapOf(labels), annotations: mapOf(annotations) };
+  return { kind: 'alert', fingerprint, alert, receivedBy };
+}
+
+function decodeGroup(record: LogRecord, id: string): DecodedAlertRecord {
+  if (record.value === null) return { kind: 'group-ended', id };
+  const decoded = alertGroupRecord.decode(record);
+  if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
+  const { openedAtMs, firstStartsAtMs, followsMs, openedBy } = decoded.value;
+  return { kind: 'group-opened', id, opening: { openedAtMs, firstStartsAtMs, followsMs }, openedBy };
+}
+
+function mapOf(texts: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
+  return new Map(Object.entries(texts));
+}

@@ -1,0 +1,60 @@
+import { describe, expect, it } from '@jest/globals';
+import { testSeed } from '@tandem/testing';
+import fc from 'fast-check';
+
+import { play, world, type Played, type Scenario } from './scenarios.ts';
+import { duplicates, isRecordedLate, isUncertainEnd, lateFor, sentFailOpen, unresolved } from './invariants.ts';
+import { type Process } from './simulated-cluster.ts';
+
+/** These seeds always run. Try others too when you change the service. */
+const SEEDS = [-1061833557, 5, 20 + testSeed()] as const;
+const WORLDS_PER_SEED = 20;
+
+/** Returns an instance's final state, which must be the same for all. */
+function finalState({ service: { backend } }: Process): string {
+  const alerts = [...backend.alerts()].map(({ labels, startsAtMs, endsAtMs }) => [[...labels], startsAtMs, endsAtMs]);
+  const groups = [...backend.groups()].map(({ id, beat, alerts: held }) => [id, beat, [...held.keys()].toSorted()]);
+  const members = backend.members().map(({ name }) => name);
+  return JSON.stringify([alerts.map((one) => JSON.stringify(one)).toSorted(), groups.toSorted(), members]);
+}
+
+/** Lists the violations in a finished scenario. */
+function violations(setting: Scenario, played: Played): object {
+  const { world: stage, alive } = played;
+  const unexcused = duplicates(stage.deliveries).filter((double) => {
+    const { delivery, before } = double;
+    if (sentFailOpen(stage, delivery) || isUncertainEnd(stage, setting, double)) return false;
+    return !before.some((one) => sentFailOpen(stage, one) || isRecordedLate(stage, setting, one, delivery.endedMs));
+  });
+  return {
+    unresolved: unresolved(stage, setting),
+    late: lateFor(stage, setting),
+    unexcused,
+    endings: new Set(alive.map(finalState)).size,
+  };
+}
+
+describe('the full service under random instance, log and receiver faults', () => {
+  it.each(SEEDS)(
+    'notifies on time and on resolution, duplicates only around outages and crashes, and converges (seed %i)',
+    async (seed) => {
+      const seen = { deliveries: 0, calm: 0, doubles: 0 };
+      await fc.assert(
+        fc.asyncProperty(world, async (setting) => {
+          const played = await play(setting);
+          const { deliveries } = played.world;
+          seen.deliveries += deliveries.length;
+          seen.calm += played.isCalm ? 1 : 0;
+          seen.doubles += duplicates(deliveries).length;
+          expect(violations(setting, played)).toEqual({ unresolved: [], late: [], unexcused: [], endings: 1 });
+          expect(played.isCalm ? duplicates(deliveries) : []).toEqual([]);
+          for (const one of played.alive) one.kill();
+        }),
+        { numRuns: WORLDS_PER_SEED, seed, endOnFailure: true },
+      );
+      // Check that the scenarios are not trivial.
+      expect(seen.deliveries).toBeGreaterThan(WORLDS_PER_SEED);
+      expect(seen.calm).toBeGreaterThan(0);
+    },
+  );
+});
