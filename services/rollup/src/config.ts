@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 import { federateSection } from './federate/config.ts';
 
-/** Keys of `rollup` in the configuration. */
+/** The `rollup` section of the configuration. */
 export const rollupSection = section({
   rule_files: z
     .array(filePath())
@@ -41,5 +41,4 @@ export const rollupSection = section({
   federate: federateSection,
 });
 
-/** The section as it is after parsing. */
 export type RollupConfig = ConfigOf<typeof rollupSection>;

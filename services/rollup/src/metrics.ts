@@ -1,6 +1,6 @@
 import { counter, gauge } from '@tandem/runtime/telemetry';
 
-/** Metrics of roll-ups. `rule_group` is the file and the name of a group, as Prometheus labels its own metrics. */
+/** The `rule_group` label is the group's file and name, as in Prometheus' own metrics. */
 export const ROLLUP_METRICS = {
   evaluations: counter({
     name: 'tandem_rollup_rule_group_iterations_total',

@@ -5,19 +5,18 @@ import { type MergeObserver } from './merge/merge-partition.ts';
 import { type ROLLUP_METRICS } from './metrics.ts';
 import { type PartitionObserver } from './source/source-partition.ts';
 
-/** What tells of a partition's work. */
 export interface Telling {
   readonly metrics: Instruments<typeof ROLLUP_METRICS>;
   readonly logger: Logger;
   readonly partition: number;
 }
 
-/** How Prometheus names a group in its metrics: `file;name`. */
+/** Returns `file;name`, which is how Prometheus labels a group. */
 export function labelOf({ group }: PlannedGroup): string {
   return `${group.file};${group.name}`;
 }
 
-/** Metrics and log of the first stage on a partition. */
+/** Reports a source partition's events as metrics and log lines. */
 export function observeSource({ metrics, logger, partition }: Telling): PartitionObserver {
   const label = { partition: String(partition) };
   return {
@@ -47,7 +46,7 @@ export function observeSource({ metrics, logger, partition }: Telling): Partitio
   };
 }
 
-/** Metrics and log of the second stage on a partition. */
+/** Reports a merge partition's events as metrics and log lines. */
 export function observeMerge({ metrics, logger, partition }: Telling): MergeObserver {
   return {
     recorded: (group, timeMs, series) => {

@@ -8,24 +8,22 @@ import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 const encoder = new TextEncoder();
 
-/** Bytes of text and numbers that go into one record: with what is around them it stays well below a record's limit. */
+/** The payload size per record, which stays well below the record limit even with overhead. */
 const CHUNK_BYTES = 400_000;
 
-/** What a source came to for one place. */
+/** The partials that one source partition sends to one merge partition. */
 export interface PlaceParts {
   readonly source: number;
   readonly timeMs: number;
-  /** By tenant. */
   readonly tenants: ReadonlyMap<string, PartsByLeaf>;
 }
 
-/** Where records of parts go. */
 export interface PartsAddress {
   readonly topic: string;
   readonly partition: number;
 }
 
-/** The records of a source's parts: several where they are too much for one, and one where there are none. */
+/** Encodes partials into as many records as needed, and always at least one. */
 export function encodeParts(
   group: string,
   { source, timeMs, tenants }: PlaceParts,
@@ -54,7 +52,7 @@ export function encodeParts(
   }));
 }
 
-/** Groups in pieces that fit a record. */
+/** Splits groups into chunks that fit in a record. */
 function pieces(
   groups: readonly GroupPart[],
 ): readonly { readonly groups: readonly GroupPart[]; readonly bytes: number }[] {
@@ -71,7 +69,7 @@ function pieces(
   return found;
 }
 
-/** About as many bytes as it takes. */
+/** Estimates the encoded size in bytes. */
 function sizeOf({ labels, part }: GroupPart): number {
   const { histogram } = part;
   const buckets = (histogram?.positive.indexes.length ?? 0) + (histogram?.negative.indexes.length ?? 0);
@@ -106,12 +104,11 @@ function encodeHistogram({ positive, negative, resetHint, ...numbers }: FloatHis
   };
 }
 
-/** A record of parts, or why it cannot be read. */
 export type PartsResult =
   | { readonly ok: true; readonly group: string; readonly parts: SourceParts }
   | { readonly ok: false; readonly problem: string };
 
-/** Reads a record of parts; leaves have the index by which the group of rules knows them. */
+/** Decodes a record of `partials`. Leaves are identified by their index in the rule group. */
 export function decodeParts(record: LogRecord): PartsResult {
   const decoded = partsRecord.decode(record);
   if (!decoded.ok) return decoded;

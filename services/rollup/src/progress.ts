@@ -1,7 +1,7 @@
 import { rollupProgressRecord } from '@tandem/records';
 import { lastRecordBefore, type PartitionSource, type RecordReader } from '@tandem/log';
 
-/** The last evaluation of each group of rules that is in a partition of `rollups`, Unix ms, by its identity. */
+/** Reads the time of each group's last evaluation (Unix ms) in a partition of `rollups`, by group id. */
 export async function progressOf(
   log: Pick<RecordReader, 'read' | 'bounds'>,
   source: PartitionSource,
@@ -12,7 +12,7 @@ export async function progressOf(
   return new Map(decoded?.ok === true ? Object.entries(decoded.value.groups) : []);
 }
 
-/** The evaluations that every partition of `rollups` has: of a group that one of them does not know, none. */
+/** Reads each group's last evaluation that all partitions have. A group missing from any partition is omitted. */
 export async function progressOfAll(
   log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
   { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,

@@ -4,10 +4,10 @@ import { compareText, type Label } from '@tandem/prometheus/series';
 import { type LogRecord } from '@tandem/log';
 
 /**
- * Gives a reader of the record's tenant the samples of a record with the headers of `deduped`. The reader's maker is told
- * the oldest and the newest timestamp in it.
+ * Feeds the samples of a record in the format of `deduped` to a reader. `readerOf` receives the record's tenant and
+ * time span.
  *
- * @returns why it cannot be read
+ * @returns the problem, if the record cannot be decoded
  */
 export function readBody(
   record: LogRecord,
@@ -18,7 +18,7 @@ export function readBody(
   if (!decoded.ok) return decoded.problem;
   if (record.value === null) return 'it has no value';
   const { tenant, protocol, span } = decoded.headers;
-  // There are no samples in it.
+  // The record has no samples.
   if (span === undefined) return undefined;
   const reader = readerOf(tenant, span);
   const result = inflate(record.value, maxDecodedBytes, (data) =>
@@ -30,7 +30,7 @@ export function readBody(
   return problem.message;
 }
 
-/** The labels of a series by name. Those of empty value are none. */
+/** Sorts labels by name and drops empty ones. */
 export function sortedLabels(labels: readonly Label[]): readonly Label[] {
   return labels.filter(({ value }) => value !== '').sort((a, b) => compareText(a.name, b.name));
 }

@@ -10,13 +10,12 @@ import { type RulesInForce } from './rules-in-force.ts';
 import { type RollupSettings } from './settings.ts';
 import { SourcePartition } from './source/source-partition.ts';
 
-/** What roll-ups are made with. */
 export interface RollupOptions {
   readonly log: ConsumerGroups & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
-  /** Put before the names of the consumer groups. */
+  /** The prefix of the consumer group names. */
   readonly groupPrefix: string;
   readonly settings: RollupSettings;
-  /** What is computed; other rules are taken up while it runs. */
+  /** The rules, which may be reloaded while the service runs. */
   readonly rules: RulesInForce;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -29,11 +28,11 @@ export interface RollupService {
   readonly name: 'rollup';
   start(): Promise<void>;
   stop(): Promise<void>;
-  /** What keeps it from being ready, if anything does. */
+  /** Returns the reason the service is not ready, if any. */
   readiness(): string | undefined;
 }
 
-/** One of the two stages: what its group reads, and what is done with a partition of it. */
+/** A stage's consumer group, input topic and partition handler. */
 interface Stage {
   readonly group: string;
   readonly topic: string;
@@ -45,7 +44,7 @@ export function createRollup(options: RollupOptions): RollupService {
   const { log, settings, logger } = options;
   const metrics = options.metrics.instruments(ROLLUP_METRICS);
   const memberships: Membership[] = [];
-  /** Partitions whose windows are read once more. */
+  /** The partitions whose windows are being rebuilt. */
   const rebuilding = new Set<Claim>();
   let hasCaughtUp = false;
   const stopping = new AbortController();
@@ -53,7 +52,7 @@ export function createRollup(options: RollupOptions): RollupService {
     log.join({
       group,
       topics: [topic],
-      // What came before there were rules is nobody's: they begin now, with a full window.
+      // Old data is not backfilled. Rules start now, with a full window.
       initial: 'end',
       onClaim: async (claim) => {
         metrics.claims.inc({ topic });
@@ -79,7 +78,7 @@ export function createRollup(options: RollupOptions): RollupService {
       await Promise.all(memberships.splice(0).map((membership) => membership.leave()));
     },
     readiness() {
-      // Afterwards it may take partitions over, and is no less ready for it.
+      // Once caught up, the service stays ready even while it takes over more partitions.
       hasCaughtUp ||= memberships.length > 0 && rebuilding.size === 0;
       return hasCaughtUp || rebuilding.size === 0
         ? undefined
@@ -88,7 +87,7 @@ export function createRollup(options: RollupOptions): RollupService {
   };
 }
 
-/** Ends groups that are replaced, once all places have what takes their place. */
+/** Retires old versions of groups once every merge partition has recorded the new version. */
 async function retireReplaced({ log, settings, rules, logger }: RollupOptions, signal: AbortSignal): Promise<void> {
   if (!rules.isChanging) return;
   try {

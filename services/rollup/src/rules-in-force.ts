@@ -3,13 +3,13 @@ import { groupNameOf, type PlannedGroup } from './engine/plan/plan-groups.ts';
 /** The rules of a configuration. */
 export interface RollupRules {
   readonly groups: readonly PlannedGroup[];
-  /** Identities of the groups whose series are for `/federate` alone. */
+  /** The ids of groups whose series are only for `/federate`. */
   readonly federatedOnly: ReadonlySet<string>;
 }
 
 /**
- * The rules an instance works by. They can be replaced while it runs: a group whose rules are others then goes on as it was, beside
- * the one that takes its place, until that one is recorded everywhere (SPEC "Other rules").
+ * An instance's active rules. When a reload changes a group, the old version keeps running alongside the new one until
+ * every merge partition has recorded the new one (see "Reloading rules" in SPEC.md).
  */
 export class RulesInForce {
   #rules: RollupRules;
@@ -22,12 +22,12 @@ export class RulesInForce {
     this.#groups = rules.groups;
   }
 
-  /** Those of the configuration. */
+  /** The groups in the current configuration. */
   get configured(): readonly PlannedGroup[] {
     return this.#rules.groups;
   }
 
-  /** All that are evaluated, each before those whose place it takes. Another list whenever something changes. */
+  /** All evaluated groups, with newer versions first. Every change creates a new array. */
   get groups(): readonly PlannedGroup[] {
     return this.#groups;
   }
@@ -37,17 +37,16 @@ export class RulesInForce {
     return this.#change.signal;
   }
 
-  /** Whether groups go on that are to be replaced. */
+  /** Whether old versions of groups are still running. */
   get isChanging(): boolean {
     return this.#replaced.length > 0;
   }
 
-  /** Whether what a group records is for `/federate` alone. */
   isFederatedOnly({ id }: PlannedGroup): boolean {
     return this.#rules.federatedOnly.has(id);
   }
 
-  /** Puts other rules in force. @returns whether they are others */
+  /** Activates new rules, and returns whether they differ from the current ones. */
   replace(rules: RollupRules): boolean {
     if (keyOf(rules) === keyOf(this.#rules)) return false;
     const ids = new Set(rules.groups.map(({ id }) => id));
@@ -63,7 +62,9 @@ export class RulesInForce {
     return true;
   }
 
-  /** Lets go of groups whose successors are recorded in all places, by the identities of those that are. */
+  /**
+   * Drops the old versions of groups. `recorded` has the ids of the groups that all merge partitions have recorded.
+   */
   retire(recorded: ReadonlyMap<string, unknown>): void {
     const names = new Set(this.configured.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
     const left = this.#replaced.filter(({ id }) => !names.has(groupNameOf(id)));
@@ -78,12 +79,12 @@ export class RulesInForce {
   }
 }
 
-/** What two configurations have in common where they have the same rules. */
+/** Returns a key that is equal for configurations with the same rules. */
 function keyOf({ groups }: RollupRules): string {
   return JSON.stringify(groups.map(({ id, group }) => [id, group.queryOffsetMs]));
 }
 
-/** Groups of one name wait for late samples equally long: else one would be ahead, and the other never overtake it. */
+/** Gives all versions of a group the same query offset. Otherwise the new one might never catch up with the old. */
 function inStep(planned: PlannedGroup, groups: readonly PlannedGroup[]): PlannedGroup {
   const same = groups.filter(({ id }) => groupNameOf(id) === groupNameOf(planned.id));
   const queryOffsetMs = Math.max(...same.map(({ group }) => group.queryOffsetMs));

@@ -1,6 +1,5 @@
 import { type Patience } from './engine/merge/pending-evaluations.ts';
 
-/** What roll-ups are told about their work. */
 export interface RollupSettings {
   /** Full names of the topics. */
   readonly topics: {
@@ -9,18 +8,18 @@ export interface RollupSettings {
     readonly partials: string;
     readonly rollups: string;
   };
-  /** The consumer group of dedup, by which a silent partition is told from one that nobody reads. */
+  /** Dedup's consumer group. Its offsets distinguish an idle partition from one that dedup has not read. */
   readonly dedupGroup: string;
-  /** By how much dedup's watermarks are behind the clock, ms. */
+  /** The lag of dedup's watermarks behind the wall clock. */
   readonly watermarkDelayMs: number;
-  /** How long a partition is silent before the clock takes its watermark further, ms. */
+  /** The idle time after which the wall clock advances the watermark of an unused partition. */
   readonly idleAfterMs: number;
-  /** The same for one that has been heard: dedup's `watermark_patience`. */
+  /** The same timeout for a partition that has had samples. It equals dedup's `watermark_patience`. */
   readonly patienceMs: number;
-  /** How often silent partitions are looked at, and positions committed where nothing was recorded, ms. */
+  /** The interval for checking idle partitions and committing offsets when there is no output. */
   readonly lookAroundMs: number;
-  /** How long, and how many, evaluations of a group wait for parts of a source. */
+  /** Limits on evaluations that are waiting for partials. */
   readonly pending: Patience;
-  /** Largest body once inflated, bytes. */
+  /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
 }

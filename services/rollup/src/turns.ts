@@ -1,8 +1,8 @@
-/** Does one thing after the other, in the order in which they were asked for. */
+/** Runs tasks one at a time, in submission order. */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve();
 
-  /** Does something when everything before it has ended. Rejects as it does; what follows is done all the same. */
+  /** Runs a task after all earlier ones. A failure rejects only that task's promise. */
   take<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.#last.then(work);
     this.#last = turn.catch(() => undefined);

@@ -6,10 +6,10 @@ import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 const RULES = {
   groups: [{ name: 'load', rules: [{ record: 'load:count', expr: 'count_over_time(load[1h])' }] }],
 };
-/** More than one transaction takes: each has a record for each place. */
+/** This is too many for one transaction, since each evaluation writes a record per merge partition. */
 const MINUTES = 400;
 
-test('what one watermark makes due after an outage is recorded in full, also by whoever goes on after a kill', async () => {
+test("a backlog of evaluations is recorded in full, even if the instance is killed midway", async () => {
   const pipeline = new Pipeline(RULES, { pending: { waitMs: 60 * MINUTE, most: 2 * MINUTES } });
   const labels = [{ name: '__name__', value: 'load' }];
   const isRecorded = (minute: number): boolean => pipeline.recorded().has(`${minute} __name__ load:count `);

@@ -2,7 +2,6 @@ import { encodeDedupedHeaders } from '@tandem/records';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
 import { type OutgoingRecord } from '@tandem/log';
 
-/** Where a body goes, and whose it is. */
 export interface BodyPlace {
   readonly topic: string;
   readonly partition: number;

@@ -6,7 +6,7 @@ import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 const SUM = { record: 'job:load:sum', expr: 'sum by (job) (load)', labels: { team: 'infra' } };
 const JOBS = ['api', 'db', 'batch'];
 
-/** A minute in which each job has one target in each partition, and less load than before. */
+/** Writes a minute of decreasing load, with one target per job and partition. */
 async function load(pipeline: Pipeline, minute: number): Promise<void> {
   const timestampMs = START_MS + minute * MINUTE + 1;
   pipeline.nowMs = timestampMs;
@@ -23,7 +23,7 @@ async function load(pipeline: Pipeline, minute: number): Promise<void> {
   }
 }
 
-test('a rule that is new looks back at what was recorded before it, wherever that was', async () => {
+test("a new rule reads earlier output from any partition", async () => {
   const pipeline = new Pipeline({ groups: [{ name: 'load', rules: [SUM] }] });
   const recorded = (key: string): Promise<unknown> => until(() => pipeline.recorded().has(key), { what: key });
   await pipeline.startInstance();
@@ -42,7 +42,7 @@ test('a rule that is new looks back at what was recorded before it, wherever tha
     await pipeline.endAll();
   }
   const values = pipeline.recorded();
-  // The newest value at 9 is that of 8, 100 - 8; the oldest of the window that of 5.
+  // The evaluation at minute 9 sees 100 - 8. The oldest one in its window is from minute 5.
   expect(values.get('9 __name__ load:max ')).toEqual([PARTITIONS * (100 - 4)]);
   expect(values.get('9 __name__ load:counted ')).toEqual([5 * JOBS.length]);
   for (const job of JOBS) {
@@ -72,7 +72,7 @@ test('the first rules of a running process have full windows from the first valu
   expect(pipeline.recorded().get(first() ?? '')).toEqual([5 * JOBS.length * PARTITIONS]);
 });
 
-test('series that a changed rule labels otherwise end a moment before the new ones begin, and no others', async () => {
+test("only series that a changed rule relabels go stale, just before the new ones start", async () => {
   const steady = { record: 'load:sum', expr: 'sum(load)' };
   const pipeline = new Pipeline({ groups: [{ name: 'load', rules: [SUM, steady] }] });
   const first = (text: string): number =>

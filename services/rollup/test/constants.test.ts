@@ -16,7 +16,7 @@ const RULES = {
 };
 const MINUTES = 8;
 
-test('what is known without any series is recorded for a tenant that has others, as long as it is heard', async () => {
+test("rules that need no series are recorded for as long as the tenant is active", async () => {
   const pipeline = new Pipeline(RULES);
   await pipeline.startInstance();
   for (let minute = 0; minute < MINUTES; minute++) {
@@ -35,7 +35,7 @@ test('what is known without any series is recorded for a tenant that has others,
     await pipeline.endAll();
   }
   const recorded = pipeline.recorded();
-  // The first watermark tells where it begins.
+  // Evaluations start after the first watermark.
   for (let minute = 2; minute < 6; minute++) {
     expect(recorded.get(`${minute} __name__ nothing:absent job api `)).toEqual([1]);
     expect(recorded.get(`${minute} __name__ nothing:sum `)).toEqual([0]);

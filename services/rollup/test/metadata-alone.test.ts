@@ -7,8 +7,8 @@ const RULES = { groups: [{ name: 'jobs', rules: [{ record: 'up:sum', expr: 'sum(
 const PATIENCE = { idleAfterMs: 10_000, patienceMs: 2 * MINUTE };
 
 /**
- * Lets minutes pass until an evaluation is recorded. Of one partition samples come each minute; `write` makes what comes of
- * the others.
+ * Advances time until an evaluation is recorded. One partition gets samples every minute, and `write` feeds the
+ * others.
  */
 async function firstValue(write: (pipeline: Pipeline, partition: number) => Promise<void>): Promise<unknown> {
   const pipeline = new Pipeline(RULES, PATIENCE);
@@ -31,10 +31,10 @@ async function firstValue(write: (pipeline: Pipeline, partition: number) => Prom
   }
 }
 
-test('partitions of which nothing comes hold no evaluation up', async () => {
+test("empty partitions do not block evaluations", async () => {
   expect(await firstValue(() => Promise.resolve())).toEqual([1]);
 });
 
-test('partitions that have nothing but metadata, which Prometheus sends each minute, hold no evaluation up', async () => {
+test("partitions with only metadata, which Prometheus sends every minute, do not block evaluations", async () => {
   expect(await firstValue((pipeline, partition) => pipeline.write(partition, []))).toEqual([1]);
 });

@@ -22,7 +22,7 @@ function histogram(seed: number): FloatHistogram {
   };
 }
 
-/** What a place gets back of groups that a source gives it, and how large the records were. */
+/** Encodes and decodes groups, and returns them with the record sizes. */
 function passOn(groups: readonly GroupPart[]): {
   readonly got: readonly GroupPart[];
   readonly sizes: readonly number[];
@@ -40,8 +40,8 @@ function passOn(groups: readonly GroupPart[]): {
   return { got, sizes: records.map(({ value }) => value?.length ?? 0) };
 }
 
-describe('the parts of a source', () => {
-  test('fit records, also where they are many histograms of many buckets', () => {
+describe("the partials of a source", () => {
+  test("fit in records, even with many large histograms", () => {
     const groups = Array.from({ length: 1500 }, (_, index) => ({
       labels: [{ name: 'job', value: String(index) }],
       part: { numbers: [0, 0, 0], histogram: histogram(index), histograms: 3 },
@@ -52,7 +52,7 @@ describe('the parts of a source', () => {
     expect(Math.max(...sizes)).toBeLessThan(1_000_000);
   });
 
-  test('are one record where there are none, for a place has to know that', () => {
+  test("take one record when empty, because the merge partition waits for it", () => {
     expect(passOn([])).toEqual({ got: [], sizes: [expect.any(Number)] });
   });
 });

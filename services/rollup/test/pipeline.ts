@@ -42,22 +42,22 @@ interface Instance {
   readonly rules: RulesInForce;
 }
 
-/** What was recorded: by time and series, the values as often as they were. */
+/** All recorded values by time and series, including duplicates. */
 export type RecordedValues = ReadonlyMap<string, readonly (number | 'stale')[]>;
 
-/** Roll-ups on a log in memory: partitions of `deduped` are written by hand, instances come and go. */
+/** Runs rollup on an in-memory log. Tests write to `deduped` and start and stop instances. */
 export class Pipeline {
   readonly storage: MemoryLogStorage;
   groups: readonly PlannedGroup[];
   readonly #settings: RollupSettings;
   readonly #writer: MemoryLog;
   readonly #instances: Instance[] = [];
-  /** Of all instances. */
+  /** All instances share this registry. */
   readonly metrics = createMetrics({ version: 'test', processMetrics: false });
   nowMs = START_MS;
-  /** How often it was asked whether a silent partition may go on. */
+  /** The number of idle partition checks so far. */
   looksAround = 0;
-  /** Places that nobody gets on with. */
+  /** The merge partitions that make no progress. */
   readonly stalled = new Set<number>();
 
   /** @param aggregations a file of stream aggregations */
@@ -71,22 +71,21 @@ export class Pipeline {
     this.#writer = new MemoryLog(this.storage);
   }
 
-  /** The rules that instances read from now on. */
+  /** Sets the rules for subsequent starts and reloads. */
   change(rules: unknown): void {
     this.groups = planOf(rules);
   }
 
-  /** Has the instances read the rules again that are chosen. */
+  /** Reloads the rules on the chosen instances. */
   reload(isChosen: () => boolean = () => true): void {
     for (const { rules } of this.#instances.filter(isChosen)) rules.replace(this.#rules);
   }
 
-  /** How many instances there are. */
   get instances(): number {
     return this.#instances.length;
   }
 
-  /** Whether instances still have groups that are to be replaced. */
+  /** Whether any instance still runs an old version of a group. */
   get isChanging(): boolean {
     return this.#instances.some(({ rules }) => rules.isChanging);
   }
@@ -107,12 +106,12 @@ export class Pipeline {
     this.#instances.push({ service, log, rules });
   }
 
-  /** Ends the instance that was started first: in order, or as if it were killed. */
+  /** Stops the oldest instance, either gracefully or as if it were killed. */
   async endInstance(how: 'stopped' | 'killed'): Promise<void> {
     const instance = this.#instances.shift();
     if (how === 'stopped') await instance?.service.stop();
     await instance?.log.close();
-    // What is left of it is timers.
+    // Only its timers are left to stop.
     if (how === 'killed') await instance?.service.stop();
   }
 

@@ -16,8 +16,8 @@ const recorded = (...names: readonly string[]): RuleOutcome => ({
 });
 const FAILED: RuleOutcome = { ok: false, problem: 'series collide' };
 
-describe('what rules record', () => {
-  test('ends where no rule has it any more, and not because a rule failed once', () => {
+describe("rule output", () => {
+  test("goes stale when no rule records it, but not when a rule fails", () => {
     const series = new RecordedSeries();
     const names = (ended: readonly (readonly { readonly value: string }[])[]): readonly (string | undefined)[] =>
       ended.map(([label]) => label?.value);
@@ -28,7 +28,7 @@ describe('what rules record', () => {
     expect(series.tenants).toEqual([]);
   });
 
-  test('fits records, also where a thousand series are histograms of many buckets', () => {
+  test("fits in records, even with a thousand large histograms", () => {
     const indexes = Array.from({ length: 160 }, (_, index) => index);
     const histogram = (seed: number): FloatHistogram => ({
       schema: 3,

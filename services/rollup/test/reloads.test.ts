@@ -6,16 +6,16 @@ import { randomOf } from './prometheus/series.ts';
 
 const INSTANCES = 3;
 const MINUTES = 20;
-/** By then every instance has read the rules. */
+/** The minute by which every instance has reloaded. */
 const ALL_READ = 12;
 const JOBS = ['api', 'db', 'batch'];
-/** Of each job its load and the version of its rules, and the highest load. */
+/** Each job has a load and a version series, and there is one overall maximum. */
 const SERIES = 7;
 const STEADY = [
   { record: 'job:load:sum', expr: 'sum by (job) (sum_over_time(load[5m]))' },
   { record: 'load:max', expr: 'max(max_over_time(job:load:sum[4m]))' },
 ];
-/** What the group that is changed records of each job: a number that tells which rules it was recorded by. */
+/** The changed group records its version number for each job. */
 const versionOf = (version: number, timing: object = {}): unknown => ({
   groups: [
     { name: 'steady', rules: STEADY },
@@ -46,12 +46,12 @@ async function load(pipeline: Pipeline, minute: number): Promise<void> {
   }
 }
 
-/** Series of a minute, without those that one version alone records. */
+/** Counts a minute's series, except those specific to one version. */
 function countOf(values: RecordedValues, minute: number): number {
   return [...values.keys()].filter((key) => key.startsWith(`${minute} `) && !key.includes('only')).length;
 }
 
-/** What three instances record while `change` has them read other rules; in step: each minute is recorded before the next one. */
+/** Runs three instances while `change` reloads rules. With `isInStep`, it waits for each minute to be recorded. */
 async function run(
   change: (pipeline: Pipeline, minute: number) => Promise<void> | undefined,
   isInStep = true,
@@ -72,15 +72,15 @@ async function run(
   return pipeline.recorded();
 }
 
-/** What the group recorded that is not changed. */
+/** Returns the output of the unchanged group. */
 const ofSteady = (values: RecordedValues): unknown =>
   Object.fromEntries([...values].filter(([key]) => Number.parseInt(key, 10) <= MINUTES && !/version|only/u.test(key)));
 
-describe('rules that are read again while instances run', () => {
+describe("reloaded rules", () => {
   const undisturbed = run(() => undefined);
 
   test.each(Array.from({ length: 12 }, (_, seed) => seed))(
-    'take effect at one time in all places, whenever each instance reads them, and disturb no others (seed %i)',
+    "take effect at the same evaluation in all partitions and leave other groups alone (seed %i)",
     async (seed) => {
       const random = randomOf(seed);
       const values = await run(
@@ -97,11 +97,11 @@ describe('rules that are read again while instances run', () => {
       const versions = Array.from({ length: last - 2 }, (_, index) =>
         JOBS.map((job) => values.get(`${index + 3} __name__ job:version job ${job} `)),
       );
-      // Each time once, and all jobs, which are in different places, by the same rules.
+      // Each time is recorded once, and by the same version for jobs in different partitions.
       const taken = versions.findIndex(([first]) => first?.[0] === 2);
       expect(taken).toBeGreaterThan(0);
       expect(versions).toEqual(versions.map((_, index) => JOBS.map(() => [index < taken ? 1 : 2])));
-      // What no rule records any more has ended there.
+      // The removed rule's series go stale at the switch.
       for (const job of JOBS) {
         const gone = versions.map((_, index) => values.get(`${index + 3} __name__ job:only1 job ${job} `)?.join());
         expect(gone).toEqual(gone.map((__, index) => (index < taken ? '3' : index === taken ? 'stale' : undefined)));
@@ -112,7 +112,7 @@ describe('rules that are read again while instances run', () => {
   test.each([
     ['0s', '3m'],
     ['3m', '0s'],
-  ])('miss nothing where a group waits for late samples %s before, and %s now', async (before, now) => {
+  ])("miss nothing when query_offset changes from %s to %s", async (before, now) => {
     const pipeline = new Pipeline(versionOf(1, { query_offset: before }));
     const isRecorded = (minute: number): boolean => pipeline.recorded().has(`${minute} __name__ job:version job db `);
     let last = 0;
@@ -136,7 +136,7 @@ describe('rules that are read again while instances run', () => {
     expect(versions).toEqual(versions.map((_, index) => [index < taken ? 1 : 2]));
   });
 
-  test('take the series and gauges of groups along that are gone, as partitions do that others hold', async () => {
+  test("drop the series and gauges of removed groups, and releasing a partition drops its gauges", async () => {
     const pipeline = new Pipeline(versionOf(1));
     const gauges = async (): Promise<readonly string[]> =>
       (await pipeline.metrics.render()).split('\n').filter((line) => /_last_evaluation_|_lag_records\{/u.test(line));

@@ -22,18 +22,15 @@ const RULES = {
     { name: 'slow', interval: '2m', rules: [{ record: 'temperature:avg', expr: 'avg(temperature)' }] },
   ],
 };
-/** What adds up goes on from what was recorded last. */
+/** These include cumulative outputs, which resume from their last recorded value. */
 const AGGREGATIONS = `
 - {match: requests_total, interval: 1m, by: [job], outputs: [total, increase]}
 - {match: temperature, interval: 2m, without: [instance], staleness_interval: 4m, outputs: [histogram_bucket]}`;
 const MINUTES = 14;
-/**
- * Two jobs with their shares and maxima, what is kept of them, nine instances, and the average of all; totals and increases of two
- * jobs, and buckets.
- */
+/** The rules record 17 series. The aggregations add totals and increases for two jobs, and 24 buckets. */
 const LAST_SERIES = 17 + 4 + 24;
 
-/** Scrapes of a minute, every 15 s, of the targets in each partition: one ends after a while, one begins late. */
+/** Writes a minute of 15 s scrapes to each partition. One target stops early and another starts late. */
 async function scrape(pipeline: Pipeline, minute: number): Promise<void> {
   for (let partition = 0; partition < PARTITIONS; partition++) {
     for (let quarter = 0; quarter < 4; quarter++) {
@@ -71,7 +68,7 @@ async function untilRecorded(pipeline: Pipeline, minute: number): Promise<void> 
 
 const isLast = (key: string): boolean => key.startsWith(`${MINUTES} `);
 
-/** What is recorded while instances come and go as `change` has it. */
+/** Returns the recorded values of a run in which `change` starts and stops instances. */
 async function run(
   change: (pipeline: Pipeline, minute: number) => Promise<void>,
   isComplete = (keys: readonly string[]) => keys.filter(isLast).length === LAST_SERIES,
@@ -82,7 +79,7 @@ async function run(
     for (let minute = 0; minute < MINUTES; minute++) {
       await change(pipeline, minute);
       await scrape(pipeline, minute);
-      // Some changes come while there is much to do, others when everything is recorded.
+      // Some changes happen with a backlog, and others after everything is recorded.
       if (minute % 3 === 2 && pipeline.stalled.size === 0) await untilRecorded(pipeline, minute + 1);
     }
     await until(() => isComplete([...pipeline.recorded().keys()]), { what: 'the last evaluation' });
@@ -92,10 +89,10 @@ async function run(
   return pipeline.recorded();
 }
 
-describe('whatever instances do, every evaluation is recorded once, with the value of an undisturbed run', () => {
+describe("every evaluation is recorded once across restarts, with the value of an undisturbed run", () => {
   const undisturbed = run(() => Promise.resolve());
 
-  test('an undisturbed run records every minute, and the end of series that are gone', async () => {
+  test("an undisturbed run records every minute and marks vanished series stale", async () => {
     const values = await undisturbed;
     expect(values.get('10 __name__ job:requests:rate5m job api ')).toHaveLength(1);
     expect(values.get('10 __name__ temperature:avg ')).toHaveLength(1);
@@ -129,7 +126,7 @@ describe('whatever instances do, every evaluation is recorded once, with the val
     },
   );
 
-  test('an instance that is started anew looks back at what was recorded, also where other places are behind', async () => {
+  test("a restarted instance rebuilds its history even if other merge partitions lag", async () => {
     const kept = '__name__ requests:kept ';
     const isRecorded = (minute: number, keys: Iterable<string>): boolean => [...keys].includes(`${minute} ${kept}`);
     const values = await run(

@@ -4,7 +4,7 @@ import { until } from '@tandem/testing';
 import { MINUTE, Pipeline, START_MS } from './pipeline.ts';
 
 const RULES = { groups: [{ name: 'load', rules: [{ record: 'load:sum', expr: 'sum(load)' }] }] };
-/** One of which nothing was ever heard is waited for less than one that fell silent. */
+/** An unused partition times out sooner than one that has gone idle. */
 const PATIENCE = { idleAfterMs: 10_000, patienceMs: 3 * MINUTE, watermarkDelayMs: 0 };
 
 async function load(pipeline: Pipeline, partition: number, minute: number): Promise<void> {
@@ -15,14 +15,14 @@ async function load(pipeline: Pipeline, partition: number, minute: number): Prom
   await pipeline.watermark(partition, START_MS + (minute + 1) * MINUTE);
 }
 
-describe('a partition of which nothing comes', () => {
-  test('is not waited for where it was never used, and as long as dedup waits where it was', async () => {
+describe("an idle partition", () => {
+  test("is not waited for if it was never used, and otherwise for as long as dedup waits", async () => {
     const pipeline = new Pipeline(RULES, PATIENCE);
     const isRecorded = (minute: number): boolean => pipeline.recorded().has(`${minute} __name__ load:sum `);
     let minute = 0;
     try {
       await pipeline.startInstance();
-      // The third partition is taken further by the clock alone.
+      // Only the wall clock advances the third partition.
       const goOn = async (): Promise<boolean> => {
         for (const partition of [0, 1]) await load(pipeline, partition, minute);
         minute++;

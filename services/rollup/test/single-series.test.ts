@@ -18,7 +18,7 @@ function groupOf(text: string): RuleGroup {
   return { name: text, file: 'match', ...times, limit: LIMIT, rules: [rule] };
 }
 
-/** What a selector of single series comes to of so many instances of `up`. */
+/** Evaluates a raw series selector over the given number of `up` instances. */
 function select(instances: number): ReturnType<typeof evaluateRules>[number] | undefined {
   const [group] = planGroups([groupOf('up{job="node"}')], { maxWindowMs: 600_000 }).groups;
   if (group === undefined) return undefined;
@@ -35,7 +35,7 @@ function select(instances: number): ReturnType<typeof evaluateRules>[number] | u
   return outcome;
 }
 
-describe('single series for /federate', () => {
+describe("raw series for /federate", () => {
   test('keep their names', () => {
     expect(select(1)).toMatchObject({
       ok: true,
@@ -43,11 +43,11 @@ describe('single series for /federate', () => {
     });
   });
 
-  test('are none where a selector selects more than it may', () => {
+  test("are all dropped if a selector exceeds its limit", () => {
     expect(select(LIMIT + 1)).toEqual({ ok: false, problem: 'exceeded limit of 2 with 3 series' });
   });
 
-  test('are passed over by whoever forwards what rules record', () => {
+  test("are not forwarded", () => {
     const recorded = { tenant: 't', timeMs: 1, elements: [{ labels: [], value: 1 }], ended: [] };
     const address = { group: 'g', topic: 'rollups', partition: 0 };
     const headers = [true, false].map(

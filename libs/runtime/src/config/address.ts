@@ -1,4 +1,4 @@
-/** Where to listen: port 0 takes a free one, an empty host means every address of the machine. */
+/** A listen address. Port 0 picks a free port, and an empty host means all interfaces. */
 export interface Address {
   readonly host: string;
   readonly port: number;
@@ -6,7 +6,7 @@ export interface Address {
 
 const HOST_AND_PORT = /^(?:\[([\da-fA-F:.%\w]+)\]|([^\s:/[\]]*)):(\d{1,5})$/u;
 
-/** Reads `:9460`, `127.0.0.1:9460`, `localhost:9460` or `[::1]:0`, or gives `undefined`. */
+/** Parses `:9460`, `127.0.0.1:9460`, `localhost:9460` or `[::1]:0`. Returns `undefined` for anything else. */
 export function parseAddress(text: string): Address | undefined {
   const match = HOST_AND_PORT.exec(text);
   const port = Number(match?.[3] ?? -1);
@@ -14,7 +14,6 @@ export function parseAddress(text: string): Address | undefined {
   return { host: match[1] ?? match[2] ?? '', port };
 }
 
-/** Writes an address as it is read. */
 export function formatAddress({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -1,6 +1,6 @@
 import { type ConfigProblem } from './problem.ts';
 
-/** A value that a flag or an environment variable gives to a key, still as text. */
+/** The unparsed value that a flag or an environment variable assigns to a key. */
 export interface Assignment {
   readonly path: readonly string[];
   readonly text: string;
@@ -8,7 +8,6 @@ export interface Assignment {
   readonly where: string;
 }
 
-/** What the flags or the environment say. */
 export interface Assignments {
   readonly assignments: readonly Assignment[];
   readonly problems: readonly ConfigProblem[];

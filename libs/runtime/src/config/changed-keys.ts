@@ -1,8 +1,8 @@
 import { Secret } from './secret.ts';
 
 /**
- * The keys whose values differ between two configurations, in the order they are first met: `dedup.failover_timeout`.
- * Lists are compared as one value; secrets by what they hide.
+ * Lists the paths of the keys that differ between two configurations, such as `dedup.failover_timeout`. A list counts
+ * as one value, and secrets are compared by their content.
  */
 export function changedKeys(before: unknown, after: unknown): readonly string[] {
   return [...changed(before, after, '')];

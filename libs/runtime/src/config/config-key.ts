@@ -2,22 +2,20 @@ import { type z } from 'zod';
 
 import { nodeOf, type SchemaNode } from './schema-tree.ts';
 
-/** What the names of environment variables begin with. */
 export const ENV_PREFIX = 'TANDEM_';
 
-/** A key of the configuration: a row of `--help` and of the configuration reference. */
+/** A configuration key, as listed by `--help` and the configuration reference. */
 export interface ConfigKey {
   /** `stream.kafka.brokers`; `forward.targets[].url` within a list of objects, `labels.*` within a map. */
   readonly path: string;
-  /** `--stream.kafka.brokers`; `undefined` where the file alone can say it. */
+  /** `--stream.kafka.brokers`, or `undefined` if only the file can set the key. */
   readonly flag: string | undefined;
-  /** `TANDEM_STREAM_KAFKA_BROKERS`; `undefined` where the file alone can say it. */
+  /** `TANDEM_STREAM_KAFKA_BROKERS`, or `undefined` if only the file can set the key. */
   readonly env: string | undefined;
   /** `duration`, `size`, `string`, `a|b`, `list of string` … */
   readonly type: string;
-  /** As one writes it; `undefined` where there is none. */
+  /** The default in the file's notation. */
   readonly default: string | undefined;
-  /** Whether it must be given. */
   readonly required: boolean;
   readonly secret: boolean;
   readonly description: string;
@@ -32,15 +30,15 @@ export interface Settable {
   readonly boolean: boolean;
 }
 
-/** Every key of a schema, in its order. */
+/** Lists the keys of a schema in declaration order. */
 export function configKeys(schema: z.core.$ZodType): readonly ConfigKey[] {
   return [...walk(nodeOf(schema), { path: '', settable: true })];
 }
 
 /**
- * The keys that flags and environment variables can set.
+ * Lists the keys that flags and environment variables can set.
  *
- * @throws {TypeError} when two keys would have the same variable, as `a.b_c` and `a_b.c` would
+ * @throws {TypeError} if two keys map to the same variable, like `a.b_c` and `a_b.c`
  */
 export function settableKeys(schema: z.core.$ZodType): readonly Settable[] {
   const keys = [...walkSettable(nodeOf(schema), [])];
@@ -74,7 +72,7 @@ function* walkSettable(node: SchemaNode, path: readonly string[]): Generator<Set
   }
 }
 
-/** Single values and lists of them; what has keys of its own inside is for the file alone. */
+/** Scalars and lists of scalars are settable. Values with nested keys can only come from the file. */
 function isSettable({ shape }: SchemaNode): boolean {
   if (shape.type === 'list') return nodeOf(shape.item).shape.type === 'value' && !isOpaque(nodeOf(shape.item));
   return shape.type === 'value' && shape.name !== 'object';
@@ -86,7 +84,7 @@ function isOpaque({ shape }: SchemaNode): boolean {
 
 interface Place {
   readonly path: string;
-  /** Whether no list or map is above. */
+  /** False inside a list or a map. */
   readonly settable: boolean;
 }
 

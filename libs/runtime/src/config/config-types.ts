@@ -3,7 +3,7 @@ import { type z } from 'zod';
 import { type ConfigProblem } from './problem.ts';
 import { type Secret } from './secret.ts';
 
-/** Frozen all the way down; secrets and URLs stay what they are. */
+/** Makes a type read-only recursively, except for secrets and URLs. */
 export type DeepReadonly<Value> = Value extends Secret | URL | string | number | boolean | null | undefined
   ? Value
   : Value extends readonly (infer Item)[]
@@ -13,25 +13,24 @@ export type DeepReadonly<Value> = Value extends Secret | URL | string | number |
 /** The compiled configuration of a schema. */
 export type ConfigOf<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
 
-/** Where a configuration comes from. Flags win over the environment, that over the file, that over the defaults. */
+/** The order of precedence is flags, environment, file, defaults. */
 export interface ConfigSources {
   /** The file to read when neither `--config.file` nor `TANDEM_CONFIG_FILE` names one. */
   readonly file?: string;
-  /** The file's content, instead of reading one; `file` is then only its name in messages. */
+  /** Replaces the file's content. `file` then only names it in messages. */
   readonly text?: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The flags, without program and command: `['--web.listen-address=:9460']`. */
   readonly argv: readonly string[];
-  /** Reads a file as UTF-8; default from disk. */
+  /** Reads a text file. Defaults to reading from disk. */
   readonly readFile?: (path: string) => string;
 }
 
-/** A configuration, or everything that is wrong with it. */
+/** A valid configuration, or all of its problems. */
 export type ConfigOutcome<Config> =
   | {
       readonly ok: true;
       readonly config: Config;
-      /** The file that was read, if any. */
       readonly file: string | undefined;
       readonly warnings: readonly ConfigProblem[];
     }

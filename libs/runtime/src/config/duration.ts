@@ -10,7 +10,7 @@ const UNITS = [
 /** Prometheus' grammar: whole numbers, each unit once, from the largest to the smallest. */
 const DURATION = /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/u;
 
-/** Reads a duration as Prometheus writes it (`30s`, `1m30s`, `100ms`, `1d`, and `0`) into ms, or `undefined`. */
+/** Parses a Prometheus duration (`30s`, `1m30s`, `100ms`, `1d`, `0`) into ms. Returns `undefined` if it is invalid. */
 export function parseDuration(text: string): number | undefined {
   if (text === '0') return 0;
   const match = text === '' ? null : DURATION.exec(text);
@@ -20,13 +20,13 @@ export function parseDuration(text: string): number | undefined {
   return Number.isSafeInteger(durationMs) ? durationMs : undefined;
 }
 
-/** Writes ms in Prometheus' notation: `90000` is `1m30s`. Reading it gives the same number. */
+/** Formats ms as a Prometheus duration without loss, so `90000` becomes `1m30s`. */
 export function formatDuration(durationMs: number): string {
   if (durationMs === 0) return '0s';
   let rest = durationMs;
   let text = '';
   for (const [unit, unitMs] of UNITS) {
-    // Years, weeks and days only where they are the whole of it: `36h`, where Prometheus itself writes `1d12h`.
+    // Years, weeks and days are used only if they divide evenly, so Prometheus' `1d12h` is `36h` here.
     if (unitMs > 3_600_000 && rest % unitMs !== 0) continue;
     const count = Math.floor(rest / unitMs);
     if (count > 0) text += `${count}${unit}`;

@@ -3,12 +3,11 @@ import { ENV_PREFIX, type Settable } from './config-key.ts';
 import { suggestion } from './nearest.ts';
 import { type ConfigProblem } from './problem.ts';
 
-/** Names the file to read. */
 export const ENV_CONFIG_FILE = `${ENV_PREFIX}CONFIG_FILE`;
 
 /**
- * What the environment says. An empty variable counts as not set: that is what compose files make of one left out.
- * Unknown `TANDEM_` variables are to be warned of, not refused: Kubernetes adds some for a service of that name
+ * Reads the `TANDEM_` variables. An empty variable counts as unset, because Compose files produce those for omitted
+ * values. Unknown variables are only warnings, because Kubernetes injects its own for a service named "tandem"
  * (`TANDEM_SERVICE_HOST`, `TANDEM_PORT_9460_TCP`).
  */
 export function readEnv(keys: readonly Settable[], env: Readonly<Record<string, string | undefined>>): Assignments {
@@ -26,7 +25,7 @@ export function readEnv(keys: readonly Settable[], env: Readonly<Record<string, 
   return { assignments, problems };
 }
 
-/** The variables of a Kubernetes service named "tandem" or "tandem-…". */
+/** Recognises the variables that Kubernetes injects for a service named "tandem" or "tandem-…". */
 function isFromKubernetes(name: string): boolean {
   return /_(?:SERVICE_HOST|SERVICE_PORT(?:_\w+)?|PORT(?:_\d+_(?:TCP|UDP)(?:_(?:ADDR|PORT|PROTO))?)?)$/u.test(name);
 }

@@ -15,7 +15,7 @@ const TYPES: Readonly<Record<string, string>> = {
 type TooSmall = z.core.$ZodIssueTooSmall;
 type TooBig = z.core.$ZodIssueTooBig;
 
-/** Completes "expected …" for an issue, or `undefined` where the schema's own message is to be given. */
+/** Returns the text that follows "expected", or `undefined` to use the schema's own message. */
 export function expectationOf(issue: z.core.$ZodIssue): string | undefined {
   if (issue.code === 'invalid_type') return TYPES[issue.expected] ?? issue.expected;
   if (issue.code === 'invalid_value') return `one of ${issue.values.map(String).join(', ')}`;

@@ -8,7 +8,9 @@ import { childrenOf } from './raw-tree.ts';
 import { nodeOf } from './schema-tree.ts';
 import { type KeyPath } from './yaml-source.ts';
 
-/** Makes the files that the configuration file names relative to the working directory, in place; there they are relative to it. */
+/**
+ * Rewrites paths that are relative to the configuration file, in place, so that they work from the working directory.
+ */
 export function placeFiles(value: unknown, schema: z.core.$ZodType, origins: Origins, path: KeyPath = []): void {
   const { file } = origins;
   if (file === undefined) return;

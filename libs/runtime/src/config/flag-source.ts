@@ -3,16 +3,14 @@ import { type Settable } from './config-key.ts';
 import { suggestion } from './nearest.ts';
 import { type ConfigProblem } from './problem.ts';
 
-/** Names the file to read. */
 export const FLAG_CONFIG_FILE = '--config.file';
 
-/** What the flags say. */
 export interface Flags extends Assignments {
   /** The value of `--config.file`. */
   readonly file: string | undefined;
 }
 
-/** Reads `--key=value` and `--key value`; `--key` and `--no-key` for booleans; a list's flag may be given again. */
+/** Reads `--key=value` and `--key value`, plus `--key` and `--no-key` for booleans. A list flag may be repeated. */
 export function readFlags(keys: readonly Settable[], argv: readonly string[]): Flags {
   const reader = new FlagReader(keys);
   reader.read(argv);
@@ -45,7 +43,7 @@ class FlagReader implements Flags {
     }
   }
 
-  /** A boolean's flag, which needs no value. */
+  /** Handles a boolean flag without a value. Returns false for any other flag. */
   #readAlone(flag: string, inline: string | undefined): boolean {
     if (inline !== undefined) return false;
     const positive = this.#keys.get(flag);

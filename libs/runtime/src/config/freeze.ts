@@ -1,6 +1,6 @@
 import { type DeepReadonly } from './config-types.ts';
 
-/** Freezes a plain value all the way down. Secrets and URLs guard themselves, and are left as they are. */
+/** Freezes plain objects and arrays recursively. Secrets and URLs are left alone. */
 export function deepFreeze<Value>(value: Value): DeepReadonly<Value> {
   freeze(value);
   return value as DeepReadonly<Value>;

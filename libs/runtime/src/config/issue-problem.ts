@@ -7,7 +7,6 @@ import { type ConfigProblem } from './problem.ts';
 import { nodeOf, type SchemaNode } from './schema-tree.ts';
 import { type KeyPath } from './yaml-source.ts';
 
-/** What is needed to say where and what. */
 export interface IssueContext {
   readonly schema: z.core.$ZodType;
   /** The merged raw configuration. */
@@ -15,7 +14,7 @@ export interface IssueContext {
   readonly origins: Origins;
 }
 
-/** A schema's issue in the words of the configuration: where, which key, what was expected, what was given. */
+/** Translates a zod issue into problems that name the location, the key, and the expected and actual values. */
 export function problemsOf(issue: z.core.$ZodIssue, context: IssueContext): readonly ConfigProblem[] {
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map((key) => unknownKey([...issue.path, key], context));
@@ -44,7 +43,7 @@ function unknownKey(path: KeyPath, { schema, origins }: IssueContext): ConfigPro
 }
 
 function got(value: unknown, node: SchemaNode | undefined): string {
-  // Where keys are expected a secret may stand, as in `password:hunter2`, with the space forgotten.
+  // A value in place of a section may be a secret, as in `password:hunter2` with the space missing.
   const shape = node?.shape;
   if (shape !== undefined && shape.type !== 'value') return `, got ${kindOf(value)}`;
   if (shape?.kind?.secret === true) return '';

@@ -1,38 +1,37 @@
 import { z } from 'zod';
 
-/** What the kit knows of a value beyond its zod type. */
+/** Describes a custom value type beyond its zod type. */
 export interface ValueKind {
-  /** Its name in the reference: `duration`, `size` … */
+  /** The type's name in the reference, such as `duration` or `size`. */
   readonly name: string;
   readonly secret: boolean;
-  /** The compiled value as one writes it in the file. */
+  /** Formats a compiled value in the file's notation. */
   readonly format: (value: unknown) => string | number;
 }
 
-/** Kinds by the schema that reads them. */
 export const KINDS: z.core.$ZodRegistry<ValueKind> = z.registry<ValueKind>();
 
-/** Keys that name a file with the value of a secret, by their schema: `password_file` is `of` `password`. */
+/** Marks keys that name a secret's file. For `password_file`, `of` is `password`. */
 export const SECRET_FILES: z.core.$ZodRegistry<{ readonly of: string }> = z.registry<{ readonly of: string }>();
 
-/** Keys that name a file, by their schema. */
+/** Marks keys whose value is a file path. */
 export const FILE_PATHS: z.core.$ZodRegistry<{ readonly isPath: true }> = z.registry<{ readonly isPath: true }>();
 
-/** Issues whose message completes "expected …", so that what was given instead is added. */
+/** Marks zod issues whose message follows "expected", so that the actual value gets appended. */
 export const EXPECTATION = 'expectation';
 
-/** How text becomes a value. */
+/** Converts between the written and the compiled form of a value. */
 export interface Reader<Input, Output> {
   readonly name: string;
   readonly secret?: boolean;
-  /** What the message says is expected: `a duration such as 30s`. */
+  /** The text after "expected" in error messages, like `a duration such as 30s`. */
   readonly expected: string;
-  /** Gives `undefined` for what it does not understand; the input is what was written, of any type. */
+  /** Returns `undefined` for invalid input. The input is unvalidated and may have any type. */
   readonly read: (value: Input | undefined) => Output | undefined;
   readonly format: (value: Output) => string | number;
 }
 
-/** A schema from a reader: it takes what is written in the file, a flag or the environment, and gives the compiled value. */
+/** Builds a schema that compiles a value from the file, a flag or the environment. */
 export function compiledSchema<Input, Output>(reader: Reader<Input, Output>): z.ZodType<Output, Input> {
   const schema = z.custom<Input>().transform((value, context): Output => {
     const output = reader.read(value);

@@ -1,7 +1,7 @@
-/** The candidate most like a mistyped name, when one is like it enough to be meant. */
+/** Returns the candidate closest to a mistyped name, if any is close enough. */
 export function nearest(name: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
-  // Two letters in five may differ: `kafak` is `kafka`, `url` is not `name`.
+  // Two letters in five may differ, so `kafak` suggests `kafka` but `url` does not suggest `name`.
   let bestDistance = Math.max(1, Math.floor(name.length * 0.4)) + 1;
   for (const candidate of candidates) {
     if (Math.abs(candidate.length - name.length) >= bestDistance) continue;
@@ -11,13 +11,12 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** `: did you mean "x"?`, or nothing. */
+/** Returns `: did you mean "x"?`, or an empty string. */
 export function suggestion(name: string, candidates: Iterable<string>): string {
   const meant = nearest(name, candidates);
   return meant === undefined ? '' : `: did you mean "${meant}"?`;
 }
 
-/** Levenshtein's distance. */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 0; i < a.length; i++) {

@@ -1,10 +1,10 @@
 import { type Assignment } from './assignment.ts';
 import { type KeyPath, type YamlSource } from './yaml-source.ts';
 
-/** Which source gave a value; a later one wins. */
+/** The precedence of a source: 0 is the file, 1 the environment and 2 a flag. The highest wins. */
 export type Rank = 0 | 1 | 2;
 
-/** Where each value of the merged configuration was given. */
+/** Tracks the source of each value in the merged configuration. */
 export class Origins {
   readonly #file: YamlSource | undefined;
   readonly #given = new Map<string, { readonly where: string; readonly rank: Rank }>();
@@ -13,22 +13,21 @@ export class Origins {
     this.#file = file;
   }
 
-  /** Notes that a flag or variable gave a value. */
+  /** Records that a flag or variable set a value. */
   note({ path, where }: Pick<Assignment, 'path' | 'where'>, rank: Rank): void {
     this.#given.set(keyOf(path), { where, rank });
   }
 
-  /** The flag, the variable, or the place in the file; `configuration` when the value was given nowhere. */
+  /** Returns the flag, variable or file position of a value, or `configuration` if it has none. */
   where(path: KeyPath): string {
     return this.#givenAt(path)?.where ?? this.#file?.where(path) ?? 'configuration';
   }
 
-  /** Which source gave the value at a path: 0 the file, 1 the environment, 2 a flag. */
   rank(path: KeyPath): Rank {
     return this.#givenAt(path)?.rank ?? 0;
   }
 
-  /** The flag or variable that gave the value, or the list it is in. */
+  /** Finds the flag or variable that set the value or its enclosing list. */
   #givenAt(path: KeyPath): { readonly where: string; readonly rank: Rank } | undefined {
     for (let length = path.length; length > 0; length--) {
       const given = this.#given.get(keyOf(path.slice(0, length)));
@@ -47,7 +46,7 @@ function keyOf(path: KeyPath): string {
   return JSON.stringify(path.map(String));
 }
 
-/** `forward.targets[0].url`. */
+/** Formats a path like `forward.targets[0].url`. */
 export function pathText(path: KeyPath): string {
   let text = '';
   for (const segment of path) {

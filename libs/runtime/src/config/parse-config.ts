@@ -16,8 +16,8 @@ import { readTextFile } from './text-file.ts';
 import { YamlSource } from './yaml-source.ts';
 
 /**
- * Reads the configuration of a schema (made with `section`) from flags, environment and file, and compiles it: defaults
- * filled in, units resolved, secrets wrapped, frozen. Everything that is wrong is reported at once, each with its place.
+ * Reads a configuration from flags, environment and file, using a schema built with `section`. It applies defaults,
+ * converts units, wraps secrets and freezes the result. All problems are reported at once, each with its location.
  */
 export function parseConfig<Schema extends z.ZodType>(
   schema: Schema,
@@ -59,7 +59,7 @@ function readSource(sources: ConfigSources, flags: Flags, problems: ConfigProble
   }
 }
 
-/** The file's content in the shape of the schema; nothing of it when it is no YAML or no sections. */
+/** Returns the file's content coerced to the schema, or an empty map if the file is not a valid YAML map. */
 function rawFrom(file: YamlSource | undefined, schema: z.core.$ZodType, problems: ConfigProblem[]): RawMap {
   if (file === undefined) return {};
   const content = file.value() ?? {};

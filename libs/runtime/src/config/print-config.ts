@@ -4,7 +4,7 @@ import { type z } from 'zod';
 import { Secret } from './secret.ts';
 import { nodeOf } from './schema-tree.ts';
 
-/** The effective configuration as a YAML file, durations and sizes as one writes them, secrets masked. */
+/** Renders the effective configuration as YAML, with readable durations and sizes and with secrets masked. */
 export function printConfig(schema: z.core.$ZodType, config: unknown): string {
   return stringify(uncompiled(config, schema), { lineWidth: 0 });
 }

@@ -1,8 +1,7 @@
-/** Something wrong with the configuration, or noteworthy. */
 export interface ConfigProblem {
-  /** Where it is: `tandem.yaml:12:3`, `--web.listen-address`, `TANDEM_WEB_LISTEN_ADDRESS`, or the file's name alone. */
+  /** The location: `tandem.yaml:12:3`, `--web.listen-address`, `TANDEM_WEB_LISTEN_ADDRESS` or just the file name. */
   readonly where: string;
-  /** What it is, with the key it is about; never a secret's value. */
+  /** Names the key concerned and never includes a secret's value. */
   readonly message: string;
 }
 

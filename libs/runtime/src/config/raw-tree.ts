@@ -3,17 +3,15 @@ import { type z } from 'zod';
 import { type Assignment } from './assignment.ts';
 import { nodeOf, type NodeShape } from './schema-tree.ts';
 
-/** A map of the raw configuration. */
 export type RawMap = Record<string, unknown>;
 
-/** Whether a value is a map. */
 export function isRawMap(value: unknown): value is RawMap {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /**
- * A value of the file as its schema wants it: a key without a value counts as left out, and text where a number, a
- * boolean or a list is wanted is read as one, as it is from flags and the environment (and `${NAME}` gives text).
+ * Coerces a value from the file to its schema. A key without a value counts as omitted. Text is converted to a number,
+ * boolean or list in the same way as for flags, because `${NAME}` always yields text.
  */
 export function shaped(value: unknown, schema: z.core.$ZodType): unknown {
   if (typeof value === 'string') return fromText(value, schema);
@@ -23,7 +21,7 @@ export function shaped(value: unknown, schema: z.core.$ZodType): unknown {
   return shape.type === 'section' || shape.type === 'map' ? mapOf(value, (key) => keySchema(shape, key)) : value;
 }
 
-/** Text as the schema wants it: lists are separated by commas. What cannot be read stays text, for the schema to refuse. */
+/** Coerces text to its schema, splitting lists at commas. Invalid text is left for the schema to reject. */
 export function fromText(text: string, schema: z.core.$ZodType): unknown {
   const { shape } = nodeOf(schema);
   if (shape.type === 'list') {
@@ -37,8 +35,8 @@ export function fromText(text: string, schema: z.core.$ZodType): unknown {
 }
 
 /**
- * Puts the value of a flag or variable at its place, making the sections above. Where the file has something else than
- * a section on the way, that stays: it is refused anyway, and would be hidden.
+ * Sets the value of a flag or variable and creates its parent sections. If the file has a non-section on that path, it
+ * is kept so that its error is still reported.
  */
 export function assign(root: RawMap, assignment: Assignment, schema: z.core.$ZodType): void {
   let map = root;
@@ -65,7 +63,7 @@ export interface RawChild {
   readonly schema: z.core.$ZodType;
 }
 
-/** What is inside a value, as far as the schema knows it. */
+/** Yields the children of a value that the schema knows. */
 export function* childrenOf(value: unknown, schema: z.core.$ZodType): Generator<RawChild> {
   const { shape } = nodeOf(schema);
   if (Array.isArray(value)) {
@@ -79,7 +77,6 @@ export function* childrenOf(value: unknown, schema: z.core.$ZodType): Generator<
   }
 }
 
-/** The schema of a key's value, where the schema knows the key. */
 function keySchema(shape: NodeShape, key: string): z.core.$ZodType | undefined {
   if (shape.type === 'map') return shape.value;
   return shape.type === 'section' && Object.hasOwn(shape.keys, key) ? shape.keys[key] : undefined;
@@ -90,7 +87,7 @@ function mapOf(value: RawMap, schemaOf: (key: string) => z.core.$ZodType | undef
   for (const [key, item] of Object.entries(value)) {
     const schema = schemaOf(key);
     const raw = schema === undefined ? item : shaped(item, schema);
-    // Defined rather than assigned: a key may be called "__proto__".
+    // The property is defined rather than assigned, because a key may be called "__proto__".
     const left = schema !== undefined && raw === undefined;
     if (!left) Object.defineProperty(map, key, { value: raw, enumerable: true, writable: true, configurable: true });
   }

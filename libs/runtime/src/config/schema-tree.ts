@@ -2,18 +2,16 @@ import { z } from 'zod';
 
 import { KINDS, type ValueKind } from './kind.ts';
 
-/** A schema without its wrappers: what the sources and the reference need to know of it. */
+/** A schema with its wrappers removed, as the parser and the reference need it. */
 export interface SchemaNode {
   readonly schema: z.core.$ZodType;
   readonly description: string | undefined;
-  /** The value when the key is left out, as one would write it, where there is one. */
+  /** The default in the file's notation, if there is one. */
   readonly fallback: unknown;
-  /** Whether the key may be left out. */
   readonly optional: boolean;
   readonly shape: NodeShape;
 }
 
-/** What is inside. */
 export type NodeShape =
   | { readonly type: 'section'; readonly keys: Readonly<Record<string, z.core.$ZodType>> }
   | { readonly type: 'list'; readonly item: z.core.$ZodType }
@@ -22,7 +20,7 @@ export type NodeShape =
 
 type Def = z.core.$ZodTypes['_zod']['def'];
 
-/** Looks through optional, default and the like to what a schema is about. */
+/** Unwraps `optional`, `default` and similar wrappers. */
 export function nodeOf(schema: z.core.$ZodType): SchemaNode {
   let current = schema;
   let description: string | undefined;
@@ -46,7 +44,7 @@ export function nodeOf(schema: z.core.$ZodType): SchemaNode {
   }
 }
 
-/** A `default` is the compiled value: it is written back as the kind writes it. A `prefault` is as written already. */
+/** Converts a default to the file's notation. A `default` holds the compiled value, a `prefault` the written one. */
 function written(value: unknown, def: z.core.$ZodDefaultDef | z.core.$ZodPrefaultDef): unknown {
   if (def.type === 'prefault') return value;
   const { shape } = nodeOf(def.innerType);

@@ -7,18 +7,18 @@ import { Secret, SecretUrl } from './secret.ts';
 import { formatSize, parseSize } from './size.ts';
 
 /**
- * A section of the configuration: unknown keys are refused, and the section may be left out when its keys may be.
- * Rules across keys: `section({…}).refine(({ a, b }) => a < b, { path: ['a'], message: 'must be less than b' })`.
+ * Declares a section. It rejects unknown keys and is optional if all its keys are. Rules across keys use `refine`:
+ * `section({…}).refine(({ a, b }) => a < b, { path: ['a'], message: 'must be less than b' })`.
  */
 export function section<const Shape extends z.core.$ZodShape>(
   shape: Shape,
 ): z.ZodPrefault<z.ZodObject<Shape, z.core.$strict>> {
   const object = z.strictObject(shape);
-  // Empty input is right for every section: a key that must be given is then reported as missing.
+  // An empty default suits every section, since required keys are then reported as missing.
   return object.prefault({} as z.core.input<typeof object>);
 }
 
-/** Bounds, both allowed, as one writes them. */
+/** Inclusive bounds in the file's notation. */
 export interface Bounds {
   readonly min?: string;
   readonly max?: string;
@@ -42,7 +42,7 @@ function readDuration(bounds: Bounds): (value: string | number | undefined) => n
   );
 }
 
-/** A duration, or a word in its place, as it is: `auto`. */
+/** A duration, or a keyword such as `auto` that is passed through unchanged. */
 export function durationOr<const Word extends string>(
   word: Word,
   bounds: Bounds = {},
@@ -81,7 +81,7 @@ export function address(): z.ZodType<Address, string> {
   });
 }
 
-/** An absolute URL of one of the protocols (default http and https), without credentials: they have keys of their own. */
+/** An absolute URL with one of the given protocols. Credentials are rejected, since they have their own keys. */
 export function url(protocols: readonly string[] = ['http', 'https']): z.ZodType<URL, string> {
   const example = `${protocols[0] ?? 'http'}://host/path`;
   return compiledSchema({
@@ -95,7 +95,7 @@ export function url(protocols: readonly string[] = ['http', 'https']): z.ZodType
   });
 }
 
-/** A URL that may have a password in it, `redis://:password@host:6379`; prints without it. */
+/** A URL that may contain a password, like `redis://:password@host:6379`. The password is never printed. */
 export function secretUrl(protocols: readonly string[]): z.ZodType<SecretUrl, string> {
   return compiledSchema({
     name: 'url',
@@ -119,8 +119,8 @@ export function secret(): z.ZodType<Secret, string> {
 }
 
 /**
- * The name of a file. Compiled it is relative to the working directory: one given in the configuration file was relative to that
- * file, as in Prometheus' configuration.
+ * A file path. In the configuration file it is relative to that file, as in Prometheus. The compiled path is relative
+ * to the working directory.
  */
 export function filePath(): z.ZodString {
   const path = z.string().min(1);
@@ -128,14 +128,13 @@ export function filePath(): z.ZodString {
   return path;
 }
 
-/** The two keys of `secretKeys`. */
 export type SecretKeys<Name extends string> = Readonly<
   Record<Name, z.ZodOptional<z.ZodType<Secret, string>>> & Record<`${Name}_file`, z.ZodOptional<z.ZodString>>
 >;
 
 /**
- * A secret and the file it may be in instead, to be spread into a section: `...secretKeys('password', 'Password of …')`
- * gives `password` and `password_file`. When the file is named, `password` has its content, without the last line break.
+ * Declares a secret and its file variant. Spreading `...secretKeys('password', '…')` into a section adds `password`
+ * and `password_file`. If the file is given, `password` holds its trimmed content.
  */
 export function secretKeys<const Name extends string>(name: Name, description: string): SecretKeys<Name> {
   const file = filePath();

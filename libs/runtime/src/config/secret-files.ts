@@ -10,7 +10,6 @@ import { childrenOf, isRawMap, type RawMap } from './raw-tree.ts';
 import { nodeOf } from './schema-tree.ts';
 import { type KeyPath } from './yaml-source.ts';
 
-/** What reading secrets from files needs. */
 export interface SecretFileContext {
   readonly origins: Origins;
   readonly readFile: (path: string) => string;
@@ -18,8 +17,8 @@ export interface SecretFileContext {
 }
 
 /**
- * Reads every `<name>_file` into its `<name>`, in place. Both given by one source is a problem; given by two, the
- * stronger source wins. A path in the file is relative to the file.
+ * Reads every `<name>_file` into `<name>`, in place. One source may not set both. If two sources do, the one with
+ * higher precedence wins. Paths in the configuration file are relative to that file.
  */
 export function readSecretFiles(
   value: unknown,

@@ -1,9 +1,8 @@
 import { inspect } from 'node:util';
 
-/** How every secret prints. */
 export const MASK = '<secret>';
 
-/** A value that prints as `<secret>` in every way there is; only `reveal` gives it away, where it is handed to a driver. */
+/** A value that always prints as `<secret>`. Call `reveal` only to pass it to a driver. */
 export class Secret {
   readonly #value: string;
 
@@ -11,12 +10,10 @@ export class Secret {
     this.#value = value;
   }
 
-  /** The value itself. */
   reveal(): string {
     return this.#value;
   }
 
-  /** `<secret>`; a `SecretUrl` prints its address without the password. */
   toString(): string {
     return MASK;
   }
@@ -34,14 +31,14 @@ export class Secret {
   }
 }
 
-/** An address that may hold a password: it prints as `redis://user:<secret>@host:6379`. */
+/** A URL that may contain a password. It prints as `redis://user:<secret>@host:6379`. */
 export class SecretUrl extends Secret {
   override toString(): string {
     return maskUrl(this.reveal());
   }
 }
 
-/** Masks the password of an address, a user name that stands alone (often a token), and all values of its query. */
+/** Masks a URL's password, a user name without a password (often a token), and all query values. */
 export function maskUrl(url: string): string {
   const userinfo = /^(\w[\w+.-]*:\/\/)([^/?#]*)@/u;
   return url

@@ -13,8 +13,8 @@ const UNITS: ReadonlyMap<string, number> = new Map([
 const WRITTEN = ['TiB', 'GiB', 'MiB', 'KiB'] as const;
 
 /**
- * Reads a size (`16MiB`, `1.5GiB`, `512KB`, `1048576`) into bytes, or `undefined`. Units are powers of 1024 whichever
- * way they are written, as Prometheus reads them.
+ * Parses a size (`16MiB`, `1.5GiB`, `512KB`, `1048576`) into bytes. Returns `undefined` if it is invalid. All units
+ * are powers of 1024, as in Prometheus.
  */
 export function parseSize(text: string): number | undefined {
   const match = /^(\d+(?:\.\d+)?)\s?([KMGT]?i?B?)$/u.exec(text);
@@ -24,7 +24,7 @@ export function parseSize(text: string): number | undefined {
   return Number.isSafeInteger(bytes) ? bytes : undefined;
 }
 
-/** Writes bytes in the largest unit that leaves a whole number: `16777216` is `16MiB`. Reading it gives the same number. */
+/** Formats bytes in the largest unit that divides them evenly, so `16777216` becomes `16MiB`. */
 export function formatSize(bytes: number): string {
   for (const unit of WRITTEN) {
     const unitBytes = UNITS.get(unit) ?? 1;

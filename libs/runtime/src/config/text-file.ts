@@ -3,20 +3,20 @@ import { readFileSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 
 /**
- * Reads a file that a person has saved: UTF-8 with or without a byte-order mark, or UTF-16 with one.
+ * Reads a hand-edited file in UTF-8, with or without a byte-order mark, or in UTF-16 with one.
  *
- * @throws {Error} that names the file, and the line where the encoding is wrong, but never the content
+ * @throws {Error} naming the file and the badly encoded line, but never the content
  */
 export function readTextFile(path: string): string {
   const bytes = readBytes(path);
   const line = firstUnreadableLine(bytes);
   if (line > 0) throw new Error(`${path}:${line}: unknown encoding: save the file as UTF-8`);
   const text = decode(bytes);
-  // Go's YAML takes a carriage return alone for the end of a line. Ours would read one long line.
+  // Go's YAML parser treats a bare carriage return as a line break. Ours would see one long line.
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }
 
-/** Reads certificates or a key. Bundles have comments in any encoding between the blocks, which do no harm. */
+/** Reads certificates or a key. The encoding is not checked, because bundles have comments in any encoding. */
 export function readPemFile(path: string): string {
   return decode(readBytes(path));
 }
@@ -26,7 +26,7 @@ export function readSecretFile(path: string): string {
   return readTextFile(path).trim();
 }
 
-/** Gives the present content of a file that is rotated. It is read again only when it has changed. */
+/** Returns a getter for the current content of a rotated file. It rereads the file only after a change. */
 export function followFile(path: string, read: (path: string) => string): () => Promise<string> {
   let known = { version: '', text: '' };
   return async () => {
@@ -37,7 +37,7 @@ export function followFile(path: string, read: (path: string) => string): () => 
   };
 }
 
-/** Follows links, which is what the entries of a mounted ConfigMap are. */
+/** Follows symlinks, because the entries of a mounted ConfigMap are symlinks. */
 export function isDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
@@ -57,7 +57,7 @@ function decode(bytes: Buffer): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes);
 }
 
-/** Counts from 1, and is 0 where all is well. A null character gives away UTF-32, and UTF-16 without a mark. */
+/** Returns a 1-based line number, or 0 if all lines are valid. A NUL indicates UTF-32, or UTF-16 without a BOM. */
 function firstUnreadableLine(bytes: Buffer): number {
   if (encodingOf(bytes) !== 'utf-8') {
     return (

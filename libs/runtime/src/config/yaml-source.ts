@@ -17,7 +17,7 @@ import { type ConfigProblem } from './problem.ts';
 /** A path of keys and list indexes. */
 export type KeyPath = readonly PropertyKey[];
 
-/** A YAML file as read: plain values, and where each of them stands. */
+/** A parsed YAML file that knows the position of each value. */
 export class YamlSource {
   readonly file: string;
   readonly problems: ConfigProblem[] = [];
@@ -48,7 +48,7 @@ export class YamlSource {
     this.#substitute(env);
   }
 
-  /** The content: maps as objects, an empty file as nothing; nothing when there are problems. */
+  /** Returns the content as plain values, or `undefined` if the file has problems. */
   value(): unknown {
     if (this.problems.length > 0) return undefined;
     try {
@@ -59,7 +59,7 @@ export class YamlSource {
     }
   }
 
-  /** `tandem.yaml:12:3` of the key (or list item) a path leads to, or of the nearest thing above that is there. */
+  /** Returns the position (`tandem.yaml:12:3`) of a key or list item, or of its nearest existing ancestor. */
   where(path: KeyPath): string {
     let node: unknown = this.#document.contents;
     let position: number | undefined;
@@ -81,7 +81,7 @@ export class YamlSource {
     return `${this.file}:${line}:${col}`;
   }
 
-  /** Replaces `${NAME}` in values; `$${` stands for `${`. A name that is not set is a problem, not an empty value. */
+  /** Expands `${NAME}` in values, with `$${` as the escape for `${`. An unset variable is reported as a problem. */
   #substitute(env: Readonly<Record<string, string | undefined>>): void {
     visit(this.#document, {
       Scalar: (key, node) => {

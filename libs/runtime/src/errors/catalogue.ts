@@ -1,26 +1,26 @@
-/** What kind of trouble a code stands for; services map it to an HTTP status or an exit code. */
+/** Services map an error's category to an HTTP status or an exit code. */
 export type ErrorCategory =
-  /** The caller sent something wrong: sending it again changes nothing. */
+  /** The caller sent invalid input, so a retry will not help. */
   | 'input'
-  /** The configuration, or what it points at, is wrong. */
+  /** The configuration, or a file it refers to, is invalid. */
   | 'config'
-  /** Something outside did not answer or refused for now. */
+  /** An external system is temporarily unavailable. */
   | 'unavailable'
-  /** A bound was reached: size, memory, disk. */
+  /** A size, memory or disk limit was reached. */
   | 'limit'
-  /** Somebody else holds what was asked for. */
+  /** Another process holds the resource. */
   | 'conflict'
-  /** It was used in a state in which it cannot be used, after `close` for example. */
+  /** An object was used in the wrong state, for example after `close`. */
   | 'state';
 
 /** One row of the error reference. */
 export interface CatalogueEntry {
-  /** What happened, one sentence. */
+  /** The cause, in a sentence or two. */
   readonly meaning: string;
-  /** What an operator does about it, one sentence. */
+  /** The action an operator should take. */
   readonly remedy: string;
   readonly category: ErrorCategory;
-  /** Whether the same call may succeed later with nothing changed but the outside world. */
+  /** Whether the same call may succeed later. */
   readonly retryable: boolean;
 }
 
@@ -30,7 +30,7 @@ const entry = (
   text: { readonly meaning: string; readonly remedy: string },
 ): CatalogueEntry => ({ ...text, category, retryable });
 
-/** Every error code of Tandem. A code that is raised is here, and what is here is raised: a test holds both. */
+/** All of Tandem's error codes. A test checks that they are exactly the codes that the sources raise. */
 export const ERROR_CATALOGUE = {
   TANDEM_ALERTS_CONFIG: entry('config', false, {
     meaning: 'What alertmanager.yml says, or a template it names, cannot be used.',
@@ -115,10 +115,8 @@ export const ERROR_CATALOGUE = {
   }),
 } as const satisfies Readonly<Record<string, CatalogueEntry>>;
 
-/** Every code there is. */
 export type ErrorCode = keyof typeof ERROR_CATALOGUE;
 
-/** Whether a string is a code of the catalogue. */
 export function isErrorCode(value: unknown): value is ErrorCode {
   return typeof value === 'string' && Object.hasOwn(ERROR_CATALOGUE, value);
 }

@@ -1,9 +1,9 @@
 import { ERROR_CATALOGUE, isErrorCode, type ErrorCategory } from './catalogue.ts';
 
-/** The bounded label of an error in metrics: a category of the catalogue, or what the platform's errors come down to. */
+/** A low-cardinality metric label for an error: a catalogue category or a kind of system error. */
 export type ErrorClass = ErrorCategory | 'timeout' | 'network' | 'storage' | 'aborted' | 'unknown';
 
-/** Every label `classify` can give, so that series can be created at zero. */
+/** Every label that `classify` can return, so that series can be initialised to zero. */
 export const ERROR_CLASSES = [
   'input',
   'config',
@@ -54,13 +54,13 @@ const BY_CODE: ReadonlyMap<string, ErrorClass> = new Map<string, ErrorClass>([
   ...ABORTED.map((code) => [code, 'aborted'] as const),
 ]);
 
-/** Deep enough for any honest chain, short enough for one that bites its tail. */
+/** Limits how many causes are followed, in case they form a cycle. */
 const MAX_DEPTH = 8;
 
 /**
- * Maps any thrown value to a bounded label, by structure (so errors of any layer and of duplicated packages work):
- * a code of the catalogue, a system or client code, the name of an abort or timeout, then the same of its causes, the
- * first that says something. Never throws.
+ * Maps any thrown value to a low-cardinality label, and never throws. It looks for a catalogue code, a system or
+ * client code, or the name of an abort or timeout, first on the error and then on its causes. The checks are
+ * structural, so they work for errors from any layer and from duplicated packages.
  */
 export function classify(error: unknown): ErrorClass {
   let current = error;
@@ -85,7 +85,7 @@ function classifyOne(error: object): ErrorClass | undefined {
   return undefined;
 }
 
-/** The cause, or the first member of an aggregate (Node wraps the attempts on several addresses in one). */
+/** Returns the cause, or the first error of an aggregate, which Node throws after trying several addresses. */
 function firstOf(error: object): unknown {
   const cause = read(error, 'cause');
   if (cause !== undefined) return cause;
@@ -93,7 +93,7 @@ function firstOf(error: object): unknown {
   return Array.isArray(errors) ? errors[0] : undefined;
 }
 
-/** Reads a property of anything: a getter that throws reads as absent. */
+/** Reads a property, treating a getter that throws as absent. */
 function read(value: object, property: string): unknown {
   try {
     return Reflect.get(value, property);

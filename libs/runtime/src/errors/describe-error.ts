@@ -1,13 +1,13 @@
 const MAX_DEPTH = 8;
 const MAX_LENGTH = 2000;
-/** What may stand before the `@` of an address: never printed. */
+/** Matches the password in a URL. */
 const CREDENTIALS = /(\w[\w+.-]*:\/\/[^\s/:@]*):[^\s/@]*@/gu;
 const AUTHORIZATION = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/giu;
 
 /**
- * An error with its causes on one line: `cannot read "x": cannot connect: connect ECONNREFUSED 127.0.0.1:9092`.
- * Line breaks become spaces, a cause that its parent's text already ends with is not said twice, passwords in addresses
- * and authorization values are masked, and the whole is at most 2000 characters. Never throws.
+ * Describes an error and its causes in one line of at most 2000 characters, such as `cannot read "x": cannot connect:
+ * connect ECONNREFUSED 127.0.0.1:9092`. It skips a cause that its parent's message already ends with, masks URL
+ * passwords and authorization values, and never throws.
  */
 export function describeError(error: unknown): string {
   const parts: string[] = [];
@@ -21,7 +21,7 @@ export function describeError(error: unknown): string {
   return shorten(mask((parts.join(': ') || String(error)).replaceAll(/\s+/gu, ' ').trim()));
 }
 
-/** Masks what looks like a password in an address, or like a bearer or basic credential. */
+/** Masks URL passwords and bearer or basic credentials. */
 function mask(text: string): string {
   return text.replaceAll(CREDENTIALS, '$1:<secret>@').replaceAll(AUTHORIZATION, '$1 <secret>');
 }

@@ -1,6 +1,6 @@
 import { ERROR_CATALOGUE } from './catalogue.ts';
 
-/** The error reference as a Markdown table, for `docs/reference/errors.md`. */
+/** Renders the catalogue as the Markdown table of `docs/reference/errors.md`. */
 export function renderErrorReference(): string {
   const rows = Object.entries(ERROR_CATALOGUE)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))

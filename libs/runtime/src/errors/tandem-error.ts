@@ -1,24 +1,23 @@
 import { ERROR_CATALOGUE, type ErrorCategory, type ErrorCode } from './catalogue.ts';
 
-/** Facts about a failure, for the log line: plain values, never a secret's content. */
+/** Log fields that describe a failure. They must not contain secrets. */
 export type ErrorContext = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** What may be said about a failure beside its code and message. */
 export interface TandemErrorOptions {
   readonly context?: ErrorContext;
-  /** The error that led to this one. */
   readonly cause?: unknown;
 }
 
 /**
- * A failure with a code of the catalogue. Category and retryability are the code's: callers branch on them, never on
- * the text. Messages read "cannot <verb> <object> "<value>"", without the cause: `describeError` adds that.
+ * An error with a code from the catalogue. The code determines `category` and `retryable`, and callers branch on those
+ * rather than on the message. Messages have the form `cannot <verb> <object> "<value>"` and omit the cause, which
+ * `describeError` appends.
  */
 export class TandemError extends Error {
   override readonly name: string = 'TandemError';
   readonly code: ErrorCode;
   readonly category: ErrorCategory;
-  /** Whether the same call may succeed later with nothing changed but the outside world. */
+  /** Whether the same call may succeed later. */
   readonly retryable: boolean;
   readonly context: ErrorContext;
 

@@ -5,41 +5,38 @@ import { runWithin, SYSTEM_CLOCK, type Clock, type StepOutcome } from './clock.t
 import { type Component } from './component.ts';
 import { transition, type AppEvent, type AppState } from './transition.ts';
 
-/** What an app is made of. */
 export interface AppOptions {
-  /** In the order of starting; stopped in the reverse. */
+  /** Components start in this order and stop in reverse. */
   readonly components: readonly Component[];
   readonly logger: Logger;
-  /** Longest time one component's start may take, ms. Default 30 000. */
+  /** The deadline for starting one component. Defaults to 30 s. */
   readonly startDeadlineMs?: number;
-  /** Longest time one component's stop may take, ms. Default 8000. */
+  /** The deadline for stopping one component. Defaults to 8 s. */
   readonly stopDeadlineMs?: number;
-  /** Longest time all stops together may take, ms: a step gets at most what is left. Default 9000. */
+  /** The deadline for the whole shutdown, which also caps each step. Defaults to 9 s. */
   readonly drainDeadlineMs?: number;
   readonly clock?: Clock;
 }
 
-/** How the stop went. */
 export interface StopReport {
-  /** Components that failed to stop, or were not done in time. */
+  /** The components that failed to stop or missed their deadline. */
   readonly incomplete: readonly string[];
 }
 
-/** Told of every change of state. */
 export type StateListener = (state: AppState, previous: AppState) => void;
 
-/** What a component's stop gets at least, when those before it have used the time up, ms. */
+/** The minimum time a component gets to stop, even if earlier ones have used up the deadline. */
 const LAST_CHANCE_MS = 50;
 
 /**
- * Components with one life: started in order, stopped in the reverse order, each step with a deadline and its duration
- * logged. A start that fails stops what was started. States and events are in SPEC.md.
+ * Starts components in order and stops them in reverse, once. Each step has a deadline and logs its duration. A failed
+ * start stops the components started so far. SPEC.md lists the states and events.
  */
 export class App {
   readonly #options: AppOptions;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** Those whose stop is owed, in the order of starting. */
+  /** The components that still have to be stopped, in start order. */
   readonly #owed: Component[] = [];
   readonly #listeners: StateListener[] = [];
   readonly #unwanted = new AbortController();
@@ -47,7 +44,7 @@ export class App {
   #state: AppState = 'initialised';
   #failure: { readonly error: unknown } | undefined;
   #starting: Promise<void> | undefined;
-  /** The start step under way, or the last one. */
+  /** The current or most recent start step. */
   #step: Promise<unknown> = Promise.resolve();
   #stopping: Promise<StopReport> | undefined;
 
@@ -61,7 +58,7 @@ export class App {
     return this.#state;
   }
 
-  /** Why the app failed; `undefined` when it did not. */
+  /** The error that made the app fail, if any. */
   get failure(): unknown {
     return this.#failure?.error;
   }
@@ -72,10 +69,11 @@ export class App {
   }
 
   /**
-   * Starts the components in order. Called again it gives the same promise. It resolves when all are started, or when a
-   * stop asked for meanwhile is done; it rejects with the first failure, after everything started was stopped again.
+   * Starts the components in order. Repeated calls return the same promise. It resolves once all have started, or once
+   * a stop requested in the meantime has finished. On failure it stops everything and then rejects with the first
+   * error.
    *
-   * @throws {TandemError} `TANDEM_LIFECYCLE_STATE` when the app was stopped or has failed
+   * @throws {TandemError} `TANDEM_LIFECYCLE_STATE` if the app has stopped or failed
    */
   start(): Promise<void> {
     if (this.#apply('start') === 'refused') {
@@ -85,14 +83,14 @@ export class App {
     return this.#starting;
   }
 
-  /** Stops what was started, last first. Called again it gives the same promise; never rejects. */
+  /** Stops the started components in reverse order. Repeated calls return the same promise, which never rejects. */
   stop(): Promise<StopReport> {
     this.#apply('stop');
     this.#stopping ??= this.#drain();
     return this.#stopping;
   }
 
-  /** Tells that a component cannot go on: the app drains and ends as `failed`. Only the first failure is kept. */
+  /** Reports a fatal error. The app drains and ends as `failed`, keeping only the first error. */
   fail(error: unknown): void {
     if (this.#state === 'stopped' || this.#state === 'failed') return;
     this.#failure ??= { error };
@@ -138,7 +136,7 @@ export class App {
     const began = this.#clock.now();
     const budgetMs = this.#options.drainDeadlineMs ?? 9000;
     this.#unwanted.abort();
-    // A start that is under way is told to end; half of the time is kept for the stops.
+    // An aborted start gets half of the deadline to settle. The rest is reserved for stopping.
     await runWithin(() => this.#step.then(() => undefined), budgetMs / 2, this.#clock);
     for (let component = this.#owed.pop(); component !== undefined; component = this.#owed.pop()) {
       await this.#stopOne(component, began + budgetMs - this.#clock.now());
@@ -188,7 +186,7 @@ function stopFailure(component: Component, step: Unfinished, deadlineMs: number)
   return new TandemError('TANDEM_LIFECYCLE_STOP_TIMEOUT', message);
 }
 
-/** A duration for people: `1.250s`. */
+/** Formats a duration like `1.250s`. */
 function seconds(durationMs: number): string {
   return `${(durationMs / 1000).toFixed(3)}s`;
 }

@@ -1,19 +1,19 @@
 /** A part of a process that is started and stopped: a service, a server, a connection. */
 export interface Component {
-  /** For log lines and errors. */
+  /** The name used in logs and errors. */
   readonly name: string;
   /**
-   * Resolves when the component does its work. Called once at most. The signal aborts when the start is not wanted any
-   * more (a stop was asked for, or the deadline passed): it then settles soon, one way or the other.
+   * Resolves once the component is running, and is called at most once. The signal aborts when a stop is requested or
+   * the deadline passes, and the promise must then settle promptly.
    */
   start(signal: AbortSignal): Promise<void> | void;
   /**
-   * Ends the work, finishing what is under way, and releases everything. Called once at most, and only after `start`
-   * was called; usually it has settled, but after its deadline `stop` comes all the same, so it copes with half a start.
+   * Finishes in-flight work and releases all resources. It is called at most once, and only after `start` was called.
+   * It must cope with a partial start, because `start` may have missed its deadline and still be running.
    */
   stop(): Promise<void> | void;
-  /** Longest time `start` may take, ms; default the app's. */
+  /** Overrides the app's start deadline. */
   readonly startDeadlineMs?: number;
-  /** Longest time `stop` may take, ms; default the app's. */
+  /** Overrides the app's stop deadline. */
   readonly stopDeadlineMs?: number;
 }

@@ -1,4 +1,4 @@
-/** The part of the package `lmdb` that begins a transaction. Its types leave it out. */
+/** The native transaction API of `lmdb`, which its type declarations omit. */
 interface NativeLmdb {
   readonly nativeAddon: { readonly Txn: new (environment: unknown, flags: number) => { abort(): void } };
 }
@@ -6,12 +6,11 @@ interface NativeLmdb {
 const READ_ONLY = 0x20000;
 
 /**
- * LMDB tells readers apart by process id, and locks that id with a process's first read. If a process of another
- * container holds it, the package `lmdb` blocks for ten seconds and then fails without the cause. This takes the lock
- * at once.
+ * LMDB identifies readers by process id and locks that id on the first read. If a process in another container holds
+ * the lock, `lmdb` blocks for ten seconds and then fails without giving the cause. This takes the lock up front.
  *
  * @param lmdb the module, which this package does not depend on
- * @param root a database that was just opened; it is closed if the id is taken
+ * @param root a newly opened database, which is closed if the id is taken
  * @throws {Error} with the reason and the remedy
  */
 export function lockProcessId(lmdb: object, root: { close(): Promise<void> }): void {

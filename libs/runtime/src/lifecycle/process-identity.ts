@@ -1,25 +1,24 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 
-/** Tells a process from every other one, before and after restarts, as far as the system lets us. */
+/** Identifies a process uniquely, even across restarts, as far as the operating system allows. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Boot and pid namespace: pids of another one say nothing. Empty where the system has no such names. */
+  /** The boot id and PID namespace, or empty if unavailable. PIDs are only comparable within one scope. */
   readonly scope: string;
-  /** When the process began, in clock ticks since boot; pids are used again. Empty where unknown. */
+  /** The start time in clock ticks since boot, or empty if unknown. It guards against PID reuse. */
   readonly began: string;
 }
 
-/** The identity of this process. */
 export function thisProcess(): ProcessIdentity {
   return { pid: process.pid, scope: scope(), began: beganAt(process.pid) ?? '' };
 }
 
-/** Whether a process is known to have ended. `false` says nothing: it may run, or not be visible from here. */
+/** Whether a process is known to have exited. `false` means it is either running or not visible from here. */
 export function hasEnded(other: ProcessIdentity): boolean {
   return isSameScope(other) && beganAt(other.pid) !== other.began;
 }
 
-/** Whether {@link hasEnded} can tell of this process at all. */
+/** Whether {@link hasEnded} can see the process at all. */
 export function isSameScope(other: ProcessIdentity): boolean {
   return other.scope !== '' && other.scope === scope();
 }
@@ -40,7 +39,10 @@ function readScope(): string {
   }
 }
 
-/** Field 22 of /proc/<pid>/stat (proc(5)), counted behind the command, which may hold spaces and brackets. */
+/**
+ * Reads field 22 of /proc/<pid>/stat (proc(5)), counting from after the command, which may contain spaces and
+ * brackets.
+ */
 function beganAt(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

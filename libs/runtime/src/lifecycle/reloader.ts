@@ -3,7 +3,7 @@ import { gauge } from '../telemetry/metric-definition.ts';
 import { type Logger } from '../telemetry/logger.ts';
 import { type Metrics } from '../telemetry/metrics.ts';
 
-/** Metrics of reading the configuration again; as Prometheus' of these names. */
+/** These mirror Prometheus' reload metrics. */
 export const RELOAD_METRICS = {
   successful: gauge({
     name: 'tandem_config_last_reload_successful',
@@ -15,23 +15,21 @@ export const RELOAD_METRICS = {
   }),
 };
 
-/** What a configuration that was read again has changed. Keys by their path. */
+/** The paths of the keys that changed in a reload. */
 export interface Reloaded {
-  /** In effect from now on. */
+  /** Keys that are now active. */
   readonly applied: readonly string[];
-  /** Other than the process was started with, and in effect once it is started again. */
+  /** Keys that differ from their startup value and need a restart. */
   readonly restart: readonly string[];
 }
 
-/** What came of reading the configuration again. */
 export type ReloadOutcome =
   | ({ readonly ok: true } & Reloaded)
-  /** The configuration before stays; why, for people. */
+  /** The previous configuration stays active. */
   | { readonly ok: false; readonly problem: string };
 
-/** What the configuration is read again with. */
 export interface ReloaderOptions {
-  /** Reads, checks and applies it. What it throws means that nothing was applied. */
+  /** Reads, validates and applies the configuration. If it throws, it must not have applied anything. */
   readonly read: () => Reloaded | Promise<Reloaded>;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -39,7 +37,7 @@ export interface ReloaderOptions {
   readonly now: () => number;
 }
 
-/** Reads the configuration of a process again, one time after the other. A failure changes nothing. */
+/** Runs configuration reloads one at a time. A failed reload changes nothing. */
 export class Reloader {
   readonly #options: ReloaderOptions;
   readonly #metrics;
@@ -48,11 +46,11 @@ export class Reloader {
   constructor(options: ReloaderOptions) {
     this.#options = options;
     this.#metrics = options.metrics.instruments(RELOAD_METRICS);
-    // What the process was started with was read, and could be used.
+    // The startup configuration counts as a successful load.
     this.#succeeded();
   }
 
-  /** Reads it again; never rejects. */
+  /** Queues a reload. Never rejects. */
   reload(): Promise<ReloadOutcome> {
     const next = this.#last.then(() => this.#reload());
     this.#last = next;

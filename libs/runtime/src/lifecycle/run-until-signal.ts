@@ -2,45 +2,42 @@ import { type Logger } from '../telemetry/logger.ts';
 
 import { type App } from './app.ts';
 
-/** What a process ends with. */
 export const EXIT_CODES = {
-  /** Stopped as asked, everything under way was finished. */
+  /** The process stopped on request and finished all in-flight work. */
   clean: 0,
-  /** A component failed, at the start or later, or a defect was caught. */
+  /** A component failed, or an exception went uncaught. */
   failed: 1,
-  /** The configuration or the command line is wrong (decided before anything is started). */
+  /** The configuration or the command line is invalid, and nothing was started. */
   usage: 2,
-  /** Stopped as asked, but a component failed to stop or was not done in time. */
+  /** The process stopped on request, but a component failed to stop in time. */
   incomplete: 3,
 } as const;
 
-/** The signals that end a process; a second one ends it at once with 128 and its number. */
+/** The shutdown signals. A second signal exits immediately with 128 plus its number. */
 const SIGNAL_NUMBERS = { SIGINT: 2, SIGTERM: 15 } as const;
 type EndSignal = keyof typeof SIGNAL_NUMBERS;
 
-/** The events of a process that are listened to. */
 export type ProcessEvent = EndSignal | 'SIGHUP' | 'uncaughtException' | 'unhandledRejection';
 
-/** What is needed of Node's `process`. */
+/** The subset of Node's `process` that is used here. */
 export interface HostProcess {
   on(event: ProcessEvent, listener: (...details: readonly unknown[]) => void): unknown;
   off(event: ProcessEvent, listener: (...details: readonly unknown[]) => void): unknown;
   exit(code: number): void;
 }
 
-/** How a process is run. */
 export interface RunOptions {
   readonly logger: Logger;
-  /** Called at SIGHUP, one call at a time; a failure is logged and changes nothing. Without it SIGHUP is only logged. */
+  /** Handles SIGHUP, one call at a time. Failures are logged. Without a handler, the signal is only logged. */
   readonly reload?: () => Promise<void> | void;
-  /** Default: Node's `process`. */
+  /** Defaults to Node's `process`. */
   readonly host?: HostProcess;
 }
 
 /**
- * Starts an app and runs it until SIGTERM or SIGINT drain it, or it fails; then exits the process with one of
- * `EXIT_CODES`. A second signal exits at once, as does an uncaught exception or rejection (logged, 1): what is
- * acknowledged is in the log, and nothing can be said about the rest of such a process.
+ * Runs an app until SIGTERM or SIGINT drains it or it fails, then exits with one of `EXIT_CODES`. A second signal
+ * exits immediately. So does an uncaught exception or rejection, because the process state is then unknown and all
+ * acknowledged data is already in the log.
  *
  * @returns the exit code, for a host whose `exit` returns
  */
@@ -82,7 +79,7 @@ class Run {
           if (state === 'stopped' || state === 'failed') resolve();
         });
       });
-      // Its failure is the app's, which is looked at in the end.
+      // A failed start shows in the app's state, which is checked below.
       void this.#app.start().catch(() => undefined);
       await ended;
       const { incomplete } = await this.#app.stop();
@@ -127,7 +124,7 @@ class Run {
   }
 }
 
-/** Where it was thrown, without the message: that is printed masked, as `error`. */
+/** Returns the stack frames without the message, which is logged separately with secrets masked. */
 function framesOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   return error.stack

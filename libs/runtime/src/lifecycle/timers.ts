@@ -1,4 +1,4 @@
-/** Resolves after a time, or at once when the signal aborts. */
+/** Resolves after a delay, or as soon as the signal aborts. */
 export function wait(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
@@ -15,7 +15,7 @@ export function wait(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/** Calls `step` each `intervalMs` until the function it returns is called. */
+/** Calls `step` at an interval. Returns a function that stops it. */
 export function every(intervalMs: number, step: () => void): () => void {
   const timer = setInterval(step, intervalMs);
   return () => {

@@ -1,7 +1,5 @@
-/** Where a process is in its life. */
 export type AppState = 'initialised' | 'starting' | 'running' | 'draining' | 'stopped' | 'failed';
 
-/** Every state. */
 export const APP_STATES = [
   'initialised',
   'starting',
@@ -12,21 +10,17 @@ export const APP_STATES = [
 ] as const satisfies readonly AppState[];
 
 /**
- * What happens to it: `start` and `stop` are asked for; `started`: every component is; `fault`: a component failed,
- * while starting or later; `drained`: every component that was started has been stopped.
+ * `start` and `stop` are requests. `started` means that all components are running, `fault` that one has failed, and
+ * `drained` that all started components have stopped.
  */
 export type AppEvent = 'start' | 'started' | 'stop' | 'fault' | 'drained';
 
-/** Every event. */
 export const APP_EVENTS = ['start', 'started', 'stop', 'fault', 'drained'] as const satisfies readonly AppEvent[];
 
-/** What a state makes of an event: the next state, `ignored` (nothing to do), or `refused` (a misuse). */
+/** The next state, `ignored` for a no-op, or `refused` for a misuse. */
 export type Transition = AppState | 'ignored' | 'refused';
 
-/**
- * The table of SPEC.md. A fault while something is started leads through `draining` to `failed`: `drained` ends in
- * `failed` when there was a fault, which the caller tells.
- */
+/** The transition table from SPEC.md. A fault leads through `draining` to `failed` if anything has been started. */
 const TABLE: Readonly<Record<AppState, Readonly<Record<AppEvent, Transition>>>> = {
   initialised: { start: 'starting', started: 'refused', stop: 'stopped', fault: 'failed', drained: 'refused' },
   starting: { start: 'ignored', started: 'running', stop: 'draining', fault: 'draining', drained: 'refused' },
@@ -36,7 +30,7 @@ const TABLE: Readonly<Record<AppState, Readonly<Record<AppEvent, Transition>>>> 
   failed: { start: 'refused', started: 'refused', stop: 'ignored', fault: 'ignored', drained: 'refused' },
 };
 
-/** What a state makes of an event. `faulted`: whether a fault was seen, now or earlier. */
+/** Looks up a transition. `faulted` says whether any fault has occurred so far. */
 export function transition(state: AppState, event: AppEvent, faulted = false): Transition {
   const next = TABLE[state][event];
   return event === 'drained' && next === 'stopped' && faulted ? 'failed' : next;

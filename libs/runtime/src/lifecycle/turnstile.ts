@@ -18,22 +18,23 @@ import { hasEnded, isSameScope, type ProcessIdentity, thisProcess } from './proc
 const PASSING = Buffer.from('1');
 const OUTSIDE = Buffer.from('0');
 const LOOK_AGAIN_MS = 1;
-/** After this, what a process left behind counts as left behind where nobody can see whether the process runs. */
+/** Files of a process whose liveness cannot be checked count as abandoned after this long. */
 const FORGOTTEN_MS = 30_000;
 
 /**
- * Processes that share a folder pass side by side, and one at a time has it to itself: by files, so that a process that
- * is killed keeps nobody out. Passing costs four system calls.
+ * A shared/exclusive lock between processes that use the same folder. It is built on files, so a killed process blocks
+ * nobody. Taking the shared lock costs four system calls.
  *
- * Each process has a file that says whether it passes. Who wants to be alone puts down a mark, then waits until nobody
- * passes; who wants to pass says so first and then looks for marks. So at least one of two always sees the other.
+ * Each process has a flag file that says whether it holds the shared lock. An exclusive locker creates a mark file and
+ * then waits for all flags to clear. A shared locker sets its flag and then checks for marks. So at least one of the
+ * two always sees the other.
  */
 export class Turnstile {
   readonly #folder: string;
   readonly #name: string;
   #flag: number;
 
-  /** @param folder of the turnstile alone; made when missing */
+  /** @param folder a folder used only for this lock, created if missing */
   constructor(folder: string) {
     this.#folder = folder;
     this.#name = `${encode(thisProcess())}.${randomUUID().slice(0, 8)}`;
@@ -43,8 +44,8 @@ export class Turnstile {
   }
 
   /**
-   * Does something that others may do at the same time, while nobody is alone. One call at a time. A process that exits within it is
-   * killed: see `endAtOnce`.
+   * Runs work under the shared lock. Calls must not overlap. A process that exits during the work is killed instead
+   * (see `killSelf`).
    */
   async pass<T>(work: () => Promise<T>): Promise<T> {
     await this.#enter();
@@ -57,7 +58,7 @@ export class Turnstile {
     }
   }
 
-  /** Does something while nobody passes and nobody else is alone. */
+  /** Runs work under the exclusive lock. */
   async alone<T>(work: () => T): Promise<T> {
     const mark = join(this.#folder, `mark.${this.#name}`);
     await this.#begin(mark);
@@ -68,7 +69,6 @@ export class Turnstile {
     }
   }
 
-  /** Gives the process's file up. */
   close(): void {
     closeSync(this.#flag);
     remove(join(this.#folder, `flag.${this.#name}`));
@@ -84,7 +84,7 @@ export class Turnstile {
     }
   }
 
-  /** A process of another container takes the file of one that was idle for long as left behind, and removes it. */
+  /** A process in another container may mistake a long-idle flag file for an abandoned one and remove it. */
   #putFlagBack(): void {
     const flag = openSync(join(this.#folder, `flag.${this.#name}`), 'w');
     closeSync(this.#flag);
@@ -96,7 +96,7 @@ export class Turnstile {
     put(mark);
     for (;;) {
       const marks = this.#others('mark');
-      // Of several at the same time the first by name goes first; the others step back.
+      // Among concurrent lockers the lowest name wins, and the others back off.
       if (marks.some((name) => name < this.#name)) {
         unlinkSync(mark);
         await delay(LOOK_AGAIN_MS);
@@ -110,7 +110,7 @@ export class Turnstile {
     return this.#others('flag').some((name) => contentOf(join(this.#folder, `flag.${name}`)).equals(PASSING));
   }
 
-  /** Names of the other processes that have a file of this kind. What the dead have left behind is removed. */
+  /** Lists the other processes that have a file of this kind, and removes abandoned files. */
   #others(kind: 'flag' | 'mark'): readonly string[] {
     const others: string[] = [];
     for (const file of readdirSync(this.#folder)) {
@@ -129,12 +129,12 @@ export class Turnstile {
 }
 
 /**
- * Node's exit waits for its threads. One that commits waits for this one in turn, and so neither would ever end, with the lock that all
- * other processes wait for. What is killed leaves that lock to them.
+ * On exit, Node waits for its threads, while a committing thread waits for the main thread. That would deadlock while
+ * holding a lock that other processes need. Killing the process releases the lock.
  */
 function endAtOnce(): void {
   process.kill(process.pid, 'SIGKILL');
-  // Still here: the first process of a container is not killed by itself, but it may break off.
+  // PID 1 of a container cannot kill itself, but it can abort.
   process.abort();
 }
 
@@ -146,7 +146,7 @@ function remove(path: string): void {
   try {
     unlinkSync(path);
   } catch {
-    // Somebody else was quicker.
+    // Another process removed it first.
   }
 }
 

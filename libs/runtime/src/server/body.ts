@@ -9,7 +9,6 @@ const RESPONSES: Readonly<Record<BodyRefusal, HttpResponse>> = {
   aborted: { status: 400, body: 'the request body did not arrive\n' },
 };
 
-/** The outcome of a body that was not read. */
 export function refuseBody(reason: BodyRefusal): Extract<BodyOutcome, { readonly outcome: 'refused' }> {
   return { outcome: 'refused', reason, response: RESPONSES[reason] };
 }
@@ -27,19 +26,22 @@ export class BodyReader {
     this.#maxBytes = maxBytes;
   }
 
-  /** Bytes taken from the budget, to be given back by whoever ends the request. */
+  /** The bytes taken from the budget. The caller releases them when the request ends. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
 
-  /** Checks the announced length; `undefined` when reading may begin. Bytes are taken as they come: who sends none holds none. */
+  /**
+   * Checks `content-length`, and returns `undefined` if reading may start. Bytes count against the budget only as they
+   * arrive, so a stalled client holds none.
+   */
   refusal(): BodyRefusal | undefined {
     const announced = Number(this.#message.headers['content-length'] ?? 0);
     if (announced > this.#maxBytes) return 'too-large';
     return this.#budget.hasRoom(announced) ? undefined : 'overloaded';
   }
 
-  /** Reads to the end. What is refused on the way is left to the server, which discards it without keeping it. */
+  /** Reads the whole body. If it is rejected midway, the server discards the rest. */
   read(): Promise<BodyOutcome> {
     const message = this.#message;
     if (message.destroyed || message.readableEnded) return Promise.resolve(refuseBody('aborted'));

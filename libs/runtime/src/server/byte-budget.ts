@@ -1,4 +1,4 @@
-/** A bound on bytes held by all requests together. */
+/** Limits the total bytes held by all requests. */
 export class ByteBudget {
   readonly limitBytes: number;
   #usedBytes = 0;
@@ -15,14 +15,13 @@ export class ByteBudget {
     return this.#usedBytes + bytes <= this.limitBytes;
   }
 
-  /** Takes bytes, or takes nothing and says `false` when there is no room. */
+  /** Reserves bytes. Returns `false` and reserves nothing if they do not fit. */
   take(bytes: number): boolean {
     if (!this.hasRoom(bytes)) return false;
     this.#usedBytes += bytes;
     return true;
   }
 
-  /** Gives bytes back. */
   release(bytes: number): void {
     this.#usedBytes -= bytes;
   }

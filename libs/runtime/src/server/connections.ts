@@ -2,24 +2,24 @@ import { type Server, type ServerResponse } from 'node:http';
 import { type Server as TlsServer } from 'node:https';
 import { type Duplex } from 'node:stream';
 
-/** The status answered to what is no proper request, by Node's code of it; others are 400. */
+/** Maps Node's client error codes to responses. All other codes get a 400. */
 const STATUS: ReadonlyMap<string, readonly [status: string, reason: string]> = new Map([
   ['HPE_HEADER_OVERFLOW', ['431 Request Header Fields Too Large', 'headers-too-large']],
   ['ERR_HTTP_REQUEST_TIMEOUT', ['408 Request Timeout', 'timeout']],
 ]);
-/** What a client gets to read the answer and hang up: data that arrives at a closed connection would take the answer away, ms. */
+/** The time a client gets to read the response. Closing sooner could reset the connection and lose the response. */
 const LINGER_MS = 1000;
 const BAD_REQUEST = ['400 Bad Request', 'malformed'] as const;
 
-/** The open connections of a server, each with the answer last begun on it. */
+/** Tracks a server's open connections and the latest response on each. */
 export class Connections {
-  /** `undefined` for a connection on which no request has come yet. */
+  /** The value is `undefined` until the connection's first request. */
   readonly #open = new Map<Duplex, ServerResponse | undefined>();
   readonly #onClientError: (reason: string) => void;
 
   constructor(server: Server | TlsServer, onClientError: (reason: string) => void) {
     this.#onClientError = onClientError;
-    // With TLS a request's connection is the encrypted one, which is there once the handshake is done.
+    // With TLS, requests arrive on the encrypted socket, which exists only after the handshake.
     server.on('setSecureContext' in server ? 'secureConnection' : 'connection', (socket: Duplex) => {
       this.#open.set(socket, undefined);
       socket.once('close', () => this.#open.delete(socket));
@@ -31,19 +31,18 @@ export class Connections {
     return this.#open.size;
   }
 
-  /** Notes that a request began on a connection. */
   begin(socket: Duplex, outgoing: ServerResponse): void {
     this.#open.set(socket, outgoing);
   }
 
-  /** Closes connections that wait for headers: Node takes them for busy until those are overdue. */
+  /** Closes connections that are waiting for headers. Node considers them busy until the headers time out. */
   closeUnused(): void {
     for (const [socket, outgoing] of this.#open) {
       if (outgoing === undefined || outgoing.writableFinished) socket.destroy();
     }
   }
 
-  /** Closes those too that wait for a body. */
+  /** Also closes connections that are waiting for a body. */
   cutIncomplete(): void {
     this.closeUnused();
     for (const [socket, outgoing] of this.#open) if (outgoing?.req.complete === false) socket.destroy();
@@ -56,7 +55,7 @@ export class Connections {
     }
     const [status, reason] = STATUS.get(error.code ?? '') ?? BAD_REQUEST;
     this.#onClientError(reason);
-    // An answer that has begun cannot be replaced by another.
+    // A response that has started cannot be replaced.
     const current = this.#open.get(socket);
     const begun = current?.headersSent === true && !current.writableFinished;
     if (begun) socket.destroy();
@@ -64,7 +63,7 @@ export class Connections {
   }
 }
 
-/** Who does not hang up as well, and goes on sending, would keep the connection and what its request holds. */
+/** Destroys the socket after a grace period, because a client that keeps sending would otherwise hold on to it. */
 function hangUp(socket: Duplex, answer: string): void {
   socket.end(answer);
   const cut = setTimeout(() => socket.destroy(), LINGER_MS);

@@ -12,19 +12,18 @@ import { respond } from './respond.ts';
 import { type Match, type Router } from './router.ts';
 import { type ServerSecurity } from './security/server-security.ts';
 
-/** What a dispatcher works with. */
 export interface DispatcherOptions {
   readonly router: Router;
   readonly budget: ByteBudget;
   readonly metrics: Instruments<typeof SERVER_METRICS>;
   readonly logger: Logger;
   readonly maxBodyBytes: number;
-  /** Whether connections end with the answer under way: the server stops. */
+  /** While the server is stopping, each connection closes after its current response. */
   readonly isStopping: () => boolean;
   readonly security: ServerSecurity | undefined;
 }
 
-/** The label of requests that no route matches, and of methods that no route has. */
+/** The metric label for unknown routes and methods. */
 const OTHER = 'other';
 const METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE']);
 const NOT_FOUND: HttpResponse = { status: 404, body: 'not found\n' };
@@ -36,7 +35,7 @@ const RETRY: HttpResponse = {
 };
 const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx'];
 
-/** Finds the route of each request, runs its handler and sends what it answers. */
+/** Routes each request, runs its handler and sends the response. */
 export class Dispatcher {
   readonly #options: DispatcherOptions;
   #inFlight = 0;
@@ -45,7 +44,6 @@ export class Dispatcher {
     this.#options = options;
   }
 
-  /** Requests that are being answered. */
   get inFlight(): number {
     return this.#inFlight;
   }
@@ -67,7 +65,7 @@ export class Dispatcher {
         beganMs,
       });
     } catch (error) {
-      // Headers that Node refuses, for example: there is nothing left to say to this client.
+      // No response can be sent any more, for example because Node rejected its headers.
       this.#options.logger.error({ path, error }, 'answer could not be sent');
       outgoing.destroy();
     } finally {
@@ -75,7 +73,7 @@ export class Dispatcher {
     }
   }
 
-  /** Who may not ask is told so whatever the path. */
+  /** Checks credentials first, so an unauthorised client is rejected whether or not the path exists. */
   async #respondTo(match: Match, request: IncomingExchange): Promise<HttpResponse> {
     const { security, metrics } = this.#options;
     const { headers } = request.incoming;
@@ -136,7 +134,7 @@ interface Answered {
   readonly beganMs: number;
 }
 
-/** Path and query of a request target, which may be absolute. */
+/** Splits a request target, which may be an absolute URL, into path and query. */
 function splitUrl(target: string): readonly [path: string, queryText: string] {
   const origin = target.startsWith('/') ? '' : (/^https?:\/\/[^/?]*/iu.exec(target)?.[0] ?? '');
   const relative = origin === '' ? target : target.slice(origin.length);
@@ -149,7 +147,7 @@ function refusalOf(match: Refused): HttpResponse {
   return { status: 405, headers: { allow: match.allow }, body: `method not allowed, use ${match.allow}\n` };
 }
 
-/** Template of the route that has the path, whatever its methods. */
+/** Returns the template that matched the path, regardless of the method. */
 function templateOf(match: Match): string | undefined {
   if (match.outcome === 'not-found') return undefined;
   return match.outcome === 'found' ? match.route.template : match.template;

@@ -4,29 +4,27 @@ import { BodyReader, refuseBody } from './body.ts';
 import { type ByteBudget } from './byte-budget.ts';
 import { type BodyOutcome, type HttpRequest, type HttpResponse } from './http.ts';
 
-/** A request as it came, and where its answer goes. */
 export interface IncomingExchange {
   readonly incoming: IncomingMessage;
   readonly outgoing: ServerResponse;
   readonly path: string;
-  /** After the question mark. */
+  /** The query string without the question mark. */
   readonly queryText: string;
   /** Whether the client waits for `100 Continue` before it sends the body. */
   readonly expectsContinue: boolean;
 }
 
-/** What the server adds to it. */
 export interface ExchangeOptions {
-  /** As the route is to see them. */
+  /** The headers that the handler sees. */
   readonly headers: IncomingHttpHeaders;
   readonly params: Readonly<Record<string, string>>;
   readonly budget: ByteBudget;
   readonly maxBodyBytes: number;
-  /** Told of a body that is not read. */
+  /** Called when a body is rejected. */
   readonly onRefused: (reason: string) => void;
 }
 
-/** One request under way, and the bytes it holds. */
+/** An in-flight request and the bytes it holds. */
 export class Exchange implements HttpRequest {
   readonly #came: IncomingExchange;
   readonly #options: ExchangeOptions;
@@ -85,7 +83,7 @@ export class Exchange implements HttpRequest {
     return undefined;
   }
 
-  /** Gives back every byte it holds. Called once, when the handler is done. */
+  /** Releases all bytes held. It is called once, after the handler finishes. */
   release(): void {
     const bytes = this.#reservedBytes + (this.#reader?.heldBytes ?? 0);
     if (bytes > 0) this.#options.budget.release(bytes);

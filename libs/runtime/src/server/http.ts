@@ -1,67 +1,66 @@
 import { type IncomingHttpHeaders } from 'node:http';
 
-/** An answer. Strings are UTF-8; `content-length` is set by the server. */
+/** String bodies are sent as UTF-8. The server sets `content-length`. */
 export interface HttpResponse {
   readonly status: number;
-  /** Names in lower case. */
+  /** Header names are lower case. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
 }
 
-/** What came of reading a body. A refusal carries the answer to give, and the reason to count. */
+/** The result of reading a body. A rejection includes the response to send and the reason to count. */
 export type BodyOutcome =
   | { readonly outcome: 'read'; readonly bytes: Buffer }
   | { readonly outcome: 'refused'; readonly reason: BodyRefusal; readonly response: HttpResponse };
 
 /**
- * Why a body was not read: `too-large` (413), `overloaded`: too many bytes in flight (503 with Retry-After), `aborted`:
- * the client went away or was too slow (nobody reads the answer).
+ * The reason a body was not read. `too-large` yields a 413. `overloaded` means too many bytes are in flight and yields
+ * a 503 with Retry-After. `aborted` means the client disconnected or was too slow.
  */
 export type BodyRefusal = 'too-large' | 'overloaded' | 'aborted';
 
 /** A request as a handler sees it. */
 export interface HttpRequest {
-  /** `HEAD` is answered by the handler of `GET`, whose body is then left out. */
+  /** `HEAD` requests go to the `GET` handler, and the response body is omitted. */
   readonly method: string;
-  /** Without the query. */
+  /** The path without the query string. */
   readonly path: string;
-  /** What the `:name` segments of the route's template matched, decoded. */
+  /** The decoded values of the route's `:name` segments. */
   readonly params: Readonly<Record<string, string>>;
-  /** Parsed when first asked for. */
+  /** The query, parsed on first access. */
   readonly query: URLSearchParams;
   readonly headers: IncomingHttpHeaders;
   readonly remoteAddress: string;
-  /** Aborts when the client goes away before the answer, or the server's stop runs out of time. */
+  /** Aborts when the client disconnects early or the server's stop deadline passes. */
   readonly signal: AbortSignal;
   /**
-   * Reads the body, once. Its bytes count as in flight until the request is answered. A `content-length` over a limit
-   * is refused before anything is read; a chunked body as soon as it is over.
+   * Reads the body once. Its bytes count as in flight until the request is answered. An oversized `content-length` is
+   * rejected before reading, and a chunked body as soon as it exceeds a limit.
    */
   readBody(): Promise<BodyOutcome>;
   /**
-   * Counts further bytes as in flight until the request is answered, the decompressed form of a body for example.
+   * Counts additional bytes, such as a decompressed body, as in flight until the request is answered.
    *
-   * @returns the answer to give instead when there is no room for them
+   * @returns the response to send if they do not fit
    */
   reserve(bytes: number): HttpResponse | undefined;
 }
 
-/** Answers a request. What it throws is logged and answered 500, or 503 when the error says that it is retryable. */
+/** Handles a request. A thrown error is logged and becomes a 500, or a 503 if it is retryable. */
 export type Handler = (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
 
-/** A path of the server, with what answers it. */
 export interface Route {
-  /** `*`: every method, `HEAD` and `OPTIONS` included, which the handler then tells apart. */
+  /** `*` matches every method, including `HEAD` and `OPTIONS`. */
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE' | '*';
   /**
-   * `/api/v1/clusters/:cluster`: a `:name` matches one segment. `/api/v2/*` matches whatever begins with `/api/v2/` and no
-   * other path has; of several such the longest. Metrics know the route by this template.
+   * The path template, which also labels the route in metrics. In `/api/v1/clusters/:cluster`, `:cluster` matches one
+   * segment. `/api/v2/*` matches any otherwise unmatched path with that prefix, and the longest prefix wins.
    */
   readonly path: string;
   readonly handler: Handler;
-  /** Longest body, bytes; default the server's. */
+  /** Overrides the server's body size limit. */
   readonly maxBodyBytes?: number;
 }
 
-/** Whether something is ready: `undefined` when it is, otherwise why not, in a few words. */
+/** Returns `undefined` when ready, and otherwise a short reason. */
 export type ReadinessCheck = () => string | undefined | Promise<string | undefined>;

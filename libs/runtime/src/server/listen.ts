@@ -4,10 +4,10 @@ import { TandemError } from '../errors/tandem-error.ts';
 
 import { type ListenAddress } from './options.ts';
 
-/** Connections that wait to be accepted, at most (the system may allow fewer). */
+/** The length of the accept queue. The operating system may cap it. */
 const BACKLOG = 1024;
 
-/** Listens, and gives the actual address. @throws {TandemError} with the address, when it cannot be listened on */
+/** Starts listening and returns the bound address. @throws {TandemError} if the address cannot be bound */
 export function listen(server: Server, { host, port }: ListenAddress): Promise<ListenAddress> {
   return new Promise((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException): void => {
@@ -29,7 +29,7 @@ export function addressText({ host, port }: ListenAddress): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** A URL that reaches the address from this machine. */
+/** Returns a URL that reaches the address from this machine. */
 export function localUrl({ host, port }: ListenAddress, scheme = 'http'): string {
   const reachable = host === '' || host === '::' || host === '0.0.0.0' ? '127.0.0.1' : host;
   return `${scheme}://${addressText({ host: reachable, port })}`;

@@ -17,16 +17,15 @@ import { listen } from './listen.ts';
 import { type ListenAddress, type ServerOptions } from './options.ts';
 import { type ServerTls } from './security/server-security.ts';
 
-/** What a listener tells its server. */
 export interface ListenerEvents {
   readonly onRequest: (incoming: IncomingMessage, outgoing: ServerResponse, expectsContinue: boolean) => void;
-  /** What came was no request, or none that could be read. */
+  /** Called when a client sends something other than a valid request. */
   readonly onClientError: (reason: string) => void;
-  /** A connection was closed at once: there were too many. */
+  /** Called when a connection is dropped at the connection limit. */
   readonly onDrop: () => void;
 }
 
-/** One address that is listened on, and its connections. */
+/** A listening socket and its connections. */
 export class Listener {
   readonly #server: Server | TlsServer;
   readonly #connections: Connections;
@@ -46,17 +45,16 @@ export class Listener {
     this.#server.on('drop', events.onDrop);
   }
 
-  /** Open connections. */
   get connections(): number {
     return this.#connections.count;
   }
 
-  /** Listens, and gives the actual address. @throws {TandemError} when it cannot be listened on */
+  /** Starts listening and returns the bound address. @throws {TandemError} if the address cannot be bound */
   start(): Promise<ListenAddress> {
     return listen(this.#server, this.#asked);
   }
 
-  /** Takes no more connections, and resolves when the last one has ended. */
+  /** Stops accepting connections, and resolves once the last one has closed. */
   async close(): Promise<void> {
     if (!this.#server.listening) return;
     const closed = new Promise<void>((resolve) => void this.#server.close(() => resolve()));
@@ -65,23 +63,21 @@ export class Listener {
     await closed;
   }
 
-  /** Closes connections on which nothing is under way. */
   closeIdle(): void {
     this.#server.closeIdleConnections();
   }
 
-  /** Cuts the connections whose request has not arrived in full. Nothing of it was acknowledged, so its sender repeats it. */
+  /** Closes connections with a partly received request. It was not acknowledged, so the sender will retry it. */
   cutIncomplete(): void {
     this.#connections.cutIncomplete();
   }
 
-  /** Cuts all connections. */
   cut(): void {
     this.#server.closeAllConnections();
   }
 }
 
-/** Connections whose handshake is not done: Node closes those with requests, not these. */
+/** Tracks connections that are still in the TLS handshake, because Node does not close those on shutdown. */
 class Handshakes {
   readonly #pending = new Map<string, Socket>();
 
@@ -94,7 +90,6 @@ class Handshakes {
     server.on('secureConnection', (socket: TLSSocket) => this.#pending.delete(nameOf(socket)));
   }
 
-  /** Ends them. */
   cut(): void {
     for (const socket of this.#pending.values()) socket.destroy();
   }
@@ -114,14 +109,14 @@ function createListener(options: ServerOptions, events: ListenerEvents): Server 
   return server;
 }
 
-/** Limits that Node keeps itself. */
+/** Returns the limits that Node enforces itself. */
 function limitsOf(options: ServerOptions): NodeOptions {
   return {
     maxHeaderSize: options.maxHeaderBytes ?? 16 * 1024,
     headersTimeout: options.headersTimeoutMs ?? 10_000,
     requestTimeout: options.requestTimeoutMs ?? 30_000,
     keepAliveTimeout: options.keepAliveTimeoutMs ?? 330_000,
-    // How often the two timeouts are enforced; Node's 30 s would triple the first.
+    // Node checks the timeouts every 30 s by default, which would triple the headers timeout.
     connectionsCheckingInterval: Math.min(2000, options.headersTimeoutMs ?? 2000, options.requestTimeoutMs ?? 2000),
     noDelay: true,
   };
@@ -133,18 +128,18 @@ interface SecureParts {
   readonly events: ListenerEvents;
 }
 
-/** Certificates are read again before a handshake that comes after they changed; those that cannot be read do not replace the old ones. */
+/** Reloads changed certificates before the next handshake. If they are unreadable, the old ones stay active. */
 function createSecure(tls: ServerTls, { nodeOptions, options, events }: SecureParts): TlsServer {
   const server = createTlsServer({
     ...nodeOptions,
     ...tls.context(),
     requestCert: tls.asksClients,
-    // Which certificates are good enough is the policy's to say, below.
+    // The `secureConnection` listener below decides which client certificates to accept.
     rejectUnauthorized: false,
     handshakeTimeout: options.headersTimeoutMs ?? 10_000,
   });
   let version = tls.version();
-  // Before Node's own listener, which begins the handshake.
+  // This must run before Node's own listener starts the handshake.
   server.prependListener('connection', () => {
     const now = tls.version();
     if (now === version) return;

@@ -1,6 +1,6 @@
 import { counter, gauge, histogram } from '../telemetry/metric-definition.ts';
 
-/** Metrics of an HTTP server. `route` is a route's template, `other` where no route matched. */
+/** The `route` label is the route's template, or `other` if no route matched. */
 export const SERVER_METRICS = {
   requests: counter({
     name: 'tandem_http_requests_total',

@@ -4,55 +4,54 @@ import { type Metrics } from '../telemetry/metrics.ts';
 import { type ReadinessCheck, type Route } from './http.ts';
 import { type ServerSecurity } from './security/server-security.ts';
 
-/** Where to listen: port 0 takes a free one, an empty host means every address of the machine. */
+/** A listen address. Port 0 picks a free port, and an empty host means all interfaces. */
 export interface ListenAddress {
   readonly host: string;
   readonly port: number;
 }
 
-/** What a server is made of. Sizes are bytes, times ms. */
 export interface ServerOptions {
   readonly listenAddress: ListenAddress;
-  /** Where to listen as well. */
+  /** Additional listen addresses. */
   readonly furtherAddresses?: readonly ListenAddress[];
-  /** One of the path of a route the server has itself takes its place. */
+  /** A route with the path of a built-in route replaces it. */
   readonly routes: readonly Route[];
-  /** What stands before the paths of the routes the server has itself. Default nothing. */
+  /** The path prefix of the built-in routes. Empty by default. */
   readonly routePrefix?: string;
-  /** TLS, users, and headers of every answer. Default none of them. */
+  /** TLS, authentication and common response headers. All are off by default. */
   readonly security?: ServerSecurity;
   readonly logger: Logger;
-  /** What is logged, with the field `address`, when an address is listened on. Default `listening`. */
+  /** The message logged for each bound address, with the field `address`. Defaults to `listening`. */
   readonly listeningMessage?: string;
   readonly metrics: Metrics;
-  /** Asked by `/-/ready`, under the names given here; more can be added with `addReadiness`. */
+  /** The named checks behind `/-/ready`. `addReadiness` adds more. */
   readonly readiness?: Readonly<Record<string, ReadinessCheck>>;
-  /** Longest body of a route without its own limit. Default 32 MiB. */
+  /** The body limit for routes without their own. Defaults to 32 MiB. */
   readonly maxBodyBytes?: number;
-  /** Bodies (and what handlers reserve) of all requests under way. Default 256 MiB. */
+  /** The limit on bodies and reserved bytes across all in-flight requests. Defaults to 256 MiB. */
   readonly maxBytesInFlight?: number;
-  /** Longest request line and headers. Default 16 KiB. */
+  /** The limit on the request line and headers. Defaults to 16 KiB. */
   readonly maxHeaderBytes?: number;
-  /** Connections beyond are closed at once. Default 10 000. */
+  /** Connections above this limit are closed immediately. Defaults to 10,000. */
   readonly maxConnections?: number;
-  /** A client must have sent its headers after this time. Default 10 000. */
+  /** The time a client has to send its headers. Defaults to 10 s. */
   readonly headersTimeoutMs?: number;
-  /** A client must have sent its whole request after this time. Default 30 000, which is as long as Prometheus waits for the answer. */
+  /** The time a client has to send its whole request. Defaults to 30 s, which is Prometheus' own timeout. */
   readonly requestTimeoutMs?: number;
-  /** A connection is closed when nothing moved on it for this time during a request. Default 120 000. */
+  /** The inactivity timeout during a request. Defaults to 120 s. */
   readonly socketTimeoutMs?: number;
-  /** An idle connection is kept this long; longer than usual clients and balancers keep theirs. Default 330 000. */
+  /** The idle timeout. The default of 330 s exceeds that of common clients and load balancers. */
   readonly keepAliveTimeoutMs?: number;
-  /** What `stop` gives requests under way. Default 8000. */
+  /** The time that `stop` gives in-flight requests. Defaults to 8 s. */
   readonly stopDeadlineMs?: number;
-  /** What one readiness check gets. Default 2000. */
+  /** The timeout of each readiness check. Defaults to 2 s. */
   readonly readinessTimeoutMs?: number;
 }
 
-/** A listening HTTP server; a component of an app. */
+/** An HTTP server that can run as a component of an app. */
 export interface HttpServer {
   readonly name: string;
-  /** Where it listens: the actual port. `undefined` before the start. */
+  /** The bound address with its actual port, or `undefined` before the start. */
   readonly address: ListenAddress | undefined;
   /** Every address it listens on, `address` first. */
   readonly addresses: readonly ListenAddress[];
@@ -63,8 +62,8 @@ export interface HttpServer {
   /** @throws {TandemError} `TANDEM_SERVER_ADDRESS_IN_USE`, `TANDEM_SERVER_ADDRESS` */
   start(): Promise<void>;
   /**
-   * Refuses new connections and says so in `/-/ready`, closes idle ones, finishes the requests under way within the
-   * deadline, then cuts what is left (their signals abort). Idempotent.
+   * Stops accepting connections, fails `/-/ready` and closes idle connections. In-flight requests get until the
+   * deadline to finish, and are then aborted. Repeated calls are safe.
    */
   stop(): Promise<void>;
 }

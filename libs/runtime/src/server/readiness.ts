@@ -2,7 +2,7 @@ import { describeError } from '../errors/describe-error.ts';
 
 import { type HttpResponse, type ReadinessCheck } from './http.ts';
 
-/** Asks every check at once and says which of them are not ready. */
+/** Runs all readiness checks concurrently. */
 export class Readiness {
   readonly #checks = new Map<string, ReadinessCheck>();
   readonly #timeoutMs: number;
@@ -15,7 +15,7 @@ export class Readiness {
     this.#checks.set(name, check);
   }
 
-  /** 200, or 503 with a line `name: reason` for each check that is not ready. */
+  /** Returns 200, or 503 with a `name: reason` line for each failing check. */
   async answer(): Promise<HttpResponse> {
     const checks = [...this.#checks].map(async ([name, check]) => {
       const reason = await this.#ask(check);

@@ -1,19 +1,17 @@
 import { type HttpResponse, type Route } from './http.ts';
 
-/** What is answered to a reload. */
 export type ReloadAnswer =
   | { readonly ok: true; readonly applied: readonly string[]; readonly restart: readonly string[] }
   | { readonly ok: false; readonly problem: string };
 
-/** What the route is made with. */
 export interface ReloadRouteOptions {
-  /** Whether it does anything: as with Prometheus, whoever may send requests may otherwise reload. */
+  /** Reloading is opt-in, as in Prometheus, because any client could otherwise trigger it. */
   readonly enabled: boolean;
-  /** Reads every configuration there is again, each for itself. */
+  /** Reloads each configuration independently. */
   readonly reload: () => Promise<readonly ReloadAnswer[]>;
 }
 
-/** `POST /-/reload`, as Prometheus and Alertmanager answer it: 200, 500 with the problem, 403 where it is not enabled. */
+/** Serves `POST /-/reload` like Prometheus and Alertmanager: 200, 500 with the problem, or 403 if disabled. */
 export function reloadRoute({ enabled, reload }: ReloadRouteOptions): Route {
   return {
     method: 'POST',

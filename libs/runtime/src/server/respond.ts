@@ -5,7 +5,7 @@ import { constants, gzip } from 'node:zlib';
 import { type HttpResponse } from './http.ts';
 
 const compress = promisify(gzip);
-/** Takes a third of the time of the default, for answers that are a little larger. */
+/** This level takes a third of the default's time and produces slightly larger responses. */
 const FAST = { level: constants.Z_BEST_SPEED };
 /** Below this, compressing costs more than it saves. */
 const MIN_COMPRESSED_BYTES = 1024;
@@ -13,13 +13,14 @@ const COMPRESSIBLE =
   /^(?:text\/|application\/(?:json|javascript|yaml|openmetrics-text|vnd\.google\.protobuf)|image\/svg)/u;
 const TEXT = 'text/plain; charset=utf-8';
 
-/** How an answer is sent. */
 export interface RespondOptions {
-  /** Whether the connection is to end with this answer. */
   readonly close: boolean;
 }
 
-/** Sends an answer, compressed where the client asks for it and it is worth it. Resolves when it was handed over. */
+/**
+ * Sends a response, compressed if the client accepts that and it is worthwhile. `close` ends the connection
+ * afterwards.
+ */
 export function respond(
   incoming: IncomingMessage,
   outgoing: ServerResponse,

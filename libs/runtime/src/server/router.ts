@@ -1,13 +1,12 @@
 import { type Handler, type Route } from './http.ts';
 
-/** A route as it is looked up, with its label in metrics. */
+/** A route with its template, which labels it in metrics. */
 export interface ResolvedRoute {
   readonly template: string;
   readonly handler: Handler;
   readonly maxBodyBytes: number | undefined;
 }
 
-/** What a method and a path lead to. */
 export type Match =
   | { readonly outcome: 'found'; readonly route: ResolvedRoute; readonly params: Readonly<Record<string, string>> }
   | { readonly outcome: 'method-not-allowed'; readonly template: string; readonly allow: string }
@@ -20,7 +19,7 @@ interface Entry {
   readonly methods: Map<string, Extract<Match, { readonly outcome: 'found' }>>;
 }
 
-/** The routes of every path that begins alike. */
+/** The routes for all paths with a common prefix. */
 interface Subtree {
   /** Ends with a slash. */
   readonly prefix: string;
@@ -31,13 +30,13 @@ const NO_PARAMS: Readonly<Record<string, string>> = {};
 const NOT_FOUND: Match = { outcome: 'not-found' };
 
 /**
- * Finds routes: paths without parameters by one look-up, others segment by segment in the order declared, and what is left by
- * its beginning.
+ * Matches a path against exact routes first, then against templates in declaration order, and finally against
+ * prefixes.
  */
 export class Router {
   readonly #exact = new Map<string, Entry>();
   readonly #patterns: Entry[] = [];
-  /** Longest first. */
+  /** Sorted by prefix length, longest first. */
   readonly #subtrees: Subtree[] = [];
 
   /** @throws {TypeError} when two routes have the same method and path */

@@ -13,12 +13,12 @@ import { Readiness } from './readiness.ts';
 import { Router } from './router.ts';
 
 const MIB = 1024 * 1024;
-/** How often a stopping server looks for connections that have become idle, ms. */
+/** The interval at which a stopping server closes newly idle connections. */
 const IDLE_SWEEP_MS = 50;
-/** How long a stopping server waits for bodies that have begun to arrive. */
+/** The time a stopping server waits for partly received bodies. */
 const LAST_BODY_MS = 1500;
 
-/** An HTTP server with its routes, and `/-/healthy`, `/-/ready` and `/metrics`. */
+/** Creates an HTTP server with the given routes plus `/-/healthy`, `/-/ready` and `/metrics`. */
 export function createServer(options: ServerOptions): HttpServer {
   return new NodeHttpServer(options);
 }
@@ -120,14 +120,13 @@ class NodeHttpServer implements HttpServer {
   }
 }
 
-/** Those of the options, and the server's own where none of them has the place. */
+/** Adds the built-in routes whose paths are not already taken. */
 function routesOf({ routes, routePrefix = '', metrics }: ServerOptions, readiness: Readiness): readonly Route[] {
   const taken = new Set(routes.map(({ path }) => path));
   const own = ownRoutes(readiness, metrics).map((route) => ({ ...route, path: `${routePrefix}${route.path}` }));
   return [...routes, ...own.filter(({ path }) => !taken.has(path))];
 }
 
-/** What every server answers. */
 function ownRoutes(readiness: Readiness, metrics: Metrics): readonly Route[] {
   return [
     { method: 'GET', path: '/-/healthy', handler: () => ({ status: 200, body: 'Tandem is healthy.\n' }) },

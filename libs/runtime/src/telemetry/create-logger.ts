@@ -4,40 +4,38 @@ import pino from 'pino';
 import { type LogFields, type LogFormat, type LogLevel, type RootLogger } from './logger.ts';
 import { formatLogfmt } from './logfmt.ts';
 
-/** Where lines go: whatever has `write`, a stream for example. */
 export interface LogDestination {
   write(line: string): unknown;
 }
 
 /**
- * What a line calls its time and level. `tandem`: `ts=… level=info component=… msg=…`, as Prometheus did for long; `slog`:
- * `time=… level=INFO msg=… component=…`, as Prometheus' programs do today.
+ * The layout of a log line. `tandem` is Prometheus' traditional `ts=… level=info component=… msg=…`. `slog` is its
+ * current `time=… level=INFO msg=… component=…`.
  */
 export type LogStyle = 'tandem' | 'slog';
 
-/** What a logger is made of. */
 export interface LoggerOptions {
   readonly level: LogLevel;
   readonly format: LogFormat;
-  /** Default `tandem`. */
+  /** Defaults to `tandem`. */
   readonly style?: LogStyle;
-  /** Default: standard error, written synchronously, so that the last line before an exit is not lost. */
+  /** Defaults to standard error, written synchronously so that the last line before an exit is not lost. */
   readonly destination?: LogDestination;
-  /** The clock of `ts`, Unix ms. */
+  /** The clock for timestamps, Unix ms. */
   readonly now?: () => number;
 }
 
-/** Names that lines have for themselves; a field of that name is kept, with a trailing underscore. */
+/** A field with one of these names gets a trailing underscore. */
 const RESERVED = new Set(['ts', 'time', 'level', 'msg']);
 
-/** The logger of a process. Components are given children of it: `logger.child({ component: 'ingest' })`. */
+/** Creates the root logger. Components get children of it, such as `logger.child({ component: 'ingest' })`. */
 export function createLogger(options: LoggerOptions): RootLogger {
   const now = options.now ?? Date.now;
   const destination = options.destination ?? pino.destination({ dest: 2, sync: true });
   const slog = options.style === 'slog';
   const writer = pino(
     {
-      // Levels are gated here, not in pino, whose children would keep the level they were made with.
+      // `GatedLogger` filters by level, because pino's children keep the level they were created with.
       level: 'debug',
       base: null,
       messageKey: 'msg',
@@ -55,7 +53,7 @@ export function createLogger(options: LoggerOptions): RootLogger {
 
 const RANK: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
-/** A pino logger behind a level that all loggers of the process share. */
+/** Wraps a pino logger with a level that all loggers in the process share. */
 class GatedLogger implements RootLogger {
   readonly #writer: pino.Logger;
   readonly #gate: { level: LogLevel };
@@ -98,7 +96,7 @@ class GatedLogger implements RootLogger {
   }
 }
 
-/** Makes fields printable: errors as one line with their causes, reserved names out of the way. */
+/** Flattens errors to one line and renames fields with reserved names. */
 function printable(fields: LogFields): Record<string, unknown> {
   const printed: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields)) {
@@ -111,7 +109,7 @@ function lines(destination: LogDestination): pino.DestinationStream {
   return { write: (line) => void destination.write(line) };
 }
 
-/** Turns pino's JSON lines into logfmt. Logging is no hot path: what is written often is a metric. */
+/** Converts pino's JSON lines to logfmt. Logging is not a hot path, since frequent events are metrics. */
 function logfmtLines(destination: LogDestination): pino.DestinationStream {
   return {
     write: (line) => {

@@ -1,10 +1,10 @@
-/** What needs no quotes in logfmt: no space, quote, equals sign or control character. */
+/** Matches values that need no quotes in logfmt. */
 const BARE = /^[^\s"=\\\p{C}]+$/u;
 const KEY_UNSAFE = /[\s"=\p{C}]/gu;
 
 /**
- * One logfmt line, without the line break: `ts=… level=info msg="two words" attempts=3`. Strings are quoted where they
- * must be, with JSON's escapes; objects and arrays are JSON in quotes; undefined values are left out.
+ * Formats a logfmt line without the line break, like `level=info msg="two words" attempts=3`. Strings are quoted as
+ * needed with JSON escapes, objects and arrays become quoted JSON, and undefined values are omitted.
  */
 export function formatLogfmt(record: Readonly<Record<string, unknown>>): string {
   const pairs: string[] = [];

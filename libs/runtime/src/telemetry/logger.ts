@@ -1,21 +1,19 @@
-/** Facts of a log line. Errors are described with their causes on one line; secrets print as `<secret>`. */
+/** The fields of a log line. Errors print on one line with their causes, and secrets print as `<secret>`. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** How much a line matters: `error` wants somebody to act, `warn` may, `info` tells what goes on, `debug` why. */
+/** `error` needs action and `warn` may. `info` reports normal operation and `debug` explains it. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-/** Every level, from the most talkative. */
+/** All levels, most verbose first. */
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const satisfies readonly LogLevel[];
 
-/** How a line is written: Prometheus' `ts=… level=… component=… msg="…"`, or one JSON object. */
 export type LogFormat = 'logfmt' | 'json';
 
-/** Every format. */
 export const LOG_FORMATS = ['logfmt', 'json'] as const satisfies readonly LogFormat[];
 
 /**
- * What a component logs to. The message is a fixed English sentence without values, those are fields; so lines can be
- * searched, counted and throttled by their message. Structural: an adapter may declare the same four methods.
+ * The message is a fixed sentence and values go in fields, so lines can be searched, counted and throttled by message.
+ * The type is structural, so an adapter can declare the same four methods without importing it.
  */
 export interface Logger {
   debug(fields: LogFields, message: string): void;
@@ -26,9 +24,9 @@ export interface Logger {
 
 /** The logger of a process, from which components get theirs. */
 export interface RootLogger extends Logger {
-  /** The least level written. One for all loggers of the process: assigning it takes effect everywhere, at once. */
+  /** The minimum level. Setting it immediately affects all loggers in the process. */
   level: LogLevel;
-  /** A logger whose lines carry these fields, `{ component: 'ingest' }` for example, before their own. */
+  /** Returns a logger that adds these fields to every line, such as `{ component: 'ingest' }`. */
   child(fields: LogFields): RootLogger;
 }
 

@@ -9,10 +9,11 @@ import {
   type MetricDefinitions,
 } from './metric-definition.ts';
 
-/** Gauges that are called totals, which `promtool check metrics` refuses; the same is in those without it, by type. */
+/**
+ * `promtool check metrics` rejects gauges named `_total`. The gauges without the suffix have the same data by type.
+ */
 const MISNAMED = ['nodejs_active_handles_total', 'nodejs_active_requests_total', 'nodejs_active_resources_total'];
 
-/** The instrument of a definition. */
 export type Instrument<Definition> =
   Definition extends CounterDefinition<infer Label>
     ? Counter<Label>
@@ -27,33 +28,30 @@ export type Instruments<Definitions extends MetricDefinitions> = {
   readonly [Name in keyof Definitions]: Instrument<Definitions[Name]>;
 };
 
-/** What the process says about itself. */
 export interface MetricsOptions {
   readonly version: string;
   /** The commit it was built from. */
   readonly revision?: string;
-  /** Whether Node's and the process's own metrics are collected. Default true. */
+  /** Whether to collect Node and process metrics. Defaults to true. */
   readonly processMetrics?: boolean;
 }
 
-/** The metrics of a process. */
 export interface Metrics {
   /**
-   * The instruments of a component. Asked for again, with the same definitions, it gives the same instruments: two
-   * targets of one kind share them and differ by label.
+   * Registers a component's metrics. The same definitions always return the same instruments, so two components of one
+   * kind share them and differ by label.
    *
-   * @throws {TypeError} when another metric of the same name is there
+   * @throws {TypeError} if a different metric has the same name
    */
   instruments<const Definitions extends MetricDefinitions>(definitions: Definitions): Instruments<Definitions>;
-  /** Calls a function before every rendering, to set gauges of what is known elsewhere (queue sizes, lag). */
+  /** Registers a function that updates gauges, such as queue sizes or lag, before each scrape. */
   beforeRender(collect: () => void | Promise<void>): void;
-  /** Prometheus' text format. */
+  /** Renders all metrics in Prometheus' text format. */
   render(): Promise<string>;
   /** The content type of `render`. */
   readonly contentType: string;
 }
 
-/** Metrics of the telemetry package. */
 export const BUILD_METRICS = {
   buildInfo: gauge({
     name: 'tandem_build_info',
@@ -62,7 +60,7 @@ export const BUILD_METRICS = {
   }),
 };
 
-/** A registry of its own (nothing global) with the build's gauge and the process's metrics. */
+/** Creates an isolated registry with the build info and process metrics. */
 export function createMetrics(options: MetricsOptions): Metrics {
   const metrics = new PromMetrics();
   metrics

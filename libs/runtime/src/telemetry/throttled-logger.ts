@@ -1,29 +1,27 @@
 import { type LogFields, type Logger, type LogLevel } from './logger.ts';
 
-/** How repeated lines are held back. */
 export interface ThrottleOptions {
-  /** The least time between two lines of one level and message, ms. Default 5000. */
+  /** The minimum time between lines with the same level and message. Defaults to 5 s. */
   readonly intervalMs?: number;
   /** Unix ms. */
   readonly now?: () => number;
-  /** Runs a function later; default a timer that keeps no process alive. */
+  /** Defaults to a timer that does not keep the process alive. */
   readonly schedule?: (run: () => void, delayMs: number) => void;
 }
 
-/** One message that was written and may be repeated. */
+/** The throttling interval of one message. */
 interface Window {
   readonly endsAtMs: number;
   dropped: number;
   fields: LogFields;
 }
 
-/** More messages than this are no fixed sentences: those beyond are written unthrottled rather than remembered. */
+/** Bounds memory if messages are not fixed sentences. Further messages are logged unthrottled. */
 const MAX_MESSAGES = 1000;
 
 /**
- * A logger that writes a line once per interval for each level and message, however often it is called, and then says
- * with the newest fields how many were left out (`similar_lines_left_out=12`). Nothing is dropped silently: a burst that ends is
- * reported when its interval does.
+ * Logs each level and message at most once per interval. When the interval ends, it logs the newest suppressed line
+ * with a count of the others (`similar_lines_left_out=12`), so nothing is dropped silently.
  */
 export function throttleLogger(logger: Logger, options: ThrottleOptions = {}): Logger {
   const throttle = new Throttle(logger, options);
@@ -59,7 +57,7 @@ class Throttle {
     }
     window.dropped++;
     window.fields = fields;
-    // The timer may be late: a busy process is when such lines come.
+    // The timer may be late, because bursts tend to happen when the process is busy.
     if (this.#now() >= window.endsAtMs) this.#close(key, window, { level, message });
   }
 
@@ -70,13 +68,13 @@ class Throttle {
     this.#schedule(() => this.#close(key, window, line), this.#intervalMs);
   }
 
-  /** Ends a window; when lines were dropped in it, the newest of them is written and opens the next. */
+  /** Closes a window. If it suppressed any lines, the newest is logged and opens the next window. */
   #close(key: string, window: Window, line: Line): void {
     if (this.#windows.get(key) !== window) return;
     this.#windows.delete(key);
     if (window.dropped === 0) return;
     this.#open(key, line);
-    // The line that is written is not one of the dropped.
+    // The line being logged does not count as dropped.
     const dropped = window.dropped - 1;
     const fields = dropped === 0 ? window.fields : { ...window.fields, similar_lines_left_out: dropped };
     this.#logger[line.level](fields, line.message);

@@ -3,14 +3,14 @@ import { describe, expect, test } from '@jest/globals';
 import { changedKeys, Secret } from '../../src/config/index.ts';
 
 describe('changed keys', () => {
-  test('are named by their path, keys that came or went among them', () => {
+  test("are listed by path, including added and removed keys", () => {
     const before = { log: { level: 'info' }, dedup: { timeout: 1, old: true } };
     const after = { log: { level: 'info' }, dedup: { timeout: 2, fresh: true } };
     expect(changedKeys(before, after)).toEqual(['dedup.timeout', 'dedup.old', 'dedup.fresh']);
     expect(changedKeys(before, before)).toEqual([]);
   });
 
-  test('secrets are compared by what they hide, in lists too', () => {
+  test("secrets are compared by content, including in lists", () => {
     const of = (url: string, password: string) => ({
       targets: [{ url: new Secret(url) }],
       password: new Secret(password),

@@ -15,7 +15,7 @@ const readFile = () => 'content';
 const parse = (text: string, argv: readonly string[] = [], env: Record<string, string> = {}) =>
   parseConfig(schema, { file: 'c.yaml', text, argv, env, readFile });
 
-/** Keys of the schema and others, so that values come to where they do not belong. */
+/** Mixes known and unknown keys, so that values end up in the wrong places. */
 const key = fc.oneof(
   fc.constantFrom('web', 'port', 'names', 'stream', 'age', 'password', 'password_file', 'targets', 'url', 'labels'),
   fc.constantFrom('__proto__', 'constructor', 'toString', '<<', '', '0'),
@@ -31,7 +31,7 @@ const { tree } = fc.letrec((tie) => ({
   ),
 }));
 
-describe('whatever is given, the outcome is a configuration or problems with their places', () => {
+describe("any input yields a configuration or well-formed problems", () => {
   function expectOutcome(outcome: ReturnType<typeof parse>): void {
     const lines = outcome.ok ? [] : outcome.problems.map(formatProblem);
     expect(outcome.ok || lines.length > 0).toBe(true);

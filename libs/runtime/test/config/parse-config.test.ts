@@ -66,8 +66,8 @@ function problems(given: Given): readonly string[] {
   return outcome.ok ? [] : outcome.problems.map(formatProblem);
 }
 
-describe('where values come from', () => {
-  test('defaults are there without any source, compiled', () => {
+describe("configuration sources", () => {
+  test("compiled defaults apply without any source", () => {
     expect(config({})).toEqual({
       web: { listen_address: { host: '', port: 9460 } },
       stream: {
@@ -81,7 +81,7 @@ describe('where values come from', () => {
     });
   });
 
-  test('a flag wins over the environment, that over the file, that over the default', () => {
+  test("flags override the environment, which overrides the file, which overrides defaults", () => {
     const text = 'dedup: { failover_timeout: 1m, update_timeout: 10s, max_clusters: 1 }';
     const env = { TANDEM_DEDUP_UPDATE_TIMEOUT: '20s', TANDEM_DEDUP_MAX_CLUSTERS: '2' };
     const { dedup } = config({ text, env, argv: ['--dedup.max-clusters=3'] });
@@ -149,7 +149,7 @@ describe('the file', () => {
     ['dedup: {}\ndedup: {}\n', 'tandem.yaml:2:1: Map keys must be unique'],
     ['- a\n', 'tandem.yaml: expected sections of keys at the top'],
     ['web: 5\n', 'tandem.yaml:1:1: web: expected a section of keys, got a number'],
-    // A space is missing, and what stands there may be a secret.
+    // A space is missing, so the value may be a secret.
     ['web:\n  listen:hunter2\n', 'tandem.yaml:1:1: web: expected a section of keys, got text'],
     ['dedup:\n  max_clusters: many\n', 'tandem.yaml:2:3: dedup.max_clusters: expected a number, got "many"'],
     ['dedup:\n  max_clusters: 1.5\n', 'tandem.yaml:2:3: dedup.max_clusters: expected a whole number, got 1.5'],
@@ -160,7 +160,7 @@ describe('the file', () => {
     expect(problems({ text })).toEqual([problem]);
   });
 
-  test('that cannot be read is a problem, as is what the flag or the variable names', () => {
+  test("is reported when unreadable, whether the program, a flag or a variable names it", () => {
     const unread = (given: Given) => {
       const outcome = parseConfig(schema, { env: {}, argv: [], ...given });
       return outcome.ok ? [] : outcome.problems.map(({ where }) => where);
@@ -173,14 +173,14 @@ describe('the file', () => {
     expect(unread({ argv, env: { TANDEM_CONFIG_FILE: '/nowhere/b.yaml' } })).toEqual(['/nowhere/c.yaml']);
   });
 
-  test('takes values from the environment, and names what is not set', () => {
+  test("expands environment variables and reports unset ones", () => {
     const text = 'stream:\n  kafka:\n    brokers: ${BROKERS}\n    partitions: ${N}\n    password: a$${b}$\n';
     const { kafka } = config({ text, env: { BROKERS: 'a:1,b:2', N: '3' } }).stream;
     expect([kafka.brokers, kafka.partitions, kafka.password?.reveal()]).toEqual([['a:1', 'b:2'], 3, 'a${b}$']);
     expect(problems({ text, env: { BROKERS: 'a' } })).toEqual(['tandem.yaml:4:17: environment variable N is not set']);
   });
 
-  test('may use anchors, and a bomb made of them is refused', () => {
+  test("may use anchors, but an alias bomb is rejected", () => {
     const shared = 'stream: { kafka: { brokers: &b [a] } }\nforward: { targets: [] }\n';
     expect(config({ text: shared }).stream.kafka.brokers).toEqual(['a']);
     let bomb = 'a0: &a0 [x,x,x,x,x,x,x,x,x]\n';
@@ -198,7 +198,7 @@ describe('secrets', () => {
     expect(targets[0]?.token?.reveal()).toBe('hunter2');
   });
 
-  test('given twice are refused, unless one source is stronger', () => {
+  test("set twice are rejected, unless one source takes precedence", () => {
     const both = 'stream:\n  kafka:\n    password: a\n    password_file: b\n';
     expect(problems({ text: both })).toEqual([
       'tandem.yaml:4:5: stream.kafka.password_file: password is given as well: only one of them can be',
@@ -210,7 +210,7 @@ describe('secrets', () => {
     expect(config({ env, argv, readFile: () => 'from file' }).stream.kafka.password?.reveal()).toBe('from file');
   });
 
-  test('whose file cannot be read are a problem with the place', () => {
+  test("with an unreadable file are reported with their location", () => {
     const readFile = () => {
       throw new Error('ENOENT: no such file');
     };
@@ -219,7 +219,7 @@ describe('secrets', () => {
     ]);
   });
 
-  test('do not show in problems, nor in the configuration printed', () => {
+  test("do not appear in problems or in the printed configuration", () => {
     const bad = 'stream: { kafka: { password: 123456 } }\nlease: { url: "redis:/:hunter2" }\n';
     const shown = problems({ text: bad });
     expect(shown).toHaveLength(2);
@@ -230,7 +230,7 @@ describe('secrets', () => {
   });
 });
 
-describe('files that are named', () => {
+describe("file paths", () => {
   const named = section({
     alerts: section({ config_file: filePath().optional() }),
     rule_files: z.array(filePath()).default([]),
@@ -251,12 +251,12 @@ describe('files that are named', () => {
     expect(filesOf({ text: 'alerts: { config_file: /etc/a.yml }' })).toEqual(['/etc/a.yml', undefined]);
   });
 
-  test('by flags and variables are relative to where the command is run', () => {
+  test("in flags and variables are relative to the working directory", () => {
     const env = { TANDEM_PASSWORD_FILE: 'p' };
     expect(filesOf({ text: '', env, argv: ['--alerts.config-file=a.yml'] })).toEqual(['a.yml', 'p']);
   });
 
-  test('in a list are no different', () => {
+  test("in a list follow the same rules", () => {
     const text = 'rule_files: [rules/*.yml, /etc/rules.yml]';
     expect(listOf({ text })).toEqual(['conf/rules/*.yml', '/etc/rules.yml']);
     expect(listOf({ text, argv: ['--rule-files=a.yml,b.yml'] })).toEqual(['a.yml', 'b.yml']);
@@ -264,7 +264,7 @@ describe('files that are named', () => {
 });
 
 describe('the environment', () => {
-  test('an unknown variable is a warning with the nearest name, those of Kubernetes and of others are none', () => {
+  test("an unknown variable gets a warning with a suggestion, unless it is unrelated or from Kubernetes", () => {
     const env = { TANDEM_STREAM_DRIVR: 'x', TANDEM_SERVICE_HOST: '10.0.0.1', TANDEM_PORT_9460_TCP_ADDR: 'x', PATH: '' };
     const outcome = parse({ env });
     expect(outcome.ok && outcome.warnings.map(formatProblem)).toEqual([
@@ -288,7 +288,7 @@ describe('flags', () => {
 });
 
 describe('the compiled configuration', () => {
-  test('is frozen all the way down', () => {
+  test("is deeply frozen", () => {
     const compiled = config({ text: 'forward: { targets: [{ name: a, url: "http://h", labels: { x: y } }] }' });
     const target = compiled.forward.targets[0];
     expect([compiled, compiled.stream.kafka.brokers, target, target?.labels].every(Object.isFrozen)).toBe(true);
@@ -307,7 +307,7 @@ describe('the compiled configuration', () => {
 describe('the table of keys', () => {
   const rows = new Map(configKeys(schema).map((row) => [row.path, row]));
 
-  test('has flag, variable, type, default and description of each', () => {
+  test("lists the flag, variable, type, default and description of each key", () => {
     expect(rows.get('web.listen_address')).toEqual({
       path: 'web.listen_address',
       flag: '--web.listen-address',
@@ -325,7 +325,7 @@ describe('the table of keys', () => {
     expect(rows.get('dedup.update_timeout')).toMatchObject({ type: 'duration', default: '15s' });
   });
 
-  test('gives what the file alone can say without flag and variable', () => {
+  test("lists file-only keys without a flag or variable", () => {
     for (const path of ['forward.targets', 'forward.targets[].url', 'forward.targets[].labels']) {
       expect(rows.get(path)).toMatchObject({ flag: undefined, env: undefined });
     }

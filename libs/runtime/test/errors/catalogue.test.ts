@@ -8,13 +8,13 @@ import { ERROR_CATALOGUE, isErrorCode, renderErrorReference, TandemError } from 
 const ROOT = join(import.meta.dirname, '../../../..');
 const CATALOGUE = join(ROOT, 'libs/runtime/src/errors/catalogue.ts');
 
-/** Every source file of the product, tests left out. */
+/** All of the product's source files, excluding tests. */
 const SOURCES = ['libs', 'services']
   .flatMap((layer) => readdirSync(join(ROOT, layer)).map((name) => join(ROOT, layer, name, 'src')))
   .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)))
   .filter((file) => file.endsWith('.ts') && file !== CATALOGUE && !file.startsWith(join(ROOT, 'libs/testing')));
 
-/** The log's codes, which are made from its reasons. */
+/** Derives the log's error codes from its reasons. */
 function logCodes(): string[] {
   const source = readFileSync(join(ROOT, 'libs/log/src/log-error.ts'), 'utf8');
   const union = /type LogErrorReason =([^;]+);/u.exec(source)?.[1] ?? '';
@@ -23,7 +23,7 @@ function logCodes(): string[] {
   );
 }
 
-/** What the sources raise: the first argument of a TandemError, or the `code` of an error of another layer. */
+/** Collects the codes passed to TandemError or assigned as the `code` of another error class. */
 function raisedCodes(): Set<string> {
   const raised = new Set(logCodes());
   for (const file of SOURCES) {
@@ -39,7 +39,7 @@ describe('the catalogue', () => {
     expect([...raisedCodes()].toSorted()).toEqual(Object.keys(ERROR_CATALOGUE).toSorted());
   });
 
-  test('says of each code what it means and what to do, in sentences', () => {
+  test("gives the meaning and remedy of each code in full sentences", () => {
     for (const { meaning, remedy } of Object.values(ERROR_CATALOGUE)) {
       expect(meaning).toMatch(/^[A-Z].*\.$/u);
       expect(remedy).toMatch(/^[A-Z].*\.$/u);
@@ -52,7 +52,7 @@ describe('the catalogue', () => {
     expect(rows.every((row) => row.split(' | ').length === 5)).toBe(true);
   });
 
-  test('knows its own codes only, whatever is asked', () => {
+  test("recognises only its own codes", () => {
     expect(isErrorCode('TANDEM_LOG_FULL')).toBe(true);
     expect([undefined, 'toString', '__proto__', 3].some(isErrorCode)).toBe(false);
   });

@@ -3,7 +3,6 @@ import { NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 import { App, type AppOptions, type Clock, type Component } from '../../src/lifecycle/index.ts';
 
-/** A clock that is moved by hand. */
 class ManualClock implements Clock {
   #nowMs = 0;
   #timers: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -20,7 +19,7 @@ class ManualClock implements Clock {
     };
   }
 
-  /** Moves to the next timer, after letting everything that is ready happen. */
+  /** Lets pending work settle, then advances to the next timer. */
   async next(): Promise<void> {
     await settled();
     const [timer] = this.#timers.toSorted((a, b) => a.atMs - b.atMs);
@@ -35,7 +34,7 @@ class ManualClock implements Clock {
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
 const NEVER = () => new Promise<void>(() => undefined);
 
-/** Components that note what is done to them. */
+/** Builds an app whose components record their calls. */
 function bench(overrides: readonly Partial<Component>[], options: Partial<AppOptions> = {}) {
   const calls: string[] = [];
   const clock = new ManualClock();
@@ -79,7 +78,7 @@ describe('an app', () => {
     expect(app.failure).toEqual(new Error('no disk'));
   });
 
-  test('a start that throws rather than rejects is the same', async () => {
+  test("a start that throws synchronously also fails the app", async () => {
     const { app } = bench([
       {
         start: () => {
@@ -91,7 +90,7 @@ describe('an app', () => {
     expect(app.state).toBe('failed');
   });
 
-  test('a start that is late fails with a code, its signal aborted', async () => {
+  test("a start that times out fails with a code and has its signal aborted", async () => {
     let aborted = false;
     const start = (signal: AbortSignal) => {
       signal.addEventListener('abort', () => (aborted = true));
@@ -114,7 +113,7 @@ describe('an app', () => {
     expect(app.state).toBe('stopped');
   });
 
-  test('L5: all stops together keep the deadline', async () => {
+  test("L5: the whole shutdown meets the deadline", async () => {
     const { app, clock } = bench([{ stop: NEVER }, { stop: NEVER }, { stop: NEVER }], {
       stopDeadlineMs: 8000,
       drainDeadlineMs: 9000,
@@ -138,7 +137,7 @@ describe('an app', () => {
     expect(states).toEqual(['starting', 'draining', 'stopped']);
   });
 
-  test('L6: a start that does not hear is waited for half of the time, then stopped all the same', async () => {
+  test("L6: a start that ignores its signal gets half of the deadline and is then stopped anyway", async () => {
     const { app, calls, clock } = bench([{ start: NEVER }], { drainDeadlineMs: 1000 });
     void app.start();
     await settled();
@@ -149,7 +148,7 @@ describe('an app', () => {
     expect(calls).toEqual(['start a', 'stop a']);
   });
 
-  test('L7: starting and stopping again is the same start and stop', async () => {
+  test("L7: repeated starts and stops return the same promise", async () => {
     const { app, calls } = bench([{}]);
     expect(app.start()).toBe(app.start());
     await app.start();
@@ -159,7 +158,7 @@ describe('an app', () => {
     await expect(app.start()).rejects.toMatchObject({ code: 'TANDEM_LIFECYCLE_STATE' });
   });
 
-  test('L8: a component that cannot go on ends the app as failed, with the first failure', async () => {
+  test("L8: a fatal error fails the app, which keeps the first error", async () => {
     const { app, calls } = bench([{}]);
     await app.start();
     app.fail(new Error('first'));
@@ -170,7 +169,7 @@ describe('an app', () => {
     expect(calls).toEqual(['start a', 'stop a']);
   });
 
-  test('stopped before it was started, it starts nothing', async () => {
+  test("starts nothing if it was stopped first", async () => {
     const { app, calls } = bench([{}]);
     await app.stop();
     expect(app.state).toBe('stopped');

@@ -12,7 +12,7 @@ import {
   type ProcessEvent,
 } from '../../src/lifecycle/index.ts';
 
-/** A process that is told of signals and notes its exits. */
+/** A fake process that emits signals and records its exit codes. */
 class FakeHost extends EventEmitter implements HostProcess {
   readonly exits: number[] = [];
 
@@ -60,7 +60,7 @@ describe('a running process', () => {
     expect(host.exits).toEqual([130]);
   });
 
-  test('a component that is not stopped in time makes the code 3', async () => {
+  test("exits 3 if a component does not stop in time", async () => {
     const { host, code } = await running({ stop: () => new Promise(() => undefined) });
     host.emit('SIGTERM');
     expect(await code).toBe(EXIT_CODES.incomplete);
@@ -78,7 +78,7 @@ describe('a running process', () => {
   });
 
   test.each(['uncaughtException', 'unhandledRejection'] as const)(
-    '%s is logged with its place and exits 1',
+    "%s is logged with its stack and exits 1",
     async (event) => {
       const { host, lines } = await running();
       host.emit(event, new Error('a defect'));
@@ -87,7 +87,7 @@ describe('a running process', () => {
     },
   );
 
-  test('SIGHUP reloads, one after the other; a failure changes nothing', async () => {
+  test("SIGHUP reloads one at a time and survives a failed reload", async () => {
     let calls = 0;
     const reload = () => {
       calls++;
@@ -103,7 +103,7 @@ describe('a running process', () => {
     host.emit('SIGTERM');
   });
 
-  test('SIGHUP without anything to reload does not end it', async () => {
+  test("SIGHUP without a reload handler does not stop it", async () => {
     const { app, host, code } = await running();
     host.emit('SIGHUP');
     expect(app.state).toBe('running');

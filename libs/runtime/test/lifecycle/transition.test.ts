@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 
 import { APP_EVENTS, APP_STATES, transition } from '../../src/lifecycle/index.ts';
 
-/** The rows of SPEC.md's table of transitions: state, event, what becomes of it. */
+/** Parses the transition table in SPEC.md into state, event and result. */
 function specified(): readonly (readonly [string, string, string])[] {
   const spec = readFileSync(join(import.meta.dirname, '../../src/lifecycle/SPEC.md'), 'utf8');
   const section = spec.split('## Transitions')[1]?.split('## Invariants')[0] ?? '';

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { thisProcess, Turnstile, type ProcessIdentity } from '../../src/lifecycle/index.ts';
 
-describe('a turnstile', () => {
+describe("the lock between processes", () => {
   let folder = '';
   const opened: Turnstile[] = [];
   const open = (): Turnstile => {
@@ -23,7 +23,7 @@ describe('a turnstile', () => {
     rmSync(folder, { recursive: true });
   });
 
-  test('lets several pass at the same time', async () => {
+  test("allows several shared holders at once", async () => {
     const [first, second] = [open(), open()];
     let release: () => void = () => undefined;
     const passing = first.pass(() => new Promise<void>((resolve) => (release = resolve)));
@@ -32,7 +32,7 @@ describe('a turnstile', () => {
     await passing;
   });
 
-  test('lets one be alone only when everybody has passed, and nobody pass before that one is done', async () => {
+  test("makes an exclusive locker wait for shared holders, and new shared lockers wait for it", async () => {
     const [passer, opener, late] = [open(), open(), open()];
     const order: string[] = [];
     let release: () => void = () => undefined;
@@ -48,13 +48,13 @@ describe('a turnstile', () => {
     expect(order).toEqual(['passed', 'alone', 'passed late']);
   });
 
-  test('lets those who want to be alone go one after the other', async () => {
+  test("serialises exclusive lockers", async () => {
     const done = await Promise.all([open(), open(), open()].map((one, index) => one.alone(() => index)));
     expect(done).toEqual([0, 1, 2]);
     expect(readdirSync(folder).filter((file) => file.startsWith('mark.'))).toEqual([]);
   });
 
-  test('goes on after work that failed', async () => {
+  test("is released when the work fails", async () => {
     const [passer, opener] = [open(), open()];
     await expect(passer.pass(() => Promise.reject(new Error('no')))).rejects.toThrow('no');
     await expect(
@@ -66,7 +66,7 @@ describe('a turnstile', () => {
     expect(await opener.alone(() => 2)).toBe(2);
   });
 
-  test('is not kept shut by what a process that was killed has left behind', async () => {
+  test("is not blocked by the files of a killed process", async () => {
     const opener = open();
     const flag = leave({ ...thisProcess(), began: '1' }, 'flag', '1');
     const mark = leave({ ...thisProcess(), began: '1' }, 'mark', '');
@@ -75,7 +75,7 @@ describe('a turnstile', () => {
     expect([existsSync(flag), existsSync(mark)]).toEqual([false, false]);
   });
 
-  test('forgets processes of which nobody can tell whether they run, but not at once', async () => {
+  test("expires the files of a process in another namespace only after a timeout", async () => {
     const opener = open();
     const flag = leave({ ...thisProcess(), scope: 'another machine' }, 'flag', '1');
     const alone = opener.alone(() => 'alone');
@@ -92,7 +92,7 @@ describe('a turnstile', () => {
     return path;
   }
 
-  test('shows that a process passes after its file was taken for left behind', async () => {
+  test("recreates a flag file that was removed as abandoned", async () => {
     const turnstile = open();
     const files = readdirSync(folder);
     for (const file of files) rmSync(join(folder, file));

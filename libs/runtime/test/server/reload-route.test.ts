@@ -30,7 +30,7 @@ describe('POST /-/reload', () => {
     expect(answer).toMatchObject({ status: 500, body: expect.stringContaining('too short') });
   });
 
-  test('says of several configurations which cannot be used, and what is applied of the others', async () => {
+  test("reports an invalid configuration along with the keys applied from the others", async () => {
     const answer = await answerOf([
       { ok: true, applied: ['log.level'], restart: [] },
       { ok: false, problem: 'alertmanager.yml:1:1: no route' },
@@ -41,7 +41,7 @@ describe('POST /-/reload', () => {
     });
   });
 
-  test('does nothing where it is not enabled', async () => {
+  test("does nothing when disabled", async () => {
     expect(await answerOf({ ok: true, applied: [], restart: [] }, false)).toMatchObject({ status: 403, reloads: 0 });
   });
 });

@@ -33,7 +33,7 @@ async function serve(options: Partial<ServerOptions> = {}): Promise<{ server: Ht
   return { server, url: server.url };
 }
 
-/** Answers with the length of the body, or what is said instead. */
+/** Responds with the body's length, or with the rejection. */
 const measure: Handler = async (request) => {
   const body = await request.readBody();
   return body.outcome === 'read' ? { status: 200, body: `${body.bytes.length}\n` } : body.response;
@@ -50,7 +50,7 @@ async function raw(server: HttpServer, text: string): Promise<Socket> {
   return socket;
 }
 
-/** Everything a socket says until it has said something that fits, or ends. */
+/** Reads from a socket until the text matches the pattern or the socket ends. */
 async function said(socket: Socket, pattern?: RegExp): Promise<string> {
   let text = '';
   for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
@@ -79,7 +79,7 @@ function gate<Value = void>() {
 }
 
 describe('routes', () => {
-  test('answers, with the actual port at hand', async () => {
+  test("serves requests and exposes the bound port", async () => {
     const { server, url } = await serve({ routes: [post(measure)] });
     expect(server.address?.port).toBeGreaterThan(0);
     const response = await fetch(`${url}/write?x=1`, { method: 'POST', body: 'hello' });
@@ -94,7 +94,7 @@ describe('routes', () => {
     expect([wrong.status, wrong.headers.get('allow')]).toEqual([405, 'POST']);
   });
 
-  test('a handler that throws is answered 500 without its words, one that is retryable 503 with Retry-After', async () => {
+  test("a thrown error becomes a 500 without its message, or a 503 with Retry-After if retryable", async () => {
     const failing =
       (error: Error): Handler =>
       () => {
@@ -112,7 +112,7 @@ describe('routes', () => {
     expect([busy.status, busy.headers.get('retry-after')]).toEqual([503, '5']);
   });
 
-  test('compresses where asked, and only text that is worth it', async () => {
+  test("compresses only on request, and only long text", async () => {
     const body = 'sample '.repeat(1000);
     const get = (path: string, length: number) => ({
       method: 'GET' as const,
@@ -156,7 +156,7 @@ describe('bodies', () => {
     expect(await said(socket, /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
   });
 
-  test('no room among the bytes in flight is 503 with Retry-After, until they are given back', async () => {
+  test("too many bytes in flight cause a 503 with Retry-After until they are released", async () => {
     const entered = gate();
     const leave = gate();
     const held: Handler = async (request) => {
@@ -185,7 +185,7 @@ describe('bodies', () => {
     idle.destroy();
   });
 
-  test('what a handler reserves counts as well, and is given back', async () => {
+  test("bytes reserved by a handler count too and are released", async () => {
     const { url } = await serve({
       routes: [post((request) => request.reserve(80) ?? request.reserve(30) ?? { status: 204 })],
       maxBytesInFlight: 100,
@@ -194,7 +194,7 @@ describe('bodies', () => {
     expect(await value(url, 'tandem_http_body_bytes_in_flight ')).toBe('0');
   });
 
-  test('a client that asks first is told to go on, or refused without sending', async () => {
+  test("Expect: 100-continue is accepted or rejected before the body is sent", async () => {
     const { server } = await serve({ routes: [{ ...post(measure), maxBodyBytes: 10 }] });
     const head = (length: number) =>
       `POST /write HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\ncontent-length: ${length}\r\n\r\n`;
@@ -205,7 +205,7 @@ describe('bodies', () => {
     expect(await said(await raw(server, head(50)), /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
   });
 
-  test('a client that goes away aborts its request, and its bytes are given back', async () => {
+  test("a client disconnect aborts the request and releases its bytes", async () => {
     const reading = gate();
     const outcome = gate<string>();
     const handler: Handler = async (request) => {
@@ -226,7 +226,7 @@ describe('bodies', () => {
   });
 });
 
-describe('a server that is guarded', () => {
+describe("a server with access control", () => {
   const tenant: Handler = ({ headers }) => ({ status: 200, body: String(headers['x-tenant']) });
   const security: ServerSecurity = {
     tls: undefined,
@@ -237,7 +237,7 @@ describe('a server that is guarded', () => {
         : { outcome: 'refused', response: { status: 403, body: `${String(route)}\n` } },
   };
 
-  test('asks by the route, however its address is written, and the route sees the headers it is given', async () => {
+  test("authorises by route for any form of the URL, and passes the admitted headers to the handler", async () => {
     const { server } = await serve({ security, routes: [post(tenant)] });
     for (const address of ['/write', '/write?x=/other', 'http://x/write']) {
       const request = `POST ${address} HTTP/1.1\r\nhost: x\r\nx-tenant: other\r\nconnection: close\r\n\r\n`;
@@ -245,7 +245,7 @@ describe('a server that is guarded', () => {
     }
   });
 
-  test('refuses before it says whether there is such a route, and counts it', async () => {
+  test("rejects and counts a request without revealing whether the route exists", async () => {
     const metrics = createMetrics({ version: '1', processMetrics: false });
     const { url } = await serve({ security, metrics, routes: [post(tenant), post(tenant, '/of/:id')] });
     expect(await (await fetch(`${url}/nothing`)).text()).toBe('undefined\n');
@@ -257,7 +257,7 @@ describe('a server that is guarded', () => {
 });
 
 describe('bad clients', () => {
-  test('what is no HTTP is answered 400, headers too large 431', async () => {
+  test("malformed HTTP gets a 400 and oversized headers get a 431", async () => {
     const { server, url } = await serve({ maxHeaderBytes: 1024 });
     expect(await said(await raw(server, 'hello\r\n\r\n'))).toMatch(/^HTTP\/1\.1 400 /u);
     const large = `GET / HTTP/1.1\r\nhost: x\r\nx: ${'x'.repeat(4000)}\r\n\r\n`;
@@ -272,7 +272,7 @@ describe('bad clients', () => {
 });
 
 describe('health', () => {
-  test('ready when every check is, and otherwise why not', async () => {
+  test("is ready when all checks pass, and otherwise lists the reasons", async () => {
     let reason: string | undefined = 'cannot be reached';
     const { server, url } = await serve({ readiness: { log: () => reason }, readinessTimeoutMs: 20 });
     server.addReadiness('lease', () => Promise.reject(new Error('refused')));
@@ -300,12 +300,12 @@ describe('start and stop', () => {
     });
   });
 
-  test('an address that is not of this machine is an error with a code', async () => {
+  test("a non-local address is an error with a code", async () => {
     const elsewhere = serve({ listenAddress: { host: '192.0.2.1', port: 0 } });
     await expect(elsewhere).rejects.toMatchObject({ code: 'TANDEM_SERVER_ADDRESS' });
   });
 
-  test('a stop finishes what is under way, says goodbye, and closes idle and unused connections', async () => {
+  test("a stop finishes in-flight requests with Connection: close, and closes idle and unused connections", async () => {
     const entered = gate();
     const leave = gate();
     const slow: Handler = async () => {
@@ -328,7 +328,7 @@ describe('start and stop', () => {
     await stopped;
   });
 
-  test('what is not finished in time is cut, and its signal aborts', async () => {
+  test("a request that misses the stop deadline is aborted", async () => {
     const entered = gate();
     const aborted = gate();
     const stuck: Handler = (request) => {
@@ -344,7 +344,7 @@ describe('start and stop', () => {
     expect(await answer).toBe('cut');
   });
 
-  test('stopping twice, or before the start, is no trouble', async () => {
+  test("stopping twice or before the start is harmless", async () => {
     const { server } = await serve();
     expect(server.stop()).toBe(server.stop());
     await server.stop();
@@ -357,7 +357,7 @@ describe('start and stop', () => {
 });
 
 describe('several addresses', () => {
-  test('one server answers on all of them, and its first is its address', async () => {
+  test("one server listens on all of them and reports the first as its address", async () => {
     const { server } = await serve({ furtherAddresses: [{ host: '127.0.0.1', port: 0 }], routes: [post(measure)] });
     const ports = server.addresses.map(({ port }) => port);
     expect(new Set(ports).size).toBe(2);
@@ -368,8 +368,8 @@ describe('several addresses', () => {
   });
 });
 
-describe('routes of its own', () => {
-  test('give way to those of the same path, and stand behind the prefix', async () => {
+describe("built-in routes", () => {
+  test("can be overridden and use the route prefix", async () => {
     const ok = { method: 'GET' as const, path: '/am/-/healthy', handler: () => ({ status: 200, body: 'OK' }) };
     const { url } = await serve({ routes: [ok], routePrefix: '/am' });
     expect(await (await fetch(`${url}/am/-/healthy`)).text()).toBe('OK');

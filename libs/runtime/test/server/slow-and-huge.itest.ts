@@ -22,9 +22,9 @@ afterEach(async () => {
 
 interface Served {
   readonly server: HttpServer;
-  /** What becomes of the first body of `POST /write`. */
+  /** The outcome of the first `POST /write` body. */
   readonly body: Promise<BodyOutcome['outcome']>;
-  /** The value of a series of the metrics. */
+  /** Returns the value of a metric series. */
   readonly metric: (series: string) => Promise<string | undefined>;
 }
 
@@ -60,21 +60,21 @@ async function serve(options: Partial<ServerOptions> = {}): Promise<Served> {
 }
 
 async function open(server: HttpServer): Promise<Socket> {
-  // It does not hang up because the server does.
+  // The client keeps its side open when the server closes.
   const socket = connect({ port: server.address?.port ?? 0, host: '127.0.0.1', allowHalfOpen: true });
   cleanups.push(() => void socket.destroy());
-  // It is cut while it still sends.
+  // The server closes the connection while the client is still sending.
   socket.on('error', () => undefined);
   await once(socket, 'connect');
   return socket;
 }
 
-/** Sends a text over and over, without an end, and gives what is said until the server hangs up. */
+/** Sends a text repeatedly until the server closes the connection, and returns the response. */
 async function sendForEver(socket: Socket, text: string, everyMs: number): Promise<string> {
   let answer = '';
   const sending = setInterval(() => socket.writable && socket.write(text), everyMs);
   socket.on('data', (chunk) => (answer += String(chunk)));
-  // Not with `once` of node:events, which takes the error of a write that came too late for a failure.
+  // `once` from node:events would reject on the error of a late write.
   await new Promise<unknown>((resolve) => (socket.closed ? resolve(true) : socket.once('close', resolve)));
   clearInterval(sending);
   return answer;
@@ -82,7 +82,7 @@ async function sendForEver(socket: Socket, text: string, everyMs: number): Promi
 
 const CHUNKED = 'POST /write HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n';
 
-describe('a client that sends a little at a time, so that it never falls silent', () => {
+describe("a client that trickles data", () => {
   test('is cut off when its headers take too long', async () => {
     const { server, metric } = await serve({ headersTimeoutMs: 200 });
     const socket = await open(server);
@@ -91,7 +91,7 @@ describe('a client that sends a little at a time, so that it never falls silent'
     expect(await metric('tandem_http_client_errors_total{reason="timeout"}')).toBe('1');
   });
 
-  test('is cut off when it connects and says nothing', async () => {
+  test("is cut off when it connects and sends nothing", async () => {
     const { server } = await serve({ headersTimeoutMs: 200, requestTimeoutMs: 200 });
     const socket = await open(server);
     socket.once('end', () => socket.end());
@@ -117,7 +117,7 @@ describe('a client that sends a little at a time, so that it never falls silent'
   test.each([
     ['of a length it announced', 'POST /write HTTP/1.1\r\nhost: x\r\ncontent-length: 100000\r\n\r\n', 'x'],
     ['in chunks', CHUNKED, '1\r\nx\r\n'],
-  ])('is cut off when its body %s takes too long, and what it held is given back', async (_what, head, text) => {
+  ])("is cut off when its body %s takes too long, and its bytes are released", async (_what, head, text) => {
     const { server, body, metric } = await serve({ headersTimeoutMs: 200, requestTimeoutMs: 200 });
     const socket = await open(server);
     socket.write(head);
@@ -126,7 +126,7 @@ describe('a client that sends a little at a time, so that it never falls silent'
     expect(await metric('tandem_http_body_bytes_in_flight')).toBe('0');
   });
 
-  test('takes the place of others only up to the most connections; those beyond are closed at once, and counted', async () => {
+  test("cannot exceed the connection limit, above which connections are closed and counted", async () => {
     const { server, metric } = await serve({ maxConnections: 2 });
     await open(server);
     await open(server);
@@ -135,14 +135,14 @@ describe('a client that sends a little at a time, so that it never falls silent'
   });
 });
 
-describe('a client that sends without an end', () => {
+describe("a client that sends endlessly", () => {
   test.each([
     ['headers', 'GET / HTTP/1.1\r\nhost: x\r\n', 'a: b\r\n'.repeat(100), 431],
     ['one header', 'GET / HTTP/1.1\r\nhost: x\r\na: ', 'b'.repeat(600), 431],
     ['its address', 'GET /', 'b'.repeat(600), 431],
     ['headers behind a body in chunks', `${CHUNKED}1\r\nx\r\n0\r\n`, 'a: b\r\n'.repeat(100), 431],
     ['what may stand beside the length of a chunk', `${CHUNKED}1;`, 'b'.repeat(600), 400],
-  ])('%s is refused when it is over the limit', async (_what, begin, text, status) => {
+  ])("is rejected once it exceeds the limit for %s", async (_what, begin, text, status) => {
     const { server } = await serve();
     const socket = await open(server);
     socket.write(begin);

@@ -24,7 +24,7 @@ describe('metrics', () => {
     expect(metrics.contentType).toContain('text/plain');
   });
 
-  test('the same definitions give the same instruments; another metric of the name is refused', async () => {
+  test("the same definitions return the same instruments, and a conflicting metric is rejected", async () => {
     const metrics = createMetrics({ version: '1', processMetrics: false });
     metrics.instruments(DEFINITIONS).records.inc({ reason: 'a' });
     metrics.instruments(DEFINITIONS).records.inc({ reason: 'a' });
@@ -33,7 +33,7 @@ describe('metrics', () => {
     expect(() => metrics.instruments(other)).toThrow('another one has this name');
   });
 
-  test("two registries do not share anything, and have Node's metrics unless told otherwise", async () => {
+  test("registries are isolated and include Node's metrics by default", async () => {
     const one = createMetrics({ version: '1' });
     const two = createMetrics({ version: '2' });
     one.instruments(DEFINITIONS).records.inc({ reason: 'a' });

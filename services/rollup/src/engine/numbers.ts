@@ -1,9 +1,8 @@
-/** A sum and what rounding has taken from it (Kahan, as improved by Neumaier): `sum + lost` is the better sum. */
+/** A Kahan-Neumaier compensated sum. `lost` holds the accumulated rounding error. */
 export class ExactSum {
   sum = 0;
   lost = 0;
 
-  /** Begins again at 0. */
   clear(): void {
     this.sum = 0;
     this.lost = 0;
@@ -22,7 +21,7 @@ export class ExactSum {
   }
 }
 
-/** The φ-quantile of ascending values (`length` of them), between the two nearest by rank. */
+/** Returns the φ-quantile of the first `length` sorted values, interpolating between the two nearest ranks. */
 export function quantileOf(phi: number, ascending: ArrayLike<number>, length = ascending.length): number {
   if (length === 0 || Number.isNaN(phi)) return NaN;
   if (phi < 0) return -Infinity;
@@ -34,7 +33,7 @@ export function quantileOf(phi: number, ascending: ArrayLike<number>, length = a
   return (ascending[lower] ?? NaN) * (1 - weight) + (ascending[upper] ?? NaN) * weight;
 }
 
-/** Ascending, NaN first, as Prometheus sorts values. */
+/** Sorts ascending with NaN first, as Prometheus does. */
 export function compareValues(a: number, b: number): number {
   if (Number.isNaN(a)) return Number.isNaN(b) ? 0 : -1;
   return Number.isNaN(b) ? 1 : a - b;

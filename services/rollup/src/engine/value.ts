@@ -1,22 +1,21 @@
 import { type FloatHistogram } from '@tandem/prometheus/histogram';
 import { type Label } from '@tandem/prometheus/series';
 
-/** What a series has at a time: a number, or a native histogram. */
 export type Value = number | FloatHistogram;
 
-/** A series at the time of an evaluation; its labels are in the order of their names. */
+/** An element of an instant vector. Its labels are sorted by name. */
 export interface Element {
   readonly labels: readonly Label[];
   readonly value: Value;
 }
 
-/** What a rule recorded last: those that add up go on from there. */
+/** A rule's previous output, to which cumulative rules add. */
 export interface LastRecorded {
-  /** By the text of their labels. */
+  /** The series by label key. */
   readonly series: ReadonlyMap<string, Element>;
-  /** Whether that is the evaluation at hand, which is computed once more. */
+  /** Whether this output belongs to the current evaluation, which is being replayed. */
   readonly isNow: boolean;
 }
 
-/** An evaluation that Prometheus ends with an error: the rule gives nothing this time. */
+/** An error that also fails the evaluation in Prometheus. The rule records nothing for that evaluation. */
 export class EvaluationError extends Error {}

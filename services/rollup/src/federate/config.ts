@@ -1,7 +1,7 @@
 import { duration, section, type ConfigOf } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-/** Keys of `rollup.federate` in the configuration. */
+/** The `rollup.federate` section of the configuration. */
 export const federateSection = section({
   match: z
     .array(z.string().min(1))
@@ -31,5 +31,4 @@ export const federateSection = section({
     .describe('Put onto every series that has no such label, as global.external_labels of Prometheus.'),
 });
 
-/** The section as it is after parsing. */
 export type FederateConfig = ConfigOf<typeof federateSection>;

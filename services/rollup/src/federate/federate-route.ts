@@ -10,10 +10,9 @@ import { selectMetrics } from './select-series.ts';
 import { type FederationSettings } from './settings.ts';
 import { writeSeries } from './write-series.ts';
 
-/** What the route answers from. */
 export interface FederateRouteOptions {
   readonly samples: NewestSamples;
-  /** What is said of metrics now. */
+  /** Returns the current metadata by metric name. */
   readonly notes: () => ReadonlyMap<string, MetricNote>;
   readonly settings: Pick<FederationSettings, 'externalLabels' | 'tenantHeader' | 'defaultTenant' | 'timeoutMs'>;
   readonly readiness: ReadinessCheck;
@@ -21,10 +20,10 @@ export interface FederateRouteOptions {
   readonly now: () => number;
 }
 
-/** Scrapers put their own `instance` onto series that have none; one that is there, and empty, keeps it away. */
+/** An empty `instance` label stops the scraper from adding its own. */
 const NO_INSTANCE: Label = { name: 'instance', value: '' };
 
-/** `GET /federate?match[]=…`, as Prometheus answers it: the newest value of each series that a selector selects. */
+/** Serves `GET /federate?match[]=…` like Prometheus, with the newest value of each matching series. */
 export function federateRoute(options: FederateRouteOptions): Route {
   const configured = options.settings.externalLabels;
   const hasInstance = configured.some(({ name }) => name === NO_INSTANCE.name);
@@ -32,7 +31,7 @@ export function federateRoute(options: FederateRouteOptions): Route {
     compareText(a.name, b.name),
   );
   return {
-    // Prometheus has no HEAD here.
+    // Prometheus does not allow HEAD here.
     method: '*',
     path: '/federate',
     handler: (request) =>

@@ -11,16 +11,15 @@ import { NewestSamples } from './newest-samples.ts';
 import { RollupsReader } from './rollups-reader.ts';
 import { type FederationSettings } from './settings.ts';
 
-/** How often series that are silent are let go, ms. */
+/** The interval at which inactive series are evicted. */
 const FORGET_INTERVAL_MS = 15_000;
-/** Pause after the log could not be read, ms. */
+/** The delay before retrying a failed read. */
 const RETRY_MS = 5000;
 
-/** What federation is made with. */
 export interface FederationOptions {
   readonly log: RecordReader;
   readonly settings: FederationSettings;
-  /** What is recorded: metrics are described by it. */
+  /** The rules from which metric metadata is derived. */
   readonly rules: Pick<RulesInForce, 'configured'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -33,15 +32,15 @@ export interface Federation {
   readonly name: 'federation';
   /** `GET /federate`. */
   readonly route: Route;
-  /** Whether all that was recorded in the lookback is there; before, the route answers 503. */
+  /** Passes once the whole lookback has been read. Until then the route responds with 503. */
   readonly readiness: ReadinessCheck;
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
 /**
- * Gives what rules record to Prometheus servers that scrape it. Every instance reads all of `rollups`, so any of them answers in
- * full.
+ * Serves rule output to Prometheus servers that scrape it. Every instance reads all of `rollups`, so any of them can
+ * give a complete response.
  */
 export function createFederation({ log, settings, rules, logger, metrics, now }: FederationOptions): Federation {
   const instruments = metrics.instruments(ROLLUP_METRICS);

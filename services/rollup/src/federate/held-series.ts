@@ -1,7 +1,6 @@
 import { type FloatHistogram } from '@tandem/prometheus/histogram';
 import { type Label } from '@tandem/prometheus/series';
 
-/** What a series was at a time. */
 export interface HeldSample {
   /** Unix ms. */
   readonly timeMs: number;
@@ -11,15 +10,15 @@ export interface HeldSample {
 const NONE: readonly HeldSample[] = [];
 
 /**
- * A series with its newest sample. Samples whose time has not come, because a sender's clock is ahead, wait until then: the
- * one before them is the newest so long.
+ * A series with its newest sample. If a sender's clock is ahead, samples from the future are held back until their
+ * time.
  */
 export class HeldSeries {
   readonly metric: string;
-  /** Without the metric's name, in the order of their names. */
+  /** The labels sorted by name, without the metric name. */
   readonly labels: readonly Label[];
   #newest: HeldSample | undefined;
-  /** Oldest first. */
+  /** Future samples, oldest first. */
   #coming = NONE;
 
   constructor(metric: string, labels: readonly Label[]) {
@@ -27,12 +26,12 @@ export class HeldSeries {
     this.labels = labels;
   }
 
-  /** Time of the last sample, come or coming. */
+  /** The time of the last sample, including future ones. */
   get lastMs(): number {
     return (this.#coming.at(-1) ?? this.#newest)?.timeMs ?? -Infinity;
   }
 
-  /** Takes a sample; one that is not newer than the newest changes nothing. */
+  /** Adds a sample, but ignores it unless it is newer than the current one. */
   add(sample: HeldSample, nowMs: number): void {
     const newestMs = this.at(nowMs)?.timeMs ?? -Infinity;
     if (sample.timeMs > nowMs) {
@@ -41,7 +40,7 @@ export class HeldSeries {
     } else if (sample.timeMs > newestMs) this.#newest = sample;
   }
 
-  /** The newest sample now. */
+  /** Returns the newest sample that is not in the future. */
   at(nowMs: number): HeldSample | undefined {
     if (this.#coming.length > 0) {
       this.#newest = this.#coming.findLast(({ timeMs }) => timeMs <= nowMs) ?? this.#newest;

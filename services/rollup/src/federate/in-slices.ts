@@ -1,17 +1,15 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** How long work may keep everything else waiting, ms. */
+/** The longest time that a response may block the event loop. */
 const SLICE_MS = 10;
 
-/** How long work may take. */
 export interface SliceOptions {
   readonly timeoutMs: number;
-  /** Nobody waits for it any more. */
   readonly signal: AbortSignal;
   readonly now: () => number;
 }
 
-/** Does work that can be interrupted at each of its steps, a little at a time. @returns whether it came to its end in time */
+/** Runs steps and periodically yields to the event loop. Returns false on a timeout or an abort. */
 export async function inSlices(steps: Iterable<unknown>, { timeoutMs, signal, now }: SliceOptions): Promise<boolean> {
   let sliceMs = now();
   const endMs = sliceMs + timeoutMs;

@@ -3,24 +3,24 @@ import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
 
 import { type RulesInForce } from '../rules-in-force.ts';
 
-/** What is said of a metric that rules record. */
+/** The TYPE and HELP of a recorded metric. */
 export interface MetricNote {
-  /** Of its numbers; native histograms say themselves what they are. */
+  /** The type of float samples. Native histograms carry their own type. */
   readonly type: 'counter' | 'gauge';
   /** The expressions that record it, in one line. */
   readonly help: string;
 }
 
-/** What Prometheus takes for counters by their names, where nobody says what they are. */
+/** The name suffixes by which Prometheus recognises counters without metadata. */
 const COUNTERS = /_(?:total|sum|count|bucket)$/u;
-/** Texts in quotes, which stay as they are, or what stands between words: blanks, line breaks and comments. */
+/** Matches a string literal, which is preserved, or a run of whitespace and comments. */
 const QUOTED_OR_BETWEEN = /("(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`)|(?:\s|#.*)+/gu;
 
-/** What rules say of the metrics they record. Where several record one, it is a counter if each of them makes it one. */
+/** Derives metadata from the rules. A metric with several rules is a counter only if all of them yield counters. */
 export function notesOf(groups: readonly PlannedGroup[]): ReadonlyMap<string, MetricNote> {
   const notes = new Map<string, MetricNote>();
   for (const { rule } of groups.flatMap(({ rules }) => rules)) {
-    // Of stream aggregations only the series know their names.
+    // A stream aggregation's metric names depend on its input series.
     if (rule.expression === undefined) continue;
     const before = notes.get(rule.record);
     const type = isCounter(rule.expression, notes) && before?.type !== 'gauge' ? 'counter' : 'gauge';
@@ -31,7 +31,7 @@ export function notesOf(groups: readonly PlannedGroup[]): ReadonlyMap<string, Me
   return notes;
 }
 
-/** The notes of rules that may be replaced: read again when they are. */
+/** Returns a getter that recomputes the metadata after a reload. */
 export function currentNotes(rules: Pick<RulesInForce, 'configured'>): () => ReadonlyMap<string, MetricNote> {
   let { configured } = rules;
   let notes = notesOf(configured);
@@ -44,7 +44,7 @@ export function currentNotes(rules: Pick<RulesInForce, 'configured'>): () => Rea
   };
 }
 
-/** Whether an expression is of counters: they themselves, or sums of them. */
+/** Whether an expression is a counter or a sum of counters. */
 function isCounter(expression: Expression, recorded: ReadonlyMap<string, MetricNote>): boolean {
   if (expression.kind === 'aggregation') return expression.operator === 'sum' && isCounter(expression.body, recorded);
   if (expression.kind !== 'selector') return false;

@@ -7,40 +7,38 @@ import { type LogRecord } from '@tandem/log';
 import { readBody, sortedLabels } from '../read-body.ts';
 import { type HeldSample, HeldSeries } from './held-series.ts';
 
-/** How much is held. */
 export interface NewestSamplesOptions {
-  /** Series that had no sample for so long go, ms. */
+  /** A series is evicted after this long without a sample. */
   readonly lookbackMs: number;
-  /** Series held at most, of all tenants; those that ended in the lookback are among them. */
+  /** The series limit across all tenants, including series that went stale within the lookback. */
   readonly maxSeries: number;
-  /** Largest body once inflated, bytes. */
+  /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
   readonly observer: NewestSamplesObserver;
 }
 
-/** Told of what is not held. */
+/** Receives reports of dropped data. */
 export interface NewestSamplesObserver {
-  /** A sample of a series for which there is no room. */
+  /** A sample was dropped at the series limit. */
   refused(): void;
   unreadable(problem: string): void;
 }
 
-/** The series of a tenant. */
 interface TenantSeries {
   readonly byFingerprint: Map<string, HeldSeries>;
   readonly byMetric: Map<string, Set<HeldSeries>>;
 }
 
-/** What a reader says of a series. */
+/** The return values of `SampleReader.series`. */
 const TAKEN = 0;
 const PASSED_OVER = -1;
 const NO_SERIES: ReadonlyMap<string, ReadonlySet<HeldSeries>> = new Map();
 
 /**
- * The newest sample of each series, out of records with the headers of `deduped`. Records may come in any order and more than
- * once: an ended series is kept as ended for the lookback, so that what is read later, and is older, does not bring it back.
+ * Keeps the newest sample of each series, from records in the format of `deduped`. Records may be repeated or out of
+ * order. A stale series is therefore kept for the lookback, so that an older sample cannot revive it.
  */
 export class NewestSamples {
   readonly #options: NewestSamplesOptions;
@@ -51,7 +49,6 @@ export class NewestSamples {
     this.#options = options;
   }
 
-  /** Series held. */
   get size(): number {
     return this.#size;
   }
@@ -61,7 +58,7 @@ export class NewestSamples {
     return this.#tenants.get(tenant)?.byMetric ?? NO_SERIES;
   }
 
-  /** The value of a series that was given out in the lookback, and has not ended since. */
+  /** Returns a series' newest sample, unless it is a stale marker or older than the lookback. */
   valueOf(series: HeldSeries): (HeldSample & { readonly value: Exclude<HeldSample['value'], 'stale'> }) | undefined {
     const nowMs = this.#options.now();
     const sample = series.at(nowMs);
@@ -76,7 +73,7 @@ export class NewestSamples {
     if (problem !== undefined) observer.unreadable(problem);
   }
 
-  /** Lets go of the series that have been silent for the lookback. */
+  /** Evicts series that have no sample within the lookback. */
   forget(): void {
     const oldestMs = this.#options.now() - this.#options.lookbackMs;
     for (const [tenant, { byFingerprint, byMetric }] of this.#tenants) {
@@ -106,7 +103,7 @@ export class NewestSamples {
     let series: HeldSeries | undefined;
     let unknown: readonly Label[] = [];
     const add = (sample: HeldSample): void => {
-      // What has gone by would take the room of what is there.
+      // Expired samples must not use up the series limit.
       if (sample.timeMs < oldestMs) return;
       series ??= this.#open(tenant, fingerprint, unknown);
       if (series === undefined) observer.refused();

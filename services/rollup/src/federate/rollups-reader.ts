@@ -2,26 +2,24 @@ import { wait } from '@tandem/runtime/lifecycle';
 import { isFederated } from '@tandem/records';
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 
-/** By how much clocks of senders may be ahead of the log's, ms: samples of the lookback may have been written so much earlier. */
 const CLOCK_SKEW_MS = 60_000;
 
-/** What is read, and for whom. */
 export interface RollupsReaderOptions {
   readonly log: RecordReader;
   readonly topic: string;
-  /** How far back reading begins, ms. */
+  /** Reading starts this far in the past. */
   readonly lookbackMs: number;
-  /** Takes each record with samples, in the order of its partition; after a failure some come again. */
+  /** Receives each record with samples in partition order. Records may repeat after a failure. */
   readonly take: (record: LogRecord) => void;
-  /** Pause after a failure, ms. */
+  /** The delay before a retry. */
   readonly retryMs: number;
-  /** Told of what interrupted the reading; it is tried again. */
+  /** Called for each failure before the read is retried. */
   readonly onError: (error: unknown) => void;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
 }
 
-/** Reads all partitions of `rollups`, from the lookback on and for ever. */
+/** Reads all partitions of `rollups` from the start of the lookback, and then tails them. */
 export class RollupsReader {
   readonly #options: RollupsReaderOptions;
   readonly #stopping = new AbortController();
@@ -34,7 +32,7 @@ export class RollupsReader {
     this.#options = options;
   }
 
-  /** Whether everything was read that was there when the reading began. */
+  /** Whether the reader has caught up with the records that existed when it started. */
   get isComplete(): boolean {
     return this.#complete.size === this.#partitions;
   }
@@ -71,7 +69,7 @@ export class RollupsReader {
     });
   }
 
-  /** Does something until it is stopped, again and again where it fails. */
+  /** Retries work until the reader is stopped. */
   async #trying(work: () => Promise<void>): Promise<void> {
     const { signal } = this.#stopping;
     while (!signal.aborted) {

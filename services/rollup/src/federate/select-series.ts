@@ -3,15 +3,15 @@ import { compareText, type Matcher } from '@tandem/prometheus/series';
 
 import { type HeldSeries } from './held-series.ts';
 
-/** A metric of which at least one selector may select series. */
+/** A metric whose name matches at least one selector. */
 export interface SelectedMetric {
   readonly metric: string;
   readonly series: ReadonlySet<HeldSeries>;
-  /** Whether at least one selector selects this series of it. */
+  /** Whether any selector matches a series of this metric. */
   selects(series: HeldSeries): boolean;
 }
 
-/** The metrics that selectors are about, in the order of their names. As in Prometheus `{}` selects nothing. */
+/** Returns the matching metrics sorted by name. `{}` selects nothing, as in Prometheus. */
 export function selectMetrics(
   held: ReadonlyMap<string, ReadonlySet<HeldSeries>>,
   selectors: readonly Selector[],

@@ -2,18 +2,16 @@ import { type Label } from '@tandem/prometheus/series';
 
 import { type RollupSettings } from '../settings.ts';
 
-/** What federation is told about its work. */
 export interface FederationSettings extends Pick<RollupSettings, 'maxDecodedBytes'> {
   /** Full name of the topic `rollups`. */
   readonly topic: string;
-  /** How old the newest sample of a series may be, ms. */
+  /** The maximum age of a series' newest sample. */
   readonly lookbackMs: number;
-  /** Series held at most. */
   readonly maxSeries: number;
-  /** How long an answer may take, ms. */
+  /** The time limit for a response. */
   readonly timeoutMs: number;
   readonly externalLabels: readonly Label[];
-  /** Header that names the tenant, and the tenant of requests without it. */
+  /** The header that names the tenant. Requests without it use `defaultTenant`. */
   readonly tenantHeader: string;
   readonly defaultTenant: string;
 }

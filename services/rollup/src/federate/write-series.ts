@@ -11,17 +11,16 @@ import { type MetricNote } from './metric-notes.ts';
 import { type NewestSamples } from './newest-samples.ts';
 import { type SelectedMetric } from './select-series.ts';
 
-/** What series are written with. */
 export interface WriteOptions {
   readonly samples: Pick<NewestSamples, 'valueOf'>;
   readonly notes: ReadonlyMap<string, MetricNote>;
-  /** Put onto series that have no label of the same name, in the order of their names. */
+  /** Labels added to series that lack them, sorted by name. */
   readonly externalLabels: readonly Label[];
   readonly format: Pick<ExpositionFormat, 'hasNativeHistograms'>;
   readonly writer: ExpositionWriter;
 }
 
-/** Writes the newest values of what is selected, one family for each type of a metric. May be interrupted at each step. */
+/** Writes the newest selected samples, with one family per metric and type. It yields so that the caller can pause. */
 export function* writeSeries(metrics: readonly SelectedMetric[], options: WriteOptions): Iterable<void> {
   const { notes, writer } = options;
   for (const selected of metrics) {

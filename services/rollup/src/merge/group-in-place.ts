@@ -8,49 +8,50 @@ import { type Label } from '@tandem/prometheus/series';
 import { type RollupSettings } from '../settings.ts';
 import { RecordedSeries, type SeriesByKey } from './recorded-series.ts';
 
-/** Where a group is evaluated. */
 export interface GroupInPlaceOptions {
   readonly planned: PlannedGroup;
-  /** How many sources give parts. */
+  /** The number of source partitions. */
   readonly sources: number;
   readonly patience: RollupSettings['pending'];
-  /** Whether it is the place of what has no labels. */
+  /** Whether this is the home partition, which handles results without labels. */
   readonly isHome: boolean;
   readonly last: LastEvaluation;
-  /** Whether its series are for `/federate` alone. */
+  /** Whether the group's series are only for `/federate`. */
   readonly isFederatedOnly: boolean;
-  /** Whether it is in `rollups` already. */
+  /** Whether `rollups` already has an evaluation of this group. */
   readonly hasBegun: boolean;
 }
 
-/** The last evaluation that is in `rollups`, Unix ms; −∞: none is. One for all groups of a name: each time is recorded once. */
+/**
+ * The last evaluation in `rollups` (Unix ms), or −∞. All versions of a group share it, so no time is recorded twice.
+ */
 export interface LastEvaluation {
   timeMs: number;
 }
 
-/** What was recorded after one time and before another, Unix ms. */
+/** An exclusive time range in Unix ms. */
 export interface MissingPast {
   readonly afterMs: number;
   readonly beforeMs: number;
 }
 
-/** What a group came to for a tenant. */
+/** A group's results for one tenant. */
 export interface TenantOutcome {
   readonly tenant: string;
   readonly outcomes: readonly RuleOutcome[];
   readonly elements: readonly Element[];
-  /** Series that were recorded the last time, and are not now. */
+  /** Series that the previous evaluation recorded but this one did not. */
   readonly ended: readonly (readonly Label[])[];
 }
 
-/** A group of rules in one place: what it waits for, and what it recorded. */
+/** The pending evaluations and previous output of one rule group in one merge partition. */
 export class GroupInPlace {
   readonly planned: PlannedGroup;
   readonly pending: PendingEvaluations;
   readonly isFederatedOnly: boolean;
   readonly #isHome: boolean;
   readonly #series = new RecordedSeries();
-  /** By tenant: what was recorded before, where rules look back at it. */
+  /** Each tenant's earlier output, if rules read it. */
   readonly #past = new Map<string, RecordedPast>();
   readonly #last: LastEvaluation;
   #hasBegun: boolean;
@@ -65,17 +66,17 @@ export class GroupInPlace {
     this.#hasBegun = hasBegun;
   }
 
-  /** Takes what its last evaluation recorded, by tenant, where it adds to that. */
+  /** Restores a cumulative group's last output, by tenant. */
   goOnFrom(recorded: ReadonlyMap<string, SeriesByKey>): void {
     this.#series.begin(recorded, this.planned.rules.length);
   }
 
-  /** The last evaluation that is recorded, Unix ms; `undefined`: none of these rules is. */
+  /** The last recorded evaluation (Unix ms), or `undefined` if this version of the group has none. */
   get recordedMs(): number | undefined {
     return this.#hasBegun ? this.#last.timeMs : undefined;
   }
 
-  /** What the first evaluation needs of `rollups`. `undefined`: nothing, the parts of evaluations before it tell. */
+  /** Returns the history that the first evaluation needs from `rollups`, unless replayed partials cover it. */
   missingPast(firstMs: number): MissingPast | undefined {
     const { pastMs, group } = this.planned;
     if (this.#hasEvaluated || pastMs === 0) return undefined;
@@ -83,14 +84,13 @@ export class GroupInPlace {
     return firstMs - group.intervalMs > afterMs ? { afterMs, beforeMs: firstMs } : undefined;
   }
 
-  /** What was recorded for a tenant before. */
   pastOf(tenant: string): RecordedPast {
     const past = this.#past.get(tenant) ?? new RecordedPast(this.planned.windows);
     this.#past.set(tenant, past);
     return past;
   }
 
-  /** What an evaluation records, by tenant. One that was recorded before is only remembered. */
+  /** Returns the output to record for each tenant. A replayed evaluation only rebuilds state. */
   evaluate({ timeMs, tenants }: CompleteEvaluation): readonly TenantOutcome[] {
     this.#hasEvaluated = true;
     const named = new Set([...tenants.keys(), ...this.#series.tenants, ...this.#past.keys()]);
@@ -101,12 +101,12 @@ export class GroupInPlace {
     return all;
   }
 
-  /** The series it recorded last, by tenant. It is evaluated no more. */
+  /** Retires the group and returns each tenant's last series. */
   end(): readonly Pick<TenantOutcome, 'tenant' | 'ended'>[] {
     return this.#series.tenants.map((tenant) => ({ tenant, ended: this.#series.replace(tenant, 0, []) }));
   }
 
-  /** @param parts of a tenant that is gone there are none, and nothing is known, constants neither: its series end */
+  /** @param parts `undefined` for an inactive tenant, whose series all go stale, including constants */
   #evaluateFor(tenant: string, timeMs: number, parts: PartsByLeaf | undefined): TenantOutcome | undefined {
     const { planned } = this;
     const past = planned.windows.length === 0 ? undefined : this.pastOf(tenant);

@@ -10,7 +10,6 @@ import { readBody, sortedLabels } from '../read-body.ts';
 import { type RollupSettings } from '../settings.ts';
 import { type SeriesByKey } from './recorded-series.ts';
 
-/** By how much clocks of senders may be ahead of the log's, ms: an evaluation may have been written so much before its time. */
 const CLOCK_SKEW_MS = 60_000;
 
 const decoder = new TextDecoder();
@@ -18,7 +17,6 @@ const decoder = new TextDecoder();
 /** Series by tenant. */
 type SeriesOfTenants = Map<string, Map<string, Element>>;
 
-/** What was recorded last. */
 export interface LastEvaluations {
   /** The last evaluation of each group, Unix ms. */
   readonly recorded: ReadonlyMap<string, number>;
@@ -26,9 +24,7 @@ export interface LastEvaluations {
   readonly settings: Pick<RollupSettings, 'maxDecodedBytes'>;
 }
 
-/**
- * Reads back from a partition of `rollups` what groups that add up recorded there last, by their identities and by tenant.
- */
+/** Reads the last output of cumulative groups back from a partition of `rollups`, by group id and tenant. */
 export async function readLastRecorded(
   log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>,
   { topic, partition, signal }: PartitionSource,
@@ -46,7 +42,7 @@ export async function readLastRecorded(
       const group = groupOf(record);
       const series = found.get(group);
       if (series === undefined || !isBody(record.headers)) continue;
-      // A record is of one evaluation: most need not be inflated.
+      // Each record belongs to one evaluation, so most can be skipped without decompressing them.
       if (record.headers[HEADER.maxTimestamp] !== String(evaluations.get(group))) continue;
       readBody(record, settings.maxDecodedBytes, (tenant) => readerInto(series, tenant));
     }
@@ -58,7 +54,7 @@ function groupOf({ key }: LogRecord): string {
   return key === null ? '' : decoder.decode(key);
 }
 
-/** Takes the values of a tenant; what ended is not there any more. */
+/** Collects a tenant's values and ignores stale markers. */
 function readerInto(tenants: SeriesOfTenants, tenant: string): SampleReader {
   const series = tenants.get(tenant) ?? new Map<string, Element>();
   tenants.set(tenant, series);

@@ -17,19 +17,17 @@ import { readLastRecorded } from './last-recorded.ts';
 import { encodeRecorded, type Recorded } from './recorded-records.ts';
 import { rememberRecorded } from './read-recorded.ts';
 
-/** Told of what a place does. */
 export interface MergeObserver {
   recorded(group: PlannedGroup, timeMs: number, series: number): void;
   failed(group: PlannedGroup, rule: string, problem: string): void;
-  /** Evaluations that are not recorded, because a source did not give them. */
+  /** Evaluations were skipped because a source partition did not send its partials. */
   leftOut(group: PlannedGroup, evaluations: number): void;
-  /** A record of a topic, or a native histogram in it, that cannot be read. */
+  /** A record, or a native histogram in it, could not be decoded. */
   unreadable(topic: 'partials' | 'rollups', problem: string): void;
-  /** A group is not evaluated here any more. */
+  /** A group is no longer evaluated in this partition. */
   gone(group: PlannedGroup): void;
 }
 
-/** What a place is worked on with. */
 export interface MergePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
   readonly claim: Claim;
@@ -38,12 +36,12 @@ export interface MergePartitionOptions {
   readonly observer: MergeObserver;
 }
 
-/** The second stage of roll-ups on one partition of `partials`, as long as it is held (SPEC "Two stages"). */
+/** Runs the merge stage on one claimed partition of `partials` (see "Two stages" in SPEC.md). */
 export class MergePartition {
   readonly #options: MergePartitionOptions;
   #groups = new Map<string, GroupInPlace>();
   #committed: number;
-  /** What was recorded, and is not committed yet. */
+  /** The output that has not been committed yet. */
   #outputs: OutgoingRecord[] = [];
   #hasRecorded = false;
 
@@ -55,7 +53,7 @@ export class MergePartition {
   /** Runs until the claim ends. Rejects when a commit fails. */
   async run(): Promise<void> {
     const { claim } = this.#options;
-    // Where nothing was committed yet, this is the beginning, whoever goes on from it.
+    // This pins the starting offset for later owners if nothing has been committed yet.
     await claim.commit(this.#committed);
     try {
       while (await this.#runUntilChange());
@@ -65,9 +63,9 @@ export class MergePartition {
   }
 
   /**
-   * Goes on from what is committed, as whoever takes the partition over does.
+   * Resumes from the committed offset, just as a new owner would.
    *
-   * @returns whether there are other rules now
+   * @returns whether it stopped because the rules changed
    */
   async #runUntilChange(): Promise<boolean> {
     const { log, claim, rules } = this.#options;
@@ -93,16 +91,16 @@ export class MergePartition {
     for (const group of before) if (!this.#has(group)) this.#options.observer.gone(group.planned);
   }
 
-  /** Whether a group, or one that takes its place, is evaluated. */
+  /** Whether any version of a group is being evaluated. */
   #has({ planned }: GroupInPlace): boolean {
     return [...this.#groups.keys()].some((id) => groupNameOf(id) === groupNameOf(planned.id));
   }
 
   /**
-   * Ends the series of a group that is evaluated no more. What others may go on with, here or elsewhere, ends a moment before: a
-   * value of that time is newer.
+   * Writes stale markers for a retired group. If another rule might continue a series, in any partition, its marker is
+   * dated 1 ms earlier so that the new sample supersedes it.
    *
-   * @param now what is recorded at that time in its place: it has not ended
+   * @param now the output of the replacing group at that time, which gets no markers
    */
   #endSeries(group: GroupInPlace, timeMs: number, now: readonly TenantOutcome[] = []): void {
     if (group.isFederatedOnly) return;
@@ -133,7 +131,7 @@ export class MergePartition {
   async #commit(position: number): Promise<void> {
     const needed = [...this.#groups.values()].map(({ pending }) => pending.from ?? Infinity);
     const next = Math.min(position, ...needed);
-    // Also where nothing was recorded: who comes next, and every source, goes by it.
+    // Progress is written even for empty evaluations, because the next owner and every source resume from it.
     const outputs = this.#hasRecorded ? [...this.#outputs, this.#progress()] : this.#outputs;
     if (outputs.length === 0 && next === this.#committed) return;
     this.#outputs = [];
@@ -180,14 +178,14 @@ export class MergePartition {
       observer.unreadable('partials', decoded.problem);
       return;
     }
-    // Groups of another configuration are somebody else's.
+    // Unknown groups come from instances with a different configuration.
     const group = this.#groups.get(decoded.group);
     if (group === undefined) return;
     const { complete, leftOut } = group.pending.take(decoded.parts, {
       position: record.offset,
       appendedMs: record.timestampMs,
     });
-    // What a group misses that has not begun is recorded by the one whose place it is to take.
+    // Until a new version starts, the old version records the evaluations that it misses.
     if (leftOut > 0 && this.#replacedBy(group).length === 0) observer.leftOut(group.planned, leftOut);
     for (const evaluation of complete) {
       const missing = group.missingPast(evaluation.timeMs);
@@ -196,7 +194,7 @@ export class MergePartition {
     }
   }
 
-  /** What is recorded until now has to be in the log for it. */
+  /** Commits first, because the history is read back from the log. */
   async #remember(group: GroupInPlace, missing: MissingPast, position: number): Promise<void> {
     const { log, settings, claim, observer } = this.#options;
     const { partition, signal } = claim;
@@ -223,7 +221,7 @@ export class MergePartition {
     }
   }
 
-  /** The groups whose place one takes: they come behind it. */
+  /** Returns the older versions of a group, which follow it in the list. */
   #replacedBy({ planned }: GroupInPlace): readonly string[] {
     const ids = [...this.#groups.keys()];
     const behind = ids.slice(ids.indexOf(planned.id) + 1);
@@ -238,7 +236,7 @@ export class MergePartition {
     }
   }
 
-  /** The last record of a transaction: from it whoever comes next knows what is recorded. */
+  /** Builds the last record of a transaction, which tells the next owner how far each group has got. */
   #progress(): OutgoingRecord {
     const { claim, settings } = this.#options;
     const recorded = [...this.#groups.values()].flatMap(({ planned: { id }, recordedMs }) =>

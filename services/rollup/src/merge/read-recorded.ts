@@ -12,22 +12,19 @@ import { readBody, sortedLabels } from '../read-body.ts';
 import { type RollupSettings } from '../settings.ts';
 import { type GroupInPlace, type MissingPast } from './group-in-place.ts';
 
-/** By how much clocks of senders may be ahead of the log's, ms: what was recorded may have been written so much earlier. */
 const CLOCK_SKEW_MS = 60_000;
 const PASSED_OVER = -1;
 
-/** Where what was recorded is read. */
 export interface RecordedSource {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
   readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
-  /** The place that remembers its part of it. */
+  /** The merge partition whose share of the history is loaded. */
   readonly partition: number;
   readonly signal: AbortSignal;
-  /** Told of a record, or a native histogram, that cannot be read. */
+  /** Called for a record or native histogram that cannot be decoded. */
   readonly unreadable: (problem: string) => void;
 }
 
-/** What was recorded of a series that a place needs. */
 interface SeriesPast {
   readonly tenant: string;
   readonly labels: readonly Label[];
@@ -36,8 +33,8 @@ interface SeriesPast {
 }
 
 /**
- * Gives a group that begins what was recorded before it: by itself when its rules were others, and by other groups. A rule that
- * was changed may have been in other places, so all partitions are read.
+ * Loads a new group's history from the output of its earlier versions and of other groups. It reads all partitions,
+ * because a changed rule may have been partitioned differently.
  */
 export async function rememberRecorded(
   group: GroupInPlace,
@@ -65,7 +62,7 @@ export async function rememberRecorded(
     const from = await log.offsetAt(topic, partition, afterMs - CLOCK_SKEW_MS);
     await readToBarrier(log, { topic, partition, signal }, from, take);
   }
-  // Where that ended the reading, the past is not whole.
+  // An aborted read leaves the history incomplete.
   signal.throwIfAborted();
   for (const { tenant, labels, windows, samples } of past.values()) {
     const needed = samples.filter(({ timeMs }) => timeMs > afterMs && timeMs < beforeMs);

@@ -5,24 +5,24 @@ import { type Element } from '../engine/value.ts';
 import { type Label } from '@tandem/prometheus/series';
 import { type OutgoingRecord, type RecordHeaders } from '@tandem/log';
 
-/** Series of one record: a body of some hundred KiB at most, before it is deflated. */
+/** This keeps a typical body to a few hundred KiB before compression. */
 const SERIES_PER_RECORD = 1000;
-/** A record takes 1 MiB, with its key and headers. */
+/** A record is limited to 1 MiB, including its key and headers. */
 const MAX_BODY_BYTES = 900_000;
 
 const encoder = new TextEncoder();
 
-/** What a group of rules recorded for a tenant at a time. */
+/** A rule group's output for one tenant and evaluation. */
 export interface Recorded {
   readonly tenant: string;
   /** Unix ms. */
   readonly timeMs: number;
   readonly elements: readonly Element[];
-  /** Series that ended: they get stale markers. */
+  /** The series that get stale markers. */
   readonly ended: readonly (readonly Label[])[];
 }
 
-/** Where records of a group go, and whether for `/federate` alone. */
+/** The destination of a group's records. */
 export interface RecordAddress {
   readonly group: string;
   readonly topic: string;
@@ -30,7 +30,7 @@ export interface RecordAddress {
   readonly federatedOnly: boolean;
 }
 
-/** Remote-write bodies of what was recorded, with the headers of `deduped`: whoever forwards those forwards these. */
+/** Encodes output as remote-write bodies with the headers of `deduped`, so that forward handles both topics alike. */
 export function encodeRecorded(
   { tenant, timeMs, elements, ended }: Recorded,
   { group, topic, partition, federatedOnly }: RecordAddress,
@@ -61,7 +61,7 @@ export function encodeRecorded(
   return records;
 }
 
-/** One body where it fits a record, or several. */
+/** Splits the series until each body fits in a record. */
 function bodiesOf(series: readonly SeriesInput[]): readonly { readonly value: Uint8Array; readonly samples: number }[] {
   const value = compress(encode('v1', series));
   if (value.length <= MAX_BODY_BYTES || series.length === 1) return [{ value, samples: series.length }];

@@ -3,14 +3,14 @@ import { labelsKey } from '../engine/labels/grouping.ts';
 import { type RuleOutcome } from '../engine/merge/merge-stage.ts';
 import { type Label } from '@tandem/prometheus/series';
 
-/** Series with their last values, by the text of their labels. */
+/** Series with their last values, by label key. */
 export type SeriesByKey = ReadonlyMap<string, Element>;
 
 const NONE: SeriesByKey = new Map();
 
 /**
- * The series that each rule of a group recorded last, by tenant: those that are missing then have ended. Of a rule that failed
- * they are still those of before, as in Prometheus.
+ * Tracks the series that each rule last recorded for each tenant, to detect when they go stale. A failed rule keeps
+ * its previous series, as in Prometheus.
  */
 export class RecordedSeries {
   readonly #byTenant = new Map<string, readonly SeriesByKey[]>();
@@ -20,12 +20,14 @@ export class RecordedSeries {
     return [...this.#byTenant.keys()];
   }
 
-  /** What a rule of a tenant recorded last. */
+  /** Returns a rule's previous output for a tenant. */
   of(tenant: string, rule: number): SeriesByKey {
     return this.#byTenant.get(tenant)?.[rule] ?? NONE;
   }
 
-  /** Begins with what the log has of the last evaluation, whichever rule recorded it. */
+  /**
+   * Restores the last evaluation from the log. It does not say which rule recorded a series, so every rule gets all.
+   */
   begin(recorded: ReadonlyMap<string, SeriesByKey>, rules: number): void {
     for (const [tenant, series] of recorded)
       this.#byTenant.set(
@@ -35,9 +37,9 @@ export class RecordedSeries {
   }
 
   /**
-   * Takes what the rules came to now; no outcomes: the tenant is gone.
+   * Stores the new outcomes. An empty list means that the tenant is inactive.
    *
-   * @returns the series that no rule has any more
+   * @returns the series that no rule records any more
    */
   replace(tenant: string, rules: number, outcomes: readonly RuleOutcome[]): readonly (readonly Label[])[] {
     const before = this.#byTenant.get(tenant) ?? [];

@@ -3,7 +3,7 @@ import { type Decoding, type Refuse } from '@tandem/alertmanager/go-yaml';
 
 import { type GroupNode, type RuleNode } from './schema.ts';
 
-/** Functions of the templates in alerting rules. */
+/** The functions available in alerting rule templates. */
 const TEMPLATE_FUNCTIONS: ReadonlySet<string> = new Set(
   (
     'query first label value strvalue args reReplaceAll safeHtml match title toUpper toLower graphLink tableLink ' +
@@ -11,15 +11,15 @@ const TEMPLATE_FUNCTIONS: ReadonlySet<string> = new Set(
     'toTime toDuration now pathPrefix externalURL parseDuration urlQueryEscape'
   ).split(' '),
 );
-/** What stands before each template. */
+/** The variable definitions that Prometheus prepends to each template. */
 const TEMPLATE_VARIABLES = ['labels', 'externalLabels', 'externalURL', 'value']
   .map((name) => `{{$${name} := .}}`)
   .join('');
 
 /**
- * Says what is wrong with a group by itself, in the words of Prometheus.
+ * Validates a group, excluding its rules, with Prometheus' messages.
  *
- * @param before names of the groups before it; its own is added
+ * @param before the names of earlier groups, to which this one is added
  */
 export function checkGroup({ name, labels }: GroupNode, before: Set<string>, refuse: Refuse): void {
   if (name === '') refuse('Groupname must not be empty');
@@ -28,7 +28,7 @@ export function checkGroup({ name, labels }: GroupNode, before: Set<string>, ref
   checkLabels(labels, refuse);
 }
 
-/** Says what is wrong with a rule but for its expression, in the words of Prometheus. */
+/** Validates a rule, excluding its expression, with Prometheus' messages. */
 export function checkRule(rule: RuleNode, refuse: Refuse): void {
   if (rule.record !== '' && rule.alert !== '') refuse("only one of 'record' and 'alert' must be set");
   if (rule.record === '' && rule.alert === '') refuse("one of 'record' or 'alert' must be set");
@@ -39,7 +39,7 @@ export function checkRule(rule: RuleNode, refuse: Refuse): void {
   if (rule.alert !== '') checkTemplates(rule, refuse);
 }
 
-/** Says what is wrong with something that was read, at its place. */
+/** Returns a function that reports problems at a decoded value's position. */
 export function refuserOf(value: object, decoding: Decoding, before = ''): Refuse {
   return (message, key) => {
     decoding.fail(decoding.positionOf(value, key), `${before}${message}`);
@@ -51,7 +51,7 @@ function checkRecording({ record, annotations, ...rule }: RuleNode, refuse: Refu
   for (const field of ['for', 'keep_firing_for'] as const) {
     if ((rule[field] ?? 0) !== 0) refuse(`invalid field '${field}' in recording rule`, field);
   }
-  // What upstream takes for a mistake: a selector where a name is meant.
+  // Prometheus assumes that braces mean a selector was written in place of a name.
   if (/[{}]/u.test(record)) {
     refuse(`braces present in the recording rule name; should it be in expr?: ${record}`, 'record');
   }

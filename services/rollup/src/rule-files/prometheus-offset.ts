@@ -6,8 +6,8 @@ const encoder = new TextEncoder();
 const NS_PER_MS = 1_000_000;
 
 /**
- * How long after each multiple of its interval a Prometheus 3 evaluates a group, ms: so that not all are evaluated at once, it
- * takes a hash of the group's file, by the path it has there, and its name. Seen with 3.14.
+ * Returns how many ms after each multiple of its interval Prometheus 3 evaluates a group. Prometheus staggers groups
+ * by a hash of the file path and the group name. This was verified against 3.14.
  */
 export function prometheusOffsetOf({
   file,
@@ -19,7 +19,7 @@ export function prometheusOffsetOf({
   return Math.floor(Number(offsetNs) / NS_PER_MS);
 }
 
-/** Bytes behind their number: one byte, or from 255 on three more, the lowest first. */
+/** Prefixes bytes with their length: one byte below 255, and otherwise 255 followed by three little-endian bytes. */
 function* sized(bytes: Uint8Array): Generator<number, void, void> {
   const { length } = bytes;
   if (length < 255) yield length;

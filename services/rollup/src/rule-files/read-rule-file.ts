@@ -14,21 +14,21 @@ import { type Label } from '@tandem/prometheus/series';
 import { checkGroup, checkRule, refuserOf } from './check-rules.ts';
 import { type GroupNode, ruleFile, type RuleFileNode, type RuleNode } from './schema.ts';
 
-/** What holds where a file says nothing. */
+/** The defaults for groups that do not set their own. */
 export interface RuleDefaults {
   readonly intervalMs: number;
   readonly queryOffsetMs: number;
 }
 
-/** An alerting rule: Prometheus' own affair. */
+/** An alerting rule, which is left to Prometheus. */
 export interface AlertingRule {
   readonly group: string;
   readonly alert: string;
-  /** Where its expression begins in the file, from 1. */
+  /** The 1-based line where the expression starts. */
   readonly line: number;
 }
 
-/** The groups of a file with their recording rules, or everything that is wrong with it, in its order. */
+/** A file's groups with their recording rules, or all its problems in file order. */
 export type RuleFileOutcome =
   | {
       readonly ok: true;
@@ -39,9 +39,9 @@ export type RuleFileOutcome =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
- * Reads a rule file of Prometheus 3.14 or a PrometheusRule resource, and checks it as Prometheus does when it loads it.
+ * Reads a Prometheus 3.14 rule file or a PrometheusRule resource, and validates it as Prometheus does.
  *
- * @param file its name, for the groups
+ * @param file the file name, which becomes part of each group's identity
  */
 export function readRuleFile(text: string, file: string, defaults: RuleDefaults): RuleFileOutcome {
   const document = readDocument(text);
@@ -60,7 +60,7 @@ export function readRuleFile(text: string, file: string, defaults: RuleDefaults)
   return { ok: false, problems: decoding.problems };
 }
 
-/** The `spec` of a PrometheusRule resource, without the key of its groups that is for Thanos alone. */
+/** Returns the `spec` of a PrometheusRule resource, without the Thanos-only key in its groups. */
 function specOf(root: YamlNode): YamlNode | undefined {
   if (root.kind !== 'map') return undefined;
   const [kind, spec] = ['kind', 'spec'].map((name) => root.entries.find(({ key }) => isText(key, name))?.value);
@@ -95,7 +95,7 @@ function readGroups({ groups: nodes }: RuleFileNode, reading: Reading): RuleFile
     return {
       name: node.name,
       file,
-      // 0 is as good as none, as upstream has it.
+      // Prometheus treats 0 as unset.
       intervalMs: node.interval === 0 ? defaults.intervalMs : (node.interval ?? defaults.intervalMs),
       evaluationOffsetMs: 0,
       queryOffsetMs: node.query_offset ?? defaults.queryOffsetMs,
@@ -113,7 +113,7 @@ function readGroups({ groups: nodes }: RuleFileNode, reading: Reading): RuleFile
   return { ok: true, groups, alerting, warnings: decoding.warnings };
 }
 
-/** The rule where it records; the expressions of alerting rules are checked, too. */
+/** Validates any rule, but returns only recording rules. */
 function readRule(
   node: RuleNode,
   { group, number }: { readonly group: GroupNode; readonly number: number },

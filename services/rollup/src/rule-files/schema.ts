@@ -13,7 +13,7 @@ import {
 } from '@tandem/alertmanager/go-yaml';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tandem/prometheus/series';
 
-/** A duration as Prometheus writes it, in ms; absent: `undefined`. */
+/** An optional Prometheus duration, in ms. */
 const duration = parsed<number | undefined>({
   name: 'a duration',
   zero: undefined,
@@ -32,7 +32,6 @@ const ruleFields = {
   annotations: given(textMap),
 };
 
-/** A rule as the file has it. */
 export type RuleNode = StructOf<typeof ruleFields>;
 
 const groupFields = {
@@ -44,18 +43,16 @@ const groupFields = {
   rules: given(givenItems<RuleNode>(struct({ name: 'a rule', fields: ruleFields }))),
 };
 
-/** A group as the file has it. */
 export type GroupNode = StructOf<typeof groupFields>;
 
 const fileFields = { groups: given(givenItems<GroupNode>(struct({ name: 'a group', fields: groupFields }))) };
 
-/** A rule file of Prometheus 3.14: its keys and their types. */
+/** The schema of a Prometheus 3.14 rule file. */
 export const ruleFile = struct({ name: 'a rule file', fields: fileFields });
 
-/** The rule file as it is. */
 export type RuleFileNode = StructOf<typeof fileFields>;
 
-/** A list whose empty items (`- `) are passed over, as upstream does. */
+/** A list that skips empty items (`- `), as Prometheus does. */
 function givenItems<T>(item: Type<T>): Type<readonly T[]> {
   const all = list(optional(item));
   return {

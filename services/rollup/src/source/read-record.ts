@@ -5,24 +5,25 @@ import { type LogRecord } from '@tandem/log';
 
 import { readBody, sortedLabels } from '../read-body.ts';
 
-/** Told of what is taken in. */
 export interface SourceObserver {
-  /** Samples that came after an evaluation that would have seen them, by group. */
+  /** A sample arrived after the group's evaluation that should have included it. */
   late(group: string): void;
-  /** A record, or a native histogram, that cannot be read. */
+  /** A record or native histogram could not be decoded. */
   unreadable(problem: string): void;
-  /** Samples that are not newer than the last one of their series. */
+  /** A sample was not newer than the last one of its series. */
   old(): void;
 }
 
-/** How records are taken in. */
 export interface TakeOptions {
-  /** `undefined`: it was told of them before. */
   readonly observer: SourceObserver | undefined;
   readonly maxDecodedBytes: number;
 }
 
-/** Takes the samples of a record of `deduped` in. @returns whether there are any: it may be of metadata alone */
+/**
+ * Adds the samples of a `deduped` record. Replays pass no observer, so that nothing is counted twice.
+ *
+ * @returns whether the record has samples rather than only metadata
+ */
 export function takeRecord(
   record: LogRecord,
   evaluator: SourceEvaluator,

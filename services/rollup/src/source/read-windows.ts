@@ -4,21 +4,19 @@ import { type Claim, type LogRecord, type RecordReader } from '@tandem/log';
 
 import { takeRecord } from './read-record.ts';
 
-/** By how much clocks of senders may be ahead of the log's, ms: samples of a window may have come so much earlier. */
 const CLOCK_SKEW_MS = 60_000;
 
-/** What is read once more. */
 export interface PartitionPast {
   readonly log: Pick<RecordReader, 'read' | 'offsetAt'>;
   readonly claim: Pick<Claim, 'topic' | 'partition' | 'signal'>;
-  /** Largest body once inflated, bytes. */
+  /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
 }
 
 /**
- * Takes in what evaluations behind a record look back at, up to and with it.
+ * Replays the samples that later evaluations need, up to and including the record `last`.
  *
- * @param recordedMs where the record tells no watermark: the oldest of the last evaluations that were recorded, Unix ms
+ * @param recordedMs the oldest of the groups' last evaluations (Unix ms), used if the record has no watermark
  */
 export async function readWindows(
   evaluator: SourceEvaluator,
@@ -32,7 +30,7 @@ export async function readWindows(
   await readSamples(evaluator, { from, until: last.offset + 1 }, past);
 }
 
-/** Takes in the samples of some offsets. */
+/** Replays the samples in a range of offsets. */
 export async function readSamples(
   evaluator: SourceEvaluator,
   range: { readonly from: number; readonly until: number },

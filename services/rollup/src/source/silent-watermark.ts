@@ -3,8 +3,8 @@ import { type Claim, type ConsumerGroups, firstRecordFrom, type RecordReader } f
 import { type RollupSettings } from '../settings.ts';
 
 /**
- * The watermark of a partition of which nothing comes: by the clock, where dedup has read all there was, and we have read all
- * that dedup has made of it. `undefined`: something is still on its way, or nobody reads `samples`.
+ * Derives an idle partition's watermark from the wall clock, once dedup has read all its input and this stage has read
+ * all of dedup's output. Returns `undefined` while anything is still unread.
  */
 export async function silentWatermark({
   log,
@@ -16,7 +16,7 @@ export async function silentWatermark({
   readonly log: Pick<RecordReader, 'bounds' | 'read'> & Pick<ConsumerGroups, 'committed'>;
   readonly settings: Pick<RollupSettings, 'topics' | 'dedupGroup' | 'watermarkDelayMs'>;
   readonly claim: Pick<Claim, 'partition' | 'signal'>;
-  /** How far `deduped` was read. */
+  /** The next offset to read in `deduped`. */
   readonly position: number;
   readonly nowMs: number;
 }): Promise<number | undefined> {
@@ -24,8 +24,8 @@ export async function silentWatermark({
   const received = await log.bounds(samples, partition);
   const read = (await log.committed(settings.dedupGroup, samples, partition)) ?? received.start;
   if (read < received.end) return undefined;
-  // Asked for after dedup's position: what dedup made of everything before it is in front of this end. Behind the last record
-  // there may be a marker of its transaction, which nobody is given.
+  // The end is fetched after dedup's offset, so it covers all output up to that offset. It may also include a
+  // transaction marker, which readers never see.
   const { end } = await log.bounds(deduped, partition);
   const unread =
     position < end

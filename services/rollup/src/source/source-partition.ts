@@ -27,20 +27,18 @@ import { takeRecord, type SourceObserver } from './read-record.ts';
 import { type PartitionPast, readSamples, readWindows } from './read-windows.ts';
 import { silentWatermark } from './silent-watermark.ts';
 
-/** Records of parts that one transaction takes. */
+/** A transaction is committed once it has this many records. */
 const MOST_OUTPUTS = 500;
 
-/** Told of what a source does. */
 export interface PartitionObserver extends SourceObserver {
   evaluated(evaluation: SourceEvaluation): void;
   lost(lost: LostRange): void;
-  /** Series selected, and how far the partition is read. */
+  /** Reports the number of selected series and the consumer lag. */
   stands(series: number, lagRecords: number, watermarkMs: number | undefined): void;
-  /** It is somebody else's from now on. */
+  /** The claim on the partition has ended. */
   ended(): void;
 }
 
-/** What a source is worked on with. */
 export interface SourcePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'> & Pick<ConsumerGroups, 'committed'>;
   readonly claim: Claim;
@@ -49,23 +47,23 @@ export interface SourcePartitionOptions {
   readonly observer: PartitionObserver;
   /** Unix ms. */
   readonly now: () => number;
-  /** Calls `step` again and again until the function it returns is called. */
+  /** Calls `step` periodically. Returns a function that stops it. */
   readonly everySoOften: (step: () => void) => () => void;
-  /** Called when the windows of the partition are complete again. */
+  /** Called once the partition's windows have been rebuilt. */
   readonly onRebuilt: () => void;
 }
 
-/** The first stage of roll-ups on one partition of `deduped`, as long as it is held (SPEC "Two stages"). */
+/** Runs the source stage on one claimed partition of `deduped` (see "Two stages" in SPEC.md). */
 export class SourcePartition {
   readonly #options: SourcePartitionOptions;
   readonly #turns = new Turns();
-  /** Everything before it was taken in, and what it made due was given. */
+  /** All records before this offset have been consumed, and the evaluations they made due have been emitted. */
   #position: number;
   #committed: number;
-  /** When the last samples or watermark came, on our clock. */
+  /** The wall-clock time of the last samples or watermark. */
   #heardMs: number;
   #places = 1;
-  /** Whether samples or watermarks came of the partition: metadata alone, which senders repeat, has neither. */
+  /** Whether the partition has had samples or watermarks. Metadata, which senders repeat, does not count. */
   #isInUse = false;
   #evaluator: SourceEvaluator;
   #groups: readonly PlannedGroup[];
@@ -84,7 +82,7 @@ export class SourcePartition {
   async run(): Promise<void> {
     const { log, claim, settings, everySoOften } = this.#options;
     this.#places = await log.partitions(settings.topics.partials);
-    // Where nothing was committed yet, this is the beginning, whoever goes on from it.
+    // This pins the starting offset for later owners if nothing has been committed yet.
     await claim.commit(claim.position);
     this.#evaluator = await this.#rebuild();
     this.#options.onRebuilt();
@@ -111,7 +109,10 @@ export class SourcePartition {
     failed.signal.throwIfAborted();
   }
 
-  /** Takes in once more what the next evaluations look back at. What was due before the position was given. */
+  /**
+   * Replays the samples that the next evaluations need. Evaluations due before the committed offset were already
+   * emitted.
+   */
   async #rebuild(): Promise<SourceEvaluator> {
     const { log, claim, settings } = this.#options;
     const { topic, partition, position, signal } = claim;
@@ -130,7 +131,7 @@ export class SourcePartition {
     return { log, claim, maxDecodedBytes: settings.maxDecodedBytes };
   }
 
-  /** Goes by other rules once there are some. Windows that are not kept yet are read while the rules before go on. */
+  /** Switches to reloaded rules. The old rules keep running while missing windows are read. */
   async #followRules(): Promise<void> {
     const { groups } = this.#options.rules;
     if (groups === this.#groups || this.#isFollowing) return;
@@ -180,14 +181,14 @@ export class SourcePartition {
     observer.stands(this.#evaluator.series, batch.end - batch.nextOffset, undefined);
   }
 
-  /** @returns whether there are samples in it. Where there are no rules nothing is kept: those that come read it then */
+  /** Returns whether the record has samples. Without rules nothing is kept, since later rules replay the log. */
   #take(record: LogRecord): boolean {
     const { observer, settings } = this.#options;
     if (this.#groups.length === 0) return true;
     return takeRecord(record, this.#evaluator, { observer, maxDecodedBytes: settings.maxDecodedBytes });
   }
 
-  /** Gives what a watermark makes due. `at`: its offset, from which on everything comes again where this is not finished. */
+  /** Emits the evaluations that a watermark makes due. If this is interrupted, reading resumes at its offset `at`. */
   async #advance(watermarkMs: number, at: number): Promise<void> {
     const { observer, claim } = this.#options;
     let outputs: OutgoingRecord[] = [];
@@ -197,7 +198,7 @@ export class SourcePartition {
       outputs.push(...this.#encode(evaluation));
       observer.evaluated(evaluation);
       if (outputs.length < MOST_OUTPUTS) {
-        // Requests of the same process have their turn between two evaluations.
+        // This lets the process serve requests between evaluations.
         await nextTurn();
         continue;
       }
@@ -211,13 +212,13 @@ export class SourcePartition {
     observer.stands(this.#evaluator.series, 0, watermarkMs);
   }
 
-  /** A record for each place: one that has nothing to do has to know that. */
+  /** Encodes a record for every merge partition, because each waits to hear from every source. */
   #encode({ group, timeMs, tenants }: SourceEvaluation): readonly OutgoingRecord[] {
     const { claim, settings } = this.#options;
     const topic = settings.topics.partials;
     const places = Array.from({ length: this.#places }, () => new Map<string, Map<number, GroupPart[]>>());
     for (const [tenant, parts] of tenants) {
-      // Constants are there, and want to know for whom.
+      // The home partition emits constants, so it needs to know every tenant.
       places[HOME]?.set(tenant, new Map());
       this.#share(group.leaves, { tenant, parts }, places);
     }
@@ -245,11 +246,11 @@ export class SourcePartition {
     }
   }
 
-  /** Where nothing comes, the clock takes the watermark further; and the position is committed now and then. */
+  /** Advances an idle partition's watermark by the wall clock, and commits the offset. */
   async #lookAround(): Promise<void> {
     const { log, claim, settings, now } = this.#options;
     if (claim.signal.aborted) return;
-    // Of one that was heard, dedup waits for what may come late; so do we.
+    // A partition that has been in use waits for late samples as long as dedup does.
     const patienceMs = this.#isInUse ? settings.patienceMs : settings.idleAfterMs;
     if (now() - this.#heardMs >= patienceMs) {
       const watermarkMs = await silentWatermark({

@@ -1,16 +1,15 @@
 import { type Value } from '../../src/engine/value.ts';
 
-/** What a rule records at a time, by series; a histogram by the numbers it is made of. */
+/** A rule's output by series. Histograms are flattened into their fields. */
 export type RecordedNumbers = Readonly<Record<string, number>>;
 
-/** The numbers of values by their series. */
 export function numbersOf(values: Iterable<readonly [series: string, value: Value]>): RecordedNumbers {
   return Object.fromEntries(
     [...values].flatMap(([series, value]) => partsOf(value).map(([part, number]) => [series + part, number])),
   );
 }
 
-/** Numbers, with the wanted ones in place of those that are as good: within 1e-12 of them. */
+/** Replaces each number with the wanted one if their relative difference is at most 1e-12. */
 export function closeTo(numbers: RecordedNumbers, wanted: RecordedNumbers): RecordedNumbers {
   return Object.fromEntries(
     Object.entries(numbers).map(([key, number]) => {
@@ -31,7 +30,7 @@ function partsOf(value: Value): readonly (readonly [part: string, number: number
       ([part, number]) => [` ${part}`, number] as const,
     ),
     ...customBounds.map((bound, index) => [` bound ${index}`, bound] as const),
-    // One that is empty may be there or not.
+    // Empty buckets are optional.
     ...buckets.filter(([, number]) => number !== 0),
   ];
 }

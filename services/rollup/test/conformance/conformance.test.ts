@@ -10,7 +10,7 @@ import { readRuleTest, TEST_FILES } from './test-files.ts';
 
 const MINUTE = 60_000;
 
-describe.each(TEST_FILES)('what Prometheus records is recorded: %s', (name) => {
+describe.each(TEST_FILES)("records the same as Prometheus: %s", (name) => {
   const { rules, series, expectations } = readRuleTest(name);
   const file = readRuleFile(rules, name, { intervalMs: 60_000, queryOffsetMs: 0 });
   if (!file.ok) throw new Error(JSON.stringify(file.problems));
@@ -45,7 +45,7 @@ describe.each(TEST_FILES)('what Prometheus records is recorded: %s', (name) => {
   });
 });
 
-describe('an evaluation ends with the error it has in Prometheus', () => {
+describe("an evaluation fails with the same error as in Prometheus", () => {
   const file = readRuleFile(failingRuleFile(), 'failing', { intervalMs: 60_000, queryOffsetMs: 0 });
   const { groups } = planGroups(file.ok ? file.groups : [], { maxWindowMs: 3_600_000 });
 
@@ -58,7 +58,7 @@ describe('an evaluation ends with the error it has in Prometheus', () => {
   });
 });
 
-test('a histogram with fewer than no observations is not recorded, and all else is', () => {
+test("a histogram with a negative count is dropped, and the other series are recorded", () => {
   const file = readRuleFile(
     'groups: [{name: a, rules: [{record: x, expr: -load}, {record: y, expr: count(x)}]}]',
     'a',

@@ -2,13 +2,13 @@
 export interface FailingRule {
   readonly expr: string;
   readonly labels?: Readonly<Record<string, string>>;
-  /** Of its group. */
+  /** The group's series limit. */
   readonly limit?: number;
-  /** What the error begins with. */
+  /** The start of the error message. */
   readonly problem: string;
 }
 
-/** The series they are about, each always 1. */
+/** The input series, which always have the value 1. */
 export const SERIES = ['up{job="a", zone="1"}', 'up{job="a", zone="2"}', 'up{job="b", zone="1"}'];
 
 export const FAILING_RULES: readonly FailingRule[] = [
@@ -40,7 +40,7 @@ export const FAILING_RULES: readonly FailingRule[] = [
   },
 ];
 
-/** A rule file with each in a group of its own, so that one does not end the others. */
+/** Puts each rule in its own group, so that one failure does not stop the others. */
 export function failingRuleFile(): string {
   const groups = FAILING_RULES.map(({ expr, labels, limit }, index) => ({
     name: `group ${index}`,

@@ -12,7 +12,7 @@ export function readSeries(text: string): readonly Label[] {
   return selector.value.matchers.map(({ name, value }) => ({ name, value }));
 }
 
-/** Reads the values of a series as `promtool test rules` has them, one each `intervalMs` from time 0. */
+/** Parses the value notation of `promtool test rules`, with one sample every `intervalMs` from time 0. */
 export function readValues(text: string, intervalMs: number): readonly TestSample[] {
   const values = (text.match(/(?:\{\{.*?\}\}|[^\s{])+/gu) ?? []).flatMap(expand);
   return values.flatMap((value, index) => (value === undefined ? [] : [{ timeMs: index * intervalMs, value }]));

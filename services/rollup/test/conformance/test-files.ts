@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { type TestSeries } from '../prometheus/series.ts';
 import { readSeries, readValue, readValues } from './notation.ts';
 
-/** Files of `promtool test rules`, each beside the rules it is about. */
+/** The `promtool test rules` files, each next to its rule file. */
 export const TEST_FILES = [
   'ranges',
   'values',
@@ -19,7 +19,6 @@ export const TEST_FILES = [
   'windows',
 ] as const;
 
-/** What rules record of some series, by the file. */
 export interface RuleTest {
   readonly rules: string;
   readonly series: readonly TestSeries[];
@@ -45,7 +44,6 @@ interface WrittenTest {
 const MINUTE = 60_000;
 const INTERVAL = MINUTE / 2;
 
-/** Where a file of this folder is. */
 export function pathOf(file: string): string {
   return path.join(import.meta.dirname, file);
 }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { FingerprintMap } from '../../src/engine/window/fingerprint-map.ts';
 
-/** Few fingerprints, many of which begin in the same slot; a number, or `undefined` to ask, or `null` to remove. */
+/** Uses few fingerprints with many collisions. A number sets an id, `undefined` looks it up and `null` removes it. */
 const step = fc.record({
   high: fc.integer({ min: -3, max: 3 }),
   low: fc.integer({ min: -2, max: 2 }).map((low) => low * 4096),
@@ -31,7 +31,7 @@ test('series are found by their fingerprints, in any order, until they are remov
   );
 });
 
-test('there is room for more series than it began with, and for others in the place of those that are removed', () => {
+test("the map grows and reuses the space of removed series", () => {
   const map = new FingerprintMap();
   for (let round = 0; round < 10; round++) {
     for (let number = 0; number < 5000; number++) map.set(round, number * 7, number);

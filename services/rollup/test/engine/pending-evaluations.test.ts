@@ -5,7 +5,7 @@ import { PendingEvaluations, type Progress, type RecordedBefore } from '../../sr
 const PATIENCE = { waitMs: 100, most: 3 };
 const NOTHING: RecordedBefore = { recordedMs: -Infinity, pastMs: 0 };
 
-/** Takes records of parts that are written as source and time, and tells what came of them. */
+/** Feeds in empty partials by source and time, and describes the result as text. */
 class Place {
   readonly pending: PendingEvaluations;
   #position = 0;
@@ -25,7 +25,7 @@ function inWords({ complete, leftOut }: Progress): string {
 }
 
 describe('an evaluation', () => {
-  test('is complete once every source has given all of its parts, and is given out once', () => {
+  test("completes exactly once, when every source has sent all its partials", () => {
     const place = new Place();
     expect(place.take(0, 10)).toBe('');
     expect(place.take(1, 10, { isOpen: true })).toBe('');
@@ -33,14 +33,14 @@ describe('an evaluation', () => {
     expect([place.take(0, 10), place.take(1, 10)]).toEqual(['', '']);
   });
 
-  test('is left out where a source began behind it', () => {
+  test("is skipped if a source started after it", () => {
     const place = new Place();
     place.take(0, 10);
     place.take(0, 20);
     expect(place.take(1, 20)).toBe('20,1 left out');
   });
 
-  test('waits for a source by the time of the log, however fast a backlog is read', () => {
+  test("times out in log time, however fast a backlog is read", () => {
     const place = new Place();
     place.take(0, 10, { appendedMs: 1000 });
     expect(place.take(0, 20, { appendedMs: 1100 })).toBe('');
@@ -48,7 +48,7 @@ describe('an evaluation', () => {
     expect(place.take(1, 20, { appendedMs: 1101 })).toBe('20');
   });
 
-  test('is left out where too many wait, the oldest first', () => {
+  test("is skipped, oldest first, if too many are waiting", () => {
     const place = new Place();
     for (const timeMs of [10, 20, 30]) expect(place.take(0, timeMs)).toBe('');
     expect(place.take(0, 40)).toBe('1 left out');
@@ -56,8 +56,8 @@ describe('an evaluation', () => {
   });
 });
 
-describe('what has to be read again by whoever comes next', () => {
-  test('begins with the last evaluation, and what waits', () => {
+describe("the replay for the next owner", () => {
+  test("covers the last evaluation and the pending ones", () => {
     const place = new Place();
     expect(place.pending.from).toBeUndefined();
     for (const timeMs of [10, 20]) for (const source of [0, 1]) place.take(source, timeMs);
@@ -66,15 +66,15 @@ describe('what has to be read again by whoever comes next', () => {
     expect(place.pending.from).toBe(2);
   });
 
-  test('goes back as far as later evaluations look at what was recorded, and is given out again so far', () => {
+  test("covers the history that later evaluations read", () => {
     const place = new Place({ recordedMs: 30, pastMs: 15 });
     const given = [10, 15, 20, 30, 40].map((timeMs) => [place.take(0, timeMs), place.take(1, timeMs)][1]);
     expect(given).toEqual(['', '15', '20', '30', '40']);
-    // Of 30 and 40: two records of each before them.
+    // Only 30 and 40 are needed, and each earlier evaluation took two records.
     expect(place.pending.from).toBe(6);
   });
 
-  test('is not counted as left out once more', () => {
+  test("does not count skipped evaluations again", () => {
     const place = new Place({ recordedMs: 30, pastMs: 30 });
     place.take(0, 10);
     place.take(0, 40);

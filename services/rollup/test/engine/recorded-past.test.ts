@@ -20,7 +20,7 @@ const elementOf = (job: string): Element => ({
   value: 1,
 });
 
-test('what is looked back at is right after a rule has failed for longer than that', () => {
+test("the history is correct after a rule has failed for longer than the window", () => {
   const rules = [ruleOf('x:sum', 'sum by (job) (x)'), ruleOf('x:count', 'count_over_time(x:sum[2m])')];
   const times = { intervalMs: MINUTE, evaluationOffsetMs: 0, queryOffsetMs: 0 };
   const [window] =

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 
 import { createRelabeling, type RelabelRule } from '../../src/engine/index.ts';
 
-/** `a=1 b=2`: labels, or what a rule makes of them. */
+/** Applies a rule to labels written as `a=1 b=2`. */
 function relabel(rule: Partial<RelabelRule>, text: string): string {
   const created = createRelabeling({
     action: 'replace',

@@ -6,11 +6,11 @@ import { createSamples } from '../../src/engine/window/samples.ts';
 
 interface Sample {
   readonly timeMs: number;
-  /** `undefined`: a stale marker. */
+  /** `undefined` stands for a stale marker. */
   readonly value: number | undefined;
 }
 
-/** Times between samples: of scrapes, and longer than a block has them. */
+/** Gaps between samples, both typical and too long for one block. */
 const steps = fc.oneof(
   { weight: 8, arbitrary: fc.integer({ min: 1, max: 60_000 }) },
   fc.integer({ min: 60_000, max: 1e9 }),
@@ -23,7 +23,7 @@ const series = fc.array(fc.record({ step: steps, value: values }), { maxLength: 
   return samples.map(({ step, value }) => ({ timeMs: (timeMs += step), value }));
 });
 
-/** Adds samples of several series by turns, so that their blocks lie between one another; none is taken twice. */
+/** Adds samples round-robin so that blocks interleave, and checks that duplicates are rejected. */
 function fill(store: SampleStore, all: readonly (readonly Sample[])[]): void {
   for (const number of all.keys()) store.open(number);
   const turns = Math.max(...all.map(({ length }) => length));
@@ -50,8 +50,8 @@ function read(store: SampleStore, number: number, range: { fromMs: number; toMs:
   return Array.from({ length }, (_, index) => ({ timeMs: times[index] ?? 0, value: found[index] }));
 }
 
-describe('the newest samples of series', () => {
-  test('are read as they were given, to the last bit, from any time to any time', () => {
+describe("stored samples", () => {
+  test("are read back bit for bit over any range", () => {
     fc.assert(
       fc.property(fc.array(series, { minLength: 1, maxLength: 4 }), fc.nat(60), fc.nat(60), (all, from, to) => {
         const store = new SampleStore();
@@ -65,7 +65,7 @@ describe('the newest samples of series', () => {
     );
   });
 
-  test('are there after older ones were given back, whose room others have', () => {
+  test("survive when older blocks are freed and reused", () => {
     fc.assert(
       fc.property(series, series, fc.nat(60), (first, second, dropped) => {
         const store = new SampleStore();

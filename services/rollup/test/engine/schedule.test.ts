@@ -13,28 +13,28 @@ function groupOf(id: string, intervalMs: number, queryOffsetMs = 0, evaluationOf
 const fast = groupOf('fast', MINUTE);
 const slow = groupOf('slow', 2 * MINUTE, MINUTE);
 
-/** Evaluations as `fast 3`: the group, and the minute. */
+/** Formats the due evaluations as group and minute, like `fast 3`. */
 function due(schedule: Schedule, watermarkMs: number): readonly string[] {
   return schedule.advance(watermarkMs).map(({ group, timeMs }) => `${group.id} ${timeMs / MINUTE}`);
 }
 
-describe('what is due', () => {
-  test('begins behind the first watermark where nothing is known', () => {
+describe("the schedule", () => {
+  test("starts after the first watermark if there is no earlier progress", () => {
     const schedule = new Schedule([fast], { recordedMs: new Map() });
     expect([due(schedule, 5.5 * MINUTE), due(schedule, 7 * MINUTE)]).toEqual([[], ['fast 6', 'fast 7']]);
   });
 
-  test('goes on from the newest watermark, each group at its interval and its offset later, by time', () => {
+  test("resumes from the newest watermark in time order, honouring intervals and query offsets", () => {
     const schedule = new Schedule([slow, fast], { watermarkMs: 3 * MINUTE, recordedMs: new Map() });
     expect(due(schedule, 5 * MINUTE)).toEqual(['slow 4', 'fast 4', 'fast 5']);
   });
 
-  test('goes on from what all places have recorded where nothing came of the source, so that none is left out', () => {
+  test("resumes an empty source from the recorded progress, so that nothing is skipped", () => {
     const schedule = new Schedule([fast], { recordedMs: new Map([['fast', 4 * MINUTE]]) });
     expect(due(schedule, 6 * MINUTE)).toEqual(['fast 5', 'fast 6']);
   });
 
-  test('is at the offset that a group has, which is waited for, too', () => {
+  test("honours the evaluation offset of a group", () => {
     const late = groupOf('late', 2 * MINUTE, MINUTE, MINUTE / 2);
     const schedule = new Schedule([late], { watermarkMs: 4 * MINUTE, recordedMs: new Map() });
     expect([due(schedule, 5.4 * MINUTE), due(schedule, 5.5 * MINUTE), due(schedule, 9 * MINUTE)]).toEqual([
@@ -44,7 +44,7 @@ describe('what is due', () => {
     ]);
   });
 
-  test('is given once, also where a watermark falls back', () => {
+  test("emits each evaluation once, even if the watermark moves back", () => {
     const schedule = new Schedule([fast], { watermarkMs: 3 * MINUTE, recordedMs: new Map() });
     expect([due(schedule, 5 * MINUTE), due(schedule, 4 * MINUTE), due(schedule, 6 * MINUTE)]).toEqual([
       ['fast 4', 'fast 5'],
@@ -53,7 +53,7 @@ describe('what is due', () => {
     ]);
   });
 
-  test('does not begin where the watermark of a silent source is from long ago', () => {
+  test("does not start a new group at the old watermark of an idle source", () => {
     const before = { watermarkMs: 0, recordedMs: new Map([['fast', 0]]), beginsAfterMs: 100 * MINUTE };
     const schedule = new Schedule([fast, groupOf('new', MINUTE)], before);
     const all = schedule.advance(102 * MINUTE);

@@ -13,7 +13,7 @@ function groupOf(name: string, text: string, queryOffsetMs: number): RuleGroup {
 }
 
 describe('a source', () => {
-  test('keeps what a group that waits for late samples looks back at, while others go on', () => {
+  test("keeps the samples of a group with a query offset while other groups advance", () => {
     const groups = [groupOf('now', 'sum(x)', 0), groupOf('later', 'count_over_time(x[10m])', 8 * MINUTE)];
     const evaluator = new SourceEvaluator(planGroups(groups, { maxWindowMs: 20 * MINUTE }).groups, {
       watermarkMs: 10 * MINUTE,
@@ -56,7 +56,7 @@ describe('a source', () => {
     expect(evaluator.stageOf('t')).not.toBe(stage);
   });
 
-  test('reserves little for a tenant with one series', () => {
+  test("allocates little memory for a tenant with one series", () => {
     const evaluator = summing();
     const before = process.memoryUsage().arrayBuffers;
     for (let tenant = 0; tenant < 1000; tenant++) send(evaluator, String(tenant));

@@ -18,7 +18,7 @@ function groupOf(text: string): PlannedGroup {
   return group;
 }
 
-/** `sum by (job) (x)` on the series it is given. */
+/** Builds a stage that evaluates `sum by (job) (x)`. */
 function sumOf(): { readonly stage: SourceStage; readonly sums: (timeMs: number) => unknown } {
   const { leaves } = groupOf('sum by (job) (x)');
   const stage = new SourceStage(leaves);
@@ -36,11 +36,11 @@ function open(stage: SourceStage, id: number, job: string, metric = 'x'): number
   ]);
 }
 
-test('series that are gone are not seen again in those that take their numbers', () => {
+test("a reused series id carries nothing over from the removed series", () => {
   const { stage, sums } = sumOf();
   for (let id = 0; id < 20; id++) stage.add(open(stage, id, 'old'), MINUTE, 1);
   expect(sums(MINUTE)).toEqual(['old 20']);
-  // One goes on; the others are silent for longer than anything looks back.
+  // One series continues, and the others have no samples within the lookback.
   stage.add(stage.find(0, 0) ?? UNSELECTED, 9 * MINUTE, 5);
   stage.sweep(10 * MINUTE);
   expect([stage.series, stage.find(1, 1)]).toEqual([1, undefined]);
@@ -48,7 +48,7 @@ test('series that are gone are not seen again in those that take their numbers',
   expect(sums(10 * MINUTE)).toEqual(['old 5', 'new 20']);
 });
 
-test('few series that are gone wait for others, and change nothing until then', () => {
+test("closed series do not affect results before they are compacted away", () => {
   const { stage, sums } = sumOf();
   for (let id = 0; id < 20; id++) stage.add(open(stage, id, 'a'), id === 3 ? MINUTE : 9 * MINUTE, 1);
   stage.sweep(10 * MINUTE);
@@ -56,7 +56,7 @@ test('few series that are gone wait for others, and change nothing until then', 
   expect([stage.series, sums(10 * MINUTE)]).toEqual([20, ['a 19', 'b 7']]);
 });
 
-test('series go with the rules that select them', () => {
+test("series are removed with the rules that select them", () => {
   const leafOf = (text: string): Leaf => {
     const [leaf] = groupOf(text).leaves;
     if (leaf === undefined) throw new Error('has no leaf');
@@ -76,7 +76,7 @@ test('series go with the rules that select them', () => {
   expect(stage.evaluate(MINUTE, new Set([ofX]))[0]?.groups.map(({ part }) => part.numbers[1])).toEqual([7]);
 });
 
-test('a series that no rule selects is known for that', () => {
+test("an unselected series is cached as unselected", () => {
   const { stage } = sumOf();
   expect([open(stage, 1, 'a', 'y'), stage.find(1, 1), stage.series]).toEqual([UNSELECTED, UNSELECTED, 0]);
 });

@@ -13,20 +13,19 @@ import { bodyRecord } from '../body-record.ts';
 const TOPIC = 'rollups';
 const PARTITIONS = 2;
 
-/** Where and when something is written. */
 export interface Writing {
   readonly partition?: number;
   readonly tenant?: string;
 }
 
-/** Federation of what is written by hand into a log in memory. */
+/** Runs federation on an in-memory log that the test writes to. */
 export class Federated {
   readonly storage = new MemoryLogStorage(() => this.nowMs);
   readonly metrics: Metrics = createMetrics({ version: 'test', processMetrics: false });
   readonly log = new MemoryLog(this.storage);
   readonly federation: Federation;
   nowMs: number;
-  /** How much time each look at the clock takes, ms. */
+  /** The clock advances by this much each time it is read. */
   tickMs = 0;
 
   constructor(nowMs: number, settings: Partial<FederationSettings> = {}, groups: readonly PlannedGroup[] = []) {
@@ -56,7 +55,7 @@ export class Federated {
     await this.log.append([bodyRecord(series, { topic: TOPIC, partition, tenant, receivedAtMs: this.nowMs })]);
   }
 
-  /** Begins, and waits until everything is read that is there. */
+  /** Starts federation and waits until it has caught up. */
   async start(): Promise<this> {
     await this.federation.start();
     await until(() => this.federation.readiness() === undefined, { what: 'all that was recorded' });
@@ -72,7 +71,7 @@ export class Federated {
     return askFederation(this.federation, query, question);
   }
 
-  /** The samples that selectors select, sorted, without what is said of their metrics. */
+  /** Returns the sorted sample lines for the selectors, without metadata. */
   async lines(...selectors: readonly string[]): Promise<readonly string[]> {
     const { status, body } = await this.ask(
       new URLSearchParams(selectors.map((text): [string, string] => ['match[]', text])),
@@ -85,13 +84,13 @@ export class Federated {
   }
 }
 
-/** How something is asked; default with GET, and without headers. */
+/** Defaults to GET without headers. */
 export interface Question {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** What the route of a federation answers. */
+/** Calls the `/federate` handler. */
 export function askFederation(
   { route }: Federation,
   query: string | URLSearchParams,
@@ -111,12 +110,11 @@ export function askFederation(
   return Promise.resolve(response);
 }
 
-/** What an answer says. */
 export function textOf(body: HttpResponse['body']): string {
   return typeof body === 'string' ? body : new TextDecoder().decode(body);
 }
 
-/** A series by its labels, `__name__` among them, with samples as times and values. */
+/** Builds a series from its labels, including `__name__`, and pairs of time and value. */
 export function seriesOf(
   labels: Readonly<Record<string, string>>,
   samples: readonly (readonly [timestampMs: number, value: number | 'stale'])[],

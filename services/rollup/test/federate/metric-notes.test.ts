@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { notesOf } from '../../src/federate/metric-notes.ts';
 import { planOf } from '../prometheus/evaluate.ts';
 
-/** The notes of rules, by what they record. */
+/** Returns the rules' metadata by metric. */
 function notes(...rules: readonly (readonly [record: string, expr: string])[]): Record<string, unknown> {
   const group = { name: 'g', rules: rules.map(([record, expr]) => ({ record, expr })) };
   return Object.fromEntries(notesOf([planOf(JSON.stringify({ groups: [group] }))]));
@@ -22,7 +22,7 @@ test.each([
   expect(notes(['a', expr])).toEqual({ a: { type, help: expr } });
 });
 
-test('a sum of what rules record is a counter where that is one', () => {
+test("a sum of a recorded metric is a counter if that metric is", () => {
   const recorded = notes(
     ['job:requests:sum', 'sum by (job) (requests_total)'],
     ['requests:sum', 'sum(job:requests:sum)'],
@@ -32,12 +32,12 @@ test('a sum of what rules record is a counter where that is one', () => {
   expect(recorded).toMatchObject({ 'requests:sum': { type: 'counter' }, 'temperature:sum': { type: 'gauge' } });
 });
 
-test('several rules that record a metric are told together', () => {
+test("the metadata of several rules for one metric is combined", () => {
   expect(notes(['a', 'sum(x_total)'], ['a', 'sum(x_total)'], ['a', 'max(y)'])).toEqual({
     a: { type: 'gauge', help: 'sum(x_total) or max(y)' },
   });
 });
 
-test('an expression of many lines comes in one, its texts as they are', () => {
+test("a multi-line expression is joined into one line, with string literals intact", () => {
   expect(notes(['a', 'sum(\n  x{a="b  # c"} # of all\n)\n'])).toMatchObject({ a: { help: 'sum( x{a="b  # c"} )' } });
 });

@@ -11,7 +11,7 @@ function minutes(first: number, step: number, last: number): (readonly [number, 
   return Array.from({ length: last + 1 }, (_, minute) => [minute * MINUTE, first + minute * step]);
 }
 
-/** What Prometheus' own tests of its federation have in store. */
+/** The series from Prometheus' own federation tests. */
 const SERIES = [
   seriesOf({ __name__: 'test_metric1', foo: 'bar', instance: 'i' }, minutes(0, 100, 100)),
   seriesOf({ __name__: 'test_metric1', foo: 'boo', instance: 'i' }, minutes(1, 0, 100)),
@@ -39,7 +39,7 @@ async function federated(settings: Partial<FederationSettings> = {}): Promise<Fe
 
 afterAll(() => Promise.all(instances.map((instance) => instance.stop())));
 
-describe('what the tests of Prometheus expect of its federation', () => {
+describe("the federation test cases of Prometheus", () => {
   let instance: Federated;
   beforeAll(async () => {
     instance = await federated();
@@ -78,7 +78,7 @@ describe('what the tests of Prometheus expect of its federation', () => {
     expect(await instance.ask(new URLSearchParams({ 'match[]': selector }))).toEqual({ status: 400, body });
   });
 
-  test('each family is said to be untyped, and has its samples together', async () => {
+  test("each family is untyped and has its samples together", async () => {
     const { body } = await instance.ask(new URLSearchParams({ 'match[]': "{foo='boo'}" }));
     expect(textOf(body)).toBe(
       ['# TYPE test_metric1 untyped', BOO, '# TYPE test_metric2 untyped', SECOND, ''].join('\n'),
@@ -87,7 +87,7 @@ describe('what the tests of Prometheus expect of its federation', () => {
 });
 
 describe('external labels', () => {
-  test('are put where there are none of the name; instance="" still is', async () => {
+  test("are added to series that lack them, along with instance=\"\"", async () => {
     const instance = await federated({
       externalLabels: [
         { name: 'zone', value: 'ie' },
@@ -103,7 +103,7 @@ describe('external labels', () => {
     ]);
   });
 
-  test('instance takes the place of the empty one', async () => {
+  test("an external instance label replaces the empty one", async () => {
     const instance = await federated({ externalLabels: [{ name: 'instance', value: 'baz' }] });
     expect(await instance.lines("{__name__=~'.+'}")).toEqual([
       BAR,
@@ -115,7 +115,7 @@ describe('external labels', () => {
   });
 });
 
-describe('as long as not everything is read', () => {
+describe("before the reader has caught up", () => {
   test.each([
     ['', 503],
     ['test_metric1', 503],

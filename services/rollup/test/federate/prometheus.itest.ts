@@ -45,7 +45,7 @@ const EMPTY: FloatHistogram = {
   ...{ zeroThreshold: 0, zeroCount: 0, count: 0, sum: 0, positive: NO_BUCKETS, negative: NO_BUCKETS },
 };
 
-/** Series of every kind, up to a time; those of histograms are of the job `h`. */
+/** Builds series of every kind up to a time. Histograms have the job `h`. */
 function seriesUntil(endMs: number): readonly SeriesInput[] {
   const histogram = (name: string, value: FloatHistogram): SeriesInput => ({
     labels: seriesOf({ __name__: name, job: 'h' }, []).labels,
@@ -79,7 +79,7 @@ async function writeTo({ url }: PrometheusPeer, series: readonly SeriesInput[]):
   if (!response.ok) throw new Error(await response.text());
 }
 
-/** Ours, behind a server. */
+/** Serves Tandem's federation over HTTP. */
 async function serve(federated: Federated): Promise<HttpServer> {
   const server = createServer({
     listenAddress: { host: '127.0.0.1', port: 0 },
@@ -111,7 +111,7 @@ describeWithPrometheus('the same samples', () => {
     await federated.stop();
   });
 
-  /** What both answer: Prometheus', and ours. */
+  /** Returns the responses of Prometheus and Tandem, in that order. */
   const askBoth = (selectors: readonly string[], accept: string): Promise<[Answer, Answer]> => {
     const query = new URLSearchParams(selectors.map((text): [string, string] => ['match[]', text]));
     const ask = async (url: string): Promise<Answer> => {
@@ -150,14 +150,14 @@ describeWithPrometheus('the same samples', () => {
     { selectors: ['up up'] },
     { selectors: [' '] },
     { selectors: ['5'] },
-  ])('asked for with $selectors are answered alike, as text', async ({ selectors }) => {
+  ])("give the same text response for $selectors", async ({ selectors }) => {
     for (const accept of ['*/*', 'text/plain;version=0.0.4;escaping=allow-utf-8', 'text/plain;escaping=values']) {
       const [theirs, ours] = await askBoth(selectors, accept);
       expect(asText(ours)).toEqual(asText(theirs));
     }
   });
 
-  test.each(['*/*', PROTOBUF])('are compressed for who takes gzip (%s)', async (accept) => {
+  test.each(['*/*', PROTOBUF])("are compressed if the client accepts gzip (%s)", async (accept) => {
     const headers = { accept, 'accept-encoding': 'gzip' };
     for (const { url } of [prometheus, server]) {
       const response = await fetch(`${url}/federate?match[]={job!="h"}`, { headers });
@@ -169,7 +169,7 @@ describeWithPrometheus('the same samples', () => {
     }
   });
 
-  // Prometheus 3.14 answers with the last histogram in place of each: it is asked for one at a time.
+  // Prometheus 3.14 returns the last histogram in place of every other, so they are requested one at a time.
   test.each([
     ['{job!="h"}', 'underscores', 3],
     ['{job!="h"}', 'allow-utf-8', 3],
@@ -177,7 +177,7 @@ describeWithPrometheus('the same samples', () => {
     ['exponential', 'underscores', 1],
     ['gauges', 'underscores', 1],
     ['custom', 'underscores', 1],
-  ])('asked for with %s are answered alike, as protobuf with escaping=%s', async (selector, escaping, families) => {
+  ])("give the same protobuf response for %s with escaping=%s", async (selector, escaping, families) => {
     const [theirs, ours] = await askBoth([selector], `${PROTOBUF};escaping=${escaping}`);
     expect(ours.contentType).toBe(theirs.contentType);
     expect(familiesOf(ours.body)).toHaveLength(families);
@@ -191,7 +191,7 @@ interface Answer {
   readonly body: Uint8Array;
 }
 
-/** With the samples of each family in order: Prometheus has them in any. */
+/** Sorts each family's samples, because Prometheus returns them in any order. */
 function asText({ body, ...head }: Answer): unknown {
   const families = new TextDecoder().decode(body).split(/^(?=# TYPE)/mu);
   return { ...head, families: families.map((family) => family.split('\n').sort()) };
@@ -239,7 +239,7 @@ describeWithPrometheus('a Prometheus that scrapes', () => {
     await federated.stop();
   });
 
-  test('with honor_labels has the same series and values, and knows what they are', async () => {
+  test("with honor_labels gets the same series, values and metadata", async () => {
     const query = '{job=~"a|b|h"}';
     const theirs = await instant(source, query, endMs);
     expect(theirs).toHaveLength(17);
@@ -248,7 +248,7 @@ describeWithPrometheus('a Prometheus that scrapes', () => {
     expect(scraped.filter(([metric]) => !metric.includes('"custom'))).toEqual(
       theirs.filter(([metric]) => !metric.includes('"custom')),
     );
-    // As Prometheus' own federation gives them: classic buckets.
+    // Custom buckets arrive as classic buckets, as with Prometheus' own federation.
     expect(scraped.filter(([metric]) => metric.includes('"custom_bucket"')).map(([, value]) => value)).toEqual(
       expect.arrayContaining(['1', '8', '10']),
     );
@@ -273,7 +273,7 @@ function scrapeConfig(target: string): string {
   return JSON.stringify({ scrape_configs: [job] });
 }
 
-/** What a query gives at a time: labels and value of each series, in order. */
+/** Runs an instant query and returns the sorted labels and values. */
 async function instant({ url }: PrometheusPeer, query: string, timeMs: number): Promise<readonly [string, unknown][]> {
   const asked = new URLSearchParams({ query, time: String(timeMs / 1000) });
   const { data } = (await (await fetch(`${url}/api/v1/query?${asked.toString()}`)).json()) as QueryAnswer;

@@ -44,7 +44,7 @@ afterAll(async () => {
   await pipeline.endAll();
 });
 
-/** A scrape of a job by a target in each partition, and the minute after it is over. */
+/** Writes a scrape of each job to every partition, then a watermark for the end of the minute. */
 async function scrape(minute: number, jobs: Readonly<Record<string, number | 'stale'>>): Promise<void> {
   pipeline.nowMs = START_MS + (minute + 1) * MINUTE;
   for (let partition = 0; partition < PARTITIONS; partition++) {
@@ -58,14 +58,14 @@ async function scrape(minute: number, jobs: Readonly<Record<string, number | 'st
   }
 }
 
-/** Waits for an answer that has this text; gives its lines. */
+/** Waits for a response that contains the text, and returns its lines. */
 async function answered(text: string): Promise<readonly string[]> {
   const ask = async (): Promise<string> => textOf((await askFederation(federation, 'match[]=job:requests:sum')).body);
   await until(async () => (await ask()).includes(text), { what: text });
   return (await ask()).trim().split('\n');
 }
 
-test('what rules record can be scraped, and a series that they do not record any more cannot', async () => {
+test("a recorded series can be scraped until it goes stale", async () => {
   // Rules begin after the first watermark they find.
   await scrape(0, { api: 1, db: 1 });
   await scrape(1, { api: 2, db: 5 });

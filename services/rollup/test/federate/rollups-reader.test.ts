@@ -9,7 +9,7 @@ import { seriesOf } from './federated.ts';
 
 const TOPIC = 'rollups';
 
-/** A log that fails at one thing after the other, each once. */
+/** A log whose operations each fail once. */
 class FailingLog extends MemoryLog {
   readonly #left = new Set(['partitions', 'offsetAt', 'read', 'tail']);
 
@@ -33,7 +33,7 @@ class FailingLog extends MemoryLog {
   }
 }
 
-test('whatever fails is tried again, until everything is read and followed', async () => {
+test("retries every failure until it has caught up and is tailing the log", async () => {
   const storage = new MemoryLogStorage(() => 0);
   storage.create({ name: TOPIC, partitions: 1, policy: 'delete', maxRecordBytes: 1 << 20 });
   const log = new FailingLog(storage);

@@ -11,11 +11,10 @@ import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/serie
 
 import { type TestSample, type TestSeries } from './series.ts';
 
-/** Places over which groups are spread, and sources of series. */
 const PLACES = 3;
 const SOURCES = 2;
 
-/** The plan of a rule file with one group; a refused rule ends it. */
+/** Plans a rule file with one group, and throws if a rule is unsupported. */
 export function planOf(text: string): PlannedGroup {
   const file = readRuleFile(text, 'test', { intervalMs: 60_000, queryOffsetMs: 0 });
   if (!file.ok) throw new Error(JSON.stringify(file.problems));
@@ -26,7 +25,7 @@ export function planOf(text: string): PlannedGroup {
   return group;
 }
 
-/** The sources with all samples there are. */
+/** Distributes all samples over the source stages. */
 export function fill(group: PlannedGroup, series: readonly TestSeries[]): readonly SourceStage[] {
   const sources = Array.from({ length: SOURCES }, () => new SourceStage(group.leaves));
   for (const { labels, samples } of series) {
@@ -46,12 +45,12 @@ function take(source: SourceStage, series: number, { timeMs, value }: TestSample
   else source.addHistogram(series, timeMs, value);
 }
 
-/** What was recorded before, by place. */
+/** Creates an empty history for each merge partition. */
 export function pastOf({ windows }: PlannedGroup): readonly RecordedPast[] {
   return Array.from({ length: PLACES }, () => new RecordedPast(windows));
 }
 
-/** What each rule of a group records at a time, by the text of its labels; or why it failed. */
+/** Returns each rule's output by label key, or its error. */
 export function evaluate(
   group: PlannedGroup,
   sources: readonly SourceStage[],

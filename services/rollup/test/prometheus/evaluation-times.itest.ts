@@ -32,7 +32,7 @@ describeWith('groups are evaluated when a running Prometheus evaluates them', ()
     await dir.remove();
   });
 
-  test.each(INTERVALS.map((interval, index) => [interval, index] as const))('each %s', async (_, index) => {
+  test.each(INTERVALS.map((interval, index) => [interval, index] as const))("every %s", async (_, index) => {
     const read = readRuleFile(text, file, { intervalMs: 60_000, queryOffsetMs: 0 });
     const group = read.ok ? read.groups[index] : undefined;
     if (group === undefined) throw new Error('is not read');
@@ -43,7 +43,7 @@ describeWith('groups are evaluated when a running Prometheus evaluates them', ()
   });
 });
 
-/** When a rule recorded, Unix ms. */
+/** Returns the timestamps of a recorded metric, Unix ms. */
 async function timesOf({ url }: PrometheusPeer, metric: string): Promise<readonly number[]> {
   const response = await fetch(`${url}/api/v1/query?query=${metric}[1m]`);
   const { data } = (await response.json()) as {

@@ -9,10 +9,10 @@ const ARITHMETIC = ['+', '-', '*', '/', '%'];
 const COMPARISONS = ['==', '!=', '>', '<', '>=', '<='];
 const LABELS = ['job', 'instance', 'nothing'];
 
-/** Expressions of instant vectors, the same for the same random numbers. */
+/** Generates instant vector expressions deterministically from random numbers. */
 export class RandomExpression {
   readonly #random: () => number;
-  /** Put into each selector. */
+  /** A matcher that is added to every selector. */
   readonly #matcher: string;
 
   constructor(random: () => number, matcher: string) {
@@ -20,7 +20,7 @@ export class RandomExpression {
     this.#matcher = matcher;
   }
 
-  /** An expression of at most so many levels. */
+  /** Generates an expression of at most this depth. */
   vector(depth: number): string {
     if (depth <= 0) return this.#leaf();
     const below = (): string => this.vector(depth - 1 - Math.floor(this.#random() * 2));

@@ -44,7 +44,7 @@ describeWith('the same samples give the same numbers as in Prometheus', () => {
       const expression = new RandomExpression(randomOf(index), matcher).vector(3);
       const timeMs = endMs - (1 + (index % 10)) * MINUTE;
       const theirs = await query(prometheus, expression, timeMs);
-      // Series that collide are only seen where they meet others: there may be results of the rest.
+      // Tandem only detects collisions within a merge partition, so it may still return the other results.
       if (typeof theirs === 'string') continue;
       const group = planOf(ruleFileOf(expression));
       const [ours] = evaluate(group, fill(group, series), timeMs);
@@ -102,9 +102,9 @@ async function query({ url }: PrometheusPeer, expression: string, timeMs: number
   return Object.fromEntries(entries);
 }
 
-/** Ours, each number that is as good as theirs replaced by it: 1e-12 of it. */
+/** Replaces each of Tandem's numbers with Prometheus' if their relative difference is at most 1e-12. */
 function plain(ours: ReturnType<typeof evaluate>[number] | undefined, theirs: Results): Results {
-  // Theirs names the series that collide, too.
+  // Prometheus' message also names the colliding series.
   if (typeof ours === 'string')
     return typeof theirs === 'string' && theirs.startsWith(ours.slice(0, 40)) ? theirs : ours;
   if (ours === undefined) return 'nothing';

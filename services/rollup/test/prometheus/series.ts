@@ -1,20 +1,18 @@
 import { type FloatHistogram } from '@tandem/prometheus/histogram';
 import { type Label } from '@tandem/prometheus/series';
 
-/** A sample of a test. */
 export interface TestSample {
   /** Unix ms. */
   readonly timeMs: number;
   readonly value: number | 'stale' | FloatHistogram;
 }
 
-/** A series of a test. */
 export interface TestSeries {
   readonly labels: readonly Label[];
   readonly samples: readonly TestSample[];
 }
 
-/** Numbers in [0, 1) that are the same for the same seed. */
+/** Returns a seeded generator of numbers in [0, 1). */
 export function randomOf(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -26,8 +24,8 @@ export function randomOf(seed: number): () => number {
 }
 
 /**
- * Series of a few metrics as targets have them: counters with resets, gauges, classic buckets; with late starts, gaps,
- * ends, and scrapes that are a little off.
+ * Generates realistic counters with resets, gauges and classic buckets, including late starts, gaps, stale markers and
+ * scrape jitter.
  */
 export function makeSeries(seed: number, endMs: number): readonly TestSeries[] {
   const random = randomOf(seed);
@@ -61,7 +59,7 @@ function scaled(value: TestSample['value'], share: number): TestSample['value'] 
   return typeof value === 'number' ? Math.floor(value * share) : value;
 }
 
-/** Times of scrapes up to an end, some of them missing. */
+/** Generates scrape times up to `endMs`, with some scrapes missing. */
 function timesOf(random: () => number, endMs: number): readonly number[] {
   const intervalMs = random() < 0.5 ? 15_000 : 30_000;
   const offsetMs = Math.floor(random() * intervalMs);
@@ -96,7 +94,7 @@ function gauge(random: () => number, endMs: number): readonly TestSample[] {
   );
 }
 
-/** Some end early, with a stale marker. */
+/** Ends some series early with a stale marker. */
 function ended(random: () => number, samples: readonly TestSample[]): readonly TestSample[] {
   const last = random() < 0.2 ? Math.floor(samples.length * 0.8) : samples.length;
   return samples

@@ -4,7 +4,7 @@ import { prometheusOffsetOf } from '../../src/rule-files/index.ts';
 
 const A_MINUTE = { file: 'rules/a.yml', intervalMs: 60_000 };
 
-/** When a Prometheus 3.14 evaluated groups, as it stamped what they recorded: ms after a multiple of the interval. */
+/** These offsets were observed in the timestamps that Prometheus 3.14 recorded. */
 test.each([
   { what: 'a short name', group: { ...A_MINUTE, name: 'http' }, offsetMs: 13_837 },
   { what: 'UTF-8', group: { ...A_MINUTE, name: 'Käse ☃' }, offsetMs: 26_659 },

@@ -1,14 +1,14 @@
-/** A case of VictoriaMetrics' own tests of stream aggregation, by its number in our list of them. */
+/** A numbered case from VictoriaMetrics' own stream aggregation tests. */
 export interface Row {
   readonly row: string;
   readonly config: string;
   readonly windows: readonly string[];
   readonly windowMs?: number;
-  /** Values of each window; `·`: none. */
+  /** The value in each window, with `·` for none. */
   readonly expected: Readonly<Record<string, string>>;
 }
 
-/** Samples of most rows. */
+/** The input of most rows. */
 const B = `
 foo{abc="123"} 4
 bar 5
@@ -29,7 +29,7 @@ const GROWING = ['foo 5\nbar 200', 'foo 10\nbar 201', '', 'foo 7\nbar 205'];
 const CPU = `${['12.5', '13.3', '13', '12', '14', '25'].map((value) => `cpu{cpu="1"} ${value}`).join('\n')}\ncpu{cpu="2"} 90`;
 const SUMMED = ['foo 1\nfoo 2\nfoo{bar="baz"} 2', 'foo 4', '', '', 'foo 6', '', ''];
 
-/** What the counting outputs have of groups: samples, sum and series. */
+/** Builds the expected sample count, sum and series count of each group. */
 function counts(groups: Readonly<Record<string, string>>, suffix: string): Readonly<Record<string, string>> {
   return Object.fromEntries(
     Object.entries(groups).flatMap(([group, numbers]) => {
@@ -40,7 +40,6 @@ function counts(groups: Readonly<Record<string, string>>, suffix: string): Reado
   );
 }
 
-/** All of them. */
 export const ROWS: readonly Row[] = [
   { row: '1: an empty list gives nothing', config: '', windows: [B], expected: {} },
   {

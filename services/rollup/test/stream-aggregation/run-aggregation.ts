@@ -10,13 +10,11 @@ import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/serie
 
 import { readSeries } from '../conformance/notation.ts';
 
-/** Places over which groups are spread, and sources of series. */
 const PLACES = 3;
 const SOURCES = 2;
 /** A multiple of all intervals. */
 const START_MS = 1_700_000_400_000;
 
-/** A sample of a series. */
 export interface AggregatedSample {
   readonly labels: readonly Label[];
   /** Unix ms. */
@@ -24,7 +22,7 @@ export interface AggregatedSample {
   readonly value: number;
 }
 
-/** The groups of a file of aggregations; one that is refused ends it. */
+/** Plans an aggregation file, and throws if an entry is unsupported. */
 export function groupsOf(config: string): readonly PlannedGroup[] {
   const options = { file: 'test', queryOffsetMs: 0, maxWindowMs: 3_600_000, isInputForwarded: false, env: {} };
   const read = readStreamAggregation(config, options);
@@ -36,11 +34,10 @@ export function groupsOf(config: string): readonly PlannedGroup[] {
 }
 
 /**
- * What a file of aggregations records of samples that come in windows of a minute: the values of each series, a `·` where a window
- * has none.
+ * Runs an aggregation file over windows of samples. Returns each series' values, with `·` for a window without one.
  *
- * @param windows lines as `foo{a="b"} 1 10`: a value, and the second it is of; without one each sample of a series is a second
- *   behind the one before it
+ * @param windows lines like `foo{a="b"} 1 10`, with a value and an optional second. By default, the samples of a
+ * series are one second apart.
  */
 export function runAggregation(
   config: string,
@@ -69,7 +66,7 @@ export function runAggregation(
   return Object.fromEntries([...recorded].map(([name, values]) => [name, values.join(' ')]));
 }
 
-/** What a group records at each of its evaluations in a range, spread over sources and places. */
+/** Returns a group's output for each evaluation in a range, using several source and merge partitions. */
 export function aggregate(
   group: PlannedGroup,
   samples: readonly AggregatedSample[],

@@ -12,16 +12,16 @@ import { WriteSink, type WrittenValues } from './write-sink.ts';
 
 const INTERVAL_MS = 4000;
 const WINDOWS = 6;
-/** When samples are sent, after the first window begins: long before the end of each. */
+/** The send times relative to the first window, each well before the end of its window. */
 const SCRAPES_MS = Array.from({ length: WINDOWS }, (_, window) =>
   [300, 900, 1500, 2100].map((ms) => window * INTERVAL_MS + ms),
 ).flat();
-/** What comes later may be in another interval of deduplication, and make its series stale later. */
+/** A later sample could land in another deduplication interval and delay its series' staleness. */
 const LATE_MS = 450;
 
 const SAMPLES = 'avg, count_samples, count_series, last, max, min, stddev, stdvar, sum_samples, unique_samples';
 const COUNTERS = 'increase, increase_prometheus, total, total_prometheus, rate_sum, rate_avg, sum_samples_total';
-/** Windows by the time of samples, and first samples that count always or never: the process' own clock has no part in it. */
+/** Windows use sample time, and first samples count always or never, so vmagent's own clock does not matter. */
 const CONFIG = [
   `{match: gauge, by: [job], outputs: [${SAMPLES}, histogram_bucket, "quantiles(0, 0.25, 0.5, 0.99, 1)"]}`,
   `{match: gauge, without: [job], staleness_interval: 8s, outputs: [${SAMPLES}, histogram_bucket]}`,
@@ -39,7 +39,7 @@ const CONFIG = [
   .map((entry) => `- ${entry.replace('{', '{interval: 4s, enable_windows: true, ')}`)
   .join('\n');
 
-/** What was sent, from a multiple of the interval on, and what vmagent wrote. */
+/** The samples sent from `startMs`, a multiple of the interval, and vmagent's output. */
 interface Observation {
   readonly startMs: number;
   readonly samples: readonly AggregatedSample[];
@@ -49,7 +49,7 @@ interface Observation {
 const dir = tempDir('vmagent-aggregation');
 afterAll(() => dir.remove());
 
-/** Scrapes of targets whose counters begin again, which are away for some windows, and whose gauges have equal values. */
+/** Generates a scrape with counter resets, missing targets and repeated gauge values. */
 function scrape(
   timeMs: number,
   window: number,
@@ -67,14 +67,14 @@ function scrape(
         { name: 'instance', value: instance },
         { name: 'job', value: instance.slice(0, -2) },
       ],
-      // Which of two at the same time is the last is another matter there: the one that came later.
+      // Timestamps are distinct because vmagent, unlike Tandem, breaks ties for `last` by arrival order.
       timeMs: timeMs + index,
       value,
     }));
   });
 }
 
-/** Sends samples; `false` where they came so late that vmagent may have taken them for those of another time. */
+/** Sends samples. Returns `false` if they were so late that vmagent may have put them in another interval. */
 async function send({ url }: Peer, samples: readonly AggregatedSample[], timeMs: number): Promise<boolean> {
   const series = samples.map(({ labels, timeMs: timestampMs, value }) => ({
     labels,
@@ -86,7 +86,7 @@ async function send({ url }: Peer, samples: readonly AggregatedSample[], timeMs:
   return Date.now() - timeMs < LATE_MS;
 }
 
-/** Lets vmagent aggregate for some windows; `undefined` where the machine was too slow for its clock. */
+/** Runs vmagent for several windows. Returns `undefined` if the machine was too slow to keep to the schedule. */
 async function observe(file: string): Promise<Observation | undefined> {
   const sink = new WriteSink();
   const remoteWriteUrls = [await sink.start()];
@@ -97,7 +97,7 @@ async function observe(file: string): Promise<Observation | undefined> {
   ];
   const agent = await launchVmagent({ remoteWriteUrls, flags });
   try {
-    // It begins at the next multiple of the interval.
+    // vmagent starts at the next multiple of the interval.
     const startMs = (Math.floor(Date.now() / INTERVAL_MS) + 2) * INTERVAL_MS;
     const [random, counters, samples] = [randomOf(7), new Map<string, number>(), [] as AggregatedSample[]];
     for (const offsetMs of SCRAPES_MS) {
@@ -134,7 +134,7 @@ describeWith('on the same samples', () => {
   });
 });
 
-/** What Tandem records at the end of each window. */
+/** Returns Tandem's output at the end of each window. */
 function valuesOf(samples: readonly AggregatedSample[], startMs: number): WrittenValues {
   const range = { fromMs: startMs + INTERVAL_MS, untilMs: startMs + WINDOWS * INTERVAL_MS };
   const values = new Map<number, Map<string, number>>();
@@ -149,7 +149,7 @@ function valuesOf(samples: readonly AggregatedSample[], startMs: number): Writte
   return values;
 }
 
-/** Sums are made in another order there. */
+/** Rounds values, because vmagent sums in a different order. */
 function rounded(values: ReadonlyMap<string, number> = new Map()): Readonly<Record<string, number>> {
   const entries = [...values].map(([series, value]) => [series, Number(value.toPrecision(10))] as const);
   return Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)));

@@ -8,7 +8,7 @@ import { seriesText } from './run-aggregation.ts';
 /** Values by time (Unix ms) and series. */
 export type WrittenValues = ReadonlyMap<number, ReadonlyMap<string, number>>;
 
-/** Takes remote write 1.0, and remembers every sample. */
+/** Receives remote write 1.0 and stores every sample. */
 export class WriteSink {
   readonly #values = new Map<number, Map<string, number>>();
   readonly #server: Server = createServer((request, response) => {

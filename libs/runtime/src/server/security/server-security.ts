@@ -3,35 +3,34 @@ import { type SecureContextOptions, type TLSSocket } from 'node:tls';
 
 import { type HttpResponse } from '../http.ts';
 
-/** TLS of a server. What it reads may change while the server runs. */
+/** A server's TLS settings, which may change while it runs. */
 export interface ServerTls {
-  /** Certificates, key and versions as they are now. @throws {TandemError} where they cannot be read */
+  /** Returns the current certificates, key and protocol versions. @throws {TandemError} if they cannot be read */
   context(): SecureContextOptions;
-  /** Changes when `context` would give something else; asked for each connection, so it must be cheap. */
+  /** Changes whenever `context` does. It is called for every connection, so it must be cheap. */
   version(): number;
-  /** Whether clients are asked for a certificate; fixed at the start. */
+  /** Whether client certificates are requested. This is fixed at startup. */
   readonly asksClients: boolean;
-  /** Why a client whose handshake is done is turned away; `undefined`: it may stay. */
+  /** Returns the reason to reject a client after the handshake, or `undefined` to accept it. */
   refusal(socket: TLSSocket): string | undefined;
 }
 
-/** What is known of a request before it is answered. */
 export interface RequestHead {
   readonly headers: IncomingHttpHeaders;
-  /** Template of the route, whatever the method; `undefined`: no route has the path. */
+  /** The matching route's template regardless of method, or `undefined` if no route has the path. */
   readonly route: string | undefined;
 }
 
-/** Whether a request may be answered: with the headers that its route is to see, or not, and what is answered instead. */
+/** An admitted request carries the headers that its handler sees. A rejected one carries the response. */
 export type Admission =
   | { readonly outcome: 'admitted'; readonly headers: IncomingHttpHeaders }
   | { readonly outcome: 'refused'; readonly response: HttpResponse };
 
-/** Who may ask a server, and how. */
+/** A server's TLS and access control. */
 export interface ServerSecurity {
   readonly tls: ServerTls | undefined;
-  /** Asked for each request, before its body is read. */
+  /** Called for each request before its body is read. */
   admit(request: RequestHead): Admission | Promise<Admission>;
-  /** Headers of every answer; those of the answer itself win. Names in lower case. */
+  /** Returns lower-case headers for every response. A response's own headers take precedence. */
   headers(): Readonly<Record<string, string>>;
 }

@@ -1,19 +1,19 @@
 import { type RecordingRule, type RuleGroup } from '../plan/rule.ts';
 import { RuleChains } from './rule-chains.ts';
 
-/** What is known to go wrong with a rule that is good by itself. */
+/** A warning about a rule that is valid but likely to cause trouble. */
 export interface Advice {
   readonly group: RuleGroup;
   readonly rule: RecordingRule;
   readonly text: string;
 }
 
-/** The label by which targets of a job differ. */
+/** The label that distinguishes the targets of a job. */
 const TARGET_LABEL = 'instance';
-/** Tiers of a federation at most, the one that scrapes included. */
+/** The maximum number of federation tiers, including the scraping tier. */
 const MAX_TIERS = 3;
 
-/** Says which rules make the mistakes that federations suffer from. */
+/** Warns about rules that make common federation mistakes. */
 export function adviseOnRules(groups: readonly RuleGroup[]): readonly Advice[] {
   const chains = new RuleChains(groups.flatMap(({ rules }) => rules));
   const seen = new Map<string, string>();

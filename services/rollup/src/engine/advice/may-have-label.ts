@@ -8,15 +8,15 @@ import {
   typeOf,
 } from '@tandem/prometheus/promql';
 
-/** Whether the series that a metric's rules record may have the label; `undefined`: no rule records it. */
+/** Whether the recorded series that a selector reads may have the label, or `undefined` if no rule records them. */
 export type LabelOfMetric = (selector: Selector) => boolean | undefined;
 
-/** Functions whose result has no labels but those they are told. */
+/** Functions that do not pass on the labels of their input series. */
 const WITHOUT_LABELS: ReadonlySet<string> = new Set(['absent', 'absent_over_time', 'scalar', 'vector']);
-/** Aggregations that pick some of their series as they are. */
+/** Aggregations that return some of their input series unchanged. */
 const PICKING: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'limit_ratio']);
 
-/** Whether series an expression comes to may have a label. */
+/** Whether the results of an expression may have a label. */
 export function mayHaveLabel(expression: Expression, label: string, ofMetric: LabelOfMetric): boolean {
   const ask = (part: Expression): boolean => mayHaveLabel(part, label, ofMetric);
   if (expression.kind === 'selector') return !isWithout(expression, label) && (ofMetric(expression) ?? true);

@@ -4,7 +4,7 @@ import { mayRecord } from '../plan/may-record.ts';
 import { type RecordingRule } from '../plan/rule.ts';
 import { mayHaveLabel } from './may-have-label.ts';
 
-/** Rules that read what others record: what comes to a rule through them. */
+/** Follows the dependencies between rules that read each other's output. */
 export class RuleChains {
   readonly #byMetric = new Map<string, RecordingRule[]>();
   readonly #chains = new Map<RecordingRule, readonly string[]>();
@@ -14,11 +14,11 @@ export class RuleChains {
     for (const rule of rules) this.#byMetric.set(rule.record, [...(this.#byMetric.get(rule.record) ?? []), rule]);
   }
 
-  /** The longest chain that ends with a rule, by the metrics its rules record. */
+  /** Returns the metric names along the longest chain of rules that ends in this rule. */
   chainOf(rule: RecordingRule): readonly string[] {
     const known = this.#chains.get(rule);
     if (known !== undefined) return known;
-    // A rule that reads itself reads what it recorded before: no chain gets longer by that.
+    // A rule that reads itself sees its own earlier output, which does not lengthen the chain.
     this.#chains.set(rule, []);
     const before = selectorsOf(rule.expression)
       .flatMap((selector) => this.#rulesOf(selector) ?? [])
@@ -28,7 +28,7 @@ export class RuleChains {
     return chain;
   }
 
-  /** Whether series that a rule records may have a label with values of their own. */
+  /** Whether a rule's output may inherit a label from its input. */
   mayHaveLabel({ expression, labels }: RecordingRule, label: string): boolean {
     if (labels.some(({ name }) => name === label)) return false;
     return mayHaveLabel(expression, label, (selector) => this.#mayRead(selector, label));
@@ -52,7 +52,6 @@ export class RuleChains {
   }
 }
 
-/** All selectors in an expression. */
 function selectorsOf(expression: Expression): readonly Selector[] {
   switch (expression.kind) {
     case 'selector':

@@ -4,12 +4,12 @@ import { type Value } from '../value.ts';
 import { MERGEABLE, type MergeableOperator } from './operators.ts';
 import { type Part, type PartMaker } from './part.ts';
 
-/** Operators for which a native histogram is an element like any other. */
+/** Operators that treat a native histogram like any other element. */
 const COUNTING = new Set(['count', 'group']);
-/** Operators that add native histograms up; all others pass them over. */
+/** Operators that add up native histograms. The remaining operators ignore them. */
 const SUMMING = new Set(['sum', 'avg']);
 
-/** Aggregates values, or parts of groups, by small numbers of groups. */
+/** Aggregates values or partials into groups, which are identified by index. */
 export class Aggregator implements PartMaker {
   readonly #name: string;
   readonly #operator: MergeableOperator;
@@ -25,7 +25,7 @@ export class Aggregator implements PartMaker {
     this.#state = new Float64Array(operator.width * 16);
   }
 
-  /** Begins anew, for so many groups. */
+  /** Resets the state for the given number of groups. */
   clear(groups: number): void {
     const size = groups * this.#operator.width;
     if (size > this.#state.length) this.#state = new Float64Array(Math.max(size, this.#state.length * 2));
@@ -33,7 +33,7 @@ export class Aggregator implements PartMaker {
     this.#histograms.clear();
   }
 
-  /** @param timeMs of the value, where that matters */
+  /** @param timeMs the value's timestamp, for operators that need it */
   add(group: number, value: Value, timeMs = 0): void {
     if (typeof value === 'number') this.#operator.add(this.#state, group * this.#operator.width, value, timeMs);
     else if (COUNTING.has(this.#name)) this.#operator.add(this.#state, group * this.#operator.width, 0, timeMs);
@@ -45,7 +45,7 @@ export class Aggregator implements PartMaker {
     if (histogram !== undefined) this.#addHistogram(group, histogram, histograms ?? 1);
   }
 
-  /** What there is of a group: one part, or none. */
+  /** Returns the group's partial, or nothing if the group is empty. */
   partsOf(group: number): readonly Part[] {
     const { width } = this.#operator;
     const numbers = this.#state.subarray(group * width, (group + 1) * width);
@@ -55,7 +55,7 @@ export class Aggregator implements PartMaker {
     return [{ numbers: numbers.slice(), histogram: histogram.sum, histograms: histogram.count }];
   }
 
-  /** The result of a group; `undefined`: none, as where floats and histograms are mixed in a sum. */
+  /** Returns `undefined` if the group has no result, for example when a sum mixes floats and histograms. */
   resultOf(group: number): Value | undefined {
     const at = group * this.#operator.width;
     const hasNumbers = this.#state[at] !== 0;

@@ -1,21 +1,21 @@
 import { ExactSum } from '../numbers.ts';
 
 /**
- * An aggregation whose parts can be put together: each group has `width` numbers, 0 at first, of which the first is how
- * many values there were.
+ * An aggregation whose partial results can be merged. Each group's state is `width` numbers that start at 0. The first
+ * is the count of values.
  */
 export interface MergeableOperator {
   readonly width: number;
-  /** @param timeMs of the value: only where each sample counts by itself it is that of a sample */
+  /** @param timeMs the sample's timestamp when aggregating individual samples, and otherwise the evaluation time */
   add(state: Float64Array, at: number, value: number, timeMs: number): void;
-  /** Takes in the numbers of another part of the same group. */
+  /** Merges in the state of another partial of the same group. */
   merge(state: Float64Array, at: number, part: ArrayLike<number>): void;
   result(state: Float64Array, at: number): number;
 }
 
 const sum = new ExactSum();
 
-/** Count, sum, and what rounding took from it. */
+/** The state is the count, the sum and the rounding compensation. */
 function addToSum(state: Float64Array, at: number, value: number): void {
   sum.sum = state[at + 1] ?? 0;
   sum.lost = state[at + 2] ?? 0;
@@ -47,7 +47,7 @@ const counting = {
   },
 };
 
-/** Count and the best value so far; NaN only where there is nothing else. */
+/** The state is the count and the best value so far, which is NaN only if all values are. */
 function choosing(isBetter: (value: number, than: number) => boolean): MergeableOperator {
   const take = (state: Float64Array, at: number, value: number): void => {
     const best = state[at + 1] ?? NaN;
@@ -67,7 +67,7 @@ function choosing(isBetter: (value: number, than: number) => boolean): Mergeable
   };
 }
 
-/** Count, mean, and squares of distances from it (Welford; parts after Chan). */
+/** The state is the count, the mean and the sum of squared deviations. It uses Welford's update and Chan's merge. */
 const spreading = {
   width: 3,
   add(state: Float64Array, at: number, value: number): void {
@@ -88,7 +88,9 @@ const spreading = {
   },
 };
 
-/** Count, time and value of the newest; of several at the same time the largest, so that no order matters. */
+/**
+ * The state is the count and the newest timestamp and value. The largest value breaks ties, so order is irrelevant.
+ */
 function takeNewest(state: Float64Array, at: number, value: number, timeMs: number): void {
   const [known, newestMs, newest] = [state[at], state[at + 1] ?? 0, state[at + 2] ?? 0];
   if (known !== 0 && (timeMs < newestMs || (timeMs === newestMs && value <= newest))) return;
@@ -113,7 +115,7 @@ function variance(state: Float64Array, at: number): number {
   return (state[at + 2] ?? NaN) / (state[at] ?? NaN);
 }
 
-/** The aggregations that can be computed in parts, by name; `last` is no operator of PromQL. */
+/** The mergeable aggregations by name. `last` is not a PromQL operator. */
 export const MERGEABLE: ReadonlyMap<string, MergeableOperator> = new Map<string, MergeableOperator>([
   ['sum', { ...summing, result: (state, at) => (state[at + 1] ?? NaN) + (state[at + 2] ?? NaN) }],
   [

@@ -3,26 +3,25 @@ import { type Label } from '@tandem/prometheus/series';
 
 import { type Value } from '../value.ts';
 
-/** What is known of a group in one place: to be put together with that of others. */
+/** The partial aggregate of one group in one source partition. */
 export interface Part {
-  /** The numbers of the operator. */
+  /** The operator's state. */
   readonly numbers: ArrayLike<number>;
-  /** The sum of its native histograms, and how many there were. */
+  /** The sum of the group's native histograms. `histograms` is their count. */
   readonly histogram?: FloatHistogram;
   readonly histograms?: number;
 }
 
-/** A group of a leaf with what was computed of it, to be sent to where it comes together. */
+/** A partial with the labels of its group, as sent to a merge partition. */
 export interface GroupPart {
   readonly labels: readonly Label[];
   readonly part: Part;
 }
 
-/** Makes parts of the values of groups, which have small numbers. */
+/** Builds partials from the values of groups, which are identified by index. */
 export interface PartMaker {
-  /** Begins anew, for so many groups. */
+  /** Resets the state for the given number of groups. */
   clear(groups: number): void;
   add(group: number, value: Value, timeMs: number): void;
-  /** What there is of a group. */
   partsOf(group: number): readonly Part[];
 }

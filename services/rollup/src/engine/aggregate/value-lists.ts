@@ -1,13 +1,13 @@
 import { type Value } from '../value.ts';
 import { type Part, type PartMaker } from './part.ts';
 
-/** The aggregation that leaves all values of a group as they are, for what no few numbers can tell. */
+/** A pseudo-aggregation that keeps every value, for outputs that have no fixed-size state. */
 export const ALL_VALUES = 'values';
 
-/** Values of one part: 64 KiB of a record. */
+/** Limits one partial to 64 KiB. */
 const MOST_VALUES = 8192;
 
-/** Collects the values of groups. Native histograms are none. */
+/** Collects the float values of each group and ignores native histograms. */
 export class ValueLists implements PartMaker {
   #lists: readonly number[][] = [];
 
@@ -19,7 +19,7 @@ export class ValueLists implements PartMaker {
     if (typeof value === 'number') this.#lists[group]?.push(value);
   }
 
-  /** The values of a group, which it then has no more: they are many. */
+  /** Drains the group's values, because they can take a lot of memory. */
   partsOf(group: number): readonly Part[] {
     const values = this.#lists[group]?.splice(0) ?? [];
     const parts = Math.ceil(values.length / MOST_VALUES);

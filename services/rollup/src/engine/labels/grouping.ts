@@ -1,25 +1,25 @@
 import { type Grouping, METRIC_NAME } from '@tandem/prometheus/promql';
 import { type Label } from '@tandem/prometheus/series';
 
-/** A choice among the labels of a series by their names: those of the list, or all others. */
+/** Selects labels by name, either the listed ones (`by`) or all others (`without`). */
 export type LabelChoice = Grouping;
 
-/** Everything is one group. */
+/** Puts all series in one group. */
 export const NO_LABELS: LabelChoice = { mode: 'by', labels: [] };
-/** Everything but the metric's name. */
+/** Keeps all labels except the metric name. */
 export const NAMELESS: LabelChoice = { mode: 'without', labels: [METRIC_NAME] };
 
-/** The labels that tell the groups of an aggregation apart: `without` takes the metric's name away, too. */
+/** Returns the labels that identify an aggregation's groups. `without` also drops the metric name. */
 export function choiceOf(grouping: Grouping): LabelChoice {
   return grouping.mode === 'by' ? grouping : narrow(grouping, NAMELESS);
 }
 
-/** The chosen labels, in their order. */
+/** Applies a filter and preserves the order of the labels. */
 export function chosen(labels: readonly Label[], { mode, labels: names }: LabelChoice): readonly Label[] {
   return labels.filter(({ name }) => names.includes(name) === (mode === 'by'));
 }
 
-/** What both choices keep. */
+/** Returns a filter that keeps only the labels that both filters keep. */
 export function narrow(one: LabelChoice, other: LabelChoice): LabelChoice {
   if (one.mode === 'without' && other.mode === 'without') {
     return { mode: 'without', labels: [...new Set([...one.labels, ...other.labels])] };
@@ -28,12 +28,12 @@ export function narrow(one: LabelChoice, other: LabelChoice): LabelChoice {
   return { mode: 'by', labels: kept.labels.filter((name) => rest.labels.includes(name) === (rest.mode === 'by')) };
 }
 
-/** A choice without some labels more. */
+/** Returns a filter that also drops the given labels. */
 export function except(choice: LabelChoice, names: readonly string[]): LabelChoice {
   return names.length === 0 ? choice : narrow(choice, { mode: 'without', labels: names });
 }
 
-/** A text that is the same for the same labels, which are in the order of their names. */
+/** Returns a map key for labels that are sorted by name. */
 export function labelsKey(labels: readonly Label[]): string {
   let key = '';
   for (const { name, value } of labels) key += `${name}\xff${value}\xff`;

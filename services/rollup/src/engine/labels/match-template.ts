@@ -1,10 +1,10 @@
 import { type compilePattern } from '@tandem/prometheus/series';
 
-/** A compiled regular expression, and one place where it matches. */
+/** A compiled regular expression. */
 export type Pattern = Extract<ReturnType<typeof compilePattern>, { readonly ok: true }>['value'];
 export type Match = ReturnType<Pattern['matcher']>;
 
-/** Puts what the groups of an expression have matched into templates, as Go does: `$1`, `${name}`; `$$` is a dollar. */
+/** Returns a function that expands `$1` and `${name}` in a template like Go does. `$$` is a literal dollar sign. */
 export function templatesOf(pattern: Pattern): (template: string, match: Match) => string {
   const names = new Map(Object.entries(pattern.namedGroups()));
   const groups = pattern.groupCount();
@@ -15,7 +15,7 @@ export function templatesOf(pattern: Pattern): (template: string, match: Match) 
     });
 }
 
-/** `$name` is as long as it can be. */
+/** `$name` matches the longest possible name. */
 function expand(template: string, valueOf: (group: string) => string): string {
   return template.replaceAll(/\$(?:\$|(?<name>\w+)|\{(?<braced>\w+)\})/gu, (found, ...rest) => {
     const { name, braced } = rest.at(-1) as Readonly<Record<string, string | undefined>>;

@@ -10,37 +10,36 @@ import { recordElements, storable } from '../plan/record-elements.ts';
 import { type Element, EvaluationError, type LastRecorded } from '../value.ts';
 import { type RecordedPast } from './recorded-past.ts';
 
-/** What a rule came to at a time, in one place. */
+/** The result of one rule evaluation in one merge partition. */
 export type RuleOutcome =
   | {
       readonly ok: true;
       readonly elements: readonly Element[];
-      /** Why it records less than it came to. */
+      /** The reason some results were not recorded. */
       readonly problem?: string;
     }
-  /** Prometheus ends such an evaluation with an error: nothing is recorded. */
+  /** Prometheus would fail this evaluation, so nothing is recorded. */
   | { readonly ok: false; readonly problem: string };
 
-/** Parts from all sources, by the index of their leaf in the group of rules. */
+/** The partials from all source partitions, keyed by the leaf's index in the rule group. */
 export type PartsByLeaf = ReadonlyMap<number, readonly GroupPart[]>;
 
-/** When and where the rules of a group are evaluated. */
 export interface EvaluationPlace {
   /** Unix ms. */
   readonly timeMs: number;
-  /** Whether this is the place of what has no labels. */
+  /** Whether this is the home partition, which handles results without labels. */
   readonly isHome: boolean;
-  /** What was recorded before: takes in what is recorded now. Needed where the group has windows. */
+  /** Earlier output, to which this evaluation is added. It is required if the group has windows. */
   readonly past?: RecordedPast | undefined;
-  /** What a rule recorded last, by its index in the group; absent: nothing is known. */
+  /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
 }
 
 const NOTHING_RECORDED: LastRecorded = { series: new Map(), isNow: false };
 
 /**
- * The second stage of roll-ups: puts the parts of groups together that came from all sources to one place, and computes the
- * rules of a group from them. The parts are taken in their order, so that the same ones give the same numbers.
+ * Runs the merge stage. It merges the partials that all source partitions sent to one merge partition and evaluates
+ * the group's rules on them. Partials are merged in order, so the same input gives the same numbers.
  */
 export function evaluateRules(
   planned: PlannedGroup,
@@ -62,7 +61,7 @@ export function evaluateRules(
   });
 }
 
-/** Only takes in what is recorded at a time, for evaluations after it that look back. @returns what rules are computed from */
+/** Adds an evaluation to the history that later evaluations read, and returns the inputs for its rules. */
 export function noteRecorded(
   { leaves }: PlannedGroup,
   parts: PartsByLeaf,
@@ -90,7 +89,7 @@ function recordedOf(elements: readonly Element[]): RuleOutcome {
   return { ok: true, elements: recorded, problem };
 }
 
-/** The groups of a leaf with their values. */
+/** Merges a leaf's partials into one value per group. */
 function mergeParts({ aggregation }: Leaf, parts: readonly GroupPart[]): readonly Element[] {
   if (aggregation === undefined) return singleSeries(parts);
   const groups = new Map<string, { readonly labels: readonly Label[]; readonly parts: Part[] }>();

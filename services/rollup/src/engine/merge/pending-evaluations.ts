@@ -1,73 +1,71 @@
 import { type GroupPart } from '../aggregate/part.ts';
 import { type PartsByLeaf } from './merge-stage.ts';
 
-/** What one source gave for an evaluation to this place, by tenant and leaf. */
+/** The partials that one source partition sent for an evaluation, by tenant and leaf. */
 export interface SourceParts {
   readonly source: number;
   /** Unix ms. */
   readonly timeMs: number;
-  /** Whether more of the same is to come. */
+  /** Whether more records of this evaluation follow from the same source. */
   readonly isOpen: boolean;
   readonly tenants: ReadonlyMap<string, PartsByLeaf>;
 }
 
-/** An evaluation with the parts of all sources. */
+/** An evaluation that has the partials of all source partitions. */
 export interface CompleteEvaluation {
   readonly timeMs: number;
-  /** By tenant and leaf, in the order of the sources. */
+  /** The partials by tenant and leaf, ordered by source partition. */
   readonly tenants: ReadonlyMap<string, PartsByLeaf>;
 }
 
-/** Where a record of parts is. */
 export interface PartsPlace {
   readonly position: number;
-  /** When it was appended, Unix ms. */
+  /** The record's append time, Unix ms. */
   readonly appendedMs: number;
 }
 
-/** How long evaluations wait for a source, and how many may: what is beyond is left out. */
+/** Limits how long evaluations wait for a source partition, and how many may wait. The rest are skipped. */
 export interface Patience {
-  /** By append times, ms: who reads a backlog waits no longer than who was there. */
+  /** The timeout is measured in log append time, so replaying a backlog gives the same result as reading live. */
   readonly waitMs: number;
   readonly most: number;
 }
 
-/** What is given out once more, though it was recorded. */
+/** Determines which recorded evaluations are replayed to rebuild state. */
 export interface RecordedBefore {
-  /** The last evaluation that was recorded, Unix ms: it tells which series there were. −∞: none was. */
+  /** The last recorded evaluation (Unix ms), or −∞. Replaying it shows which series existed. */
   readonly recordedMs: number;
-  /** How far back later evaluations look at what was recorded, ms. */
+  /** The length of history that later evaluations read. */
   readonly pastMs: number;
 }
 
-/** What came of taking parts. */
 export interface Progress {
   readonly complete: readonly CompleteEvaluation[];
-  /** Evaluations that were left out: a source had begun after them, or too many were waiting. */
+  /** The number of evaluations skipped because a source started after them or a limit was reached. */
   readonly leftOut: number;
 }
 
 interface Pending {
-  /** Position of the first record about it. */
+  /** The offset of the evaluation's first record. */
   readonly from: number;
   readonly sinceMs: number;
   readonly closed: Set<number>;
   readonly parts: SourceParts[];
 }
 
-/** The evaluations of one group of rules that wait for parts, in one place. */
+/** Holds one rule group's evaluations in a merge partition until all their partials have arrived. */
 export class PendingEvaluations {
   readonly #sources: number;
   readonly #patience: Patience;
   readonly #waiting = new Map<number, Pending>();
-  /** By source: the last evaluation of which it has given everything. */
+  /** The last evaluation that each source partition has sent in full. */
   readonly #givenMs: number[];
   readonly #before: RecordedBefore;
   #lastMs: number;
-  /** Where the evaluations begin that were complete, and are still looked back at. */
+  /** The first offsets of completed evaluations that are still within the history. */
   #past: readonly { readonly timeMs: number; readonly from: number }[] = [];
 
-  /** @param sources how many there are */
+  /** @param sources the number of source partitions */
   constructor(sources: number, patience: Patience, before: RecordedBefore) {
     this.#sources = sources;
     this.#patience = patience;
@@ -77,8 +75,8 @@ export class PendingEvaluations {
   }
 
   /**
-   * Where the oldest record is that is still needed: of what waits, and of the last evaluations, which tell whoever comes
-   * after us what was recorded then. `undefined`: none is.
+   * The oldest offset that is still needed, if any. It covers pending evaluations and the recent ones from which the
+   * partition's next owner rebuilds its state.
    */
   get from(): number | undefined {
     const positions = [...this.#past, ...this.#waiting.values()].map(({ from }) => from);
@@ -86,7 +84,7 @@ export class PendingEvaluations {
     return oldest === Infinity ? undefined : oldest;
   }
 
-  /** Takes what a source gave; what was given before, or is over, changes nothing. */
+  /** Adds a source's partials. Duplicates and partials of finished evaluations are ignored. */
   take(parts: SourceParts, { position, appendedMs }: PartsPlace): Progress {
     const { source, timeMs, isOpen } = parts;
     if (timeMs <= this.#lastMs || timeMs <= (this.#givenMs[source] ?? Infinity)) return { complete: [], leftOut: 0 };
@@ -99,7 +97,7 @@ export class PendingEvaluations {
     return this.#settle(appendedMs);
   }
 
-  /** Gives out what is complete, the oldest first; one that will never be is left out. */
+  /** Returns the complete evaluations, oldest first, and skips any that can no longer complete. */
   #settle(nowMs: number): Progress {
     const complete: CompleteEvaluation[] = [];
     let leftOut = 0;

@@ -8,7 +8,7 @@ import { type RecordedWindow } from '../plan/recorded-window.ts';
 import { SourceStage, UNSELECTED } from '../source/source-stage.ts';
 import { type Element, EvaluationError, type Value } from '../value.ts';
 
-/** A value that was recorded, or the end of its series. */
+/** A recorded value or a stale marker. */
 export interface RecordedSample {
   /** Unix ms. */
   readonly timeMs: number;
@@ -20,11 +20,11 @@ interface Kept {
   readonly window: RecordedWindow;
   readonly leaves: ReadonlySet<Leaf>;
   readonly stage: SourceStage;
-  /** Those that were recorded last, by their labels: their numbers. */
+  /** The ids of the series in the last evaluation, by label key. */
   present: Map<string, number>;
 }
 
-/** What rules recorded before, in one place and for one tenant, as far back as the rules of a group look at it. */
+/** Keeps one tenant's recent rule output in one merge partition, as far back as the group's rules read it. */
 export class RecordedPast {
   readonly #kept: readonly Kept[];
 
@@ -35,12 +35,11 @@ export class RecordedPast {
     });
   }
 
-  /** Whether nothing of it is left. */
   get isEmpty(): boolean {
     return this.#kept.every(({ stage }) => stage.series === 0);
   }
 
-  /** Takes in what was recorded of a series before the first evaluation, in ascending order of time. */
+  /** Loads samples that were recorded before the first evaluation. They must be in time order. */
   remember(window: RecordedWindow, labels: readonly Label[], samples: readonly RecordedSample[]): void {
     const kept = this.#kept.find((one) => one.window === window);
     if (kept === undefined) return;
@@ -49,18 +48,18 @@ export class RecordedPast {
     if (samples.at(-1)?.value !== 'stale') kept.present.set(labelsKey(labels), series);
   }
 
-  /** Takes in what is recorded at the time of an evaluation: its rules look at that, too. */
+  /** Adds the output of the current evaluation, which that evaluation's own rules also read. */
   note(inputs: Inputs): void {
     for (const kept of this.#kept) {
       const elements = recordedNow(kept.window, inputs);
-      // Of rules that fail nothing is recorded, no end either: their series are still those of before.
+      // A failed rule records nothing, not even stale markers, so its series stay as they were.
       if (elements === undefined) continue;
       replace(kept, elements, inputs.timeMs);
       kept.stage.sweep(inputs.timeMs);
     }
   }
 
-  /** What a leaf comes to at the time that was noted last; `undefined`: it is not about what was recorded. */
+  /** Evaluates a leaf at the time last added. Returns `undefined` if the leaf does not read recorded series. */
   evaluate(leaf: Leaf, timeMs: number): readonly GroupPart[] | undefined {
     const kept = this.#kept.find(({ leaves }) => leaves.has(leaf));
     return kept?.stage.evaluate(timeMs, new Set([leaf])).flatMap(({ groups }) => groups);

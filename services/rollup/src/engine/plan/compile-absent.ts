@@ -5,21 +5,21 @@ import { NO_LABELS } from '../labels/grouping.ts';
 import { compileVector, type VectorProgram } from './compile-vector.ts';
 import { refuse, type Scope } from './scope.ts';
 
-/** `absent(x)` and `absent_over_time(x[5m])`: 1 where there is nothing, with the labels that were asked for. */
+/** Compiles `absent(x)` and `absent_over_time(x[5m])`. */
 export function compileAbsent(call: Call, scope: Scope): VectorProgram {
   const [asked] = call.args;
   if (asked === undefined) return refuse(`${call.name}() needs a vector`, call);
   const { span } = call;
   const body: Expression =
     call.name === 'absent' ? asked : { kind: 'call', span, name: 'present_over_time', args: [asked] };
-  // Whether there is anything is one number, wherever the series are.
+  // Presence is aggregated to a single value across all partitions.
   const anything: Aggregation = { kind: 'aggregation', span, operator: 'group', grouping: NO_LABELS, body };
   const elements = compileVector(anything, { ...scope, placement: NO_LABELS });
   const labels = labelsOf(asked);
   return (inputs) => (inputs.isHome && elements(inputs).length === 0 ? [{ labels, value: 1 }] : []);
 }
 
-/** Those a selector gives one value; none of what is computed. */
+/** Returns the labels that a selector fixes to one value. Other expressions yield no labels. */
 function labelsOf(asked: Expression): readonly Label[] {
   if (asked.kind !== 'selector') return [];
   const labels = new Map<string, string>();

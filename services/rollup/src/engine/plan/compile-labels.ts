@@ -5,7 +5,7 @@ import { joinedValue, type LabelValue, relabel, replacedValue } from '../vector/
 import { compileVector, type VectorProgram } from './compile-vector.ts';
 import { refuse, type Scope } from './scope.ts';
 
-/** `label_replace(v, "label", "$1", "source", "(.*)")`. */
+/** Compiles `label_replace(v, "label", "$1", "source", "(.*)")`. */
 export function compileLabelReplace(call: Call, scope: Scope): VectorProgram {
   const [label = '', template = '', source = '', pattern = ''] = textsOf(call);
   const value = replacedValue({ template, source, pattern });
@@ -13,7 +13,7 @@ export function compileLabelReplace(call: Call, scope: Scope): VectorProgram {
   return compileRelabeled(call, scope, { label, value: value.value });
 }
 
-/** `label_join(v, "label", "-", "source", …)`. */
+/** Compiles `label_join(v, "label", "-", "source", …)`. */
 export function compileLabelJoin(call: Call, scope: Scope): VectorProgram {
   const [label = '', separator = '', ...sources] = textsOf(call);
   return compileRelabeled(call, scope, { label, value: joinedValue(separator, sources) });
@@ -26,7 +26,7 @@ function compileRelabeled(
 ): VectorProgram {
   const [body] = call.args;
   if (body === undefined || label === '') return refuse(`invalid label name in ${call.name}()`, call);
-  // What comes together by its labels after this has the others in common before.
+  // The rewritten label cannot be used to partition the input.
   const elements = compileVector(body, { ...scope, placement: except(scope.placement, [label]) });
   return (inputs) => relabel(elements(inputs), label, value);
 }

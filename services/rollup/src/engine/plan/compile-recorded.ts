@@ -6,8 +6,8 @@ import { recordElements, storable } from './record-elements.ts';
 import { PlanRefusal, type RecordedBefore, refuse, rulesReadBy, type Scope } from './scope.ts';
 
 /**
- * A selector of what rules record is computed as they are: at the same time, as where Prometheus evaluates them one after
- * the other. `undefined` where no rule records it.
+ * Compiles a selector of recorded series by inlining the rules that record them. They are evaluated at the same
+ * timestamp, as when Prometheus runs them in order. Returns `undefined` if no rule records the metric.
  */
 export function compileRecorded(selector: Selector, scope: Scope): VectorProgram | undefined {
   const recorded = rulesReadBy(selector, scope);
@@ -26,7 +26,7 @@ export function compileRecorded(selector: Selector, scope: Scope): VectorProgram
       );
 }
 
-/** Another rule's expression, for elements that meet by the labels they have before it names them. */
+/** Inlines another rule's expression. The labels that this rule sets cannot be used to partition its input. */
 function compileOther({ rule, before }: RecordedBefore, reader: Selector, scope: Scope): VectorProgram {
   const given = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
   scope.gathered.read.add(rule);

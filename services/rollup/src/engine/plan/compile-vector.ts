@@ -18,28 +18,26 @@ import { type Leaf, leafOf, refuseSelector } from './leaf.ts';
 import { recordedLeafOf } from './recorded-window.ts';
 import { refuse, type Scope } from './scope.ts';
 
-/** What an evaluation has, in one of the places over which groups are spread. */
+/** The inputs of one evaluation in one merge partition. */
 export interface Inputs {
   readonly timeMs: number;
-  /** Whether this is the place of what has no labels: constants are there alone. */
+  /** Whether this is the home partition, which is the only one that emits constants. */
   readonly isHome: boolean;
-  /** What has come together of a leaf. */
+  /** Returns a leaf's merged result. */
   readonly elementsOf: (leaf: Leaf) => readonly Element[];
-  /** The same, not put together. */
+  /** Returns a leaf's unmerged partials. */
   readonly partsOf: (leaf: Leaf) => readonly GroupPart[];
   readonly last: LastRecorded;
 }
 
-/** Computes an instant vector. */
 export type VectorProgram = (inputs: Inputs) => readonly Element[];
-/** Computes a number. */
 type ScalarProgram = (inputs: Inputs) => number;
 
 /**
- * Compiles an expression that is an instant vector: what is about single series becomes leaves, and what is left is
- * computed from their results.
+ * Compiles an instant vector expression. Per-series subexpressions become leaves, and the rest is computed from their
+ * merged results.
  *
- * @throws {PlanRefusal} where it is outside of what can be computed on the stream
+ * @throws {PlanRefusal} if the expression cannot be computed on the stream
  */
 export function compileVector(expression: Expression, scope: Scope): VectorProgram {
   const leaf = leafOf(expression, scope) ?? recordedLeafOf(expression, scope);
@@ -55,7 +53,7 @@ export function compileVector(expression: Expression, scope: Scope): VectorProgr
 
 function compileAggregation({ operator, grouping, parameter, body }: Aggregation, scope: Scope): VectorProgram {
   const groups = choiceOf(grouping);
-  // What `count_values` counts by is a label that its input does not have.
+  // `count_values` adds a label that its input does not have.
   const added = parameter?.kind === 'string' ? [parameter.value] : [];
   const placement = narrow(groups, except(scope.placement, added));
   const elements = compileVector(body, { ...scope, placement });
@@ -64,7 +62,7 @@ function compileAggregation({ operator, grouping, parameter, body }: Aggregation
     aggregate(elements(inputs), { operator, by: groups, parameter: number(inputs), label: added[0] ?? '' });
 }
 
-/** Functions that are more than what becomes of each value. */
+/** Functions that do more than map each value. */
 const COMPILERS: ReadonlyMap<string, (call: Call, scope: Scope) => VectorProgram> = new Map([
   ['vector', compileConstantVector],
   ['label_replace', compileLabelReplace],
@@ -103,21 +101,21 @@ function refuseCall({ name, args, span }: Call): never {
   return refuse(`${name}() is not computed on the stream`, { span });
 }
 
-/** `hour()`: that of the evaluation. */
+/** Compiles a date function without an argument, such as `hour()`, which uses the evaluation time. */
 function compileDate(call: Call): VectorProgram {
   const partOf = DATE_FUNCTIONS.get(call.name);
   if (partOf === undefined) return refuseCall(call);
   return ({ isHome, timeMs }) => (isHome ? [{ labels: [], value: partOf(timeMs / 1000) }] : []);
 }
 
-/** `vector(1)`: one element without labels, in the place of those. */
+/** Compiles `vector(1)`, which yields one element in the home partition. */
 function compileConstantVector({ args: [number], span }: Call, scope: Scope): VectorProgram {
   if (number === undefined) return refuse('vector() needs a number', { span });
   const value = compileScalar(number, scope);
   return (inputs) => (inputs.isHome ? [{ labels: [], value: value(inputs) }] : []);
 }
 
-/** A number: constant, or the one element of a vector, which is known in one place only. */
+/** Compiles a scalar. Unless it is constant, its value is known in only one merge partition. */
 function compileScalar(expression: Expression, scope: Scope): ScalarProgram {
   const constant = constantOf(expression);
   if (constant !== undefined) return ({ timeMs }) => constant(timeMs);
@@ -176,13 +174,13 @@ function compileWithScalar({ operator, bool, left, right }: BinaryOperation, sco
   };
 }
 
-/** What becomes of each value of a vector. */
+/** A transformation of each value in a vector. */
 interface Mapping {
   readonly map: (value: Value, timeMs: number) => Value | undefined;
   readonly dropsName: boolean;
 }
 
-/** Functions that are about the vector, or the time: what is recorded has no order, and is as old as the evaluation. */
+/** Sorting is a no-op because recorded series have no order. A computed value has the evaluation's timestamp. */
 const MAPPINGS: ReadonlyMap<string, Mapping> = new Map<string, Mapping>([
   ['sort', { map: floatOf, dropsName: false }],
   ['sort_desc', { map: floatOf, dropsName: false }],
@@ -202,7 +200,7 @@ function floatOf(value: Value): number | undefined {
   return typeof value === 'number' ? value : undefined;
 }
 
-/** Each element with another value, or without one: left out. */
+/** Maps each element's value, and drops elements that map to `undefined`. */
 function mapElements(
   elements: readonly Element[],
   map: (value: Value) => Value | undefined,

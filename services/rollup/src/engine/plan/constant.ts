@@ -2,10 +2,10 @@ import { type Expression } from '@tandem/prometheus/promql';
 
 import { arithmeticOf, comparisonOf } from '../vector/operations.ts';
 
-/** A number that is known without any series: always the same, or by the time of the evaluation (Unix ms). */
+/** A scalar that depends at most on the evaluation time (Unix ms). */
 export type Constant = (timeMs: number) => number;
 
-/** Reads a scalar that depends on no series; `undefined` for everything else. */
+/** Compiles a scalar that reads no series. Returns `undefined` for any other expression. */
 export function constantOf(expression: Expression): Constant | undefined {
   if (expression.kind === 'number') return () => expression.value;
   if (expression.kind === 'call') return FUNCTIONS.get(expression.name);

@@ -8,20 +8,20 @@ import { type RecordingRule } from './rule.ts';
 import { refuse, type Scope } from './scope.ts';
 import { type SeriesProgram, seriesProgramOf } from './series-program.ts';
 
-/** What is computed where the series are: of each by itself, or of groups of them, whose parts are put together later. */
+/** A subexpression that the source stage computes, either per series or as partial aggregates. */
 export interface Leaf {
-  /** The same for the same computation, whichever rule it is of. */
+  /** Identical computations share an id, even across rules. */
   readonly id: string;
   readonly program: SeriesProgram;
-  /** Changes the labels of a selected series before they are looked at; `undefined`: it is left out after all. */
+  /** Relabels a selected series before grouping. Returning `undefined` drops the series. */
   readonly relabel?: (labels: readonly Label[]) => readonly Label[] | undefined;
-  /** Absent: each series is a group of its own, of which there is one part. */
+  /** Without an aggregation, each series is its own group with a single partial. */
   readonly aggregation?: { readonly operator: string; readonly by: LabelChoice };
-  /** Groups whose chosen labels are the same come together in one place. */
+  /** Groups that agree on these labels go to the same merge partition. */
   readonly placement: LabelChoice;
 }
 
-/** How far before an evaluation the samples are that leaves need to be there, ms. */
+/** Returns how far before an evaluation the leaves need samples, in ms. */
 export function reachOf(leaves: readonly Leaf[]): number {
   return Math.max(
     0,
@@ -29,7 +29,7 @@ export function reachOf(leaves: readonly Leaf[]): number {
   );
 }
 
-/** The leaf an expression is; `undefined` where it is computed from results that have come together. */
+/** Returns the expression as a leaf, or `undefined` if the merge stage has to compute it. */
 export function leafOf(expression: Expression, scope: Scope): Leaf | undefined {
   const isAggregation = expression.kind === 'aggregation' && MERGEABLE.has(expression.operator);
   const body = isAggregation ? expression.body : expression;
@@ -47,7 +47,7 @@ export function leafOf(expression: Expression, scope: Scope): Leaf | undefined {
   return leaf;
 }
 
-/** The same for the same text whose results come together in the same way. */
+/** Identifies a leaf by its text and its partitioning. */
 export function leafIdOf({ span }: Expression, { text, placement }: Scope): string {
   return JSON.stringify([text.slice(span.from, span.to), placement.mode, placement.labels]);
 }
@@ -57,7 +57,7 @@ function makeLeaf(leaf: Leaf, expression: Expression): Leaf {
   return { ...leaf, aggregation: { operator: expression.operator, by: choiceOf(expression.grouping) } };
 }
 
-/** Whether the series are what rules record: those are computed, not read. */
+/** Whether the selected series are rule output, which is recomputed rather than read from the stream. */
 function readsRecorded({ matchers, metric }: SeriesProgram, at: Expression, scope: Scope): boolean {
   if (metric !== undefined && scope.isAggregated(metric)) {
     refuse(`"${metric}" is recorded by a stream aggregation, which rules cannot read`, at);
@@ -74,7 +74,7 @@ function readsRecorded({ matchers, metric }: SeriesProgram, at: Expression, scop
   return recorded !== undefined;
 }
 
-/** Says why another rule's results are not there when this rule is evaluated, and what to do about it. */
+/** Explains why another rule's output is unavailable to this rule, and how to fix that. */
 function whyUnreadable(other: RecordingRule, { rule, groupOf }: Scope): string {
   const [own, its] = [groupOf.get(rule), groupOf.get(other)];
   if (other === rule || own === undefined || its === undefined) {
@@ -97,7 +97,7 @@ export function windowTooLong(neededMs: number, maxWindowMs: number): string {
   return `needs ${needed} of samples, but the longest window is ${formatPrometheusDuration(maxWindowMs)}: ${remedy}`;
 }
 
-/** Refuses what looks ahead, or further back than samples are kept. */
+/** Rejects an expression that looks into the future or further back than samples are kept. */
 export function checkWindow({ rangeMs, offsetMs }: SeriesProgram, at: Expression, { maxWindowMs }: Scope): void {
   if (offsetMs < 0) refuse('a negative offset looks ahead of the evaluation', at);
   if (rangeMs + offsetMs > maxWindowMs) {
@@ -105,7 +105,7 @@ export function checkWindow({ rangeMs, offsetMs }: SeriesProgram, at: Expression
   }
 }
 
-/** Why a selector that is no leaf by itself cannot be computed. */
+/** Rejects a selector that cannot be a leaf. */
 export function refuseSelector(selector: Selector): never {
   if (selector.at !== undefined) refuse('the @ modifier is not computed on the stream', selector);
   return refuse('a range is only read by functions over time', selector);

@@ -1,7 +1,7 @@
 import { type Aggregation, type Expression, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
 import { type RecordingRule } from './rule.ts';
 
-/** Whether a rule may record a series that matchers select, by its name and the labels whose value is certain. */
+/** Whether a rule's output may match, judging by its name and the labels whose values are fixed. */
 export function mayRecord(rule: RecordingRule, matchers: Selector['matchers']): boolean {
   return matchers.every(({ name, matches }) => {
     if (name === METRIC_NAME) return matches(rule.record);
@@ -10,7 +10,7 @@ export function mayRecord(rule: RecordingRule, matchers: Selector['matchers']): 
   });
 }
 
-/** The value that a label has in every result of an expression, where an `=` matcher fixes it and it is handed up. */
+/** Returns the value that a label has in every result, if an `=` matcher fixes it and the label is preserved. */
 function certainValue(expression: Expression, label: string): string | undefined {
   if (expression.kind === 'selector')
     return expression.matchers.find(({ name, type }) => name === label && type === '=')?.value;
@@ -19,7 +19,7 @@ function certainValue(expression: Expression, label: string): string | undefined
     .find((value) => value !== undefined);
 }
 
-/** The parts of an expression whose value of a label its results are sure to have. */
+/** Returns the subexpressions from which all results inherit a label. */
 function sourcesOf(expression: Expression, label: string): readonly Expression[] {
   if (expression.kind === 'aggregation') return keeps(expression, label) ? [expression.body] : [];
   if (expression.kind === 'negation') return [expression.body];

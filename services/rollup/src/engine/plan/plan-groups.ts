@@ -10,24 +10,24 @@ import { type Gathered, gatherAnew, PlanRefusal, type Recorded, type RecordedBef
 
 /** A rule that can be computed. */
 export interface PlannedRule {
-  /** Without an expression: an output of a stream aggregation. */
+  /** The output of a stream aggregation has no expression. */
   readonly rule: RecordedAs & { readonly text: string; readonly expression?: Expression };
   readonly program: VectorProgram;
 }
 
 /** A group of rules that can be computed. */
 export interface PlannedGroup {
-  /** The same for the same rules, wherever they are computed; another one where a rule changes. */
+  /** The id is the same on every instance and changes whenever a rule does. */
   readonly id: string;
   readonly group: GroupSettings;
   readonly rules: readonly PlannedRule[];
-  /** What is computed where the series are. */
+  /** The subexpressions that the source stage computes. */
   readonly leaves: readonly Leaf[];
-  /** What rules look back at of what rules record; each behind those it is computed from. */
+  /** The recorded metrics whose history the rules read, in dependency order. */
   readonly windows: readonly RecordedWindow[];
-  /** How far back those have to be known for an evaluation, ms. */
+  /** The length of history that an evaluation needs. */
   readonly pastMs: number;
-  /** Whether rules add to what they recorded last: whoever takes them over has to know it. */
+  /** Whether rules add to their previous output, which a partition's next owner must then read back. */
   readonly addsUp: boolean;
 }
 
@@ -38,23 +38,21 @@ export interface RefusedRule {
   readonly refusal: Refusal;
 }
 
-/** What groups of rules come to. */
 export interface Plan {
   readonly groups: readonly PlannedGroup[];
   readonly refused: readonly RefusedRule[];
 }
 
-/** What rules are planned by. */
 export interface PlanOptions {
-  /** The longest window there is, with its offset, ms. */
+  /** The maximum range plus offset. */
   readonly maxWindowMs: number;
   /** Whether a stream aggregation records a metric. */
   readonly isAggregated?: (metric: string) => boolean;
 }
 
 /**
- * Plans groups of rules. A rule may read what the rules before it record, in its group and in groups before it of the same
- * interval: they are evaluated at the same time, where they have the same offset.
+ * Plans rule groups. A rule may read the output of earlier rules in its own group, and in earlier groups with the same
+ * interval and offset, because those are evaluated at the same time.
  */
 export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): Plan {
   const { maxWindowMs, isAggregated = () => false } = options;
@@ -69,7 +67,7 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
     for (const rule of group.rules) {
       const recorded = recordedAt.get(times) ?? new Map<string, readonly RecordedBefore[]>();
       const given = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
-      // A limit counts all that a rule records: it has to come to one place.
+      // A limit applies to a rule's whole output, so all of it must go to one merge partition.
       const placement = group.limit > 0 ? ({ mode: 'by', labels: [] } as const) : except(NAMELESS, given);
       const scope = {
         text: rule.text,
@@ -102,8 +100,8 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
 }
 
 /**
- * All that a rule reads comes together by the same labels: those that every part of it allows. Each part by itself could be
- * spread over more places, but would not meet the others there.
+ * Compiles a rule so that all its leaves are partitioned by the labels that every one of them allows. A leaf could
+ * often be spread wider, but its results would then not be in the same partition as the others'.
  */
 function compileRule({ expression }: RecordingRule, scope: Scope): VectorProgram {
   const apart = gatherAnew();
@@ -115,12 +113,12 @@ function compileRule({ expression }: RecordingRule, scope: Scope): VectorProgram
   return compileVector(expression, { ...scope, placement });
 }
 
-/** Whether others can read what it records by a name of its own. */
+/** Whether the rule has a metric name that other rules can read. */
 function isNamed({ record }: RecordingRule): boolean {
   return record !== '';
 }
 
-/** Of the rules that are read, too: what is recorded of them by others is computed here as well. */
+/** The id also covers the rules that this group reads, because they are inlined into it. */
 function identityOf(
   { file, name, intervalMs, evaluationOffsetMs, limit }: RuleGroup,
   rules: readonly PlannedRule[],
@@ -135,7 +133,7 @@ function identityOf(
   return `${file};${name};${toHex(hash)}`;
 }
 
-/** What a group of rules is called: the same for all that its rules ever were. */
+/** Returns the `file;name` prefix of a group id, which stays the same when the rules change. */
 export function groupNameOf(id: string): string {
   return id.slice(0, id.lastIndexOf(';'));
 }

@@ -7,9 +7,9 @@ import { type Element, EvaluationError } from '../value.ts';
 import { type RecordedAs } from './rule.ts';
 
 /**
- * What a rule records of the elements it came to: with its name and its labels.
+ * Applies a rule's metric name and labels to its results.
  *
- * @throws {EvaluationError} where two of them are one series then
+ * @throws {EvaluationError} if two results end up with the same labels
  */
 export function recordElements(elements: readonly Element[], { record, labels }: RecordedAs): readonly Element[] {
   const own = record === '' ? labels : [{ name: METRIC_NAME, value: record }, ...labels];
@@ -27,7 +27,7 @@ export function recordElements(elements: readonly Element[], { record, labels }:
   });
 }
 
-/** Those a store takes. Prometheus leaves the others out, too, and whoever reads what the rule records does not see them. */
+/** Drops values that a store would reject. Prometheus drops them too, so dependent rules never see them. */
 export function storable(elements: readonly Element[]): readonly Element[] {
   const isTaken = ({ value }: Element): boolean => typeof value === 'number' || isStorable(value);
   return elements.every(isTaken) ? elements : elements.filter(isTaken);

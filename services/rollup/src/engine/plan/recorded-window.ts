@@ -7,28 +7,28 @@ import { checkWindow, type Leaf, leafIdOf } from './leaf.ts';
 import { rulesReadBy, type Scope } from './scope.ts';
 import { seriesProgramOf } from './series-program.ts';
 
-/** A metric that rules record and others look back at: each place keeps the series it needs. */
+/** A recorded metric whose history other rules read. Each merge partition keeps the series it needs. */
 export interface RecordedWindow {
   readonly metric: string;
-  /** Series whose chosen labels are the same are in the same place. */
+  /** Series that agree on these labels are in the same merge partition. */
   readonly placement: LabelChoice;
-  /** What is recorded at a time. */
+  /** Computes the metric for one evaluation. */
   readonly program: VectorProgram;
-  /** What is computed of its series, by identity. */
+  /** The leaves that read this metric, by id. */
   readonly leaves: Map<string, Leaf>;
-  /** Other windows it is computed from. */
+  /** The windows that this one depends on. */
   readonly reads: ReadonlySet<RecordedWindow>;
 }
 
-/** How far back a window, and those it is computed from, have to be known for an evaluation, ms. */
+/** Returns the length of history that a window and its dependencies need, in ms. */
 export function windowReachOf({ leaves, reads }: RecordedWindow): number {
   const own = [...leaves.values()].map(({ program }) => program.rangeMs + program.offsetMs);
   return Math.max(...own) + Math.max(0, ...[...reads].map(windowReachOf));
 }
 
 /**
- * The leaf of an expression that looks back at what rules record: a function over a range of it, or its value some time ago.
- * `undefined` for every other one.
+ * Returns the leaf for an expression that reads a recorded metric with a range or an offset. Returns `undefined` for
+ * any other expression.
  */
 export function recordedLeafOf(expression: Expression, scope: Scope): Leaf | undefined {
   const selector = selectorOf(expression);
@@ -58,13 +58,13 @@ function windowOf(selector: Selector, scope: Scope): RecordedWindow | undefined 
   const reads = new Set<RecordedWindow>();
   const program = compileRecorded(everythingOf(selector), { ...scope, reads, recorded: new Map([[metric, rules]]) });
   if (program === undefined) return undefined;
-  // Behind those it is computed from: what they have at a time is known before it.
+  // The window is added after its dependencies, so they are updated first.
   const window = { metric, placement, program, leaves: new Map<string, Leaf>(), reads };
   scope.gathered.windows.set(id, window);
   return window;
 }
 
-/** The selector that a function is about, or the expression is, where it looks further back than the evaluation. */
+/** Finds a selector with a range or an offset, either the expression itself or one of its arguments. */
 function selectorOf(expression: Expression): Selector | undefined {
   const candidates = expression.kind === 'call' ? expression.args : [expression];
   return candidates.find(
@@ -72,7 +72,7 @@ function selectorOf(expression: Expression): Selector | undefined {
   );
 }
 
-/** All series of the metric, as they are now. */
+/** Returns an instant selector for all series of the metric. */
 function everythingOf({ kind, span, matchers }: Selector): Selector {
   return { kind, span, matchers: matchers.filter(({ name }) => name === METRIC_NAME) };
 }

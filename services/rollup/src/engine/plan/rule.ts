@@ -1,34 +1,34 @@
 import { type Expression, type Span } from '@tandem/prometheus/promql';
 import { type Label } from '@tandem/prometheus/series';
 
-/** How a rule names what it records. */
+/** The name and labels that a rule gives its output. */
 export interface RecordedAs {
-  /** The metric it records; empty: series keep the names they have. */
+  /** The metric name. If it is empty, series keep their own names. */
   readonly record: string;
-  /** Put onto every series it records, over labels of the same name. */
+  /** Labels that are set on every result, overriding existing ones. */
   readonly labels: readonly Label[];
 }
 
-/** A recording rule, its expression read and of the right types. */
+/** A recording rule with its parsed and type-checked expression. */
 export interface RecordingRule extends RecordedAs {
-  /** The expression as it was written: places of a refusal are in it. */
+  /** The source text of the expression, to which spans refer. */
   readonly text: string;
   readonly expression: Expression;
-  /** Where its expression begins in the file, from 1. */
+  /** The 1-based line where the expression starts. */
   readonly line: number;
 }
 
-/** What tells a group of rules from others, and when it is evaluated. */
+/** The identity and schedule of a rule group. */
 export interface GroupSettings {
-  /** Its name and file: what tells it from others. */
+  /** The name and file together identify the group. */
   readonly name: string;
   readonly file: string;
   readonly intervalMs: number;
-  /** How long after each multiple of the interval it is evaluated, ms. */
+  /** The delay of each evaluation after a multiple of the interval. */
   readonly evaluationOffsetMs: number;
-  /** Prometheus' `query_offset`: how much longer an evaluation waits for late samples. */
+  /** Prometheus' `query_offset`, the extra time that an evaluation waits for late samples. */
   readonly queryOffsetMs: number;
-  /** Series a rule may record at most; 0 or less: any number. */
+  /** The maximum number of series per rule. Zero or less means no limit. */
   readonly limit: number;
 }
 
@@ -37,7 +37,7 @@ export interface RuleGroup extends GroupSettings {
   readonly rules: readonly RecordingRule[];
 }
 
-/** Why a rule cannot be computed on the stream. */
+/** The reason a rule cannot be computed on the stream. */
 export interface Refusal {
   readonly reason: string;
   readonly span: Span;

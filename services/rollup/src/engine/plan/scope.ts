@@ -6,7 +6,7 @@ import { mayRecord } from './may-record.ts';
 import { type RecordedWindow } from './recorded-window.ts';
 import { type RecordingRule, type RuleGroup } from './rule.ts';
 
-/** A rule whose results others read, and those it may read itself. */
+/** An earlier rule, together with the rules that it may read in turn. */
 export interface RecordedBefore {
   readonly rule: RecordingRule;
   readonly before: Recorded;
@@ -15,49 +15,44 @@ export interface RecordedBefore {
 /** Rules by the metric they record. */
 export type Recorded = ReadonlyMap<string, readonly RecordedBefore[]>;
 
-/** Where an expression is read. */
+/** The context in which an expression is compiled. */
 export interface Scope {
-  /** The text it stands in. */
+  /** The source text of the enclosing expression. */
   readonly text: string;
-  /**
-   * What must come together in one place: elements whose chosen labels are the same. The more labels, the more places
-   * share the work.
-   */
+  /** Elements that agree on these labels must go to the same merge partition. More labels spread the work wider. */
   readonly placement: LabelChoice;
-  /** The rules that are evaluated at the same time, and before. */
+  /** The earlier rules that are evaluated at the same time. */
   readonly recorded: Recorded;
-  /** The rule it belongs to. */
+  /** The rule being compiled. */
   readonly rule: RecordingRule;
   /** All rules of all files, each with its group. */
   readonly groupOf: ReadonlyMap<RecordingRule, RuleGroup>;
-  /** Whether a stream aggregation records a metric: no rule sees that. */
+  /** Whether a stream aggregation records a metric. Rules cannot read such metrics. */
   readonly isAggregated: (metric: string) => boolean;
-  /** The longest window there is, with its offset, ms. */
+  /** The maximum range plus offset. */
   readonly maxWindowMs: number;
-  /** Takes the windows that the expression looks back at. */
+  /** Collects the windows that the expression reads. */
   readonly reads: Set<RecordedWindow>;
-  /** What the group comes to. */
   readonly gathered: Gathered;
-  /** What is computed where the series are for all groups, by its identity. */
+  /** The leaves of all groups, by id. */
   readonly allLeaves: Map<string, Leaf>;
 }
 
-/** What is found while the rules of a group are compiled. */
+/** The dependencies collected while compiling a group's rules. */
 export interface Gathered {
-  /** What is computed where the series are, by its identity. */
+  /** The source stage's leaves, by id. */
   readonly leaves: Map<string, Leaf>;
-  /** What they look back at of what rules record, by identity; each behind those it is computed from. */
+  /** The windows over recorded metrics, by id and in dependency order. */
   readonly windows: Map<string, RecordedWindow>;
-  /** The rules whose results they read. */
+  /** The rules whose output the group reads. */
   readonly read: Set<RecordingRule>;
 }
 
-/** Nothing yet. */
 export function gatherAnew(): Gathered {
   return { leaves: new Map(), windows: new Map(), read: new Set() };
 }
 
-/** Ends the reading of a rule that cannot be computed on the stream. */
+/** Aborts the compilation of a rule that cannot be computed on the stream. */
 export class PlanRefusal extends Error {
   readonly span: Span;
 

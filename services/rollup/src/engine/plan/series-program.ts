@@ -10,29 +10,29 @@ import { type WindowSamples } from '../window/sample-store.ts';
 import { type Samples } from '../window/samples.ts';
 import { constantOf } from './constant.ts';
 
-/** What one series comes to at a time, computed from its samples alone. */
+/** Computes the value of one series from its own samples. */
 export interface SeriesProgram {
   readonly matchers: readonly Matcher[];
-  /** The one metric it selects, where it names one. */
+  /** The metric name, if the selector names exactly one. */
   readonly metric: string | undefined;
-  /** The samples it looks at: those of `rangeMs` up to `offsetMs` before the evaluation. */
+  /** The program reads a range of `rangeMs` that ends `offsetMs` before the evaluation. */
   readonly rangeMs: number;
   readonly offsetMs: number;
-  /** Whether the result has lost the metric's name. */
+  /** Whether the result drops the metric name. */
   readonly nameless: boolean;
-  /** How long before an evaluation it has to be known whether the tenant was heard, ms. */
+  /** The time before an evaluation for which the tenant's activity must be known. */
   readonly heardForMs?: number;
-  /** Of an aggregation of samples, not of series: those of the window that count, each by itself. */
+  /** Returns the samples to aggregate. It is set only when aggregating individual samples rather than series. */
   readonly samplesOf?: (window: WindowSamples, range: TimeRange) => Samples;
   evaluate(window: WindowSamples, range: TimeRange, timeMs: number): Value | undefined;
 }
 
-/** How far back an instant selector looks: Prometheus' default. */
+/** Prometheus' default lookback for instant selectors. */
 export const LOOKBACK_MS = 300_000;
 
 /**
- * Reads an expression that is of one selector, of functions of a series' samples and values, and of constants; `undefined`
- * where there is anything else in it.
+ * Compiles an expression that consists of one selector, per-series functions and constants. Returns `undefined` for
+ * any other expression.
  */
 export function seriesProgramOf(expression: Expression): SeriesProgram | undefined {
   const { kind } = expression;
@@ -42,7 +42,7 @@ export function seriesProgramOf(expression: Expression): SeriesProgram | undefin
   return kind === 'binary' ? withConstant(expression) : undefined;
 }
 
-/** The selected series, each with what a function makes of its window. */
+/** Builds a program that applies a function to the window of each selected series. */
 function selected(
   selector: Selector,
   rest: Pick<SeriesProgram, 'evaluate' | 'nameless'> & { readonly rangeMs: number },
@@ -64,7 +64,7 @@ function newestOf(selector: Selector): SeriesProgram | undefined {
   });
 }
 
-/** `timestamp()`: when the sample was taken, s; of what is computed, when that was. */
+/** Compiles `timestamp()`, which yields the sample's time for a selector and the evaluation time otherwise. */
 function ofTimes({ name, args: [body] }: Call): SeriesProgram | undefined {
   if (name !== 'timestamp' || body === undefined) return undefined;
   if (body.kind !== 'selector') return mapped(body, (_value, timeMs) => timeMs / 1000, true);
@@ -88,7 +88,7 @@ function overRange({ name, args }: Call): SeriesProgram | undefined {
   if (parameter === undefined) return undefined;
   return selected(selector, {
     rangeMs: selector.rangeMs ?? 0,
-    // The last sample is the series' own.
+    // `last_over_time` returns an original sample, so it keeps the metric name.
     nameless: name !== 'last_over_time',
     evaluate: (window, range, timeMs) => compute(window, range, parameter(timeMs)),
   });

@@ -4,13 +4,13 @@ import { templatesOf } from '../labels/match-template.ts';
 import { APPLY, type CompiledRule } from './relabel-actions.ts';
 import { type RelabelRule } from './relabel-rule.ts';
 
-/** Gives a series other labels, in the order of their names; `undefined`: it is dropped. */
+/** Returns a series' new labels sorted by name, or `undefined` to drop the series. */
 export type Relabeling = (labels: readonly Label[]) => readonly Label[] | undefined;
 
-/** Actions that look for every place where the expression matches. */
+/** Actions that replace every match, so their regex is not anchored. */
 const IN_PARTS: ReadonlySet<string> = new Set(['replace_all', 'labelmap_all']);
 
-/** A relabeling by one rule, or why its expression is none. */
+/** Compiles one relabeling rule. Fails if its regex is invalid. */
 export function createRelabeling(rule: RelabelRule): Outcome<Relabeling> {
   const compiled = compileRule(rule);
   if (!compiled.ok) return compiled;
@@ -22,7 +22,7 @@ export function createRelabeling(rule: RelabelRule): Outcome<Relabeling> {
   });
 }
 
-/** Several relabelings, one after the other. */
+/** Applies several relabelings in order. */
 export function chainRelabelings(relabelings: readonly Relabeling[]): Relabeling {
   return (labels) =>
     relabelings.reduce<readonly Label[] | undefined>((last, relabeling) => last && relabeling(last), labels);
@@ -40,7 +40,7 @@ function compileRule(rule: RelabelRule): Outcome<CompiledRule> {
   return success({ ...rule, match, expand: templatesOf(pattern) });
 }
 
-/** A label of empty value is none; a series without any is none, either. */
+/** Removes empty labels, and drops the series if none remain. */
 function labelsOf(labels: ReadonlyMap<string, string>): readonly Label[] | undefined {
   const kept = [...labels].filter(([name, value]) => name !== '' && value !== '');
   if (kept.length === 0) return undefined;

@@ -1,20 +1,18 @@
 import { type Match } from '../labels/match-template.ts';
 import { type RelabelAction, type RelabelRule } from './relabel-rule.ts';
 
-/** A rule with its expression. */
+/** A rule with its compiled regex. */
 export interface CompiledRule extends RelabelRule {
-  /** Where the expression matches a text; `undefined`: it does not. */
+  /** Returns the first match, if any. */
   readonly match: (text: string) => Match | undefined;
   readonly expand: (template: string, match: Match) => string;
 }
 
-/** Labels by name while they are changed. */
 type Labels = Map<string, string>;
 
-/** Changes labels; `false`: the series is dropped. */
+/** Modifies labels in place. Returns `false` to drop the series. */
 type Apply = (labels: Labels, rule: CompiledRule) => boolean;
 
-/** What each action does. */
 export const APPLY: Readonly<Record<RelabelAction, Apply>> = {
   replace: changing(replace),
   replace_all: changing((labels, rule) => {
@@ -61,7 +59,7 @@ function changing(change: (labels: Labels, rule: CompiledRule) => unknown): Appl
 function replace(labels: Labels, rule: CompiledRule): void {
   const match = rule.match(sourceOf(labels, rule));
   if (match === undefined) return;
-  // `{{label}}` is VictoriaMetrics' own.
+  // `{{label}}` is a VictoriaMetrics extension.
   const template = rule.replacement.replaceAll(/\{\{(.*?)\}\}/gsu, (_, name: string) => valueOf(labels, name));
   labels.set(rule.expand(rule.targetLabel, match), rule.expand(template, match));
 }

@@ -1,6 +1,6 @@
 import { type Label } from '@tandem/prometheus/series';
 
-/** What a rule does; those of Prometheus, and of VictoriaMetrics beside them. */
+/** The supported actions of Prometheus and VictoriaMetrics. */
 export const RELABEL_ACTIONS = [
   'replace',
   'replace_all',
@@ -20,19 +20,17 @@ export const RELABEL_ACTIONS = [
   'uppercase',
 ] as const;
 
-/** See {@link RELABEL_ACTIONS}. */
 export type RelabelAction = (typeof RELABEL_ACTIONS)[number];
 
-/** One rule of a relabeling. */
 export interface RelabelRule {
   readonly action: RelabelAction;
-  /** The labels it is for; absent: all. What `keep` is not for is dropped. */
+  /** Restricts the rule to matching series. With `keep`, other series are dropped. */
   readonly condition?: (labels: readonly Label[]) => boolean;
   readonly sourceLabels: readonly string[];
-  /** Between the values of the source labels. */
+  /** Joins the values of the source labels. */
   readonly separator: string;
   readonly targetLabel: string;
-  /** RE2; it must match the whole text, but for `replace_all` and `labelmap_all`. Absent: everything. */
+  /** An RE2 regex, anchored except for `replace_all` and `labelmap_all`. The default matches everything. */
   readonly regex?: string;
   readonly replacement: string;
 }

@@ -9,11 +9,11 @@ import { type Value } from '../value.ts';
 import { type SampleStore, type WindowSamples } from '../window/sample-store.ts';
 import { type Samples } from '../window/samples.ts';
 
-/** The series a leaf selects in one source, and their groups. */
+/** The series that a leaf selects in one source partition, and their groups. */
 export class LeafState {
   readonly leaf: Leaf;
   readonly #aggregator: PartMaker;
-  /** Series and their groups, by place. */
+  /** Parallel lists of series ids and their group indexes. */
   readonly #members = new Int32List();
   readonly #memberGroups = new Int32List();
   readonly #groups: { readonly labels: readonly Label[] }[] = [];
@@ -33,7 +33,7 @@ export class LeafState {
     return this.#groups.length;
   }
 
-  /** Whether a series is one of the leaf's. `values`: those of its labels, by name. */
+  /** Whether the leaf selects a series. `values` holds the same labels by name. */
   selects(labels: readonly Label[], values: ReadonlyMap<string, string>): boolean {
     const { program, relabel } = this.leaf;
     const isSelected = program.matchers.every(({ name, matches }) => matches(values.get(name) ?? ''));
@@ -52,7 +52,6 @@ export class LeafState {
     return program.nameless ? chosen(own, NAMELESS) : own;
   }
 
-  /** What the series come to at a time. */
   evaluate(timeMs: number, store: SampleStore, window: WindowSamples): readonly GroupPart[] {
     const { program, aggregation } = this.leaf;
     const toMs = timeMs - program.offsetMs;
@@ -83,7 +82,7 @@ export class LeafState {
     }
   }
 
-  /** Forgets the series that the store has closed, and the groups that are empty then. */
+  /** Removes closed series and any groups that become empty. */
   sweep(isClosed: (series: number) => boolean): void {
     const kept: { readonly series: number; readonly labels: readonly Label[] }[] = [];
     for (let place = 0; place < this.#members.length; place++) {
@@ -122,7 +121,7 @@ export class LeafState {
   }
 }
 
-/** One value as the part of a group of its own. */
+/** Wraps a single value as a partial. */
 function partOf(value: Value): Part {
   return typeof value === 'number'
     ? { numbers: [1, value, 0] }

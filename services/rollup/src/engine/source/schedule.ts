@@ -1,36 +1,39 @@
 import { type PlannedGroup } from '../plan/plan-groups.ts';
 
-/** A group of rules at a time. */
 export interface Evaluation {
   readonly group: PlannedGroup;
   /** Unix ms. */
   readonly timeMs: number;
 }
 
-/** What a source has given before, as far as the log tells. */
+/** The progress of a source partition, from which its schedule resumes. */
 export interface GivenBefore {
-  /** Its newest watermark: everything that was due by then. */
+  /** The newest watermark. Every evaluation due by then has been emitted. */
   readonly watermarkMs?: number | undefined;
-  /** By group: the newest evaluation that all places have recorded, for which every source must have given its part. */
+  /**
+   * The newest evaluation of each group that all merge partitions have recorded. Every source must have emitted it.
+   */
   readonly recordedMs: ReadonlyMap<string, number>;
-  /** A group of which nothing is recorded begins behind this time, Unix ms: the watermark of a silent source may be of long ago. */
+  /**
+   * A group with no output yet starts after this time (Unix ms), because an idle source's watermark may be very old.
+   */
   readonly beginsAfterMs?: number | undefined;
-  /** By group: the last evaluation that was due, where other rules go on in a running source. */
+  /** The last evaluation that was due for each group. It is set when the rules are reloaded. */
   readonly givenMs?: ReadonlyMap<string, number>;
 }
 
 /**
- * How much later groups begin that are new to a running source, ms: by then whoever read the rules at about the same time knows
- * them, and takes their parts.
+ * Delays the start of a group that a reload added, so that instances that reload at about the same time know the group
+ * before its partials arrive.
  */
 const HEAD_START_MS = 60_000;
 
-/** Which evaluations are due, by the watermark of a source. */
+/** Derives the due evaluations from a source partition's watermark. */
 export class Schedule {
   readonly #groups: readonly PlannedGroup[];
-  /** The last evaluation of each group that was due; `undefined`: the next watermark tells where it begins. */
+  /** The last due evaluation of each group, or `undefined` to start at the next watermark. */
   readonly #lastMs: (number | undefined)[];
-  /** The newest evaluation of any group that was due, Unix ms. Asked for each sample. */
+  /** The newest due evaluation of any group, Unix ms. It is cached because every sample reads it. */
   newestMs = -Infinity;
   #watermarkMs: number | undefined;
   readonly #beginsAfterMs: number;
@@ -51,7 +54,7 @@ export class Schedule {
     this.#noteNewest();
   }
 
-  /** What has become due, in the order of time, and of the groups. */
+  /** Returns the newly due evaluations, ordered by time and then by group. */
   advance(watermarkMs: number): readonly Evaluation[] {
     const due: Evaluation[] = [];
     this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, watermarkMs);
@@ -68,7 +71,7 @@ export class Schedule {
     return due.sort((a, b) => a.timeMs - b.timeMs);
   }
 
-  /** What other rules go on from, so that none of the same groups is left out: those that are new begin a little later. */
+  /** The progress to hand over on a reload, so that unchanged groups skip no evaluation. */
   get given(): GivenBefore {
     const last = this.#groups.map(({ id }, index) => [id, this.#lastMs[index]] as const);
     return {
@@ -79,18 +82,18 @@ export class Schedule {
     };
   }
 
-  /** By how much the next evaluation of a group may be behind the watermark, ms. */
+  /** The most that a group's next evaluation can lag the watermark. */
   get lagMs(): number {
     return Math.max(0, ...this.#groups.map(({ group }) => group.queryOffsetMs + group.intervalMs));
   }
 
-  /** The evaluation that the group furthest behind has next, Unix ms: none that comes is older. */
+  /** The time of the oldest evaluation still to come, Unix ms. */
   get oldestMs(): number {
     const next = this.#groups.map(({ group }, index) => (this.#lastMs[index] ?? Infinity) + group.intervalMs);
     return Math.min(Infinity, ...next);
   }
 
-  /** The groups of which an evaluation at or after a time was due. */
+  /** Returns the groups that have already been evaluated at or after a time. */
   givenSince(timeMs: number): readonly PlannedGroup[] {
     return this.#groups.filter((_, index) => (this.#lastMs[index] ?? -Infinity) >= timeMs);
   }

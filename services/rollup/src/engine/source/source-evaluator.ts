@@ -4,22 +4,22 @@ import { type PlannedGroup } from '../plan/plan-groups.ts';
 import { type GivenBefore, Schedule } from './schedule.ts';
 import { SourceStage } from './source-stage.ts';
 
-/** What a source came to for a group of rules at a time. */
+/** One source partition's partials for one evaluation of a rule group. */
 export interface SourceEvaluation {
   readonly group: PlannedGroup;
   /** Unix ms. */
   readonly timeMs: number;
-  /** Those without parts, too: rules may know something without any series. */
+  /** Tenants without partials are included, because rules like `absent` yield results without any series. */
   readonly tenants: ReadonlyMap<string, PartsByLeaf>;
 }
 
-/** The first stage of roll-ups for one source: series of several tenants, and what is due by the source's watermark. */
+/** Runs the source stage for all tenants of one partition, driven by its watermark. */
 export class SourceEvaluator {
-  /** By identity: what the windows are kept for. */
+  /** The leaves whose windows are kept, by id. */
   #leaves: ReadonlyMap<string, Leaf>;
   readonly #stages = new Map<string, SourceStage>();
   #schedule: Schedule;
-  /** Evaluations at or after this time have their windows, Unix ms. */
+  /** Windows are complete for evaluations at or after this time, Unix ms. */
   #keptFromMs = -Infinity;
 
   constructor(groups: readonly PlannedGroup[], before: GivenBefore) {
@@ -27,15 +27,15 @@ export class SourceEvaluator {
     this.#schedule = new Schedule(groups, before);
   }
 
-  /** How far before a watermark the samples are that evaluations after it look at, ms. */
+  /** The time before a watermark from which later evaluations read samples. */
   get reachMs(): number {
     return reachOf([...this.#leaves.values()]) + this.#schedule.lagMs;
   }
 
   /**
-   * Evaluates other groups from now on, where the windows they look at are kept, and lets go of all others.
+   * Switches to other groups and frees the windows that they do not need.
    *
-   * @returns whether they are
+   * @returns false, without switching, if they need windows that are not in memory
    */
   change(groups: readonly PlannedGroup[]): boolean {
     const schedule = new Schedule(groups, this.#schedule.given);
@@ -50,17 +50,16 @@ export class SourceEvaluator {
     return true;
   }
 
-  /** Goes on where another one is, which had the same samples. */
+  /** Takes over the schedule of an evaluator that has consumed the same samples. */
   succeed(before: SourceEvaluator, groups: readonly PlannedGroup[]): void {
     this.#schedule = new Schedule(groups, before.#schedule.given);
   }
 
-  /** How many series rules select, of all tenants. */
+  /** The number of selected series across all tenants. */
   get series(): number {
     return [...this.#stages.values()].reduce((sum, stage) => sum + stage.series, 0);
   }
 
-  /** The series of a tenant. */
   stageOf(tenant: string): SourceStage {
     const known = this.#stages.get(tenant);
     if (known !== undefined) return known;
@@ -69,14 +68,14 @@ export class SourceEvaluator {
     return stage;
   }
 
-  /** The groups for which a sample of a series came too late: an evaluation that would have seen it was given. */
+  /** Returns the groups for which a sample is late, meaning that an evaluation covering it was already emitted. */
   missedBy(stage: SourceStage, series: number, timeMs: number): readonly PlannedGroup[] {
     if (timeMs > this.#schedule.newestMs) return [];
     const leaves = new Set(stage.leavesOf(series).map(({ id }) => id));
     return this.#schedule.givenSince(timeMs).filter((group) => group.leaves.some(({ id }) => leaves.has(id)));
   }
 
-  /** Computes what has become due, the oldest first, each when it is asked for: after an outage they may be many. */
+  /** Yields the due evaluations, oldest first. They are computed lazily, because an outage can leave many. */
   *advance(watermarkMs: number): Generator<SourceEvaluation, void, void> {
     const due = this.#schedule.advance(watermarkMs);
     for (const { group, timeMs } of due) yield { group, timeMs, tenants: this.#evaluate(group, timeMs) };

@@ -9,21 +9,21 @@ import { SampleStore, type WindowSamples } from '../window/sample-store.ts';
 import { createSamples } from '../window/samples.ts';
 import { LeafState } from './leaf-state.ts';
 
-/** How long it is remembered that no rule selects a series, ms of samples: what was seen once does not stay for ever. */
+/** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
 const REMEMBER_UNSELECTED_MS = 3_600_000;
 
-/** Of a series that no rule selects. */
+/** The id of any series that no rule selects. */
 export const UNSELECTED = -1;
 
-/** What a leaf came to in one source at a time. */
+/** One leaf's partials for one evaluation. */
 export interface LeafParts {
   readonly leaf: Leaf;
   readonly groups: readonly GroupPart[];
 }
 
 /**
- * The first stage of roll-ups, for one source of series (a partition): keeps the windows of those that rules select, and
- * computes from them what the leaves of the rules come to at a time. A function of the samples it was given, in their order.
+ * Keeps the windows of one tenant's selected series in a source partition, and evaluates leaves over them. Its results
+ * depend only on the samples it was given and their order.
  */
 export class SourceStage {
   readonly #store = new SampleStore();
@@ -33,22 +33,22 @@ export class SourceStage {
     ended: false,
     heardSinceMs: Infinity,
   };
-  /** The newest timestamp of the tenant's samples, whether rules select them or not; Unix ms. */
+  /** The tenant's newest sample timestamp (Unix ms), including unselected series. */
   #heardMs = -Infinity;
   #leaves: readonly LeafState[] = [];
-  /** Leaves that name one metric, by it; and all others. */
+  /** Leaves that name a single metric are indexed by that name. */
   readonly #byMetric = new Map<string, LeafState[]>();
   readonly #ofAnyMetric: LeafState[] = [];
   #maxWindowMs = 0;
-  /** Of every series, also those that are not selected. */
+  /** The id of every series, including unselected ones. */
   readonly #numbers = new FingerprintMap();
   #unselectedFromMs: number | undefined;
-  /** By series: which of the lists has the leaves it is in. */
+  /** For each series, the index of its leaf list in `#lists`. */
   readonly #selectedBy = new Int32List();
   readonly #free: number[] = [];
-  /** Series that have ended, and are still in their leaves. */
+  /** Closed series that have not been removed from their leaves yet. */
   readonly #closed = new Set<number>();
-  /** Series of the same leaves share one list of them. */
+  /** Series that belong to the same leaves share one list. */
   #lists: (readonly LeafState[])[] = [];
   readonly #listByKey = new Map<string, number>();
 
@@ -69,28 +69,28 @@ export class SourceStage {
     }
   }
 
-  /** Notes that there are samples of the tenant between two times, Unix ms. */
+  /** Records that the tenant has samples between two times, Unix ms. */
   hear(fromMs: number, toMs: number): void {
     if (fromMs > this.#heardMs + LOOKBACK_MS) this.#window.heardSinceMs = fromMs;
     this.#heardMs = Math.max(this.#heardMs, toMs);
   }
 
-  /** Whether the tenant is there at a time: as long as a series would be, so that it is the same after a restart. */
+  /** Whether the tenant has a sample within the lookback. A restart rereads that far, so it gets the same answer. */
   isHeard(timeMs: number): boolean {
     return this.#heardMs > timeMs - LOOKBACK_MS;
   }
 
-  /** How many series are selected. */
+  /** The number of selected series. */
   get series(): number {
     return this.#selectedBy.length - this.#free.length - this.#closed.size;
   }
 
-  /** The number of a series, or {@link UNSELECTED}; `undefined` where it has to be {@link open opened} first. */
+  /** Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first. */
   find(high: number, low: number): number | undefined {
     return this.#numbers.get(high, low);
   }
 
-  /** Takes a series in: its number from now on. Its labels are in the order of their names. */
+  /** Registers a series and returns its id. The labels must be sorted by name. */
   open(high: number, low: number, labels: readonly Label[]): number {
     const list = this.#selecting(labels);
     const selecting = this.#lists[list] ?? [];
@@ -107,34 +107,33 @@ export class SourceStage {
     return series;
   }
 
-  /** Takes a sample; `false` where it is not newer than the series' last one, and changes nothing. */
+  /** Adds a sample. Returns `false` and ignores it unless it is newer than the series' last sample. */
   add(series: number, timeMs: number, value: number): boolean {
     return this.#store.add(series, timeMs, value);
   }
 
-  /** Takes a native histogram. */
   addHistogram(series: number, timeMs: number, histogram: FloatHistogram): boolean {
     return this.#store.addHistogram(series, timeMs, histogram);
   }
 
-  /** Takes a stale marker. */
+  /** Adds a stale marker. */
   end(series: number, timeMs: number): boolean {
     return this.#store.end(series, timeMs);
   }
 
-  /** The leaves that a series is in. */
+  /** Returns the leaves that select a series. */
   leavesOf(series: number): readonly Leaf[] {
     return this.#leavesIn(series).map(({ leaf }) => leaf);
   }
 
-  /** What some leaves come to at a time (Unix ms). */
+  /** Evaluates the wanted leaves at a time (Unix ms). */
   evaluate(timeMs: number, wanted: ReadonlySet<Leaf>): readonly LeafParts[] {
     return this.#leaves
       .filter(({ leaf }) => wanted.has(leaf))
       .map((state) => ({ leaf: state.leaf, groups: state.evaluate(timeMs, this.#store, this.#window) }));
   }
 
-  /** Gives back what no evaluation at or after a time looks at, and series of which nothing is left. */
+  /** Frees the samples that no evaluation from this time on needs, and closes series that become empty. */
   sweep(timeMs: number): void {
     const oldestMs = timeMs - this.#maxWindowMs;
     this.#unselectedFromMs ??= timeMs;
@@ -152,7 +151,7 @@ export class SourceStage {
     this.#forgetClosed();
   }
 
-  /** Lets go of all leaves but some, and of the series that none of those selects. */
+  /** Keeps only the given leaves and the series that they select. */
   retain(leaves: ReadonlySet<Leaf>): void {
     this.#arrange(this.#leaves.filter(({ leaf }) => leaves.has(leaf)));
     this.#lists = this.#lists.map((list) => list.filter(({ leaf }) => leaves.has(leaf)));
@@ -173,7 +172,7 @@ export class SourceStage {
     this.#closed.add(series);
   }
 
-  /** Leaves pass over series that are closed; they are put in order anew when those are many. */
+  /** Leaves skip closed series, so they are compacted only once there are many. */
   #forgetClosed(): void {
     if (this.#closed.size * 8 <= this.series) return;
     for (const leaf of this.#leaves) leaf.sweep((series) => this.#closed.has(series));
@@ -181,7 +180,7 @@ export class SourceStage {
     this.#closed.clear();
   }
 
-  /** Which list has the leaves that select a series. */
+  /** Returns the index of the list of leaves that select a series. */
   #selecting(labels: readonly Label[]): number {
     const values = new Map(labels.map(({ name, value }) => [name, value]));
     const named = this.#byMetric.get(values.get('__name__') ?? '') ?? [];

@@ -2,10 +2,10 @@ import { except, type LabelChoice, chosen, labelsKey } from '../labels/grouping.
 import { type Element, type LastRecorded } from '../value.ts';
 import { RANGE_LABEL } from './output-elements.ts';
 
-/** From here on a sum loses what is added to it: it begins again. */
+/** A total resets at this size, because a float64 would start to lose increments. */
 const MOST = 2 ** 53;
 
-/** Adds what there is now to what was recorded last. */
+/** Adds the current values to the previously recorded totals. */
 export function addUp(elements: readonly Element[], { series, isNow }: LastRecorded): readonly Element[] {
   return elements.map(({ labels, value }) => {
     const last = series.get(labelsKey(labels))?.value;
@@ -17,7 +17,7 @@ export function addUp(elements: readonly Element[], { series, isNow }: LastRecor
 
 const BESIDE_RANGE: LabelChoice = except({ mode: 'without', labels: [] }, [RANGE_LABEL]);
 
-/** The buckets as they were recorded last of which nothing came now, for the groups that are still there. */
+/** Returns the previous totals of buckets that got no samples, for groups that still exist. */
 export function silentBuckets(
   groups: readonly Element[],
   now: readonly Element[],

@@ -9,7 +9,7 @@ export interface ValueGroup {
   readonly values: readonly number[];
 }
 
-/** Puts the lists of values together that came of the same groups. */
+/** Concatenates the value lists of each group. */
 export function groupValues(parts: readonly GroupPart[]): readonly ValueGroup[] {
   const groups = new Map<string, { readonly labels: readonly Label[]; readonly values: number[] }>();
   for (const { labels, part } of parts) {

@@ -4,15 +4,14 @@ import { type Element } from '../value.ts';
 import { type ValueGroup } from './group-values.ts';
 import { valueRangeOf } from './value-range.ts';
 
-/** The label of a bucket. */
 export const RANGE_LABEL = 'vmrange';
 
-/** How many different values there are. */
+/** Counts the distinct values in each group. */
 export function uniqueValues(groups: readonly ValueGroup[]): readonly Element[] {
   return groups.map(({ labels, values }) => ({ labels, value: new Set(values).size }));
 }
 
-/** Quantiles, each the nearest value by its rank: there is nothing between the samples. */
+/** Computes nearest-rank quantiles, without interpolation. */
 export function quantiles(groups: readonly ValueGroup[], phis: readonly number[]): readonly Element[] {
   return groups.flatMap(({ labels, values }) => {
     const ascending = Float64Array.from(values).sort();
@@ -23,7 +22,7 @@ export function quantiles(groups: readonly ValueGroup[], phis: readonly number[]
   });
 }
 
-/** How many values each bucket has. */
+/** Counts the values in each bucket. */
 export function buckets(groups: readonly ValueGroup[]): readonly Element[] {
   return groups.flatMap(({ labels, values }) => {
     const counts = new Map<string, number>();

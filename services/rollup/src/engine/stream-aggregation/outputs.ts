@@ -2,12 +2,12 @@ import { ALL_VALUES } from '../aggregate/value-lists.ts';
 import { type AggregationWindow, type OutputName } from './stream-aggregation.ts';
 import { eachSample, growth, growthPerSecond, isThere, type WindowProgram } from './window-programs.ts';
 
-/** How an output is computed, by the operators there are. */
+/** Expresses an output as a per-series program and an aggregation operator. */
 export interface OutputPlan {
-  /** Puts what came of the series of a group together. */
+  /** Combines the results of a group's series. */
   readonly operator: string;
   readonly program: (window: AggregationWindow) => WindowProgram;
-  /** Whether what is recorded goes on from what was recorded last. */
+  /** Whether the output adds to its previous value. */
   readonly addsUp: boolean;
 }
 
@@ -21,7 +21,7 @@ const increasing =
     growth(window, { fromZero, untilStale });
 const untilStale: OutputPlan['program'] = (window) => eachSample(window, { untilStale: true });
 
-/** The outputs by name. Those of samples look at each of them by itself, whatever series it is of. */
+/** The outputs by name. Sample-based outputs weigh every sample equally, regardless of its series. */
 export const OUTPUTS: Readonly<Record<OutputName, OutputPlan>> = {
   avg: of('avg', eachSample),
   count_samples: of('count', eachSample),

@@ -19,7 +19,7 @@ import { isThere } from './window-programs.ts';
 
 const ALL_LABELS: LabelChoice = { mode: 'without', labels: [] };
 
-/** Plans a stream aggregation: a group whose rules are its outputs. */
+/** Plans a stream aggregation as a group with one rule per output. */
 export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
   const { file, name, key, text, window, queryOffsetMs, outputs } = aggregation;
   const leaves = new Map<string, Leaf>();
@@ -60,7 +60,7 @@ function compileOutput(
   };
 }
 
-/** What an output has of each group, before it is named. */
+/** Compiles an output's values, before renaming. */
 function compileElements(
   { name, phis }: AggregationOutput,
   aggregation: StreamAggregation,
@@ -68,7 +68,7 @@ function compileElements(
 ): VectorProgram {
   if (name === 'count_series' && aggregation.relabelInput !== undefined) return countRelabeled(aggregation, leaves);
   const { operator, program } = OUTPUTS[name];
-  // Whatever is made of all values, they are the same.
+  // All outputs that need every value share one leaf.
   const leaf = leafOf(aggregation, leaves, { key: operator === ALL_VALUES ? operator : name, operator, program });
   const valuesOf = ({ partsOf }: Inputs): ReturnType<typeof groupValues> => groupValues(partsOf(leaf));
   if (name === 'quantiles') return (inputs) => quantiles(valuesOf(inputs), phis);
@@ -77,7 +77,7 @@ function compileElements(
   return ({ elementsOf }) => elementsOf(leaf);
 }
 
-/** Series that have become one by other labels are counted as one, wherever they are. */
+/** Counts series that relabeling has made identical only once, even across partitions. */
 function countRelabeled(aggregation: StreamAggregation, leaves: Map<string, Leaf>): VectorProgram {
   const { grouping } = aggregation;
   const each = { ...aggregation, grouping: ALL_LABELS };
@@ -86,9 +86,8 @@ function countRelabeled(aggregation: StreamAggregation, leaves: Map<string, Leaf
     aggregate(elementsOf(series), { operator: 'count', by: grouping, parameter: 0, label: '' });
 }
 
-/** What a leaf computes. */
 interface LeafPlan extends Pick<OutputPlan, 'operator' | 'program'> {
-  /** Outputs with the same key share it. */
+  /** Outputs with the same key share a leaf. */
   readonly key: string;
   readonly placement?: LabelChoice;
 }
@@ -119,7 +118,7 @@ function leafOf(
   return leaf;
 }
 
-/** One selector selects by itself; several do it here, before labels are changed. */
+/** A leaf has only one selector, so multiple selectors are applied as a filter before relabeling. */
 function relabelingOf({ match, relabelInput }: StreamAggregation): Relabeling | undefined {
   const steps: readonly Relabeling[] = [
     ...(match.length > 1 ? [(labels: readonly Label[]) => (isSelected(match, labels) ? labels : undefined)] : []),

@@ -2,7 +2,7 @@ import { type Grouping, type Selector } from '@tandem/prometheus/promql';
 
 import { type Relabeling } from '../relabel/create-relabeling.ts';
 
-/** What may be made of the samples of a window, under the names of VictoriaMetrics. */
+/** The supported outputs, named as in VictoriaMetrics. */
 export const OUTPUT_NAMES = [
   'avg',
   'count_samples',
@@ -25,44 +25,44 @@ export const OUTPUT_NAMES = [
   'unique_samples',
 ] as const;
 
-/** See {@link OUTPUT_NAMES}. */
 export type OutputName = (typeof OUTPUT_NAMES)[number];
 
-/** One output of an aggregation. */
 export interface AggregationOutput {
   readonly name: OutputName;
-  /** Of `quantiles`: from 0 to 1. */
+  /** The arguments of `quantiles`, from 0 to 1. */
   readonly phis: readonly number[];
 }
 
-/** How samples become those of a window. All durations are in ms. */
+/** The timing options of an aggregation. */
 export interface AggregationWindow {
   readonly intervalMs: number;
-  /** Of each series the newest sample in so long counts; 0: all do. */
+  /** Only a series' newest sample in each such interval counts. Zero disables this. */
   readonly dedupIntervalMs: number;
-  /** How long a series, and what was made of it, is still known when nothing comes. */
+  /** The time for which a series and its outputs outlive its last sample. */
   readonly stalenessIntervalMs: number;
-  /** The first sample of a counter counts where its tenant has been heard for so long: else it may be an old one. */
+  /**
+   * A counter's first sample counts only once its tenant has been active this long. Until then the counter may be old.
+   */
   readonly ignoreFirstSampleIntervalMs: number;
 }
 
-/** An entry of a stream aggregation of VictoriaMetrics. */
+/** An entry in a VictoriaMetrics stream aggregation file. */
 export interface StreamAggregation {
-  /** What it is called, for people. */
+  /** The display name. */
   readonly name: string;
-  /** What tells it from others in its file, wherever it stands there. */
+  /** Identifies the entry within its file, regardless of its position. */
   readonly key: string;
   readonly file: string;
-  /** All that it says, in one text: another one where anything is changed. */
+  /** The serialised entry, which changes whenever an option does. */
   readonly text: string;
-  /** Any of them selects a series; none: all series are selected. */
+  /** A series is selected if any selector matches, or if the list is empty. */
   readonly match: readonly Selector[];
   readonly window: AggregationWindow;
-  /** How much longer an evaluation waits for late samples, ms. */
+  /** The extra time that an evaluation waits for late samples. */
   readonly queryOffsetMs: number;
   readonly grouping: Grouping;
   readonly outputs: readonly AggregationOutput[];
-  /** Put behind metric names, before the name of the output; absent: metrics keep their names. */
+  /** The text between the metric name and the output name. Without it, metrics keep their names. */
   readonly suffix?: string;
   readonly relabelInput?: Relabeling;
   readonly relabelOutput?: Relabeling;

@@ -2,18 +2,17 @@ import { LOOKBACK_MS, type SeriesProgram } from '../plan/series-program.ts';
 import { type Samples } from '../window/samples.ts';
 import { type AggregationWindow } from './stream-aggregation.ts';
 
-/** What is computed of one series, whichever that is. */
+/** A series program without its selector. */
 export type WindowProgram = Pick<SeriesProgram, 'rangeMs' | 'heardForMs' | 'samplesOf' | 'evaluate'>;
 
-/** How a counter grows. */
 export interface Growth {
-  /** Whether the first sample of a series counts in full: the counter began at 0. */
+  /** Whether a new counter is assumed to start at 0, so that its first sample counts in full. */
   readonly fromZero: boolean;
-  /** Whether it has grown by 0 while nothing comes, until it is stale. */
+  /** Whether a series without new samples yields 0 until it goes stale. */
   readonly untilStale: boolean;
 }
 
-/** Each sample of the window by itself; `untilStale`: a 0 while nothing comes. */
+/** Yields every sample in the window. With `untilStale`, an empty window yields 0 until the series goes stale. */
 export function eachSample(window: AggregationWindow, { untilStale = false } = {}): WindowProgram {
   const { intervalMs, stalenessIntervalMs } = window;
   return {
@@ -32,7 +31,7 @@ export function eachSample(window: AggregationWindow, { untilStale = false } = {
   };
 }
 
-/** 1 where the series has a sample in the window, or before it as long as it is known. */
+/** Yields 1 if the series has a sample in the window or, with `untilStale`, in the staleness interval. */
 export function isThere(window: AggregationWindow, { untilStale = false } = {}): WindowProgram {
   return {
     rangeMs: untilStale ? window.stalenessIntervalMs : window.intervalMs,
@@ -43,7 +42,7 @@ export function isThere(window: AggregationWindow, { untilStale = false } = {}):
   };
 }
 
-/** By how much a counter has grown in the window, since the last sample before it. One that fell began again at 0. */
+/** Computes a counter's increase since the last sample before the window. A decrease is a reset to 0. */
 export function growth(window: AggregationWindow, { fromZero, untilStale }: Growth): WindowProgram {
   const { intervalMs, stalenessIntervalMs, ignoreFirstSampleIntervalMs: ignoredMs } = window;
   return {
@@ -64,7 +63,7 @@ export function growth(window: AggregationWindow, { fromZero, untilStale }: Grow
   };
 }
 
-/** The growth of a counter per second, from sample to sample; nothing where there is but one. */
+/** Computes a counter's per-second rate between samples, which takes at least two. */
 export function growthPerSecond(window: AggregationWindow): WindowProgram {
   const { intervalMs, stalenessIntervalMs } = window;
   return {
@@ -80,7 +79,7 @@ export function growthPerSecond(window: AggregationWindow): WindowProgram {
   };
 }
 
-/** Leaves the samples that count, in their place: no NaN, and one in each interval of deduplication. */
+/** Removes NaNs and keeps one sample per deduplication interval, in place. */
 function keepCounting(samples: Samples, { dedupIntervalMs }: AggregationWindow): void {
   const { times, values } = samples;
   const intervalOf = (timeMs: number): number => (dedupIntervalMs > 0 ? Math.ceil(timeMs / dedupIntervalMs) : timeMs);
@@ -103,7 +102,7 @@ function dropUpTo(samples: Samples, timeMs: number): void {
   samples.length -= first;
 }
 
-/** The place of the first sample after a time; behind the last one where there is none. */
+/** Returns the index of the first sample after a time, or the length if there is none. */
 function firstAfter({ length, times }: Samples, timeMs: number): number {
   let index = 0;
   while (index < length && (times[index] ?? 0) <= timeMs) index++;

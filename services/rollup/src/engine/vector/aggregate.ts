@@ -6,13 +6,13 @@ import { chosen, type LabelChoice, labelsKey } from '../labels/grouping.ts';
 import { compareValues, quantileOf } from '../numbers.ts';
 import { type Element } from '../value.ts';
 
-/** An aggregation of a vector that is all here. */
+/** An aggregation over a vector that is entirely in one merge partition. */
 export interface VectorAggregation {
   readonly operator: string;
   readonly by: LabelChoice;
-  /** Of `topk`, `bottomk` and `quantile`. */
+  /** The parameter of `topk`, `bottomk` and `quantile`. */
   readonly parameter: number;
-  /** Of `count_values`: the label that gets the value. */
+  /** The label in which `count_values` stores the value. */
   readonly label: string;
 }
 
@@ -21,7 +21,6 @@ interface Group {
   readonly elements: Element[];
 }
 
-/** Aggregates a vector by the labels that are chosen. */
 export function aggregate(elements: readonly Element[], aggregation: VectorAggregation): readonly Element[] {
   const groups = new Map<string, Group>();
   for (const element of elements) {
@@ -61,7 +60,7 @@ function merged({ labels, elements }: Group, operator: string): readonly Element
   return value === undefined ? [] : [{ labels, value }];
 }
 
-/** The first `count` in an order; NaN comes last in either. Elements keep all of their labels. */
+/** Returns the first `count` elements with all their labels. NaN sorts last in both directions. */
 function best(
   elements: readonly (Element & { readonly value: number })[],
   count: number,
@@ -91,7 +90,7 @@ function countValues(
   }));
 }
 
-/** A number without an exponent, as Go's format `f` has it. */
+/** Formats a number without an exponent, like Go's `f` format. */
 function plainNumber(value: number): string {
   if (Math.abs(value) === Infinity) return value > 0 ? '+Inf' : '-Inf';
   const text = String(value);

@@ -10,7 +10,7 @@ import { type Label } from '@tandem/prometheus/series';
 import { chosen, type LabelChoice, labelsKey } from '../labels/grouping.ts';
 import { type Element } from '../value.ts';
 
-/** What tells one classic histogram from another: all but the bound of the bucket. */
+/** The labels that identify a classic histogram. */
 const HISTOGRAM: LabelChoice = { mode: 'without', labels: ['__name__', 'le'] };
 
 interface BucketFunction {
@@ -35,7 +35,7 @@ const FUNCTIONS: ReadonlyMap<string, BucketFunction> = new Map<string, BucketFun
   ],
 ]);
 
-/** The function of this name where it is of histograms, classic ones and native ones; `undefined`: it is none of them. */
+/** Looks up a function that accepts both classic and native histograms. */
 export function bucketFunctionOf(
   name: string,
 ): ((elements: readonly Element[], parameters: readonly number[]) => readonly Element[]) | undefined {
@@ -67,7 +67,7 @@ function apply(
   return results;
 }
 
-/** The bound of a series' bucket; `undefined` where `le` is missing, or no number. */
+/** Returns a bucket's upper bound, or `undefined` if `le` is missing or not a number. */
 function boundOf(labels: readonly Label[]): number | undefined {
   const text = labels.find(({ name }) => name === 'le')?.value ?? '';
   if (/^\+?inf$/iu.test(text)) return Infinity;

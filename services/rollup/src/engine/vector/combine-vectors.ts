@@ -6,20 +6,19 @@ import { type Element, EvaluationError } from '../value.ts';
 import { comparisonOf } from './operations.ts';
 import { operateOn } from './operate.ts';
 
-/** How two vectors are combined. */
 export interface Combination {
   readonly operator: BinaryOperator;
-  /** Whether a comparison gives 0 or 1 in place of filtering. */
+  /** Whether a comparison returns 0 or 1 instead of filtering. */
   readonly bool: boolean;
-  /** Elements whose chosen labels are the same belong together. */
+  /** Elements match if they agree on these labels. */
   readonly by: LabelChoice;
   readonly group?: Matching['group'];
 }
 
 /**
- * Combines the elements of two vectors that belong together.
+ * Applies a binary operator to the matching elements of two vectors.
  *
- * @throws {EvaluationError} where several of a side that has to have one do
+ * @throws {EvaluationError} if a side that must be unique has duplicates
  */
 export function combineVectors(
   lefts: readonly Element[],
@@ -27,7 +26,7 @@ export function combineVectors(
   combination: Combination,
 ): readonly Element[] {
   if (isSetOperator(combination.operator)) return combineSets(lefts, rights, combination);
-  // What cannot match is not looked at, be it as it may.
+  // With one side empty, the other is not even checked for duplicates.
   if (lefts.length === 0 || rights.length === 0) return [];
   const isSwapped = combination.group?.many === 'right';
   const [many, ones] = isSwapped ? [rights, lefts] : [lefts, rights];
@@ -76,7 +75,7 @@ function partnersOf(
   return partners;
 }
 
-/** The labels of the side that may have many, less what was not matched by where each side has one. */
+/** Takes the labels of the "many" side. One-to-one matching keeps only the matched labels. */
 function resultLabels(
   labels: readonly Label[],
   partner: readonly Label[],

@@ -4,19 +4,16 @@ import { labelsKey } from '../labels/grouping.ts';
 import { templatesOf } from '../labels/match-template.ts';
 import { type Element, EvaluationError } from '../value.ts';
 
-/** Makes a label's value of those of others; `undefined`: it stays as it is. */
+/** Computes a label's value from other labels. Returning `undefined` leaves it unchanged. */
 export type LabelValue = (valueOf: (label: string) => string) => string | undefined;
 
-/** What `label_replace` is told behind the vector and the label. */
 export interface Replacement {
-  /** With `$1` or `${name}` for what the groups of the expression have matched. */
   readonly template: string;
   readonly source: string;
-  /** RE2; must match the whole value. */
   readonly pattern: string;
 }
 
-/** The value `label_replace` gives a label, or why the expression is none. */
+/** Compiles the replacement of `label_replace`. The pattern is an anchored RE2 regex, and an invalid one fails. */
 export function replacedValue({ template, source, pattern }: Replacement): Outcome<LabelValue> {
   const compiled = compilePattern(`^(?s:${pattern})$`);
   if (!compiled.ok) return compiled;
@@ -28,15 +25,15 @@ export function replacedValue({ template, source, pattern }: Replacement): Outco
   });
 }
 
-/** The value `label_join` gives a label. */
+/** Compiles the value of `label_join`. */
 export function joinedValue(separator: string, sources: readonly string[]): LabelValue {
   return (valueOf) => sources.map(valueOf).join(separator);
 }
 
 /**
- * Gives each element a label by its others; an empty value takes it away.
+ * Sets a computed label on each element. An empty value removes the label.
  *
- * @throws {EvaluationError} where two of them are one series then
+ * @throws {EvaluationError} if two elements end up with the same labels
  */
 export function relabel(elements: readonly Element[], name: string, makeValue: LabelValue): readonly Element[] {
   const seen = new Set<string>();

@@ -3,10 +3,10 @@ import { histogramAverage, type FloatHistogram, histogramVariance } from '@tande
 import { type Value } from '../value.ts';
 import { DATE_FUNCTIONS, SCALED_FUNCTIONS, VALUE_FUNCTIONS } from './value-functions.ts';
 
-/** What a function makes of one value and its other arguments; `undefined`: nothing. */
+/** Maps one value, given the function's other arguments. Returning `undefined` drops the element. */
 export type ValueMapper = (value: Value, parameters: readonly number[]) => Value | undefined;
 
-/** Functions of native histograms; floats give nothing. */
+/** Functions of native histograms, which drop floats. */
 const OF_HISTOGRAMS: ReadonlyMap<string, (histogram: FloatHistogram) => number> = new Map<
   string,
   (histogram: FloatHistogram) => number
@@ -18,7 +18,7 @@ const OF_HISTOGRAMS: ReadonlyMap<string, (histogram: FloatHistogram) => number> 
   ['histogram_stddev', (histogram) => Math.sqrt(histogramVariance(histogram))],
 ]);
 
-/** The function of a name where it looks at one value at a time; `undefined`: there is none. */
+/** Looks up a function that maps one value at a time. */
 export function mapperOf(name: string): ValueMapper | undefined {
   const map = VALUE_FUNCTIONS.get(name) ?? DATE_FUNCTIONS.get(name);
   if (map !== undefined) return (value) => (typeof value === 'number' ? map(value) : undefined);

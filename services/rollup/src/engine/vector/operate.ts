@@ -5,15 +5,14 @@ import { type Value } from '../value.ts';
 import { isSameHistogram } from './is-same-histogram.ts';
 import { arithmeticOf, comparisonOf } from './operations.ts';
 
-/** How two values are put together. */
 export interface Operation {
   /** Whether a comparison gives 0 or 1. */
   readonly bool?: boolean;
-  /** Which value passes a comparison that holds: the left one, unless the right one is the vector's. */
+  /** A true comparison returns the left value, unless the vector is on the right. */
   readonly keep?: 'right';
 }
 
-/** What an operator makes of two values; `undefined`: nothing, as of a comparison that does not hold. */
+/** Applies a binary operator. Returns `undefined` if there is no result, as for a false comparison. */
 export function operateOn(
   operator: BinaryOperator,
   left: Value,
@@ -26,7 +25,7 @@ export function operateOn(
   return holds === true ? (keep === 'right' ? right : left) : undefined;
 }
 
-/** `undefined` of an operator that does not compare; `never` of values that cannot be compared by it. */
+/** Returns `undefined` if the operator is not a comparison, and `never` if the values are not comparable. */
 function compare(operator: BinaryOperator, left: Value, right: Value): boolean | 'never' | undefined {
   const comparison = comparisonOf(operator);
   if (comparison === undefined) return undefined;

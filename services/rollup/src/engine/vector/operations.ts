@@ -1,6 +1,6 @@
 import { type BinaryOperator } from '@tandem/prometheus/promql';
 
-/** Arithmetic on numbers, as Go has it. */
+/** Float arithmetic with Go's semantics. */
 const ARITHMETIC: ReadonlyMap<BinaryOperator, (left: number, right: number) => number> = new Map<
   BinaryOperator,
   (left: number, right: number) => number
@@ -26,18 +26,18 @@ const COMPARISONS: ReadonlyMap<BinaryOperator, (left: number, right: number) => 
   ['<=', (left, right) => left <= right],
 ]);
 
-/** 1 to whatever power is 1, and so is −1 to an infinite one: unlike in JavaScript. */
+/** In Go, unlike JavaScript, 1 to any power is 1, and so is −1 to an infinite power. */
 function power(base: number, exponent: number): number {
   if (base === 1 || (base === -1 && Math.abs(exponent) === Infinity)) return 1;
   return base ** exponent;
 }
 
-/** The arithmetic of an operator; `undefined` for those that compare or are of sets. */
+/** Returns `undefined` for comparison and set operators. */
 export function arithmeticOf(operator: BinaryOperator): ((left: number, right: number) => number) | undefined {
   return ARITHMETIC.get(operator);
 }
 
-/** The comparison of an operator; `undefined` for all others. */
+/** Returns `undefined` for arithmetic and set operators. */
 export function comparisonOf(operator: BinaryOperator): ((left: number, right: number) => boolean) | undefined {
   return COMPARISONS.get(operator);
 }

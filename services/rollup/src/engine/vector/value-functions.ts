@@ -1,7 +1,7 @@
 const { PI } = Math;
 const DAY_MS = 86_400_000;
 
-/** Functions of one number by name: what an instant vector's values become, each by itself. */
+/** PromQL's unary math functions. */
 export const VALUE_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<
   string,
   (value: number) => number
@@ -31,7 +31,7 @@ export const VALUE_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = n
   ['tanh', Math.tanh],
 ]);
 
-/** Parts of a date by the name of their function: what a time in Unix seconds becomes, in UTC. */
+/** PromQL's date functions, which take Unix seconds and use UTC. */
 export const DATE_FUNCTIONS: ReadonlyMap<string, (seconds: number) => number> = new Map(
   Object.entries({
     minute: (date: Date) => date.getUTCMinutes(),
@@ -45,7 +45,7 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, (seconds: number) => number> = 
   }).map(([name, partOf]) => [name, (seconds) => partOf(new Date(Math.trunc(seconds) * 1000))]),
 );
 
-/** Functions of a number and scalars, by name. `undefined`: nothing comes out. */
+/** Functions with scalar parameters. Returning `undefined` drops the element. */
 export const SCALED_FUNCTIONS: ReadonlyMap<
   string,
   (value: number, first: number, second: number) => number | undefined
@@ -53,7 +53,7 @@ export const SCALED_FUNCTIONS: ReadonlyMap<
   ['clamp', (value, least, most) => (most < least ? undefined : Math.max(least, Math.min(most, value)))],
   ['clamp_min', (value, least) => Math.max(least, value)],
   ['clamp_max', (value, most) => Math.min(most, value)],
-  // The inverse is what upstream multiplies by: it rounds the same way.
+  // Prometheus multiplies by the inverse, and doing the same gives identical rounding.
   ['round', (value, nearest) => Math.floor(value * (1 / nearest) + 0.5) / (1 / nearest)],
 ]);
 

@@ -1,38 +1,37 @@
 import { type TimeRange } from './extrapolate.ts';
 import { reserve, type Samples } from './samples.ts';
 
-/** No block. */
 export const NO_BLOCK = -1;
-/** The most samples of a block. */
+/** The maximum number of samples in a block. */
 export const BLOCK_SAMPLES = 8;
 
-/** What the samples of a block are: all of one kind. */
+/** The block kinds. All samples in a block have the same kind. */
 export const FLOATS = 0;
 export const STALE_MARKERS = 2;
 export const HISTOGRAMS = 3;
-/** Floats that are not near enough to the first one: of them there are fewer. */
+/** A block of floats that cannot be stored as deltas, and therefore holds fewer samples. */
 const WIDE = 1;
 const WIDE_SAMPLES = 5;
 
 /**
- * A block is 64 bytes, a line of a processor's cache: the time of its first sample, the block that follows in its series, how many
- * samples there are and of which kind, the time from each to the next, and what values there are. These are where each of
- * them begins, in elements of its size.
+ * A block is 64 bytes, or one cache line. It holds the first timestamp, the series' next block, the sample count and
+ * kind, the time deltas and the values. The constants below are the block size and the field offsets, each in units of
+ * its element size.
  */
 const [DOUBLES, WORDS, SHORTS, BYTES] = [8, 16, 32, 64];
 const [FIRST_TIME, NEXT, COUNT, KIND, STEPS] = [0, 2, 12, 13, 7];
-/** The first value, and the distance of the others from it, where all of these are exact as floats of 32 bits. */
+/** Values are stored as the first value plus deltas from it, as long as the deltas are exact in float32. */
 const [FIRST_VALUE, DISTANCES] = [7, 7];
-/** Or each value by itself. */
+/** A wide block stores each value as a float64. */
 const VALUES = 3;
-/** The longest time between two samples of a block, ms. */
+/** The maximum gap between two samples in a block. */
 const MAX_STEP_MS = 0xffff;
 
-/** Blocks that are allocated together. */
+/** A slab is a run of blocks that are allocated together. */
 const SLAB_BITS = 12;
 const SLAB_BLOCKS = 1 << SLAB_BITS;
 
-/** The same memory as numbers of each size. */
+/** Typed views of the same memory. */
 interface Slab {
   readonly doubles: Float64Array;
   readonly floats: Float32Array;
@@ -43,15 +42,15 @@ interface Slab {
 
 const widened = new Float64Array(WIDE_SAMPLES);
 
-/** Hands out blocks of samples, each of one series, and takes them back. */
+/** Allocates and recycles sample blocks. Each block belongs to one series. */
 export class BlockPool {
   readonly #slabs: Slab[] = [];
-  /** The last block that was given back; the one before it follows it, and so on. */
+  /** The head of the free list. */
   #free = NO_BLOCK;
   #made = 0;
   #room = 0;
 
-  /** A block with one sample. */
+  /** Allocates a block that holds one sample. */
   take(timeMs: number, kind: number, value: number): number {
     const block = this.#unused();
     const { doubles, words, bytes } = this.#slabOf(block);
@@ -91,7 +90,7 @@ export class BlockPool {
     this.#free = block;
   }
 
-  /** The block after another one in its series. */
+  /** Returns the next block of the same series. */
   next(block: number): number {
     return this.#slabOf(block).words[indexOf(block) * WORDS + NEXT] ?? NO_BLOCK;
   }
@@ -109,7 +108,7 @@ export class BlockPool {
     return this.#slabOf(block).bytes[indexOf(block) * BYTES + COUNT] ?? 0;
   }
 
-  /** Adds a sample, so many ms after the last one; `false` where it does not fit. */
+  /** Appends a sample `stepMs` after the previous one. Returns `false` if it does not fit. */
   append(block: number, stepMs: number, kind: number, value: number): boolean {
     const slab = this.#slabOf(block);
     const { shorts, bytes } = slab;
@@ -133,7 +132,7 @@ export class BlockPool {
     return timeMs;
   }
 
-  /** Reads the floats of a block that are in a range; `false` where it came to the end of the range. */
+  /** Reads a block's floats within a range. Returns `false` once it passes the end of the range. */
   readFloats(block: number, { fromMs, toMs }: TimeRange, into: Samples): boolean {
     const slab = this.#slabOf(block);
     const at = indexOf(block);
@@ -160,12 +159,12 @@ export class BlockPool {
   }
 }
 
-/** Which block of its slab it is. */
+/** Returns a block's index within its slab. */
 function indexOf(block: number): number {
   return block & (SLAB_BLOCKS - 1);
 }
 
-/** Adds some of a block's values, whose times are there. */
+/** Appends the values for timestamps that have already been copied. */
 function readValues(
   { doubles, floats, bytes }: Slab,
   at: number,
@@ -186,7 +185,7 @@ function readValues(
   into.length = length;
 }
 
-/** Writes a value as one of a block's floats, which has fewer than its most; `false` where it does not fit. */
+/** Appends a float to a block that is not full. Returns `false` if the value does not fit. */
 function addValue(slab: Slab, at: number, count: number, value: number): boolean {
   const { doubles, floats, bytes } = slab;
   const kind = bytes[at * BYTES + KIND];
@@ -204,7 +203,7 @@ function addValue(slab: Slab, at: number, count: number, value: number): boolean
   return true;
 }
 
-/** From here on each value is kept by itself. */
+/** Converts a block from deltas to full float64 values. */
 function widen({ doubles, floats, bytes }: Slab, at: number, count: number): void {
   const first = doubles[at * DOUBLES + FIRST_VALUE] ?? NaN;
   widened[0] = first;

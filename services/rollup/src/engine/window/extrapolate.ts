@@ -1,12 +1,12 @@
 import { type Samples } from './samples.ts';
 
-/** A range of time, open on the left as in Prometheus 3: (from, to], Unix ms. */
+/** A left-open time range (from, to] in Unix ms, as in Prometheus 3. */
 export interface TimeRange {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** How much a series grew between its first and its last sample; a counter that fell began again at 0. */
+/** Returns the increase from the first to the last sample. For a counter, a decrease is a reset to 0. */
 function growth({ length, values }: Samples, isCounter: boolean): number {
   let grown = (values[length - 1] ?? NaN) - (values[0] ?? NaN);
   if (!isCounter) return grown;
@@ -18,10 +18,10 @@ function growth({ length, values }: Samples, isCounter: boolean): number {
 }
 
 /**
- * By how much what was seen between the first and the last sample is stretched to the whole range: to its ends where
- * samples come close to them, by half the distance of two samples otherwise, and a counter not below 0.
+ * Returns the factor that extrapolates the sampled interval to the range. It extends to a boundary if a sample is
+ * close to it, and otherwise by half the average sample interval. A counter is never extrapolated below 0.
  *
- * @param startValue a counter's first value, and what it grew by: where it would have been 0
+ * @param startValue a counter's first value and increase, which determine where it would have been 0
  */
 export function stretchOf(
   { fromMs, toMs }: TimeRange,
@@ -41,7 +41,7 @@ export function stretchOf(
   return seenS === 0 ? 1 : (seenS + toStartS + toEndS) / seenS;
 }
 
-/** `rate`, `increase` and `delta`: needs two samples. */
+/** Computes `rate`, `increase` and `delta`, which need at least two samples. */
 export function extrapolated(
   samples: Samples,
   range: TimeRange,

@@ -1,20 +1,20 @@
-/** Series there is room for to begin with; a power of two, like every size. */
+/** The capacity is always a power of two. */
 const FIRST_CAPACITY = 4;
-/** Words of an entry: the halves of the fingerprint, and the number. */
+/** An entry holds the two halves of the fingerprint and the series id. */
 const WORDS = 3;
 const EMPTY = -1;
 const REMOVED = -0x8000_0000;
 
 /**
- * Small numbers by the 64-bit fingerprints of series: 12 bytes a series in the order in which they came, and 8 to find them by.
- * Senders keep to an order: the series after the one asked for last is looked at first, and is mostly the right one.
+ * Maps 64-bit series fingerprints to ids, using 12 bytes per entry in insertion order and 8 for the hash table.
+ * Senders repeat series in the same order, so a lookup first tries the entry after the previous hit.
  */
 export class FingerprintMap {
   #capacity = FIRST_CAPACITY;
   #entries = new Int32Array(FIRST_CAPACITY * WORDS);
-  /** Where in the entries a series is, by the lower half of its fingerprint, or in the next slot that is free. */
+  /** A linear-probing table of entry positions, indexed by the fingerprint's lower half. */
   #slots = new Int32Array(FIRST_CAPACITY * 2).fill(EMPTY);
-  /** End of the entries, removed ones among them. */
+  /** The end of the entries, including removed ones. */
   #end = 0;
   #size = 0;
   #found = 0;
@@ -23,7 +23,7 @@ export class FingerprintMap {
     return this.#size;
   }
 
-  /** The number of a series; `undefined` where it has none. The halves are signed integers. */
+  /** Returns a series' id, if it has one. The halves are signed integers. */
   get(high: number, low: number): number | undefined {
     const entries = this.#entries;
     let at = this.#found + WORDS;
@@ -36,7 +36,6 @@ export class FingerprintMap {
     return number === REMOVED ? undefined : number;
   }
 
-  /** Gives a series its number. */
   set(high: number, low: number, number: number): void {
     if (this.#end === this.#entries.length) this.#rebuild();
     const slot = this.#slotOf(high, low);
@@ -53,7 +52,7 @@ export class FingerprintMap {
     this.#found = at;
   }
 
-  /** Removes the series whose numbers are over. Asks for each once, in the order in which they came. */
+  /** Removes the series whose id satisfies the predicate, which is called once per series in insertion order. */
   prune(isOver: (number: number) => boolean): void {
     const entries = this.#entries;
     for (let at = 0; at < this.#end; at += WORDS) {
@@ -64,7 +63,7 @@ export class FingerprintMap {
     }
   }
 
-  /** The slot that has a fingerprint, or the empty one where it would be. */
+  /** Returns the fingerprint's slot, or the empty slot where it belongs. */
   #slotOf(high: number, low: number): number {
     const mask = this.#slots.length - 1;
     for (let slot = low & mask; ; slot = (slot + 1) & mask) {
@@ -73,7 +72,7 @@ export class FingerprintMap {
     }
   }
 
-  /** Twice the room where it is needed; as much, without the removed ones, where those take a good part of it. */
+  /** Discards removed entries, and doubles the capacity if the map is more than three quarters full. */
   #rebuild(): void {
     const before = this.#entries;
     if (this.#size * 4 > this.#capacity * 3) this.#capacity *= 2;

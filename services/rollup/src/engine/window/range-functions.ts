@@ -2,7 +2,7 @@ import { compareValues, ExactSum, quantileOf } from '../numbers.ts';
 import { extrapolated, type TimeRange } from './extrapolate.ts';
 import { type Samples } from './samples.ts';
 
-/** What a function makes of the samples of a series in a range; `undefined`: nothing. There is at least one sample. */
+/** Computes a value from at least one sample. Returns `undefined` if there is no result. */
 export type RangeFunction = (samples: Samples, range: TimeRange, parameter: number) => number | undefined;
 
 const sums = { first: new ExactSum(), second: new ExactSum(), third: new ExactSum(), fourth: new ExactSum() };
@@ -14,7 +14,7 @@ function sumOverTime({ length, values }: Samples): number {
   return sum.total;
 }
 
-/** The mean as a sum divided; where that is beyond the numbers, as a mean that each sample moves. */
+/** Divides the sum by the count, and falls back to an incremental mean if the sum overflows. */
 function avgOverTime(samples: Samples): number {
   const { length, values } = samples;
   const sum = sums.first;
@@ -44,7 +44,7 @@ function extreme({ length, values }: Samples, isBetter: (value: number, than: nu
   return best;
 }
 
-/** Population variance in one pass (Welford), with sums that lose nothing. */
+/** Computes the population variance with Welford's algorithm and compensated sums. */
 function variance({ length, values }: Samples): number {
   const { first: mean, second: squares } = sums;
   mean.clear();
@@ -66,7 +66,7 @@ function countSteps({ length, values }: Samples, isOne: (before: number, value: 
   return count;
 }
 
-/** `irate` and `idelta`: the last two samples alone. */
+/** Computes `irate` and `idelta` from the last two samples. */
 function lastStep({ length, times, values }: Samples, isRate: boolean): number | undefined {
   const [before, last] = [values[length - 2] ?? NaN, values[length - 1] ?? NaN];
   const seconds = ((times[length - 1] ?? 0) - (times[length - 2] ?? 0)) / 1000;
@@ -75,7 +75,7 @@ function lastStep({ length, times, values }: Samples, isRate: boolean): number |
   return (last < before ? last : last - before) / seconds;
 }
 
-/** Least squares: the slope per second, and the value at a time. */
+/** Fits a least-squares line, and returns its slope per second and its value at a time. */
 function regression({ length, times, values }: Samples, atMs: number): { slope: number; value: number } {
   const { first: sumX, second: sumY, third: sumXY, fourth: sumXX } = sums;
   for (const sum of [sumX, sumY, sumXY, sumXX]) sum.clear();
@@ -96,7 +96,7 @@ function regression({ length, times, values }: Samples, atMs: number): { slope: 
   return { slope, value: sumY.total / length - (slope * sumX.total) / length };
 }
 
-/** Functions over a range by name: those of Prometheus 3, for float samples. */
+/** Prometheus 3's range functions for float samples. */
 export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<string, RangeFunction>([
   ['rate', (samples, range) => extrapolated(samples, range, { isCounter: true, perSecond: true })],
   ['increase', (samples, range) => extrapolated(samples, range, { isCounter: true, perSecond: false })],

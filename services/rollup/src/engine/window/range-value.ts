@@ -16,12 +16,12 @@ import { RANGE_FUNCTIONS } from './range-functions.ts';
 import { type WindowSamples } from './sample-store.ts';
 import { type HistogramPoint } from './samples.ts';
 
-/** What a function over a range makes of everything a series has there. */
+/** A range function over both the floats and the histograms of a series. */
 export type RangeEvaluator = (window: WindowSamples, range: TimeRange, parameter: number) => Value | undefined;
 
 type OfHistograms = (points: readonly HistogramPoint[], range: TimeRange) => Value | Incompatible | undefined;
 
-/** Functions that look at native histograms as they do at floats. A range with both gives nothing. */
+/** Functions that support native histograms. A range that mixes them with floats has no result. */
 const OF_HISTOGRAMS: ReadonlyMap<string, OfHistograms> = new Map<string, OfHistograms>([
   ['rate', (points, range) => extrapolated(points, range, { isCounter: true, perSecond: true })],
   ['increase', (points, range) => extrapolated(points, range, { isCounter: true, perSecond: false })],
@@ -32,7 +32,7 @@ const OF_HISTOGRAMS: ReadonlyMap<string, OfHistograms> = new Map<string, OfHisto
   ['avg_over_time', (points) => averageHistograms(points.map(({ histogram }) => histogram))],
 ]);
 
-/** Functions of every sample, whatever it is, in the order of time. */
+/** Functions that read floats and histograms together, in time order. */
 const OF_ALL: ReadonlyMap<string, (values: readonly Value[]) => Value | undefined> = new Map<
   string,
   (values: readonly Value[]) => Value | undefined
@@ -44,7 +44,6 @@ const OF_ALL: ReadonlyMap<string, (values: readonly Value[]) => Value | undefine
   ['resets', (values) => countSteps(values, hasFallen)],
 ]);
 
-/** The function over a range of this name; `undefined`: there is none. */
 export function rangeFunctionOf(name: string): RangeEvaluator | undefined {
   const ofFloats = RANGE_FUNCTIONS.get(name);
   if (ofFloats === undefined) return undefined;
@@ -109,7 +108,7 @@ function hasChanged(before: Value, value: Value): boolean {
   return !isSameHistogram(before, value);
 }
 
-/** From one kind to the other is a reset, too. */
+/** A change between float and histogram also counts as a reset. */
 function hasFallen(before: Value, value: Value): boolean {
   if (typeof before === 'number') return typeof value !== 'number' || value < before;
   return typeof value === 'number' || detectReset(value, before);

@@ -4,29 +4,29 @@ import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS }
 import { type TimeRange } from './extrapolate.ts';
 import { type HistogramSamples, type Samples } from './samples.ts';
 
-/** What a reading fills. */
+/** A reusable buffer that `SampleStore.read` fills. */
 export interface WindowSamples {
   readonly floats: Samples;
   readonly histograms: HistogramSamples;
-  /** Whether the newest of all in the range, stale markers included, is a stale marker. */
+  /** Whether the newest entry in the range is a stale marker. */
   ended: boolean;
-  /** Since when the tenant has been heard without a break, Unix ms. */
+  /** The time since which the tenant has been continuously active, Unix ms. */
   heardSinceMs: number;
 }
 
 /**
- * The newest samples of many series, each series by a small number: 8 bytes a sample, or 13 where values are not whole numbers, in
- * blocks that are given back as time passes them, and no object for a series or a sample (but for native histograms).
+ * Stores the recent samples of many series by id, in blocks that are freed as they expire. A sample takes 8 bytes, or
+ * 13 for non-integer values. Only native histograms are stored as objects.
  */
 export class SampleStore {
   readonly #pool = new BlockPool();
   readonly #histograms = new Map<number, FloatHistogram>();
-  /** By series: its first and last block, and the time of its newest sample. */
+  /** The first block, last block and newest timestamp of each series. */
   #first = new Int32Array(4);
   #last = new Int32Array(4);
   #newest = new Float64Array(4);
 
-  /** Begins a series with nothing in it. */
+  /** Creates an empty series. */
   open(series: number): void {
     if (series >= this.#first.length) this.#grow(series);
     this.#first[series] = NO_BLOCK;
@@ -34,35 +34,33 @@ export class SampleStore {
     this.#newest[series] = -Infinity;
   }
 
-  /** Forgets a series; its number may be opened again. */
+  /** Deletes a series, so that its id can be reused. */
   close(series: number): void {
     this.dropBefore(series, Infinity);
     this.open(series);
   }
 
-  /** Unix ms of the newest sample or stale marker; −∞ where there is none. */
+  /** Returns the time of the newest sample or stale marker (Unix ms), or −∞. */
   newestMs(series: number): number {
     return this.#newest[series] ?? -Infinity;
   }
 
-  /** Takes a sample; one that is not newer than the last is not taken: `false`. */
+  /** Adds a sample. Returns `false` and ignores it unless it is newer than the last. */
   add(series: number, timeMs: number, value: number): boolean {
     return this.#append(series, timeMs, FLOATS, value) !== undefined;
   }
 
-  /** Takes a stale marker: the series ended there. */
+  /** Adds a stale marker. */
   end(series: number, timeMs: number): boolean {
     return this.#append(series, timeMs, STALE_MARKERS, 0) !== undefined;
   }
 
-  /** Takes a native histogram. */
   addHistogram(series: number, timeMs: number, histogram: FloatHistogram): boolean {
     const place = this.#append(series, timeMs, HISTOGRAMS, 0);
     if (place !== undefined) this.#histograms.set(place, histogram);
     return place !== undefined;
   }
 
-  /** Reads what a series has in a range. */
   read(series: number, range: TimeRange, into: WindowSamples): void {
     into.floats.length = 0;
     into.histograms.length = 0;
@@ -73,7 +71,7 @@ export class SampleStore {
     }
   }
 
-  /** Gives back the blocks of which every sample is older than a time. */
+  /** Frees the blocks whose samples are all older than a time. */
   dropBefore(series: number, timeMs: number): void {
     let block = this.#first[series] ?? NO_BLOCK;
     while (block !== NO_BLOCK && this.#newestOf(block) < timeMs) {
@@ -86,7 +84,7 @@ export class SampleStore {
     if (block === NO_BLOCK) this.#last[series] = NO_BLOCK;
   }
 
-  /** The place of a new sample in the store; `undefined` where it is not newer than the last. */
+  /** Returns the new sample's slot, or `undefined` unless it is newer than the last. */
   #append(series: number, timeMs: number, kind: number, value: number): number | undefined {
     const newestMs = this.newestMs(series);
     if (!(timeMs > newestMs)) return undefined;
@@ -102,7 +100,7 @@ export class SampleStore {
     return block * BLOCK_SAMPLES;
   }
 
-  /** `false` where it came to the end of the range. */
+  /** Returns `false` once it passes the end of the range. */
   #readBlock(block: number, range: TimeRange, into: WindowSamples): boolean {
     const kind = this.#pool.kindOf(block);
     if (kind === FLOATS) {

@@ -1,8 +1,8 @@
 import { type FloatHistogram } from '@tandem/prometheus/histogram';
 
 /**
- * Float samples of one series in ascending order of time, in buffers that are used again: valid until the next reading.
- * Stale markers are not among them.
+ * The float samples of one series in time order, without stale markers. The buffers are reused, so they are valid only
+ * until the next read.
  */
 export interface Samples {
   length: number;
@@ -11,25 +11,23 @@ export interface Samples {
   values: Float64Array;
 }
 
-/** A native histogram of a series. */
 export interface HistogramPoint {
   /** Unix ms. */
   readonly timeMs: number;
   readonly histogram: FloatHistogram;
 }
 
-/** The same for native histograms: the first `length` of the points. */
+/** A reusable buffer of native histograms. Only the first `length` points are valid. */
 export interface HistogramSamples {
   length: number;
   readonly points: HistogramPoint[];
 }
 
-/** Empty buffers. */
 export function createSamples(): Samples {
   return { length: 0, times: new Float64Array(64), values: new Float64Array(64) };
 }
 
-/** Makes room for so many more samples. */
+/** Grows the buffers to fit `more` additional samples. */
 export function reserve(samples: Samples, more: number): void {
   if (samples.length + more <= samples.times.length) return;
   const size = Math.max(samples.length + more, samples.times.length * 2);

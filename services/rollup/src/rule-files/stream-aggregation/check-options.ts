@@ -2,10 +2,10 @@ import { type Refuse } from '@tandem/alertmanager/go-yaml';
 
 import { type AggregationNode } from './schema.ts';
 
-/** Outputs that are several series of a group. */
+/** Matches outputs that produce several series per group. */
 const SEVERAL = /^(?:histogram_bucket|quantiles\(.*,.*)$/su;
 
-/** Says which options do not go together. */
+/** Reports conflicting options. */
 export function checkOptions(node: AggregationNode, refuse: Refuse): void {
   const { by, without, keep_metric_names: keepsNames, outputs } = node;
   if (by.length > 0 && without.length > 0) refuse('expected one of by and without, not both', 'without');

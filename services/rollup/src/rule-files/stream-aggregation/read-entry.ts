@@ -15,18 +15,17 @@ import { readWindow } from './read-window.ts';
 import { refusalsOf } from './refusals.ts';
 import { type AggregationNode, type RelabelNode } from './schema.ts';
 
-/** Where an entry stands, and what it is read with. */
 interface EntryOptions extends StreamAggregationOptions {
-  /** Its place in the file, from 1. */
+  /** The entry's 1-based position in the file. */
   readonly number: number;
   readonly decoding: Decoding;
-  /** What entries before it record, by the metric; its own is added. */
+  /** Maps each metric to the earlier entry that records it. This entry's metrics are added. */
   readonly before: Map<string, string>;
-  /** How many entries before it were known by a key; it is added. */
+  /** Counts the entries so far with each key. */
   readonly keys: Map<string, number>;
 }
 
-/** Reads an entry. What is wrong with it is among the problems of the decoding; it is of no use then. */
+/** Reads an entry. Problems are added to the decoding, and the result is then unusable. */
 export function readEntry(node: AggregationNode, options: EntryOptions): ReadAggregation {
   const { decoding, number, file, queryOffsetMs } = options;
   const name = node.name === '' ? `#${number}` : `#${number} ${node.name}`;
@@ -64,14 +63,13 @@ export function readEntry(node: AggregationNode, options: EntryOptions): ReadAgg
   };
 }
 
-/** Says what is wrong with something that was read, at its place. */
 function refuserOf(value: object, decoding: Decoding, name: string): Refuse {
   return (message, key) => {
     decoding.fail(decoding.positionOf(value, key), `${name}: ${message}`);
   };
 }
 
-/** The rules that can be computed, and why others cannot. */
+/** Compiles the supported relabeling rules and explains why any others are unsupported. */
 function readRelabelings(
   rules: readonly RelabelNode[],
   name: string,
@@ -102,7 +100,7 @@ function dropping(names: readonly string[]): readonly Relabeling[] {
   ];
 }
 
-/** Its name, or what it says: another entry above it makes it no other one. Those that are alike are counted. */
+/** Keys an entry by its name or content, so inserting another entry does not change it. Duplicates are numbered. */
 function keyOf(node: AggregationNode, keys: Map<string, number>): string {
   const key = node.name === '' ? toHex(fingerprintOf([{ name: 'entry', value: JSON.stringify(node) }])) : node.name;
   const alike = keys.get(key) ?? 0;
@@ -114,7 +112,7 @@ function groupingOf({ by, without }: AggregationNode): StreamAggregation['groupi
   return by.length > 0 ? { mode: 'by', labels: [METRIC_NAME, ...by] } : { mode: 'without', labels: without };
 }
 
-/** `:1m_by_instance_job_`. */
+/** Builds a suffix like `:1m_by_instance_job_`. */
 function suffixOf({ interval, by, without }: AggregationNode): string {
   const labels = (word: string, names: readonly string[]): string => {
     const own = [...new Set(names)].filter((name) => name !== METRIC_NAME).sort();
@@ -129,7 +127,7 @@ function recordsOf({ match, outputs, suffix }: StreamAggregation): ReadAggregati
   return new Map(outputs.map(({ name }) => [name, suffix === undefined ? metric : `${metric}${suffix}${name}`]));
 }
 
-/** Says which metrics an entry before records, too. Of those that are of any metric nobody knows. */
+/** Warns about metrics that an earlier entry also records. Entries that match several metrics cannot be checked. */
 function repeatsOf(
   metrics: readonly string[],
   name: string,

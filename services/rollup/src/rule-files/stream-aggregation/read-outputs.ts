@@ -3,7 +3,7 @@ import { type AggregationOutput, OUTPUT_NAMES } from '../../engine/stream-aggreg
 
 const QUANTILES = /^quantiles\((?<phis>.*)\)$/su;
 
-/** Reads the list of outputs; says what is wrong with it. */
+/** Parses and validates the list of outputs. */
 export function readOutputs(written: readonly string[], refuse: Refuse): readonly AggregationOutput[] {
   if (written.length === 0) refuse(`outputs: expected at least one of ${OUTPUT_NAMES.join(', ')}`);
   const outputs = written.flatMap((text) => readOutput(text, refuse));

@@ -6,25 +6,24 @@ import { RELABEL_ACTIONS, type RelabelAction, type RelabelRule } from '../../eng
 import { lacksOf } from './relabel-needs.ts';
 import { type RelabelNode } from './schema.ts';
 
-/** What becomes of a relabeling rule. */
 export type RelabelOutcome =
   | { readonly ok: true; readonly relabeling: Relabeling }
-  /** It is a good one, and not computed here. */
+  /** The rule is valid but unsupported. */
   | { readonly ok: false; readonly reason: string };
 
-/** Actions that stand for another one, of the metric's name. */
+/** Shorthands that apply another action to the metric name. */
 const OF_METRICS: ReadonlyMap<string, RelabelAction> = new Map([
   ['keep_metrics', 'keep'],
   ['drop_metrics', 'drop'],
 ]);
 
-/** Actions that are not computed here, and why. */
+/** The unsupported actions, with the reason. */
 const ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ['hashmod', 'hashmod divides series among several vmagents: instances of Tandem share them by themselves'],
   ['graphite', 'graphite is about names of Graphite, which no remote-write sender has'],
 ]);
 
-/** Reads a relabeling rule; says what is wrong with it. */
+/** Parses a relabeling rule. If it is invalid, this reports the problems and returns `undefined`. */
 export function readRelabeling(node: RelabelNode, refuse: Refuse): RelabelOutcome | undefined {
   const written = node.action === '' ? 'replace' : node.action.toLowerCase();
   const reason = ELSEWHERE.get(written);

@@ -6,43 +6,42 @@ import { readEntry } from './read-entry.ts';
 import { aggregationFile } from './schema.ts';
 import { substitute } from './substitute.ts';
 
-/** What a file of stream aggregations is read with. */
 export interface StreamAggregationOptions {
-  /** Its name, for the groups. */
+  /** The file name, which becomes part of each group's identity. */
   readonly file: string;
-  /** How much longer evaluations wait for late samples, ms. */
+  /** The extra time that evaluations wait for late samples. */
   readonly queryOffsetMs: number;
-  /** How far samples are kept, ms. */
+  /** The longest time that samples are kept. */
   readonly maxWindowMs: number;
-  /** Whether the targets get the input, too: then no output can have the name of it. */
+  /** Whether the input is also forwarded to the targets, in which case outputs cannot keep its metric names. */
   readonly isInputForwarded: boolean;
   /** The environment, for `%{NAME}`. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** An entry, and what became of it. */
+/** An entry with its plan or the reasons it is unsupported. */
 export interface ReadAggregation {
-  /** `#2 requests`: its place in the file, and its name. */
+  /** The entry's position and name, like `#2 requests`. */
   readonly name: string;
   readonly line: number;
-  /** The metrics it records, by the name of the output; the metric it is of is `*` where there may be several. */
+  /** The recorded metric of each output. `*` stands for the input metric if there may be several. */
   readonly records: ReadonlyMap<OutputName, string>;
-  /** Whether those are the names of what it is computed from. */
+  /** Whether outputs keep the input's metric names. */
   readonly keepsNames: boolean;
-  /** Absent: it cannot be computed on the stream. */
+  /** The plan, which is absent if the entry cannot be computed on the stream. */
   readonly group?: PlannedGroup;
-  /** Why it cannot. */
+  /** The reasons the entry cannot be computed. */
   readonly refusals: readonly Problem[];
-  /** What is worth knowing of its options: some need not be there. */
+  /** Informational notes, for example about unnecessary options. */
   readonly notes: readonly Problem[];
 }
 
-/** The entries of a file, or everything that is wrong with it, in its order. */
+/** A file's entries, or all its problems in file order. */
 export type StreamAggregationOutcome =
   | { readonly ok: true; readonly aggregations: readonly ReadAggregation[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-/** Reads a file of `-remoteWrite.streamAggr.config`, checks it as vmagent 1.150 does, and plans its entries. */
+/** Reads a `-remoteWrite.streamAggr.config` file, validates it as vmagent 1.150 does, and plans its entries. */
 export function readStreamAggregation(text: string, options: StreamAggregationOptions): StreamAggregationOutcome {
   const substituted = substitute(text, options.env);
   if (!substituted.ok) return substituted;
@@ -52,7 +51,7 @@ export function readStreamAggregation(text: string, options: StreamAggregationOp
   const decoding = new Decoding('default');
   try {
     const nodes = decoding.read(aggregationFile, document.root, []);
-    // Entries that could not be read are missing: those behind them would be called by wrong numbers.
+    // Undecodable entries are missing from the list, so later ones would be numbered wrongly.
     if (nodes === FAILED || decoding.problems.length > 0) return { ok: false, problems: decoding.problems };
     const before = new Map<string, string>();
     const keys = new Map<string, number>();

@@ -5,7 +5,7 @@ import { type AggregationNode, type WrittenDuration } from './schema.ts';
 
 const LEAST_INTERVAL_MS = 1000;
 
-/** Reads the durations of an entry; says what is wrong with them. */
+/** Reads and validates an entry's durations. */
 export function readWindow(node: AggregationNode, refuse: Refuse): AggregationWindow {
   const intervalMs = msOf(node.interval, 0);
   const stalenessIntervalMs = msOf(node.staleness_interval, intervalMs);

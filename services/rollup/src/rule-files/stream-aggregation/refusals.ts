@@ -5,7 +5,7 @@ import { windowTooLong } from '../../engine/plan/leaf.ts';
 import { type StreamAggregationOptions } from './read-stream-aggregation.ts';
 import { type AggregationNode } from './schema.ts';
 
-/** Says why an entry that vmagent takes cannot be computed here, beside its relabeling. */
+/** Lists the reasons, other than relabeling, why an entry that vmagent accepts is unsupported. */
 export function refusalsOf(
   node: AggregationNode,
   { leaves }: PlannedGroup,

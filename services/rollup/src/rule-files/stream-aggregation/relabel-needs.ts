@@ -2,13 +2,13 @@ import { type RelabelAction } from '../../engine/relabel/relabel-rule.ts';
 
 import { type RelabelNode } from './schema.ts';
 
-/** What an action has to be told. */
+/** The fields that an action requires. */
 interface Needs {
-  /** Source labels at least. */
+  /** The minimum number of source labels. */
   readonly sources?: number;
-  /** `true`: it has a target; `false`: it has none. Absent: either. */
+  /** `true` requires a target label and `false` forbids one. */
   readonly target?: boolean;
-  /** `false`: it has no expression. */
+  /** `false` forbids a regex. */
   readonly regex?: false;
 }
 
@@ -32,7 +32,7 @@ const NEEDS: Readonly<Record<RelabelAction, Needs>> = {
 };
 
 /**
- * What a relabeling rule lacks, or has too much, in the order of its keys.
+ * Lists the missing and forbidden fields of a relabeling rule.
  *
  * @param isOfMetrics whether the action is `keep_metrics` or `drop_metrics`
  */
@@ -44,7 +44,7 @@ export function lacksOf(action: RelabelAction, node: RelabelNode, isOfMetrics: b
 
 function lacksOfLabels(action: RelabelAction, node: RelabelNode): readonly string[] {
   const { sources = 0, target, regex } = NEEDS[action];
-  // A condition says enough.
+  // An `if` condition makes source labels optional.
   const isConditional = ['keep', 'drop'].includes(action) && node.if.length > 0;
   const hasTarget = node.target_label !== '';
   const checks: readonly (readonly [boolean, string])[] = [

@@ -17,7 +17,7 @@ import {
 import { formatProblem, parseSelector, type PromqlProblem, type Selector } from '@tandem/prometheus/promql';
 import { success } from '@tandem/prometheus/series';
 
-/** A duration as it is written, and in ms. */
+/** A duration with its source text. */
 export interface WrittenDuration {
   readonly text: string;
   readonly ms: number;
@@ -25,7 +25,7 @@ export interface WrittenDuration {
 
 const NANOSECONDS_PER_MS = 1e6;
 
-/** A duration as Go writes it; absent: `undefined`. */
+/** An optional Go duration. */
 const duration = parsed<WrittenDuration | undefined>({
   name: 'a duration',
   zero: undefined,
@@ -37,7 +37,6 @@ const duration = parsed<WrittenDuration | undefined>({
   format: (value) => value?.text ?? null,
 });
 
-/** One text, or a list of them. */
 const textOrTexts: Type<readonly string[]> = {
   ...texts,
   name: 'a string or a list of them',
@@ -48,13 +47,13 @@ const textOrTexts: Type<readonly string[]> = {
   },
 };
 
-/** A series selector as it is written, and read. */
+/** A series selector with its source text. */
 export interface WrittenSelector {
   readonly text: string;
   readonly selector: Selector;
 }
 
-/** A series selector, or several of which any may select. */
+/** One series selector or a list of alternatives. */
 const selectors: Type<readonly WrittenSelector[]> = {
   name: 'a series selector or a list of them',
   zero: () => [],
@@ -75,7 +74,7 @@ const selectors: Type<readonly WrittenSelector[]> = {
   encode: (value) => texts.encode(value.map((one) => one.text)),
 };
 
-/** What VictoriaMetrics has beyond PromQL is said to be in other words here. */
+/** Formats a parse error, with a hint for VictoriaMetrics' `or` extension. */
 function whyNone(written: string, problem: PromqlProblem): string {
   const hint = problem.message === 'unexpected "or"' ? ': make a list of selectors, any of which selects' : '';
   return `${formatProblem(written, problem)}${hint}`;
@@ -94,7 +93,6 @@ const relabelFields = {
   labels: given(textMap),
 };
 
-/** A relabeling rule as the file has it. */
 export type RelabelNode = StructOf<typeof relabelFields>;
 
 const relabelConfigs: Type<readonly RelabelNode[]> = list<RelabelNode>(
@@ -122,10 +120,9 @@ const aggregationFields = {
   enable_windows: given(flag),
 };
 
-/** An entry as the file has it. */
 export type AggregationNode = StructOf<typeof aggregationFields>;
 
-/** A file of `-remoteWrite.streamAggr.config`, as vmagent 1.150 reads it. */
+/** The schema of a `-remoteWrite.streamAggr.config` file in vmagent 1.150. */
 export const aggregationFile: Type<readonly AggregationNode[]> = list<AggregationNode>(
   struct({ name: 'a stream aggregation', fields: aggregationFields }),
 );

@@ -1,10 +1,9 @@
 import { type Problem } from '@tandem/alertmanager/go-yaml';
 
-/** The text with its variables, or those that there are none of. */
 type Substituted =
   { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problems: readonly Problem[] };
 
-/** Puts the environment in the place of `%{NAME}`, as VictoriaMetrics does in all of its files. */
+/** Expands `%{NAME}` from the environment, as VictoriaMetrics does in all its files. */
 export function substitute(text: string, env: Readonly<Record<string, string | undefined>>): Substituted {
   const problems: Problem[] = [];
   const substituted = text.replaceAll(/%\{([\w.]+)\}/gu, (_, name: string, at: number) => {
