@@ -1,7 +1,37 @@
 import { type ConfigOf, duration, filePath, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-import { federateSection } from './federate/config.ts';
+/** The `rollup.federate` section of the configuration. */
+const federateSection = section({
+  match: z
+    .array(z.string().min(1))
+    .default([])
+    .describe(
+      'Selectors for raw series that /federate serves in addition to rule output, sampled at each evaluation. They are not forwarded to the targets a second time.',
+    ),
+  match_limit: z
+    .int()
+    .min(1)
+    .default(10_000)
+    .describe('Maximum series per selector and tenant. A selector that exceeds it returns no series.'),
+  lookback: duration({ min: '1s', max: '1h' })
+    .prefault('5m')
+    .describe('Maximum age of the newest sample of a series, like Prometheus’ --query.lookback-delta.'),
+  max_series: z
+    .int()
+    .min(1)
+    .default(200_000)
+    .describe(
+      'Maximum series in memory across all tenants, at about 1 KB each. Samples of further series are dropped and counted.',
+    ),
+  timeout: duration({ min: '100ms', max: '5m' })
+    .prefault('10s')
+    .describe('Time limit for a response. Slower requests get a 503.'),
+  external_labels: z
+    .record(z.string().min(1), z.string())
+    .default({})
+    .describe('Labels added to every series that lacks them, like Prometheus’ global.external_labels.'),
+});
 
 /** The `rollup` section of the configuration. */
 export const rollupSection = section({
@@ -9,34 +39,34 @@ export const rollupSection = section({
     .array(filePath())
     .default([])
     .describe(
-      'Prometheus rule files whose recording rules are computed on the stream; * and ? stand for parts of a name.',
+      'Prometheus rule files whose recording rules are computed on the stream. The wildcards * and ? are supported.',
     ),
   stream_aggregation_files: z
     .array(filePath())
     .default([])
     .describe(
-      'Files of vmagent’s -remoteWrite.streamAggr.config that are computed on the stream; * and ? stand for parts of a name.',
+      'Stream aggregation files in the format of vmagent’s -remoteWrite.streamAggr.config. The wildcards * and ? are supported.',
     ),
   evaluation_interval: duration({ min: '1s', max: '1h' })
     .default(60_000)
-    .describe('How often rules are evaluated whose group does not say: Prometheus’ evaluation_interval.'),
+    .describe('Evaluation interval for groups that do not set their own, like Prometheus’ evaluation_interval.'),
   evaluation_offset: z
     .enum(['none', 'prometheus'])
     .default('none')
     .describe(
-      'When groups are evaluated: none, at multiples of their interval; prometheus, as long after them as a Prometheus does that has the file at the same path.',
+      'With none, groups are evaluated at multiples of their interval. With prometheus, they get the offset that Prometheus gives a rule file at the same path.',
     ),
   query_offset: duration({ max: '1h' })
     .default(0)
-    .describe('How much longer an evaluation waits for late samples, where its group does not say.'),
+    .describe('Extra time that an evaluation waits for late samples, for groups that do not set their own.'),
   max_window: duration({ min: '5m', max: '24h' })
     .default(3_600_000)
-    .describe('The longest range, with its offset, that a rule may look back: so far back samples are in memory.'),
+    .describe('Longest range plus offset that a rule may use. Samples stay in memory for up to this long.'),
   unsupported: z
     .enum(['refuse', 'skip'])
     .default('refuse')
     .describe(
-      'What becomes of rules and aggregations that cannot be computed on the stream: refuse, the process does not start; skip, they are left out and named in the log.',
+      'Handling of rules and aggregations that cannot be computed on the stream. With refuse, the process does not start. With skip, they are logged and ignored.',
     ),
   federate: federateSection,
 });

@@ -4,22 +4,22 @@ import { counter, gauge } from '@tandem/runtime/telemetry';
 export const ROLLUP_METRICS = {
   evaluations: counter({
     name: 'tandem_rollup_rule_group_iterations_total',
-    help: 'Evaluations of a group of rules that were recorded, by place: one for each partition.',
+    help: 'Recorded rule group evaluations, counted separately in each partition.',
     labels: ['rule_group'],
   }),
-  leftOut: counter({
+  skipped: counter({
     name: 'tandem_rollup_rule_group_iterations_missed_total',
-    help: 'Evaluations that were not recorded: a partition of deduped did not give its part.',
+    help: 'Evaluations skipped because a partition of deduped did not send its partial results.',
     labels: ['rule_group'],
   }),
   failures: counter({
     name: 'tandem_rollup_rule_evaluation_failures_total',
-    help: 'Rules that did not record what they came to: series collided, a limit was exceeded, a native histogram had negative counts.',
+    help: 'Rule evaluations that failed because series collided, a limit was exceeded or a native histogram had negative counts.',
     labels: ['rule_group'],
   }),
   samples: gauge({
     name: 'tandem_rollup_rule_group_last_evaluation_samples',
-    help: 'Series that the last evaluation recorded, of the partitions held.',
+    help: 'Series recorded by the last evaluation, for each partition this instance owns.',
     labels: ['rule_group', 'partition'],
   }),
   last: gauge({
@@ -29,21 +29,21 @@ export const ROLLUP_METRICS = {
   }),
   late: counter({
     name: 'tandem_rollup_late_samples_total',
-    help: 'Samples that came after an evaluation that would have seen them; later ones do.',
+    help: 'Samples that arrived too late for an evaluation. Later evaluations include them.',
     labels: ['rule_group'],
   }),
   old: counter({
     name: 'tandem_rollup_old_samples_total',
-    help: 'Samples that are not newer than the last one of their series: no window has them.',
+    help: 'Samples that rules ignore because they are not newer than the last sample of their series.',
   }),
   unreadable: counter({
     name: 'tandem_rollup_unreadable_records_total',
-    help: 'Records, and native histograms, that cannot be read.',
+    help: 'Records and native histograms that could not be decoded.',
     labels: ['topic'],
   }),
   lostToRetention: counter({
     name: 'tandem_rollup_lost_to_retention_records_total',
-    help: 'Offsets that retention removed before they were read: how many records at most.',
+    help: 'Offsets that retention removed before they were read. This is an upper bound on lost records.',
   }),
   series: gauge({
     name: 'tandem_rollup_selected_series',
@@ -52,24 +52,24 @@ export const ROLLUP_METRICS = {
   }),
   lagRecords: gauge({
     name: 'tandem_rollup_lag_records',
-    help: 'Offsets between what was read and the end of the partition of deduped.',
+    help: 'Consumer lag in offsets, by partition of deduped.',
     labels: ['partition'],
   }),
   claims: gauge({
     name: 'tandem_rollup_claimed_partitions',
-    help: 'Partitions this instance works on, by topic.',
+    help: 'Partitions this instance owns, by topic.',
     labels: ['topic'],
   }),
   federatedSeries: gauge({
     name: 'tandem_rollup_federated_series',
-    help: 'Series held for /federate, those that ended in the lookback among them.',
+    help: 'Series held for /federate, including series that went stale within the lookback.',
   }),
   federatedSeriesLimit: gauge({
     name: 'tandem_rollup_federated_series_limit',
-    help: 'The most series that are held for /federate.',
+    help: 'Limit on the series held for /federate.',
   }),
   federatedRefused: counter({
     name: 'tandem_rollup_federated_refused_samples_total',
-    help: 'Samples that /federate does not have, because their series were more than it holds.',
+    help: 'Samples missing from /federate because its series limit was reached.',
   }),
 };

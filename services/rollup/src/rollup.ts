@@ -1,14 +1,13 @@
 import { every } from '@tandem/runtime/lifecycle';
 import { type Claim, type ConsumerGroups, type Membership, type RecordReader } from '@tandem/log';
-import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
-
-import { MergePartition } from './merge/merge-partition.ts';
+import { type Instruments, type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import { type MergeObserver, MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
-import { observeMerge, observeSource, type Telling } from './observers.ts';
-import { progressOfAll } from './progress.ts';
-import { type RulesInForce } from './rules-in-force.ts';
+import { readCommonProgress } from './records/rollups.ts';
+import { type RulesInForce } from './active-rules.ts';
 import { type RollupSettings } from './settings.ts';
-import { SourcePartition } from './source/source-partition.ts';
+import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
+import { type PlannedGroup } from './engine/plan/plan-groups.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -36,7 +35,7 @@ export interface RollupService {
 interface Stage {
   readonly group: string;
   readonly topic: string;
-  readonly run: (claim: Claim, telling: Telling) => Promise<void>;
+  readonly run: (claim: Claim, telemetry: PartitionTelemetry) => Promise<void>;
 }
 
 /** Computes recording rules on `deduped`, in two stages, each shared by all instances. */
@@ -63,7 +62,7 @@ export function createRollup(options: RollupOptions): RollupService {
         }
       },
       onError: (error) => {
-        logger.warn({ topic, error }, 'roll-ups interrupted; they go on from the committed position');
+        logger.warn({ topic, error }, 'roll-ups interrupted, resuming from the committed offset');
       },
     });
   return {
@@ -82,7 +81,7 @@ export function createRollup(options: RollupOptions): RollupService {
       hasCaughtUp ||= memberships.length > 0 && rebuilding.size === 0;
       return hasCaughtUp || rebuilding.size === 0
         ? undefined
-        : `the windows of ${rebuilding.size} partitions are read once more`;
+        : `the windows of ${rebuilding.size} partitions are being rebuilt`;
     },
   };
 }
@@ -91,31 +90,99 @@ export function createRollup(options: RollupOptions): RollupService {
 async function retireReplaced({ log, settings, rules, logger }: RollupOptions, signal: AbortSignal): Promise<void> {
   if (!rules.isChanging) return;
   try {
-    rules.retire(await progressOfAll(log, { topic: settings.topics.rollups, signal }));
+    rules.retire(await readCommonProgress(log, { topic: settings.topics.rollups, signal }));
   } catch (error) {
     if (!signal.aborted)
-      logger.warn({ error }, 'rules that were replaced go on: it cannot be read how far the new ones are');
+      logger.warn({ error }, 'cannot read the progress of the new rules, so the old ones keep running');
   }
 }
 
 function stagesOf({ log, groupPrefix, settings, rules, now }: RollupOptions, rebuilding: Set<Claim>): readonly Stage[] {
-  const source: Stage['run'] = async (claim, telling) => {
+  const source: Stage['run'] = async (claim, telemetry) => {
     rebuilding.add(claim);
     const onRebuilt = (): void => {
       rebuilding.delete(claim);
     };
-    const everySoOften = (step: () => void): (() => void) => every(settings.lookAroundMs, step);
-    const observer = observeSource(telling);
+    const onInterval = (step: () => void): (() => void) => every(settings.lookAroundMs, step);
+    const observer = observeSource(telemetry);
     try {
-      await new SourcePartition({ log, claim, settings, rules, observer, now, everySoOften, onRebuilt }).run();
+      await new SourcePartition({ log, claim, settings, rules, observer, now, onInterval, onRebuilt }).run();
     } finally {
       onRebuilt();
     }
   };
-  const merge: Stage['run'] = (claim, telling) =>
-    new MergePartition({ log, claim, settings, rules, observer: observeMerge(telling) }).run();
+  const merge: Stage['run'] = (claim, telemetry) =>
+    new MergePartition({ log, claim, settings, rules, observer: observeMerge(telemetry) }).run();
   return [
     { group: `${groupPrefix}rollup`, topic: settings.topics.deduped, run: source },
     { group: `${groupPrefix}rollup-merge`, topic: settings.topics.partials, run: merge },
   ];
+}
+
+interface PartitionTelemetry {
+  readonly metrics: Instruments<typeof ROLLUP_METRICS>;
+  readonly logger: Logger;
+  readonly partition: number;
+}
+
+/** Returns `file;name`, which is how Prometheus labels a group. */
+function labelOf({ group }: PlannedGroup): string {
+  return `${group.file};${group.name}`;
+}
+
+/** Reports a source partition's events as metrics and log lines. */
+function observeSource({ metrics, logger, partition }: PartitionTelemetry): PartitionObserver {
+  const label = { partition: String(partition) };
+  return {
+    late: (group) => {
+      metrics.late.inc({ rule_group: group });
+    },
+    old: () => {
+      metrics.old.inc();
+    },
+    unreadable: (problem) => {
+      metrics.unreadable.inc({ topic: 'deduped' });
+      logger.warn({ partition, problem }, 'cannot decode a record in deduped, so rules skip it');
+    },
+    lost: ({ topic, from, to }) => {
+      metrics.lostToRetention.inc(to - from);
+      logger.error({ topic, partition, from, to }, 'retention removed records before they were read');
+    },
+    progress: (series, lagRecords) => {
+      metrics.series.set(label, series);
+      metrics.lagRecords.set(label, lagRecords);
+    },
+    ended: () => {
+      metrics.series.remove(label);
+      metrics.lagRecords.remove(label);
+    },
+  };
+}
+
+/** Reports a merge partition's events as metrics and log lines. */
+function observeMerge({ metrics, logger, partition }: PartitionTelemetry): MergeObserver {
+  return {
+    recorded: (group, timeMs, series) => {
+      const label = { rule_group: labelOf(group) };
+      metrics.evaluations.inc(label);
+      metrics.last.set(label, timeMs / 1000);
+      metrics.samples.set({ ...label, partition: String(partition) }, series);
+    },
+    failed: (group, rule, problem) => {
+      metrics.failures.inc({ rule_group: labelOf(group) });
+      logger.warn({ group: labelOf(group), rule, problem }, 'rule evaluation failed');
+    },
+    skipped: (group, evaluations) => {
+      metrics.skipped.inc({ rule_group: labelOf(group) }, evaluations);
+    },
+    unreadable: (topic, problem) => {
+      metrics.unreadable.inc({ topic });
+      logger.warn({ topic, partition, problem }, 'cannot decode a record, so rules skip it');
+    },
+    gone: (group) => {
+      const label = { rule_group: labelOf(group) };
+      metrics.last.remove(label);
+      metrics.samples.remove({ ...label, partition: String(partition) });
+    },
+  };
 }

@@ -1,4 +1,5 @@
-import { type Patience } from './engine/merge/pending-evaluations.ts';
+import { type PendingLimits } from './engine/merge/pending-evaluations.ts';
+import { type Label } from '@tandem/prometheus/series';
 
 export interface RollupSettings {
   /** Full names of the topics. */
@@ -19,7 +20,21 @@ export interface RollupSettings {
   /** The interval for checking idle partitions and committing offsets when there is no output. */
   readonly lookAroundMs: number;
   /** Limits on evaluations that are waiting for partials. */
-  readonly pending: Patience;
+  readonly pending: PendingLimits;
   /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
+}
+
+export interface FederationSettings extends Pick<RollupSettings, 'maxDecodedBytes'> {
+  /** Full name of the topic `rollups`. */
+  readonly topic: string;
+  /** The maximum age of a series' newest sample. */
+  readonly lookbackMs: number;
+  readonly maxSeries: number;
+  /** The time limit for a response. */
+  readonly timeoutMs: number;
+  readonly externalLabels: readonly Label[];
+  /** The header that names the tenant. Requests without it use `defaultTenant`. */
+  readonly tenantHeader: string;
+  readonly defaultTenant: string;
 }

@@ -2,7 +2,7 @@ import { encodeDedupedHeaders } from '@tandem/records';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
 import { type OutgoingRecord } from '@tandem/log';
 
-export interface BodyPlace {
+export interface BodyAddress {
   readonly topic: string;
   readonly partition: number;
   readonly tenant?: string;
@@ -11,8 +11,8 @@ export interface BodyPlace {
 }
 
 /** A record with a body and the headers of `deduped`. */
-export function bodyRecord(series: readonly SeriesInput[], place: BodyPlace): OutgoingRecord {
-  const { topic, partition, tenant = 'anonymous', receivedAtMs } = place;
+export function bodyRecord(series: readonly SeriesInput[], address: BodyAddress): OutgoingRecord {
+  const { topic, partition, tenant = 'anonymous', receivedAtMs } = address;
   const items = series.flatMap(({ samples, histograms = [] }) => [...samples, ...histograms]);
   const times = items.map(({ timestampMs }) => timestampMs);
   return {

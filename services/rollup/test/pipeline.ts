@@ -56,7 +56,7 @@ export class Pipeline {
   readonly metrics = createMetrics({ version: 'test', processMetrics: false });
   nowMs = START_MS;
   /** The number of idle partition checks so far. */
-  looksAround = 0;
+  idleChecks = 0;
   /** The merge partitions that make no progress. */
   readonly stalled = new Set<number>();
 
@@ -158,7 +158,7 @@ export class Pipeline {
     return {
       join,
       committed: (...of) => {
-        this.looksAround++;
+        this.idleChecks++;
         return log.committed(...of);
       },
       read: (request) => log.read(request),

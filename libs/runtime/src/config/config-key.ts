@@ -32,7 +32,7 @@ export interface Settable {
 
 /** Lists the keys of a schema in declaration order. */
 export function configKeys(schema: z.core.$ZodType): readonly ConfigKey[] {
-  return [...walk(nodeOf(schema), { path: '', settable: true })];
+  return [...walk(nodeOf(schema), '', true)];
 }
 
 /**
@@ -82,30 +82,25 @@ function isOpaque({ shape }: SchemaNode): boolean {
   return shape.type === 'value' && shape.name === 'object';
 }
 
-interface Place {
-  readonly path: string;
-  /** False inside a list or a map. */
-  readonly settable: boolean;
-}
-
-function* walk(node: SchemaNode, place: Place): Generator<ConfigKey> {
+/** `settable` is false inside a list or a map. */
+function* walk(node: SchemaNode, path: string, settable: boolean): Generator<ConfigKey> {
   const { shape } = node;
   if (shape.type === 'section') {
     for (const [key, child] of Object.entries(shape.keys)) {
-      yield* walk(nodeOf(child), { ...place, path: place.path === '' ? key : `${place.path}.${key}` });
+      yield* walk(nodeOf(child), path === '' ? key : `${path}.${key}`, settable);
     }
     return;
   }
-  yield rowOf(node, place);
-  if (shape.type === 'list') yield* walkInside(nodeOf(shape.item), `${place.path}[]`);
-  if (shape.type === 'map') yield* walkInside(nodeOf(shape.value), `${place.path}.*`);
+  yield rowOf(node, path, settable);
+  if (shape.type === 'list') yield* walkInside(nodeOf(shape.item), `${path}[]`);
+  if (shape.type === 'map') yield* walkInside(nodeOf(shape.value), `${path}.*`);
 }
 
 function* walkInside(node: SchemaNode, path: string): Generator<ConfigKey> {
-  if (node.shape.type !== 'value') yield* walk(node, { path, settable: false });
+  if (node.shape.type !== 'value') yield* walk(node, path, false);
 }
 
-function rowOf(node: SchemaNode, { path, settable }: Place): ConfigKey {
+function rowOf(node: SchemaNode, path: string, settable: boolean): ConfigKey {
   const bySources = settable && isSettable(node);
   const segments = path.split('.');
   return {

@@ -1,11 +1,15 @@
-export { changedKeys } from './changed-keys.ts';
+export { changedKeys, printConfig } from './effective-config.ts';
 export { formatAddress, parseAddress, type Address } from './address.ts';
-export { configKeys, ENV_PREFIX, type ConfigKey } from './config-key.ts';
-export { type ConfigOf, type ConfigOutcome, type ConfigSources, type DeepReadonly } from './config-types.ts';
+export { configKeys, type ConfigKey } from './config-key.ts';
+export {
+  type ConfigOf,
+  type ConfigOutcome,
+  type ConfigSources,
+  type DeepReadonly,
+  parseConfig,
+} from './parse-config.ts';
 export { formatDuration, parseDuration } from './duration.ts';
-export { parseConfig } from './parse-config.ts';
 export { parseTime } from './point-in-time.ts';
-export { printConfig } from './print-config.ts';
 export { formatProblem, type ConfigProblem } from './problem.ts';
 export {
   address,

@@ -1,19 +1,48 @@
-import { describeError } from '../errors/describe-error.ts';
 import { type z } from 'zod';
-
-import { settableKeys } from './config-key.ts';
-import { type ConfigOf, type ConfigOutcome, type ConfigSources } from './config-types.ts';
-import { ENV_CONFIG_FILE, readEnv } from './env-source.ts';
-import { placeFiles } from './file-paths.ts';
-import { type Flags, readFlags } from './flag-source.ts';
-import { deepFreeze } from './freeze.ts';
-import { problemsOf } from './issue-problem.ts';
-import { Origins } from './origins.ts';
 import { type ConfigProblem } from './problem.ts';
-import { assign, isRawMap, type RawMap, shaped } from './raw-tree.ts';
-import { readSecretFiles } from './secret-files.ts';
+import { type Secret } from './secret.ts';
+import { describeError } from '../errors/describe-error.ts';
+import { settableKeys } from './config-key.ts';
+import { ENV_CONFIG_FILE, type Flags, readEnv, readFlags } from './sources/flags-and-env.ts';
+import { readSecretFiles, resolveFilePaths } from './sources/file-references.ts';
+import { problemsOf } from './zod-issues.ts';
+import { Origins } from './sources/origins.ts';
+import { assign, coerce, isRawMap, type RawMap } from './sources/raw-tree.ts';
 import { readTextFile } from './text-file.ts';
-import { YamlSource } from './yaml-source.ts';
+import { YamlSource } from './sources/yaml-source.ts';
+
+/** Makes a type read-only recursively, except for secrets and URLs. */
+export type DeepReadonly<Value> = Value extends Secret | URL | string | number | boolean | null | undefined
+  ? Value
+  : Value extends readonly (infer Item)[]
+    ? readonly DeepReadonly<Item>[]
+    : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+
+/** The compiled configuration of a schema. */
+export type ConfigOf<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
+
+/** The order of precedence is flags, environment, file, defaults. */
+export interface ConfigSources {
+  /** The file to read when neither `--config.file` nor `TANDEM_CONFIG_FILE` names one. */
+  readonly file?: string;
+  /** Replaces the file's content. `file` then only names it in messages. */
+  readonly text?: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The flags, without program and command: `['--web.listen-address=:9460']`. */
+  readonly argv: readonly string[];
+  /** Reads a text file. Defaults to reading from disk. */
+  readonly readFile?: (path: string) => string;
+}
+
+/** A valid configuration, or all of its problems. */
+export type ConfigOutcome<Config> =
+  | {
+      readonly ok: true;
+      readonly config: Config;
+      readonly file: string | undefined;
+      readonly warnings: readonly ConfigProblem[];
+    }
+  | { readonly ok: false; readonly problems: readonly ConfigProblem[] };
 
 /**
  * Reads a configuration from flags, environment and file, using a schema built with `section`. It applies defaults,
@@ -28,7 +57,7 @@ export function parseConfig<Schema extends z.ZodType>(
   const env = readEnv(keys, sources.env);
   const problems: ConfigProblem[] = [...flags.problems];
   const file = readSource(sources, flags, problems);
-  const raw = rawFrom(file, schema, problems);
+  const raw = readRawConfig(file, schema, problems);
   const origins = new Origins(file);
   for (const [rank, { assignments }] of [[1, env] as const, [2, flags] as const]) {
     for (const assignment of assignments) {
@@ -37,7 +66,7 @@ export function parseConfig<Schema extends z.ZodType>(
     }
   }
   readSecretFiles(raw, schema, { origins, problems, readFile: sources.readFile ?? readTextFile });
-  placeFiles(raw, schema, origins);
+  resolveFilePaths(raw, schema, origins);
   const result = schema.safeParse(raw);
   if (!result.success) {
     problems.push(...result.error.issues.flatMap((issue) => problemsOf(issue, { schema, raw, origins })));
@@ -60,7 +89,7 @@ function readSource(sources: ConfigSources, flags: Flags, problems: ConfigProble
 }
 
 /** Returns the file's content coerced to the schema, or an empty map if the file is not a valid YAML map. */
-function rawFrom(file: YamlSource | undefined, schema: z.core.$ZodType, problems: ConfigProblem[]): RawMap {
+function readRawConfig(file: YamlSource | undefined, schema: z.core.$ZodType, problems: ConfigProblem[]): RawMap {
   if (file === undefined) return {};
   const content = file.value() ?? {};
   problems.push(...file.problems);
@@ -68,6 +97,24 @@ function rawFrom(file: YamlSource | undefined, schema: z.core.$ZodType, problems
     problems.push({ where: file.file, message: 'expected sections of keys at the top' });
     return {};
   }
-  const raw = shaped(content, schema);
+  const raw = coerce(content, schema);
   return isRawMap(raw) ? raw : {};
+}
+
+/** Freezes plain objects and arrays recursively. Secrets and URLs are left alone. */
+function deepFreeze<Value>(value: Value): DeepReadonly<Value> {
+  freeze(value);
+  return value as DeepReadonly<Value>;
+}
+
+function freeze(value: unknown): void {
+  if (!isPlain(value) || Object.isFrozen(value)) return;
+  Object.freeze(value);
+  for (const item of Object.values(value)) freeze(item);
+}
+
+function isPlain(value: unknown): value is object {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === Array.prototype || prototype === null;
 }

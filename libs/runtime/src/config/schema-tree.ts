@@ -1,7 +1,5 @@
 import { z } from 'zod';
 
-import { KINDS, type ValueKind } from './kind.ts';
-
 /** A schema with its wrappers removed, as the parser and the reference need it. */
 export interface SchemaNode {
   readonly schema: z.core.$ZodType;
@@ -78,3 +76,23 @@ function isInteger(def: z.core.$ZodNumberDef): boolean {
   const isFormat = (candidate: object): boolean => 'check' in candidate && candidate.check === 'number_format';
   return isFormat(def) || def.checks?.some((check) => isFormat(check._zod.def)) === true;
 }
+
+/** Describes a custom value type beyond its zod type. */
+interface ValueKind {
+  /** The type's name in the reference, such as `duration` or `size`. */
+  readonly name: string;
+  readonly secret: boolean;
+  /** Formats a compiled value in the file's notation. */
+  readonly format: (value: unknown) => string | number;
+}
+
+export const KINDS: z.core.$ZodRegistry<ValueKind> = z.registry<ValueKind>();
+
+/** Marks keys that name a secret's file. For `password_file`, `of` is `password`. */
+export const SECRET_FILES: z.core.$ZodRegistry<{ readonly of: string }> = z.registry<{ readonly of: string }>();
+
+/** Marks keys whose value is a file path. */
+export const FILE_PATHS: z.core.$ZodRegistry<{ readonly isPath: true }> = z.registry<{ readonly isPath: true }>();
+
+/** Marks zod issues whose message follows "expected", so that the actual value gets appended. */
+export const EXPECTATION = 'expectation';

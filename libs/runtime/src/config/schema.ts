@@ -1,8 +1,8 @@
 import { z } from 'zod';
 
-import { formatAddress, parseAddress, type Address } from './address.ts';
+import { type Address, formatAddress, parseAddress } from './address.ts';
 import { formatDuration, parseDuration } from './duration.ts';
-import { compiledSchema, FILE_PATHS, SECRET_FILES } from './kind.ts';
+import { EXPECTATION, FILE_PATHS, KINDS, SECRET_FILES } from './schema-tree.ts';
 import { Secret, SecretUrl } from './secret.ts';
 import { formatSize, parseSize } from './size.ts';
 
@@ -141,7 +141,7 @@ export function secretKeys<const Name extends string>(name: Name, description: s
   SECRET_FILES.add(file, { of: name });
   return {
     [name]: secret().optional().describe(description),
-    [`${name}_file`]: file.optional().describe(`File to read ${name} from, instead of giving it.`),
+    [`${name}_file`]: file.optional().describe(`File to read ${name} from, instead of setting it directly.`),
   } as unknown as SecretKeys<Name>;
 }
 
@@ -168,4 +168,36 @@ function bounded<Input>(
     if (number === undefined || number < (min ?? 0) || number > (max ?? Infinity)) return undefined;
     return number;
   };
+}
+
+/** Converts between the written and the compiled form of a value. */
+interface Reader<Input, Output> {
+  readonly name: string;
+  readonly secret?: boolean;
+  /** The text after "expected" in error messages, like `a duration such as 30s`. */
+  readonly expected: string;
+  /** Returns `undefined` for invalid input. The input is unvalidated and may have any type. */
+  readonly read: (value: Input | undefined) => Output | undefined;
+  readonly format: (value: Output) => string | number;
+}
+
+/** Builds a schema that compiles a value from the file, a flag or the environment. */
+function compiledSchema<Input, Output>(reader: Reader<Input, Output>): z.ZodType<Output, Input> {
+  const schema = z.custom<Input>().transform((value, context): Output => {
+    const output = reader.read(value);
+    if (output !== undefined) return output;
+    context.issues.push({
+      code: 'custom',
+      message: reader.expected,
+      input: value,
+      params: { [EXPECTATION]: true },
+    });
+    return z.NEVER;
+  });
+  KINDS.add(schema, {
+    name: reader.name,
+    secret: reader.secret ?? false,
+    format: (value) => reader.format(value as Output),
+  });
+  return schema;
 }

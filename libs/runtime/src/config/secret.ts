@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 
-export const MASK = '<secret>';
+const MASK = '<secret>';
 
 /** A value that always prints as `<secret>`. Call `reveal` only to pass it to a driver. */
 export class Secret {
@@ -39,7 +39,7 @@ export class SecretUrl extends Secret {
 }
 
 /** Masks a URL's password, a user name without a password (often a token), and all query values. */
-export function maskUrl(url: string): string {
+function maskUrl(url: string): string {
   const userinfo = /^(\w[\w+.-]*:\/\/)([^/?#]*)@/u;
   return url
     .replace(userinfo, (_all, scheme: string, credentials: string) => {

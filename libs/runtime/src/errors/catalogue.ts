@@ -33,85 +33,83 @@ const entry = (
 /** All of Tandem's error codes. A test checks that they are exactly the codes that the sources raise. */
 export const ERROR_CATALOGUE = {
   TANDEM_ALERTS_CONFIG: entry('config', false, {
-    meaning: 'What alertmanager.yml says, or a template it names, cannot be used.',
+    meaning: 'The file alertmanager.yml, or a template it refers to, is invalid.',
     remedy:
-      'Correct what the message names, with its line and column; tandem check alerts says the same without a start.',
+      'Fix the problem at the reported line and column. "tandem check alerts" runs the same check without starting.',
   }),
   TANDEM_ALERTS_SNAPSHOT: entry('config', false, {
-    meaning: 'A snapshot file of Alertmanager in --storage.path cannot be read; the message says where.',
-    remedy: 'Take the file from a backup, or move it away: then its silences, or what was told last, are not known.',
+    meaning: 'An Alertmanager snapshot in --storage.path cannot be read. The message gives the location.',
+    remedy: 'Restore the file from a backup, or move it away to start without its silences or notification log.',
   }),
   TANDEM_HTTP_HANDLER_FAILED: entry('state', false, {
-    meaning: 'A request was answered 500: its handler failed in a way that was not foreseen.',
-    remedy: 'Report it together with the log line: it is a defect.',
+    meaning: 'A request handler failed unexpectedly, and the client got a 500.',
+    remedy: 'This is a bug. Report it with the log line.',
   }),
   TANDEM_LEASE_UNAVAILABLE: entry('unavailable', true, {
-    meaning: 'The lease store could not be asked. The stream goes on; elections are shown as degraded.',
-    remedy: 'Check that the store in lease.driver runs and can be reached, and its credentials.',
+    meaning: 'The lease store is unreachable. Samples keep flowing, and elections are shown as degraded.',
+    remedy: 'Check that the store in lease.driver is running and reachable, and that the credentials are correct.',
   }),
   TANDEM_LIFECYCLE_START_TIMEOUT: entry('unavailable', true, {
-    meaning: 'A component was not started within its deadline.',
-    remedy: 'Look at what it waits for: the log lines of the component before this one tell.',
+    meaning: 'A component did not start within its deadline.',
+    remedy: 'Check the preceding log lines to see what the component was waiting for.',
   }),
   TANDEM_LIFECYCLE_STATE: entry('state', false, {
-    meaning: 'A component was used at the wrong time: started after its end, or asked before its start.',
-    remedy: 'Start the process again: a component lives once. If it repeats, report it.',
+    meaning: 'A component was used before it had started, or started after it had stopped.',
+    remedy: 'Restart the process, since a component can only run once. Report it if it happens again.',
   }),
   TANDEM_LIFECYCLE_STOP_TIMEOUT: entry('unavailable', false, {
-    meaning: 'A component did not stop within its deadline; the process ends without it.',
+    meaning: 'A component did not stop within its deadline, and the process exits anyway.',
     remedy:
-      'Nothing acknowledged is lost. If it repeats, look at what the component waited for, or raise the deadline.',
+      'No acknowledged data is lost. If it happens again, check what the component was waiting for, or raise the deadline.',
   }),
   TANDEM_LOG_CLOSED: entry('state', false, {
-    meaning: 'The log was used after it had been closed, usually while the process stops.',
-    remedy: 'None while stopping; otherwise report it.',
+    meaning: 'The log was used after it had been closed, usually during shutdown.',
+    remedy: 'Ignore it during shutdown. Otherwise, report it.',
   }),
   TANDEM_LOG_FENCED: entry('conflict', false, {
-    meaning: 'Another member took the partition over: this one can no longer commit.',
-    remedy: 'None for a single event; if partitions keep moving, look for slow or overloaded members.',
+    meaning: 'Another instance took over the partition, so this one can no longer commit.',
+    remedy: 'Ignore a single occurrence. If partitions keep moving, look for slow or overloaded instances.',
   }),
   TANDEM_LOG_FULL: entry('limit', true, {
-    meaning: 'The log has no room: the disk is full, or its queue of records that wait to be written.',
-    remedy: 'Free disk space, shorten the retention, or lower the rate; senders send again.',
+    meaning: 'The log cannot accept records because its disk or its write queue is full.',
+    remedy: 'Free disk space, shorten the retention, or lower the rate. Senders retry automatically.',
   }),
   TANDEM_LOG_MISCONFIGURED: entry('config', false, {
-    meaning: 'The log is set in a way the stream cannot work with.',
-    remedy: 'Change the setting the message names.',
+    meaning: 'A setting of the log is incompatible with Tandem.',
+    remedy: 'Change the setting named in the message.',
   }),
   TANDEM_LOG_TOO_LARGE: entry('limit', false, {
-    meaning: 'A record is larger than the log takes.',
-    remedy: 'Raise the limit of the topic and the broker, or let senders send smaller requests.',
+    meaning: 'A record exceeds the size limit of the log.',
+    remedy: 'Raise the limit of the topic and the broker, or configure senders to use smaller requests.',
   }),
   TANDEM_LOG_UNAVAILABLE: entry('unavailable', true, {
     meaning: 'The log could not be reached or did not acknowledge in time.',
-    remedy: 'Check the brokers or the disk; senders send again by themselves.',
+    remedy: 'Check the brokers or the disk. Senders retry automatically.',
   }),
   TANDEM_LOG_UNKNOWN_TOPIC: entry('config', false, {
     meaning: 'A topic does not exist.',
     remedy: 'Run "tandem topics create", and check stream.kafka.topic_prefix.',
   }),
   TANDEM_RECEIVERS_CONFIG: entry('config', false, {
-    meaning:
-      'A receiver of alertmanager.yml cannot be sent to: an integration or a setting that is not supported yet, or a certificate that cannot be read.',
+    meaning: 'A receiver in alertmanager.yml uses an unsupported integration or setting, or an unreadable certificate.',
     remedy:
-      'Correct what the message names; the configuration before it stays in force. "tandem check alerts" says the same.',
+      'Fix the reported problem, which "tandem check alerts" also shows. The previous configuration stays active.',
   }),
   TANDEM_SERVER_ADDRESS: entry('config', false, {
-    meaning: 'The listen address cannot be used on this machine, or not with these rights.',
-    remedy: 'Give an address of this machine and a port the process may open in web.listen_address.',
+    meaning: 'The listen address is not available on this machine, or the process may not bind it.',
+    remedy: 'Set web.listen_address to a local address and a port that the process may bind.',
   }),
   TANDEM_SERVER_ADDRESS_IN_USE: entry('config', true, {
-    meaning: 'Another process listens on the address already.',
+    meaning: 'Another process is already listening on the address.',
     remedy: 'Stop the other process, or choose another port in web.listen_address.',
   }),
   TANDEM_SERVER_CREDENTIALS: entry('config', false, {
-    meaning:
-      'A credential of ingest.credentials cannot be used: a file without a token, or a user that web.config_file does not have.',
-    remedy: 'Correct what the message names; a running process goes on with the tokens it read before.',
+    meaning: 'An entry in ingest.credentials names a file without a token, or a user that is not in web.config_file.',
+    remedy: 'Fix the reported problem. A running process keeps its previous tokens.',
   }),
   TANDEM_SERVER_WEB_CONFIG: entry('config', false, {
-    meaning: 'The file of --web.config.file, or a certificate or key it names, cannot be used.',
-    remedy: 'Correct what the message names; a running process goes on with what it read before.',
+    meaning: 'The file in --web.config.file, or a certificate or key it refers to, is invalid or unreadable.',
+    remedy: 'Fix the reported problem. A running process keeps its previous web configuration.',
   }),
 } as const satisfies Readonly<Record<string, CatalogueEntry>>;
 
@@ -119,4 +117,16 @@ export type ErrorCode = keyof typeof ERROR_CATALOGUE;
 
 export function isErrorCode(value: unknown): value is ErrorCode {
   return typeof value === 'string' && Object.hasOwn(ERROR_CATALOGUE, value);
+}
+
+/** Renders the catalogue as a Markdown table. */
+export function renderErrorReference(): string {
+  const rows = Object.entries(ERROR_CATALOGUE)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([code, { meaning, remedy, category, retryable }]) =>
+      [`\`${code}\``, category, retryable ? 'yes' : 'no', meaning, remedy].join(' | '),
+    );
+  return ['code | category | retryable | what it means | what to do', '--- | --- | --- | --- | ---', ...rows]
+    .map((row) => `| ${row} |\n`)
+    .join('');
 }

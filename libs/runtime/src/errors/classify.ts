@@ -1,4 +1,4 @@
-import { ERROR_CATALOGUE, isErrorCode, type ErrorCategory } from './catalogue.ts';
+import { ERROR_CATALOGUE, type ErrorCategory, isErrorCode } from './catalogue.ts';
 
 /** A low-cardinality metric label for an error: a catalogue category or a kind of system error. */
 export type ErrorClass = ErrorCategory | 'timeout' | 'network' | 'storage' | 'aborted' | 'unknown';

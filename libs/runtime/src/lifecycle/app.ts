@@ -1,9 +1,27 @@
 import { TandemError } from '../errors/tandem-error.ts';
 import { type Logger } from '../telemetry/logger.ts';
+import { type Clock, runWithin, type StepOutcome, SYSTEM_CLOCK } from './clock.ts';
+import { type AppEvent, type AppState, transition } from './transition.ts';
 
-import { runWithin, SYSTEM_CLOCK, type Clock, type StepOutcome } from './clock.ts';
-import { type Component } from './component.ts';
-import { transition, type AppEvent, type AppState } from './transition.ts';
+/** A part of a process that is started and stopped: a service, a server, a connection. */
+export interface Component {
+  /** The name used in logs and errors. */
+  readonly name: string;
+  /**
+   * Resolves once the component is running, and is called at most once. The signal aborts when a stop is requested or
+   * the deadline passes, and the promise must then settle promptly.
+   */
+  start(signal: AbortSignal): Promise<void> | void;
+  /**
+   * Finishes in-flight work and releases all resources. It is called at most once, and only after `start` was called.
+   * It must cope with a partial start, because `start` may have missed its deadline and still be running.
+   */
+  stop(): Promise<void> | void;
+  /** Overrides the app's start deadline. */
+  readonly startDeadlineMs?: number;
+  /** Overrides the app's stop deadline. */
+  readonly stopDeadlineMs?: number;
+}
 
 export interface AppOptions {
   /** Components start in this order and stop in reverse. */
@@ -26,7 +44,7 @@ export interface StopReport {
 export type StateListener = (state: AppState, previous: AppState) => void;
 
 /** The minimum time a component gets to stop, even if earlier ones have used up the deadline. */
-const LAST_CHANCE_MS = 50;
+const MIN_STOP_MS = 50;
 
 /**
  * Starts components in order and stops them in reverse, once. Each step has a deadline and logs its duration. A failed
@@ -37,9 +55,9 @@ export class App {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** The components that still have to be stopped, in start order. */
-  readonly #owed: Component[] = [];
+  readonly #toStop: Component[] = [];
   readonly #listeners: StateListener[] = [];
-  readonly #unwanted = new AbortController();
+  readonly #abortStart = new AbortController();
   readonly #incomplete: string[] = [];
   #state: AppState = 'initialised';
   #failure: { readonly error: unknown } | undefined;
@@ -116,9 +134,9 @@ export class App {
   async #startOne(component: Component): Promise<void> {
     const deadlineMs = component.startDeadlineMs ?? this.#options.startDeadlineMs ?? 30_000;
     const began = this.#clock.now();
-    this.#owed.push(component);
+    this.#toStop.push(component);
     const late = new AbortController();
-    const signal = AbortSignal.any([this.#unwanted.signal, late.signal]);
+    const signal = AbortSignal.any([this.#abortStart.signal, late.signal]);
     const running = runWithin(() => component.start(signal), deadlineMs, this.#clock);
     this.#step = running;
     const step = await running;
@@ -128,17 +146,17 @@ export class App {
     } else if (this.state === 'starting') {
       late.abort();
       this.fail(startFailure(component, step, deadlineMs));
-      this.#logger.error({ ...fields, error: this.failure }, 'component not started');
+      this.#logger.error({ ...fields, error: this.failure }, 'component failed to start');
     }
   }
 
   async #drain(): Promise<StopReport> {
     const began = this.#clock.now();
     const budgetMs = this.#options.drainDeadlineMs ?? 9000;
-    this.#unwanted.abort();
+    this.#abortStart.abort();
     // An aborted start gets half of the deadline to settle. The rest is reserved for stopping.
     await runWithin(() => this.#step.then(() => undefined), budgetMs / 2, this.#clock);
-    for (let component = this.#owed.pop(); component !== undefined; component = this.#owed.pop()) {
+    for (let component = this.#toStop.pop(); component !== undefined; component = this.#toStop.pop()) {
       await this.#stopOne(component, began + budgetMs - this.#clock.now());
     }
     if (this.#state === 'draining') this.#apply('drained');
@@ -149,7 +167,7 @@ export class App {
 
   async #stopOne(component: Component, leftMs: number): Promise<void> {
     const ownMs = component.stopDeadlineMs ?? this.#options.stopDeadlineMs ?? 8000;
-    const deadlineMs = Math.max(LAST_CHANCE_MS, Math.min(ownMs, leftMs));
+    const deadlineMs = Math.max(MIN_STOP_MS, Math.min(ownMs, leftMs));
     const began = this.#clock.now();
     const step = await runWithin(() => component.stop(), deadlineMs, this.#clock);
     const fields = { name: component.name, duration: seconds(this.#clock.now() - began) };
@@ -158,7 +176,7 @@ export class App {
       return;
     }
     this.#incomplete.push(component.name);
-    this.#logger.error({ ...fields, error: stopFailure(component, step, deadlineMs) }, 'component not stopped');
+    this.#logger.error({ ...fields, error: stopFailure(component, step, deadlineMs) }, 'component failed to stop');
   }
 
   #apply(event: AppEvent): ReturnType<typeof transition> {

@@ -7,11 +7,11 @@ import { type Metrics } from '../telemetry/metrics.ts';
 export const RELOAD_METRICS = {
   successful: gauge({
     name: 'tandem_config_last_reload_successful',
-    help: '1 when the configuration could be used the last time it was read, 0 when the one before stays.',
+    help: 'Whether the last configuration reload succeeded (1) or the previous configuration was kept (0).',
   }),
   successTimestamp: gauge({
     name: 'tandem_config_last_reload_success_timestamp_seconds',
-    help: 'When the configuration was last read and could be used.',
+    help: 'Timestamp of the last successful configuration load.',
   }),
 };
 
@@ -62,15 +62,15 @@ export class Reloader {
     try {
       const { applied, restart } = await read();
       this.#succeeded();
-      logger.info({ applied: applied.join(',') }, 'configuration read again');
+      logger.info({ applied: applied.join(',') }, 'configuration reloaded');
       if (restart.length > 0) {
-        logger.warn({ keys: restart.join(',') }, 'changed keys take effect once the process is started again');
+        logger.warn({ keys: restart.join(',') }, 'changed keys take effect after a restart');
       }
       return { ok: true, applied, restart };
     } catch (error) {
       this.#metrics.successful.set(0);
       const problem = describeError(error);
-      logger.error({ problem }, 'configuration cannot be used, the one before stays');
+      logger.error({ problem }, 'configuration is invalid, keeping the previous one');
       return { ok: false, problem };
     }
   }

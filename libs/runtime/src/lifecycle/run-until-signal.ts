@@ -15,9 +15,9 @@ export const EXIT_CODES = {
 
 /** The shutdown signals. A second signal exits immediately with 128 plus its number. */
 const SIGNAL_NUMBERS = { SIGINT: 2, SIGTERM: 15 } as const;
-type EndSignal = keyof typeof SIGNAL_NUMBERS;
+type ShutdownSignal = keyof typeof SIGNAL_NUMBERS;
 
-export type ProcessEvent = EndSignal | 'SIGHUP' | 'uncaughtException' | 'unhandledRejection';
+export type ProcessEvent = ShutdownSignal | 'SIGHUP' | 'uncaughtException' | 'unhandledRejection';
 
 /** The subset of Node's `process` that is used here. */
 export interface HostProcess {
@@ -63,11 +63,11 @@ class Run {
     this.#options = options;
     this.#host = host;
     this.#handlers = new Map<ProcessEvent, (...details: readonly unknown[]) => void>([
-      ['SIGTERM', () => this.#onEndSignal('SIGTERM')],
-      ['SIGINT', () => this.#onEndSignal('SIGINT')],
+      ['SIGTERM', () => this.#onShutdownSignal('SIGTERM')],
+      ['SIGINT', () => this.#onShutdownSignal('SIGINT')],
       ['SIGHUP', () => this.#onHangup()],
-      ['uncaughtException', (error) => this.#onDefect(error, 'uncaught exception')],
-      ['unhandledRejection', (error) => this.#onDefect(error, 'unhandled rejection')],
+      ['uncaughtException', (error) => this.#onUncaught(error, 'uncaught exception')],
+      ['unhandledRejection', (error) => this.#onUncaught(error, 'unhandled rejection')],
     ]);
   }
 
@@ -90,9 +90,9 @@ class Run {
     }
   }
 
-  #onEndSignal(signal: EndSignal): void {
+  #onShutdownSignal(signal: ShutdownSignal): void {
     if (this.#signalled) {
-      this.#options.logger.warn({ signal }, 'exiting at once: second signal');
+      this.#options.logger.warn({ signal }, 'second signal received, exiting immediately');
       this.#exitNow(128 + SIGNAL_NUMBERS[signal]);
       return;
     }
@@ -108,11 +108,11 @@ class Run {
       return;
     }
     this.#reloading = this.#reloading.then(reload).catch((error: unknown) => {
-      logger.error({ error }, 'reload failed, the configuration before stays');
+      logger.error({ error }, 'reload failed, keeping the previous configuration');
     });
   }
 
-  #onDefect(error: unknown, message: string): void {
+  #onUncaught(error: unknown, message: string): void {
     this.#options.logger.error({ error, stack: framesOf(error) }, message);
     this.#exitNow(EXIT_CODES.failed);
   }

@@ -1,18 +1,21 @@
-import { type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
-
+import {
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  type ServerResponse,
+} from 'node:http';
 import { TandemError } from '../errors/tandem-error.ts';
 import { type Instruments } from '../telemetry/metrics.ts';
 import { type Logger } from '../telemetry/logger.ts';
-
-import { type ByteBudget } from './byte-budget.ts';
-import { Exchange, type IncomingExchange } from './exchange.ts';
+import { type ByteBudget, Exchange, type IncomingExchange } from './exchange.ts';
 import { type HttpResponse } from './http.ts';
 import { type SERVER_METRICS } from './metrics.ts';
-import { respond } from './respond.ts';
 import { type Match, type Router } from './router.ts';
-import { type ServerSecurity } from './security/server-security.ts';
+import { type ServerSecurity } from './security.ts';
+import { promisify } from 'node:util';
+import { constants, gzip } from 'node:zlib';
 
-export interface DispatcherOptions {
+interface DispatcherOptions {
   readonly router: Router;
   readonly budget: ByteBudget;
   readonly metrics: Instruments<typeof SERVER_METRICS>;
@@ -31,7 +34,7 @@ const FAILED: HttpResponse = { status: 500, body: 'internal error\n' };
 const RETRY: HttpResponse = {
   status: 503,
   headers: { 'retry-after': '5' },
-  body: 'unavailable, send it again later\n',
+  body: 'unavailable, retry later\n',
 };
 const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx'];
 
@@ -50,7 +53,7 @@ export class Dispatcher {
 
   /** Answers a request. Never rejects. */
   async answer(incoming: IncomingMessage, outgoing: ServerResponse, expectsContinue: boolean): Promise<void> {
-    const beganMs = performance.now();
+    const startMs = performance.now();
     const [path, queryText] = splitUrl(incoming.url ?? '/');
     const match = this.#options.router.find(incoming.method ?? 'GET', path);
     this.#inFlight++;
@@ -58,15 +61,16 @@ export class Dispatcher {
       const answer = await this.#respondTo(match, { incoming, outgoing, path, queryText, expectsContinue });
       const response = this.#withHeaders(answer);
       const aborted = outgoing.destroyed;
-      await respond(incoming, outgoing, response, { close: this.#options.isStopping() });
-      this.#count(templateOf(match) ?? OTHER, {
-        method: incoming.method ?? '',
-        status: aborted ? 'aborted' : classOf(response.status),
-        beganMs,
-      });
+      await respond(incoming, outgoing, response, this.#options.isStopping());
+      this.#count(
+        templateOf(match) ?? OTHER,
+        incoming.method ?? '',
+        aborted ? 'aborted' : classOf(response.status),
+        startMs,
+      );
     } catch (error) {
       // No response can be sent any more, for example because Node rejected its headers.
-      this.#options.logger.error({ path, error }, 'answer could not be sent');
+      this.#options.logger.error({ path, error }, 'cannot send the response');
       outgoing.destroy();
     } finally {
       this.#inFlight--;
@@ -118,21 +122,15 @@ export class Dispatcher {
     return retryable ? RETRY : FAILED;
   }
 
-  #count(route: string, { method, status, beganMs }: Answered): void {
+  #count(route: string, method: string, status: string, startMs: number): void {
     const { metrics } = this.#options;
     metrics.requests.inc({ route, method: METHODS.has(method) ? method : OTHER, status });
-    metrics.duration.observe({ route, status }, (performance.now() - beganMs) / 1000);
+    metrics.duration.observe({ route, status }, (performance.now() - startMs) / 1000);
   }
 }
 
 type Found = Extract<Match, { readonly outcome: 'found' }>;
 type Refused = Exclude<Match, Found>;
-
-interface Answered {
-  readonly method: string;
-  readonly status: string;
-  readonly beganMs: number;
-}
 
 /** Splits a request target, which may be an absolute URL, into path and query. */
 function splitUrl(target: string): readonly [path: string, queryText: string] {
@@ -155,4 +153,69 @@ function templateOf(match: Match): string | undefined {
 
 function classOf(status: number): string {
   return STATUS_CLASSES[Math.floor(status / 100) - 1] ?? OTHER;
+}
+
+const compress = promisify(gzip);
+/** This level takes a third of the default's time and produces slightly larger responses. */
+const FAST = { level: constants.Z_BEST_SPEED };
+/** Below this, compressing costs more than it saves. */
+const MIN_COMPRESSED_BYTES = 1024;
+const COMPRESSIBLE =
+  /^(?:text\/|application\/(?:json|javascript|yaml|openmetrics-text|vnd\.google\.protobuf)|image\/svg)/u;
+const TEXT = 'text/plain; charset=utf-8';
+
+/**
+ * Sends a response, compressed if the client accepts that and it is worthwhile. `close` ends the connection
+ * afterwards.
+ */
+function respond(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  response: HttpResponse,
+  close: boolean,
+): Promise<void> | void {
+  if (outgoing.destroyed || outgoing.headersSent) return;
+  if (close) outgoing.shouldKeepAlive = false;
+  const { body = '', headers } = response;
+  if (response.status === 204 || response.status === 304) {
+    outgoing.writeHead(response.status, headers).end();
+  } else if (asksForGzip(incoming) && isCompressible(response)) {
+    return respondCompressed(incoming, outgoing, response);
+  } else {
+    send(incoming, outgoing, response, { 'content-length': Buffer.byteLength(body) });
+  }
+}
+
+async function respondCompressed(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  response: HttpResponse,
+): Promise<void> {
+  const body = await compress(response.body ?? '', FAST);
+  const headers = { 'content-length': body.length, 'content-encoding': 'gzip', vary: 'accept-encoding' };
+  send(incoming, outgoing, { ...response, body }, headers);
+}
+
+function send(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  response: HttpResponse,
+  headers: OutgoingHttpHeaders,
+): void {
+  if (response.body !== undefined) headers['content-type'] = TEXT;
+  outgoing.writeHead(response.status, response.headers === undefined ? headers : { ...headers, ...response.headers });
+  if (incoming.method === 'HEAD' || response.body === undefined) outgoing.end();
+  else outgoing.end(response.body);
+}
+
+function asksForGzip(incoming: IncomingMessage): boolean {
+  const accepted = incoming.headers['accept-encoding'];
+  return typeof accepted === 'string' && /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/u.test(accepted);
+}
+
+function isCompressible({ body, headers }: HttpResponse): boolean {
+  if (body === undefined || body.length < MIN_COMPRESSED_BYTES || headers?.['content-encoding'] !== undefined) {
+    return false;
+  }
+  return COMPRESSIBLE.test(headers?.['content-type'] ?? TEXT);
 }

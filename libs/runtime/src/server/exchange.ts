@@ -1,8 +1,5 @@
 import { type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
-
-import { BodyReader, refuseBody } from './body.ts';
-import { type ByteBudget } from './byte-budget.ts';
-import { type BodyOutcome, type HttpRequest, type HttpResponse } from './http.ts';
+import { type BodyOutcome, type BodyRefusal, type HttpRequest, type HttpResponse } from './http.ts';
 
 export interface IncomingExchange {
   readonly incoming: IncomingMessage;
@@ -14,7 +11,7 @@ export interface IncomingExchange {
   readonly expectsContinue: boolean;
 }
 
-export interface ExchangeOptions {
+interface ExchangeOptions {
   /** The headers that the handler sees. */
   readonly headers: IncomingHttpHeaders;
   readonly params: Readonly<Record<string, string>>;
@@ -26,7 +23,7 @@ export interface ExchangeOptions {
 
 /** An in-flight request and the bytes it holds. */
 export class Exchange implements HttpRequest {
-  readonly #came: IncomingExchange;
+  readonly #request: IncomingExchange;
   readonly #options: ExchangeOptions;
   #body: Promise<BodyOutcome> | undefined;
   #reader: BodyReader | undefined;
@@ -34,17 +31,17 @@ export class Exchange implements HttpRequest {
   #query: URLSearchParams | undefined;
   #controller: AbortController | undefined;
 
-  constructor(came: IncomingExchange, options: ExchangeOptions) {
-    this.#came = came;
+  constructor(request: IncomingExchange, options: ExchangeOptions) {
+    this.#request = request;
     this.#options = options;
   }
 
   get method(): string {
-    return this.#came.incoming.method ?? 'GET';
+    return this.#request.incoming.method ?? 'GET';
   }
 
   get path(): string {
-    return this.#came.path;
+    return this.#request.path;
   }
 
   get params(): Readonly<Record<string, string>> {
@@ -52,7 +49,7 @@ export class Exchange implements HttpRequest {
   }
 
   get query(): URLSearchParams {
-    this.#query ??= new URLSearchParams(this.#came.queryText);
+    this.#query ??= new URLSearchParams(this.#request.queryText);
     return this.#query;
   }
 
@@ -61,11 +58,11 @@ export class Exchange implements HttpRequest {
   }
 
   get remoteAddress(): string {
-    return this.#came.incoming.socket.remoteAddress ?? '';
+    return this.#request.incoming.socket.remoteAddress ?? '';
   }
 
   get signal(): AbortSignal {
-    this.#controller ??= abortedBy(this.#came.outgoing);
+    this.#controller ??= abortedBy(this.#request.outgoing);
     return this.#controller.signal;
   }
 
@@ -90,7 +87,7 @@ export class Exchange implements HttpRequest {
   }
 
   async #read(): Promise<BodyOutcome> {
-    const { incoming, outgoing, expectsContinue } = this.#came;
+    const { incoming, outgoing, expectsContinue } = this.#request;
     const { budget, maxBodyBytes, onRefused } = this.#options;
     const reader = new BodyReader(incoming, budget, maxBodyBytes);
     this.#reader = reader;
@@ -110,4 +107,110 @@ function abortedBy(outgoing: ServerResponse): AbortController {
   if (outgoing.closed) abort();
   else outgoing.once('close', abort);
   return controller;
+}
+
+const RESPONSES: Readonly<Record<BodyRefusal, HttpResponse>> = {
+  'too-large': { status: 413, body: 'the request body is too large\n' },
+  overloaded: { status: 503, headers: { 'retry-after': '1' }, body: 'too many requests in flight, retry later\n' },
+  aborted: { status: 400, body: 'the request body did not arrive\n' },
+};
+
+function refuseBody(reason: BodyRefusal): Extract<BodyOutcome, { readonly outcome: 'refused' }> {
+  return { outcome: 'refused', reason, response: RESPONSES[reason] };
+}
+
+/** Reads one body into memory. */
+class BodyReader {
+  readonly #message: IncomingMessage;
+  readonly #budget: ByteBudget;
+  readonly #maxBytes: number;
+  #heldBytes = 0;
+
+  constructor(message: IncomingMessage, budget: ByteBudget, maxBytes: number) {
+    this.#message = message;
+    this.#budget = budget;
+    this.#maxBytes = maxBytes;
+  }
+
+  /** The bytes taken from the budget. The caller releases them when the request ends. */
+  get heldBytes(): number {
+    return this.#heldBytes;
+  }
+
+  /**
+   * Checks `content-length`, and returns `undefined` if reading may start. Bytes count against the budget only as they
+   * arrive, so a stalled client holds none.
+   */
+  refusal(): BodyRefusal | undefined {
+    const announced = Number(this.#message.headers['content-length'] ?? 0);
+    if (announced > this.#maxBytes) return 'too-large';
+    return this.#budget.hasRoom(announced) ? undefined : 'overloaded';
+  }
+
+  /** Reads the whole body. If it is rejected midway, the server discards the rest. */
+  read(): Promise<BodyOutcome> {
+    const message = this.#message;
+    if (message.destroyed || message.readableEnded) return Promise.resolve(refuseBody('aborted'));
+    return new Promise((resolve) => {
+      const chunks: Buffer[] = [];
+      let length = 0;
+      const settle = (outcome: BodyOutcome): void => {
+        message.off('data', onData).off('end', onEnd).off('close', onAbort);
+        resolve(outcome);
+      };
+      const onData = (chunk: Buffer): void => {
+        length += chunk.length;
+        const reason = this.#admit(length);
+        if (reason === undefined) chunks.push(chunk);
+        else settle(refuseBody(reason));
+      };
+      const [onEnd, onAbort] = [
+        () => settle({ outcome: 'read', bytes: joined(chunks) }),
+        () => settle(refuseBody('aborted')),
+      ];
+      message.on('data', onData).on('end', onEnd).on('close', onAbort);
+    });
+  }
+
+  #admit(length: number): BodyRefusal | undefined {
+    if (length > this.#maxBytes) return 'too-large';
+    if (!this.#budget.take(length - this.#heldBytes)) return 'overloaded';
+    this.#heldBytes = length;
+    return undefined;
+  }
+}
+
+function joined(chunks: readonly Buffer[]): Buffer {
+  const [first] = chunks;
+  if (first === undefined) return Buffer.alloc(0);
+  return chunks.length === 1 ? first : Buffer.concat(chunks);
+}
+
+/** Limits the total bytes held by all requests. */
+export class ByteBudget {
+  readonly limitBytes: number;
+  #usedBytes = 0;
+
+  constructor(limitBytes: number) {
+    this.limitBytes = limitBytes;
+  }
+
+  get usedBytes(): number {
+    return this.#usedBytes;
+  }
+
+  hasRoom(bytes: number): boolean {
+    return this.#usedBytes + bytes <= this.limitBytes;
+  }
+
+  /** Reserves bytes. Returns `false` and reserves nothing if they do not fit. */
+  take(bytes: number): boolean {
+    if (!this.hasRoom(bytes)) return false;
+    this.#usedBytes += bytes;
+    return true;
+  }
+
+  release(bytes: number): void {
+    this.#usedBytes -= bytes;
+  }
 }

@@ -11,4 +11,4 @@ export { SERVER_METRICS } from './metrics.ts';
 export { type HttpServer, type ListenAddress, type ServerOptions } from './options.ts';
 export { createServer } from './server.ts';
 export { reloadRoute, type ReloadAnswer, type ReloadRouteOptions } from './reload-route.ts';
-export { type Admission, type RequestHead, type ServerSecurity, type ServerTls } from './security/server-security.ts';
+export { type Admission, type RequestHead, type ServerSecurity, type ServerTls } from './security.ts';

@@ -8,16 +8,15 @@ import {
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
 import { type Socket } from 'node:net';
 import { type TLSSocket } from 'node:tls';
-
 import { describeError } from '../errors/describe-error.ts';
 import { type Logger } from '../telemetry/logger.ts';
-
-import { Connections } from './connections.ts';
-import { listen } from './listen.ts';
 import { type ListenAddress, type ServerOptions } from './options.ts';
-import { type ServerTls } from './security/server-security.ts';
+import { type ServerTls } from './security.ts';
+import { formatAddress } from '../config/address.ts';
+import { TandemError } from '../errors/tandem-error.ts';
+import { type Duplex } from 'node:stream';
 
-export interface ListenerEvents {
+interface ListenerEvents {
   readonly onRequest: (incoming: IncomingMessage, outgoing: ServerResponse, expectsContinue: boolean) => void;
   /** Called when a client sends something other than a valid request. */
   readonly onClientError: (reason: string) => void;
@@ -30,10 +29,10 @@ export class Listener {
   readonly #server: Server | TlsServer;
   readonly #connections: Connections;
   readonly #handshakes: Handshakes | undefined;
-  readonly #asked: ListenAddress;
+  readonly #address: ListenAddress;
 
-  constructor(asked: ListenAddress, options: ServerOptions, events: ListenerEvents) {
-    this.#asked = asked;
+  constructor(address: ListenAddress, options: ServerOptions, events: ListenerEvents) {
+    this.#address = address;
     this.#server = createListener(options, events);
     this.#connections = new Connections(this.#server, events.onClientError);
     this.#handshakes = 'setSecureContext' in this.#server ? new Handshakes(this.#server) : undefined;
@@ -51,7 +50,7 @@ export class Listener {
 
   /** Starts listening and returns the bound address. @throws {TandemError} if the address cannot be bound */
   start(): Promise<ListenAddress> {
-    return listen(this.#server, this.#asked);
+    return listen(this.#server, this.#address);
   }
 
   /** Stops accepting connections, and resolves once the last one has closed. */
@@ -59,7 +58,7 @@ export class Listener {
     if (!this.#server.listening) return;
     const closed = new Promise<void>((resolve) => void this.#server.close(() => resolve()));
     this.#connections.closeUnused();
-    this.#handshakes?.cut();
+    this.#handshakes?.closeAll();
     await closed;
   }
 
@@ -68,11 +67,11 @@ export class Listener {
   }
 
   /** Closes connections with a partly received request. It was not acknowledged, so the sender will retry it. */
-  cutIncomplete(): void {
-    this.#connections.cutIncomplete();
+  closeIncomplete(): void {
+    this.#connections.closeIncomplete();
   }
 
-  cut(): void {
+  closeAll(): void {
     this.#server.closeAllConnections();
   }
 }
@@ -90,7 +89,7 @@ class Handshakes {
     server.on('secureConnection', (socket: TLSSocket) => this.#pending.delete(nameOf(socket)));
   }
 
-  cut(): void {
+  closeAll(): void {
     for (const socket of this.#pending.values()) socket.destroy();
   }
 }
@@ -102,8 +101,7 @@ function nameOf({ remoteAddress, remotePort }: Socket): string {
 function createListener(options: ServerOptions, events: ListenerEvents): Server | TlsServer {
   const nodeOptions = limitsOf(options);
   const tls = options.security?.tls;
-  const server =
-    tls === undefined ? createPlainServer(nodeOptions) : createSecure(tls, { nodeOptions, options, events });
+  const server = tls === undefined ? createPlainServer(nodeOptions) : createSecure(tls, nodeOptions, options, events);
   server.timeout = options.socketTimeoutMs ?? 120_000;
   server.maxConnections = options.maxConnections ?? 10_000;
   return server;
@@ -122,14 +120,13 @@ function limitsOf(options: ServerOptions): NodeOptions {
   };
 }
 
-interface SecureParts {
-  readonly nodeOptions: NodeOptions;
-  readonly options: ServerOptions;
-  readonly events: ListenerEvents;
-}
-
 /** Reloads changed certificates before the next handshake. If they are unreadable, the old ones stay active. */
-function createSecure(tls: ServerTls, { nodeOptions, options, events }: SecureParts): TlsServer {
+function createSecure(
+  tls: ServerTls,
+  nodeOptions: NodeOptions,
+  options: ServerOptions,
+  events: ListenerEvents,
+): TlsServer {
   const server = createTlsServer({
     ...nodeOptions,
     ...tls.context(),
@@ -144,7 +141,7 @@ function createSecure(tls: ServerTls, { nodeOptions, options, events }: SecurePa
     const now = tls.version();
     if (now === version) return;
     version = now;
-    renew(server, tls, options.logger);
+    reloadCertificates(server, tls, options.logger);
   });
   server.prependListener('secureConnection', (socket) => {
     const refusal = tls.refusal(socket);
@@ -156,10 +153,98 @@ function createSecure(tls: ServerTls, { nodeOptions, options, events }: SecurePa
   return server;
 }
 
-function renew(server: TlsServer, tls: ServerTls, logger: Logger): void {
+function reloadCertificates(server: TlsServer, tls: ServerTls, logger: Logger): void {
   try {
     server.setSecureContext(tls.context());
   } catch (error) {
-    logger.error({ error: describeError(error) }, 'certificates cannot be used, those before stay');
+    logger.error({ error: describeError(error) }, 'cannot load the new certificates, keeping the previous ones');
   }
+}
+
+/** The length of the accept queue. The operating system may cap it. */
+const BACKLOG = 1024;
+
+/** Starts listening and returns the bound address. @throws {TandemError} if the address cannot be bound */
+function listen(server: Server | TlsServer, { host, port }: ListenAddress): Promise<ListenAddress> {
+  return new Promise((resolve, reject) => {
+    const onError = (error: NodeJS.ErrnoException): void => {
+      const code = error.code === 'EADDRINUSE' ? 'TANDEM_SERVER_ADDRESS_IN_USE' : 'TANDEM_SERVER_ADDRESS';
+      const message = `cannot listen on "${formatAddress({ host, port })}"`;
+      reject(new TandemError(code, message, { cause: error, context: { host, port } }));
+    };
+    server.once('error', onError);
+    server.listen({ port, backlog: BACKLOG, ...(host === '' ? {} : { host }) }, () => {
+      server.off('error', onError);
+      const bound = server.address();
+      resolve(typeof bound === 'object' && bound !== null ? { host: bound.address, port: bound.port } : { host, port });
+    });
+  });
+}
+
+/** Maps Node's client error codes to responses. All other codes get a 400. */
+const STATUS: ReadonlyMap<string, readonly [status: string, reason: string]> = new Map([
+  ['HPE_HEADER_OVERFLOW', ['431 Request Header Fields Too Large', 'headers-too-large']],
+  ['ERR_HTTP_REQUEST_TIMEOUT', ['408 Request Timeout', 'timeout']],
+]);
+/** The time a client gets to read the response. Closing sooner could reset the connection and lose the response. */
+const LINGER_MS = 1000;
+const BAD_REQUEST = ['400 Bad Request', 'malformed'] as const;
+
+/** Tracks a server's open connections and the latest response on each. */
+class Connections {
+  /** The value is `undefined` until the connection's first request. */
+  readonly #open = new Map<Duplex, ServerResponse | undefined>();
+  readonly #onClientError: (reason: string) => void;
+
+  constructor(server: Server | TlsServer, onClientError: (reason: string) => void) {
+    this.#onClientError = onClientError;
+    // With TLS, requests arrive on the encrypted socket, which exists only after the handshake.
+    server.on('setSecureContext' in server ? 'secureConnection' : 'connection', (socket: Duplex) => {
+      this.#open.set(socket, undefined);
+      socket.once('close', () => this.#open.delete(socket));
+    });
+    server.on('clientError', (error: NodeJS.ErrnoException, socket) => this.#answerClientError(error, socket));
+  }
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  begin(socket: Duplex, outgoing: ServerResponse): void {
+    this.#open.set(socket, outgoing);
+  }
+
+  /** Closes connections that are waiting for headers. Node considers them busy until the headers time out. */
+  closeUnused(): void {
+    for (const [socket, outgoing] of this.#open) {
+      if (outgoing === undefined || outgoing.writableFinished) socket.destroy();
+    }
+  }
+
+  /** Also closes connections that are waiting for a body. */
+  closeIncomplete(): void {
+    this.closeUnused();
+    for (const [socket, outgoing] of this.#open) if (outgoing?.req.complete === false) socket.destroy();
+  }
+
+  #answerClientError(error: NodeJS.ErrnoException, socket: Duplex): void {
+    if (error.code === 'ECONNRESET' || !socket.writable) {
+      socket.destroy();
+      return;
+    }
+    const [status, reason] = STATUS.get(error.code ?? '') ?? BAD_REQUEST;
+    this.#onClientError(reason);
+    // A response that has started cannot be replaced.
+    const current = this.#open.get(socket);
+    const begun = current?.headersSent === true && !current.writableFinished;
+    if (begun) socket.destroy();
+    else hangUp(socket, `HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
+  }
+}
+
+/** Destroys the socket after a grace period, because a client that keeps sending would otherwise hold on to it. */
+function hangUp(socket: Duplex, answer: string): void {
+  socket.end(answer);
+  const timer = setTimeout(() => socket.destroy(), LINGER_MS);
+  socket.once('close', () => clearTimeout(timer));
 }

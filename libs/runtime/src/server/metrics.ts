@@ -4,18 +4,18 @@ import { counter, gauge, histogram } from '../telemetry/metric-definition.ts';
 export const SERVER_METRICS = {
   requests: counter({
     name: 'tandem_http_requests_total',
-    help: 'Requests answered, by route template, method and class of status.',
+    help: 'HTTP requests handled, by route template, method and status class.',
     labels: ['route', 'method', 'status'],
   }),
   duration: histogram({
     name: 'tandem_http_request_duration_seconds',
-    help: 'Time from the headers of a request to the end of its answer, by route template and class of status.',
+    help: 'Time from receiving the request headers to the end of the response, by route template and status class.',
     labels: ['route', 'status'],
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
   }),
   notAdmitted: counter({
     name: 'tandem_http_requests_not_admitted_total',
-    help: 'Requests refused for their credentials, by route template and status: 401 none or wrong ones, 403 not for this, 503 too many passwords to check.',
+    help: 'Requests rejected by access control, by route template and status: 401 missing or wrong credentials, 403 not permitted, 503 too many pending password checks.',
     labels: ['route', 'status'],
   }),
   refused: counter({
@@ -25,15 +25,15 @@ export const SERVER_METRICS = {
   }),
   requestsInFlight: gauge({
     name: 'tandem_http_requests_in_flight',
-    help: 'Requests that are being answered.',
+    help: 'Requests currently being handled.',
   }),
   bytesInFlight: gauge({
     name: 'tandem_http_body_bytes_in_flight',
-    help: 'Bytes of request bodies, and what was made of them, held by requests that are being answered.',
+    help: 'Bytes held by in-flight requests, including their bodies and decompressed data.',
   }),
   bytesInFlightLimit: gauge({
     name: 'tandem_http_body_bytes_in_flight_limit',
-    help: 'The most bytes of request bodies that may be in flight.',
+    help: 'Limit on the bytes held by in-flight requests.',
   }),
   connections: gauge({
     name: 'tandem_http_connections',
@@ -41,11 +41,11 @@ export const SERVER_METRICS = {
   }),
   connectionsRefused: counter({
     name: 'tandem_http_connections_refused_total',
-    help: 'Connections closed at once because there were too many.',
+    help: 'Connections closed because the connection limit was reached.',
   }),
   clientErrors: counter({
     name: 'tandem_http_client_errors_total',
-    help: 'Requests that were no HTTP, had headers too large, or came too slowly, by reason.',
+    help: 'Requests that were malformed, had oversized headers or timed out, by reason.',
     labels: ['reason'],
   }),
 };

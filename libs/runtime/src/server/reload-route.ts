@@ -26,7 +26,7 @@ function answerTo(answers: readonly ReloadAnswer[]): HttpResponse {
   const applied = answers.flatMap((answer) => (answer.ok ? answer.applied : []));
   const restart = answers.flatMap((answer) => (answer.ok ? answer.restart : []));
   const lines = [
-    ...problems.map((problem) => `The configuration cannot be used, the one before stays:\n${problem}`),
+    ...problems.map((problem) => `The configuration is invalid, keeping the previous one:\n${problem}`),
     ...(applied.length === 0 ? [] : [`Applied: ${applied.join(', ')}`]),
     ...(restart.length === 0 ? [] : [`In effect after a restart: ${restart.join(', ')}`]),
   ];

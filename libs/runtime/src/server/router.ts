@@ -1,7 +1,7 @@
 import { type Handler, type Route } from './http.ts';
 
 /** A route with its template, which labels it in metrics. */
-export interface ResolvedRoute {
+interface ResolvedRoute {
   readonly template: string;
   readonly handler: Handler;
   readonly maxBodyBytes: number | undefined;

@@ -1,22 +1,21 @@
+import { formatAddress } from '../config/address.ts';
 import { TandemError } from '../errors/tandem-error.ts';
 import { throttleLogger } from '../telemetry/throttled-logger.ts';
 import { type Metrics } from '../telemetry/metrics.ts';
-
-import { ByteBudget } from './byte-budget.ts';
+import { ByteBudget } from './exchange.ts';
 import { Dispatcher } from './dispatcher.ts';
-import { type ReadinessCheck, type Route } from './http.ts';
-import { addressText, localUrl } from './listen.ts';
+import { type HttpResponse, type ReadinessCheck, type Route } from './http.ts';
 import { Listener } from './listener.ts';
 import { SERVER_METRICS } from './metrics.ts';
 import { type HttpServer, type ListenAddress, type ServerOptions } from './options.ts';
-import { Readiness } from './readiness.ts';
 import { Router } from './router.ts';
+import { describeError } from '../errors/describe-error.ts';
 
 const MIB = 1024 * 1024;
 /** The interval at which a stopping server closes newly idle connections. */
 const IDLE_SWEEP_MS = 50;
 /** The time a stopping server waits for partly received bodies. */
-const LAST_BODY_MS = 1500;
+const BODY_GRACE_MS = 1500;
 
 /** Creates an HTTP server with the given routes plus `/-/healthy`, `/-/ready` and `/metrics`. */
 export function createServer(options: ServerOptions): HttpServer {
@@ -70,7 +69,7 @@ class NodeHttpServer implements HttpServer {
 
   get url(): string {
     if (this.address === undefined) {
-      throw new TandemError('TANDEM_LIFECYCLE_STATE', 'cannot tell the URL: the server is not started');
+      throw new TandemError('TANDEM_LIFECYCLE_STATE', 'cannot determine the URL: the server is not started');
     }
     return localUrl(this.address, this.#options.security?.tls === undefined ? 'http' : 'https');
   }
@@ -83,7 +82,7 @@ class NodeHttpServer implements HttpServer {
     for (const listener of this.#listeners) {
       const address = await listener.start();
       this.#addresses = [...this.#addresses, address];
-      this.#options.logger.info({ address: addressText(address) }, this.#options.listeningMessage ?? 'listening');
+      this.#options.logger.info({ address: formatAddress(address) }, this.#options.listeningMessage ?? 'listening');
     }
   }
 
@@ -106,28 +105,31 @@ class NodeHttpServer implements HttpServer {
   async #close(): Promise<void> {
     const closed = Promise.all(this.#listeners.map((listener) => listener.close()));
     const sweep = setInterval(() => this.#listeners.forEach((listener) => listener.closeIdle()), IDLE_SWEEP_MS);
-    const deadline = setTimeout(() => this.#cut(), this.#options.stopDeadlineMs ?? 8000);
-    const bodies = setTimeout(() => this.#listeners.forEach((listener) => listener.cutIncomplete()), LAST_BODY_MS);
+    const deadline = setTimeout(() => this.#closeAll(), this.#options.stopDeadlineMs ?? 8000);
+    const bodies = setTimeout(() => this.#listeners.forEach((listener) => listener.closeIncomplete()), BODY_GRACE_MS);
     await closed;
     clearTimeout(bodies);
     clearInterval(sweep);
     clearTimeout(deadline);
   }
 
-  #cut(): void {
-    this.#options.logger.warn({ connections: this.#connections }, 'requests under way were cut');
-    for (const listener of this.#listeners) listener.cut();
+  #closeAll(): void {
+    this.#options.logger.warn(
+      { connections: this.#connections },
+      'in-flight requests were aborted at the stop deadline',
+    );
+    for (const listener of this.#listeners) listener.closeAll();
   }
 }
 
 /** Adds the built-in routes whose paths are not already taken. */
 function routesOf({ routes, routePrefix = '', metrics }: ServerOptions, readiness: Readiness): readonly Route[] {
   const taken = new Set(routes.map(({ path }) => path));
-  const own = ownRoutes(readiness, metrics).map((route) => ({ ...route, path: `${routePrefix}${route.path}` }));
+  const own = builtInRoutes(readiness, metrics).map((route) => ({ ...route, path: `${routePrefix}${route.path}` }));
   return [...routes, ...own.filter(({ path }) => !taken.has(path))];
 }
 
-function ownRoutes(readiness: Readiness, metrics: Metrics): readonly Route[] {
+function builtInRoutes(readiness: Readiness, metrics: Metrics): readonly Route[] {
   return [
     { method: 'GET', path: '/-/healthy', handler: () => ({ status: 200, body: 'Tandem is healthy.\n' }) },
     { method: 'GET', path: '/-/ready', handler: () => readiness.answer() },
@@ -141,4 +143,49 @@ function ownRoutes(readiness: Readiness, metrics: Metrics): readonly Route[] {
       }),
     },
   ];
+}
+
+/** Returns a URL that reaches the address from this machine. */
+function localUrl({ host, port }: ListenAddress, scheme = 'http'): string {
+  const reachable = host === '' || host === '::' || host === '0.0.0.0' ? '127.0.0.1' : host;
+  return `${scheme}://${formatAddress({ host: reachable, port })}`;
+}
+
+/** Runs all readiness checks concurrently. */
+class Readiness {
+  readonly #checks = new Map<string, ReadinessCheck>();
+  readonly #timeoutMs: number;
+
+  constructor(timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
+  }
+
+  add(name: string, check: ReadinessCheck): void {
+    this.#checks.set(name, check);
+  }
+
+  /** Returns 200, or 503 with a `name: reason` line for each failing check. */
+  async answer(): Promise<HttpResponse> {
+    const checks = [...this.#checks].map(async ([name, check]) => {
+      const reason = await this.#runCheck(check);
+      return reason === undefined ? '' : `${name}: ${reason}\n`;
+    });
+    const reasons = (await Promise.all(checks)).join('');
+    if (reasons === '') return { status: 200, body: 'Tandem is ready.\n' };
+    return { status: 503, body: `Tandem is not ready.\n${reasons}` };
+  }
+
+  async #runCheck(check: ReadinessCheck): Promise<string | undefined> {
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<string>((resolve) => {
+      timer = setTimeout(() => resolve(`no answer within ${this.#timeoutMs} ms`), this.#timeoutMs);
+    });
+    try {
+      return await Promise.race([check(), late]);
+    } catch (error) {
+      return describeError(error);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
 }

@@ -1,5 +1,4 @@
-export { createLogger, type LogDestination, type LoggerOptions, type LogStyle } from './create-logger.ts';
-export { formatLogfmt } from './logfmt.ts';
+export { createLogger, formatLogfmt, type LogDestination, type LoggerOptions, type LogStyle } from './create-logger.ts';
 export {
   LOG_FORMATS,
   LOG_LEVELS,

@@ -1,8 +1,8 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 
 import {
-  gauge,
   type CounterDefinition,
+  gauge,
   type GaugeDefinition,
   type HistogramDefinition,
   type MetricDefinition,
@@ -55,7 +55,7 @@ export interface Metrics {
 export const BUILD_METRICS = {
   buildInfo: gauge({
     name: 'tandem_build_info',
-    help: 'Always 1; its labels tell version, revision and Node version.',
+    help: 'Always 1, labelled with the version, revision and Node version.',
     labels: ['version', 'revision', 'node_version'],
   }),
 };

@@ -11,7 +11,7 @@ import {
 } from '../../src/config/index.ts';
 
 describe('durations', () => {
-  test("formatting and parsing round-trip", () => {
+  test('formatting and parsing round-trip', () => {
     fc.assert(
       fc.property(fc.nat(Number.MAX_SAFE_INTEGER), (durationMs) => {
         expect(parseDuration(formatDuration(durationMs))).toBe(durationMs);
@@ -33,7 +33,7 @@ describe('durations', () => {
     expect(parseDuration(text)).toBe(durationMs);
   });
 
-  test.each(['', '30', 's', '1.5h', '-1s', '30s1m', '1m1m', '1 m', '1M', '9999999999y'])("%j is invalid", (text) => {
+  test.each(['', '30', 's', '1.5h', '-1s', '30s1m', '1m1m', '1 m', '1M', '9999999999y'])('%j is invalid', (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 
@@ -43,13 +43,13 @@ describe('durations', () => {
     [129_600_000, '36h'],
     [172_800_000, '2d'],
     [1001, '1s1ms'],
-  ])("%d ms is formatted as %s", (durationMs, text) => {
+  ])('%d ms is formatted as %s', (durationMs, text) => {
     expect(formatDuration(durationMs)).toBe(text);
   });
 });
 
 describe('sizes', () => {
-  test("formatting and parsing round-trip", () => {
+  test('formatting and parsing round-trip', () => {
     fc.assert(
       fc.property(fc.nat(Number.MAX_SAFE_INTEGER), (bytes) => {
         expect(parseSize(formatSize(bytes))).toBe(bytes);
@@ -69,7 +69,7 @@ describe('sizes', () => {
     expect(parseSize(text)).toBe(bytes);
   });
 
-  test.each(['', 'MiB', '-1', '1.0001KiB', '16mib', '1EiB', '9999999TiB', '1iB'])("%j is invalid", (text) => {
+  test.each(['', 'MiB', '-1', '1.0001KiB', '16mib', '1EiB', '9999999TiB', '1iB'])('%j is invalid', (text) => {
     expect(parseSize(text)).toBeUndefined();
   });
 });
@@ -80,16 +80,16 @@ describe('addresses', () => {
     ['127.0.0.1:0', { host: '127.0.0.1', port: 0 }],
     ['localhost:80', { host: 'localhost', port: 80 }],
     ['[::1]:0', { host: '::1', port: 0 }],
-  ])("%s round-trips", (text, address) => {
+  ])('%s round-trips', (text, address) => {
     expect(parseAddress(text)).toEqual(address);
     expect(formatAddress(address)).toBe(text);
   });
 
-  test.each(['', '9460', ':', ':65536', ':-1', '::1:80', 'http://x:1', 'a b:1', ':1x'])("%j is invalid", (text) => {
+  test.each(['', '9460', ':', ':65536', ':-1', '::1:80', 'http://x:1', 'a b:1', ':1x'])('%j is invalid', (text) => {
     expect(parseAddress(text)).toBeUndefined();
   });
 
-  test("no input makes a parser throw", () => {
+  test('no input makes a parser throw', () => {
     fc.assert(
       fc.property(fc.string(), (text) => {
         const address = parseAddress(text);

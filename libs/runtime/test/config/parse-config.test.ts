@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import {
   address,
   configKeys,
+  type ConfigSources,
   duration,
   filePath,
   formatProblem,
@@ -12,7 +13,6 @@ import {
   section,
   size,
   url,
-  type ConfigSources,
 } from '../../src/config/index.ts';
 import { z } from 'zod';
 
@@ -66,8 +66,8 @@ function problems(given: Given): readonly string[] {
   return outcome.ok ? [] : outcome.problems.map(formatProblem);
 }
 
-describe("configuration sources", () => {
-  test("compiled defaults apply without any source", () => {
+describe('configuration sources', () => {
+  test('compiled defaults apply without any source', () => {
     expect(config({})).toEqual({
       web: { listen_address: { host: '', port: 9460 } },
       stream: {
@@ -81,7 +81,7 @@ describe("configuration sources", () => {
     });
   });
 
-  test("flags override the environment, which overrides the file, which overrides defaults", () => {
+  test('flags override the environment, which overrides the file, which overrides defaults', () => {
     const text = 'dedup: { failover_timeout: 1m, update_timeout: 10s, max_clusters: 1 }';
     const env = { TANDEM_DEDUP_UPDATE_TIMEOUT: '20s', TANDEM_DEDUP_MAX_CLUSTERS: '2' };
     const { dedup } = config({ text, env, argv: ['--dedup.max-clusters=3'] });
@@ -160,7 +160,7 @@ describe('the file', () => {
     expect(problems({ text })).toEqual([problem]);
   });
 
-  test("is reported when unreadable, whether the program, a flag or a variable names it", () => {
+  test('is reported when unreadable, whether the program, a flag or a variable names it', () => {
     const unread = (given: Given) => {
       const outcome = parseConfig(schema, { env: {}, argv: [], ...given });
       return outcome.ok ? [] : outcome.problems.map(({ where }) => where);
@@ -173,14 +173,14 @@ describe('the file', () => {
     expect(unread({ argv, env: { TANDEM_CONFIG_FILE: '/nowhere/b.yaml' } })).toEqual(['/nowhere/c.yaml']);
   });
 
-  test("expands environment variables and reports unset ones", () => {
+  test('expands environment variables and reports unset ones', () => {
     const text = 'stream:\n  kafka:\n    brokers: ${BROKERS}\n    partitions: ${N}\n    password: a$${b}$\n';
     const { kafka } = config({ text, env: { BROKERS: 'a:1,b:2', N: '3' } }).stream;
     expect([kafka.brokers, kafka.partitions, kafka.password?.reveal()]).toEqual([['a:1', 'b:2'], 3, 'a${b}$']);
     expect(problems({ text, env: { BROKERS: 'a' } })).toEqual(['tandem.yaml:4:17: environment variable N is not set']);
   });
 
-  test("may use anchors, but an alias bomb is rejected", () => {
+  test('may use anchors, but an alias bomb is rejected', () => {
     const shared = 'stream: { kafka: { brokers: &b [a] } }\nforward: { targets: [] }\n';
     expect(config({ text: shared }).stream.kafka.brokers).toEqual(['a']);
     let bomb = 'a0: &a0 [x,x,x,x,x,x,x,x,x]\n';
@@ -198,10 +198,10 @@ describe('secrets', () => {
     expect(targets[0]?.token?.reveal()).toBe('hunter2');
   });
 
-  test("set twice are rejected, unless one source takes precedence", () => {
+  test('set twice are rejected, unless one source takes precedence', () => {
     const both = 'stream:\n  kafka:\n    password: a\n    password_file: b\n';
     expect(problems({ text: both })).toEqual([
-      'tandem.yaml:4:5: stream.kafka.password_file: password is given as well: only one of them can be',
+      'tandem.yaml:4:5: stream.kafka.password_file: password is also set: set only one of them',
     ]);
     const file = 'stream: { kafka: { password_file: b } }';
     const env = { TANDEM_STREAM_KAFKA_PASSWORD: 'from env' };
@@ -210,7 +210,7 @@ describe('secrets', () => {
     expect(config({ env, argv, readFile: () => 'from file' }).stream.kafka.password?.reveal()).toBe('from file');
   });
 
-  test("with an unreadable file are reported with their location", () => {
+  test('with an unreadable file are reported with their location', () => {
     const readFile = () => {
       throw new Error('ENOENT: no such file');
     };
@@ -219,7 +219,7 @@ describe('secrets', () => {
     ]);
   });
 
-  test("do not appear in problems or in the printed configuration", () => {
+  test('do not appear in problems or in the printed configuration', () => {
     const bad = 'stream: { kafka: { password: 123456 } }\nlease: { url: "redis:/:hunter2" }\n';
     const shown = problems({ text: bad });
     expect(shown).toHaveLength(2);
@@ -230,7 +230,7 @@ describe('secrets', () => {
   });
 });
 
-describe("file paths", () => {
+describe('file paths', () => {
   const named = section({
     alerts: section({ config_file: filePath().optional() }),
     rule_files: z.array(filePath()).default([]),
@@ -251,12 +251,12 @@ describe("file paths", () => {
     expect(filesOf({ text: 'alerts: { config_file: /etc/a.yml }' })).toEqual(['/etc/a.yml', undefined]);
   });
 
-  test("in flags and variables are relative to the working directory", () => {
+  test('in flags and variables are relative to the working directory', () => {
     const env = { TANDEM_PASSWORD_FILE: 'p' };
     expect(filesOf({ text: '', env, argv: ['--alerts.config-file=a.yml'] })).toEqual(['a.yml', 'p']);
   });
 
-  test("in a list follow the same rules", () => {
+  test('in a list follow the same rules', () => {
     const text = 'rule_files: [rules/*.yml, /etc/rules.yml]';
     expect(listOf({ text })).toEqual(['conf/rules/*.yml', '/etc/rules.yml']);
     expect(listOf({ text, argv: ['--rule-files=a.yml,b.yml'] })).toEqual(['a.yml', 'b.yml']);
@@ -264,7 +264,7 @@ describe("file paths", () => {
 });
 
 describe('the environment', () => {
-  test("an unknown variable gets a warning with a suggestion, unless it is unrelated or from Kubernetes", () => {
+  test('an unknown variable gets a warning with a suggestion, unless it is unrelated or from Kubernetes', () => {
     const env = { TANDEM_STREAM_DRIVR: 'x', TANDEM_SERVICE_HOST: '10.0.0.1', TANDEM_PORT_9460_TCP_ADDR: 'x', PATH: '' };
     const outcome = parse({ env });
     expect(outcome.ok && outcome.warnings.map(formatProblem)).toEqual([
@@ -288,7 +288,7 @@ describe('flags', () => {
 });
 
 describe('the compiled configuration', () => {
-  test("is deeply frozen", () => {
+  test('is deeply frozen', () => {
     const compiled = config({ text: 'forward: { targets: [{ name: a, url: "http://h", labels: { x: y } }] }' });
     const target = compiled.forward.targets[0];
     expect([compiled, compiled.stream.kafka.brokers, target, target?.labels].every(Object.isFrozen)).toBe(true);
@@ -307,7 +307,7 @@ describe('the compiled configuration', () => {
 describe('the table of keys', () => {
   const rows = new Map(configKeys(schema).map((row) => [row.path, row]));
 
-  test("lists the flag, variable, type, default and description of each key", () => {
+  test('lists the flag, variable, type, default and description of each key', () => {
     expect(rows.get('web.listen_address')).toEqual({
       path: 'web.listen_address',
       flag: '--web.listen-address',
@@ -325,7 +325,7 @@ describe('the table of keys', () => {
     expect(rows.get('dedup.update_timeout')).toMatchObject({ type: 'duration', default: '15s' });
   });
 
-  test("lists file-only keys without a flag or variable", () => {
+  test('lists file-only keys without a flag or variable', () => {
     for (const path of ['forward.targets', 'forward.targets[].url', 'forward.targets[].labels']) {
       expect(rows.get(path)).toMatchObject({ flag: undefined, env: undefined });
     }

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { createMetrics } from '../../src/telemetry/metrics.ts';
 import { type LogFields, NO_LOGGER } from '../../src/telemetry/logger.ts';
 
-import { Reloader, type Reloaded } from '../../src/lifecycle/index.ts';
+import { type Reloaded, Reloader } from '../../src/lifecycle/index.ts';
 
 function reloaderOf(read: () => Reloaded | Promise<Reloaded>) {
   const metrics = createMetrics({ version: 'test', processMetrics: false });
@@ -12,8 +12,8 @@ function reloaderOf(read: () => Reloaded | Promise<Reloaded>) {
   return { reloader: new Reloader({ read, metrics, logger, now: () => clock.nowMs }), metrics, warnings, clock };
 }
 
-describe("a configuration reload", () => {
-  test("reports the applied keys and warns about keys that need a restart", async () => {
+describe('a configuration reload', () => {
+  test('reports the applied keys and warns about keys that need a restart', async () => {
     const changes = { applied: ['log.level'], restart: ['storage.path'] };
     const { reloader, metrics, warnings, clock } = reloaderOf(() => changes);
     clock.nowMs = 2_000_000;
@@ -24,7 +24,7 @@ describe("a configuration reload", () => {
     expect(text).toContain('tandem_config_last_reload_success_timestamp_seconds 2000');
   });
 
-  test("reports a failure and keeps the time of the last success", async () => {
+  test('reports a failure and keeps the time of the last success', async () => {
     const { reloader, metrics, clock } = reloaderOf(() => {
       throw new Error('line 3: not a duration');
     });
@@ -36,7 +36,7 @@ describe("a configuration reload", () => {
     expect(text).toContain('tandem_config_last_reload_success_timestamp_seconds 1000');
   });
 
-  test("never overlaps with another", async () => {
+  test('never overlaps with another', async () => {
     let reading = 0;
     let most = 0;
     const { reloader } = reloaderOf(async () => {

@@ -1,15 +1,15 @@
 import { EventEmitter } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
-import { NO_LOGGER, type Logger } from '../../src/telemetry/logger.ts';
+import { type Logger, NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 import {
   App,
-  EXIT_CODES,
-  runUntilSignal,
   type Component,
+  EXIT_CODES,
   type HostProcess,
   type ProcessEvent,
+  runUntilSignal,
 } from '../../src/lifecycle/index.ts';
 
 /** A fake process that emits signals and records its exit codes. */
@@ -60,7 +60,7 @@ describe('a running process', () => {
     expect(host.exits).toEqual([130]);
   });
 
-  test("exits 3 if a component does not stop in time", async () => {
+  test('exits 3 if a component does not stop in time', async () => {
     const { host, code } = await running({ stop: () => new Promise(() => undefined) });
     host.emit('SIGTERM');
     expect(await code).toBe(EXIT_CODES.incomplete);
@@ -78,7 +78,7 @@ describe('a running process', () => {
   });
 
   test.each(['uncaughtException', 'unhandledRejection'] as const)(
-    "%s is logged with its stack and exits 1",
+    '%s is logged with its stack and exits 1',
     async (event) => {
       const { host, lines } = await running();
       host.emit(event, new Error('a defect'));
@@ -87,7 +87,7 @@ describe('a running process', () => {
     },
   );
 
-  test("SIGHUP reloads one at a time and survives a failed reload", async () => {
+  test('SIGHUP reloads one at a time and survives a failed reload', async () => {
     let calls = 0;
     const reload = () => {
       calls++;
@@ -103,7 +103,7 @@ describe('a running process', () => {
     host.emit('SIGTERM');
   });
 
-  test("SIGHUP without a reload handler does not stop it", async () => {
+  test('SIGHUP without a reload handler does not stop it', async () => {
     const { app, host, code } = await running();
     host.emit('SIGHUP');
     expect(app.state).toBe('running');

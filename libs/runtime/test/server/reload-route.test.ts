@@ -30,18 +30,18 @@ describe('POST /-/reload', () => {
     expect(answer).toMatchObject({ status: 500, body: expect.stringContaining('too short') });
   });
 
-  test("reports an invalid configuration along with the keys applied from the others", async () => {
+  test('reports an invalid configuration along with the keys applied from the others', async () => {
     const answer = await answerOf([
       { ok: true, applied: ['log.level'], restart: [] },
       { ok: false, problem: 'alertmanager.yml:1:1: no route' },
     ]);
     expect(answer).toMatchObject({
       status: 500,
-      body: 'The configuration cannot be used, the one before stays:\nalertmanager.yml:1:1: no route\nApplied: log.level\n',
+      body: 'The configuration is invalid, keeping the previous one:\nalertmanager.yml:1:1: no route\nApplied: log.level\n',
     });
   });
 
-  test("does nothing when disabled", async () => {
+  test('does nothing when disabled', async () => {
     expect(await answerOf({ ok: true, applied: [], restart: [] }, false)).toMatchObject({ status: 403, reloads: 0 });
   });
 });

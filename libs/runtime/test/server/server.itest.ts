@@ -51,7 +51,7 @@ async function raw(server: HttpServer, text: string): Promise<Socket> {
 }
 
 /** Reads from a socket until the text matches the pattern or the socket ends. */
-async function said(socket: Socket, pattern?: RegExp): Promise<string> {
+async function readUntil(socket: Socket, pattern?: RegExp): Promise<string> {
   let text = '';
   for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
     text += String(chunk);
@@ -79,7 +79,7 @@ function gate<Value = void>() {
 }
 
 describe('routes', () => {
-  test("serves requests and exposes the bound port", async () => {
+  test('serves requests and exposes the bound port', async () => {
     const { server, url } = await serve({ routes: [post(measure)] });
     expect(server.address?.port).toBeGreaterThan(0);
     const response = await fetch(`${url}/write?x=1`, { method: 'POST', body: 'hello' });
@@ -94,7 +94,7 @@ describe('routes', () => {
     expect([wrong.status, wrong.headers.get('allow')]).toEqual([405, 'POST']);
   });
 
-  test("a thrown error becomes a 500 without its message, or a 503 with Retry-After if retryable", async () => {
+  test('a thrown error becomes a 500 without its message, or a 503 with Retry-After if retryable', async () => {
     const failing =
       (error: Error): Handler =>
       () => {
@@ -112,7 +112,7 @@ describe('routes', () => {
     expect([busy.status, busy.headers.get('retry-after')]).toEqual([503, '5']);
   });
 
-  test("compresses only on request, and only long text", async () => {
+  test('compresses only on request, and only long text', async () => {
     const body = 'sample '.repeat(1000);
     const get = (path: string, length: number) => ({
       method: 'GET' as const,
@@ -127,13 +127,13 @@ describe('routes', () => {
       server,
       'GET /long HTTP/1.1\r\nhost: x\r\naccept-encoding: gzip;q=0\r\nconnection: close\r\n\r\n',
     );
-    expect(await said(refused)).not.toContain('content-encoding');
+    expect(await readUntil(refused)).not.toContain('content-encoding');
   });
 
   test('HEAD has the headers of GET and no body', async () => {
     const { server } = await serve();
     const socket = await raw(server, 'HEAD /-/healthy HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n');
-    const text = await said(socket);
+    const text = await readUntil(socket);
     expect(text).toMatch(/^HTTP\/1\.1 200 .*content-length: 19\r\n/su);
     expect(text.endsWith('\r\n\r\n')).toBe(true);
   });
@@ -143,7 +143,7 @@ describe('bodies', () => {
   test('a declared length of 4 GiB is refused before anything is read', async () => {
     const { server, url } = await serve({ routes: [post(measure)] });
     const socket = await raw(server, 'POST /write HTTP/1.1\r\nhost: x\r\ncontent-length: 4294967296\r\n\r\n');
-    expect(await said(socket, /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
+    expect(await readUntil(socket, /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
     socket.destroy();
     expect(await value(url, 'tandem_http_bodies_refused_total{route="/write",reason="too-large"}')).toBe('1');
     expect(await value(url, 'tandem_http_body_bytes_in_flight ')).toBe('0');
@@ -153,10 +153,10 @@ describe('bodies', () => {
     const { server } = await serve({ routes: [{ ...post(measure), maxBodyBytes: 10 }] });
     const socket = await raw(server, 'POST /write HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n');
     socket.write(`8\r\n12345678\r\n8\r\n12345678\r\n`);
-    expect(await said(socket, /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
+    expect(await readUntil(socket, /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
   });
 
-  test("too many bytes in flight cause a 503 with Retry-After until they are released", async () => {
+  test('too many bytes in flight cause a 503 with Retry-After until they are released', async () => {
     const entered = gate();
     const leave = gate();
     const held: Handler = async (request) => {
@@ -185,7 +185,7 @@ describe('bodies', () => {
     idle.destroy();
   });
 
-  test("bytes reserved by a handler count too and are released", async () => {
+  test('bytes reserved by a handler count too and are released', async () => {
     const { url } = await serve({
       routes: [post((request) => request.reserve(80) ?? request.reserve(30) ?? { status: 204 })],
       maxBytesInFlight: 100,
@@ -194,18 +194,18 @@ describe('bodies', () => {
     expect(await value(url, 'tandem_http_body_bytes_in_flight ')).toBe('0');
   });
 
-  test("Expect: 100-continue is accepted or rejected before the body is sent", async () => {
+  test('Expect: 100-continue is accepted or rejected before the body is sent', async () => {
     const { server } = await serve({ routes: [{ ...post(measure), maxBodyBytes: 10 }] });
     const head = (length: number) =>
       `POST /write HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\ncontent-length: ${length}\r\n\r\n`;
     const allowed = await raw(server, head(5));
-    expect(await said(allowed, /\r\n\r\n/u)).toMatch(/^HTTP\/1\.1 100 /u);
+    expect(await readUntil(allowed, /\r\n\r\n/u)).toMatch(/^HTTP\/1\.1 100 /u);
     allowed.write('hello');
-    expect(await said(allowed, /5\n/u)).toMatch(/^HTTP\/1\.1 200 /u);
-    expect(await said(await raw(server, head(50)), /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
+    expect(await readUntil(allowed, /5\n/u)).toMatch(/^HTTP\/1\.1 200 /u);
+    expect(await readUntil(await raw(server, head(50)), /too large/u)).toMatch(/^HTTP\/1\.1 413 /u);
   });
 
-  test("a client disconnect aborts the request and releases its bytes", async () => {
+  test('a client disconnect aborts the request and releases its bytes', async () => {
     const reading = gate();
     const outcome = gate<string>();
     const handler: Handler = async (request) => {
@@ -226,7 +226,7 @@ describe('bodies', () => {
   });
 });
 
-describe("a server with access control", () => {
+describe('a server with access control', () => {
   const tenant: Handler = ({ headers }) => ({ status: 200, body: String(headers['x-tenant']) });
   const security: ServerSecurity = {
     tls: undefined,
@@ -237,15 +237,15 @@ describe("a server with access control", () => {
         : { outcome: 'refused', response: { status: 403, body: `${String(route)}\n` } },
   };
 
-  test("authorises by route for any form of the URL, and passes the admitted headers to the handler", async () => {
+  test('authorises by route for any form of the URL, and passes the admitted headers to the handler', async () => {
     const { server } = await serve({ security, routes: [post(tenant)] });
     for (const address of ['/write', '/write?x=/other', 'http://x/write']) {
       const request = `POST ${address} HTTP/1.1\r\nhost: x\r\nx-tenant: other\r\nconnection: close\r\n\r\n`;
-      expect(await said(await raw(server, request))).toMatch(/^HTTP\/1\.1 200 .*\r\n\r\nown$/su);
+      expect(await readUntil(await raw(server, request))).toMatch(/^HTTP\/1\.1 200 .*\r\n\r\nown$/su);
     }
   });
 
-  test("rejects and counts a request without revealing whether the route exists", async () => {
+  test('rejects and counts a request without revealing whether the route exists', async () => {
     const metrics = createMetrics({ version: '1', processMetrics: false });
     const { url } = await serve({ security, metrics, routes: [post(tenant), post(tenant, '/of/:id')] });
     expect(await (await fetch(`${url}/nothing`)).text()).toBe('undefined\n');
@@ -257,22 +257,22 @@ describe("a server with access control", () => {
 });
 
 describe('bad clients', () => {
-  test("malformed HTTP gets a 400 and oversized headers get a 431", async () => {
+  test('malformed HTTP gets a 400 and oversized headers get a 431', async () => {
     const { server, url } = await serve({ maxHeaderBytes: 1024 });
-    expect(await said(await raw(server, 'hello\r\n\r\n'))).toMatch(/^HTTP\/1\.1 400 /u);
+    expect(await readUntil(await raw(server, 'hello\r\n\r\n'))).toMatch(/^HTTP\/1\.1 400 /u);
     const large = `GET / HTTP/1.1\r\nhost: x\r\nx: ${'x'.repeat(4000)}\r\n\r\n`;
-    expect(await said(await raw(server, large))).toMatch(/^HTTP\/1\.1 431 /u);
+    expect(await readUntil(await raw(server, large))).toMatch(/^HTTP\/1\.1 431 /u);
     expect(await value(url, 'tandem_http_client_errors_total{reason="malformed"}')).toBe('1');
   });
 
   test('a client that does not send its request in time is answered 408', async () => {
     const { server } = await serve({ headersTimeoutMs: 50, requestTimeoutMs: 50, routes: [post(measure)] });
-    expect(await said(await raw(server, 'POST /write HTTP/1.1\r\nhost'))).toMatch(/^HTTP\/1\.1 408 /u);
+    expect(await readUntil(await raw(server, 'POST /write HTTP/1.1\r\nhost'))).toMatch(/^HTTP\/1\.1 408 /u);
   });
 });
 
 describe('health', () => {
-  test("is ready when all checks pass, and otherwise lists the reasons", async () => {
+  test('is ready when all checks pass, and otherwise lists the reasons', async () => {
     let reason: string | undefined = 'cannot be reached';
     const { server, url } = await serve({ readiness: { log: () => reason }, readinessTimeoutMs: 20 });
     server.addReadiness('lease', () => Promise.reject(new Error('refused')));
@@ -300,12 +300,12 @@ describe('start and stop', () => {
     });
   });
 
-  test("a non-local address is an error with a code", async () => {
+  test('a non-local address is an error with a code', async () => {
     const elsewhere = serve({ listenAddress: { host: '192.0.2.1', port: 0 } });
     await expect(elsewhere).rejects.toMatchObject({ code: 'TANDEM_SERVER_ADDRESS' });
   });
 
-  test("a stop finishes in-flight requests with Connection: close, and closes idle and unused connections", async () => {
+  test('a stop finishes in-flight requests with Connection: close, and closes idle and unused connections', async () => {
     const entered = gate();
     const leave = gate();
     const slow: Handler = async () => {
@@ -316,11 +316,11 @@ describe('start and stop', () => {
     const { server, url } = await serve({ routes: [post(slow)], stopDeadlineMs: 5000 });
     const unused = await raw(server, '');
     const idle = await raw(server, 'GET /-/healthy HTTP/1.1\r\nhost: x\r\n\r\n');
-    await said(idle, /healthy/u);
+    await readUntil(idle, /healthy/u);
     const answer = fetch(`${url}/write`, { method: 'POST' });
     await entered.opened;
     const stopped = server.stop();
-    await Promise.all([said(unused), said(idle)]);
+    await Promise.all([readUntil(unused), readUntil(idle)]);
     await expect(fetch(`${url}/-/healthy`)).rejects.toThrow();
     leave.open();
     const response = await answer;
@@ -328,7 +328,7 @@ describe('start and stop', () => {
     await stopped;
   });
 
-  test("a request that misses the stop deadline is aborted", async () => {
+  test('a request that misses the stop deadline is aborted', async () => {
     const entered = gate();
     const aborted = gate();
     const stuck: Handler = (request) => {
@@ -344,7 +344,7 @@ describe('start and stop', () => {
     expect(await answer).toBe('cut');
   });
 
-  test("stopping twice or before the start is harmless", async () => {
+  test('stopping twice or before the start is harmless', async () => {
     const { server } = await serve();
     expect(server.stop()).toBe(server.stop());
     await server.stop();
@@ -357,7 +357,7 @@ describe('start and stop', () => {
 });
 
 describe('several addresses', () => {
-  test("one server listens on all of them and reports the first as its address", async () => {
+  test('one server listens on all of them and reports the first as its address', async () => {
     const { server } = await serve({ furtherAddresses: [{ host: '127.0.0.1', port: 0 }], routes: [post(measure)] });
     const ports = server.addresses.map(({ port }) => port);
     expect(new Set(ports).size).toBe(2);
@@ -368,8 +368,8 @@ describe('several addresses', () => {
   });
 });
 
-describe("built-in routes", () => {
-  test("can be overridden and use the route prefix", async () => {
+describe('built-in routes', () => {
+  test('can be overridden and use the route prefix', async () => {
     const ok = { method: 'GET' as const, path: '/am/-/healthy', handler: () => ({ status: 200, body: 'OK' }) };
     const { url } = await serve({ routes: [ok], routePrefix: '/am' });
     expect(await (await fetch(`${url}/am/-/healthy`)).text()).toBe('OK');
@@ -387,6 +387,6 @@ test('a stop does not wait for clients that send nothing, half their headers or 
   });
   await raw(server, '');
   await raw(server, 'POST /write HTTP/1.1\r\nhost: x\r\ncontent-length: 10\r\n\r\nhalf');
-  await said(await raw(server, 'GET /-/healthy HTTP/1.1\r\nhost: x\r\n\r\nGET /-/hea'), /healthy/u);
+  await readUntil(await raw(server, 'GET /-/healthy HTTP/1.1\r\nhost: x\r\n\r\nGET /-/hea'), /healthy/u);
   await expect(server.stop()).resolves.toBeUndefined();
 });

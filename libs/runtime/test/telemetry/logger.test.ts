@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { createLogger, formatLogfmt, throttleLogger, type LogFormat, type Logger } from '../../src/telemetry/index.ts';
+import { createLogger, formatLogfmt, type LogFormat, type Logger, throttleLogger } from '../../src/telemetry/index.ts';
 
 function capture(format: LogFormat) {
   const lines: string[] = [];
@@ -19,7 +19,7 @@ describe('the logger', () => {
     ]);
   });
 
-  test("writes the log/slog layout on request", () => {
+  test('writes the log/slog layout on request', () => {
     const lines: string[] = [];
     const destination = { write: (line: string) => lines.push(line) };
     const logger = createLogger({ level: 'info', format: 'logfmt', style: 'slog', destination, now: () => 0 });
@@ -41,7 +41,7 @@ describe('the logger', () => {
     });
   });
 
-  test.each(['logfmt', 'json'] as const)("describes errors with their causes and masks secrets in %s", (format) => {
+  test.each(['logfmt', 'json'] as const)('describes errors with their causes and masks secrets in %s', (format) => {
     const { lines, logger } = capture(format);
     const error = new Error('cannot append', { cause: new Error('redis://a:hunter2@h gone') });
     logger.child({ password: secret }).error({ error, nested: { password: secret } }, 'failed');
@@ -50,7 +50,7 @@ describe('the logger', () => {
     expect(lines.join('').match(/<secret>/gu)).toHaveLength(3);
   });
 
-  test("a level change applies to every child", () => {
+  test('a level change applies to every child', () => {
     const { lines, logger } = capture('json');
     const child = logger.child({ component: 'x' });
     child.debug({}, 'unheard');
@@ -60,13 +60,13 @@ describe('the logger', () => {
     expect(lines).toHaveLength(1);
   });
 
-  test("a field cannot override the time, level or message", () => {
+  test('a field cannot override the time, level or message', () => {
     const { lines, logger } = capture('logfmt');
     logger.info({ level: 'x', msg: 'y', ts: 'z' }, 'hello');
     expect(lines[0]).toBe('ts=1970-01-01T00:00:00.000Z level=info msg=hello level_=x msg_=y ts_=z\n');
   });
 
-  test("logs a line even if JSON cannot represent its values", () => {
+  test('logs a line even if JSON cannot represent its values', () => {
     const { lines, logger } = capture('logfmt');
     const loop: Record<string, unknown> = { big: 1n };
     loop['self'] = loop;
@@ -112,7 +112,7 @@ describe('the throttled logger', () => {
     expect(lines.slice(3)).toEqual(['slow {"n":6}']);
   });
 
-  test("logs an endlessly repeated message once per interval", () => {
+  test('logs an endlessly repeated message once per interval', () => {
     const { lines, logger, endInterval } = throttled();
     for (let interval = 0; interval < 3; interval++) {
       for (let n = 0; n < 10; n++) logger.warn({}, 'slow');

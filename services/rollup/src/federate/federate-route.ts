@@ -1,19 +1,23 @@
-import { negotiateFormat } from '@tandem/prometheus/exposition';
-import { formatProblem, parseSelector, type Selector } from '@tandem/prometheus/promql';
+import {
+  type ExpositionFormat,
+  type ExpositionWriter,
+  type FamilyType,
+  negotiateFormat,
+  type WrittenSample,
+} from '@tandem/prometheus/exposition';
+import { formatProblem, METRIC_NAME, parseSelector, type Selector } from '@tandem/prometheus/promql';
 import { type HttpRequest, type HttpResponse, type ReadinessCheck, type Route } from '@tandem/runtime/server';
-import { compareText, type Label, patternSizeProblem } from '@tandem/prometheus/series';
+import { compareText, type Label, type Matcher, patternSizeProblem } from '@tandem/prometheus/series';
+import { type MetricMetadata } from './metadata.ts';
+import { type CachedSeries, type NewestSamples } from './newest-samples.ts';
+import { type FederationSettings } from '../settings.ts';
+import { hasCustomBuckets } from '@tandem/prometheus/histogram';
+import { setImmediate } from 'node:timers/promises';
 
-import { inSlices } from './in-slices.ts';
-import { type MetricNote } from './metric-notes.ts';
-import { type NewestSamples } from './newest-samples.ts';
-import { selectMetrics } from './select-series.ts';
-import { type FederationSettings } from './settings.ts';
-import { writeSeries } from './write-series.ts';
-
-export interface FederateRouteOptions {
+interface FederateRouteOptions {
   readonly samples: NewestSamples;
   /** Returns the current metadata by metric name. */
-  readonly notes: () => ReadonlyMap<string, MetricNote>;
+  readonly metadata: () => ReadonlyMap<string, MetricMetadata>;
   readonly settings: Pick<FederationSettings, 'externalLabels' | 'tenantHeader' | 'defaultTenant' | 'timeoutMs'>;
   readonly readiness: ReadinessCheck;
   /** Wall clock, Unix ms. */
@@ -60,12 +64,9 @@ async function answer(
   const format = negotiateFormat(request.headers.accept);
   const writer = format.createWriter();
   const metrics = selectMetrics(samples.of(tenantOf(request, settings)), selectors);
-  const isWritten = await inSlices(writeSeries(metrics, { ...options, notes: options.notes(), format, writer }), {
-    timeoutMs: settings.timeoutMs,
-    signal: request.signal,
-    now,
-  });
-  if (!isWritten) return { status: 503, body: `the answer took longer than ${settings.timeoutMs} ms\n` };
+  const steps = writeSeries(metrics, { ...options, metadata: options.metadata(), format, writer });
+  const isWritten = await runInSlices(steps, settings.timeoutMs, request.signal, now);
+  if (!isWritten) return { status: 503, body: `the response took longer than ${settings.timeoutMs} ms\n` };
   const headers = { 'content-type': format.contentType, vary: 'Accept-Encoding' };
   return { status: 200, headers, body: writer.finish() };
 }
@@ -73,4 +74,117 @@ async function answer(
 function tenantOf({ headers }: HttpRequest, settings: FederateRouteOptions['settings']): string {
   const named = headers[settings.tenantHeader.toLowerCase()];
   return typeof named === 'string' && named !== '' ? named : settings.defaultTenant;
+}
+
+/** A metric whose name matches at least one selector. */
+interface SelectedMetric {
+  readonly metric: string;
+  readonly series: ReadonlySet<CachedSeries>;
+  /** Whether any selector matches a series of this metric. */
+  selects(series: CachedSeries): boolean;
+}
+
+/** Returns the matching metrics sorted by name. `{}` selects nothing, as in Prometheus. */
+function selectMetrics(
+  held: ReadonlyMap<string, ReadonlySet<CachedSeries>>,
+  selectors: readonly Selector[],
+): readonly SelectedMetric[] {
+  const split = selectors
+    .filter(({ matchers }) => matchers.length > 0)
+    .map(({ matchers }) => ({
+      ofMetric: matchers.filter(({ name }) => name === METRIC_NAME),
+      ofLabels: matchers.filter(({ name }) => name !== METRIC_NAME),
+    }));
+  return [...held]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(([metric, series]) => ({
+      metric,
+      series,
+      anyOf: split.filter(({ ofMetric }) => ofMetric.every((matcher) => matcher.matches(metric))),
+    }))
+    .filter(({ anyOf }) => anyOf.length > 0)
+    .map(({ metric, series, anyOf }) => ({
+      metric,
+      series,
+      selects: (one) => anyOf.some(({ ofLabels }) => ofLabels.every((matcher) => isMet(matcher, one))),
+    }));
+}
+
+function isMet(matcher: Matcher, { labels }: CachedSeries): boolean {
+  return matcher.matches(labels.find(({ name }) => name === matcher.name)?.value ?? '');
+}
+
+interface WriteOptions {
+  readonly samples: Pick<NewestSamples, 'valueOf'>;
+  readonly metadata: ReadonlyMap<string, MetricMetadata>;
+  /** Labels added to series that lack them, sorted by name. */
+  readonly externalLabels: readonly Label[];
+  readonly format: Pick<ExpositionFormat, 'hasNativeHistograms'>;
+  readonly writer: ExpositionWriter;
+}
+
+/** Writes the newest selected samples, with one family per metric and type. It yields so that the caller can pause. */
+function* writeSeries(metrics: readonly SelectedMetric[], options: WriteOptions): Iterable<void> {
+  const { metadata, writer } = options;
+  for (const selected of metrics) {
+    const entry = metadata.get(selected.metric);
+    const families = new Map<FamilyType, WrittenSample[]>();
+    for (const series of selected.series) {
+      yield;
+      const sample = selected.selects(series) ? sampleOf(series, options) : undefined;
+      if (sample === undefined) continue;
+      const type = typeOf(sample.value, entry);
+      const family = families.get(type);
+      if (family === undefined) families.set(type, [sample]);
+      else family.push(sample);
+    }
+    for (const [type, samples] of families) {
+      writer.family({ name: selected.metric, type, ...(entry === undefined ? {} : { help: entry.help }) });
+      for (const sample of samples) {
+        yield;
+        writer.sample(sample);
+      }
+    }
+  }
+}
+
+function sampleOf(
+  series: Parameters<NewestSamples['valueOf']>[0],
+  { samples, externalLabels, format }: WriteOptions,
+): WrittenSample | undefined {
+  const sample = samples.valueOf(series);
+  if (sample === undefined) return undefined;
+  const { value, timeMs } = sample;
+  if (typeof value !== 'number' && !hasCustomBuckets(value) && !format.hasNativeHistograms) return undefined;
+  const { labels } = series;
+  const missing = externalLabels.filter((external) => !labels.some(({ name }) => name === external.name));
+  return { labels: [...labels, ...missing], value, timestampMs: timeMs };
+}
+
+function typeOf(value: WrittenSample['value'], entry: MetricMetadata | undefined): FamilyType {
+  if (typeof value === 'number') return entry?.type ?? 'untyped';
+  return value.resetHint === 'gauge' ? 'gaugehistogram' : 'histogram';
+}
+
+/** The longest time that a response may block the event loop. */
+const SLICE_MS = 10;
+
+/** Runs steps and periodically yields to the event loop. Returns false on a timeout or an abort. */
+async function runInSlices(
+  steps: Iterable<unknown>,
+  timeoutMs: number,
+  signal: AbortSignal,
+  now: () => number,
+): Promise<boolean> {
+  let sliceMs = now();
+  const endMs = sliceMs + timeoutMs;
+  const remaining = steps[Symbol.iterator]();
+  while (remaining.next().done !== true) {
+    const nowMs = now();
+    if (nowMs < sliceMs + SLICE_MS) continue;
+    if (nowMs >= endMs || signal.aborted) return false;
+    await setImmediate();
+    sliceMs = now();
+  }
+  return true;
 }

@@ -4,15 +4,15 @@ import { type RecordReader } from '@tandem/log';
 import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { ROLLUP_METRICS } from '../metrics.ts';
-import { type RulesInForce } from '../rules-in-force.ts';
+import { type RulesInForce } from '../active-rules.ts';
 import { federateRoute } from './federate-route.ts';
-import { currentNotes } from './metric-notes.ts';
+import { currentMetadata } from './metadata.ts';
 import { NewestSamples } from './newest-samples.ts';
 import { RollupsReader } from './rollups-reader.ts';
-import { type FederationSettings } from './settings.ts';
+import { type FederationSettings } from '../settings.ts';
 
 /** The interval at which inactive series are evicted. */
-const FORGET_INTERVAL_MS = 15_000;
+const EVICT_INTERVAL_MS = 15_000;
 /** The delay before retrying a failed read. */
 const RETRY_MS = 5000;
 
@@ -52,7 +52,7 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
       refused: () => instruments.federatedRefused.inc(),
       unreadable: (problem) => {
         instruments.unreadable.inc({ topic: 'rollups' });
-        logger.warn({ problem }, 'a record of rollups cannot be read; it is not federated');
+        logger.warn({ problem }, 'cannot decode a record in rollups, so it is not federated');
       },
     },
   });
@@ -62,24 +62,24 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
     lookbackMs,
     retryMs: RETRY_MS,
     take: (record) => samples.take(record),
-    onError: (error) => logger.warn({ topic, error }, 'federation is interrupted; what was recorded is read again'),
+    onError: (error) => logger.warn({ topic, error }, 'federation cannot read rollups, retrying'),
     now,
   });
-  const readiness = (): string | undefined => (reader.isComplete ? undefined : 'what was recorded is still being read');
+  const readiness = (): string | undefined => (reader.isComplete ? undefined : 'recorded series are still loading');
   instruments.federatedSeriesLimit.set(maxSeries);
   metrics.beforeRender(() => instruments.federatedSeries.set(samples.size));
-  let stopForgetting: (() => void) | undefined;
+  let stopEvicting: (() => void) | undefined;
   return {
     name: 'federation',
-    route: federateRoute({ samples, notes: currentNotes(rules), settings, readiness, now }),
+    route: federateRoute({ samples, metadata: currentMetadata(rules), settings, readiness, now }),
     readiness,
     start() {
       reader.start();
-      stopForgetting = every(FORGET_INTERVAL_MS, () => samples.forget());
+      stopEvicting = every(EVICT_INTERVAL_MS, () => samples.evict());
       return Promise.resolve();
     },
     async stop() {
-      stopForgetting?.();
+      stopEvicting?.();
       await reader.stop();
     },
   };

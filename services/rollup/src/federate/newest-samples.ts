@@ -1,13 +1,11 @@
-import { fromMessage } from '@tandem/prometheus/histogram';
+import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { type SampleReader } from '@tandem/remote-write';
 import { type Label, toHex } from '@tandem/prometheus/series';
 import { type LogRecord } from '@tandem/log';
+import { readBody, sortedLabels } from '../records/read-body.ts';
 
-import { readBody, sortedLabels } from '../read-body.ts';
-import { type HeldSample, HeldSeries } from './held-series.ts';
-
-export interface NewestSamplesOptions {
+interface NewestSamplesOptions {
   /** A series is evicted after this long without a sample. */
   readonly lookbackMs: number;
   /** The series limit across all tenants, including series that went stale within the lookback. */
@@ -20,21 +18,21 @@ export interface NewestSamplesOptions {
 }
 
 /** Receives reports of dropped data. */
-export interface NewestSamplesObserver {
+interface NewestSamplesObserver {
   /** A sample was dropped at the series limit. */
   refused(): void;
   unreadable(problem: string): void;
 }
 
 interface TenantSeries {
-  readonly byFingerprint: Map<string, HeldSeries>;
-  readonly byMetric: Map<string, Set<HeldSeries>>;
+  readonly byFingerprint: Map<string, CachedSeries>;
+  readonly byMetric: Map<string, Set<CachedSeries>>;
 }
 
 /** The return values of `SampleReader.series`. */
 const TAKEN = 0;
-const PASSED_OVER = -1;
-const NO_SERIES: ReadonlyMap<string, ReadonlySet<HeldSeries>> = new Map();
+const SKIPPED = -1;
+const NO_SERIES: ReadonlyMap<string, ReadonlySet<CachedSeries>> = new Map();
 
 /**
  * Keeps the newest sample of each series, from records in the format of `deduped`. Records may be repeated or out of
@@ -54,12 +52,14 @@ export class NewestSamples {
   }
 
   /** The series of a tenant by metric. */
-  of(tenant: string): ReadonlyMap<string, ReadonlySet<HeldSeries>> {
+  of(tenant: string): ReadonlyMap<string, ReadonlySet<CachedSeries>> {
     return this.#tenants.get(tenant)?.byMetric ?? NO_SERIES;
   }
 
   /** Returns a series' newest sample, unless it is a stale marker or older than the lookback. */
-  valueOf(series: HeldSeries): (HeldSample & { readonly value: Exclude<HeldSample['value'], 'stale'> }) | undefined {
+  valueOf(
+    series: CachedSeries,
+  ): (CachedSample & { readonly value: Exclude<CachedSample['value'], 'stale'> }) | undefined {
     const nowMs = this.#options.now();
     const sample = series.at(nowMs);
     if (sample === undefined || sample.timeMs < nowMs - this.#options.lookbackMs) return undefined;
@@ -74,7 +74,7 @@ export class NewestSamples {
   }
 
   /** Evicts series that have no sample within the lookback. */
-  forget(): void {
+  evict(): void {
     const oldestMs = this.#options.now() - this.#options.lookbackMs;
     for (const [tenant, { byFingerprint, byMetric }] of this.#tenants) {
       for (const [fingerprint, series] of byFingerprint) {
@@ -100,9 +100,9 @@ export class NewestSamples {
     const nowMs = now();
     const oldestMs = nowMs - this.#options.lookbackMs;
     let fingerprint = '';
-    let series: HeldSeries | undefined;
+    let series: CachedSeries | undefined;
     let unknown: readonly Label[] = [];
-    const add = (sample: HeldSample): void => {
+    const add = (sample: CachedSample): void => {
       // Expired samples must not use up the series limit.
       if (sample.timeMs < oldestMs) return;
       series ??= this.#open(tenant, fingerprint, unknown);
@@ -117,7 +117,7 @@ export class NewestSamples {
         unknown = sortedLabels(labels());
         if (unknown.some(({ name }) => name === METRIC_NAME)) return TAKEN;
         observer.unreadable('a series has no name');
-        return PASSED_OVER;
+        return SKIPPED;
       },
       sample: (_series, timeMs, value) => add({ timeMs, value }),
       stale: (_series, timeMs) => add({ timeMs, value: 'stale' }),
@@ -129,10 +129,10 @@ export class NewestSamples {
     };
   }
 
-  #open(tenant: TenantSeries, fingerprint: string, labels: readonly Label[]): HeldSeries | undefined {
+  #open(tenant: TenantSeries, fingerprint: string, labels: readonly Label[]): CachedSeries | undefined {
     if (this.#size >= this.#options.maxSeries) return undefined;
     const metric = labels.find(({ name }) => name === METRIC_NAME)?.value ?? '';
-    const series = new HeldSeries(
+    const series = new CachedSeries(
       metric,
       labels.filter(({ name }) => name !== METRIC_NAME),
     );
@@ -141,5 +141,54 @@ export class NewestSamples {
     tenant.byMetric.set(metric, others.add(series));
     this.#size++;
     return series;
+  }
+}
+
+interface CachedSample {
+  /** Unix ms. */
+  readonly timeMs: number;
+  readonly value: number | FloatHistogram | 'stale';
+}
+
+const NONE: readonly CachedSample[] = [];
+
+/**
+ * A series with its newest sample. If a sender's clock is ahead, samples from the future are held back until their
+ * time.
+ */
+export class CachedSeries {
+  readonly metric: string;
+  /** The labels sorted by name, without the metric name. */
+  readonly labels: readonly Label[];
+  #newest: CachedSample | undefined;
+  /** Future samples, oldest first. */
+  #future = NONE;
+
+  constructor(metric: string, labels: readonly Label[]) {
+    this.metric = metric;
+    this.labels = labels;
+  }
+
+  /** The time of the last sample, including future ones. */
+  get lastMs(): number {
+    return (this.#future.at(-1) ?? this.#newest)?.timeMs ?? -Infinity;
+  }
+
+  /** Adds a sample, but ignores it unless it is newer than the current one. */
+  add(sample: CachedSample, nowMs: number): void {
+    const newestMs = this.at(nowMs)?.timeMs ?? -Infinity;
+    if (sample.timeMs > nowMs) {
+      const others = this.#future.filter(({ timeMs }) => timeMs !== sample.timeMs);
+      this.#future = [...others, sample].sort((a, b) => a.timeMs - b.timeMs);
+    } else if (sample.timeMs > newestMs) this.#newest = sample;
+  }
+
+  /** Returns the newest sample that is not in the future. */
+  at(nowMs: number): CachedSample | undefined {
+    if (this.#future.length > 0) {
+      this.#newest = this.#future.findLast(({ timeMs }) => timeMs <= nowMs) ?? this.#newest;
+      this.#future = this.#future.filter(({ timeMs }) => timeMs > nowMs);
+    }
+    return this.#newest;
   }
 }

@@ -1,10 +1,9 @@
 import { wait } from '@tandem/runtime/lifecycle';
 import { isFederated } from '@tandem/records';
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
+import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 
-const CLOCK_SKEW_MS = 60_000;
-
-export interface RollupsReaderOptions {
+interface RollupsReaderOptions {
   readonly log: RecordReader;
   readonly topic: string;
   /** Reading starts this far in the past. */
@@ -48,7 +47,7 @@ export class RollupsReader {
 
   async #run(): Promise<void> {
     const { log, topic } = this.#options;
-    await this.#trying(async () => {
+    await this.#retry(async () => {
       this.#partitions ??= await log.partitions(topic);
       await Promise.all(Array.from({ length: this.#partitions }, (_, partition) => this.#follow(partition)));
     });
@@ -60,7 +59,7 @@ export class RollupsReader {
     const take = (record: LogRecord): void => {
       if (isFederated(record.headers)) this.#options.take(record);
     };
-    return this.#trying(async () => {
+    return this.#retry(async () => {
       this.#complete.delete(partition);
       const begin = await log.offsetAt(topic, partition, now() - lookbackMs - CLOCK_SKEW_MS);
       const from = await readToBarrier(log, source, begin, take);
@@ -70,7 +69,7 @@ export class RollupsReader {
   }
 
   /** Retries work until the reader is stopped. */
-  async #trying(work: () => Promise<void>): Promise<void> {
+  async #retry(work: () => Promise<void>): Promise<void> {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       try {

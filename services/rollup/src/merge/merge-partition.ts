@@ -2,33 +2,30 @@ import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { rollupProgressRecord } from '@tandem/records';
 import { type CompleteEvaluation } from '../engine/merge/pending-evaluations.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/plan-groups.ts';
-import { HOME } from '../engine/merge/place.ts';
+import { HOME_PARTITION, type RuleOutcome } from '../engine/merge/merge-stage.ts';
 import { labelsKey } from '../engine/labels/grouping.ts';
-import { type RuleOutcome } from '../engine/merge/merge-stage.ts';
 import { type Label } from '@tandem/prometheus/series';
 import { type Claim, type LogRecord, type OutgoingRecord, type RecordReader } from '@tandem/log';
 
-import { decodeParts } from '../parts-record.ts';
-import { progressOf } from '../progress.ts';
-import { type RulesInForce } from '../rules-in-force.ts';
+import { decodePartials } from '../records/partials.ts';
+import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
+import { type RulesInForce } from '../active-rules.ts';
 import { type RollupSettings } from '../settings.ts';
-import { GroupInPlace, type LastEvaluation, type MissingPast, type TenantOutcome } from './group-in-place.ts';
-import { readLastRecorded } from './last-recorded.ts';
-import { encodeRecorded, type Recorded } from './recorded-records.ts';
-import { rememberRecorded } from './read-recorded.ts';
+import { GroupState, type LastEvaluation, type MissingHistory, type TenantOutcome } from './group-state.ts';
+import { readLastRecorded, restoreHistory } from './restore.ts';
 
 export interface MergeObserver {
   recorded(group: PlannedGroup, timeMs: number, series: number): void;
   failed(group: PlannedGroup, rule: string, problem: string): void;
   /** Evaluations were skipped because a source partition did not send its partials. */
-  leftOut(group: PlannedGroup, evaluations: number): void;
+  skipped(group: PlannedGroup, evaluations: number): void;
   /** A record, or a native histogram in it, could not be decoded. */
   unreadable(topic: 'partials' | 'rollups', problem: string): void;
   /** A group is no longer evaluated in this partition. */
   gone(group: PlannedGroup): void;
 }
 
-export interface MergePartitionOptions {
+interface MergePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
   readonly claim: Claim;
   readonly settings: RollupSettings;
@@ -39,7 +36,7 @@ export interface MergePartitionOptions {
 /** Runs the merge stage on one claimed partition of `partials` (see "Two stages" in SPEC.md). */
 export class MergePartition {
   readonly #options: MergePartitionOptions;
-  #groups = new Map<string, GroupInPlace>();
+  #groups = new Map<string, GroupState>();
   #committed: number;
   /** The output that has not been committed yet. */
   #outputs: OutgoingRecord[] = [];
@@ -79,20 +76,20 @@ export class MergePartition {
     }
     await this.#commit(this.#committed);
     for await (const batch of log.read({ topic, partition, from: this.#committed, signal })) {
-      for (const record of batch.records) await this.#take(record);
+      for (const record of batch.records) await this.#consume(record);
       await this.#commit(batch.nextOffset);
     }
     return changed.aborted && !claim.signal.aborted;
   }
 
-  #replaceGroups(groups: Map<string, GroupInPlace>): void {
+  #replaceGroups(groups: Map<string, GroupState>): void {
     const before = [...this.#groups.values()];
     this.#groups = groups;
     for (const group of before) if (!this.#has(group)) this.#options.observer.gone(group.planned);
   }
 
   /** Whether any version of a group is being evaluated. */
-  #has({ planned }: GroupInPlace): boolean {
+  #has({ planned }: GroupState): boolean {
     return [...this.#groups.keys()].some((id) => groupNameOf(id) === groupNameOf(planned.id));
   }
 
@@ -102,24 +99,24 @@ export class MergePartition {
    *
    * @param now the output of the replacing group at that time, which gets no markers
    */
-  #endSeries(group: GroupInPlace, timeMs: number, now: readonly TenantOutcome[] = []): void {
+  #endSeries(group: GroupState, timeMs: number, now: readonly TenantOutcome[] = []): void {
     if (group.isFederatedOnly) return;
     const rules = this.#options.rules.configured.flatMap((other) => other.rules.map(({ rule }) => rule.record));
     const recorded = new Set(rules);
     const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
-    const mayGoOn = (labels: readonly Label[]): boolean =>
+    const mayContinue = (labels: readonly Label[]): boolean =>
       !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
     for (const { tenant, ended } of group.end()) {
       const elements = now.find((outcome) => outcome.tenant === tenant)?.elements ?? [];
       const kept = new Set(elements.map(({ labels }) => labelsKey(labels)));
       const gone = ended.filter((labels) => !kept.has(labelsKey(labels)));
-      const others = gone.filter(mayGoOn);
+      const others = gone.filter(mayContinue);
       this.#write(group, { tenant, timeMs: timeMs - 1, elements: [], ended: others });
       this.#write(group, { tenant, timeMs, elements: [], ended: gone.filter((labels) => !others.includes(labels)) });
     }
   }
 
-  #write({ planned, isFederatedOnly }: GroupInPlace, recorded: Recorded): void {
+  #write({ planned, isFederatedOnly }: GroupState, recorded: Recorded): void {
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#options;
     const { partition } = claim;
@@ -140,20 +137,20 @@ export class MergePartition {
     this.#committed = next;
   }
 
-  async #begin(): Promise<Map<string, GroupInPlace>> {
+  async #begin(): Promise<Map<string, GroupState>> {
     const { log, claim, settings, rules } = this.#options;
     const { deduped, rollups } = settings.topics;
     const sources = await log.partitions(deduped);
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
-    const recorded = await progressOf(log, source);
-    const series = await readLastRecorded(log, source, { recorded, groups: rules.groups, settings });
-    const isHome = claim.partition === HOME;
+    const recorded = await readProgress(log, source);
+    const series = await readLastRecorded(log, source, recorded, rules.groups, settings.maxDecodedBytes);
+    const isHome = claim.partition === HOME_PARTITION;
     const lasts = new Map<string, LastEvaluation>();
     for (const [id, timeMs] of recorded) {
       const last = lasts.get(groupNameOf(id));
       if (last === undefined || last.timeMs < timeMs) lasts.set(groupNameOf(id), { timeMs });
     }
-    const groups = new Map<string, GroupInPlace>();
+    const groups = new Map<string, GroupState>();
     const begun = new Set<string>();
     for (const planned of rules.groups) {
       const name = groupNameOf(planned.id);
@@ -163,17 +160,17 @@ export class MergePartition {
       const hasBegun = recorded.has(planned.id);
       if (hasBegun) begun.add(name);
       const isFederatedOnly = rules.isFederatedOnly(planned);
-      const patience = settings.pending;
-      const group = new GroupInPlace({ planned, sources, patience, isHome, last, isFederatedOnly, hasBegun });
-      group.goOnFrom(series.get(planned.id) ?? new Map());
+      const limits = settings.pending;
+      const group = new GroupState({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun });
+      group.restoreTotals(series.get(planned.id) ?? new Map());
       groups.set(planned.id, group);
     }
     return groups;
   }
 
-  async #take(record: LogRecord): Promise<void> {
+  async #consume(record: LogRecord): Promise<void> {
     const { observer } = this.#options;
-    const decoded = decodeParts(record);
+    const decoded = decodePartials(record);
     if (!decoded.ok) {
       observer.unreadable('partials', decoded.problem);
       return;
@@ -181,34 +178,31 @@ export class MergePartition {
     // Unknown groups come from instances with a different configuration.
     const group = this.#groups.get(decoded.group);
     if (group === undefined) return;
-    const { complete, leftOut } = group.pending.take(decoded.parts, {
-      position: record.offset,
-      appendedMs: record.timestampMs,
-    });
+    const { complete, skipped } = group.pending.take(decoded.partials, record.offset, record.timestampMs);
     // Until a new version starts, the old version records the evaluations that it misses.
-    if (leftOut > 0 && this.#replacedBy(group).length === 0) observer.leftOut(group.planned, leftOut);
+    if (skipped > 0 && this.#replacedBy(group).length === 0) observer.skipped(group.planned, skipped);
     for (const evaluation of complete) {
-      const missing = group.missingPast(evaluation.timeMs);
-      if (missing !== undefined) await this.#remember(group, missing, record.offset);
+      const missing = group.missingHistory(evaluation.timeMs);
+      if (missing !== undefined) await this.#restoreHistory(group, missing, record.offset);
       this.#record(group, evaluation);
     }
   }
 
   /** Commits first, because the history is read back from the log. */
-  async #remember(group: GroupInPlace, missing: MissingPast, position: number): Promise<void> {
+  async #restoreHistory(group: GroupState, missing: MissingHistory, position: number): Promise<void> {
     const { log, settings, claim, observer } = this.#options;
     const { partition, signal } = claim;
     const unreadable = (problem: string): void => observer.unreadable('rollups', problem);
     await this.#commit(position);
-    await rememberRecorded(group, missing, { log, settings, partition, signal, unreadable });
+    await restoreHistory(group, missing, { log, settings, partition, signal, unreadable });
   }
 
-  #record(group: GroupInPlace, evaluation: CompleteEvaluation): void {
+  #record(group: GroupState, evaluation: CompleteEvaluation): void {
     const { planned, recordedMs } = group;
     const { timeMs } = evaluation;
     const evaluated = group.evaluate(evaluation);
     for (const { tenant, outcomes, elements, ended } of evaluated) {
-      this.#tell(planned, outcomes);
+      this.#reportFailures(planned, outcomes);
       this.#options.observer.recorded(planned, timeMs, elements.length);
       this.#write(group, { tenant, timeMs, elements, ended });
     }
@@ -222,13 +216,13 @@ export class MergePartition {
   }
 
   /** Returns the older versions of a group, which follow it in the list. */
-  #replacedBy({ planned }: GroupInPlace): readonly string[] {
+  #replacedBy({ planned }: GroupState): readonly string[] {
     const ids = [...this.#groups.keys()];
-    const behind = ids.slice(ids.indexOf(planned.id) + 1);
-    return behind.filter((id) => groupNameOf(id) === groupNameOf(planned.id));
+    const later = ids.slice(ids.indexOf(planned.id) + 1);
+    return later.filter((id) => groupNameOf(id) === groupNameOf(planned.id));
   }
 
-  #tell(planned: PlannedGroup, outcomes: readonly RuleOutcome[]): void {
+  #reportFailures(planned: PlannedGroup, outcomes: readonly RuleOutcome[]): void {
     for (const [index, { problem }] of outcomes.entries()) {
       if (problem === undefined) continue;
       const { record = '', text = '' } = planned.rules[index]?.rule ?? {};

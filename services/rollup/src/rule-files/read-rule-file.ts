@@ -52,7 +52,7 @@ export function readRuleFile(text: string, file: string, defaults: RuleDefaults)
   decoding.warnings.push(...warnings);
   try {
     const value = decoding.read(ruleFile, specOf(root) ?? root, ruleFile.zero());
-    if (value !== FAILED) return readGroups(value, { file, defaults, decoding });
+    if (value !== FAILED) return readGroups(value, file, defaults, decoding);
   } catch (stopped) {
     if (!(stopped instanceof ReadingStopped)) throw stopped;
     decoding.fail(stopped.at, stopped.message);
@@ -81,14 +81,12 @@ function isText(node: YamlNode | undefined, text: string): boolean {
   return node?.kind === 'scalar' && node.text === text;
 }
 
-interface Reading {
-  readonly file: string;
-  readonly defaults: RuleDefaults;
-  readonly decoding: Decoding;
-}
-
-function readGroups({ groups: nodes }: RuleFileNode, reading: Reading): RuleFileOutcome {
-  const { decoding, defaults, file } = reading;
+function readGroups(
+  { groups: nodes }: RuleFileNode,
+  file: string,
+  defaults: RuleDefaults,
+  decoding: Decoding,
+): RuleFileOutcome {
   const names = new Set<string>();
   const groups = nodes.map((node): RuleGroup => {
     checkGroup(node, names, refuserOf(node, decoding));
@@ -100,7 +98,7 @@ function readGroups({ groups: nodes }: RuleFileNode, reading: Reading): RuleFile
       evaluationOffsetMs: 0,
       queryOffsetMs: node.query_offset ?? defaults.queryOffsetMs,
       limit: node.limit,
-      rules: node.rules.flatMap((rule, index) => readRule(rule, { group: node, number: index + 1 }, decoding)),
+      rules: node.rules.flatMap((rule, index) => readRule(rule, node, index + 1, decoding)),
     };
   });
   const { problems } = decoding;
@@ -114,11 +112,7 @@ function readGroups({ groups: nodes }: RuleFileNode, reading: Reading): RuleFile
 }
 
 /** Validates any rule, but returns only recording rules. */
-function readRule(
-  node: RuleNode,
-  { group, number }: { readonly group: GroupNode; readonly number: number },
-  decoding: Decoding,
-): readonly RecordingRule[] {
+function readRule(node: RuleNode, group: GroupNode, number: number, decoding: Decoding): readonly RecordingRule[] {
   const name = JSON.stringify(node.alert || node.record);
   const refuse = refuserOf(node, decoding, `group ${JSON.stringify(group.name)}, rule ${number}, ${name}: `);
   checkRule(node, refuse);

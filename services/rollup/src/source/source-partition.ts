@@ -1,45 +1,39 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-
 import { hasWatermark, isWatermark, watermarkOf } from '@tandem/records';
-import { HOME, placeOf } from '../engine/merge/place.ts';
-import { SourceEvaluator, type SourceEvaluation } from '../engine/source/source-evaluator.ts';
-import { type GroupPart } from '../engine/aggregate/part.ts';
-import { type PartsByLeaf } from '../engine/merge/merge-stage.ts';
+import { HOME_PARTITION, mergePartitionOf } from '../engine/merge/merge-stage.ts';
+import { type SourceEvaluation, SourceEvaluator } from '../engine/source/source-evaluator.ts';
+import { type GroupPartial, type PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
 import {
   type Claim,
   type ConsumerGroups,
+  firstRecordFrom,
   lastRecordBefore,
-  lostBefore,
   type LogRecord,
+  lostBefore,
   type LostRange,
   type OutgoingRecord,
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
-
-import { encodeParts } from '../parts-record.ts';
-import { progressOfAll } from '../progress.ts';
-import { type RulesInForce } from '../rules-in-force.ts';
+import { encodePartials } from '../records/partials.ts';
+import { readCommonProgress } from '../records/rollups.ts';
+import { type RulesInForce } from '../active-rules.ts';
 import { type RollupSettings } from '../settings.ts';
-import { Turns } from '../turns.ts';
-import { takeRecord, type SourceObserver } from './read-record.ts';
-import { type PartitionPast, readSamples, readWindows } from './read-windows.ts';
-import { silentWatermark } from './silent-watermark.ts';
+import { loadRecord, replaySamples, type ReplaySource, replayWindows, type SourceObserver } from './load-samples.ts';
 
 /** A transaction is committed once it has this many records. */
-const MOST_OUTPUTS = 500;
+const MAX_OUTPUTS = 500;
 
 export interface PartitionObserver extends SourceObserver {
-  evaluated(evaluation: SourceEvaluation): void;
   lost(lost: LostRange): void;
   /** Reports the number of selected series and the consumer lag. */
-  stands(series: number, lagRecords: number, watermarkMs: number | undefined): void;
+  progress(series: number, lagRecords: number): void;
   /** The claim on the partition has ended. */
   ended(): void;
 }
 
-export interface SourcePartitionOptions {
+interface SourcePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'> & Pick<ConsumerGroups, 'committed'>;
   readonly claim: Claim;
   readonly settings: RollupSettings;
@@ -48,7 +42,7 @@ export interface SourcePartitionOptions {
   /** Unix ms. */
   readonly now: () => number;
   /** Calls `step` periodically. Returns a function that stops it. */
-  readonly everySoOften: (step: () => void) => () => void;
+  readonly onInterval: (step: () => void) => () => void;
   /** Called once the partition's windows have been rebuilt. */
   readonly onRebuilt: () => void;
 }
@@ -56,18 +50,18 @@ export interface SourcePartitionOptions {
 /** Runs the source stage on one claimed partition of `deduped` (see "Two stages" in SPEC.md). */
 export class SourcePartition {
   readonly #options: SourcePartitionOptions;
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   /** All records before this offset have been consumed, and the evaluations they made due have been emitted. */
   #position: number;
   #committed: number;
   /** The wall-clock time of the last samples or watermark. */
-  #heardMs: number;
-  #places = 1;
+  #lastSeenMs: number;
+  #mergePartitions = 1;
   /** Whether the partition has had samples or watermarks. Metadata, which senders repeat, does not count. */
   #isInUse = false;
   #evaluator: SourceEvaluator;
   #groups: readonly PlannedGroup[];
-  #isFollowing = false;
+  #isReloading = false;
 
   constructor(options: SourcePartitionOptions) {
     this.#options = options;
@@ -75,13 +69,13 @@ export class SourcePartition {
     this.#evaluator = new SourceEvaluator(this.#groups, { recordedMs: new Map() });
     this.#position = options.claim.position;
     this.#committed = options.claim.position;
-    this.#heardMs = options.now();
+    this.#lastSeenMs = options.now();
   }
 
   /** Runs until the claim ends. Rejects when a commit fails. */
   async run(): Promise<void> {
-    const { log, claim, settings, everySoOften } = this.#options;
-    this.#places = await log.partitions(settings.topics.partials);
+    const { log, claim, settings, onInterval } = this.#options;
+    this.#mergePartitions = await log.partitions(settings.topics.partials);
     // This pins the starting offset for later owners if nothing has been committed yet.
     await claim.commit(claim.position);
     this.#evaluator = await this.#rebuild();
@@ -92,18 +86,18 @@ export class SourcePartition {
         if (!claim.signal.aborted) failed.abort(error);
       });
     };
-    const endLooking = everySoOften(() => {
-      orFail(this.#turns.take(() => this.#lookAround()));
-      orFail(this.#followRules());
+    const stopTicking = onInterval(() => {
+      orFail(this.#queue.run(() => this.#tick()));
+      orFail(this.#reloadRules());
     });
     try {
       const { topic, partition } = claim;
       const signal = AbortSignal.any([claim.signal, failed.signal]);
       for await (const batch of log.read({ topic, partition, from: claim.position, signal })) {
-        await this.#turns.take(() => this.#takeBatch(batch));
+        await this.#queue.run(() => this.#consumeBatch(batch));
       }
     } finally {
-      endLooking();
+      stopTicking();
       this.#options.observer.ended();
     }
     failed.signal.throwIfAborted();
@@ -118,31 +112,31 @@ export class SourcePartition {
     const { topic, partition, position, signal } = claim;
     const last = await lastRecordBefore(log, { topic, partition, signal }, position);
     const watermarkMs = last === undefined ? undefined : watermarkOf(last.headers);
-    const recordedMs = await progressOfAll(log, { topic: settings.topics.rollups, signal });
+    const recordedMs = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
     const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.patienceMs;
     const evaluator = new SourceEvaluator(this.#groups, { watermarkMs, recordedMs, beginsAfterMs });
     this.#isInUse = last !== undefined && hasWatermark(last.headers);
-    if (last !== undefined) await readWindows(evaluator, last, this.#past, Math.min(...recordedMs.values()));
+    if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, Math.min(...recordedMs.values()));
     return evaluator;
   }
 
-  get #past(): PartitionPast {
+  get #replaySource(): ReplaySource {
     const { log, claim, settings } = this.#options;
     return { log, claim, maxDecodedBytes: settings.maxDecodedBytes };
   }
 
   /** Switches to reloaded rules. The old rules keep running while missing windows are read. */
-  async #followRules(): Promise<void> {
+  async #reloadRules(): Promise<void> {
     const { groups } = this.#options.rules;
-    if (groups === this.#groups || this.#isFollowing) return;
-    this.#isFollowing = true;
-    const isDone = await this.#turns.take(() => {
+    if (groups === this.#groups || this.#isReloading) return;
+    this.#isReloading = true;
+    const isDone = await this.#queue.run(() => {
       const hasWindows = this.#evaluator.change(groups);
       if (hasWindows) this.#groups = groups;
       return Promise.resolve(hasWindows);
     });
     if (!isDone) await this.#replaceEvaluator(groups);
-    this.#isFollowing = false;
+    this.#isReloading = false;
   }
 
   async #replaceEvaluator(groups: readonly PlannedGroup[]): Promise<void> {
@@ -150,54 +144,53 @@ export class SourcePartition {
     const next = new SourceEvaluator(groups, { recordedMs: new Map() });
     const position = this.#position;
     const last = await lastRecordBefore(this.#options.log, { topic, partition, signal }, position);
-    if (last !== undefined) await readWindows(next, last, this.#past);
-    await this.#turns.take(async () => {
-      await readSamples(next, { from: position, until: this.#position }, this.#past);
+    if (last !== undefined) await replayWindows(next, last, this.#replaySource);
+    await this.#queue.run(async () => {
+      await replaySamples(next, { from: position, until: this.#position }, this.#replaySource);
       signal.throwIfAborted();
-      next.succeed(this.#evaluator, groups);
+      next.takeOver(this.#evaluator, groups);
       this.#evaluator = next;
       this.#groups = groups;
     });
   }
 
-  async #takeBatch(batch: RecordBatch): Promise<void> {
+  async #consumeBatch(batch: RecordBatch): Promise<void> {
     const { observer, now } = this.#options;
     const lost = lostBefore(batch);
     if (lost !== undefined) observer.lost(lost);
-    let isHeard = false;
+    let isActive = false;
     for (const record of batch.records) {
       const watermarkMs = isWatermark(record.headers) ? watermarkOf(record.headers) : undefined;
       if (watermarkMs !== undefined) {
         await this.#advance(watermarkMs, record.offset);
-        isHeard = true;
-      } else if (this.#take(record)) isHeard = true;
+        isActive = true;
+      } else if (this.#consume(record)) isActive = true;
       this.#position = record.offset + 1;
     }
     this.#position = batch.nextOffset;
-    if (isHeard) {
-      this.#heardMs = now();
+    if (isActive) {
+      this.#lastSeenMs = now();
       this.#isInUse = true;
     }
-    observer.stands(this.#evaluator.series, batch.end - batch.nextOffset, undefined);
+    observer.progress(this.#evaluator.series, batch.end - batch.nextOffset);
   }
 
   /** Returns whether the record has samples. Without rules nothing is kept, since later rules replay the log. */
-  #take(record: LogRecord): boolean {
+  #consume(record: LogRecord): boolean {
     const { observer, settings } = this.#options;
     if (this.#groups.length === 0) return true;
-    return takeRecord(record, this.#evaluator, { observer, maxDecodedBytes: settings.maxDecodedBytes });
+    return loadRecord(record, this.#evaluator, settings.maxDecodedBytes, observer);
   }
 
   /** Emits the evaluations that a watermark makes due. If this is interrupted, reading resumes at its offset `at`. */
   async #advance(watermarkMs: number, at: number): Promise<void> {
     const { observer, claim } = this.#options;
     let outputs: OutgoingRecord[] = [];
-    let isGiven = false;
+    let hasEmitted = false;
     for (const evaluation of this.#evaluator.advance(watermarkMs)) {
-      isGiven = true;
+      hasEmitted = true;
       outputs.push(...this.#encode(evaluation));
-      observer.evaluated(evaluation);
-      if (outputs.length < MOST_OUTPUTS) {
+      if (outputs.length < MAX_OUTPUTS) {
         // This lets the process serve requests between evaluations.
         await nextTurn();
         continue;
@@ -205,65 +198,98 @@ export class SourcePartition {
       await claim.commit(this.#position, outputs);
       outputs = [];
     }
-    if (isGiven) {
+    if (hasEmitted) {
       this.#committed = Math.max(at + 1, this.#position);
       await claim.commit(this.#committed, outputs);
     }
-    observer.stands(this.#evaluator.series, 0, watermarkMs);
+    observer.progress(this.#evaluator.series, 0);
   }
 
   /** Encodes a record for every merge partition, because each waits to hear from every source. */
   #encode({ group, timeMs, tenants }: SourceEvaluation): readonly OutgoingRecord[] {
     const { claim, settings } = this.#options;
     const topic = settings.topics.partials;
-    const places = Array.from({ length: this.#places }, () => new Map<string, Map<number, GroupPart[]>>());
-    for (const [tenant, parts] of tenants) {
+    const partitions = Array.from(
+      { length: this.#mergePartitions },
+      () => new Map<string, Map<number, GroupPartial[]>>(),
+    );
+    for (const [tenant, partials] of tenants) {
       // The home partition emits constants, so it needs to know every tenant.
-      places[HOME]?.set(tenant, new Map());
-      this.#share(group.leaves, { tenant, parts }, places);
+      partitions[HOME_PARTITION]?.set(tenant, new Map());
+      this.#distribute(group.leaves, tenant, partials, partitions);
     }
-    return places.flatMap((own, partition) =>
-      encodeParts(group.id, { source: claim.partition, timeMs, tenants: own }, { topic, partition }),
+    return partitions.flatMap((own, partition) =>
+      encodePartials(group.id, { source: claim.partition, timeMs, tenants: own }, topic, partition),
     );
   }
 
-  #share(
+  #distribute(
     leaves: SourceEvaluation['group']['leaves'],
-    { tenant, parts }: { readonly tenant: string; readonly parts: PartsByLeaf },
-    places: readonly Map<string, Map<number, GroupPart[]>>[],
+    tenant: string,
+    partials: PartialsByLeaf,
+    partitions: readonly Map<string, Map<number, GroupPartial[]>>[],
   ): void {
-    for (const [index, groups] of parts) {
+    for (const [index, groups] of partials) {
       const leaf = leaves[index];
       if (leaf === undefined) continue;
-      for (const part of groups) {
-        const place = places[placeOf(leaf, part.labels, this.#places)];
-        const ofTenant = place?.get(tenant) ?? new Map<number, GroupPart[]>();
-        place?.set(tenant, ofTenant);
+      for (const partial of groups) {
+        const destination = partitions[mergePartitionOf(leaf, partial.labels, this.#mergePartitions)];
+        const ofTenant = destination?.get(tenant) ?? new Map<number, GroupPartial[]>();
+        destination?.set(tenant, ofTenant);
         const ofLeaf = ofTenant.get(index);
-        if (ofLeaf === undefined) ofTenant.set(index, [part]);
-        else ofLeaf.push(part);
+        if (ofLeaf === undefined) ofTenant.set(index, [partial]);
+        else ofLeaf.push(partial);
       }
     }
   }
 
   /** Advances an idle partition's watermark by the wall clock, and commits the offset. */
-  async #lookAround(): Promise<void> {
-    const { log, claim, settings, now } = this.#options;
+  async #tick(): Promise<void> {
+    const { claim, settings, now } = this.#options;
     if (claim.signal.aborted) return;
     // A partition that has been in use waits for late samples as long as dedup does.
     const patienceMs = this.#isInUse ? settings.patienceMs : settings.idleAfterMs;
-    if (now() - this.#heardMs >= patienceMs) {
-      const watermarkMs = await silentWatermark({
-        log,
-        settings,
-        claim,
-        position: this.#position,
-        nowMs: now(),
-      });
+    if (now() - this.#lastSeenMs >= patienceMs) {
+      const watermarkMs = await idleWatermark(this.#options, this.#position, now());
       if (watermarkMs !== undefined) await this.#advance(watermarkMs, this.#position - 1);
     }
     if (this.#position === this.#committed) return;
     await claim.commit(this.#position);
     this.#committed = this.#position;
+  }
+}
+
+/**
+ * Derives an idle partition's watermark from the wall clock, once dedup has read all its input and this stage has read
+ * all of dedup's output. Returns `undefined` while anything is still unread.
+ */
+async function idleWatermark(
+  { log, settings, claim: { partition, signal } }: SourcePartitionOptions,
+  position: number,
+  nowMs: number,
+): Promise<number | undefined> {
+  const { samples, deduped } = settings.topics;
+  const received = await log.bounds(samples, partition);
+  const read = (await log.committed(settings.dedupGroup, samples, partition)) ?? received.start;
+  if (read < received.end) return undefined;
+  // The end is fetched after dedup's offset, so it covers all output up to that offset. It may also include a
+  // transaction marker, which readers never see.
+  const { end } = await log.bounds(deduped, partition);
+  const unread =
+    position < end
+      ? await firstRecordFrom(log, { topic: deduped, partition, signal }, { from: position, until: end })
+      : undefined;
+  return unread === undefined ? nowMs - settings.watermarkDelayMs : undefined;
+}
+
+/** Runs tasks one at a time, in submission order. */
+class SerialQueue {
+  #last: Promise<unknown> = Promise.resolve();
+
+  /** Runs a task after all earlier ones. A failure rejects only that task's promise. */
+  run<T>(work: () => Promise<T>): Promise<T> {
+    const turn = this.#last.then(work);
+    this.#last = turn.catch(() => undefined);
+    return turn;
   }
 }

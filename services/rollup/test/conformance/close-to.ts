@@ -5,7 +5,7 @@ export type RecordedNumbers = Readonly<Record<string, number>>;
 
 export function numbersOf(values: Iterable<readonly [series: string, value: Value]>): RecordedNumbers {
   return Object.fromEntries(
-    [...values].flatMap(([series, value]) => partsOf(value).map(([part, number]) => [series + part, number])),
+    [...values].flatMap(([series, value]) => fieldsOf(value).map(([field, number]) => [series + field, number])),
   );
 }
 
@@ -19,15 +19,15 @@ export function closeTo(numbers: RecordedNumbers, wanted: RecordedNumbers): Reco
   );
 }
 
-function partsOf(value: Value): readonly (readonly [part: string, number: number])[] {
+function fieldsOf(value: Value): readonly (readonly [field: string, number: number])[] {
   if (typeof value === 'number') return [['', value]];
   const { schema, count, sum, zeroCount, zeroThreshold, customBounds, positive, negative } = value;
   const buckets = Object.entries({ positive, negative }).flatMap(([side, { indexes, counts }]) =>
-    indexes.map((index, place) => [` ${side} ${index}`, counts[place] ?? 0] as const),
+    indexes.map((index, position) => [` ${side} ${index}`, counts[position] ?? 0] as const),
   );
   return [
     ...Object.entries({ schema, count, sum, zeroCount, zeroThreshold }).map(
-      ([part, number]) => [` ${part}`, number] as const,
+      ([field, number]) => [` ${field}`, number] as const,
     ),
     ...customBounds.map((bound, index) => [` bound ${index}`, bound] as const),
     // Empty buckets are optional.

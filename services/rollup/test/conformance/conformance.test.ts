@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 
-import { evaluate, fill, keyOf, pastOf } from '../prometheus/evaluate.ts';
+import { evaluate, fill, historyOf, keyOf } from '../prometheus/evaluate.ts';
 import { closeTo, numbersOf } from './close-to.ts';
 import { FAILING_RULES, failingRuleFile, SERIES } from './failing-rules.ts';
 import { readSeries, readValues } from './notation.ts';
@@ -10,7 +10,7 @@ import { readRuleTest, TEST_FILES } from './test-files.ts';
 
 const MINUTE = 60_000;
 
-describe.each(TEST_FILES)("records the same as Prometheus: %s", (name) => {
+describe.each(TEST_FILES)('records the same as Prometheus: %s', (name) => {
   const { rules, series, expectations } = readRuleTest(name);
   const file = readRuleFile(rules, name, { intervalMs: 60_000, queryOffsetMs: 0 });
   if (!file.ok) throw new Error(JSON.stringify(file.problems));
@@ -18,9 +18,9 @@ describe.each(TEST_FILES)("records the same as Prometheus: %s", (name) => {
   const times = [...new Set(expectations.map(({ timeMs }) => timeMs))];
   const evaluations = Array.from({ length: Math.max(...times) / MINUTE + 1 }, (_, minute) => minute * MINUTE);
   const recorded = groups.flatMap((group) => {
-    const [sources, past] = [fill(group, series), pastOf(group)];
+    const [sources, history] = [fill(group, series), historyOf(group)];
     return evaluations.flatMap((timeMs) =>
-      evaluate(group, sources, timeMs, past).map((outcome, index) => ({
+      evaluate(group, sources, timeMs, history).map((outcome, index) => ({
         timeMs,
         record: group.rules[index]?.rule.record,
         outcome,
@@ -45,7 +45,7 @@ describe.each(TEST_FILES)("records the same as Prometheus: %s", (name) => {
   });
 });
 
-describe("an evaluation fails with the same error as in Prometheus", () => {
+describe('an evaluation fails with the same error as in Prometheus', () => {
   const file = readRuleFile(failingRuleFile(), 'failing', { intervalMs: 60_000, queryOffsetMs: 0 });
   const { groups } = planGroups(file.ok ? file.groups : [], { maxWindowMs: 3_600_000 });
 
@@ -58,7 +58,7 @@ describe("an evaluation fails with the same error as in Prometheus", () => {
   });
 });
 
-test("a histogram with a negative count is dropped, and the other series are recorded", () => {
+test('a histogram with a negative count is dropped, and the other series are recorded', () => {
   const file = readRuleFile(
     'groups: [{name: a, rules: [{record: x, expr: -load}, {record: y, expr: count(x)}]}]',
     'a',

@@ -45,7 +45,7 @@ const MINUTE = 60_000;
 const INTERVAL = MINUTE / 2;
 
 export function pathOf(file: string): string {
-  return path.join(import.meta.dirname, file);
+  return path.join(import.meta.dirname, 'fixtures', file);
 }
 
 /** Reads a test: its samples are 30 s apart, and its rules are evaluated each minute. */

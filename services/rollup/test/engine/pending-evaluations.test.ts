@@ -1,83 +1,82 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { PendingEvaluations, type Progress, type RecordedBefore } from '../../src/engine/index.ts';
+import { PendingEvaluations, type Progress, type ResumePoint } from '../../src/engine/index.ts';
 
-const PATIENCE = { waitMs: 100, most: 3 };
-const NOTHING: RecordedBefore = { recordedMs: -Infinity, pastMs: 0 };
+const TIMEOUTS = { waitMs: 100, most: 3 };
+const NOTHING: ResumePoint = { recordedMs: -Infinity, pastMs: 0 };
 
 /** Feeds in empty partials by source and time, and describes the result as text. */
-class Place {
+class TestPartition {
   readonly pending: PendingEvaluations;
   #position = 0;
 
   constructor(before = NOTHING, sources = 2) {
-    this.pending = new PendingEvaluations(sources, PATIENCE, before);
+    this.pending = new PendingEvaluations(sources, TIMEOUTS, before);
   }
 
   take(source: number, timeMs: number, { appendedMs = 0, isOpen = false } = {}): string {
-    const place = { position: this.#position++, appendedMs };
-    return inWords(this.pending.take({ source, timeMs, isOpen, tenants: new Map() }, place));
+    return inWords(this.pending.take({ source, timeMs, isOpen, tenants: new Map() }, this.#position++, appendedMs));
   }
 }
 
-function inWords({ complete, leftOut }: Progress): string {
-  return [...complete.map(({ timeMs }) => String(timeMs)), ...(leftOut > 0 ? [`${leftOut} left out`] : [])].join();
+function inWords({ complete, skipped }: Progress): string {
+  return [...complete.map(({ timeMs }) => String(timeMs)), ...(skipped > 0 ? [`${skipped} left out`] : [])].join();
 }
 
 describe('an evaluation', () => {
-  test("completes exactly once, when every source has sent all its partials", () => {
-    const place = new Place();
-    expect(place.take(0, 10)).toBe('');
-    expect(place.take(1, 10, { isOpen: true })).toBe('');
-    expect(place.take(1, 10)).toBe('10');
-    expect([place.take(0, 10), place.take(1, 10)]).toEqual(['', '']);
+  test('completes exactly once, when every source has sent all its partials', () => {
+    const partition = new TestPartition();
+    expect(partition.take(0, 10)).toBe('');
+    expect(partition.take(1, 10, { isOpen: true })).toBe('');
+    expect(partition.take(1, 10)).toBe('10');
+    expect([partition.take(0, 10), partition.take(1, 10)]).toEqual(['', '']);
   });
 
-  test("is skipped if a source started after it", () => {
-    const place = new Place();
-    place.take(0, 10);
-    place.take(0, 20);
-    expect(place.take(1, 20)).toBe('20,1 left out');
+  test('is skipped if a source started after it', () => {
+    const partition = new TestPartition();
+    partition.take(0, 10);
+    partition.take(0, 20);
+    expect(partition.take(1, 20)).toBe('20,1 left out');
   });
 
-  test("times out in log time, however fast a backlog is read", () => {
-    const place = new Place();
-    place.take(0, 10, { appendedMs: 1000 });
-    expect(place.take(0, 20, { appendedMs: 1100 })).toBe('');
-    expect(place.take(0, 30, { appendedMs: 1101 })).toBe('1 left out');
-    expect(place.take(1, 20, { appendedMs: 1101 })).toBe('20');
+  test('times out in log time, however fast a backlog is read', () => {
+    const partition = new TestPartition();
+    partition.take(0, 10, { appendedMs: 1000 });
+    expect(partition.take(0, 20, { appendedMs: 1100 })).toBe('');
+    expect(partition.take(0, 30, { appendedMs: 1101 })).toBe('1 left out');
+    expect(partition.take(1, 20, { appendedMs: 1101 })).toBe('20');
   });
 
-  test("is skipped, oldest first, if too many are waiting", () => {
-    const place = new Place();
-    for (const timeMs of [10, 20, 30]) expect(place.take(0, timeMs)).toBe('');
-    expect(place.take(0, 40)).toBe('1 left out');
-    expect(place.take(1, 20)).toBe('20');
+  test('is skipped, oldest first, if too many are waiting', () => {
+    const partition = new TestPartition();
+    for (const timeMs of [10, 20, 30]) expect(partition.take(0, timeMs)).toBe('');
+    expect(partition.take(0, 40)).toBe('1 left out');
+    expect(partition.take(1, 20)).toBe('20');
   });
 });
 
-describe("the replay for the next owner", () => {
-  test("covers the last evaluation and the pending ones", () => {
-    const place = new Place();
-    expect(place.pending.from).toBeUndefined();
-    for (const timeMs of [10, 20]) for (const source of [0, 1]) place.take(source, timeMs);
-    expect(place.pending.from).toBe(2);
-    place.take(0, 30);
-    expect(place.pending.from).toBe(2);
+describe('the replay for the next owner', () => {
+  test('covers the last evaluation and the pending ones', () => {
+    const partition = new TestPartition();
+    expect(partition.pending.from).toBeUndefined();
+    for (const timeMs of [10, 20]) for (const source of [0, 1]) partition.take(source, timeMs);
+    expect(partition.pending.from).toBe(2);
+    partition.take(0, 30);
+    expect(partition.pending.from).toBe(2);
   });
 
-  test("covers the history that later evaluations read", () => {
-    const place = new Place({ recordedMs: 30, pastMs: 15 });
-    const given = [10, 15, 20, 30, 40].map((timeMs) => [place.take(0, timeMs), place.take(1, timeMs)][1]);
+  test('covers the history that later evaluations read', () => {
+    const partition = new TestPartition({ recordedMs: 30, pastMs: 15 });
+    const given = [10, 15, 20, 30, 40].map((timeMs) => [partition.take(0, timeMs), partition.take(1, timeMs)][1]);
     expect(given).toEqual(['', '15', '20', '30', '40']);
     // Only 30 and 40 are needed, and each earlier evaluation took two records.
-    expect(place.pending.from).toBe(6);
+    expect(partition.pending.from).toBe(6);
   });
 
-  test("does not count skipped evaluations again", () => {
-    const place = new Place({ recordedMs: 30, pastMs: 30 });
-    place.take(0, 10);
-    place.take(0, 40);
-    expect([place.take(1, 20), place.take(1, 40)]).toEqual(['', '40']);
+  test('does not count skipped evaluations again', () => {
+    const partition = new TestPartition({ recordedMs: 30, pastMs: 30 });
+    partition.take(0, 10);
+    partition.take(0, 40);
+    expect([partition.take(1, 20), partition.take(1, 40)]).toEqual(['', '40']);
   });
 });

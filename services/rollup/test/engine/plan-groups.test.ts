@@ -28,12 +28,12 @@ describe('the identity of a group', () => {
   const idOf = (...groups: readonly RuleGroup[]): string | undefined => plan(...groups).groups.at(-1)?.id;
   const before = idOf(groupOf('first', { 'first:sum': 'sum(x)' }), reader);
 
-  test("changes with the rules it reads, but not with other rules", () => {
+  test('changes with the rules it reads, but not with other rules', () => {
     expect(idOf(groupOf('first', { 'first:sum': 'sum(x) * 2' }), reader)).not.toBe(before);
     expect(idOf(groupOf('first', { 'first:sum': 'sum(x)', other: 'max(x)' }), reader)).toBe(before);
   });
 
-  test("changes with the evaluation offset, while the name stays the same", () => {
+  test('changes with the evaluation offset, while the name stays the same', () => {
     const first = groupOf('first', { 'first:sum': 'sum(x)' }, { evaluationOffsetMs: 1 });
     const late = idOf(first, { ...reader, evaluationOffsetMs: 1 });
     expect(late).not.toBe(before);
@@ -41,19 +41,17 @@ describe('the identity of a group', () => {
   });
 });
 
-describe("the history of recorded metrics", () => {
+describe('the history of recorded metrics', () => {
   const sum = groupOf('first', { 'x:sum': 'sum(x)', 'x:max': 'max_over_time(x:sum[3m])' });
 
-  test("adds up along a chain of rules", () => {
+  test('adds up along a chain of rules', () => {
     const second = groupOf('second', { 'x:min': 'min_over_time(x:max[4m] offset 1m)' });
     expect(plan(sum, second).groups.map(({ pastMs }) => pastMs)).toEqual([3 * MINUTE, 8 * MINUTE]);
   });
 
-  test("is unavailable from later rules, from other schedules and beyond the maximum window", () => {
+  test('is unavailable from later rules, from other schedules and beyond the maximum window', () => {
     const behind = groupOf('behind', { early: 'max_over_time(x:late[5m])', 'x:late': 'sum(x)' });
-    expect(refusals(behind)).toEqual([
-      expect.stringContaining('early: "x:late" is recorded by a rule behind this one'),
-    ]);
+    expect(refusals(behind)).toEqual([expect.stringContaining('early: "x:late" is recorded by a later rule')]);
     const slow = groupOf('slow', { slow: 'max_over_time(x:sum[5m])' }, { intervalMs: 2 * MINUTE });
     expect(refusals(sum, slow)).toEqual([
       expect.stringContaining('slow: "x:sum" is recorded by group "first" every 1m, and read every 2m'),
@@ -82,7 +80,7 @@ describe('which rules a selector reads', () => {
     ['x{job="b"} or y', 2],
     ['y unless x{job="b"}', 2],
     ['label_replace(x{job="b"}, "job", "a", "", "")', 2],
-  ])("a later rule with the same name, %s, blocks %i rules", (text, count) => {
+  ])('a later rule with the same name, %s, blocks %i rules', (text, count) => {
     expect(refusals(reader, groupOf('b', { errors: text }))).toHaveLength(count);
   });
 
@@ -92,7 +90,7 @@ describe('which rules a selector reads', () => {
     expect(refusals(reader, { ...other, rules })).toEqual([]);
   });
 
-  test("a rule that reads itself is rejected with that reason", () => {
+  test('a rule that reads itself is rejected with that reason', () => {
     expect(refusals(groupOf('a', { x: 'sum(x)' }))).toEqual([expect.stringContaining('which it records itself')]);
   });
 });

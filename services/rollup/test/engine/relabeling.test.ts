@@ -30,15 +30,15 @@ const ab = ['a', 'b'];
 test.each<[string, Partial<RelabelRule>, string, string]>([
   ['copies', { sourceLabels: ab, targetLabel: 'c' }, 'a=1 b=2', 'a=1 b=2 c=1;2'],
   [
-    'replaces what an expression matches as a whole',
+    'replaces a fully matching value',
     { sourceLabels: ['a'], targetLabel: 'a', regex: 'x(.)', replacement: '${1}y' },
     'a=xz',
     'a=zy',
   ],
   ['leaves what it does not match', { sourceLabels: ['a'], targetLabel: 'a', regex: 'x' }, 'a=xz', 'a=xz'],
-  ['takes a label away by an empty value', { targetLabel: 'a', replacement: '' }, 'a=1 b=2', 'b=2'],
-  ['drops what has no labels any more', { targetLabel: 'a', replacement: '' }, 'a=1', 'dropped'],
-  ['puts labels into texts', { targetLabel: 'c', replacement: '{{a}}-{{none}}-{{b}}' }, 'a=1 b=2', 'a=1 b=2 c=1--2'],
+  ['removes a label with an empty value', { targetLabel: 'a', replacement: '' }, 'a=1 b=2', 'b=2'],
+  ['drops a series without labels', { targetLabel: 'a', replacement: '' }, 'a=1', 'dropped'],
+  ['interpolates labels', { targetLabel: 'c', replacement: '{{a}}-{{none}}-{{b}}' }, 'a=1 b=2', 'a=1 b=2 c=1--2'],
   [
     'replaces every match',
     { action: 'replace_all', sourceLabels: ['a'], targetLabel: 'a', regex: '-|_', replacement: '.' },
@@ -80,8 +80,8 @@ test.each<[string, Partial<RelabelRule>, string, string]>([
   ['renames labels', { action: 'labelmap_all', regex: '_', replacement: '-' }, 'x_a_b=1 y=2', 'x-a-b=1 y=2'],
   ['drops labels', { action: 'labeldrop', regex: 'a|b' }, 'a=1 ab=2', 'ab=2'],
   ['keeps labels', { action: 'labelkeep', regex: 'a|b' }, 'a=1 ab=2', 'a=1'],
-  ['makes letters small', { action: 'lowercase', sourceLabels: ['a'], targetLabel: 'a' }, 'a=Ab', 'a=ab'],
-  ['makes letters large', { action: 'uppercase', sourceLabels: ['a'], targetLabel: 'c' }, 'a=Ab', 'a=Ab c=AB'],
+  ['lowercases', { action: 'lowercase', sourceLabels: ['a'], targetLabel: 'a' }, 'a=Ab', 'a=ab'],
+  ['uppercases', { action: 'uppercase', sourceLabels: ['a'], targetLabel: 'c' }, 'a=Ab', 'a=Ab c=AB'],
 ])('a rule %s', (_, rule, before, after) => {
   expect(relabel(rule, before)).toBe(after);
 });

@@ -43,15 +43,15 @@ function read(store: SampleStore, number: number, range: { fromMs: number; toMs:
     floats: createSamples(),
     histograms: { length: 0, points: [] },
     ended: false,
-    heardSinceMs: Infinity,
+    activeSinceMs: Infinity,
   };
   store.read(number, range, window);
   const { length, times, values: found } = window.floats;
   return Array.from({ length }, (_, index) => ({ timeMs: times[index] ?? 0, value: found[index] }));
 }
 
-describe("stored samples", () => {
-  test("are read back bit for bit over any range", () => {
+describe('stored samples', () => {
+  test('are read back bit for bit over any range', () => {
     fc.assert(
       fc.property(fc.array(series, { minLength: 1, maxLength: 4 }), fc.nat(60), fc.nat(60), (all, from, to) => {
         const store = new SampleStore();
@@ -65,7 +65,7 @@ describe("stored samples", () => {
     );
   });
 
-  test("survive when older blocks are freed and reused", () => {
+  test('survive when older blocks are freed and reused', () => {
     fc.assert(
       fc.property(series, series, fc.nat(60), (first, second, dropped) => {
         const store = new SampleStore();

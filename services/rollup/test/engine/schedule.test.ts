@@ -7,7 +7,7 @@ const MINUTE = 60_000;
 
 function groupOf(id: string, intervalMs: number, queryOffsetMs = 0, evaluationOffsetMs = 0): PlannedGroup {
   const group = { name: id, file: 'f', intervalMs, evaluationOffsetMs, queryOffsetMs, limit: 0 };
-  return { id, group, rules: [], leaves: [], windows: [], pastMs: 0, addsUp: false };
+  return { id, group, rules: [], leaves: [], windows: [], pastMs: 0, isCumulative: false };
 }
 
 const fast = groupOf('fast', MINUTE);
@@ -18,23 +18,23 @@ function due(schedule: Schedule, watermarkMs: number): readonly string[] {
   return schedule.advance(watermarkMs).map(({ group, timeMs }) => `${group.id} ${timeMs / MINUTE}`);
 }
 
-describe("the schedule", () => {
-  test("starts after the first watermark if there is no earlier progress", () => {
+describe('the schedule', () => {
+  test('starts after the first watermark if there is no earlier progress', () => {
     const schedule = new Schedule([fast], { recordedMs: new Map() });
     expect([due(schedule, 5.5 * MINUTE), due(schedule, 7 * MINUTE)]).toEqual([[], ['fast 6', 'fast 7']]);
   });
 
-  test("resumes from the newest watermark in time order, honouring intervals and query offsets", () => {
+  test('resumes from the newest watermark in time order, honouring intervals and query offsets', () => {
     const schedule = new Schedule([slow, fast], { watermarkMs: 3 * MINUTE, recordedMs: new Map() });
     expect(due(schedule, 5 * MINUTE)).toEqual(['slow 4', 'fast 4', 'fast 5']);
   });
 
-  test("resumes an empty source from the recorded progress, so that nothing is skipped", () => {
+  test('resumes an empty source from the recorded progress, so that nothing is skipped', () => {
     const schedule = new Schedule([fast], { recordedMs: new Map([['fast', 4 * MINUTE]]) });
     expect(due(schedule, 6 * MINUTE)).toEqual(['fast 5', 'fast 6']);
   });
 
-  test("honours the evaluation offset of a group", () => {
+  test('honours the evaluation offset of a group', () => {
     const late = groupOf('late', 2 * MINUTE, MINUTE, MINUTE / 2);
     const schedule = new Schedule([late], { watermarkMs: 4 * MINUTE, recordedMs: new Map() });
     expect([due(schedule, 5.4 * MINUTE), due(schedule, 5.5 * MINUTE), due(schedule, 9 * MINUTE)]).toEqual([
@@ -44,7 +44,7 @@ describe("the schedule", () => {
     ]);
   });
 
-  test("emits each evaluation once, even if the watermark moves back", () => {
+  test('emits each evaluation once, even if the watermark moves back', () => {
     const schedule = new Schedule([fast], { watermarkMs: 3 * MINUTE, recordedMs: new Map() });
     expect([due(schedule, 5 * MINUTE), due(schedule, 4 * MINUTE), due(schedule, 6 * MINUTE)]).toEqual([
       ['fast 4', 'fast 5'],
@@ -53,7 +53,7 @@ describe("the schedule", () => {
     ]);
   });
 
-  test("does not start a new group at the old watermark of an idle source", () => {
+  test('does not start a new group at the old watermark of an idle source', () => {
     const before = { watermarkMs: 0, recordedMs: new Map([['fast', 0]]), beginsAfterMs: 100 * MINUTE };
     const schedule = new Schedule([fast, groupOf('new', MINUTE)], before);
     const all = schedule.advance(102 * MINUTE);

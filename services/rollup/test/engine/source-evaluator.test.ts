@@ -13,7 +13,7 @@ function groupOf(name: string, text: string, queryOffsetMs: number): RuleGroup {
 }
 
 describe('a source', () => {
-  test("keeps the samples of a group with a query offset while other groups advance", () => {
+  test('keeps the samples of a group with a query offset while other groups advance', () => {
     const groups = [groupOf('now', 'sum(x)', 0), groupOf('later', 'count_over_time(x[10m])', 8 * MINUTE)];
     const evaluator = new SourceEvaluator(planGroups(groups, { maxWindowMs: 20 * MINUTE }).groups, {
       watermarkMs: 10 * MINUTE,
@@ -26,8 +26,8 @@ describe('a source', () => {
       stage.add(series, minute * MINUTE, minute);
       if (minute <= 10) continue;
       for (const { group, timeMs, tenants } of evaluator.advance(minute * MINUTE)) {
-        const [parts] = tenants.get('t')?.get(0) ?? [];
-        if (group.group.name === 'later' && timeMs >= 10 * MINUTE) counts.push(parts?.part.numbers[1]);
+        const [partials] = tenants.get('t')?.get(0) ?? [];
+        if (group.group.name === 'later' && timeMs >= 10 * MINUTE) counts.push(partials?.partial.numbers[1]);
       }
     }
     expect(counts).toHaveLength(13);
@@ -42,7 +42,7 @@ describe('a source', () => {
     });
   const send = (evaluator: SourceEvaluator, tenant: string): object => {
     const stage = evaluator.stageOf(tenant);
-    stage.hear(MINUTE, MINUTE);
+    stage.markSeen(MINUTE, MINUTE);
     stage.add(stage.open(1, 1, [{ name: '__name__', value: 'x' }]), MINUTE, 1);
     return stage;
   };
@@ -56,7 +56,7 @@ describe('a source', () => {
     expect(evaluator.stageOf('t')).not.toBe(stage);
   });
 
-  test("allocates little memory for a tenant with one series", () => {
+  test('allocates little memory for a tenant with one series', () => {
     const evaluator = summing();
     const before = process.memoryUsage().arrayBuffers;
     for (let tenant = 0; tenant < 1000; tenant++) send(evaluator, String(tenant));

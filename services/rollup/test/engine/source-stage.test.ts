@@ -25,7 +25,9 @@ function sumOf(): { readonly stage: SourceStage; readonly sums: (timeMs: number)
   const sums = (timeMs: number): unknown =>
     stage
       .evaluate(timeMs, new Set(leaves))
-      .flatMap(({ groups }) => groups.map(({ labels, part }) => `${labels[0]?.value ?? ''} ${part.numbers[1] ?? ''}`));
+      .flatMap(({ groups }) =>
+        groups.map(({ labels, partial }) => `${labels[0]?.value ?? ''} ${partial.numbers[1] ?? ''}`),
+      );
   return { stage, sums };
 }
 
@@ -36,7 +38,7 @@ function open(stage: SourceStage, id: number, job: string, metric = 'x'): number
   ]);
 }
 
-test("a reused series id carries nothing over from the removed series", () => {
+test('a reused series id carries nothing over from the removed series', () => {
   const { stage, sums } = sumOf();
   for (let id = 0; id < 20; id++) stage.add(open(stage, id, 'old'), MINUTE, 1);
   expect(sums(MINUTE)).toEqual(['old 20']);
@@ -48,7 +50,7 @@ test("a reused series id carries nothing over from the removed series", () => {
   expect(sums(10 * MINUTE)).toEqual(['old 5', 'new 20']);
 });
 
-test("closed series do not affect results before they are compacted away", () => {
+test('closed series do not affect results before they are compacted away', () => {
   const { stage, sums } = sumOf();
   for (let id = 0; id < 20; id++) stage.add(open(stage, id, 'a'), id === 3 ? MINUTE : 9 * MINUTE, 1);
   stage.sweep(10 * MINUTE);
@@ -56,7 +58,7 @@ test("closed series do not affect results before they are compacted away", () =>
   expect([stage.series, sums(10 * MINUTE)]).toEqual([20, ['a 19', 'b 7']]);
 });
 
-test("series are removed with the rules that select them", () => {
+test('series are removed with the rules that select them', () => {
   const leafOf = (text: string): Leaf => {
     const [leaf] = groupOf(text).leaves;
     if (leaf === undefined) throw new Error('has no leaf');
@@ -73,10 +75,10 @@ test("series are removed with the rules that select them", () => {
   ]);
   expect([open(stage, 1, 'a', 'y'), open(stage, 4, 'a')]).toEqual([UNSELECTED, expect.any(Number)]);
   stage.add(stage.find(4, 4) ?? UNSELECTED, MINUTE, 5);
-  expect(stage.evaluate(MINUTE, new Set([ofX]))[0]?.groups.map(({ part }) => part.numbers[1])).toEqual([7]);
+  expect(stage.evaluate(MINUTE, new Set([ofX]))[0]?.groups.map(({ partial }) => partial.numbers[1])).toEqual([7]);
 });
 
-test("an unselected series is cached as unselected", () => {
+test('an unselected series is cached as unselected', () => {
   const { stage } = sumOf();
   expect([open(stage, 1, 'a', 'y'), stage.find(1, 1), stage.series]).toEqual([UNSELECTED, UNSELECTED, 0]);
 });

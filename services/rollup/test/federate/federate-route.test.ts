@@ -83,7 +83,7 @@ describe('GET /federate as Prometheus answers it', () => {
     ]);
   });
 
-  test("window: a future sample is hidden until its time", async () => {
+  test('window: a future sample is hidden until its time', async () => {
     const instance = await reading([
       up([
         [NOW_MS - 5, 1],
@@ -100,7 +100,7 @@ describe('GET /federate as Prometheus answers it', () => {
     expect(await valueAt(NOW_MS + 25)).toEqual(['3']);
   });
 
-  test("stale: stale float and histogram series are omitted", async () => {
+  test('stale: stale float and histogram series are omitted', async () => {
     const ended = { ...histogram(EXPONENTIAL), samples: [{ timestampMs: NOW_MS + 1, value: 0, stale: true }] };
     const instance = created();
     instance.nowMs = NOW_MS + 2;
@@ -111,7 +111,7 @@ describe('GET /federate as Prometheus answers it', () => {
     expect(answer.body).toHaveLength(0);
   });
 
-  test("order: sorted by metric name", async () => {
+  test('order: sorted by metric name', async () => {
     const names = ['b', 'a:b', 'B', 'a'];
     const instance = await reading(names.map((name) => seriesOf({ __name__: name }, [[NOW_MS, 1]])));
     const { body } = await instance.ask('match[]={job=""}');
@@ -160,8 +160,8 @@ describe('GET /federate as Prometheus answers it', () => {
   });
 });
 
-describe("GET /federate beyond Prometheus", () => {
-  test("every instance serves all partitions", async () => {
+describe('GET /federate beyond Prometheus', () => {
+  test('every instance serves all partitions', async () => {
     const instance = created();
     await instance.write([up([[NOW_MS, 1]], 'a')], { partition: 0 });
     await instance.write([up([[NOW_MS, 1]], 'b')], { partition: 1 });
@@ -184,13 +184,13 @@ describe("GET /federate beyond Prometheus", () => {
     expect(page).toContain('tandem_rollup_federated_series 1\n');
   });
 
-  test("a response that takes too long becomes a 503", async () => {
+  test('a response that takes too long becomes a 503', async () => {
     const instance = await reading([up([[NOW_MS, 1]])], { timeoutMs: 100 });
     instance.tickMs = 60_000;
-    expect(await instance.ask('match[]=up')).toEqual({ status: 503, body: 'the answer took longer than 100 ms\n' });
+    expect(await instance.ask('match[]=up')).toEqual({ status: 503, body: 'the response took longer than 100 ms\n' });
   });
 
-  test("an older sample that is read later does not revive a stale series", async () => {
+  test('an older sample that is read later does not revive a stale series', async () => {
     const instance = created();
     await instance.write([up([[NOW_MS, 'stale']]), up([[NOW_MS, 1]], 'b')], { partition: 0 });
     await instance.start();

@@ -33,15 +33,15 @@ test('series that are silent for the lookback go, and make room for others', () 
   samples.take(recordOf('a', 1));
   samples.take(recordOf('b', nowMs));
   samples.take(recordOf('c', nowMs));
-  samples.forget();
+  samples.evict();
   expect([jobs(), refused]).toEqual([['a', 'b'], 1]);
 
   nowMs += 2;
-  samples.forget();
+  samples.evict();
   samples.take(recordOf('c', nowMs));
   expect([jobs(), refused]).toEqual([['b', 'c'], 1]);
 
   nowMs += LOOKBACK_MS + 1;
-  samples.forget();
+  samples.evict();
   expect([samples.size, samples.of('anonymous').size]).toEqual([0, 0]);
 });

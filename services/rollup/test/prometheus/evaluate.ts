@@ -1,17 +1,16 @@
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
-import { evaluateRules } from '../../src/engine/merge/merge-stage.ts';
-import { type GroupPart } from '../../src/engine/aggregate/part.ts';
-import { HOME, placeOf } from '../../src/engine/merge/place.ts';
+import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
+import { type GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
 import { labelsKey } from '../../src/engine/labels/grouping.ts';
 import { planGroups, type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
-import { RecordedPast } from '../../src/engine/merge/recorded-past.ts';
+import { RecordedHistory } from '../../src/engine/merge/recorded-history.ts';
 import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
 import { type Value } from '../../src/engine/value.ts';
 import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { type TestSample, type TestSeries } from './series.ts';
 
-const PLACES = 3;
+const MERGE_PARTITIONS = 3;
 const SOURCES = 2;
 
 /** Plans a rule file with one group, and throws if a rule is unsupported. */
@@ -46,8 +45,8 @@ function take(source: SourceStage, series: number, { timeMs, value }: TestSample
 }
 
 /** Creates an empty history for each merge partition. */
-export function pastOf({ windows }: PlannedGroup): readonly RecordedPast[] {
-  return Array.from({ length: PLACES }, () => new RecordedPast(windows));
+export function historyOf({ windows }: PlannedGroup): readonly RecordedHistory[] {
+  return Array.from({ length: MERGE_PARTITIONS }, () => new RecordedHistory(windows));
 }
 
 /** Returns each rule's output by label key, or its error. */
@@ -55,19 +54,19 @@ export function evaluate(
   group: PlannedGroup,
   sources: readonly SourceStage[],
   timeMs: number,
-  past = pastOf(group),
+  history = historyOf(group),
 ): readonly (ReadonlyMap<string, Value> | string)[] {
   const wanted = new Set(group.leaves);
-  const places = Array.from({ length: PLACES }, () => new Map<number, GroupPart[]>());
+  const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
   for (const { leaf, groups } of sources.flatMap((source) => source.evaluate(timeMs, wanted))) {
-    for (const part of groups) {
-      const place = places[placeOf(leaf, part.labels, PLACES)];
+    for (const partial of groups) {
+      const partition = partitions[mergePartitionOf(leaf, partial.labels, MERGE_PARTITIONS)];
       const index = group.leaves.indexOf(leaf);
-      place?.set(index, [...(place.get(index) ?? []), part]);
+      partition?.set(index, [...(partition.get(index) ?? []), partial]);
     }
   }
-  const outcomes = places.map((parts, place) =>
-    evaluateRules(group, parts, { timeMs, isHome: place === HOME, past: past[place] }),
+  const outcomes = partitions.map((partials, partition) =>
+    evaluateRules(group, partials, { timeMs, isHome: partition === HOME_PARTITION, history: history[partition] }),
   );
   return group.rules.map((_, index) => {
     const recorded = new Map<string, Value>();

@@ -42,7 +42,10 @@ export function makeSeries(seed: number, endMs: number): readonly TestSeries[] {
       }
       series.push({ labels: named('temperature', target), samples: gauge(random, endMs) });
       const buckets = counter(random, endMs);
-      for (const [share, le] of [0.2, 0.7, 0.9, 1].map((part, place) => [part, ['0.1', '0.5', '2.5', '+Inf'][place]])) {
+      for (const [share, le] of [0.2, 0.7, 0.9, 1].map((fraction, index) => [
+        fraction,
+        ['0.1', '0.5', '2.5', '+Inf'][index],
+      ])) {
         const samples = buckets.map(({ timeMs, value }) => ({ timeMs, value: scaled(value, Number(share)) }));
         series.push({ labels: [...named('latency_bucket', target), { name: 'le', value: String(le) }], samples });
       }

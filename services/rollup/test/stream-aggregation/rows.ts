@@ -43,7 +43,7 @@ function counts(groups: Readonly<Record<string, string>>, suffix: string): Reado
 export const ROWS: readonly Row[] = [
   { row: '1: an empty list gives nothing', config: '', windows: [B], expected: {} },
   {
-    row: '2: without by, each series is a group; last is the newest, not the last to come',
+    row: '2: without by, each series is a group; last is the newest, not the last to arrive',
     config: '[{interval: 1m, outputs: [count_samples, sum_samples, count_series, last]}]',
     windows: [`foo{abc="123"} 4\nbar 34 10\nbar 5 11\nfoo{abc="123"} 8.5\nfoo{abc="456",de="fg"} 8`],
     expected: {
@@ -54,7 +54,7 @@ export const ROWS: readonly Row[] = [
     },
   },
   {
-    row: '2, otherwise here: a sample that is older than the one before it in its series is not there',
+    row: '2, unlike vmagent: an out-of-order sample is ignored',
     config: '[{interval: 1m, outputs: [sum_samples, last]}]',
     windows: ['bar 5 11\nbar 34 10'],
     expected: { 'bar:1m_sum_samples': '5', 'bar:1m_last': '5' },
@@ -153,7 +153,7 @@ export const ROWS: readonly Row[] = [
     },
   },
   {
-    row: '15: a late sample of a counter is passed over',
+    row: '15: a late sample of a counter is ignored',
     config: '[{interval: 1m, outputs: [total]}]',
     windows: [COUNTERS.replace('1.32', '1.31 0').replace('4.34', '4.34 1').replace('"qwe"} 2', '"qwe"} 2 0')],
     expected: {
@@ -164,7 +164,7 @@ export const ROWS: readonly Row[] = [
     },
   },
   ...['total', 'total_prometheus', 'increase', 'increase_prometheus'].map((output) => ({
-    row: `16: a counter that falls began again: ${output}`,
+    row: `16: a decrease is a counter reset: ${output}`,
     config: `[{interval: 1m, outputs: [${output}]}]`,
     windows: [COUNTERS],
     expected: {
@@ -186,7 +186,7 @@ export const ROWS: readonly Row[] = [
     },
   },
   {
-    row: '18: a series that is stale begins anew',
+    row: '18: a stale series starts over',
     config:
       '[{interval: 1m, outputs: [increase, increase_prometheus, total, total_prometheus], ignore_first_sample_interval: 0s}]',
     windows: GROWING,
@@ -202,7 +202,7 @@ export const ROWS: readonly Row[] = [
     },
   },
   {
-    row: '19: with staleness_interval: 2m it is still known after a window without samples',
+    row: '19: with staleness_interval: 2m a series survives a window without samples',
     config:
       '[{interval: 1m, outputs: [increase, increase_prometheus, total, total_prometheus], staleness_interval: 2m}]',
     windows: GROWING,
@@ -279,7 +279,7 @@ export const ROWS: readonly Row[] = [
     },
   },
   {
-    row: '22: buckets over series, which add up while the group is there',
+    row: '22: buckets over series, which accumulate while the group exists',
     config: '[{interval: 1m, without: [cpu], outputs: [histogram_bucket]}]',
     windows: [CPU, 'cpu{cpu="1"} 13', '', 'cpu{cpu="1"} 13'],
     expected: {
@@ -290,7 +290,7 @@ export const ROWS: readonly Row[] = [
     },
   },
   {
-    row: '23: quantiles; those of silent series are not repeated',
+    row: '23: quantiles of series without samples are not repeated',
     config: '[{interval: 1m, outputs: ["quantiles(0, 0.5, 1)"]}]',
     windows: [CPU, 'cpu{cpu="2"} 4'],
     expected: {
@@ -340,7 +340,7 @@ export const ROWS: readonly Row[] = [
     expected: { 'foo:1m_by_cde_rate_sum{cde="1"}': '3 · 3', 'foo:1m_by_cde_rate_avg{cde="1"}': '1 · 1' },
   })),
   {
-    row: '27: a sample that comes twice, or alone, has no rate',
+    row: '27: a duplicated or single sample has no rate',
     config: '[{interval: 1m, outputs: [rate_sum, rate_avg]}]',
     windows: ['foo 4 10\nfoo 4 10\nbar 5 10'],
     expected: {},
@@ -364,7 +364,7 @@ export const ROWS: readonly Row[] = [
     expected: { bar: '2', foo: '2', 'foo{de="fg"}': '1' },
   },
   {
-    row: '29: of each series the newest sample in dedup_interval; where it has several at one time, one of them came here',
+    row: '29: only the newest sample of a series in each dedup_interval counts',
     config: '[{interval: 1m, dedup_interval: 30s, outputs: [sum_samples]}]',
     windows: [COUNTERS],
     expected: {

@@ -1,7 +1,6 @@
 import { type Element } from '../../src/engine/value.ts';
-import { evaluateRules } from '../../src/engine/merge/merge-stage.ts';
-import { type GroupPart } from '../../src/engine/aggregate/part.ts';
-import { HOME, placeOf } from '../../src/engine/merge/place.ts';
+import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
+import { type GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
 import { labelsKey } from '../../src/engine/labels/grouping.ts';
 import { type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
 import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
@@ -10,7 +9,7 @@ import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/serie
 
 import { readSeries } from '../conformance/notation.ts';
 
-const PLACES = 3;
+const MERGE_PARTITIONS = 3;
 const SOURCES = 2;
 /** A multiple of all intervals. */
 const START_MS = 1_700_000_400_000;
@@ -73,22 +72,22 @@ export function aggregate(
   { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
 ): readonly (readonly Element[])[] {
   const sources = Array.from({ length: SOURCES }, () => new SourceStage(group.leaves));
-  const last = Array.from({ length: PLACES }, () => new Map<number, ReadonlyMap<string, Element>>());
+  const last = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, ReadonlyMap<string, Element>>());
   const evaluations: (readonly Element[])[] = [];
   let taken = 0;
   for (let timeMs = fromMs; timeMs <= untilMs; timeMs += group.group.intervalMs) {
     for (; (samples[taken]?.timeMs ?? Infinity) <= timeMs; taken++) take(samples[taken], sources);
-    const parts = partsAt(group, sources, timeMs);
+    const partials = partialsAt(group, sources, timeMs);
     evaluations.push(
-      parts.flatMap((own, place) => {
+      partials.flatMap((own, partition) => {
         const outcomes = evaluateRules(group, own, {
           timeMs,
-          isHome: place === HOME,
-          lastOf: (rule) => ({ series: last[place]?.get(rule) ?? new Map<string, Element>(), isNow: false }),
+          isHome: partition === HOME_PARTITION,
+          lastOf: (rule) => ({ series: last[partition]?.get(rule) ?? new Map<string, Element>(), isNow: false }),
         });
         return outcomes.flatMap((outcome, rule) => {
           if (!outcome.ok) throw new Error(outcome.problem);
-          last[place]?.set(rule, new Map(outcome.elements.map((element) => [labelsKey(element.labels), element])));
+          last[partition]?.set(rule, new Map(outcome.elements.map((element) => [labelsKey(element.labels), element])));
           return outcome.elements;
         });
       }),
@@ -103,25 +102,25 @@ function take(sample: AggregatedSample | undefined, sources: readonly SourceStag
   const sorted = labels.toSorted((a, b) => compareText(a.name, b.name));
   const { high, low } = fingerprintOf(sorted);
   const source = sources[(high >>> 0) % SOURCES];
-  for (const each of sources) each.hear(timeMs, timeMs);
+  for (const each of sources) each.markSeen(timeMs, timeMs);
   const series = source?.find(high, low) ?? source?.open(high, low, sorted) ?? UNSELECTED;
   if (series !== UNSELECTED) source?.add(series, timeMs, value);
 }
 
-function partsAt(
+function partialsAt(
   group: PlannedGroup,
   sources: readonly SourceStage[],
   timeMs: number,
-): readonly ReadonlyMap<number, readonly GroupPart[]>[] {
-  const places = Array.from({ length: PLACES }, () => new Map<number, GroupPart[]>());
+): readonly ReadonlyMap<number, readonly GroupPartial[]>[] {
+  const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
   for (const { leaf, groups } of sources.flatMap((source) => source.evaluate(timeMs, new Set(group.leaves)))) {
     const index = group.leaves.indexOf(leaf);
-    for (const part of groups) {
-      const place = places[placeOf(leaf, part.labels, PLACES)];
-      place?.set(index, [...(place.get(index) ?? []), part]);
+    for (const partial of groups) {
+      const partition = partitions[mergePartitionOf(leaf, partial.labels, MERGE_PARTITIONS)];
+      partition?.set(index, [...(partition.get(index) ?? []), partial]);
     }
   }
-  return places;
+  return partitions;
 }
 
 function readSamples(text: string, fromMs: number): readonly AggregatedSample[] {

@@ -15,7 +15,7 @@ export class WriteSink {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
-      this.#take(Buffer.concat(chunks));
+      this.#consume(Buffer.concat(chunks));
       response.writeHead(204).end();
     });
   });
@@ -34,7 +34,7 @@ export class WriteSink {
     return this.#values;
   }
 
-  #take(body: Uint8Array): void {
+  #consume(body: Uint8Array): void {
     const inflated = decompress(body, 1 << 24);
     const decoded = inflated.ok ? decode('v1', inflated.data) : inflated;
     if (!decoded.ok) throw new Error(decoded.problem.message);

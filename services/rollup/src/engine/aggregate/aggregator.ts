@@ -1,8 +1,33 @@
 import { add, divide, type FloatHistogram, type Incompatible } from '@tandem/prometheus/histogram';
-
+import { type Label } from '@tandem/prometheus/series';
 import { type Value } from '../value.ts';
 import { MERGEABLE, type MergeableOperator } from './operators.ts';
-import { type Part, type PartMaker } from './part.ts';
+
+/** The partial aggregate of one group in one source partition. */
+export interface PartialState {
+  /** The operator's state. */
+  readonly numbers: ArrayLike<number>;
+  /** The sum of the group's native histograms. `histograms` is their count. */
+  readonly histogram?: FloatHistogram;
+  readonly histograms?: number;
+}
+
+/** A partial with the labels of its group, as sent to a merge partition. */
+export interface GroupPartial {
+  readonly labels: readonly Label[];
+  readonly partial: PartialState;
+}
+
+/** Partials keyed by the leaf's index in the rule group. */
+export type PartialsByLeaf = ReadonlyMap<number, readonly GroupPartial[]>;
+
+/** Builds partials from the values of groups, which are identified by index. */
+export interface PartialBuilder {
+  /** Resets the state for the given number of groups. */
+  clear(groups: number): void;
+  add(group: number, value: Value, timeMs: number): void;
+  partialsOf(group: number): readonly PartialState[];
+}
 
 /** Operators that treat a native histogram like any other element. */
 const COUNTING = new Set(['count', 'group']);
@@ -10,7 +35,7 @@ const COUNTING = new Set(['count', 'group']);
 const SUMMING = new Set(['sum', 'avg']);
 
 /** Aggregates values or partials into groups, which are identified by index. */
-export class Aggregator implements PartMaker {
+export class Aggregator implements PartialBuilder {
   readonly #name: string;
   readonly #operator: MergeableOperator;
   #state: Float64Array<ArrayBuffer>;
@@ -19,7 +44,7 @@ export class Aggregator implements PartMaker {
   /** @param name one of {@link MERGEABLE} */
   constructor(name: string) {
     const operator = MERGEABLE.get(name);
-    if (operator === undefined) throw new RangeError(`"${name}" cannot be computed in parts`);
+    if (operator === undefined) throw new RangeError(`"${name}" is not a mergeable aggregation`);
     this.#name = name;
     this.#operator = operator;
     this.#state = new Float64Array(operator.width * 16);
@@ -40,13 +65,13 @@ export class Aggregator implements PartMaker {
     else if (SUMMING.has(this.#name)) this.#addHistogram(group, value, 1);
   }
 
-  merge(group: number, { numbers, histogram, histograms }: Part): void {
+  merge(group: number, { numbers, histogram, histograms }: PartialState): void {
     if ((numbers[0] ?? 0) > 0) this.#operator.merge(this.#state, group * this.#operator.width, numbers);
     if (histogram !== undefined) this.#addHistogram(group, histogram, histograms ?? 1);
   }
 
   /** Returns the group's partial, or nothing if the group is empty. */
-  partsOf(group: number): readonly Part[] {
+  partialsOf(group: number): readonly PartialState[] {
     const { width } = this.#operator;
     const numbers = this.#state.subarray(group * width, (group + 1) * width);
     const histogram = this.#histograms.get(group);
@@ -73,5 +98,33 @@ export class Aggregator implements PartMaker {
       before.sum = before.sum === 'incompatible' ? before.sum : add(before.sum, value);
       before.count += count;
     }
+  }
+}
+
+/** A pseudo-aggregation that keeps every value, for outputs that have no fixed-size state. */
+export const ALL_VALUES = 'values';
+
+/** Limits one partial to 64 KiB. */
+const MAX_VALUES = 8192;
+
+/** Collects the float values of each group and ignores native histograms. */
+export class ValueLists implements PartialBuilder {
+  #lists: readonly number[][] = [];
+
+  clear(groups: number): void {
+    this.#lists = Array.from({ length: groups }, () => []);
+  }
+
+  add(group: number, value: Value): void {
+    if (typeof value === 'number') this.#lists[group]?.push(value);
+  }
+
+  /** Drains the group's values, because they can take a lot of memory. */
+  partialsOf(group: number): readonly PartialState[] {
+    const values = this.#lists[group]?.splice(0) ?? [];
+    const partials = Math.ceil(values.length / MAX_VALUES);
+    return Array.from({ length: partials }, (_, partial) => ({
+      numbers: values.slice(partial * MAX_VALUES, (partial + 1) * MAX_VALUES),
+    }));
   }
 }

@@ -1,4 +1,4 @@
-import { ExactSum } from '../numbers.ts';
+import { KahanSum } from '../value.ts';
 
 /**
  * An aggregation whose partial results can be merged. Each group's state is `width` numbers that start at 0. The first
@@ -9,11 +9,11 @@ export interface MergeableOperator {
   /** @param timeMs the sample's timestamp when aggregating individual samples, and otherwise the evaluation time */
   add(state: Float64Array, at: number, value: number, timeMs: number): void;
   /** Merges in the state of another partial of the same group. */
-  merge(state: Float64Array, at: number, part: ArrayLike<number>): void;
+  merge(state: Float64Array, at: number, partial: ArrayLike<number>): void;
   result(state: Float64Array, at: number): number;
 }
 
-const sum = new ExactSum();
+const sum = new KahanSum();
 
 /** The state is the count, the sum and the rounding compensation. */
 function addToSum(state: Float64Array, at: number, value: number): void {
@@ -30,10 +30,10 @@ const summing = {
     state[at] = (state[at] ?? 0) + 1;
     addToSum(state, at, value);
   },
-  merge(state: Float64Array, at: number, part: ArrayLike<number>): void {
-    state[at] = (state[at] ?? 0) + (part[0] ?? 0);
-    addToSum(state, at, part[1] ?? NaN);
-    addToSum(state, at, part[2] ?? NaN);
+  merge(state: Float64Array, at: number, partial: ArrayLike<number>): void {
+    state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
+    addToSum(state, at, partial[1] ?? NaN);
+    addToSum(state, at, partial[2] ?? NaN);
   },
 };
 
@@ -42,13 +42,13 @@ const counting = {
   add(state: Float64Array, at: number): void {
     state[at] = (state[at] ?? 0) + 1;
   },
-  merge(state: Float64Array, at: number, part: ArrayLike<number>): void {
-    state[at] = (state[at] ?? 0) + (part[0] ?? 0);
+  merge(state: Float64Array, at: number, partial: ArrayLike<number>): void {
+    state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
   },
 };
 
 /** The state is the count and the best value so far, which is NaN only if all values are. */
-function choosing(isBetter: (value: number, than: number) => boolean): MergeableOperator {
+function extremum(isBetter: (value: number, than: number) => boolean): MergeableOperator {
   const take = (state: Float64Array, at: number, value: number): void => {
     const best = state[at + 1] ?? NaN;
     if (state[at] === 0 || isBetter(value, best) || Number.isNaN(best)) state[at + 1] = value;
@@ -59,16 +59,16 @@ function choosing(isBetter: (value: number, than: number) => boolean): Mergeable
       take(state, at, value);
       state[at] = (state[at] ?? 0) + 1;
     },
-    merge(state, at, part) {
-      take(state, at, part[1] ?? NaN);
-      state[at] = (state[at] ?? 0) + (part[0] ?? 0);
+    merge(state, at, partial) {
+      take(state, at, partial[1] ?? NaN);
+      state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
     },
     result: (state, at) => state[at + 1] ?? NaN,
   };
 }
 
 /** The state is the count, the mean and the sum of squared deviations. It uses Welford's update and Chan's merge. */
-const spreading = {
+const varianceState = {
   width: 3,
   add(state: Float64Array, at: number, value: number): void {
     const count = (state[at] ?? 0) + 1;
@@ -78,13 +78,13 @@ const spreading = {
     state[at + 1] = mean;
     state[at + 2] = (state[at + 2] ?? 0) + delta * (value - mean);
   },
-  merge(state: Float64Array, at: number, part: ArrayLike<number>): void {
-    const [count, other] = [state[at] ?? 0, part[0] ?? 0];
-    const delta = (part[1] ?? NaN) - (state[at + 1] ?? 0);
+  merge(state: Float64Array, at: number, partial: ArrayLike<number>): void {
+    const [count, other] = [state[at] ?? 0, partial[0] ?? 0];
+    const delta = (partial[1] ?? NaN) - (state[at + 1] ?? 0);
     const all = count + other;
     state[at] = all;
-    state[at + 1] = count === 0 ? (part[1] ?? NaN) : (state[at + 1] ?? 0) + (delta * other) / all;
-    state[at + 2] = (state[at + 2] ?? 0) + (part[2] ?? NaN) + (delta * delta * count * other) / all;
+    state[at + 1] = count === 0 ? (partial[1] ?? NaN) : (state[at + 1] ?? 0) + (delta * other) / all;
+    state[at + 2] = (state[at + 2] ?? 0) + (partial[2] ?? NaN) + (delta * delta * count * other) / all;
   },
 };
 
@@ -104,9 +104,9 @@ const newest: MergeableOperator = {
     takeNewest(state, at, value, timeMs);
     state[at] = (state[at] ?? 0) + 1;
   },
-  merge(state, at, part) {
-    takeNewest(state, at, part[2] ?? NaN, part[1] ?? NaN);
-    state[at] = (state[at] ?? 0) + (part[0] ?? 0);
+  merge(state, at, partial) {
+    takeNewest(state, at, partial[2] ?? NaN, partial[1] ?? NaN);
+    state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
   },
   result: (state, at) => state[at + 2] ?? NaN,
 };
@@ -130,9 +130,9 @@ export const MERGEABLE: ReadonlyMap<string, MergeableOperator> = new Map<string,
   ],
   ['count', { ...counting, result: (state, at) => state[at] ?? NaN }],
   ['group', { ...counting, result: () => 1 }],
-  ['min', choosing((value, than) => value < than)],
-  ['max', choosing((value, than) => value > than)],
+  ['min', extremum((value, than) => value < than)],
+  ['max', extremum((value, than) => value > than)],
   ['last', newest],
-  ['stdvar', { ...spreading, result: variance }],
-  ['stddev', { ...spreading, result: (state, at) => Math.sqrt(variance(state, at)) }],
+  ['stdvar', { ...varianceState, result: variance }],
+  ['stddev', { ...varianceState, result: (state, at) => Math.sqrt(variance(state, at)) }],
 ]);

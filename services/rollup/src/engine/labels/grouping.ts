@@ -1,26 +1,26 @@
-import { type Grouping, METRIC_NAME } from '@tandem/prometheus/promql';
+import { type Grouping, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
 import { type Label } from '@tandem/prometheus/series';
 
 /** Selects labels by name, either the listed ones (`by`) or all others (`without`). */
-export type LabelChoice = Grouping;
+export type LabelFilter = Grouping;
 
 /** Puts all series in one group. */
-export const NO_LABELS: LabelChoice = { mode: 'by', labels: [] };
+export const NO_LABELS: LabelFilter = { mode: 'by', labels: [] };
 /** Keeps all labels except the metric name. */
-export const NAMELESS: LabelChoice = { mode: 'without', labels: [METRIC_NAME] };
+export const WITHOUT_NAME: LabelFilter = { mode: 'without', labels: [METRIC_NAME] };
 
 /** Returns the labels that identify an aggregation's groups. `without` also drops the metric name. */
-export function choiceOf(grouping: Grouping): LabelChoice {
-  return grouping.mode === 'by' ? grouping : narrow(grouping, NAMELESS);
+export function groupingFilter(grouping: Grouping): LabelFilter {
+  return grouping.mode === 'by' ? grouping : intersect(grouping, WITHOUT_NAME);
 }
 
 /** Applies a filter and preserves the order of the labels. */
-export function chosen(labels: readonly Label[], { mode, labels: names }: LabelChoice): readonly Label[] {
+export function filterLabels(labels: readonly Label[], { mode, labels: names }: LabelFilter): readonly Label[] {
   return labels.filter(({ name }) => names.includes(name) === (mode === 'by'));
 }
 
 /** Returns a filter that keeps only the labels that both filters keep. */
-export function narrow(one: LabelChoice, other: LabelChoice): LabelChoice {
+export function intersect(one: LabelFilter, other: LabelFilter): LabelFilter {
   if (one.mode === 'without' && other.mode === 'without') {
     return { mode: 'without', labels: [...new Set([...one.labels, ...other.labels])] };
   }
@@ -29,8 +29,8 @@ export function narrow(one: LabelChoice, other: LabelChoice): LabelChoice {
 }
 
 /** Returns a filter that also drops the given labels. */
-export function except(choice: LabelChoice, names: readonly string[]): LabelChoice {
-  return names.length === 0 ? choice : narrow(choice, { mode: 'without', labels: names });
+export function except(choice: LabelFilter, names: readonly string[]): LabelFilter {
+  return names.length === 0 ? choice : intersect(choice, { mode: 'without', labels: names });
 }
 
 /** Returns a map key for labels that are sorted by name. */
@@ -38,4 +38,11 @@ export function labelsKey(labels: readonly Label[]): string {
   let key = '';
   for (const { name, value } of labels) key += `${name}\xff${value}\xff`;
   return key;
+}
+
+/** Whether any of the selectors matches the labels. */
+export function isSelected(selectors: readonly Selector[], labels: readonly Label[]): boolean {
+  return selectors.some(({ matchers }) =>
+    matchers.every(({ name, matches }) => matches(labels.find((label) => label.name === name)?.value ?? '')),
+  );
 }

@@ -1,14 +1,11 @@
-import { type Label } from '@tandem/prometheus/series';
-
-import { Aggregator } from '../aggregate/aggregator.ts';
-import { type GroupPart, type Part } from '../aggregate/part.ts';
-import { labelsKey } from '../labels/grouping.ts';
-import { type Inputs } from '../plan/compile-vector.ts';
-import { type Leaf } from '../plan/leaf.ts';
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
+import { filterLabels, labelsKey } from '../labels/grouping.ts';
 import { type PlannedGroup } from '../plan/plan-groups.ts';
-import { recordElements, storable } from '../plan/record-elements.ts';
+import { type Inputs, type Leaf } from '../plan/program.ts';
+import { recordElements, storable } from '../plan/rule.ts';
 import { type Element, EvaluationError, type LastRecorded } from '../value.ts';
-import { type RecordedPast } from './recorded-past.ts';
+import { type RecordedHistory } from './recorded-history.ts';
 
 /** The result of one rule evaluation in one merge partition. */
 export type RuleOutcome =
@@ -21,16 +18,13 @@ export type RuleOutcome =
   /** Prometheus would fail this evaluation, so nothing is recorded. */
   | { readonly ok: false; readonly problem: string };
 
-/** The partials from all source partitions, keyed by the leaf's index in the rule group. */
-export type PartsByLeaf = ReadonlyMap<number, readonly GroupPart[]>;
-
-export interface EvaluationPlace {
+interface EvaluationContext {
   /** Unix ms. */
   readonly timeMs: number;
   /** Whether this is the home partition, which handles results without labels. */
   readonly isHome: boolean;
   /** Earlier output, to which this evaluation is added. It is required if the group has windows. */
-  readonly past?: RecordedPast | undefined;
+  readonly history?: RecordedHistory | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
 }
@@ -43,13 +37,13 @@ const NOTHING_RECORDED: LastRecorded = { series: new Map(), isNow: false };
  */
 export function evaluateRules(
   planned: PlannedGroup,
-  parts: PartsByLeaf,
-  place: EvaluationPlace,
+  partials: PartialsByLeaf,
+  context: EvaluationContext,
 ): readonly RuleOutcome[] {
   const { group, rules } = planned;
-  const inputs = noteRecorded(planned, parts, place);
+  const inputs = updateHistory(planned, partials, context);
   return rules.map(({ rule, program }, index): RuleOutcome => {
-    const last = place.lastOf?.(index) ?? NOTHING_RECORDED;
+    const last = context.lastOf?.(index) ?? NOTHING_RECORDED;
     try {
       const elements = recordElements(program({ ...inputs, last }), rule);
       if (group.limit <= 0 || elements.length <= group.limit) return recordedOf(elements);
@@ -62,23 +56,23 @@ export function evaluateRules(
 }
 
 /** Adds an evaluation to the history that later evaluations read, and returns the inputs for its rules. */
-export function noteRecorded(
+export function updateHistory(
   { leaves }: PlannedGroup,
-  parts: PartsByLeaf,
-  { timeMs, isHome, past }: EvaluationPlace,
+  partials: PartialsByLeaf,
+  { timeMs, isHome, history }: EvaluationContext,
 ): Inputs {
   const merged = new Map<Leaf, readonly Element[]>();
-  const partsOf = (leaf: Leaf): readonly GroupPart[] =>
-    past?.evaluate(leaf, timeMs) ?? parts.get(leaves.indexOf(leaf)) ?? [];
+  const partialsOf = (leaf: Leaf): readonly GroupPartial[] =>
+    history?.evaluate(leaf, timeMs) ?? partials.get(leaves.indexOf(leaf)) ?? [];
   const elementsOf = (leaf: Leaf): readonly Element[] => {
     const known = merged.get(leaf);
     if (known !== undefined) return known;
-    const elements = mergeParts(leaf, partsOf(leaf));
+    const elements = mergePartials(leaf, partialsOf(leaf));
     merged.set(leaf, elements);
     return elements;
   };
-  const inputs = { timeMs, isHome, elementsOf, partsOf, last: NOTHING_RECORDED };
-  past?.note(inputs);
+  const inputs = { timeMs, isHome, elementsOf, partialsOf, last: NOTHING_RECORDED };
+  history?.add(inputs);
   return inputs;
 }
 
@@ -90,30 +84,42 @@ function recordedOf(elements: readonly Element[]): RuleOutcome {
 }
 
 /** Merges a leaf's partials into one value per group. */
-function mergeParts({ aggregation }: Leaf, parts: readonly GroupPart[]): readonly Element[] {
-  if (aggregation === undefined) return singleSeries(parts);
-  const groups = new Map<string, { readonly labels: readonly Label[]; readonly parts: Part[] }>();
-  for (const { labels, part } of parts) {
+function mergePartials({ aggregation }: Leaf, partials: readonly GroupPartial[]): readonly Element[] {
+  if (aggregation === undefined) return singleSeries(partials);
+  const groups = new Map<string, { readonly labels: readonly Label[]; readonly partials: PartialState[] }>();
+  for (const { labels, partial } of partials) {
     const key = labelsKey(labels);
     const known = groups.get(key);
-    if (known === undefined) groups.set(key, { labels, parts: [part] });
-    else known.parts.push(part);
+    if (known === undefined) groups.set(key, { labels, partials: [partial] });
+    else known.partials.push(partial);
   }
   const aggregator = new Aggregator(aggregation.operator);
   aggregator.clear(groups.size);
-  return [...groups.values()].flatMap(({ labels, parts: own }, group) => {
-    for (const part of own) aggregator.merge(group, part);
+  return [...groups.values()].flatMap(({ labels, partials: own }, group) => {
+    for (const partial of own) aggregator.merge(group, partial);
     const value = aggregator.resultOf(group);
     return value === undefined ? [] : [{ labels, value }];
   });
 }
 
-function singleSeries(parts: readonly GroupPart[]): readonly Element[] {
+function singleSeries(partials: readonly GroupPartial[]): readonly Element[] {
   const seen = new Set<string>();
-  return parts.map(({ labels, part }) => {
+  return partials.map(({ labels, partial }) => {
     const key = labelsKey(labels);
     if (seen.has(key)) throw new EvaluationError('vector cannot contain metrics with the same labelset');
     seen.add(key);
-    return { labels, value: part.histogram ?? part.numbers[1] ?? NaN };
+    return { labels, value: partial.histogram ?? partial.numbers[1] ?? NaN };
   });
+}
+
+/** The merge partition for results without labels, including constants. */
+export const HOME_PARTITION = 0;
+
+/** Returns the merge partition of a leaf's group. Groups that may be combined get the same partition. */
+export function mergePartitionOf(
+  { partitionBy }: Pick<Leaf, 'partitionBy'>,
+  labels: readonly Label[],
+  places: number,
+): number {
+  return (fingerprintOf(filterLabels(labels, partitionBy)).low >>> 0) % places;
 }

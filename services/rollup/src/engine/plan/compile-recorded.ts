@@ -1,45 +1,100 @@
-import { METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
+import { type Expression, METRIC_NAME, metricOf, type Selector } from '@tandem/prometheus/promql';
+import { except, isSelected } from '../labels/grouping.ts';
+import { recordElements, storable } from './rule.ts';
+import { type EarlierRule, PlanRefusal, refuse, rulesReadBy, type Scope } from './scope.ts';
+import { checkWindow, leafIdOf } from './compile-leaf.ts';
+import { type Leaf, type RecordedWindow, type VectorProgram } from './program.ts';
+import { seriesProgramOf } from './series-program.ts';
 
-import { except } from '../labels/grouping.ts';
-import { compileVector, type VectorProgram } from './compile-vector.ts';
-import { recordElements, storable } from './record-elements.ts';
-import { PlanRefusal, type RecordedBefore, refuse, rulesReadBy, type Scope } from './scope.ts';
+/** The expression compiler is passed in, because it and this file call each other recursively. */
+type Compile = (expression: Expression, scope: Scope) => VectorProgram;
 
 /**
  * Compiles a selector of recorded series by inlining the rules that record them. They are evaluated at the same
  * timestamp, as when Prometheus runs them in order. Returns `undefined` if no rule records the metric.
  */
-export function compileRecorded(selector: Selector, scope: Scope): VectorProgram | undefined {
+export function compileRecorded(selector: Selector, scope: Scope, compile: Compile): VectorProgram | undefined {
   const recorded = rulesReadBy(selector, scope);
   if (recorded.length === 0 || (selector.rangeMs ?? selector.at) !== undefined) return undefined;
   const programs = recorded.map(({ rule, before }) => ({
     rule,
-    program: compileOther({ rule, before }, selector, scope),
+    program: inlineRule({ rule, before }, selector, scope, compile),
   }));
   return (inputs) =>
     programs
       .flatMap(({ rule, program }) => storable(recordElements(program(inputs), rule)))
-      .filter(({ labels }) =>
-        selector.matchers.every(({ name, matches }) =>
-          matches(labels.find((label) => label.name === name)?.value ?? ''),
-        ),
-      );
+      .filter(({ labels }) => isSelected([selector], labels));
 }
 
 /** Inlines another rule's expression. The labels that this rule sets cannot be used to partition its input. */
-function compileOther({ rule, before }: RecordedBefore, reader: Selector, scope: Scope): VectorProgram {
+function inlineRule({ rule, before }: EarlierRule, reader: Selector, scope: Scope, compile: Compile): VectorProgram {
   const given = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
-  scope.gathered.read.add(rule);
+  scope.dependencies.read.add(rule);
   try {
-    return compileVector(rule.expression, {
+    return compile(rule.expression, {
       ...scope,
       rule,
       text: rule.text,
       recorded: before,
-      placement: except(scope.placement, given),
+      partitionBy: except(scope.partitionBy, given),
     });
   } catch (error) {
     if (!(error instanceof PlanRefusal)) throw error;
     return refuse(`reads "${rule.record}", which is not computed on the stream: ${error.message}`, reader);
   }
+}
+
+/**
+ * Returns the leaf for an expression that reads a recorded metric with a range or an offset. Returns `undefined` for
+ * any other expression.
+ */
+export function recordedLeafOf(expression: Expression, scope: Scope, compile: Compile): Leaf | undefined {
+  const selector = selectorOf(expression);
+  if (selector === undefined) return undefined;
+  const program = seriesProgramOf(expression);
+  if (program === undefined) return undefined;
+  const window = windowOf(selector, scope, compile);
+  if (window === undefined) return undefined;
+  checkWindow(program, expression, scope);
+  scope.reads.add(window);
+  const id = leafIdOf(expression, scope);
+  const leaf = window.leaves.get(id) ?? { id, program, partitionBy: scope.partitionBy };
+  window.leaves.set(id, leaf);
+  return leaf;
+}
+
+function windowOf(selector: Selector, scope: Scope, compile: Compile): RecordedWindow | undefined {
+  const metric = metricOf(selector);
+  const rules = rulesReadBy(selector, scope);
+  if (metric === undefined || rules.length === 0) return undefined;
+  const given = rules.flatMap(({ rule }) => rule.labels.map(({ name }) => name));
+  const partitionBy = except(scope.partitionBy, [METRIC_NAME, ...given]);
+  const which = rules.map((rule) => scope.recorded.get(metric)?.indexOf(rule));
+  const id = JSON.stringify([metric, which, partitionBy.mode, partitionBy.labels]);
+  const known = scope.dependencies.windows.get(id);
+  if (known !== undefined) return known;
+  const reads = new Set<RecordedWindow>();
+  const program = compileRecorded(
+    everythingOf(selector),
+    { ...scope, reads, recorded: new Map([[metric, rules]]) },
+    compile,
+  );
+  if (program === undefined) return undefined;
+  // The window is added after its dependencies, so they are updated first.
+  const window = { metric, partitionBy, program, leaves: new Map<string, Leaf>(), reads };
+  scope.dependencies.windows.set(id, window);
+  return window;
+}
+
+/** Finds a selector with a range or an offset, either the expression itself or one of its arguments. */
+function selectorOf(expression: Expression): Selector | undefined {
+  const candidates = expression.kind === 'call' ? expression.args : [expression];
+  return candidates.find(
+    (one): one is Selector => one.kind === 'selector' && (one.rangeMs !== undefined || (one.offsetMs ?? 0) !== 0),
+  );
+}
+
+/** Returns an instant selector for all series of the metric. */
+function everythingOf({ kind, span, matchers }: Selector): Selector {
+  return { kind, span, matchers: matchers.filter(({ name }) => name === METRIC_NAME) };
 }

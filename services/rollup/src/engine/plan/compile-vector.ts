@@ -1,36 +1,26 @@
-import { type Aggregation, type BinaryOperation, type Call, type Expression, typeOf } from '@tandem/prometheus/promql';
-import { type Label } from '@tandem/prometheus/series';
-
-import { type GroupPart } from '../aggregate/part.ts';
-import { choiceOf, except, type LabelChoice, NAMELESS, narrow, NO_LABELS } from '../labels/grouping.ts';
-import { type Element, type LastRecorded, type Value } from '../value.ts';
+import {
+  type Aggregation,
+  type BinaryOperation,
+  type Call,
+  type Expression,
+  METRIC_NAME,
+  typeOf,
+} from '@tandem/prometheus/promql';
+import { compareText, type Label } from '@tandem/prometheus/series';
+import { except, groupingFilter, intersect, type LabelFilter, NO_LABELS, WITHOUT_NAME } from '../labels/grouping.ts';
+import { type Element, type Value } from '../value.ts';
 import { aggregate } from '../vector/aggregate.ts';
 import { combineVectors } from '../vector/combine-vectors.ts';
 import { bucketFunctionOf } from '../vector/bucket-functions.ts';
-import { mapperOf } from '../vector/map-value.ts';
-import { operateOn } from '../vector/operate.ts';
-import { DATE_FUNCTIONS } from '../vector/value-functions.ts';
-import { compileAbsent } from './compile-absent.ts';
-import { compileLabelJoin, compileLabelReplace } from './compile-labels.ts';
-import { constantOf } from './constant.ts';
-import { compileRecorded } from './compile-recorded.ts';
-import { type Leaf, leafOf, refuseSelector } from './leaf.ts';
-import { recordedLeafOf } from './recorded-window.ts';
+import { DATE_FUNCTIONS, mapperOf } from '../vector/value-functions.ts';
+import { applyOperator } from '../vector/binary-operators.ts';
+import { constantOf } from './series-program.ts';
+import { compileRecorded, recordedLeafOf } from './compile-recorded.ts';
+import { leafOf, refuseSelector } from './compile-leaf.ts';
 import { refuse, type Scope } from './scope.ts';
+import { joinedValue, type LabelValue, relabel, replacedValue } from '../vector/label-functions.ts';
+import { type Inputs, type VectorProgram } from './program.ts';
 
-/** The inputs of one evaluation in one merge partition. */
-export interface Inputs {
-  readonly timeMs: number;
-  /** Whether this is the home partition, which is the only one that emits constants. */
-  readonly isHome: boolean;
-  /** Returns a leaf's merged result. */
-  readonly elementsOf: (leaf: Leaf) => readonly Element[];
-  /** Returns a leaf's unmerged partials. */
-  readonly partsOf: (leaf: Leaf) => readonly GroupPart[];
-  readonly last: LastRecorded;
-}
-
-export type VectorProgram = (inputs: Inputs) => readonly Element[];
 type ScalarProgram = (inputs: Inputs) => number;
 
 /**
@@ -40,10 +30,10 @@ type ScalarProgram = (inputs: Inputs) => number;
  * @throws {PlanRefusal} if the expression cannot be computed on the stream
  */
 export function compileVector(expression: Expression, scope: Scope): VectorProgram {
-  const leaf = leafOf(expression, scope) ?? recordedLeafOf(expression, scope);
+  const leaf = leafOf(expression, scope) ?? recordedLeafOf(expression, scope, compileVector);
   if (leaf !== undefined) return ({ elementsOf }) => elementsOf(leaf);
   const { kind } = expression;
-  if (kind === 'selector') return compileRecorded(expression, scope) ?? refuseSelector(expression);
+  if (kind === 'selector') return compileRecorded(expression, scope, compileVector) ?? refuseSelector(expression);
   if (kind === 'aggregation') return compileAggregation(expression, scope);
   if (kind === 'call') return compileCall(expression, scope);
   if (kind === 'binary') return compileBinary(expression, scope);
@@ -52,11 +42,11 @@ export function compileVector(expression: Expression, scope: Scope): VectorProgr
 }
 
 function compileAggregation({ operator, grouping, parameter, body }: Aggregation, scope: Scope): VectorProgram {
-  const groups = choiceOf(grouping);
+  const groups = groupingFilter(grouping);
   // `count_values` adds a label that its input does not have.
   const added = parameter?.kind === 'string' ? [parameter.value] : [];
-  const placement = narrow(groups, except(scope.placement, added));
-  const elements = compileVector(body, { ...scope, placement });
+  const partitionBy = intersect(groups, except(scope.partitionBy, added));
+  const elements = compileVector(body, { ...scope, partitionBy });
   const number = parameter === undefined || added.length > 0 ? () => 0 : compileScalar(parameter, scope);
   return (inputs) =>
     aggregate(elements(inputs), { operator, by: groups, parameter: number(inputs), label: added[0] ?? '' });
@@ -85,8 +75,8 @@ function compileCall(call: Call, scope: Scope): VectorProgram {
   const map = mapperOf(name);
   if (ofBuckets === undefined && map === undefined) return refuseCall(call);
   const needsAll = numbers.some((number) => constantOf(number) === undefined);
-  const here = { ...scope, placement: needsAll ? NO_LABELS : except(scope.placement, ofBuckets ? ['le'] : []) };
-  const elements = compileVector(body, { ...here, placement: narrow(here.placement, NAMELESS) });
+  const here = { ...scope, partitionBy: needsAll ? NO_LABELS : except(scope.partitionBy, ofBuckets ? ['le'] : []) };
+  const elements = compileVector(body, { ...here, partitionBy: intersect(here.partitionBy, WITHOUT_NAME) });
   const parameters = numbers.map((number) => compileScalar(number, here));
   return (inputs) => {
     const values = parameters.map((parameter) => parameter(inputs));
@@ -120,7 +110,7 @@ function compileScalar(expression: Expression, scope: Scope): ScalarProgram {
   const constant = constantOf(expression);
   if (constant !== undefined) return ({ timeMs }) => constant(timeMs);
   if (expression.kind === 'call' && expression.name === 'scalar' && expression.args[0] !== undefined) {
-    const elements = compileVector(expression.args[0], { ...scope, placement: NO_LABELS });
+    const elements = compileVector(expression.args[0], { ...scope, partitionBy: NO_LABELS });
     return (inputs) => {
       const [first, second] = elements(inputs).filter(({ value }) => typeof value === 'number');
       return typeof first?.value === 'number' && second === undefined ? first.value : NaN;
@@ -133,7 +123,7 @@ function compileScalar(expression: Expression, scope: Scope): ScalarProgram {
   if (expression.kind !== 'binary') return refuse('this number is not computed on the stream', expression);
   const { operator } = expression;
   const [left, right] = [compileScalar(expression.left, scope), compileScalar(expression.right, scope)];
-  return (inputs) => Number(operateOn(operator, left(inputs), right(inputs), { bool: true }) ?? NaN);
+  return (inputs) => Number(applyOperator(operator, left(inputs), right(inputs), { bool: true }) ?? NaN);
 }
 
 function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram {
@@ -141,9 +131,10 @@ function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram
   const [leftType, rightType] = [typeOf(left), typeOf(right)];
   if (leftType === 'scalar' || rightType === 'scalar') return compileWithScalar(expression, scope);
   const { mode, labels } = matching;
-  const matched: LabelChoice = mode === 'on' ? { mode: 'by', labels } : narrow({ mode: 'without', labels }, NAMELESS);
-  const placement = except(narrow(matched, scope.placement), matching.group?.include ?? []);
-  const sides = [left, right].map((side) => compileVector(side, { ...scope, placement }));
+  const matched: LabelFilter =
+    mode === 'on' ? { mode: 'by', labels } : intersect({ mode: 'without', labels }, WITHOUT_NAME);
+  const partitionBy = except(intersect(matched, scope.partitionBy), matching.group?.include ?? []);
+  const sides = [left, right].map((side) => compileVector(side, { ...scope, partitionBy }));
   const [lefts, rights] = sides;
   return (inputs) =>
     combineVectors(lefts?.(inputs) ?? [], rights?.(inputs) ?? [], {
@@ -157,7 +148,7 @@ function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram
 function compileWithScalar({ operator, bool, left, right }: BinaryOperation, scope: Scope): VectorProgram {
   const isLeft = typeOf(left) === 'scalar';
   const [number, vector] = isLeft ? [left, right] : [right, left];
-  const here = constantOf(number) === undefined ? { ...scope, placement: NO_LABELS } : scope;
+  const here = constantOf(number) === undefined ? { ...scope, partitionBy: NO_LABELS } : scope;
   const scalar = compileScalar(number, here);
   const elements = compileVector(vector, here);
   const dropsName = bool || !['==', '!=', '>', '<', '>=', '<='].includes(operator);
@@ -167,8 +158,8 @@ function compileWithScalar({ operator, bool, left, right }: BinaryOperation, sco
       elements(inputs),
       (value) =>
         isLeft
-          ? operateOn(operator, other, value, { bool, keep: 'right' })
-          : operateOn(operator, value, other, { bool }),
+          ? applyOperator(operator, other, value, { bool, keep: 'right' })
+          : applyOperator(operator, value, other, { bool }),
       dropsName,
     );
   };
@@ -193,7 +184,7 @@ function compileMapped(body: Expression, scope: Scope, { map, dropsName }: Mappi
 }
 
 function negate(value: Value): Value | undefined {
-  return operateOn('*', value, -1);
+  return applyOperator('*', value, -1);
 }
 
 function floatOf(value: Value): number | undefined {
@@ -216,4 +207,61 @@ function mapElements(
 
 function withoutName(labels: readonly Label[]): readonly Label[] {
   return labels[0]?.name === '__name__' ? labels.slice(1) : labels.filter(({ name }) => name !== '__name__');
+}
+
+/** Compiles `label_replace(v, "label", "$1", "source", "(.*)")`. */
+function compileLabelReplace(call: Call, scope: Scope): VectorProgram {
+  const [label = '', template = '', source = '', pattern = ''] = textsOf(call);
+  const value = replacedValue(template, source, pattern);
+  if (!value.ok) return refuse(`invalid regular expression in label_replace(): ${value.error}`, call);
+  return compileRelabeled(call, scope, label, value.value);
+}
+
+/** Compiles `label_join(v, "label", "-", "source", …)`. */
+function compileLabelJoin(call: Call, scope: Scope): VectorProgram {
+  const [label = '', separator = '', ...sources] = textsOf(call);
+  return compileRelabeled(call, scope, label, joinedValue(separator, sources));
+}
+
+function compileRelabeled(call: Call, scope: Scope, label: string, value: LabelValue): VectorProgram {
+  const [body] = call.args;
+  if (body === undefined || label === '') return refuse(`invalid label name in ${call.name}()`, call);
+  // The rewritten label cannot be used to partition the input.
+  const elements = compileVector(body, { ...scope, partitionBy: except(scope.partitionBy, [label]) });
+  return (inputs) => relabel(elements(inputs), label, value);
+}
+
+function textsOf({ args }: Call): readonly string[] {
+  return args.slice(1).map((argument: Expression) => (argument.kind === 'string' ? argument.value : ''));
+}
+
+/** Compiles `absent(x)` and `absent_over_time(x[5m])`. */
+function compileAbsent(call: Call, scope: Scope): VectorProgram {
+  const [argument] = call.args;
+  if (argument === undefined) return refuse(`${call.name}() needs a vector`, call);
+  const { span } = call;
+  const body: Expression =
+    call.name === 'absent' ? argument : { kind: 'call', span, name: 'present_over_time', args: [argument] };
+  // Presence is aggregated to a single value across all partitions.
+  const anything: Aggregation = { kind: 'aggregation', span, operator: 'group', grouping: NO_LABELS, body };
+  const elements = compileVector(anything, { ...scope, partitionBy: NO_LABELS });
+  const labels = absentLabels(argument);
+  return (inputs) => (inputs.isHome && elements(inputs).length === 0 ? [{ labels, value: 1 }] : []);
+}
+
+/** Returns the labels that a selector fixes to one value. Other expressions yield no labels. */
+function absentLabels(argument: Expression): readonly Label[] {
+  if (argument.kind !== 'selector') return [];
+  const labels = new Map<string, string>();
+  const seen = new Set<string>();
+  for (const { name, type, value } of argument.matchers) {
+    if (name === METRIC_NAME) continue;
+    if (type === '=' && !seen.has(name)) labels.set(name, value);
+    else labels.delete(name);
+    if (type === '=') seen.add(name);
+  }
+  return [...labels]
+    .filter(([, value]) => value !== '')
+    .map(([name, value]) => ({ name, value }))
+    .sort((a, b) => compareText(a.name, b.name));
 }

@@ -1,12 +1,11 @@
 import { type Expression, METRIC_NAME } from '@tandem/prometheus/promql';
 import { fingerprintOf, toHex } from '@tandem/prometheus/series';
 
-import { except, NAMELESS, narrow } from '../labels/grouping.ts';
-import { compileVector, type VectorProgram } from './compile-vector.ts';
-import { type Leaf } from './leaf.ts';
-import { windowReachOf, type RecordedWindow } from './recorded-window.ts';
+import { except, intersect, WITHOUT_NAME } from '../labels/grouping.ts';
+import { compileVector } from './compile-vector.ts';
+import { type Leaf, type RecordedWindow, type VectorProgram, windowReachOf } from './program.ts';
 import { type GroupSettings, type RecordedAs, type RecordingRule, type Refusal, type RuleGroup } from './rule.ts';
-import { type Gathered, gatherAnew, PlanRefusal, type Recorded, type RecordedBefore, type Scope } from './scope.ts';
+import { type Dependencies, type EarlierRule, PlanRefusal, type RulesByMetric, type Scope } from './scope.ts';
 
 /** A rule that can be computed. */
 export interface PlannedRule {
@@ -28,7 +27,7 @@ export interface PlannedGroup {
   /** The length of history that an evaluation needs. */
   readonly pastMs: number;
   /** Whether rules add to their previous output, which a partition's next owner must then read back. */
-  readonly addsUp: boolean;
+  readonly isCumulative: boolean;
 }
 
 /** A rule that cannot be computed on the stream, and why. */
@@ -38,12 +37,12 @@ export interface RefusedRule {
   readonly refusal: Refusal;
 }
 
-export interface Plan {
+interface Plan {
   readonly groups: readonly PlannedGroup[];
   readonly refused: readonly RefusedRule[];
 }
 
-export interface PlanOptions {
+interface PlanOptions {
   /** The maximum range plus offset. */
   readonly maxWindowMs: number;
   /** Whether a stream aggregation records a metric. */
@@ -58,42 +57,42 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
   const { maxWindowMs, isAggregated = () => false } = options;
   const refused: RefusedRule[] = [];
   const groupOf = new Map(groups.flatMap((group) => group.rules.map((rule) => [rule, group])));
-  const recordedAt = new Map<string, Recorded>();
+  const recordedAt = new Map<string, RulesByMetric>();
   const allLeaves = new Map<string, Leaf>();
   const planned = groups.map((group): PlannedGroup => {
-    const gathered = gatherAnew();
+    const dependencies = emptyDependencies();
     const times = `${group.intervalMs} ${group.evaluationOffsetMs}`;
     const rules: PlannedRule[] = [];
     for (const rule of group.rules) {
-      const recorded = recordedAt.get(times) ?? new Map<string, readonly RecordedBefore[]>();
+      const recorded = recordedAt.get(times) ?? new Map<string, readonly EarlierRule[]>();
       const given = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
       // A limit applies to a rule's whole output, so all of it must go to one merge partition.
-      const placement = group.limit > 0 ? ({ mode: 'by', labels: [] } as const) : except(NAMELESS, given);
+      const partitionBy = group.limit > 0 ? ({ mode: 'by', labels: [] } as const) : except(WITHOUT_NAME, given);
       const scope = {
         text: rule.text,
-        placement,
+        partitionBy,
         recorded,
         rule,
         groupOf,
         isAggregated,
         maxWindowMs,
         reads: new Set<RecordedWindow>(),
-        gathered,
+        dependencies,
         allLeaves,
       };
       const refusal = attempt(() => rules.push({ rule, program: compileRule(rule, scope) }));
       if (refusal !== undefined) refused.push({ group, rule, refusal });
       if (isNamed(rule)) recordedAt.set(times, withRule(recorded, rule));
     }
-    const windows = [...gathered.windows.values()];
+    const windows = [...dependencies.windows.values()];
     return {
-      id: identityOf(group, rules, gathered),
+      id: identityOf(group, rules, dependencies),
       group,
       rules,
-      leaves: [...gathered.leaves.values()],
+      leaves: [...dependencies.leaves.values()],
       windows,
       pastMs: Math.max(0, ...windows.map(windowReachOf)),
-      addsUp: false,
+      isCumulative: false,
     };
   });
   return { groups: planned, refused };
@@ -104,13 +103,13 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
  * often be spread wider, but its results would then not be in the same partition as the others'.
  */
 function compileRule({ expression }: RecordingRule, scope: Scope): VectorProgram {
-  const apart = gatherAnew();
-  compileVector(expression, { ...scope, gathered: apart, allLeaves: new Map() });
-  const placement = [...apart.leaves.values()].reduce(
-    (common, leaf) => narrow(common, leaf.placement),
-    scope.placement,
+  const apart = emptyDependencies();
+  compileVector(expression, { ...scope, dependencies: apart, allLeaves: new Map() });
+  const partitionBy = [...apart.leaves.values()].reduce(
+    (common, leaf) => intersect(common, leaf.partitionBy),
+    scope.partitionBy,
   );
-  return compileVector(expression, { ...scope, placement });
+  return compileVector(expression, { ...scope, partitionBy });
 }
 
 /** Whether the rule has a metric name that other rules can read. */
@@ -122,7 +121,7 @@ function isNamed({ record }: RecordingRule): boolean {
 function identityOf(
   { file, name, intervalMs, evaluationOffsetMs, limit }: RuleGroup,
   rules: readonly PlannedRule[],
-  { read }: Gathered,
+  { read }: Dependencies,
 ): string {
   const texts = [rules.map(({ rule }) => rule), [...read]].map((all) =>
     all.map(({ record, text, labels }) => [record, text, labels]),
@@ -148,6 +147,10 @@ function attempt(compile: () => void): Refusal | undefined {
   }
 }
 
-function withRule(recorded: Recorded, rule: RecordingRule): Recorded {
+function withRule(recorded: RulesByMetric, rule: RecordingRule): RulesByMetric {
   return new Map([...recorded, [rule.record, [...(recorded.get(rule.record) ?? []), { rule, before: recorded }]]]);
+}
+
+function emptyDependencies(): Dependencies {
+  return { leaves: new Map(), windows: new Map(), read: new Set() };
 }

@@ -1,5 +1,8 @@
-import { type Expression, type Span } from '@tandem/prometheus/promql';
-import { type Label } from '@tandem/prometheus/series';
+import { type Aggregation, type Expression, METRIC_NAME, type Selector, type Span } from '@tandem/prometheus/promql';
+import { compareText, type Label } from '@tandem/prometheus/series';
+import { isStorable } from '@tandem/prometheus/histogram';
+import { labelsKey } from '../labels/grouping.ts';
+import { type Element, EvaluationError } from '../value.ts';
 
 /** The name and labels that a rule gives its output. */
 export interface RecordedAs {
@@ -41,4 +44,74 @@ export interface RuleGroup extends GroupSettings {
 export interface Refusal {
   readonly reason: string;
   readonly span: Span;
+}
+
+/**
+ * Applies a rule's metric name and labels to its results.
+ *
+ * @throws {EvaluationError} if two results end up with the same labels
+ */
+export function recordElements(elements: readonly Element[], { record, labels }: RecordedAs): readonly Element[] {
+  const own = record === '' ? labels : [{ name: METRIC_NAME, value: record }, ...labels];
+  const replaced = new Set(own.map(({ name }) => name));
+  const seen = new Set<string>();
+  return elements.map(({ labels: before, value }) => {
+    const named = [...before.filter(({ name }) => !replaced.has(name)), ...own.filter((label) => label.value !== '')];
+    named.sort((a, b) => compareText(a.name, b.name));
+    const key = labelsKey(named);
+    if (seen.has(key)) {
+      throw new EvaluationError('vector contains metrics with the same labelset after applying rule labels');
+    }
+    seen.add(key);
+    return { labels: named, value };
+  });
+}
+
+/** Drops values that a store would reject. Prometheus drops them too, so dependent rules never see them. */
+export function storable(elements: readonly Element[]): readonly Element[] {
+  const isTaken = ({ value }: Element): boolean => typeof value === 'number' || isStorable(value);
+  return elements.every(isTaken) ? elements : elements.filter(isTaken);
+}
+
+/** Whether a rule's output may match, judging by its name and the labels whose values are fixed. */
+export function mayRecord(rule: RecordingRule, matchers: Selector['matchers']): boolean {
+  return matchers.every(({ name, matches }) => {
+    if (name === METRIC_NAME) return matches(rule.record);
+    const value = rule.labels.find((label) => label.name === name)?.value ?? fixedValue(rule.expression, name);
+    return value === undefined || matches(value);
+  });
+}
+
+/** Returns the value that a label has in every result, if an `=` matcher fixes it and the label is preserved. */
+function fixedValue(expression: Expression, label: string): string | undefined {
+  if (expression.kind === 'selector')
+    return expression.matchers.find(({ name, type }) => name === label && type === '=')?.value;
+  return sourcesOf(expression, label)
+    .map((source) => fixedValue(source, label))
+    .find((value) => value !== undefined);
+}
+
+/** Returns the subexpressions from which all results inherit a label. */
+function sourcesOf(expression: Expression, label: string): readonly Expression[] {
+  if (expression.kind === 'aggregation') return keeps(expression, label) ? [expression.body] : [];
+  if (expression.kind === 'negation') return [expression.body];
+  if (expression.kind === 'call') return label === 'le' || CHANGE_LABELS.test(expression.name) ? [] : expression.args;
+  return expression.kind === 'binary' ? matchedSides(expression, label) : [];
+}
+
+/** Functions whose results need not have the labels of their argument. */
+const CHANGE_LABELS = /^(label_|absent|scalar$|vector$|info$|histogram_quantiles$)/u;
+
+function matchedSides(
+  { operator, matching, left, right }: Extract<Expression, { kind: 'binary' }>,
+  label: string,
+): readonly Expression[] {
+  if (operator === 'or') return [];
+  if (operator === 'unless') return [left];
+  const isMatched = matching === undefined || matching.labels.includes(label) === (matching.mode === 'on');
+  return isMatched ? [left, right] : [];
+}
+
+function keeps({ operator, grouping }: Aggregation, label: string): boolean {
+  return operator !== 'count_values' && grouping.labels.includes(label) === (grouping.mode === 'by');
 }

@@ -1,28 +1,26 @@
 import { type Expression, metricOf, type Selector, type Span } from '@tandem/prometheus/promql';
 
-import { type LabelChoice } from '../labels/grouping.ts';
-import { type Leaf } from './leaf.ts';
-import { mayRecord } from './may-record.ts';
-import { type RecordedWindow } from './recorded-window.ts';
-import { type RecordingRule, type RuleGroup } from './rule.ts';
+import { type LabelFilter } from '../labels/grouping.ts';
+import { type Leaf, type RecordedWindow } from './program.ts';
+import { mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 
 /** An earlier rule, together with the rules that it may read in turn. */
-export interface RecordedBefore {
+export interface EarlierRule {
   readonly rule: RecordingRule;
-  readonly before: Recorded;
+  readonly before: RulesByMetric;
 }
 
 /** Rules by the metric they record. */
-export type Recorded = ReadonlyMap<string, readonly RecordedBefore[]>;
+export type RulesByMetric = ReadonlyMap<string, readonly EarlierRule[]>;
 
 /** The context in which an expression is compiled. */
 export interface Scope {
   /** The source text of the enclosing expression. */
   readonly text: string;
   /** Elements that agree on these labels must go to the same merge partition. More labels spread the work wider. */
-  readonly placement: LabelChoice;
+  readonly partitionBy: LabelFilter;
   /** The earlier rules that are evaluated at the same time. */
-  readonly recorded: Recorded;
+  readonly recorded: RulesByMetric;
   /** The rule being compiled. */
   readonly rule: RecordingRule;
   /** All rules of all files, each with its group. */
@@ -33,23 +31,19 @@ export interface Scope {
   readonly maxWindowMs: number;
   /** Collects the windows that the expression reads. */
   readonly reads: Set<RecordedWindow>;
-  readonly gathered: Gathered;
+  readonly dependencies: Dependencies;
   /** The leaves of all groups, by id. */
   readonly allLeaves: Map<string, Leaf>;
 }
 
 /** The dependencies collected while compiling a group's rules. */
-export interface Gathered {
+export interface Dependencies {
   /** The source stage's leaves, by id. */
   readonly leaves: Map<string, Leaf>;
   /** The windows over recorded metrics, by id and in dependency order. */
   readonly windows: Map<string, RecordedWindow>;
   /** The rules whose output the group reads. */
   readonly read: Set<RecordingRule>;
-}
-
-export function gatherAnew(): Gathered {
-  return { leaves: new Map(), windows: new Map(), read: new Set() };
 }
 
 /** Aborts the compilation of a rule that cannot be computed on the stream. */
@@ -68,6 +62,6 @@ export function refuse(reason: string, { span }: Pick<Expression, 'span'>): neve
 }
 
 /** The earlier rules whose results a selector may select. */
-export function rulesReadBy(selector: Selector, { recorded }: Scope): readonly RecordedBefore[] {
+export function rulesReadBy(selector: Selector, { recorded }: Scope): readonly EarlierRule[] {
   return (recorded.get(metricOf(selector) ?? '') ?? []).filter(({ rule }) => mayRecord(rule, selector.matchers));
 }

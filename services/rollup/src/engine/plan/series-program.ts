@@ -1,14 +1,11 @@
 import { type BinaryOperation, type Call, type Expression, metricOf, type Selector } from '@tandem/prometheus/promql';
 import { type Matcher } from '@tandem/prometheus/series';
-
-import { operateOn } from '../vector/operate.ts';
-import { mapperOf } from '../vector/map-value.ts';
+import { applyOperator, arithmeticOf, comparisonOf } from '../vector/binary-operators.ts';
+import { mapperOf } from '../vector/value-functions.ts';
 import { type Value } from '../value.ts';
-import { type TimeRange } from '../window/extrapolate.ts';
-import { rangeFunctionOf } from '../window/range-value.ts';
+import { rangeFunctionOf } from '../window/range-functions.ts';
 import { type WindowSamples } from '../window/sample-store.ts';
-import { type Samples } from '../window/samples.ts';
-import { constantOf } from './constant.ts';
+import { type Samples, type TimeRange } from '../window/samples.ts';
 
 /** Computes the value of one series from its own samples. */
 export interface SeriesProgram {
@@ -21,7 +18,7 @@ export interface SeriesProgram {
   /** Whether the result drops the metric name. */
   readonly nameless: boolean;
   /** The time before an evaluation for which the tenant's activity must be known. */
-  readonly heardForMs?: number;
+  readonly activityWindowMs?: number;
   /** Returns the samples to aggregate. It is set only when aggregating individual samples rather than series. */
   readonly samplesOf?: (window: WindowSamples, range: TimeRange) => Samples;
   evaluate(window: WindowSamples, range: TimeRange, timeMs: number): Value | undefined;
@@ -36,9 +33,10 @@ export const LOOKBACK_MS = 300_000;
  */
 export function seriesProgramOf(expression: Expression): SeriesProgram | undefined {
   const { kind } = expression;
-  if (kind === 'selector') return expression.rangeMs === undefined ? newestOf(expression) : undefined;
-  if (kind === 'call') return overRange(expression) ?? ofTimes(expression) ?? ofValues(expression);
-  if (kind === 'negation') return mapped(expression.body, (value) => operateOn('*', value, -1), true);
+  if (kind === 'selector') return expression.rangeMs === undefined ? compileInstantSelector(expression) : undefined;
+  if (kind === 'call')
+    return compileRangeFunction(expression) ?? compileTimestamp(expression) ?? compileValueFunction(expression);
+  if (kind === 'negation') return mapped(expression.body, (value) => applyOperator('*', value, -1), true);
   return kind === 'binary' ? withConstant(expression) : undefined;
 }
 
@@ -51,7 +49,7 @@ function selected(
   return { matchers: selector.matchers, metric: metricOf(selector), offsetMs: selector.offsetMs ?? 0, ...rest };
 }
 
-function newestOf(selector: Selector): SeriesProgram | undefined {
+function compileInstantSelector(selector: Selector): SeriesProgram | undefined {
   return selected(selector, {
     rangeMs: LOOKBACK_MS,
     nameless: false,
@@ -65,7 +63,7 @@ function newestOf(selector: Selector): SeriesProgram | undefined {
 }
 
 /** Compiles `timestamp()`, which yields the sample's time for a selector and the evaluation time otherwise. */
-function ofTimes({ name, args: [body] }: Call): SeriesProgram | undefined {
+function compileTimestamp({ name, args: [body] }: Call): SeriesProgram | undefined {
   if (name !== 'timestamp' || body === undefined) return undefined;
   if (body.kind !== 'selector') return mapped(body, (_value, timeMs) => timeMs / 1000, true);
   return selected(body, {
@@ -79,7 +77,7 @@ function ofTimes({ name, args: [body] }: Call): SeriesProgram | undefined {
   });
 }
 
-function overRange({ name, args }: Call): SeriesProgram | undefined {
+function compileRangeFunction({ name, args }: Call): SeriesProgram | undefined {
   const selector = args.find((argument) => argument.kind === 'selector' && argument.rangeMs !== undefined);
   const compute = rangeFunctionOf(name);
   if (selector?.kind !== 'selector' || compute === undefined) return undefined;
@@ -94,7 +92,7 @@ function overRange({ name, args }: Call): SeriesProgram | undefined {
   });
 }
 
-function ofValues({ name, args }: Call): SeriesProgram | undefined {
+function compileValueFunction({ name, args }: Call): SeriesProgram | undefined {
   const [body, ...rest] = args;
   const map = mapperOf(name);
   const parameters = rest.map(constantOf);
@@ -114,12 +112,12 @@ function withConstant({ operator, bool, left, right }: BinaryOperation): SeriesP
   const [before, after] = [constantOf(left), constantOf(right)];
   const isNameless = bool || !['==', '!=', '>', '<', '>=', '<='].includes(operator);
   if (after !== undefined) {
-    return mapped(left, (value, timeMs) => operateOn(operator, value, after(timeMs), { bool }), isNameless);
+    return mapped(left, (value, timeMs) => applyOperator(operator, value, after(timeMs), { bool }), isNameless);
   }
   if (before === undefined) return undefined;
   return mapped(
     right,
-    (value, timeMs) => operateOn(operator, before(timeMs), value, { bool, keep: 'right' }),
+    (value, timeMs) => applyOperator(operator, before(timeMs), value, { bool, keep: 'right' }),
     isNameless,
   );
 }
@@ -139,4 +137,34 @@ function mapped(
       return value === undefined ? undefined : map(value, timeMs);
     },
   };
+}
+
+/** A scalar that depends at most on the evaluation time (Unix ms). */
+type Constant = (timeMs: number) => number;
+
+/** Compiles a scalar that reads no series. Returns `undefined` for any other expression. */
+export function constantOf(expression: Expression): Constant | undefined {
+  if (expression.kind === 'number') return () => expression.value;
+  if (expression.kind === 'call') return FUNCTIONS.get(expression.name);
+  if (expression.kind === 'negation') {
+    const body = constantOf(expression.body);
+    return body && ((timeMs) => -body(timeMs));
+  }
+  if (expression.kind !== 'binary') return undefined;
+  const [left, right] = [constantOf(expression.left), constantOf(expression.right)];
+  if (left === undefined || right === undefined) return undefined;
+  const calculate = operationOf(expression.operator);
+  return (timeMs) => calculate(left(timeMs), right(timeMs));
+}
+
+const FUNCTIONS: ReadonlyMap<string, Constant> = new Map<string, Constant>([
+  ['pi', () => Math.PI],
+  ['time', (timeMs) => timeMs / 1000],
+]);
+
+/** Comparisons of scalars give 0 or 1. */
+function operationOf(operator: Parameters<typeof arithmeticOf>[0]): (left: number, right: number) => number {
+  const compare = comparisonOf(operator);
+  if (compare !== undefined) return (left, right) => Number(compare(left, right));
+  return arithmeticOf(operator) ?? (() => NaN);
 }

@@ -1,10 +1,15 @@
 import { Int32List, type Label } from '@tandem/prometheus/series';
 
-import { Aggregator } from '../aggregate/aggregator.ts';
-import { type GroupPart, type Part, type PartMaker } from '../aggregate/part.ts';
-import { ALL_VALUES, ValueLists } from '../aggregate/value-lists.ts';
-import { chosen, labelsKey, NAMELESS } from '../labels/grouping.ts';
-import { type Leaf } from '../plan/leaf.ts';
+import {
+  Aggregator,
+  ALL_VALUES,
+  type GroupPartial,
+  type PartialBuilder,
+  type PartialState,
+  ValueLists,
+} from '../aggregate/aggregator.ts';
+import { filterLabels, labelsKey, WITHOUT_NAME } from '../labels/grouping.ts';
+import { type Leaf } from '../plan/program.ts';
 import { type Value } from '../value.ts';
 import { type SampleStore, type WindowSamples } from '../window/sample-store.ts';
 import { type Samples } from '../window/samples.ts';
@@ -12,7 +17,7 @@ import { type Samples } from '../window/samples.ts';
 /** The series that a leaf selects in one source partition, and their groups. */
 export class LeafState {
   readonly leaf: Leaf;
-  readonly #aggregator: PartMaker;
+  readonly #aggregator: PartialBuilder;
   /** Parallel lists of series ids and their group indexes. */
   readonly #members = new Int32List();
   readonly #memberGroups = new Int32List();
@@ -48,32 +53,32 @@ export class LeafState {
   #groupLabels(labels: readonly Label[]): readonly Label[] {
     const { aggregation, program, relabel } = this.leaf;
     const own = relabel?.(labels) ?? labels;
-    if (aggregation !== undefined) return chosen(own, aggregation.by);
-    return program.nameless ? chosen(own, NAMELESS) : own;
+    if (aggregation !== undefined) return filterLabels(own, aggregation.by);
+    return program.nameless ? filterLabels(own, WITHOUT_NAME) : own;
   }
 
-  evaluate(timeMs: number, store: SampleStore, window: WindowSamples): readonly GroupPart[] {
+  evaluate(timeMs: number, store: SampleStore, window: WindowSamples): readonly GroupPartial[] {
     const { program, aggregation } = this.leaf;
     const toMs = timeMs - program.offsetMs;
     const range = { fromMs: toMs - program.rangeMs, toMs };
     this.#aggregator.clear(this.#groups.length);
-    const singles: GroupPart[] = [];
-    for (let place = 0; place < this.#members.length; place++) {
-      const series = this.#members.at(place);
+    const singles: GroupPartial[] = [];
+    for (let index = 0; index < this.#members.length; index++) {
+      const series = this.#members.at(index);
       if (store.newestMs(series) <= range.fromMs) continue;
       store.read(series, range, window);
       if (window.floats.length === 0 && window.histograms.length === 0) continue;
-      const group = this.#memberGroups.at(place);
+      const group = this.#memberGroups.at(index);
       if (program.samplesOf !== undefined) {
         this.#addEach(group, program.samplesOf(window, range));
         continue;
       }
       const value = program.evaluate(window, range, timeMs);
       if (value === undefined) continue;
-      if (aggregation === undefined) singles.push({ labels: this.#labelsOf(group), part: partOf(value) });
+      if (aggregation === undefined) singles.push({ labels: this.#labelsOf(group), partial: partialOf(value) });
       else this.#aggregator.add(group, value, timeMs);
     }
-    return aggregation === undefined ? singles : this.#parts();
+    return aggregation === undefined ? singles : this.#partials();
   }
 
   #addEach(group: number, { length, times, values }: Samples): void {
@@ -85,9 +90,9 @@ export class LeafState {
   /** Removes closed series and any groups that become empty. */
   sweep(isClosed: (series: number) => boolean): void {
     const kept: { readonly series: number; readonly labels: readonly Label[] }[] = [];
-    for (let place = 0; place < this.#members.length; place++) {
-      const series = this.#members.at(place);
-      if (!isClosed(series)) kept.push({ series, labels: this.#labelsOf(this.#memberGroups.at(place)) });
+    for (let index = 0; index < this.#members.length; index++) {
+      const series = this.#members.at(index);
+      if (!isClosed(series)) kept.push({ series, labels: this.#labelsOf(this.#memberGroups.at(index)) });
     }
     if (kept.length === this.#members.length) return;
     this.#members.clear();
@@ -114,15 +119,15 @@ export class LeafState {
     return this.#groups[group]?.labels ?? [];
   }
 
-  #parts(): readonly GroupPart[] {
+  #partials(): readonly GroupPartial[] {
     return this.#groups.flatMap(({ labels }, group) =>
-      this.#aggregator.partsOf(group).map((part) => ({ labels, part })),
+      this.#aggregator.partialsOf(group).map((partial) => ({ labels, partial })),
     );
   }
 }
 
 /** Wraps a single value as a partial. */
-function partOf(value: Value): Part {
+function partialOf(value: Value): PartialState {
   return typeof value === 'number'
     ? { numbers: [1, value, 0] }
     : { numbers: [0, 0, 0], histogram: value, histograms: 1 };

@@ -1,13 +1,13 @@
 import { type PlannedGroup } from '../plan/plan-groups.ts';
 
-export interface Evaluation {
+interface Evaluation {
   readonly group: PlannedGroup;
   /** Unix ms. */
   readonly timeMs: number;
 }
 
 /** The progress of a source partition, from which its schedule resumes. */
-export interface GivenBefore {
+export interface SourceProgress {
   /** The newest watermark. Every evaluation due by then has been emitted. */
   readonly watermarkMs?: number | undefined;
   /**
@@ -19,7 +19,7 @@ export interface GivenBefore {
    */
   readonly beginsAfterMs?: number | undefined;
   /** The last evaluation that was due for each group. It is set when the rules are reloaded. */
-  readonly givenMs?: ReadonlyMap<string, number>;
+  readonly emittedMs?: ReadonlyMap<string, number>;
 }
 
 /**
@@ -38,14 +38,14 @@ export class Schedule {
   #watermarkMs: number | undefined;
   readonly #beginsAfterMs: number;
 
-  constructor(groups: readonly PlannedGroup[], { watermarkMs, recordedMs, givenMs, beginsAfterMs }: GivenBefore) {
+  constructor(groups: readonly PlannedGroup[], { watermarkMs, recordedMs, emittedMs, beginsAfterMs }: SourceProgress) {
     this.#groups = groups;
     this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
     this.#watermarkMs = watermarkMs;
-    const beginMs = watermarkMs === undefined || givenMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
+    const beginMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
     this.#lastMs = groups.map(({ id, group }) => {
-      const given = givenMs?.get(id);
-      if (given !== undefined) return given;
+      const progress = emittedMs?.get(id);
+      if (progress !== undefined) return progress;
       const due = beginMs === undefined ? undefined : lastDue(group, beginMs);
       const recorded = recordedMs.get(id);
       if (due === undefined) return recorded;
@@ -72,13 +72,13 @@ export class Schedule {
   }
 
   /** The progress to hand over on a reload, so that unchanged groups skip no evaluation. */
-  get given(): GivenBefore {
+  get progress(): SourceProgress {
     const last = this.#groups.map(({ id }, index) => [id, this.#lastMs[index]] as const);
     return {
       watermarkMs: this.#watermarkMs,
       beginsAfterMs: this.#beginsAfterMs,
       recordedMs: new Map(),
-      givenMs: new Map(last.filter((one): one is readonly [string, number] => one[1] !== undefined)),
+      emittedMs: new Map(last.filter((one): one is readonly [string, number] => one[1] !== undefined)),
     };
   }
 
@@ -94,7 +94,7 @@ export class Schedule {
   }
 
   /** Returns the groups that have already been evaluated at or after a time. */
-  givenSince(timeMs: number): readonly PlannedGroup[] {
+  emittedSince(timeMs: number): readonly PlannedGroup[] {
     return this.#groups.filter((_, index) => (this.#lastMs[index] ?? -Infinity) >= timeMs);
   }
 

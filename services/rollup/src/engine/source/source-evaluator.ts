@@ -1,7 +1,7 @@
-import { type PartsByLeaf } from '../merge/merge-stage.ts';
-import { type Leaf, reachOf } from '../plan/leaf.ts';
+import { type PartialsByLeaf } from '../aggregate/aggregator.ts';
 import { type PlannedGroup } from '../plan/plan-groups.ts';
-import { type GivenBefore, Schedule } from './schedule.ts';
+import { type Leaf, reachOf } from '../plan/program.ts';
+import { Schedule, type SourceProgress } from './schedule.ts';
 import { SourceStage } from './source-stage.ts';
 
 /** One source partition's partials for one evaluation of a rule group. */
@@ -10,7 +10,7 @@ export interface SourceEvaluation {
   /** Unix ms. */
   readonly timeMs: number;
   /** Tenants without partials are included, because rules like `absent` yield results without any series. */
-  readonly tenants: ReadonlyMap<string, PartsByLeaf>;
+  readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
 }
 
 /** Runs the source stage for all tenants of one partition, driven by its watermark. */
@@ -22,7 +22,7 @@ export class SourceEvaluator {
   /** Windows are complete for evaluations at or after this time, Unix ms. */
   #keptFromMs = -Infinity;
 
-  constructor(groups: readonly PlannedGroup[], before: GivenBefore) {
+  constructor(groups: readonly PlannedGroup[], before: SourceProgress) {
     this.#leaves = new Map(groups.flatMap(({ leaves }) => leaves.map((leaf) => [leaf.id, leaf])));
     this.#schedule = new Schedule(groups, before);
   }
@@ -38,7 +38,7 @@ export class SourceEvaluator {
    * @returns false, without switching, if they need windows that are not in memory
    */
   change(groups: readonly PlannedGroup[]): boolean {
-    const schedule = new Schedule(groups, this.#schedule.given);
+    const schedule = new Schedule(groups, this.#schedule.progress);
     const hasWindows = groups.every(({ leaves }) => leaves.every(({ id }) => this.#leaves.has(id)));
     if (!hasWindows || schedule.oldestMs < this.#keptFromMs) return false;
     this.#schedule = schedule;
@@ -51,8 +51,8 @@ export class SourceEvaluator {
   }
 
   /** Takes over the schedule of an evaluator that has consumed the same samples. */
-  succeed(before: SourceEvaluator, groups: readonly PlannedGroup[]): void {
-    this.#schedule = new Schedule(groups, before.#schedule.given);
+  takeOver(before: SourceEvaluator, groups: readonly PlannedGroup[]): void {
+    this.#schedule = new Schedule(groups, before.#schedule.progress);
   }
 
   /** The number of selected series across all tenants. */
@@ -72,7 +72,7 @@ export class SourceEvaluator {
   missedBy(stage: SourceStage, series: number, timeMs: number): readonly PlannedGroup[] {
     if (timeMs > this.#schedule.newestMs) return [];
     const leaves = new Set(stage.leavesOf(series).map(({ id }) => id));
-    return this.#schedule.givenSince(timeMs).filter((group) => group.leaves.some(({ id }) => leaves.has(id)));
+    return this.#schedule.emittedSince(timeMs).filter((group) => group.leaves.some(({ id }) => leaves.has(id)));
   }
 
   /** Yields the due evaluations, oldest first. They are computed lazily, because an outage can leave many. */
@@ -83,17 +83,17 @@ export class SourceEvaluator {
     this.#keptFromMs = this.#schedule.oldestMs;
     for (const [tenant, stage] of this.#stages) {
       stage.sweep(this.#keptFromMs);
-      if (stage.series === 0 && !stage.isHeard(this.#keptFromMs)) this.#stages.delete(tenant);
+      if (stage.series === 0 && !stage.isActive(this.#keptFromMs)) this.#stages.delete(tenant);
     }
   }
 
-  #evaluate({ leaves }: PlannedGroup, timeMs: number): ReadonlyMap<string, PartsByLeaf> {
-    const places = new Map(leaves.map(({ id }, index) => [id, index]));
-    const wanted = new Set([...this.#leaves.values()].filter(({ id }) => places.has(id)));
-    const tenants = [...this.#stages].flatMap(([tenant, stage]): [string, PartsByLeaf][] => {
-      const parts = stage.evaluate(timeMs, wanted).filter(({ groups }) => groups.length > 0);
-      if (parts.length === 0 && !stage.isHeard(timeMs)) return [];
-      return [[tenant, new Map(parts.map(({ leaf, groups }) => [places.get(leaf.id) ?? -1, groups]))]];
+  #evaluate({ leaves }: PlannedGroup, timeMs: number): ReadonlyMap<string, PartialsByLeaf> {
+    const indexes = new Map(leaves.map(({ id }, index) => [id, index]));
+    const wanted = new Set([...this.#leaves.values()].filter(({ id }) => indexes.has(id)));
+    const tenants = [...this.#stages].flatMap(([tenant, stage]): [string, PartialsByLeaf][] => {
+      const partials = stage.evaluate(timeMs, wanted).filter(({ groups }) => groups.length > 0);
+      if (partials.length === 0 && !stage.isActive(timeMs)) return [];
+      return [[tenant, new Map(partials.map(({ leaf, groups }) => [indexes.get(leaf.id) ?? -1, groups]))]];
     });
     return new Map(tenants);
   }

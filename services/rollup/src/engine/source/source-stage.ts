@@ -1,8 +1,8 @@
 import { type FloatHistogram } from '@tandem/prometheus/histogram';
 import { Int32List, type Label } from '@tandem/prometheus/series';
 
-import { type GroupPart } from '../aggregate/part.ts';
-import { type Leaf } from '../plan/leaf.ts';
+import { type GroupPartial } from '../aggregate/aggregator.ts';
+import { type Leaf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../window/fingerprint-map.ts';
 import { SampleStore, type WindowSamples } from '../window/sample-store.ts';
@@ -16,9 +16,9 @@ const REMEMBER_UNSELECTED_MS = 3_600_000;
 export const UNSELECTED = -1;
 
 /** One leaf's partials for one evaluation. */
-export interface LeafParts {
+interface LeafPartials {
   readonly leaf: Leaf;
-  readonly groups: readonly GroupPart[];
+  readonly groups: readonly GroupPartial[];
 }
 
 /**
@@ -31,17 +31,17 @@ export class SourceStage {
     floats: createSamples(),
     histograms: { length: 0, points: [] },
     ended: false,
-    heardSinceMs: Infinity,
+    activeSinceMs: Infinity,
   };
   /** The tenant's newest sample timestamp (Unix ms), including unselected series. */
-  #heardMs = -Infinity;
+  #lastSeenMs = -Infinity;
   #leaves: readonly LeafState[] = [];
   /** Leaves that name a single metric are indexed by that name. */
   readonly #byMetric = new Map<string, LeafState[]>();
   readonly #ofAnyMetric: LeafState[] = [];
   #maxWindowMs = 0;
   /** The id of every series, including unselected ones. */
-  readonly #numbers = new FingerprintMap();
+  readonly #ids = new FingerprintMap();
   #unselectedFromMs: number | undefined;
   /** For each series, the index of its leaf list in `#lists`. */
   readonly #selectedBy = new Int32List();
@@ -70,14 +70,14 @@ export class SourceStage {
   }
 
   /** Records that the tenant has samples between two times, Unix ms. */
-  hear(fromMs: number, toMs: number): void {
-    if (fromMs > this.#heardMs + LOOKBACK_MS) this.#window.heardSinceMs = fromMs;
-    this.#heardMs = Math.max(this.#heardMs, toMs);
+  markSeen(fromMs: number, toMs: number): void {
+    if (fromMs > this.#lastSeenMs + LOOKBACK_MS) this.#window.activeSinceMs = fromMs;
+    this.#lastSeenMs = Math.max(this.#lastSeenMs, toMs);
   }
 
   /** Whether the tenant has a sample within the lookback. A restart rereads that far, so it gets the same answer. */
-  isHeard(timeMs: number): boolean {
-    return this.#heardMs > timeMs - LOOKBACK_MS;
+  isActive(timeMs: number): boolean {
+    return this.#lastSeenMs > timeMs - LOOKBACK_MS;
   }
 
   /** The number of selected series. */
@@ -87,7 +87,7 @@ export class SourceStage {
 
   /** Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first. */
   find(high: number, low: number): number | undefined {
-    return this.#numbers.get(high, low);
+    return this.#ids.get(high, low);
   }
 
   /** Registers a series and returns its id. The labels must be sorted by name. */
@@ -95,13 +95,13 @@ export class SourceStage {
     const list = this.#selecting(labels);
     const selecting = this.#lists[list] ?? [];
     if (selecting.length === 0) {
-      this.#numbers.set(high, low, UNSELECTED);
+      this.#ids.set(high, low, UNSELECTED);
       return UNSELECTED;
     }
     const series = this.#free.pop() ?? this.#selectedBy.length;
     if (series === this.#selectedBy.length) this.#selectedBy.push(list);
     else this.#selectedBy.set(series, list);
-    this.#numbers.set(high, low, series);
+    this.#ids.set(high, low, series);
     this.#store.open(series);
     for (const leaf of selecting) leaf.join(series, labels);
     return series;
@@ -127,7 +127,7 @@ export class SourceStage {
   }
 
   /** Evaluates the wanted leaves at a time (Unix ms). */
-  evaluate(timeMs: number, wanted: ReadonlySet<Leaf>): readonly LeafParts[] {
+  evaluate(timeMs: number, wanted: ReadonlySet<Leaf>): readonly LeafPartials[] {
     return this.#leaves
       .filter(({ leaf }) => wanted.has(leaf))
       .map((state) => ({ leaf: state.leaf, groups: state.evaluate(timeMs, this.#store, this.#window) }));
@@ -139,7 +139,7 @@ export class SourceStage {
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= REMEMBER_UNSELECTED_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
-    this.#numbers.prune((series) => {
+    this.#ids.prune((series) => {
       if (series === UNSELECTED) return forgetsUnselected;
       if (this.#store.newestMs(series) > oldestMs) {
         this.#store.dropBefore(series, oldestMs);
@@ -155,7 +155,7 @@ export class SourceStage {
   retain(leaves: ReadonlySet<Leaf>): void {
     this.#arrange(this.#leaves.filter(({ leaf }) => leaves.has(leaf)));
     this.#lists = this.#lists.map((list) => list.filter(({ leaf }) => leaves.has(leaf)));
-    this.#numbers.prune((series) => {
+    this.#ids.prune((series) => {
       if (series === UNSELECTED || this.#leavesIn(series).length > 0) return false;
       this.#close(series);
       return true;

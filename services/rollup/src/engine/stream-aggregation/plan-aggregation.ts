@@ -1,23 +1,18 @@
 import { METRIC_NAME, metricOf } from '@tandem/prometheus/promql';
 import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 
-import { ALL_VALUES } from '../aggregate/value-lists.ts';
-import { type LabelChoice } from '../labels/grouping.ts';
-import { isSelected } from '../labels/is-selected.ts';
-import { type Inputs, type VectorProgram } from '../plan/compile-vector.ts';
-import { type Leaf } from '../plan/leaf.ts';
+import { ALL_VALUES } from '../aggregate/aggregator.ts';
+import { isSelected, type LabelFilter } from '../labels/grouping.ts';
 import { type PlannedGroup, type PlannedRule } from '../plan/plan-groups.ts';
-import { chainRelabelings, type Relabeling } from '../relabel/create-relabeling.ts';
+import { chainRelabelings, type Relabeling } from '../labels/relabel.ts';
+import { type Inputs, type Leaf, type VectorProgram } from '../plan/program.ts';
 import { type Element } from '../value.ts';
 import { aggregate } from '../vector/aggregate.ts';
-import { addUp, silentBuckets } from './add-up.ts';
-import { groupValues } from './group-values.ts';
-import { buckets, quantiles, uniqueValues } from './output-elements.ts';
-import { OUTPUTS, type OutputPlan } from './outputs.ts';
+import { accumulate, buckets, groupValues, quantiles, unchangedBuckets, uniqueValues } from './output-values.ts';
+import { isPresent, type OutputPlan, OUTPUTS } from './outputs.ts';
 import { type AggregationOutput, type StreamAggregation } from './stream-aggregation.ts';
-import { isThere } from './window-programs.ts';
 
-const ALL_LABELS: LabelChoice = { mode: 'without', labels: [] };
+const ALL_LABELS: LabelFilter = { mode: 'without', labels: [] };
 
 /** Plans a stream aggregation as a group with one rule per output. */
 export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
@@ -34,7 +29,7 @@ export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
     leaves: [...leaves.values()],
     windows: [],
     pastMs: 0,
-    addsUp: outputs.some((output) => OUTPUTS[output.name].addsUp),
+    isCumulative: outputs.some((output) => OUTPUTS[output.name].isCumulative),
   };
 }
 
@@ -50,13 +45,13 @@ function compileOutput(
       const own = rename(labels);
       return own === undefined ? [] : [{ labels: own, value }];
     });
-  if (!OUTPUTS[output.name].addsUp) return (inputs) => renamed(elements(inputs));
-  if (output.name !== 'histogram_bucket') return (inputs) => addUp(renamed(elements(inputs)), inputs.last);
-  const program: OutputPlan['program'] = (window) => isThere(window, { untilStale: true });
+  if (!OUTPUTS[output.name].isCumulative) return (inputs) => renamed(elements(inputs));
+  if (output.name !== 'histogram_bucket') return (inputs) => accumulate(renamed(elements(inputs)), inputs.last);
+  const program: OutputPlan['program'] = (window) => isPresent(window, { untilStale: true });
   const known = leafOf(aggregation, leaves, { key: 'known', operator: 'group', program });
   return (inputs) => {
-    const now = addUp(renamed(elements(inputs)), inputs.last);
-    return [...now, ...silentBuckets(renamed(inputs.elementsOf(known)), now, inputs.last)];
+    const now = accumulate(renamed(elements(inputs)), inputs.last);
+    return [...now, ...unchangedBuckets(renamed(inputs.elementsOf(known)), now, inputs.last)];
   };
 }
 
@@ -70,7 +65,7 @@ function compileElements(
   const { operator, program } = OUTPUTS[name];
   // All outputs that need every value share one leaf.
   const leaf = leafOf(aggregation, leaves, { key: operator === ALL_VALUES ? operator : name, operator, program });
-  const valuesOf = ({ partsOf }: Inputs): ReturnType<typeof groupValues> => groupValues(partsOf(leaf));
+  const valuesOf = ({ partialsOf }: Inputs): ReturnType<typeof groupValues> => groupValues(partialsOf(leaf));
   if (name === 'quantiles') return (inputs) => quantiles(valuesOf(inputs), phis);
   if (name === 'unique_samples') return (inputs) => uniqueValues(valuesOf(inputs));
   if (name === 'histogram_bucket') return (inputs) => buckets(valuesOf(inputs));
@@ -81,7 +76,7 @@ function compileElements(
 function countRelabeled(aggregation: StreamAggregation, leaves: Map<string, Leaf>): VectorProgram {
   const { grouping } = aggregation;
   const each = { ...aggregation, grouping: ALL_LABELS };
-  const series = leafOf(each, leaves, { key: 'series', operator: 'group', program: isThere, placement: grouping });
+  const series = leafOf(each, leaves, { key: 'series', operator: 'group', program: isPresent, partitionBy: grouping });
   return ({ elementsOf }) =>
     aggregate(elementsOf(series), { operator: 'count', by: grouping, parameter: 0, label: '' });
 }
@@ -89,13 +84,13 @@ function countRelabeled(aggregation: StreamAggregation, leaves: Map<string, Leaf
 interface LeafPlan extends Pick<OutputPlan, 'operator' | 'program'> {
   /** Outputs with the same key share a leaf. */
   readonly key: string;
-  readonly placement?: LabelChoice;
+  readonly partitionBy?: LabelFilter;
 }
 
 function leafOf(
   aggregation: StreamAggregation,
   leaves: Map<string, Leaf>,
-  { key, operator, program, placement = ALL_LABELS }: LeafPlan,
+  { key, operator, program, partitionBy = ALL_LABELS }: LeafPlan,
 ): Leaf {
   const { text, match, window, grouping } = aggregation;
   const [selector, ...others] = match;
@@ -112,7 +107,7 @@ function leafOf(
     },
     ...(relabel && { relabel }),
     aggregation: { operator, by: grouping },
-    placement,
+    partitionBy,
   };
   leaves.set(key, leaf);
   return leaf;

@@ -2,14 +2,13 @@ import { compareText, type Label } from '@tandem/prometheus/series';
 
 import { Aggregator } from '../aggregate/aggregator.ts';
 import { MERGEABLE } from '../aggregate/operators.ts';
-import { chosen, type LabelChoice, labelsKey } from '../labels/grouping.ts';
-import { compareValues, quantileOf } from '../numbers.ts';
-import { type Element } from '../value.ts';
+import { filterLabels, type LabelFilter, labelsKey } from '../labels/grouping.ts';
+import { compareValues, type Element, quantileOf } from '../value.ts';
 
 /** An aggregation over a vector that is entirely in one merge partition. */
-export interface VectorAggregation {
+interface VectorAggregation {
   readonly operator: string;
-  readonly by: LabelChoice;
+  readonly by: LabelFilter;
   /** The parameter of `topk`, `bottomk` and `quantile`. */
   readonly parameter: number;
   /** The label in which `count_values` stores the value. */
@@ -24,7 +23,7 @@ interface Group {
 export function aggregate(elements: readonly Element[], aggregation: VectorAggregation): readonly Element[] {
   const groups = new Map<string, Group>();
   for (const element of elements) {
-    const labels = chosen(element.labels, aggregation.by);
+    const labels = filterLabels(element.labels, aggregation.by);
     const key = labelsKey(labels);
     const known = groups.get(key);
     if (known === undefined) groups.set(key, { labels, elements: [element] });

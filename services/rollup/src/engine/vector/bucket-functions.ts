@@ -7,11 +7,11 @@ import {
 } from '@tandem/prometheus/histogram';
 import { type Label } from '@tandem/prometheus/series';
 
-import { chosen, type LabelChoice, labelsKey } from '../labels/grouping.ts';
+import { filterLabels, type LabelFilter, labelsKey } from '../labels/grouping.ts';
 import { type Element } from '../value.ts';
 
 /** The labels that identify a classic histogram. */
-const HISTOGRAM: LabelChoice = { mode: 'without', labels: ['__name__', 'le'] };
+const HISTOGRAM: LabelFilter = { mode: 'without', labels: ['__name__', 'le'] };
 
 interface BucketFunction {
   readonly ofNative: (histogram: Exclude<Element['value'], number>, parameters: readonly number[]) => number;
@@ -51,7 +51,7 @@ function apply(
   const results: Element[] = [];
   const classic = new Map<string, { readonly labels: readonly Label[]; readonly buckets: ClassicBucket[] }>();
   for (const { labels, value } of elements) {
-    const own = chosen(labels, HISTOGRAM);
+    const own = filterLabels(labels, HISTOGRAM);
     if (typeof value !== 'number') {
       results.push({ labels: own, value: ofNative(value, parameters) });
       continue;

@@ -1,17 +1,16 @@
 import { type BinaryOperator, isSetOperator, type Matching } from '@tandem/prometheus/promql';
 import { compareText, type Label } from '@tandem/prometheus/series';
 
-import { chosen, type LabelChoice, labelsKey, NAMELESS } from '../labels/grouping.ts';
+import { filterLabels, type LabelFilter, labelsKey, WITHOUT_NAME } from '../labels/grouping.ts';
 import { type Element, EvaluationError } from '../value.ts';
-import { comparisonOf } from './operations.ts';
-import { operateOn } from './operate.ts';
+import { applyOperator, comparisonOf } from './binary-operators.ts';
 
-export interface Combination {
+interface Combination {
   readonly operator: BinaryOperator;
   /** Whether a comparison returns 0 or 1 instead of filtering. */
   readonly bool: boolean;
   /** Elements match if they agree on these labels. */
-  readonly by: LabelChoice;
+  readonly by: LabelFilter;
   readonly group?: Matching['group'];
 }
 
@@ -33,11 +32,11 @@ export function combineVectors(
   const partners = partnersOf(ones, combination, isSwapped ? 'left' : 'right');
   const seen = new Set<string>();
   return many.flatMap((element) => {
-    const key = labelsKey(chosen(element.labels, combination.by));
+    const key = labelsKey(filterLabels(element.labels, combination.by));
     const partner = partners.get(key);
     if (partner === undefined) return [];
     const [left, right] = isSwapped ? [partner, element] : [element, partner];
-    const value = operateOn(combination.operator, left.value, right.value, { bool: combination.bool });
+    const value = applyOperator(combination.operator, left.value, right.value, { bool: combination.bool });
     if (value === undefined) return [];
     const labels = resultLabels(element.labels, partner.labels, combination);
     refuseTwice(seen, combination.group === undefined ? key : labelsKey(labels), combination);
@@ -64,7 +63,7 @@ function partnersOf(
 ): ReadonlyMap<string, Element> {
   const partners = new Map<string, Element>();
   for (const element of ones) {
-    const key = labelsKey(chosen(element.labels, by));
+    const key = labelsKey(filterLabels(element.labels, by));
     if (partners.has(key)) {
       throw new EvaluationError(
         `found duplicate series for the match group on the ${side} hand-side of the operation: many-to-many matching not allowed`,
@@ -82,9 +81,9 @@ function resultLabels(
   { operator, bool, by, group }: Combination,
 ): readonly Label[] {
   const keepsName = comparisonOf(operator) !== undefined && !bool;
-  const own = keepsName ? labels : chosen(labels, NAMELESS);
+  const own = keepsName ? labels : filterLabels(labels, WITHOUT_NAME);
   if (group === undefined) {
-    if (by.mode === 'by') return chosen(own, by);
+    if (by.mode === 'by') return filterLabels(own, by);
     return own.filter(({ name }) => name === '__name__' || !by.labels.includes(name));
   }
   if (group.include.length === 0) return own;
@@ -98,7 +97,7 @@ function combineSets(
   rights: readonly Element[],
   { operator, by }: Combination,
 ): readonly Element[] {
-  const keyOf = ({ labels }: Element): string => labelsKey(chosen(labels, by));
+  const keyOf = ({ labels }: Element): string => labelsKey(filterLabels(labels, by));
   if (operator === 'or') {
     const known = new Set(lefts.map(keyOf));
     return [...lefts, ...rights.filter((element) => !known.has(keyOf(element)))];

@@ -1,20 +1,14 @@
 import { compareText, compilePattern, type Label, type Outcome, success } from '@tandem/prometheus/series';
 
 import { labelsKey } from '../labels/grouping.ts';
-import { templatesOf } from '../labels/match-template.ts';
+import { templatesOf } from '../labels/relabel.ts';
 import { type Element, EvaluationError } from '../value.ts';
 
 /** Computes a label's value from other labels. Returning `undefined` leaves it unchanged. */
 export type LabelValue = (valueOf: (label: string) => string) => string | undefined;
 
-export interface Replacement {
-  readonly template: string;
-  readonly source: string;
-  readonly pattern: string;
-}
-
 /** Compiles the replacement of `label_replace`. The pattern is an anchored RE2 regex, and an invalid one fails. */
-export function replacedValue({ template, source, pattern }: Replacement): Outcome<LabelValue> {
+export function replacedValue(template: string, source: string, pattern: string): Outcome<LabelValue> {
   const compiled = compilePattern(`^(?s:${pattern})$`);
   if (!compiled.ok) return compiled;
   const expression = compiled.value;

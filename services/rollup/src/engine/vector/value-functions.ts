@@ -1,11 +1,38 @@
+import { type FloatHistogram, histogramAverage, histogramVariance } from '@tandem/prometheus/histogram';
+import { type Value } from '../value.ts';
+
+/** Maps one value, given the function's other arguments. Returning `undefined` drops the element. */
+type ValueMapper = (value: Value, parameters: readonly number[]) => Value | undefined;
+
+/** Functions of native histograms, which drop floats. */
+const HISTOGRAM_FUNCTIONS: ReadonlyMap<string, (histogram: FloatHistogram) => number> = new Map<
+  string,
+  (histogram: FloatHistogram) => number
+>([
+  ['histogram_count', ({ count }) => count],
+  ['histogram_sum', ({ sum }) => sum],
+  ['histogram_avg', histogramAverage],
+  ['histogram_stdvar', histogramVariance],
+  ['histogram_stddev', (histogram) => Math.sqrt(histogramVariance(histogram))],
+]);
+
+/** Looks up a function that maps one value at a time. */
+export function mapperOf(name: string): ValueMapper | undefined {
+  const map = VALUE_FUNCTIONS.get(name) ?? DATE_FUNCTIONS.get(name);
+  if (map !== undefined) return (value) => (typeof value === 'number' ? map(value) : undefined);
+  const scaled = SCALED_FUNCTIONS.get(name);
+  if (scaled !== undefined) {
+    return (value, [first = 1, second = 0]) => (typeof value === 'number' ? scaled(value, first, second) : undefined);
+  }
+  const ofHistogram = HISTOGRAM_FUNCTIONS.get(name);
+  return ofHistogram && ((value) => (typeof value === 'number' ? undefined : ofHistogram(value)));
+}
+
 const { PI } = Math;
 const DAY_MS = 86_400_000;
 
 /** PromQL's unary math functions. */
-export const VALUE_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<
-  string,
-  (value: number) => number
->([
+const VALUE_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<string, (value: number) => number>([
   ['abs', Math.abs],
   ['acos', Math.acos],
   ['acosh', Math.acosh],
@@ -46,16 +73,14 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, (seconds: number) => number> = 
 );
 
 /** Functions with scalar parameters. Returning `undefined` drops the element. */
-export const SCALED_FUNCTIONS: ReadonlyMap<
-  string,
-  (value: number, first: number, second: number) => number | undefined
-> = new Map<string, (value: number, first: number, second: number) => number | undefined>([
-  ['clamp', (value, least, most) => (most < least ? undefined : Math.max(least, Math.min(most, value)))],
-  ['clamp_min', (value, least) => Math.max(least, value)],
-  ['clamp_max', (value, most) => Math.min(most, value)],
-  // Prometheus multiplies by the inverse, and doing the same gives identical rounding.
-  ['round', (value, nearest) => Math.floor(value * (1 / nearest) + 0.5) / (1 / nearest)],
-]);
+const SCALED_FUNCTIONS: ReadonlyMap<string, (value: number, first: number, second: number) => number | undefined> =
+  new Map<string, (value: number, first: number, second: number) => number | undefined>([
+    ['clamp', (value, least, most) => (most < least ? undefined : Math.max(least, Math.min(most, value)))],
+    ['clamp_min', (value, least) => Math.max(least, value)],
+    ['clamp_max', (value, most) => Math.min(most, value)],
+    // Prometheus multiplies by the inverse, and doing the same gives identical rounding.
+    ['round', (value, nearest) => Math.floor(value * (1 / nearest) + 0.5) / (1 / nearest)],
+  ]);
 
 function startOfDay(date: Date): number {
   return Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate());

@@ -1,5 +1,4 @@
-import { type TimeRange } from './extrapolate.ts';
-import { reserve, type Samples } from './samples.ts';
+import { reserve, type Samples, type TimeRange } from './samples.ts';
 
 export const NO_BLOCK = -1;
 /** The maximum number of samples in a block. */
@@ -48,7 +47,7 @@ export class BlockPool {
   /** The head of the free list. */
   #free = NO_BLOCK;
   #made = 0;
-  #room = 0;
+  #capacity = 0;
 
   /** Allocates a block that holds one sample. */
   take(timeMs: number, kind: number, value: number): number {
@@ -69,23 +68,23 @@ export class BlockPool {
       this.#free = this.next(free);
       return free;
     }
-    if (this.#made === this.#room) this.#grow();
+    if (this.#made === this.#capacity) this.#grow();
     return this.#made++;
   }
 
   /** The first slab begins small and doubles, so that a tenant with a few series costs little. */
   #grow(): void {
-    if (this.#room >= SLAB_BLOCKS) {
-      this.#room = this.#slabs.push(createSlab(SLAB_BLOCKS)) * SLAB_BLOCKS;
+    if (this.#capacity >= SLAB_BLOCKS) {
+      this.#capacity = this.#slabs.push(createSlab(SLAB_BLOCKS)) * SLAB_BLOCKS;
       return;
     }
-    this.#room = Math.max(4, this.#room * 2);
-    const larger = createSlab(this.#room);
+    this.#capacity = Math.max(4, this.#capacity * 2);
+    const larger = createSlab(this.#capacity);
     larger.bytes.set(this.#slabs[0]?.bytes ?? []);
     this.#slabs[0] = larger;
   }
 
-  giveBack(block: number): void {
+  free(block: number): void {
     this.link(block, this.#free);
     this.#free = block;
   }
@@ -148,7 +147,7 @@ export class BlockPool {
       timeMs += slab.shorts[steps + index++] ?? 0;
     }
     const before = index - length + into.length;
-    readValues(slab, at, { from: before, to: index }, into);
+    readValues(slab, at, before, index, into);
     return index === count;
   }
 
@@ -165,12 +164,7 @@ function indexOf(block: number): number {
 }
 
 /** Appends the values for timestamps that have already been copied. */
-function readValues(
-  { doubles, floats, bytes }: Slab,
-  at: number,
-  { from, to }: { readonly from: number; readonly to: number },
-  into: Samples,
-): void {
+function readValues({ doubles, floats, bytes }: Slab, at: number, from: number, to: number, into: Samples): void {
   const { values } = into;
   let { length } = into;
   if (bytes[at * BYTES + KIND] === WIDE) {

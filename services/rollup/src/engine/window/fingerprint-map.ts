@@ -32,11 +32,11 @@ export class FingerprintMap {
       if (at === EMPTY) return undefined;
     }
     this.#found = at;
-    const number = entries[at + 2];
-    return number === REMOVED ? undefined : number;
+    const id = entries[at + 2];
+    return id === REMOVED ? undefined : id;
   }
 
-  set(high: number, low: number, number: number): void {
+  set(high: number, low: number, id: number): void {
     if (this.#end === this.#entries.length) this.#rebuild();
     const slot = this.#slotOf(high, low);
     let at = this.#slots[slot] ?? EMPTY;
@@ -48,16 +48,16 @@ export class FingerprintMap {
       this.#entries[at + 1] = low;
       this.#size++;
     } else if (this.#entries[at + 2] === REMOVED) this.#size++;
-    this.#entries[at + 2] = number;
+    this.#entries[at + 2] = id;
     this.#found = at;
   }
 
   /** Removes the series whose id satisfies the predicate, which is called once per series in insertion order. */
-  prune(isOver: (number: number) => boolean): void {
+  prune(shouldRemove: (id: number) => boolean): void {
     const entries = this.#entries;
     for (let at = 0; at < this.#end; at += WORDS) {
-      const number = entries[at + 2] ?? REMOVED;
-      if (number === REMOVED || !isOver(number)) continue;
+      const id = entries[at + 2] ?? REMOVED;
+      if (id === REMOVED || !shouldRemove(id)) continue;
       entries[at + 2] = REMOVED;
       this.#size--;
     }
@@ -81,8 +81,8 @@ export class FingerprintMap {
     this.#end = 0;
     this.#size = 0;
     for (let at = 0; at < before.length; at += WORDS) {
-      const number = before[at + 2] ?? REMOVED;
-      if (number !== REMOVED) this.set(before[at] ?? 0, before[at + 1] ?? 0, number);
+      const id = before[at + 2] ?? REMOVED;
+      if (id !== REMOVED) this.set(before[at] ?? 0, before[at + 1] ?? 0, id);
     }
   }
 }

@@ -1,134 +1,117 @@
-import { compareValues, ExactSum, quantileOf } from '../numbers.ts';
-import { extrapolated, type TimeRange } from './extrapolate.ts';
-import { type Samples } from './samples.ts';
+import {
+  averageHistograms,
+  detectReset,
+  divide,
+  type FloatHistogram,
+  histogramIncrease,
+  type Incompatible,
+  multiply,
+  sumHistograms,
+} from '@tandem/prometheus/histogram';
 
-/** Computes a value from at least one sample. Returns `undefined` if there is no result. */
-export type RangeFunction = (samples: Samples, range: TimeRange, parameter: number) => number | undefined;
+import { isSameHistogram, type Value } from '../value.ts';
+import { extrapolationFactor, RANGE_FUNCTIONS } from './float-functions.ts';
+import { type WindowSamples } from './sample-store.ts';
+import { type HistogramPoint, type TimeRange } from './samples.ts';
 
-const sums = { first: new ExactSum(), second: new ExactSum(), third: new ExactSum(), fourth: new ExactSum() };
+/** A range function over both the floats and the histograms of a series. */
+type RangeEvaluator = (window: WindowSamples, range: TimeRange, parameter: number) => Value | undefined;
 
-function sumOverTime({ length, values }: Samples): number {
-  const sum = sums.first;
-  sum.clear();
-  for (let index = 0; index < length; index++) sum.add(values[index] ?? NaN);
-  return sum.total;
-}
+type HistogramFunction = (points: readonly HistogramPoint[], range: TimeRange) => Value | Incompatible | undefined;
 
-/** Divides the sum by the count, and falls back to an incremental mean if the sum overflows. */
-function avgOverTime(samples: Samples): number {
-  const { length, values } = samples;
-  const sum = sums.first;
-  sum.clear();
-  for (let index = 0; index < length; index++) {
-    sum.add(values[index] ?? NaN);
-    if (Math.abs(sum.sum) === Infinity) return movingMean(samples);
-  }
-  return sum.sum / length + sum.lost / length;
-}
-
-function movingMean({ length, values }: Samples): number {
-  let mean = values[0] ?? NaN;
-  for (let index = 1; index < length; index++) {
-    const count = index + 1;
-    mean = (mean * (count - 1)) / count + (values[index] ?? NaN) / count;
-  }
-  return mean;
-}
-
-function extreme({ length, values }: Samples, isBetter: (value: number, than: number) => boolean): number {
-  let best = values[0] ?? NaN;
-  for (let index = 1; index < length; index++) {
-    const value = values[index] ?? NaN;
-    if (isBetter(value, best) || Number.isNaN(best)) best = value;
-  }
-  return best;
-}
-
-/** Computes the population variance with Welford's algorithm and compensated sums. */
-function variance({ length, values }: Samples): number {
-  const { first: mean, second: squares } = sums;
-  mean.clear();
-  squares.clear();
-  for (let index = 0; index < length; index++) {
-    const value = values[index] ?? NaN;
-    const delta = value - mean.total;
-    mean.add(delta / (index + 1));
-    squares.add(delta * (value - mean.total));
-  }
-  return squares.total / length;
-}
-
-function countSteps({ length, values }: Samples, isOne: (before: number, value: number) => boolean): number {
-  let count = 0;
-  for (let index = 1; index < length; index++) {
-    if (isOne(values[index - 1] ?? NaN, values[index] ?? NaN)) count++;
-  }
-  return count;
-}
-
-/** Computes `irate` and `idelta` from the last two samples. */
-function lastStep({ length, times, values }: Samples, isRate: boolean): number | undefined {
-  const [before, last] = [values[length - 2] ?? NaN, values[length - 1] ?? NaN];
-  const seconds = ((times[length - 1] ?? 0) - (times[length - 2] ?? 0)) / 1000;
-  if (length < 2 || seconds === 0) return undefined;
-  if (!isRate) return last - before;
-  return (last < before ? last : last - before) / seconds;
-}
-
-/** Fits a least-squares line, and returns its slope per second and its value at a time. */
-function regression({ length, times, values }: Samples, atMs: number): { slope: number; value: number } {
-  const { first: sumX, second: sumY, third: sumXY, fourth: sumXX } = sums;
-  for (const sum of [sumX, sumY, sumXY, sumXX]) sum.clear();
-  const start = values[0] ?? NaN;
-  let constant = true;
-  for (let index = 0; index < length; index++) {
-    const x = ((times[index] ?? 0) - atMs) / 1000;
-    const y = values[index] ?? NaN;
-    constant &&= y === start;
-    sumX.add(x);
-    sumY.add(y);
-    sumXY.add(x * y);
-    sumXX.add(x * x);
-  }
-  if (constant) return Number.isFinite(start) ? { slope: 0, value: start } : { slope: NaN, value: NaN };
-  const covariance = sumXY.total - (sumX.total * sumY.total) / length;
-  const slope = covariance / (sumXX.total - (sumX.total * sumX.total) / length);
-  return { slope, value: sumY.total / length - (slope * sumX.total) / length };
-}
-
-/** Prometheus 3's range functions for float samples. */
-export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<string, RangeFunction>([
-  ['rate', (samples, range) => extrapolated(samples, range, { isCounter: true, perSecond: true })],
-  ['increase', (samples, range) => extrapolated(samples, range, { isCounter: true, perSecond: false })],
-  ['delta', (samples, range) => extrapolated(samples, range, { isCounter: false, perSecond: false })],
-  ['irate', (samples) => lastStep(samples, true)],
-  ['idelta', (samples) => lastStep(samples, false)],
-  ['sum_over_time', sumOverTime],
-  ['avg_over_time', avgOverTime],
-  ['min_over_time', (samples) => extreme(samples, (value, than) => value < than)],
-  ['max_over_time', (samples) => extreme(samples, (value, than) => value > than)],
-  ['count_over_time', ({ length }) => length],
-  ['last_over_time', ({ length, values }) => values[length - 1]],
-  ['present_over_time', () => 1],
-  ['stdvar_over_time', variance],
-  ['stddev_over_time', (samples) => Math.sqrt(variance(samples))],
-  [
-    'changes',
-    (samples) =>
-      countSteps(samples, (before, value) => value !== before && !(Number.isNaN(value) && Number.isNaN(before))),
-  ],
-  ['resets', (samples) => countSteps(samples, (before, value) => value < before)],
-  [
-    'quantile_over_time',
-    ({ length, values }, _range, phi) => quantileOf(phi, [...values.subarray(0, length)].sort(compareValues)),
-  ],
-  ['deriv', (samples) => (samples.length < 2 ? undefined : regression(samples, samples.times[0] ?? 0).slope)],
-  [
-    'predict_linear',
-    (samples, { toMs }, seconds) => {
-      if (samples.length < 2) return undefined;
-      const { slope, value } = regression(samples, toMs);
-      return slope * seconds + value;
-    },
-  ],
+/** Functions that support native histograms. A range that mixes them with floats has no result. */
+const HISTOGRAM_FUNCTIONS: ReadonlyMap<string, HistogramFunction> = new Map<string, HistogramFunction>([
+  ['rate', (points, range) => extrapolated(points, range, { isCounter: true, perSecond: true })],
+  ['increase', (points, range) => extrapolated(points, range, { isCounter: true, perSecond: false })],
+  ['delta', (points, range) => extrapolated(points, range, { isCounter: false, perSecond: false })],
+  ['irate', (points) => lastStep(points, true)],
+  ['idelta', (points) => lastStep(points, false)],
+  ['sum_over_time', (points) => sumHistograms(points.map(({ histogram }) => histogram))],
+  ['avg_over_time', (points) => averageHistograms(points.map(({ histogram }) => histogram))],
 ]);
+
+/** Functions that read floats and histograms together, in time order. */
+const MIXED_FUNCTIONS: ReadonlyMap<string, (values: readonly Value[]) => Value | undefined> = new Map<
+  string,
+  (values: readonly Value[]) => Value | undefined
+>([
+  ['count_over_time', (values) => values.length],
+  ['present_over_time', () => 1],
+  ['last_over_time', (values) => values.at(-1)],
+  ['changes', (values) => countSteps(values, hasChanged)],
+  ['resets', (values) => countSteps(values, isReset)],
+]);
+
+export function rangeFunctionOf(name: string): RangeEvaluator | undefined {
+  const ofFloats = RANGE_FUNCTIONS.get(name);
+  if (ofFloats === undefined) return undefined;
+  const [ofHistograms, ofAll] = [HISTOGRAM_FUNCTIONS.get(name), MIXED_FUNCTIONS.get(name)];
+  return (window, range, parameter) => {
+    const { floats, histograms } = window;
+    if (histograms.length === 0) return floats.length === 0 ? undefined : ofFloats(floats, range, parameter);
+    if (ofAll !== undefined) return ofAll(inOrder(window));
+    if (ofHistograms === undefined) return floats.length === 0 ? undefined : ofFloats(floats, range, parameter);
+    if (floats.length > 0) return undefined;
+    const result = ofHistograms(histograms.points.slice(0, histograms.length), range);
+    return result === 'incompatible' ? undefined : result;
+  };
+}
+
+function extrapolated(
+  points: readonly HistogramPoint[],
+  range: TimeRange,
+  { isCounter, perSecond }: { readonly isCounter: boolean; readonly perSecond: boolean },
+): FloatHistogram | Incompatible | undefined {
+  const grown = histogramIncrease(
+    points.map(({ histogram }) => histogram),
+    isCounter,
+  );
+  const [first, last] = [points[0], points.at(-1)];
+  if (grown === undefined || grown === 'incompatible' || first === undefined || last === undefined) return grown;
+  const start = isCounter ? { first: first.histogram.count, grown: grown.count } : undefined;
+  const factor = extrapolationFactor(
+    range,
+    { firstMs: first.timeMs, lastMs: last.timeMs, samples: points.length },
+    start,
+  );
+  return multiply(grown, perSecond ? factor / ((range.toMs - range.fromMs) / 1000) : factor);
+}
+
+function lastStep(points: readonly HistogramPoint[], isRate: boolean): FloatHistogram | Incompatible | undefined {
+  const [before, last] = points.slice(-2);
+  if (before === undefined || last === undefined) return undefined;
+  const grown = histogramIncrease([before.histogram, last.histogram], isRate);
+  if (grown === undefined || grown === 'incompatible' || !isRate) return grown;
+  return divide(grown, (last.timeMs - before.timeMs) / 1000);
+}
+
+function inOrder({ floats, histograms }: WindowSamples): readonly Value[] {
+  const points: { readonly timeMs: number; readonly value: Value }[] = histograms.points
+    .slice(0, histograms.length)
+    .map(({ timeMs, histogram }) => ({ timeMs, value: histogram }));
+  for (let index = 0; index < floats.length; index++) {
+    points.push({ timeMs: floats.times[index] ?? 0, value: floats.values[index] ?? NaN });
+  }
+  return points.sort((a, b) => a.timeMs - b.timeMs).map(({ value }) => value);
+}
+
+function countSteps(values: readonly Value[], isOne: (before: Value, value: Value) => boolean): number {
+  return values.filter((value, index) => {
+    const before = values[index - 1];
+    return before !== undefined && isOne(before, value);
+  }).length;
+}
+
+function hasChanged(before: Value, value: Value): boolean {
+  if (typeof before === 'number' && typeof value === 'number') {
+    return before !== value && !(Number.isNaN(before) && Number.isNaN(value));
+  }
+  if (typeof before === 'number' || typeof value === 'number') return true;
+  return !isSameHistogram(before, value);
+}
+
+/** A change between float and histogram also counts as a reset. */
+function isReset(before: Value, value: Value): boolean {
+  if (typeof before === 'number') return typeof value !== 'number' || value < before;
+  return typeof value === 'number' || detectReset(value, before);
+}

@@ -1,8 +1,7 @@
 import { type FloatHistogram } from '@tandem/prometheus/histogram';
 
 import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS } from './block-pool.ts';
-import { type TimeRange } from './extrapolate.ts';
-import { type HistogramSamples, type Samples } from './samples.ts';
+import { type HistogramSamples, type Samples, type TimeRange } from './samples.ts';
 
 /** A reusable buffer that `SampleStore.read` fills. */
 export interface WindowSamples {
@@ -11,7 +10,7 @@ export interface WindowSamples {
   /** Whether the newest entry in the range is a stale marker. */
   ended: boolean;
   /** The time since which the tenant has been continuously active, Unix ms. */
-  heardSinceMs: number;
+  activeSinceMs: number;
 }
 
 /**
@@ -56,9 +55,9 @@ export class SampleStore {
   }
 
   addHistogram(series: number, timeMs: number, histogram: FloatHistogram): boolean {
-    const place = this.#append(series, timeMs, HISTOGRAMS, 0);
-    if (place !== undefined) this.#histograms.set(place, histogram);
-    return place !== undefined;
+    const slot = this.#append(series, timeMs, HISTOGRAMS, 0);
+    if (slot !== undefined) this.#histograms.set(slot, histogram);
+    return slot !== undefined;
   }
 
   read(series: number, range: TimeRange, into: WindowSamples): void {
@@ -77,7 +76,7 @@ export class SampleStore {
     while (block !== NO_BLOCK && this.#newestOf(block) < timeMs) {
       const following = this.#pool.next(block);
       this.#forgetHistograms(block);
-      this.#pool.giveBack(block);
+      this.#pool.free(block);
       block = following;
     }
     this.#first[series] = block;
@@ -124,8 +123,8 @@ export class SampleStore {
     return this.#pool.timeOf(block, this.#pool.countOf(block) - 1);
   }
 
-  #pushHistogram(into: HistogramSamples, timeMs: number, place: number): void {
-    const histogram = this.#histograms.get(place);
+  #pushHistogram(into: HistogramSamples, timeMs: number, slot: number): void {
+    const histogram = this.#histograms.get(slot);
     if (histogram === undefined) return;
     into.points[into.length++] = { timeMs, histogram };
   }

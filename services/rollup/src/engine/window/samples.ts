@@ -37,3 +37,9 @@ export function reserve(samples: Samples, more: number): void {
   samples.times = times;
   samples.values = values;
 }
+
+/** A left-open time range (from, to] in Unix ms, as in Prometheus 3. */
+export interface TimeRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+}

@@ -1,10 +1,15 @@
 import { Decoding, FAILED, isNull, type Problem, readDocument, ReadingStopped } from '@tandem/alertmanager/go-yaml';
-import { type OutputName } from '../../engine/stream-aggregation/stream-aggregation.ts';
+import { type OutputName, type StreamAggregation } from '../../engine/stream-aggregation/stream-aggregation.ts';
 import { type PlannedGroup } from '../../engine/plan/plan-groups.ts';
-
-import { readEntry } from './read-entry.ts';
-import { aggregationFile } from './schema.ts';
-import { substitute } from './substitute.ts';
+import { aggregationFile, type AggregationNode, type RelabelNode } from './schema.ts';
+import { METRIC_NAME, metricOf } from '@tandem/prometheus/promql';
+import { chainRelabelings, type Relabeling } from '../../engine/labels/relabel.ts';
+import { planAggregation } from '../../engine/stream-aggregation/plan-aggregation.ts';
+import { fingerprintOf, toHex } from '@tandem/prometheus/series';
+import { checkOptions, notesOn, readOutputs, readWindow } from './read-options.ts';
+import { readRelabeling } from './read-relabeling.ts';
+import { windowTooLong } from '../../engine/plan/compile-leaf.ts';
+import { refuserOf } from '../check-rules.ts';
 
 export interface StreamAggregationOptions {
   /** The file name, which becomes part of each group's identity. */
@@ -64,4 +69,174 @@ export function readStreamAggregation(text: string, options: StreamAggregationOp
     decoding.fail(stopped.at, stopped.message);
   }
   return { ok: false, problems: decoding.problems };
+}
+
+interface EntryOptions extends StreamAggregationOptions {
+  /** The entry's 1-based position in the file. */
+  readonly number: number;
+  readonly decoding: Decoding;
+  /** Maps each metric to the earlier entry that records it. This entry's metrics are added. */
+  readonly before: Map<string, string>;
+  /** Counts the entries so far with each key. */
+  readonly keys: Map<string, number>;
+}
+
+/** Reads an entry. Problems are added to the decoding, and the result is then unusable. */
+function readEntry(node: AggregationNode, options: EntryOptions): ReadAggregation {
+  const { decoding, number, file, queryOffsetMs } = options;
+  const name = node.name === '' ? `#${number}` : `#${number} ${node.name}`;
+  const refuse = refuserOf(node, decoding, `${name}: `);
+  const window = readWindow(node, refuse);
+  const outputs = readOutputs(node.outputs, refuse);
+  checkOptions(node, refuse);
+  const input = readRelabelings(node.input_relabel_configs, name, decoding);
+  const output = readRelabelings(node.output_relabel_configs, name, decoding);
+  const aggregation: StreamAggregation = {
+    name,
+    key: keyOf(node, options.keys),
+    file,
+    text: JSON.stringify(node),
+    match: node.match.map(({ selector }) => selector),
+    window,
+    queryOffsetMs,
+    grouping: groupingOf(node),
+    outputs,
+    ...(!node.keep_metric_names && { suffix: suffixOf(node) }),
+    ...chained('relabelInput', [...dropping(node.drop_input_labels), ...input.relabelings]),
+    ...chained('relabelOutput', output.relabelings),
+  };
+  const group: PlannedGroup = planAggregation(aggregation);
+  const records = recordsOf(aggregation);
+  const refusals = [...refusalsOf(node, group, options), ...input.refusals, ...output.refusals];
+  return {
+    name,
+    line: decoding.positionOf(node).line,
+    records,
+    keepsNames: node.keep_metric_names,
+    ...(refusals.length === 0 && { group }),
+    refusals,
+    notes: [...notesOn(node, decoding), ...repeatsOf([...records.values()], name, options, node)],
+  };
+}
+
+/** Compiles the supported relabeling rules and explains why any others are unsupported. */
+function readRelabelings(
+  rules: readonly RelabelNode[],
+  name: string,
+  decoding: Decoding,
+): { readonly relabelings: readonly Relabeling[]; readonly refusals: readonly Problem[] } {
+  const relabelings: Relabeling[] = [];
+  const refusals: Problem[] = [];
+  for (const rule of rules) {
+    const read = readRelabeling(rule, refuserOf(rule, decoding, `${name}: `));
+    if (read?.ok === true) relabelings.push(read.relabeling);
+    else if (read !== undefined) refusals.push({ ...decoding.positionOf(rule, 'action'), message: read.reason });
+  }
+  return { relabelings, refusals };
+}
+
+function chained<K extends string>(key: K, relabelings: readonly Relabeling[]): Partial<Record<K, Relabeling>> {
+  if (relabelings.length === 0) return {};
+  return { [key]: chainRelabelings(relabelings) } as Record<K, Relabeling>;
+}
+
+function dropping(names: readonly string[]): readonly Relabeling[] {
+  if (names.length === 0) return [];
+  return [
+    (labels) => {
+      const kept = labels.filter(({ name }) => !names.includes(name));
+      return kept.length === 0 ? undefined : kept;
+    },
+  ];
+}
+
+/** Keys an entry by its name or content, so inserting another entry does not change it. Duplicates are numbered. */
+function keyOf(node: AggregationNode, keys: Map<string, number>): string {
+  const key = node.name === '' ? toHex(fingerprintOf([{ name: 'entry', value: JSON.stringify(node) }])) : node.name;
+  const alike = keys.get(key) ?? 0;
+  keys.set(key, alike + 1);
+  return alike === 0 ? key : `${key} ${alike + 1}`;
+}
+
+function groupingOf({ by, without }: AggregationNode): StreamAggregation['grouping'] {
+  return by.length > 0 ? { mode: 'by', labels: [METRIC_NAME, ...by] } : { mode: 'without', labels: without };
+}
+
+/** Builds a suffix like `:1m_by_instance_job_`. */
+function suffixOf({ interval, by, without }: AggregationNode): string {
+  const labels = (word: string, names: readonly string[]): string => {
+    const own = [...new Set(names)].filter((name) => name !== METRIC_NAME).sort();
+    return own.length === 0 ? '' : `_${word}_${own.join('_')}`;
+  };
+  return `:${interval?.text ?? ''}${labels('by', by)}${labels('without', without)}_`;
+}
+
+function recordsOf({ match, outputs, suffix }: StreamAggregation): ReadAggregation['records'] {
+  const metrics = new Set(match.map(metricOf));
+  const [metric = '*'] = metrics.size === 1 ? metrics : [];
+  return new Map(outputs.map(({ name }) => [name, suffix === undefined ? metric : `${metric}${suffix}${name}`]));
+}
+
+/** Warns about metrics that an earlier entry also records. Entries that match several metrics cannot be checked. */
+function repeatsOf(
+  metrics: readonly string[],
+  name: string,
+  { before, decoding }: EntryOptions,
+  node: AggregationNode,
+): readonly Problem[] {
+  const named = metrics.filter((metric) => !metric.startsWith('*'));
+  const repeats = named.flatMap((metric) => {
+    const other = before.get(metric);
+    if (other === undefined) return [];
+    const message = `${metric} is recorded by ${other}, too: their series may be the same`;
+    return [{ ...decoding.positionOf(node, 'outputs'), message }];
+  });
+  for (const metric of named) before.set(metric, name);
+  return repeats;
+}
+
+/** Lists the reasons, other than relabeling, why an entry that vmagent accepts is unsupported. */
+function refusalsOf(
+  node: AggregationNode,
+  { leaves }: PlannedGroup,
+  { decoding, maxWindowMs, isInputForwarded }: StreamAggregationOptions & { readonly decoding: Decoding },
+): readonly Problem[] {
+  const neededMs = Math.max(...leaves.map(({ program }) => program.rangeMs));
+  const reasons: readonly (readonly [keyof AggregationNode, boolean, string])[] = [
+    [
+      'interval',
+      neededMs > maxWindowMs,
+      `including the samples before the window, it ${windowTooLong(neededMs, maxWindowMs)}`,
+    ],
+    [
+      'no_align_flush_to_interval',
+      node.no_align_flush_to_interval,
+      'evaluations are at multiples of the interval, for all instances alike; leave it out',
+    ],
+    [
+      'keep_metric_names',
+      node.keep_metric_names && isInputForwarded,
+      'the targets get the input by the same names; it is for /federate alone',
+    ],
+  ];
+  return reasons.flatMap(([key, holds, reason]) =>
+    holds ? [{ ...decoding.positionOf(node, key), message: `${key}: ${reason}` }] : [],
+  );
+}
+
+type Substituted =
+  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problems: readonly Problem[] };
+
+/** Expands `%{NAME}` from the environment, as VictoriaMetrics does in all its files. */
+function substitute(text: string, env: Readonly<Record<string, string | undefined>>): Substituted {
+  const problems: Problem[] = [];
+  const substituted = text.replaceAll(/%\{([\w.]+)\}/gu, (_, name: string, at: number) => {
+    const value = env[name];
+    if (value !== undefined) return value;
+    const before = text.slice(0, at).split('\n');
+    const column = (before.at(-1)?.length ?? 0) + 1;
+    problems.push({ line: before.length, column, message: `there is no variable ${name} in the environment` });
+    return '';
+  });
+  return problems.length === 0 ? { ok: true, text: substituted } : { ok: false, problems };
 }

@@ -48,7 +48,7 @@ const textOrTexts: Type<readonly string[]> = {
 };
 
 /** A series selector with its source text. */
-export interface WrittenSelector {
+interface WrittenSelector {
   readonly text: string;
   readonly selector: Selector;
 }
@@ -66,7 +66,7 @@ const selectors: Type<readonly WrittenSelector[]> = {
       const selector = parseSelector(written);
       return selector.ok
         ? { text: written, selector: selector.value }
-        : decoding.fail(item.at, whyNone(written, selector.problem));
+        : decoding.fail(item.at, describeParseError(written, selector.problem));
     });
     const good = read.filter((selector) => selector !== FAILED);
     return good.length === read.length ? good : FAILED;
@@ -75,7 +75,7 @@ const selectors: Type<readonly WrittenSelector[]> = {
 };
 
 /** Formats a parse error, with a hint for VictoriaMetrics' `or` extension. */
-function whyNone(written: string, problem: PromqlProblem): string {
+function describeParseError(written: string, problem: PromqlProblem): string {
   const hint = problem.message === 'unexpected "or"' ? ': make a list of selectors, any of which selects' : '';
   return `${formatProblem(written, problem)}${hint}`;
 }

@@ -1,0 +1,122 @@
+import { type z } from 'zod';
+import { type ConfigProblem, suggestion } from './problem.ts';
+import { type Origins, pathText } from './sources/origins.ts';
+import { EXPECTATION, nodeOf, type SchemaNode } from './schema-tree.ts';
+import { type KeyPath } from './sources/yaml-source.ts';
+
+interface IssueContext {
+  readonly schema: z.core.$ZodType;
+  /** The merged raw configuration. */
+  readonly raw: unknown;
+  readonly origins: Origins;
+}
+
+/** Translates a zod issue into problems that name the location, the key, and the expected and actual values. */
+export function problemsOf(issue: z.core.$ZodIssue, context: IssueContext): readonly ConfigProblem[] {
+  if (issue.code === 'unrecognized_keys') {
+    return issue.keys.map((key) => unknownKey([...issue.path, key], context));
+  }
+  const where = context.origins.where(issue.path);
+  const name = pathText(issue.path);
+  const prefix = name === '' ? '' : `${name}: `;
+  const expectation = expectationOf(issue);
+  if (expectation === undefined) return [{ where, message: prefix + lowerFirst(issue.message) }];
+  const given = valueAt(context.raw, issue.path);
+  if (given === undefined) return [{ where, message: `${prefix}is missing: expected ${expectation}` }];
+  const hint =
+    issue.code === 'invalid_value' && typeof given === 'string' ? suggestion(given, issue.values.map(String)) : '';
+  return [
+    { where, message: `${prefix}expected ${expectation}${got(given, nodeAt(context.schema, issue.path))}${hint}` },
+  ];
+}
+
+function unknownKey(path: KeyPath, { schema, origins }: IssueContext): ConfigProblem {
+  const key = String(path.at(-1));
+  const section = path.slice(0, -1);
+  const shape = nodeAt(schema, section)?.shape;
+  const known = shape?.type === 'section' ? Object.keys(shape.keys) : [];
+  const inside = section.length === 0 ? '' : ` in ${pathText(section)}`;
+  return { where: origins.where(path), message: `unknown key "${key}"${inside}${suggestion(key, known)}` };
+}
+
+function got(value: unknown, node: SchemaNode | undefined): string {
+  // A value in place of a section may be a secret, as in `password:hunter2` with the space missing.
+  const shape = node?.shape;
+  if (shape !== undefined && shape.type !== 'value') return `, got ${kindOf(value)}`;
+  if (shape?.kind?.secret === true) return '';
+  const text = JSON.stringify(value) as string | undefined;
+  return `, got ${text === undefined || text.length > 80 ? 'something else' : text}`;
+}
+
+function kindOf(value: unknown): string {
+  if (value === null) return 'nothing';
+  if (Array.isArray(value)) return 'a list';
+  return (
+    { string: 'text', number: 'a number', boolean: 'true or false', object: 'keys' }[typeof value as string] ??
+    'something else'
+  );
+}
+
+function valueAt(raw: unknown, path: KeyPath): unknown {
+  let value = raw;
+  for (const segment of path) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, segment)) return undefined;
+    value = (value as Record<PropertyKey, unknown>)[segment];
+  }
+  return value;
+}
+
+function nodeAt(schema: z.core.$ZodType, path: KeyPath): SchemaNode | undefined {
+  let current: z.core.$ZodType | undefined = schema;
+  for (const segment of path) {
+    if (current === undefined) return undefined;
+    current = childSchema(nodeOf(current), segment);
+  }
+  return current === undefined ? undefined : nodeOf(current);
+}
+
+function childSchema({ shape }: SchemaNode, segment: PropertyKey): z.core.$ZodType | undefined {
+  if (shape.type === 'section') return Object.hasOwn(shape.keys, segment) ? shape.keys[String(segment)] : undefined;
+  if (shape.type === 'list') return shape.item;
+  return shape.type === 'map' ? shape.value : undefined;
+}
+
+function lowerFirst(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
+}
+
+const TYPES: Readonly<Record<string, string>> = {
+  string: 'text (in quotes when it looks like a number)',
+  number: 'a number',
+  int: 'a whole number',
+  boolean: 'true or false',
+  array: 'a list',
+  object: 'a section of keys',
+  record: 'a map',
+};
+
+type TooSmall = z.core.$ZodIssueTooSmall;
+type TooBig = z.core.$ZodIssueTooBig;
+
+/** Returns the text that follows "expected", or `undefined` to use the schema's own message. */
+function expectationOf(issue: z.core.$ZodIssue): string | undefined {
+  if (issue.code === 'invalid_type') return TYPES[issue.expected] ?? issue.expected;
+  if (issue.code === 'invalid_value') return `one of ${issue.values.map(String).join(', ')}`;
+  if (issue.code === 'too_small') return lowerBound(issue);
+  if (issue.code === 'too_big') return upperBound(issue);
+  return issue.code === 'custom' && issue.params?.[EXPECTATION] === true ? issue.message : undefined;
+}
+
+function lowerBound({ origin, inclusive, minimum }: TooSmall): string {
+  if (origin === 'string' && minimum === 1) return 'text that is not empty';
+  return `${inclusive === false ? 'more than' : 'at least'} ${minimum}${unitOf(origin)}`;
+}
+
+function upperBound({ origin, inclusive, maximum }: TooBig): string {
+  return `${inclusive === false ? 'less than' : 'at most'} ${maximum}${unitOf(origin)}`;
+}
+
+function unitOf(origin: string): string {
+  if (origin === 'string') return ' characters';
+  return origin === 'array' ? ' items' : '';
+}

@@ -1,0 +1,36 @@
+import { type IncomingHttpHeaders } from 'node:http';
+import { type SecureContextOptions, type TLSSocket } from 'node:tls';
+
+import { type HttpResponse } from './http.ts';
+
+/** A server's TLS settings, which may change while it runs. */
+export interface ServerTls {
+  /** Returns the current certificates, key and protocol versions. @throws {TandemError} if they cannot be read */
+  context(): SecureContextOptions;
+  /** Changes whenever `context` does. It is called for every connection, so it must be cheap. */
+  version(): number;
+  /** Whether client certificates are requested. This is fixed at startup. */
+  readonly asksClients: boolean;
+  /** Returns the reason to reject a client after the handshake, or `undefined` to accept it. */
+  refusal(socket: TLSSocket): string | undefined;
+}
+
+export interface RequestHead {
+  readonly headers: IncomingHttpHeaders;
+  /** The matching route's template regardless of method, or `undefined` if no route has the path. */
+  readonly route: string | undefined;
+}
+
+/** An admitted request carries the headers that its handler sees. A rejected one carries the response. */
+export type Admission =
+  | { readonly outcome: 'admitted'; readonly headers: IncomingHttpHeaders }
+  | { readonly outcome: 'refused'; readonly response: HttpResponse };
+
+/** A server's TLS and access control. */
+export interface ServerSecurity {
+  readonly tls: ServerTls | undefined;
+  /** Called for each request before its body is read. */
+  admit(request: RequestHead): Admission | Promise<Admission>;
+  /** Returns lower-case headers for every response. A response's own headers take precedence. */
+  headers(): Readonly<Record<string, string>>;
+}

@@ -1,0 +1,101 @@
+import { existsSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { type ProcessIdentity, thisProcess, Turnstile } from '../../src/lifecycle/index.ts';
+
+describe('the lock between processes', () => {
+  let folder = '';
+  const opened: Turnstile[] = [];
+  const open = (): Turnstile => {
+    const turnstile = new Turnstile(folder);
+    opened.push(turnstile);
+    return turnstile;
+  };
+
+  beforeEach(() => {
+    folder = join(mkdtempSync(join(tmpdir(), 'tandem-turnstile-')), 'turnstile');
+  });
+  afterEach(() => {
+    for (const turnstile of opened.splice(0)) turnstile.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  test('allows several shared holders at once', async () => {
+    const [first, second] = [open(), open()];
+    let release: () => void = () => undefined;
+    const passing = first.pass(() => new Promise<void>((resolve) => (release = resolve)));
+    expect(await second.pass(() => Promise.resolve('passed'))).toBe('passed');
+    release();
+    await passing;
+  });
+
+  test('makes an exclusive locker wait for shared holders, and new shared lockers wait for it', async () => {
+    const [passer, opener, late] = [open(), open(), open()];
+    const order: string[] = [];
+    let release: () => void = () => undefined;
+    const passing = passer.pass(async () => {
+      await new Promise<void>((resolve) => (release = resolve));
+      order.push('passed');
+    });
+    const alone = opener.alone(() => order.push('alone'));
+    const passingLate = late.pass(() => Promise.resolve(order.push('passed late')));
+    for (let turn = 0; turn < 20; turn++) await nextTurn();
+    release();
+    await Promise.all([passing, alone, passingLate]);
+    expect(order).toEqual(['passed', 'alone', 'passed late']);
+  });
+
+  test('serialises exclusive lockers', async () => {
+    const done = await Promise.all([open(), open(), open()].map((one, index) => one.alone(() => index)));
+    expect(done).toEqual([0, 1, 2]);
+    expect(readdirSync(folder).filter((file) => file.startsWith('mark.'))).toEqual([]);
+  });
+
+  test('is released when the work fails', async () => {
+    const [passer, opener] = [open(), open()];
+    await expect(passer.pass(() => Promise.reject(new Error('no')))).rejects.toThrow('no');
+    await expect(
+      opener.alone(() => {
+        throw new Error('no');
+      }),
+    ).rejects.toThrow('no');
+    expect(await passer.pass(() => Promise.resolve(1))).toBe(1);
+    expect(await opener.alone(() => 2)).toBe(2);
+  });
+
+  test('is not blocked by the files of a killed process', async () => {
+    const opener = open();
+    const flag = leave({ ...thisProcess(), began: '1' }, 'flag', '1');
+    const mark = leave({ ...thisProcess(), began: '1' }, 'mark', '');
+    expect(await opener.pass(() => Promise.resolve('passed'))).toBe('passed');
+    expect(await opener.alone(() => 'alone')).toBe('alone');
+    expect([existsSync(flag), existsSync(mark)]).toEqual([false, false]);
+  });
+
+  test('expires the files of a process in another namespace only after a timeout', async () => {
+    const opener = open();
+    const flag = leave({ ...thisProcess(), scope: 'another machine' }, 'flag', '1');
+    const alone = opener.alone(() => 'alone');
+    for (let turn = 0; turn < 20; turn++) await nextTurn();
+    expect(existsSync(flag)).toBe(true);
+    utimesSync(flag, new Date(0), new Date(0));
+    expect(await alone).toBe('alone');
+  });
+
+  function leave({ pid, began, scope }: ProcessIdentity, kind: 'flag' | 'mark', content: string): string {
+    const name = Buffer.from([pid, began, scope].join('\n')).toString('base64url');
+    const path = join(folder, `${kind}.${name}.left`);
+    writeFileSync(path, content);
+    return path;
+  }
+
+  test('recreates a flag file that was removed as abandoned', async () => {
+    const turnstile = open();
+    const files = readdirSync(folder);
+    for (const file of files) rmSync(join(folder, file));
+    expect(await turnstile.pass(() => Promise.resolve(readdirSync(folder)))).toEqual(files);
+  });
+});

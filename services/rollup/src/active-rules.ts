@@ -1,0 +1,93 @@
+import { groupNameOf, type PlannedGroup } from './engine/plan/plan-groups.ts';
+
+/** The rules of a configuration. */
+export interface RollupRules {
+  readonly groups: readonly PlannedGroup[];
+  /** The ids of groups whose series are only for `/federate`. */
+  readonly federatedOnly: ReadonlySet<string>;
+}
+
+/**
+ * An instance's active rules. When a reload changes a group, the old version keeps running alongside the new one until
+ * every merge partition has recorded the new one (see "Reloading rules" in SPEC.md).
+ */
+export class RulesInForce {
+  #rules: RollupRules;
+  #replaced: readonly PlannedGroup[] = [];
+  #groups: readonly PlannedGroup[];
+  #change = new AbortController();
+
+  constructor(rules: RollupRules) {
+    this.#rules = rules;
+    this.#groups = rules.groups;
+  }
+
+  /** The groups in the current configuration. */
+  get configured(): readonly PlannedGroup[] {
+    return this.#rules.groups;
+  }
+
+  /** All evaluated groups, with newer versions first. Every change creates a new array. */
+  get groups(): readonly PlannedGroup[] {
+    return this.#groups;
+  }
+
+  /** Aborted when the rules are replaced. */
+  get changed(): AbortSignal {
+    return this.#change.signal;
+  }
+
+  /** Whether old versions of groups are still running. */
+  get isChanging(): boolean {
+    return this.#replaced.length > 0;
+  }
+
+  isFederatedOnly({ id }: PlannedGroup): boolean {
+    return this.#rules.federatedOnly.has(id);
+  }
+
+  /** Activates new rules, and returns whether they differ from the current ones. */
+  replace(rules: RollupRules): boolean {
+    if (keyOf(rules) === keyOf(this.#rules)) return false;
+    const ids = new Set(rules.groups.map(({ id }) => id));
+    const names = new Set(rules.groups.map(({ id }) => groupNameOf(id)));
+    this.#replaced = [...this.#rules.groups, ...this.#replaced].filter(
+      ({ id }) => !ids.has(id) && names.has(groupNameOf(id)),
+    );
+    const federatedOnly = this.#replaced.filter((group) => this.isFederatedOnly(group)).map(({ id }) => id);
+    this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
+    this.#regroup();
+    this.#change.abort();
+    this.#change = new AbortController();
+    return true;
+  }
+
+  /**
+   * Drops the old versions of groups. `recorded` has the ids of the groups that all merge partitions have recorded.
+   */
+  retire(recorded: ReadonlyMap<string, unknown>): void {
+    const names = new Set(this.configured.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
+    const left = this.#replaced.filter(({ id }) => !names.has(groupNameOf(id)));
+    if (left.length === this.#replaced.length) return;
+    this.#replaced = left;
+    this.#regroup();
+  }
+
+  #regroup(): void {
+    const groups = [...this.configured, ...this.#replaced];
+    this.#groups = groups.map((group) => alignQueryOffset(group, groups));
+  }
+}
+
+/** Returns a key that is equal for configurations with the same rules. */
+function keyOf({ groups }: RollupRules): string {
+  return JSON.stringify(groups.map(({ id, group }) => [id, group.queryOffsetMs]));
+}
+
+/** Gives all versions of a group the same query offset. Otherwise the new one might never catch up with the old. */
+function alignQueryOffset(planned: PlannedGroup, groups: readonly PlannedGroup[]): PlannedGroup {
+  const same = groups.filter(({ id }) => groupNameOf(id) === groupNameOf(planned.id));
+  const queryOffsetMs = Math.max(...same.map(({ group }) => group.queryOffsetMs));
+  if (queryOffsetMs === planned.group.queryOffsetMs) return planned;
+  return { ...planned, group: { ...planned.group, queryOffsetMs } };
+}

@@ -1,0 +1,181 @@
+import { mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
+import {
+  type Aggregation,
+  type BinaryOperation,
+  type Call,
+  type Expression,
+  isSetOperator,
+  metricOf,
+  type Selector,
+  typeOf,
+} from '@tandem/prometheus/promql';
+
+/** A warning about a rule that is valid but likely to cause trouble. */
+interface Advice {
+  readonly group: RuleGroup;
+  readonly rule: RecordingRule;
+  readonly text: string;
+}
+
+/** The label that distinguishes the targets of a job. */
+const TARGET_LABEL = 'instance';
+/** The maximum number of federation tiers, including the scraping tier. */
+const MAX_TIERS = 3;
+
+/** Warns about rules that make common federation mistakes. */
+export function adviseOnRules(groups: readonly RuleGroup[]): readonly Advice[] {
+  const chains = new RuleChains(groups.flatMap(({ rules }) => rules));
+  const seen = new Map<string, string>();
+  return groups.flatMap((group) =>
+    group.rules.flatMap((rule) =>
+      [checkDuplicate(rule, group, seen), checkInstanceLabel(rule, chains), checkChainLength(rule, chains)].flatMap(
+        (text) => (text === undefined ? [] : [{ group, rule, text }]),
+      ),
+    ),
+  );
+}
+
+function checkDuplicate(
+  { record, labels, line }: RecordingRule,
+  { file }: RuleGroup,
+  seen: Map<string, string>,
+): string | undefined {
+  const names = labels.map(({ name, value }) => [name, value]).sort();
+  const key = JSON.stringify([record, names]);
+  const before = seen.get(key);
+  if (before === undefined) seen.set(key, `${file}:${line}`);
+  return before && `records the same metric with the same labels as ${before}: their series may be the same`;
+}
+
+function checkInstanceLabel(rule: RecordingRule, chains: RuleChains): string | undefined {
+  if (!chains.mayHaveLabel(rule, TARGET_LABEL)) return undefined;
+  return `keeps the label "${TARGET_LABEL}": there are as many series as targets; aggregate it away before they are federated`;
+}
+
+function checkChainLength(rule: RecordingRule, chains: RuleChains): string | undefined {
+  const chain = chains.chainOf(rule);
+  if (chain.length <= MAX_TIERS) return undefined;
+  return `is tier ${chain.length} of rules that read rules (${chain.join(' → ')}); a federation has ${MAX_TIERS} at most`;
+}
+
+/** Follows the dependencies between rules that read each other's output. */
+class RuleChains {
+  readonly #byMetric = new Map<string, RecordingRule[]>();
+  readonly #chains = new Map<RecordingRule, readonly string[]>();
+  readonly #labelled = new Map<string, boolean>();
+
+  constructor(rules: readonly RecordingRule[]) {
+    for (const rule of rules) this.#byMetric.set(rule.record, [...(this.#byMetric.get(rule.record) ?? []), rule]);
+  }
+
+  /** Returns the metric names along the longest chain of rules that ends in this rule. */
+  chainOf(rule: RecordingRule): readonly string[] {
+    const known = this.#chains.get(rule);
+    if (known !== undefined) return known;
+    // A rule that reads itself sees its own earlier output, which does not lengthen the chain.
+    this.#chains.set(rule, []);
+    const before = selectorsOf(rule.expression)
+      .flatMap((selector) => this.#rulesOf(selector) ?? [])
+      .map((other) => this.chainOf(other));
+    const chain = [...(before.toSorted((a, b) => b.length - a.length)[0] ?? []), rule.record];
+    this.#chains.set(rule, chain);
+    return chain;
+  }
+
+  /** Whether a rule's output may inherit a label from its input. */
+  mayHaveLabel({ expression, labels }: RecordingRule, label: string): boolean {
+    if (labels.some(({ name }) => name === label)) return false;
+    return mayHaveLabel(expression, label, (selector) => this.#mayRead(selector, label));
+  }
+
+  #mayRead(selector: Selector, label: string): boolean | undefined {
+    const rules = this.#rulesOf(selector);
+    if (rules === undefined) return undefined;
+    const key = JSON.stringify([label, selector.matchers]);
+    const known = this.#labelled.get(key);
+    if (known !== undefined) return known;
+    this.#labelled.set(key, false);
+    const may = rules.some((rule) => this.mayHaveLabel(rule, label));
+    this.#labelled.set(key, may);
+    return may;
+  }
+
+  #rulesOf(selector: Selector): readonly RecordingRule[] | undefined {
+    const rules = this.#byMetric.get(metricOf(selector) ?? '')?.filter((rule) => mayRecord(rule, selector.matchers));
+    return rules?.length === 0 ? undefined : rules;
+  }
+}
+
+function selectorsOf(expression: Expression): readonly Selector[] {
+  switch (expression.kind) {
+    case 'selector':
+      return [expression];
+    case 'number':
+    case 'string':
+      return [];
+    case 'call':
+      return expression.args.flatMap(selectorsOf);
+    case 'binary':
+      return [expression.left, expression.right].flatMap(selectorsOf);
+    case 'aggregation':
+      return [...(expression.parameter === undefined ? [] : [expression.parameter]), expression.body].flatMap(
+        selectorsOf,
+      );
+    case 'subquery':
+    case 'negation':
+      return selectorsOf(expression.body);
+  }
+}
+
+/** Whether the recorded series that a selector reads may have the label, or `undefined` if no rule records them. */
+type LabelOfMetric = (selector: Selector) => boolean | undefined;
+
+/** Functions that do not pass on the labels of their input series. */
+const WITHOUT_LABELS: ReadonlySet<string> = new Set(['absent', 'absent_over_time', 'scalar', 'vector']);
+/** Aggregations that return some of their input series unchanged. */
+const PICKING: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'limit_ratio']);
+
+/** Whether the results of an expression may have a label. */
+function mayHaveLabel(expression: Expression, label: string, ofMetric: LabelOfMetric): boolean {
+  const check = (child: Expression): boolean => mayHaveLabel(child, label, ofMetric);
+  if (expression.kind === 'selector') return !isWithout(expression, label) && (ofMetric(expression) ?? true);
+  if (expression.kind === 'aggregation') return isKept(expression, label) && check(expression.body);
+  if (expression.kind === 'call') return callMayHaveLabel(expression, label, check);
+  if (expression.kind === 'binary') return binaryMayHaveLabel(expression, label, check);
+  return 'body' in expression && check(expression.body);
+}
+
+function isWithout({ matchers }: Selector, label: string): boolean {
+  return matchers.some(({ name, type, value }) => name === label && type === '=' && value === '');
+}
+
+function isKept({ operator, grouping }: Aggregation, label: string): boolean {
+  return PICKING.has(operator) || grouping.labels.includes(label) === (grouping.mode === 'by');
+}
+
+function callMayHaveLabel({ name, args }: Call, label: string, check: (child: Expression) => boolean): boolean {
+  if (WITHOUT_LABELS.has(name)) return false;
+  const [, target, replacement] = args;
+  if (name.startsWith('label_') && target?.kind === 'string' && target.value === label) {
+    return !(replacement?.kind === 'string' && replacement.value === '');
+  }
+  return args.some(check);
+}
+
+function binaryMayHaveLabel(operation: BinaryOperation, label: string, check: (child: Expression) => boolean): boolean {
+  const { operator, left, right } = operation;
+  const hasScalar = [left, right].some((side) => typeOf(side) === 'scalar');
+  if (operator === 'or' || hasScalar) return check(left) || check(right);
+  return isSetOperator(operator) ? check(left) : matchMayHaveLabel(operation, label, check);
+}
+
+function matchMayHaveLabel(
+  { left, right, matching = { mode: 'ignoring', labels: [] } }: BinaryOperation,
+  label: string,
+  check: (child: Expression) => boolean,
+): boolean {
+  const { mode, labels, group } = matching;
+  if (group === undefined) return labels.includes(label) === (mode === 'on') && check(left);
+  const [many, one] = group.many === 'left' ? [left, right] : [right, left];
+  return check(group.include.includes(label) ? one : many);
+}

@@ -1,0 +1,91 @@
+import { add, divide, type FloatHistogram, multiply, subtract } from '@tandem/prometheus/histogram';
+import { type BinaryOperator } from '@tandem/prometheus/promql';
+import { isSameHistogram, type Value } from '../value.ts';
+
+interface Operation {
+  /** Whether a comparison gives 0 or 1. */
+  readonly bool?: boolean;
+  /** A true comparison returns the left value, unless the vector is on the right. */
+  readonly keep?: 'right';
+}
+
+/** Applies a binary operator. Returns `undefined` if there is no result, as for a false comparison. */
+export function applyOperator(
+  operator: BinaryOperator,
+  left: Value,
+  right: Value,
+  { bool = false, keep }: Operation = {},
+): Value | undefined {
+  const holds = compare(operator, left, right);
+  if (holds === undefined) return calculate(operator, left, right);
+  if (bool) return holds === 'never' ? undefined : Number(holds);
+  return holds === true ? (keep === 'right' ? right : left) : undefined;
+}
+
+/** Returns `undefined` if the operator is not a comparison, and `never` if the values are not comparable. */
+function compare(operator: BinaryOperator, left: Value, right: Value): boolean | 'never' | undefined {
+  const comparison = comparisonOf(operator);
+  if (comparison === undefined) return undefined;
+  if (typeof left === 'number' && typeof right === 'number') return comparison(left, right);
+  if (typeof left === 'number' || typeof right === 'number') return 'never';
+  if (operator === '==') return isSameHistogram(left, right);
+  return operator === '!=' ? !isSameHistogram(left, right) : 'never';
+}
+
+function calculate(operator: BinaryOperator, left: Value, right: Value): Value | undefined {
+  if (typeof left === 'number') {
+    if (typeof right === 'number') return arithmeticOf(operator)?.(left, right);
+    return operator === '*' ? multiply(right, left) : undefined;
+  }
+  if (typeof right !== 'number') return combine(operator, left, right);
+  if (operator === '*') return multiply(left, right);
+  return operator === '/' ? divide(left, right) : undefined;
+}
+
+function combine(operator: BinaryOperator, left: FloatHistogram, right: FloatHistogram): FloatHistogram | undefined {
+  if (operator !== '+' && operator !== '-') return undefined;
+  const result = operator === '+' ? add(left, right) : subtract(left, right);
+  return result === 'incompatible' ? undefined : result;
+}
+
+/** Float arithmetic with Go's semantics. */
+const ARITHMETIC: ReadonlyMap<BinaryOperator, (left: number, right: number) => number> = new Map<
+  BinaryOperator,
+  (left: number, right: number) => number
+>([
+  ['+', (left, right) => left + right],
+  ['-', (left, right) => left - right],
+  ['*', (left, right) => left * right],
+  ['/', (left, right) => left / right],
+  ['%', (left, right) => left % right],
+  ['^', power],
+  ['atan2', Math.atan2],
+]);
+
+const COMPARISONS: ReadonlyMap<BinaryOperator, (left: number, right: number) => boolean> = new Map<
+  BinaryOperator,
+  (left: number, right: number) => boolean
+>([
+  ['==', (left, right) => left === right],
+  ['!=', (left, right) => left !== right],
+  ['>', (left, right) => left > right],
+  ['<', (left, right) => left < right],
+  ['>=', (left, right) => left >= right],
+  ['<=', (left, right) => left <= right],
+]);
+
+/** In Go, unlike JavaScript, 1 to any power is 1, and so is −1 to an infinite power. */
+function power(base: number, exponent: number): number {
+  if (base === 1 || (base === -1 && Math.abs(exponent) === Infinity)) return 1;
+  return base ** exponent;
+}
+
+/** Returns `undefined` for comparison and set operators. */
+export function arithmeticOf(operator: BinaryOperator): ((left: number, right: number) => number) | undefined {
+  return ARITHMETIC.get(operator);
+}
+
+/** Returns `undefined` for arithmetic and set operators. */
+export function comparisonOf(operator: BinaryOperator): ((left: number, right: number) => boolean) | undefined {
+  return COMPARISONS.get(operator);
+}

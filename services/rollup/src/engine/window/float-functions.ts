@@ -1,0 +1,182 @@
+import { compareValues, KahanSum, quantileOf } from '../value.ts';
+import { type Samples, type TimeRange } from './samples.ts';
+
+/** Computes a value from at least one sample. Returns `undefined` if there is no result. */
+type RangeFunction = (samples: Samples, range: TimeRange, parameter: number) => number | undefined;
+
+const sums = { first: new KahanSum(), second: new KahanSum(), third: new KahanSum(), fourth: new KahanSum() };
+
+function sumOverTime({ length, values }: Samples): number {
+  const sum = sums.first;
+  sum.clear();
+  for (let index = 0; index < length; index++) sum.add(values[index] ?? NaN);
+  return sum.total;
+}
+
+/** Divides the sum by the count, and falls back to an incremental mean if the sum overflows. */
+function avgOverTime(samples: Samples): number {
+  const { length, values } = samples;
+  const sum = sums.first;
+  sum.clear();
+  for (let index = 0; index < length; index++) {
+    sum.add(values[index] ?? NaN);
+    if (Math.abs(sum.sum) === Infinity) return movingMean(samples);
+  }
+  return sum.sum / length + sum.lost / length;
+}
+
+function movingMean({ length, values }: Samples): number {
+  let mean = values[0] ?? NaN;
+  for (let index = 1; index < length; index++) {
+    const count = index + 1;
+    mean = (mean * (count - 1)) / count + (values[index] ?? NaN) / count;
+  }
+  return mean;
+}
+
+function extreme({ length, values }: Samples, isBetter: (value: number, than: number) => boolean): number {
+  let best = values[0] ?? NaN;
+  for (let index = 1; index < length; index++) {
+    const value = values[index] ?? NaN;
+    if (isBetter(value, best) || Number.isNaN(best)) best = value;
+  }
+  return best;
+}
+
+/** Computes the population variance with Welford's algorithm and compensated sums. */
+function variance({ length, values }: Samples): number {
+  const { first: mean, second: squares } = sums;
+  mean.clear();
+  squares.clear();
+  for (let index = 0; index < length; index++) {
+    const value = values[index] ?? NaN;
+    const delta = value - mean.total;
+    mean.add(delta / (index + 1));
+    squares.add(delta * (value - mean.total));
+  }
+  return squares.total / length;
+}
+
+function countSteps({ length, values }: Samples, isOne: (before: number, value: number) => boolean): number {
+  let count = 0;
+  for (let index = 1; index < length; index++) {
+    if (isOne(values[index - 1] ?? NaN, values[index] ?? NaN)) count++;
+  }
+  return count;
+}
+
+/** Computes `irate` and `idelta` from the last two samples. */
+function lastStep({ length, times, values }: Samples, isRate: boolean): number | undefined {
+  const [before, last] = [values[length - 2] ?? NaN, values[length - 1] ?? NaN];
+  const seconds = ((times[length - 1] ?? 0) - (times[length - 2] ?? 0)) / 1000;
+  if (length < 2 || seconds === 0) return undefined;
+  if (!isRate) return last - before;
+  return (last < before ? last : last - before) / seconds;
+}
+
+/** Fits a least-squares line, and returns its slope per second and its value at a time. */
+function regression({ length, times, values }: Samples, atMs: number): { slope: number; value: number } {
+  const { first: sumX, second: sumY, third: sumXY, fourth: sumXX } = sums;
+  for (const sum of [sumX, sumY, sumXY, sumXX]) sum.clear();
+  const start = values[0] ?? NaN;
+  let constant = true;
+  for (let index = 0; index < length; index++) {
+    const x = ((times[index] ?? 0) - atMs) / 1000;
+    const y = values[index] ?? NaN;
+    constant &&= y === start;
+    sumX.add(x);
+    sumY.add(y);
+    sumXY.add(x * y);
+    sumXX.add(x * x);
+  }
+  if (constant) return Number.isFinite(start) ? { slope: 0, value: start } : { slope: NaN, value: NaN };
+  const covariance = sumXY.total - (sumX.total * sumY.total) / length;
+  const slope = covariance / (sumXX.total - (sumX.total * sumX.total) / length);
+  return { slope, value: sumY.total / length - (slope * sumX.total) / length };
+}
+
+/** Prometheus 3's range functions for float samples. */
+export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<string, RangeFunction>([
+  ['rate', (samples, range) => extrapolated(samples, range, { isCounter: true, perSecond: true })],
+  ['increase', (samples, range) => extrapolated(samples, range, { isCounter: true, perSecond: false })],
+  ['delta', (samples, range) => extrapolated(samples, range, { isCounter: false, perSecond: false })],
+  ['irate', (samples) => lastStep(samples, true)],
+  ['idelta', (samples) => lastStep(samples, false)],
+  ['sum_over_time', sumOverTime],
+  ['avg_over_time', avgOverTime],
+  ['min_over_time', (samples) => extreme(samples, (value, than) => value < than)],
+  ['max_over_time', (samples) => extreme(samples, (value, than) => value > than)],
+  ['count_over_time', ({ length }) => length],
+  ['last_over_time', ({ length, values }) => values[length - 1]],
+  ['present_over_time', () => 1],
+  ['stdvar_over_time', variance],
+  ['stddev_over_time', (samples) => Math.sqrt(variance(samples))],
+  [
+    'changes',
+    (samples) =>
+      countSteps(samples, (before, value) => value !== before && !(Number.isNaN(value) && Number.isNaN(before))),
+  ],
+  ['resets', (samples) => countSteps(samples, (before, value) => value < before)],
+  [
+    'quantile_over_time',
+    ({ length, values }, _range, phi) => quantileOf(phi, [...values.subarray(0, length)].sort(compareValues)),
+  ],
+  ['deriv', (samples) => (samples.length < 2 ? undefined : regression(samples, samples.times[0] ?? 0).slope)],
+  [
+    'predict_linear',
+    (samples, { toMs }, seconds) => {
+      if (samples.length < 2) return undefined;
+      const { slope, value } = regression(samples, toMs);
+      return slope * seconds + value;
+    },
+  ],
+]);
+
+/** Returns the increase from the first to the last sample. For a counter, a decrease is a reset to 0. */
+function increase({ length, values }: Samples, isCounter: boolean): number {
+  let grown = (values[length - 1] ?? NaN) - (values[0] ?? NaN);
+  if (!isCounter) return grown;
+  for (let index = 1; index < length; index++) {
+    const before = values[index - 1] ?? NaN;
+    if ((values[index] ?? NaN) < before) grown += before;
+  }
+  return grown;
+}
+
+/**
+ * Returns the factor that extrapolates the sampled interval to the range. It extends to a boundary if a sample is
+ * close to it, and otherwise by half the average sample interval. A counter is never extrapolated below 0.
+ *
+ * @param startValue a counter's first value and increase, which determine where it would have been 0
+ */
+export function extrapolationFactor(
+  { fromMs, toMs }: TimeRange,
+  seen: { readonly firstMs: number; readonly lastMs: number; readonly samples: number },
+  startValue?: { readonly first: number; readonly grown: number },
+): number {
+  const seenS = (seen.lastMs - seen.firstMs) / 1000;
+  const distanceS = seenS / (seen.samples - 1);
+  let toStartS = (seen.firstMs - fromMs) / 1000;
+  let toEndS = (toMs - seen.lastMs) / 1000;
+  const threshold = distanceS * 1.1;
+  if (toStartS >= threshold) toStartS = distanceS / 2;
+  if (startValue !== undefined && startValue.grown > 0 && startValue.first >= 0) {
+    toStartS = Math.min(toStartS, seenS * (startValue.first / startValue.grown));
+  }
+  if (toEndS >= threshold) toEndS = distanceS / 2;
+  return seenS === 0 ? 1 : (seenS + toStartS + toEndS) / seenS;
+}
+
+/** Computes `rate`, `increase` and `delta`, which need at least two samples. */
+function extrapolated(
+  samples: Samples,
+  range: TimeRange,
+  { isCounter, perSecond }: { readonly isCounter: boolean; readonly perSecond: boolean },
+): number | undefined {
+  const { length, times, values } = samples;
+  if (length < 2) return undefined;
+  const grown = increase(samples, isCounter);
+  const seen = { firstMs: times[0] ?? 0, lastMs: times[length - 1] ?? 0, samples: length };
+  const factor = extrapolationFactor(range, seen, isCounter ? { first: values[0] ?? NaN, grown } : undefined);
+  return grown * (perSecond ? factor / ((range.toMs - range.fromMs) / 1000) : factor);
+}

@@ -1,0 +1,108 @@
+import { toMessage } from '@tandem/prometheus/histogram';
+import { encodeDedupedHeaders, FEDERATED_KIND, HEADER, rollupProgressRecord } from '@tandem/records';
+import { compress, encode, type SeriesInput } from '@tandem/remote-write';
+import { type Element } from '../engine/value.ts';
+import { type Label } from '@tandem/prometheus/series';
+import {
+  lastRecordBefore,
+  type OutgoingRecord,
+  type PartitionSource,
+  type RecordHeaders,
+  type RecordReader,
+} from '@tandem/log';
+
+/** This keeps a typical body to a few hundred KiB before compression. */
+const SERIES_PER_RECORD = 1000;
+/** A record is limited to 1 MiB, including its key and headers. */
+const MAX_BODY_BYTES = 900_000;
+
+const encoder = new TextEncoder();
+
+/** A rule group's output for one tenant and evaluation. */
+export interface Recorded {
+  readonly tenant: string;
+  /** Unix ms. */
+  readonly timeMs: number;
+  readonly elements: readonly Element[];
+  /** The series that get stale markers. */
+  readonly ended: readonly (readonly Label[])[];
+}
+
+/** The destination of a group's records. */
+interface RecordAddress {
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly federatedOnly: boolean;
+}
+
+/** Encodes output as remote-write bodies with the headers of `deduped`, so that forward handles both topics alike. */
+export function encodeRecorded(
+  { tenant, timeMs, elements, ended }: Recorded,
+  { group, topic, partition, federatedOnly }: RecordAddress,
+): readonly OutgoingRecord[] {
+  const series: readonly SeriesInput[] = [
+    ...elements.map((element) => seriesOf(element, timeMs)),
+    ...ended.map((labels) => ({ labels, samples: [{ value: 0, timestampMs: timeMs, stale: true }] })),
+  ];
+  const headers = (samples: number): RecordHeaders => ({
+    ...(federatedOnly ? { [HEADER.kind]: FEDERATED_KIND } : {}),
+    ...encodeDedupedHeaders({
+      tenant,
+      protocol: '1.0',
+      samples,
+      span: { minTimestampMs: timeMs, maxTimestampMs: timeMs },
+      receivedAtMs: timeMs,
+      sourcePartition: partition,
+      sourceOffset: 0,
+    }),
+  });
+  const key = encoder.encode(group);
+  const records: OutgoingRecord[] = [];
+  for (let from = 0; from < series.length; from += SERIES_PER_RECORD) {
+    for (const { value, samples } of bodiesOf(series.slice(from, from + SERIES_PER_RECORD))) {
+      records.push({ topic, partition, key, value, headers: headers(samples) });
+    }
+  }
+  return records;
+}
+
+/** Splits the series until each body fits in a record. */
+function bodiesOf(series: readonly SeriesInput[]): readonly { readonly value: Uint8Array; readonly samples: number }[] {
+  const value = compress(encode('v1', series));
+  if (value.length <= MAX_BODY_BYTES || series.length === 1) return [{ value, samples: series.length }];
+  const middle = Math.ceil(series.length / 2);
+  return [series.slice(0, middle), series.slice(middle)].flatMap(bodiesOf);
+}
+
+function seriesOf({ labels, value }: Element, timestampMs: number): SeriesInput {
+  if (typeof value === 'number') return { labels, samples: [{ value, timestampMs }] };
+  return { labels, samples: [], histograms: [{ message: toMessage(value), timestampMs }] };
+}
+
+/** Reads the time of each group's last evaluation (Unix ms) in a partition of `rollups`, by group id. */
+export async function readProgress(
+  log: Pick<RecordReader, 'read' | 'bounds'>,
+  source: PartitionSource,
+): Promise<ReadonlyMap<string, number>> {
+  const { end } = await log.bounds(source.topic, source.partition);
+  const last = await lastRecordBefore(log, source, end);
+  const decoded = last === undefined ? undefined : rollupProgressRecord.decode(last);
+  return new Map(decoded?.ok === true ? Object.entries(decoded.value.groups) : []);
+}
+
+/** Reads each group's last evaluation that all partitions have. A group missing from any partition is omitted. */
+export async function readCommonProgress(
+  log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
+  { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
+): Promise<ReadonlyMap<string, number>> {
+  const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
+  const [first, ...others] = await Promise.all(
+    partitions.map((partition) => readProgress(log, { topic, partition, signal })),
+  );
+  const common = [...(first ?? [])].map(([group, timeMs]) => {
+    const all = [timeMs, ...others.map((other) => other.get(group) ?? -Infinity)];
+    return [group, Math.min(...all)] as const;
+  });
+  return new Map(common.filter(([, timeMs]) => timeMs > -Infinity));
+}

@@ -1,0 +1,96 @@
+import { fromMessage } from '@tandem/prometheus/histogram';
+import { type SampleReader } from '@tandem/remote-write';
+import { type SourceEvaluator } from '../engine/source/source-evaluator.ts';
+import { type Claim, type LogRecord, type RecordReader } from '@tandem/log';
+import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
+import { isWatermark, watermarkOf } from '@tandem/records';
+
+export interface SourceObserver {
+  /** A sample arrived after the group's evaluation that should have included it. */
+  late(group: string): void;
+  /** A record or native histogram could not be decoded. */
+  unreadable(problem: string): void;
+  /** A sample was not newer than the last one of its series. */
+  old(): void;
+}
+
+/**
+ * Adds the samples of a `deduped` record. Replays pass no observer, so that nothing is counted twice.
+ *
+ * @returns whether the record has samples rather than only metadata
+ */
+export function loadRecord(
+  record: LogRecord,
+  evaluator: SourceEvaluator,
+  maxDecodedBytes: number,
+  observer?: SourceObserver,
+): boolean {
+  let hasSamples = false;
+  const problem = readBody(record, maxDecodedBytes, (tenant, { minTimestampMs, maxTimestampMs }) => {
+    hasSamples = true;
+    evaluator.stageOf(tenant).markSeen(minTimestampMs, maxTimestampMs);
+    return readerInto(evaluator, tenant, observer);
+  });
+  if (problem !== undefined) observer?.unreadable(problem);
+  return hasSamples;
+}
+
+function readerInto(evaluator: SourceEvaluator, tenant: string, observer: SourceObserver | undefined): SampleReader {
+  const stage = evaluator.stageOf(tenant);
+  const took = (isTaken: boolean, series: number, timeMs: number): void => {
+    if (observer === undefined) return;
+    if (!isTaken) observer.old();
+    else for (const { id } of evaluator.missedBy(stage, series, timeMs)) observer.late(id);
+  };
+  return {
+    series: (high, low, labels) => stage.find(high, low) ?? stage.open(high, low, sortedLabels(labels())),
+    sample: (series, timeMs, value) => {
+      took(stage.add(series, timeMs, value), series, timeMs);
+    },
+    stale: (series, timeMs) => {
+      took(stage.end(series, timeMs), series, timeMs);
+    },
+    histogram: (series, timeMs, message) => {
+      const histogram = fromMessage(message);
+      if (histogram.ok) took(stage.addHistogram(series, timeMs, histogram.value), series, timeMs);
+      else observer?.unreadable(histogram.error);
+    },
+  };
+}
+
+export interface ReplaySource {
+  readonly log: Pick<RecordReader, 'read' | 'offsetAt'>;
+  readonly claim: Pick<Claim, 'topic' | 'partition' | 'signal'>;
+  /** The maximum decompressed body size. */
+  readonly maxDecodedBytes: number;
+}
+
+/**
+ * Replays the samples that later evaluations need, up to and including the record `last`.
+ *
+ * @param recordedMs the oldest of the groups' last evaluations (Unix ms), used if the record has no watermark
+ */
+export async function replayWindows(
+  evaluator: SourceEvaluator,
+  last: LogRecord,
+  source: ReplaySource,
+  recordedMs = Infinity,
+): Promise<void> {
+  const { topic, partition } = source.claim;
+  const newestMs = Math.min(watermarkOf(last.headers) ?? recordedMs, last.timestampMs);
+  const from = await source.log.offsetAt(topic, partition, newestMs - evaluator.reachMs - CLOCK_SKEW_MS);
+  await replaySamples(evaluator, { from, until: last.offset + 1 }, source);
+}
+
+/** Replays the samples in a range of offsets. */
+export async function replaySamples(
+  evaluator: SourceEvaluator,
+  range: { readonly from: number; readonly until: number },
+  { log, claim: { topic, partition, signal }, maxDecodedBytes }: ReplaySource,
+): Promise<void> {
+  for await (const batch of log.read({ topic, partition, ...range, signal })) {
+    for (const record of batch.records) {
+      if (!isWatermark(record.headers)) loadRecord(record, evaluator, maxDecodedBytes);
+    }
+  }
+}

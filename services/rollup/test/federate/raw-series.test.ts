@@ -1,0 +1,59 @@
+import { describe, expect, test } from '@jest/globals';
+import { isBody, isFederated } from '@tandem/records';
+import { parseExpression } from '@tandem/prometheus/promql';
+import { evaluateRules } from '../../src/engine/merge/merge-stage.ts';
+import { planGroups } from '../../src/engine/plan/plan-groups.ts';
+import { SourceStage } from '../../src/engine/source/source-stage.ts';
+import { type RuleGroup } from '../../src/engine/plan/rule.ts';
+
+import { encodeRecorded } from '../../src/records/rollups.ts';
+
+const LIMIT = 2;
+
+function groupOf(text: string): RuleGroup {
+  const parsed = parseExpression(text);
+  if (!parsed.ok) throw new Error(parsed.problem.message);
+  const rule = { record: '', text, line: 1, expression: parsed.value, labels: [] };
+  const times = { intervalMs: 60_000, evaluationOffsetMs: 0, queryOffsetMs: 0 };
+  return { name: text, file: 'match', ...times, limit: LIMIT, rules: [rule] };
+}
+
+/** Evaluates a raw series selector over the given number of `up` instances. */
+function select(instances: number): ReturnType<typeof evaluateRules>[number] | undefined {
+  const [group] = planGroups([groupOf('up{job="node"}')], { maxWindowMs: 600_000 }).groups;
+  if (group === undefined) return undefined;
+  const source = new SourceStage(group.leaves);
+  for (let instance = 0; instance < instances; instance++) {
+    const labels = ['up', `i${instance}`, 'node'].map((value, at) => ({
+      name: ['__name__', 'instance', 'job'][at] ?? '',
+      value,
+    }));
+    source.add(source.open(instance, instance, labels), 30_000, instance);
+  }
+  const partials = source.evaluate(60_000, new Set(group.leaves)).map(({ groups }) => groups);
+  const [outcome] = evaluateRules(group, new Map(partials.entries()), { timeMs: 60_000, isHome: true });
+  return outcome;
+}
+
+describe('raw series for /federate', () => {
+  test('keep their names', () => {
+    expect(select(1)).toMatchObject({
+      ok: true,
+      elements: [{ labels: [{ value: 'up' }, { value: 'i0' }, { value: 'node' }], value: 0 }],
+    });
+  });
+
+  test('are all dropped if a selector exceeds its limit', () => {
+    expect(select(LIMIT + 1)).toEqual({ ok: false, problem: 'exceeded limit of 2 with 3 series' });
+  });
+
+  test('are not forwarded', () => {
+    const recorded = { tenant: 't', timeMs: 1, elements: [{ labels: [], value: 1 }], ended: [] };
+    const address = { group: 'g', topic: 'rollups', partition: 0 };
+    const headers = [true, false].map(
+      (federatedOnly) => encodeRecorded(recorded, { ...address, federatedOnly })[0]?.headers ?? {},
+    );
+    expect(headers.map(isBody)).toEqual([false, true]);
+    expect(headers.map(isFederated)).toEqual([true, true]);
+  });
+});

@@ -1,0 +1,58 @@
+import { describe, expect, test } from '@jest/globals';
+import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import { type GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
+import { type LogRecord } from '@tandem/log';
+
+import { decodePartials, encodePartials } from '../../src/records/partials.ts';
+
+const BUCKETS = 160;
+
+function histogram(seed: number): FloatHistogram {
+  const indexes = Array.from({ length: BUCKETS }, (_, index) => index);
+  return {
+    schema: 3,
+    zeroThreshold: 0.001,
+    customBounds: [],
+    zeroCount: seed,
+    count: 1,
+    sum: seed,
+    positive: { indexes, counts: indexes.map((index) => Math.sin(seed * BUCKETS + index)) },
+    negative: { indexes: [3], counts: [seed] },
+    resetHint: 'gauge',
+  };
+}
+
+/** Encodes and decodes groups, and returns them with the record sizes. */
+function roundTrip(groups: readonly GroupPartial[]): {
+  readonly got: readonly GroupPartial[];
+  readonly sizes: readonly number[];
+} {
+  const tenants = new Map([['t', new Map([[0, groups]])]]);
+  const records = encodePartials('f;g;1', { source: 2, timeMs: 60_000, tenants }, 'partials', 1);
+  const decoded = records.map(({ key, value, headers = {} }, offset): ReturnType<typeof decodePartials> => {
+    const record: LogRecord = { offset, timestampMs: 0, key, value, headers };
+    return decodePartials(record);
+  });
+  const got = decoded.flatMap((one) => (one.ok ? [...(one.partials.tenants.get('t')?.get(0) ?? [])] : []));
+  expect(decoded.map((one) => one.ok && one.partials.isOpen)).toEqual(
+    records.map((_, index) => index < records.length - 1),
+  );
+  return { got, sizes: records.map(({ value }) => value?.length ?? 0) };
+}
+
+describe('the partials of a source', () => {
+  test('fit in records, even with many large histograms', () => {
+    const groups = Array.from({ length: 1500 }, (_, index) => ({
+      labels: [{ name: 'job', value: String(index) }],
+      partial: { numbers: [0, 0, 0], histogram: histogram(index), histograms: 3 },
+    }));
+    const { got, sizes } = roundTrip(groups);
+    expect(got).toEqual(groups);
+    expect(sizes.length).toBeGreaterThan(1);
+    expect(Math.max(...sizes)).toBeLessThan(1_000_000);
+  });
+
+  test('take one record when empty, because the merge partition waits for it', () => {
+    expect(roundTrip([])).toEqual({ got: [], sizes: [expect.any(Number)] });
+  });
+});

@@ -1,0 +1,41 @@
+import { expect, test } from '@jest/globals';
+import { until } from '@tandem/testing';
+
+import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
+
+const RULES = {
+  groups: [{ name: 'load', rules: [{ record: 'load:count', expr: 'count_over_time(load[1h])' }] }],
+};
+/** This is too many for one transaction, since each evaluation writes a record per merge partition. */
+const MINUTES = 400;
+
+test('a backlog of evaluations is recorded in full, even if the instance is killed midway', async () => {
+  const pipeline = new Pipeline(RULES, { pending: { waitMs: 60 * MINUTE, most: 2 * MINUTES } });
+  const labels = [{ name: '__name__', value: 'load' }];
+  const isRecorded = (minute: number): boolean => pipeline.recorded().has(`${minute} __name__ load:count `);
+  const watermark = async (minute: number): Promise<void> => {
+    for (let partition = 0; partition < PARTITIONS; partition++) {
+      await pipeline.watermark(partition, START_MS + minute * MINUTE);
+    }
+  };
+  try {
+    await pipeline.startInstance();
+    await watermark(0);
+    const samples = Array.from({ length: MINUTES }, (_, minute) => ({
+      timestampMs: START_MS + minute * MINUTE + 1,
+      value: 1,
+    }));
+    await pipeline.write(0, [{ labels, samples }]);
+    await watermark(MINUTES);
+    await until(() => isRecorded(1), { what: 'the first of them' });
+    await pipeline.endInstance('killed');
+    await pipeline.startInstance();
+    await until(() => isRecorded(MINUTES), { what: 'the last of them' });
+  } finally {
+    await pipeline.endAll();
+  }
+  const recorded = Array.from({ length: MINUTES }, (_, index) =>
+    pipeline.recorded().get(`${index + 1} __name__ load:count `),
+  );
+  expect(recorded).toEqual(recorded.map((_, index) => [Math.min(index + 1, 60)]));
+});
