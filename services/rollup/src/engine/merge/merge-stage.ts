@@ -119,7 +119,7 @@ export const HOME_PARTITION = 0;
 export function mergePartitionOf(
   { partitionBy }: Pick<Leaf, 'partitionBy'>,
   labels: readonly Label[],
-  places: number,
+  partitions: number,
 ): number {
-  return (fingerprintOf(filterLabels(labels, partitionBy)).low >>> 0) % places;
+  return (fingerprintOf(filterLabels(labels, partitionBy)).low >>> 0) % partitions;
 }

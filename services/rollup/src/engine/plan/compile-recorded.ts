@@ -75,7 +75,7 @@ function windowOf(selector: Selector, scope: Scope, compile: Compile): RecordedW
   if (known !== undefined) return known;
   const reads = new Set<RecordedWindow>();
   const program = compileRecorded(
-    everythingOf(selector),
+    wholeMetricSelector(selector),
     { ...scope, reads, recorded: new Map([[metric, rules]]) },
     compile,
   );
@@ -95,6 +95,6 @@ function selectorOf(expression: Expression): Selector | undefined {
 }
 
 /** Returns an instant selector for all series of the metric. */
-function everythingOf({ kind, span, matchers }: Selector): Selector {
+function wholeMetricSelector({ kind, span, matchers }: Selector): Selector {
   return { kind, span, matchers: matchers.filter(({ name }) => name === METRIC_NAME) };
 }

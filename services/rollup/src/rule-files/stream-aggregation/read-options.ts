@@ -18,7 +18,7 @@ export function readWindow(node: AggregationNode, refuse: Refuse): AggregationWi
   };
   const isInterval = intervalMs >= MIN_INTERVAL_MS && Number.isInteger(intervalMs);
   expect('interval', isInterval, '1s or more in whole milliseconds');
-  expect('dedup_interval', dedupIntervalMs === 0 || intervalMs % dedupIntervalMs === 0, 'a divisor of the interval');
+  expect('dedup_interval', dedupIntervalMs === 0 || intervalMs % dedupIntervalMs === 0, 'a part of the interval');
   expect('staleness_interval', stalenessIntervalMs >= intervalMs, 'the interval or more');
   const ignoreFirstSampleIntervalMs = Math.max(0, msOf(node.ignore_first_sample_interval, stalenessIntervalMs));
   return { intervalMs, dedupIntervalMs, stalenessIntervalMs, ignoreFirstSampleIntervalMs };

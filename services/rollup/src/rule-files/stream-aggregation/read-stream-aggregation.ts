@@ -203,11 +203,7 @@ function refusalsOf(
 ): readonly Problem[] {
   const neededMs = Math.max(...leaves.map(({ program }) => program.rangeMs));
   const reasons: readonly (readonly [keyof AggregationNode, boolean, string])[] = [
-    [
-      'interval',
-      neededMs > maxWindowMs,
-      `including the samples before the window, it ${windowTooLong(neededMs, maxWindowMs)}`,
-    ],
+    ['interval', neededMs > maxWindowMs, `with what was before the window, it ${windowTooLong(neededMs, maxWindowMs)}`],
     [
       'no_align_flush_to_interval',
       node.no_align_flush_to_interval,
