@@ -1,12 +1,12 @@
 import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { CommandExit } from './config/command-exit.ts';
+import { CommandExit } from './common/command-exit.ts';
 
 const [command, ...argv] = process.argv.slice(2);
 
 try {
-  // Without the program, whose commands are many: what waits for alerts to start does not wait for those.
+  // `tandem alerts` bypasses commander and the other commands to start faster.
   await (command === 'alerts' ? runAlerts() : runProgram());
 } catch (error) {
   if (error instanceof CommandExit) {
@@ -19,7 +19,7 @@ try {
 }
 
 async function runAlerts(): Promise<void> {
-  const { runAlerts: run } = await import('./commands/run-alerts.ts');
+  const { runAlerts: run } = await import('./alerts/command.ts');
   process.exitCode = await run(argv);
 }
 
@@ -31,7 +31,7 @@ async function runProgram(): Promise<void> {
   try {
     await program.parseAsync();
   } catch (error) {
-    // It has said so itself, and set the exit code.
+    // Commander has already printed its error, and the exit code is set.
     if (!(error instanceof CommanderError)) throw error;
   }
 }

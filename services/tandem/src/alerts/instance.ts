@@ -1,29 +1,46 @@
-import { type AlertsInstance } from '@tandem/alerts';
+import { randomBytes } from 'node:crypto';
+import { lookup } from 'node:dns/promises';
+import { hostname, networkInterfaces } from 'node:os';
 
-import { type AlertFlags } from './flags/alert-flags.ts';
+import type { AlertsInstance } from '@tandem/alerts';
+import type { ListenAddress } from '@tandem/runtime/server';
 
-/** What an instance is named by. */
-export interface InstanceFacts {
+import type { AlertFlags } from './flags/alert-flags.ts';
+
+export function thisInstance(flags: ClusterFlags, { port }: ListenAddress, version: string): AlertsInstance {
+  const machineAddress = machineAddresses().find((address) => !address.startsWith('fe80:'));
+  const random = randomBytes(4).toString('hex');
+  return alertsInstance(flags, { hostname: hostname(), machineAddress, webPort: port, random, version });
+}
+
+export function machineAddresses(
+  { loopback }: { readonly loopback: boolean } = { loopback: false },
+): readonly string[] {
+  const interfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const wanted = interfaces.filter(({ internal }) => loopback || !internal);
+  // IPv4 comes first because it needs no brackets or zone.
+  return wanted
+    .toSorted((a, b) => Number(b.family === 'IPv4') - Number(a.family === 'IPv4'))
+    .map(({ address }) => address);
+}
+
+interface InstanceFacts {
   readonly hostname: string;
-  /** An address of this machine that others can reach; `undefined`: it has none but the loopback. */
+  /** A non-loopback address of this machine, if it has one. */
   readonly machineAddress: string | undefined;
-  /** Of the first address that is listened on, as it was given; 0: any. */
+  /** The configured port of the first listen address, or 0 for an ephemeral port. */
   readonly webPort: number;
-  /** Tells instances apart that nothing else does. */
+  /** Distinguishes instances on ephemeral ports. */
   readonly random: string;
   readonly version: string;
 }
 
-/** The flags an instance is named by. */
-export type ClusterFlags = Pick<
-  AlertFlags,
-  'cluster.peer-name' | 'cluster.advertise-address' | 'cluster.listen-address'
->;
+type ClusterFlags = Pick<AlertFlags, 'cluster.peer-name' | 'cluster.advertise-address' | 'cluster.listen-address'>;
 
 /**
- * Who this instance is: its name is stable over restarts, for its place among the others is by it. `--cluster.peer-name`, else
- * `--cluster.advertise-address`, else the machine and the port of its API: nothing listens on `--cluster.listen-address`, so
- * that instances of one machine may all have its default.
+ * Names an instance. The name determines its position in the cluster, so it must be stable across restarts. It is
+ * `--cluster.peer-name`, else `--cluster.advertise-address`, else the hostname and API port. Nothing listens on
+ * `--cluster.listen-address`, so several instances on one machine may share that value.
  */
 export function alertsInstance(flags: ClusterFlags, facts: InstanceFacts): AlertsInstance {
   const address = addressOf(flags, facts);
@@ -40,4 +57,41 @@ function addressOf(flags: ClusterFlags, { hostname, machineAddress }: InstanceFa
   const [host, port] = [listen.slice(0, Math.max(colon, 0)), listen.slice(colon + 1)];
   const everywhere = host === '' || host === '0.0.0.0' || host === '[::]';
   return everywhere ? `${machineAddress ?? hostname}:${port === '' ? '9094' : port}` : listen;
+}
+
+interface MachineNames {
+  readonly hostname: string;
+  /** The addresses of all network interfaces. */
+  readonly addresses: ReadonlySet<string>;
+}
+
+/** Resolves a hostname. Rejects if the host is unknown. */
+type Resolve = (host: string) => Promise<readonly string[]>;
+
+const resolveAll: Resolve = async (host) => (await lookup(host, { all: true })).map(({ address }) => address);
+
+/** Returns the `--cluster.peer` values that are on other machines or do not resolve. */
+export async function remotePeers(
+  peers: readonly string[],
+  machine: MachineNames,
+  resolve: Resolve = resolveAll,
+): Promise<readonly string[]> {
+  const found = await Promise.all(
+    peers.map(async (peer) => [peer, await isLocal(hostOf(peer), machine, resolve)] as const),
+  );
+  return found.filter(([, here]) => !here).map(([peer]) => peer);
+}
+
+async function isLocal(host: string, { hostname, addresses }: MachineNames, resolve: Resolve): Promise<boolean> {
+  if (host === '' || host === 'localhost' || host === hostname) return true;
+  try {
+    return (await resolve(host)).every((address) => addresses.has(address) || address.startsWith('127.'));
+  } catch {
+    return false;
+  }
+}
+
+function hostOf(peer: string): string {
+  const colon = peer.lastIndexOf(':');
+  return (colon === -1 ? peer : peer.slice(0, colon)).replaceAll(/^\[|\]$/gu, '');
 }

@@ -3,30 +3,27 @@ import { existsSync } from 'node:fs';
 import { DEFAULT_CONFIG_FILE } from '../config/default-file.ts';
 import type { TandemConfig } from '../config/schema.ts';
 
-/** What alerts work by of the Tandem configuration. */
+/** The sections of the Tandem configuration that `tandem alerts` uses. */
 export type AlertsTandemConfig = Pick<TandemConfig, 'storage' | 'stream' | 'alerts'>;
 
-/** Where the Tandem configuration of `tandem alerts` comes from. */
 export interface AlertsTandemSources {
-  /** Those of `--tandem.…`, without the prefix. */
+  /** The `--tandem.…` flags, without the prefix. */
   readonly flags: readonly string[];
   /** `--tandem.config-file` */
   readonly file: string | undefined;
-  /** `--storage.path`, where it is given: it holds over `storage.path`. */
+  /** An explicit `--storage.path`, which overrides `storage.path`. */
   readonly storagePath: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** The configuration, and what is noteworthy about it. */
-export interface LoadedAlertsTandem {
+interface LoadedAlertsTandem {
   readonly config: AlertsTandemConfig;
-  /** One line each. */
   readonly warnings: readonly string[];
 }
 
 /**
- * What the schema makes of nothing. Loading it is a good part of a start, and who comes from Alertmanager has nothing for it
- * to read.
+ * A copy of the schema's defaults. Loading the schema takes a large part of the startup time, and users who migrate
+ * from Alertmanager have no Tandem configuration.
  */
 export const ALERTS_TANDEM_DEFAULTS: AlertsTandemConfig = {
   storage: { path: 'data' },
@@ -48,9 +45,9 @@ export const ALERTS_TANDEM_DEFAULTS: AlertsTandemConfig = {
 };
 
 /**
- * The part of the Tandem configuration that alerts work by. The schema is loaded only where something is configured.
+ * Loads the Tandem configuration for `tandem alerts`. The schema is imported only if something is configured.
  *
- * @throws {CommandExit} 2, with a line for everything that is wrong
+ * @throws {CommandExit} 2, listing every problem
  */
 export async function alertsTandemConfig(sources: AlertsTandemSources): Promise<LoadedAlertsTandem> {
   const { flags, file, storagePath } = sources;
@@ -62,7 +59,7 @@ export async function alertsTandemConfig(sources: AlertsTandemSources): Promise<
   return loadConfig([...flags, ...(storagePath === undefined ? [] : [`--storage.path=${storagePath}`])], file);
 }
 
-/** An empty variable counts as not set, and an empty path is for the schema to refuse. */
+/** An empty environment variable counts as unset. An empty path is left for the schema to reject. */
 function isUnconfigured({ flags, file, storagePath, environment }: AlertsTandemSources): boolean {
   return (
     flags.length === 0 &&

@@ -1,2 +1,2 @@
-/** The file that is read where none is named, if it is there. */
+/** Read if it exists and no other file is given. */
 export const DEFAULT_CONFIG_FILE = 'tandem.yaml';

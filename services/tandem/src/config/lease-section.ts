@@ -8,25 +8,27 @@ const nodes = z.array(z.string().regex(/^[^\s,]+:\d{1,5}$/, 'expected host:port'
 const redisSection = section({
   url: secretUrl(['redis', 'rediss'])
     .optional()
-    .describe('Address of a single Redis, for example redis://redis:6379/0.'),
+    .describe('URL of a standalone Redis server, for example redis://redis:6379/0.'),
   sentinels: nodes.default([]).describe('Addresses of Sentinels, instead of url.'),
   sentinel_name: z.string().default('mymaster').describe('Name of the primary that the Sentinels watch.'),
-  cluster_nodes: nodes.default([]).describe('Addresses of some nodes of a Redis Cluster, instead of url.'),
+  cluster_nodes: nodes.default([]).describe('Seed nodes of a Redis Cluster, instead of url.'),
   username: z.string().optional().describe('ACL user.'),
   ...secretKeys('password', 'Password of the user.'),
-  sentinel_username: z.string().optional().describe('ACL user of the Sentinels, where they want one.'),
+  sentinel_username: z.string().optional().describe('ACL user for the Sentinels, if they require one.'),
   ...secretKeys('sentinel_password', 'Password for the Sentinels.'),
-  key_prefix: z.string().min(1).default('tandem').describe('Put before every key and channel.'),
-  timeout: duration({ min: '100ms', max: '1m' }).default(2000).describe('Of one command, connecting included.'),
+  key_prefix: z.string().min(1).default('tandem').describe('Prefix for all keys and channels.'),
+  timeout: duration({ min: '100ms', max: '1m' })
+    .default(2000)
+    .describe('Timeout for one command, including the time to connect.'),
   tls: tlsSection,
 });
 
-/** Keys of `lease` in the configuration: where elections are announced. */
+/** Configures the lease store, where elections are announced. */
 export const leaseSection = section({
   driver: z
     .enum(['embedded', 'redis'])
     .default('embedded')
-    .describe('Where leases are: in storage.path on this machine, or in Redis.'),
+    .describe('Lease store to use. The embedded store keeps its data in storage.path.'),
   redis: redisSection,
 })
   .refine(

@@ -1,34 +1,35 @@
-import { existsSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { existsSync, statSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
 
-import { formatProblem, parseConfig, type ConfigSources } from '@tandem/runtime/config';
+import { type ConfigProblem, type ConfigSources, formatProblem, parseConfig } from '@tandem/runtime/config';
+import { readPemFile, readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { CommandExit } from './command-exit.ts';
+import { CommandExit } from '../common/command-exit.ts';
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
-import { unreadableFiles } from './files.ts';
 import { tandemSchema, type TandemConfig } from './schema.ts';
 
-/** A configuration and what is noteworthy about it. */
 export interface LoadedConfig {
   readonly config: TandemConfig;
   /** The file that was read, if any. */
   readonly file: string | undefined;
-  /** One line each. */
   readonly warnings: readonly string[];
 }
 
 /**
- * The configuration from flags, environment and file.
+ * Loads the configuration from flags, environment and file.
  *
- * @param argv the flags, without program and command
- * @throws {CommandExit} 2, with a line for everything that is wrong
+ * @param argv the flags, without the program and command names
+ * @throws {CommandExit} 2, listing every problem
  */
 export function loadConfig(argv: readonly string[], file?: string): LoadedConfig {
   const named = file ?? (existsSync(DEFAULT_CONFIG_FILE) ? DEFAULT_CONFIG_FILE : undefined);
   return compiled({ argv, env: process.env, ...(named === undefined ? {} : { file: named }) });
 }
 
-/** A configuration given as text, without flags and environment. */
+/** Parses a configuration from YAML text, ignoring flags and the environment. */
 export function configFromText(text: string): TandemConfig {
   return compiled({ argv: [], env: {}, text }).config;
 }
@@ -40,4 +41,44 @@ function compiled(sources: ConfigSources): LoadedConfig {
     throw new CommandExit(EXIT_CODES.usage, problems.map(formatProblem).join('\n'));
   }
   return { config: outcome.config, file: outcome.file, warnings: outcome.warnings.map(formatProblem) };
+}
+
+/** The sibling keys of a `_file` key. */
+interface Section {
+  readonly enabled?: boolean;
+  readonly cert_file?: string;
+}
+
+const PEM_KEYS: ReadonlySet<string> = new Set(['ca_file', 'cert_file', 'key_file']);
+
+/** Opens the file of every key that ends in `_file`, and returns the problems. */
+function unreadableFiles(config: unknown, path = ''): readonly ConfigProblem[] {
+  if (typeof config !== 'object' || config === null) return [];
+  return Object.entries(config).flatMap(([key, value]: [string, unknown]) => {
+    const where = Array.isArray(config) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`;
+    if (typeof value !== 'string') return unreadableFiles(value, where);
+    try {
+      if (key.endsWith('_file')) open(value, key, config);
+      return [];
+    } catch (error) {
+      return [{ where, message: `cannot read the file: ${describeError(error)}` }];
+    }
+  });
+}
+
+function open(file: string, key: string, section: Section): void {
+  // A pipe can be read only once.
+  if (statSync(file).isFIFO() || section.enabled === false) return;
+  if (PEM_KEYS.has(key)) checkPem(file, key === 'key_file', section);
+  else readTextFile(file);
+}
+
+function checkPem(file: string, isKey: boolean, { cert_file: certFile }: Section): void {
+  const pem = readPemFile(file);
+  try {
+    if (isKey) createSecureContext({ key: pem, cert: certFile && readPemFile(certFile) });
+    else new X509Certificate(pem);
+  } catch (cause) {
+    throw new Error(`${file} has no ${isKey ? 'key for cert_file' : 'certificate'} in PEM form`, { cause });
+  }
 }

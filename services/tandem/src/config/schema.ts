@@ -1,34 +1,56 @@
-import { address, filePath, section, url, type ConfigOf } from '@tandem/runtime/config';
 import { dedupSection } from '@tandem/dedup/config';
 import { forwardSection } from '@tandem/forward/config';
 import { ingestSection } from '@tandem/ingest/config';
-import { rollupSection } from '@tandem/rollup/config';
 import { isTenant, TENANT_RULE } from '@tandem/records';
+import { rollupSection } from '@tandem/rollup/config';
+import { address, type ConfigOf, filePath, section, url } from '@tandem/runtime/config';
 import { LOG_FORMATS, LOG_LEVELS } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
-import { alertsSection } from './alerts-section.ts';
 import { leaseSection } from './lease-section.ts';
 import { streamSection } from './stream-section.ts';
+
+/** Holds the alerting settings that have no equivalent Alertmanager flag. */
+const alertsSection = section({
+  config_file: filePath()
+    .optional()
+    .describe(
+      'Path to alertmanager.yml. If set, `tandem up` also receives alerts and sends notifications. `tandem alerts` uses it unless --config.file is given.',
+    ),
+  drop_labels: z
+    .array(z.string().min(1))
+    .default([])
+    .describe(
+      'Labels to remove from incoming alerts, so that alerts differing only in them are merged. Use it for a replica label that Prometheus does not drop itself. `tandem up` always removes dedup.replica_label, and removes a tenant’s replica_label in dedup.overrides from alerts that have that tenant’s cluster label.',
+    ),
+  mode: z
+    .enum(['all', 'owners'])
+    .default('all')
+    .describe(
+      'Selects the instances that notify for a group. With `all`, each instance waits its turn and sends unless an earlier one has. With `owners`, only the group’s owner sends, so the instances share the work.',
+    ),
+});
 
 const webSection = section({
   listen_address: address()
     .optional()
-    .describe('Where to listen. Default: up :9460, ingest :9461, dedup :9462, rollup :9463, forward :9464.'),
+    .describe(
+      'Address to listen on. The default depends on the command: up :9460, ingest :9461, dedup :9462, rollup :9463, forward :9464.',
+    ),
   config_file: filePath()
     .optional()
     .describe(
-      'File with TLS, users and headers, as Prometheus’ exporter-toolkit reads it; read again when it changes.',
+      'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format. It is reloaded when it changes.',
     ),
   external_url: url()
     .optional()
     .describe(
-      'What people reach up by; links in notifications begin with it. A path in it is for the proxy in front to take off. Default: name of the machine, and port.',
+      'External URL of `tandem up`, used for links in notifications. A reverse proxy must strip any path in it. Defaults to the hostname and port.',
     ),
   enable_lifecycle: z
     .boolean()
     .default(false)
-    .describe('Whether POST /-/reload reads the configuration again. SIGHUP always does.'),
+    .describe('Enables POST /-/reload. SIGHUP always reloads the configuration.'),
 });
 
 const storageSection = section({
@@ -36,11 +58,14 @@ const storageSection = section({
 });
 
 const logSection = section({
-  level: z.enum(LOG_LEVELS).default('info').describe('Least level of the lines that are logged.'),
-  format: z.enum(LOG_FORMATS).default('logfmt').describe('How log lines are written.'),
+  level: z.enum(LOG_LEVELS).default('info').describe('Minimum severity of log messages.'),
+  format: z.enum(LOG_FORMATS).default('logfmt').describe('Format of log messages.'),
 });
 
-/** The whole configuration, without the services it is for: each command reads it, and few run them all; `tandem.yaml`, flags and environment all read this. */
+/**
+ * The schema for `tandem.yaml`, flags and environment variables. Most commands load it, so it imports only the
+ * services' configuration modules.
+ */
 export const tandemSchema = section({
   web: webSection,
   log: logSection,
@@ -55,10 +80,9 @@ export const tandemSchema = section({
 }).superRefine(({ dedup, ingest }, context) => {
   for (const [index, { tenant }] of dedup.overrides.entries()) {
     if (isTenant(tenant) || tenant === ingest.default_tenant) continue;
-    const message = `no request is of the tenant ${JSON.stringify(tenant)}: expected ${TENANT_RULE}`;
+    const message = `invalid tenant ${JSON.stringify(tenant)}: expected ${TENANT_RULE}`;
     context.addIssue({ code: 'custom', path: ['dedup', 'overrides', index, 'tenant'], message });
   }
 });
 
-/** The configuration as it is after parsing. */
 export type TandemConfig = ConfigOf<typeof tandemSchema>;

@@ -1,30 +1,61 @@
+import { MAX_SHARDS } from '@tandem/prometheus/series';
 import { duration, filePath, secretKeys, section, size } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-import { spreadList } from './spread-list.ts';
+const spreadCluster = z.strictObject({
+  tenant: z.string().min(1).default('anonymous').describe('Tenant of the cluster.'),
+  cluster: z.string().min(1).describe('Value of the cluster label.'),
+  shards: z
+    .int()
+    .min(1)
+    .max(MAX_SHARDS)
+    .refine((shards) => (shards & (shards - 1)) === 0, 'expected a power of two')
+    .describe('Number of shards for the cluster’s series, a power of two. 1 disables spreading.'),
+});
 
-/** TLS of a connection that Tandem opens. */
+/** `stream.spread` lists the clusters that are too big for one partition. */
+const spreadList = z
+  .array(spreadCluster)
+  .superRefine((list, context) => {
+    const seen = new Set<string>();
+    for (const [index, { tenant, cluster }] of list.entries()) {
+      const name = JSON.stringify([tenant, cluster]);
+      if (seen.has(name)) {
+        context.addIssue({ code: 'custom', path: [index, 'cluster'], message: `${cluster} is listed twice` });
+      }
+      seen.add(name);
+    }
+  })
+  .default([])
+  .describe(
+    'Clusters that are too big for one partition. Their series are spread over shards that share one election. Ingest and dedup need the same list. Run `tandem topics renew` to apply a change.',
+  );
+
+/** Configures TLS for an outgoing connection. */
 export const tlsSection = section({
-  enabled: z.boolean().default(false).describe('Whether the connection is encrypted.'),
-  ca_file: filePath().optional().describe('Certificates to trust instead of the system’s, PEM.'),
-  cert_file: filePath().optional().describe('Certificate shown to the other side, PEM.'),
-  key_file: filePath().optional().describe('Key of the certificate, PEM.'),
-  server_name: z.string().optional().describe('Name expected in the certificate of the other side.'),
-  insecure_skip_verify: z.boolean().default(false).describe('Accept any certificate. For tests.'),
+  enabled: z.boolean().default(false).describe('Enables TLS.'),
+  ca_file: filePath().optional().describe('PEM file with the CA certificates to trust instead of the system’s.'),
+  cert_file: filePath().optional().describe('PEM file with the client certificate.'),
+  key_file: filePath().optional().describe('PEM file with the key of the client certificate.'),
+  server_name: z.string().optional().describe('Name expected in the server’s certificate.'),
+  insecure_skip_verify: z
+    .boolean()
+    .default(false)
+    .describe('Disables certificate verification. Use it only for testing.'),
 });
 
 const saslSection = section({
   mechanism: z
     .enum(['plain', 'scram-sha-256', 'scram-sha-512'])
     .optional()
-    .describe('How to authenticate with the brokers.'),
-  username: z.string().optional().describe('User of the brokers.'),
+    .describe('SASL mechanism for authenticating with the brokers.'),
+  username: z.string().optional().describe('SASL user name.'),
   ...secretKeys('password', 'Password of the user.'),
 }).refine(
   ({ mechanism, username, password }) => mechanism === undefined || (username !== undefined && password !== undefined),
   {
     path: ['mechanism'],
-    error: 'expected username and password (or password_file) beside it',
+    error: 'expected username and password (or password_file) to be set as well',
   },
 );
 
@@ -32,46 +63,46 @@ const kafkaSection = section({
   brokers: z
     .array(z.string().regex(/^[^\s,:]+:\d{1,5}$|^\[[^\]\s]+\]:\d{1,5}$/, 'expected host:port'))
     .default([])
-    .describe('Addresses to find the brokers by, host:port.'),
+    .describe('Bootstrap brokers, as host:port.'),
   topic_prefix: z
     .string()
     .regex(/^[a-zA-Z0-9._-]{0,100}$/, 'expected letters, digits, dots, underscores and dashes')
     .default('tandem.')
-    .describe('Put before the name of every topic and consumer group.'),
-  client_id: z.string().min(1).default('tandem').describe('What brokers know this process by.'),
+    .describe('Prefix for all topic and consumer group names.'),
+  client_id: z.string().min(1).default('tandem').describe('Client ID sent to the brokers.'),
   replication_factor: z
     .int()
     .min(1)
     .max(32767)
     .optional()
-    .describe('Copies of the topics that are created; without it the broker decides.'),
+    .describe('Replication factor of new topics. Defaults to the broker’s setting.'),
   request_timeout: duration({ min: '1s', max: '2m' })
     .default(10_000)
-    .describe('How long an append may wait for the brokers before it is refused.'),
+    .describe('Maximum time that an append waits for the brokers before it fails.'),
   tls: tlsSection,
   sasl: saslSection,
 });
 
-/** Keys of `stream` in the configuration: the durable log. */
+/** Configures the durable log. */
 export const streamSection = section({
   driver: z
     .enum(['embedded', 'kafka'])
     .default('embedded')
-    .describe('Where the log is: in storage.path on this machine, or on Kafka.'),
+    .describe('Log to use. The embedded log keeps its data in storage.path.'),
   partitions: z
     .int()
     .min(1)
     .max(10_000)
     .default(8)
     .describe(
-      'Partitions of the topics when they are created. A start with a number they never had is refused; `tandem topics grow` adds some.',
+      'Number of partitions for new topics. Startup fails if the topics have never had this number. Use `tandem topics grow` to add partitions.',
     ),
   samples_retention_time: duration({ min: '10m' })
     .default(6 * 3_600_000)
-    .describe('How long topics of samples are kept.'),
+    .describe('Retention time of the topics that hold samples.'),
   samples_retention_size: size({ min: '1MiB' })
     .optional()
-    .describe('Bytes per partition beyond which the oldest samples go; without it, time alone decides.'),
+    .describe('Size per partition above which the oldest samples are deleted. By default there is no size limit.'),
   spread: spreadList,
   kafka: kafkaSection,
 }).refine(({ driver, kafka }) => driver !== 'kafka' || kafka.brokers.length > 0, {

@@ -1,33 +1,28 @@
-/** What came of one replica's samples. */
 export interface ReplicaBalance {
   readonly replica: string;
   /** Samples that were acknowledged with 2xx. */
   readonly acknowledged: number;
-  /** Of those, how many arrived at the sink. */
+  /** Acknowledged samples that reached the sink. */
   readonly delivered: number;
-  /**
-   * Samples between the first and the last one of this replica that a series has at the sink, acknowledged but not
-   * delivered: lost while it was elected.
-   */
+  /** Acknowledged samples missing between this replica's first and last delivered sample of a series. */
   readonly lost: number;
 }
 
-/** The change from one replica to the other, as the series saw it. */
+/** The join between two replicas' samples at a failover. */
 export interface Seam {
   /** Longest spacing between the last sample of one replica and the first of the other, ms. */
   readonly spacingMs: number;
-  /** Scrapes of the other one that were delivered though they were made before it could be elected. */
+  /** Delivered scrapes that the new replica made before it could have been elected. */
   readonly readAgain: number;
 }
 
 type TimesBySeries = Map<string, Set<number>>;
 
-/** Compares what the replicas were acknowledged with what the sink was given, sample by sample. */
+/** Compares the samples that Tandem acknowledged with those the sink received. */
 export class Balance {
   readonly #acknowledged = new Map<string, TimesBySeries>();
   readonly #delivered: TimesBySeries = new Map();
 
-  /** A replica's sample was answered 2xx. */
   acknowledged(replica: string, series: string, timestampMs: number): void {
     let bySeries = this.#acknowledged.get(replica);
     if (bySeries === undefined) {
@@ -37,12 +32,10 @@ export class Balance {
     timesOf(bySeries, series).add(timestampMs);
   }
 
-  /** The sink was given a sample. */
   delivered(series: string, timestampMs: number): void {
     timesOf(this.#delivered, series).add(timestampMs);
   }
 
-  /** The balance of one replica. */
   of(replica: string): ReplicaBalance {
     const balance = { replica, acknowledged: 0, delivered: 0, lost: 0 };
     for (const [series, times] of this.#acknowledged.get(replica) ?? []) {
@@ -57,7 +50,7 @@ export class Balance {
     return balance;
   }
 
-  /** The seam from one replica to the next, which is elected `failoverTimeoutMs` after the last sign of life or later. */
+  /** Measures the seam. `to` is elected no sooner than `failoverTimeoutMs` after `from` was last seen. */
   seam(from: string, to: string, failoverTimeoutMs: number): Seam {
     const seam = { spacingMs: 0, readAgain: 0 };
     for (const [series, delivered] of this.#delivered) {

@@ -4,21 +4,19 @@ import { backoffMs, type RemoteWriteClient } from '@tandem/remote-write/client';
 
 import { seriesName } from '../sink/checker.ts';
 
-/** A scraper that writes remotely: what Prometheus does, as far as a demonstration needs it. */
-export interface ReplicaOptions {
+interface ReplicaOptions {
   readonly name: string;
   readonly cluster: string;
-  /** Where the metrics are. */
   readonly scrapeUrl: string;
   readonly client: RemoteWriteClient;
   readonly intervalMs: number;
-  /** Told of every sample Tandem has acknowledged. */
+  /** Called for every sample that Tandem acknowledges. */
   readonly onAcknowledged: (series: string, timestampMs: number) => void;
-  /** Told of what went wrong; the replica goes on. */
+  /** The replica keeps running after an error. */
   readonly onError: (error: unknown) => void;
 }
 
-/** Scrapes that wait to be sent; beyond it the oldest one is dropped and reported. */
+/** If more scrapes than this are queued, the oldest is dropped and reported. */
 const MAX_WAITING = 64;
 
 interface Scrape {
@@ -26,7 +24,7 @@ interface Scrape {
   readonly series: readonly SeriesInput[];
 }
 
-/** One replica of a pair: scrapes at its own phase, sends in order, sends again until it is acknowledged. */
+/** A minimal stand-in for Prometheus. It scrapes, sends in order and retries until it is acknowledged. */
 export class Replica {
   readonly #options: ReplicaOptions;
   readonly #waiting: Scrape[] = [];
@@ -38,12 +36,10 @@ export class Replica {
     this.#options = options;
   }
 
-  /** The replica's name, as in its label. */
   get name(): string {
     return this.#options.name;
   }
 
-  /** Begins to scrape, one interval apart. */
   start(): void {
     this.#running = true;
     this.#timer = setInterval(() => {
@@ -51,7 +47,7 @@ export class Replica {
     }, this.#options.intervalMs);
   }
 
-  /** Stops at once, as a crash would: what waits is forgotten. */
+  /** Simulates a crash, discarding queued scrapes. */
   async kill(): Promise<void> {
     this.#running = false;
     clearInterval(this.#timer);
@@ -69,7 +65,7 @@ export class Replica {
     this.#waiting.push({ timestampMs, series: this.#seriesOf(parsed.samples, timestampMs) });
     if (this.#waiting.length > MAX_WAITING) {
       this.#waiting.shift();
-      onError(new Error(`replica ${this.name}: a scrape was dropped, too many wait to be sent`));
+      onError(new Error(`replica ${this.name}: dropped a scrape because the send queue is full`));
     }
     this.#sending ??= this.#sendWaiting().finally(() => {
       this.#sending = undefined;
@@ -84,7 +80,7 @@ export class Replica {
       { name: 'job', value: 'tandem' },
     ];
     return samples.map(({ labels, value }) => {
-      // As Prometheus does: a label that a series has stays.
+      // Like in Prometheus, external labels do not override a series' own labels.
       const own = new Set(labels.filter((label) => label.value !== '').map(({ name }) => name));
       const added = external.filter(({ name }) => !own.has(name));
       return {

@@ -5,30 +5,43 @@ import { join } from 'node:path';
 import { RemoteWriteClient } from '@tandem/remote-write/client';
 import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
 
-import { composeProcess, type TandemProcess } from '../compose/process.ts';
-import { SERVICES } from '../compose/services.ts';
 import { configFromText } from '../config/load.ts';
+import { composeProcess, type TandemProcess } from '../run/process.ts';
+import { SERVICES } from '../run/service-parts.ts';
 import { createSink, type Sink } from '../sink/sink.ts';
 import { VERSION } from '../version.ts';
 import { Balance } from './balance.ts';
 import { Replica } from './replica.ts';
-import { SCRIPT } from './script.ts';
+
+export const TIMING = {
+  intervalMs: 1000,
+  /** One and a half scrape intervals, plus slack for a busy machine. */
+  widestSeamMs: 2000,
+  /** The shortest timeouts that the election settings allow. */
+  updateTimeoutMs: 1000,
+  failoverTimeoutMs: 3000,
+  stopElectedAfterMs: 8000,
+  /** Counted from the kill, and long enough for the failover. */
+  restartAfterMs: 8000,
+  endAfterMs: 5000,
+  /** The longest wait for in-flight samples. */
+  settleMs: 5000,
+} as const;
 
 const CLUSTER = 'demo';
 const LOOPBACK = '127.0.0.1';
 
-/** Everything that runs in a demonstration. */
 export interface Stage {
   readonly sink: Sink;
   readonly pipeline: TandemProcess;
   readonly replicas: readonly [Replica, Replica];
   readonly balance: Balance;
-  /** Newest sample that arrived, by wall clock, Unix ms. */
+  /** The wall-clock time at which the last sample arrived, Unix ms. */
   readonly lastArrivalMs: () => number;
   close(): Promise<void>;
 }
 
-/** Builds the pipeline on an embedded log in a directory of its own, two replicas before it and a sink behind. */
+/** Sets up two replicas, a pipeline on a temporary embedded log, and a sink. */
 export async function buildStage(onError: (error: unknown) => void): Promise<Stage> {
   const directory = mkdtempSync(join(tmpdir(), 'tandem-demo-'));
   const logger = createLogger({ level: 'error', format: 'logfmt' });
@@ -59,7 +72,7 @@ export async function buildStage(onError: (error: unknown) => void): Promise<Sta
       cluster: CLUSTER,
       scrapeUrl: `${pipeline.server.url}/metrics`,
       client,
-      intervalMs: SCRIPT.intervalMs,
+      intervalMs: TIMING.intervalMs,
       onAcknowledged: (series, timestampMs) => balance.acknowledged(name, series, timestampMs),
       onError,
     });
@@ -102,9 +115,9 @@ function demoConfig(directory: string, sinkUrl: string): string {
 storage: { path: ${JSON.stringify(join(directory, 'data'))} }
 web: { listen_address: "${LOOPBACK}:0" }
 dedup:
-  update_timeout: ${SCRIPT.updateTimeoutMs}ms
+  update_timeout: ${TIMING.updateTimeoutMs}ms
   update_timeout_jitter: 0s
-  failover_timeout: ${SCRIPT.failoverTimeoutMs}ms
+  failover_timeout: ${TIMING.failoverTimeoutMs}ms
 forward:
   targets: [{ name: sink, url: "${sinkUrl}/api/v1/write" }]
 `;

@@ -1,49 +1,41 @@
-import { type ClusterStanding } from './read-clusters.ts';
-import { type ReplicaStanding } from './replica-standing.ts';
-import { rfc3339 } from './times.ts';
+import { rfc3339 } from '../common/times.ts';
+import type { ClusterState, ReplicaStatus } from './read-clusters.ts';
 
-/** A replica as `--json` shows it; shares and scores are from 0 to 1. */
-export interface ReplicaJson {
+/** A replica in `--json` output. Ratios and scores range from 0 to 1. */
+interface ReplicaJson {
   readonly replica: string;
   readonly last_record: string | null;
-  /** From its newest sample to the log; negative: stamped ahead. `null`: it sent no samples. */
+  /** Append time minus the newest sample's timestamp, which can be negative. Null if it sent no samples. */
   readonly lag_seconds: number | null;
   readonly score: number;
   readonly freshness: number;
   readonly completeness: number;
   readonly targets_up: number;
-  /** ok, alone, shared or clock-ahead; `null`: it was not watched for long enough. */
+  /** One of ok, alone, shared and clock-ahead, or null if it has not been observed for long enough. */
   readonly verdict: string | null;
-  /** By how much its clock is ahead; 0 where it is not. */
+  /** The clock skew, or 0 if its clock is not ahead. */
   readonly ahead_seconds: number;
 }
 
-/** A cluster as `--json` shows it; times are RFC 3339. */
-export interface ClusterJson {
+/** A cluster in `--json` output. Times are RFC 3339, and `ClusterState` documents the fields. */
+interface ClusterJson {
   readonly tenant: string;
   readonly cluster: string;
-  /** `null`: vacant. */
   readonly elected: string | null;
-  /** By an operator: nobody else is elected until it is released. */
   readonly pinned: boolean;
   readonly epoch: number;
   readonly elected_since: string | null;
   readonly last_heard: string | null;
-  /** How long it may be silent; `null`: vacant. */
   readonly failover_timeout_seconds: number | null;
   readonly replicas: readonly ReplicaJson[];
-  /** `null`: from the beginning of time. */
   readonly samples_from: string | null;
-  /** 1: it is not spread. */
   readonly shards: number;
-  /** Of samples; of heartbeats where it is spread. */
   readonly partition: number;
   readonly offset: number;
-  /** Targets that are filled from a standby; `null`: none. */
   readonly fill: { readonly standby: string; readonly targets: number; readonly since: string | null } | null;
 }
 
-function replicaJson({ replica, lastRecordMs, lagMs, verdict, aheadMs, ...scores }: ReplicaStanding): ReplicaJson {
+function replicaJson({ replica, lastRecordMs, lagMs, verdict, aheadMs, ...scores }: ReplicaStatus): ReplicaJson {
   return {
     replica,
     last_record: rfc3339(lastRecordMs),
@@ -57,8 +49,7 @@ function replicaJson({ replica, lastRecordMs, lagMs, verdict, aheadMs, ...scores
   };
 }
 
-/** A cluster for programs. */
-export function clusterJson(cluster: ClusterStanding): ClusterJson {
+export function clusterJson(cluster: ClusterState): ClusterJson {
   return {
     tenant: cluster.tenant,
     cluster: cluster.cluster,
@@ -77,6 +68,6 @@ export function clusterJson(cluster: ClusterStanding): ClusterJson {
   };
 }
 
-function fillJson(fill: ClusterStanding['fill']): ClusterJson['fill'] {
+function fillJson(fill: ClusterState['fill']): ClusterJson['fill'] {
   return fill && { standby: fill.standby, targets: fill.targets, since: rfc3339(fill.sinceMs) };
 }

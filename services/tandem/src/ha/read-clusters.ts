@@ -1,57 +1,55 @@
+import { scoresOf, type ReplicaScore } from '@tandem/dedup/election';
+import type { LogRecord, RecordReader } from '@tandem/log';
 import {
+  type Cluster,
   clusterRecord,
   forgottenRecord,
   isSettings,
-  senderRecord,
-  shardRecord,
-  type Cluster,
   type Sender,
+  senderRecord,
+  type SettingsScope,
   type Shard,
+  shardRecord,
 } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/log';
 
-import { openFill, type ClusterFill } from './cluster-fill.ts';
-import { type ClusterName } from './cluster-name.ts';
-import { readTopic } from './read-topic.ts';
-import { replicaStandings, type ReplicaStanding } from './replica-standing.ts';
+import { formatSpan, NOTHING } from '../common/times.ts';
+import { readTopic } from '../log/read-topic.ts';
+import type { ClusterName } from './cluster-name.ts';
 
-/** Who is elected in a cluster, as it was last announced in the log. Times are log time, Unix ms. */
-export interface ClusterStanding extends ClusterName {
-  /** `null`: the cluster is vacant. */
+/** A cluster's latest state in the `clusters` topic. Times are log time, Unix ms. */
+export interface ClusterState extends ClusterName {
+  /** The elected replica, or null if the cluster is vacant. */
   readonly replica: string | null;
-  /** By an operator: nobody else is elected until it is released. */
+  /** Whether an operator has pinned the elected replica. */
   readonly pinned: boolean;
   readonly epoch: number;
   readonly electedAtMs: number | null;
   readonly receivedAtMs: number | null;
-  /** How long the elected replica may be silent, ms; `null`: vacant. */
+  /** Null if the cluster is vacant. */
   readonly failoverTimeoutMs: number | null;
-  /** The replicas heard, and how well they did when it was announced. */
-  readonly replicas: readonly ReplicaStanding[];
-  /** Sample time from which the epoch answers; `null`: from the beginning of time. */
+  readonly replicas: readonly ReplicaStatus[];
+  /** The first sample timestamp that the epoch covers, or null if there is no lower bound. */
   readonly fromTimestampMs: number | null;
   readonly partition: number;
-  /** Shards it is spread over; 1: it is not. */
+  /** 1 unless the cluster is spread. */
   readonly shards: number;
-  /** Offset of the record it was announced for: of samples, or of heartbeats where it is spread. */
+  /** The offset that this state reflects, in `samples` or, for a spread cluster, in `heartbeats`. */
   readonly sourceOffset: number;
-  /** What is filled, because the elected replica cannot scrape it; `null`: nothing. */
   readonly fill: ClusterFill | null;
 }
 
-/** All clusters of the log. */
-export interface ClustersRead {
-  /** By tenant, then by cluster. */
-  readonly clusters: readonly ClusterStanding[];
-  /** Senders whose series are of no pair, by tenant. */
+interface ClustersRead {
+  /** Sorted by tenant, then by cluster. */
+  readonly clusters: readonly ClusterState[];
+  /** The unpaired senders, sorted by tenant. */
   readonly senders: readonly Sender[];
-  /** Clusters whose newest record cannot be read: they are left out, for what was before it no longer holds. */
+  /** The number of clusters omitted because their newest record is unreadable. Older records would be out of date. */
   readonly unreadable: number;
 }
 
-/** Reads the topic `clusters` to the barrier. @throws {LogError} `unknown-topic` */
+/** Reads the `clusters` topic to its current end. @throws {LogError} `unknown-topic` */
 export async function readClusters(reader: RecordReader, topic: string): Promise<ClustersRead> {
-  const newest = new Map<string, ClusterStanding | 'unreadable'>();
+  const newest = new Map<string, ClusterState | 'unreadable'>();
   const senders = new Map<string, Sender>();
   const shards = new Map<string, Shard>();
   const apply = (record: LogRecord, partition: number): void => {
@@ -67,17 +65,17 @@ export async function readClusters(reader: RecordReader, topic: string): Promise
     } else if (senderRecord.is(record.headers)) {
       const decoded = senderRecord.decode(record);
       if (decoded.ok) senders.set(key, decoded.value);
-    } else newest.set(key, standingOf(record, partition) ?? 'unreadable');
+    } else newest.set(key, stateOf(record, partition) ?? 'unreadable');
   };
   await readTopic(reader, { topic, apply });
   const readable = [...newest.values()].filter((cluster) => cluster !== 'unreadable');
-  // Epoch 0: it is forgotten, but for what is still read of it.
-  const clusters = readable.filter(({ epoch }) => epoch > 0).map((standing) => withShards(standing, shards.values()));
-  const named = [...senders.values()].toSorted((a, b) => compare(a.tenant, b.tenant));
+  // Epoch 0 marks a forgotten cluster that is kept only while its records are still being read.
+  const clusters = readable.filter(({ epoch }) => epoch > 0).map((state) => withShards(state, shards.values()));
+  const named = [...senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
   return { clusters: clusters.toSorted(byName), senders: named, unreadable: newest.size - readable.length };
 }
 
-function standingOf(record: LogRecord, partition: number): ClusterStanding | undefined {
+function stateOf(record: LogRecord, partition: number): ClusterState | undefined {
   const decoded = clusterRecord.decode(record);
   if (!decoded.ok) return undefined;
   const { tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, ...rest }: Cluster = decoded.value;
@@ -91,7 +89,7 @@ function standingOf(record: LogRecord, partition: number): ClusterStanding | und
     electedAtMs,
     receivedAtMs,
     failoverTimeoutMs,
-    replicas: replicaStandings(decoded.value),
+    replicas: replicaStatuses(decoded.value),
     fromTimestampMs,
     partition,
     shards,
@@ -100,27 +98,108 @@ function standingOf(record: LogRecord, partition: number): ClusterStanding | und
   };
 }
 
-/** A spread cluster is one standing; what is filled in it its shards have written down. */
-function withShards(standing: ClusterStanding, shards: Iterable<Shard>): ClusterStanding {
-  if (standing.shards === 1) return standing;
-  const { tenant, cluster, epoch } = standing;
+/** A spread cluster's fills are stored with its shards. */
+function withShards(state: ClusterState, shards: Iterable<Shard>): ClusterState {
+  if (state.shards === 1) return state;
+  const { tenant, cluster, epoch } = state;
   const isOwn = (shard: Shard): boolean =>
     shard.tenant === tenant && shard.cluster === cluster && shard.epoch === epoch;
-  return { ...standing, fill: openFill(Array.from(shards).filter(isOwn)) };
+  return { ...state, fill: openFill(Array.from(shards).filter(isOwn)) };
 }
 
 const latin1 = new TextDecoder('latin1');
 
-/** Keys are bytes; Latin-1 maps each byte to one character, so no two keys meet. */
+/** Latin-1 maps each byte to one character, so distinct keys never collide. */
 function keyText(key: Uint8Array | null): string {
   return key === null ? '' : latin1.decode(key);
 }
 
 function byName(a: ClusterName, b: ClusterName): number {
-  return compare(a.tenant, b.tenant) || compare(a.cluster, b.cluster);
+  return compareText(a.tenant, b.tenant) || compareText(a.cluster, b.cluster);
 }
 
-/** By code unit, so that the order is the same in every locale. */
-function compare(a: string, b: string): number {
+/** Compares by code unit, so that the order is the same in every locale. */
+export function compareText(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);
+}
+
+/** The topic and partition whose records decide a cluster's elections. */
+export interface ClusterLocation {
+  /** `samples`, or `heartbeats` for a spread cluster. */
+  readonly of: SettingsScope;
+  readonly partition: number;
+  /** 1 unless the cluster is spread. */
+  readonly shards: number;
+}
+
+/** Returns the location of the cluster's most recent state. */
+export function locateCluster(clusters: readonly ClusterState[], { tenant, cluster }: ClusterName): ClusterLocation {
+  const states = clusters.filter((state) => state.tenant === tenant && state.cluster === cluster);
+  const newest = states.reduce<ClusterState | undefined>(
+    (found, state) => ((state.receivedAtMs ?? 0) > (found?.receivedAtMs ?? -1) ? state : found),
+    undefined,
+  );
+  const { partition, shards } = newest ?? { partition: 0, shards: 1 };
+  return { of: shards > 1 ? 'heartbeats' : 'samples', partition, shards };
+}
+
+/** A replica's latest recorded health. */
+export interface ReplicaStatus extends ReplicaScore {
+  readonly replica: string;
+  /** Log time of its newest record, Unix ms. */
+  readonly lastRecordMs: number;
+  /** The sender verdict, or null if the replica has not been observed for long enough. */
+  readonly verdict: string | null;
+  /** The clock skew in ms, or 0 if its clock is not ahead. */
+  readonly aheadMs: number;
+}
+
+export function verdictText({ verdict, aheadMs }: Pick<ReplicaStatus, 'verdict' | 'aheadMs'>): string {
+  if (verdict === null) return NOTHING;
+  return verdict === 'clock-ahead' ? `${verdict} by ${formatSpan(aheadMs)}` : verdict;
+}
+
+/** Scores a cluster's replicas and sorts them by name. */
+function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly ReplicaStatus[] {
+  const seen = replicas.map(({ replica, lastRecordMs, health }) => ({ replica, lastRecordMs, health }));
+  const scores = scoresOf(seen, heardAtMs ?? -Infinity);
+  return seen
+    .flatMap(({ replica, lastRecordMs }) => {
+      const score = scores.get(replica);
+      const { verdict = null, aheadMs = 0 } = verdicts.find((each) => each.replica === replica) ?? {};
+      return score === undefined ? [] : [{ replica, lastRecordMs, ...score, verdict, aheadMs }];
+    })
+    .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
+}
+
+/** Targets that are filled from a standby, because the elected replica cannot scrape them. */
+interface ClusterFill {
+  readonly standby: string;
+  readonly targets: number;
+  /** The log time at which the current fill term began, Unix ms. A term lasts at most five minutes. */
+  readonly sinceMs: number;
+}
+
+/** The fill steps stored with a cluster or a shard. */
+type WrittenFills = Pick<Cluster, 'fills' | 'epoch'>;
+
+/** Returns the active fill of a cluster or of its shards, or null if there is none. */
+function openFill(written: readonly WrittenFills[]): ClusterFill | null {
+  const terms = written.map(openTerm).filter((term) => term.length > 0);
+  const [first, ...more] = terms.flatMap(([open]) => (open === undefined ? [] : [open]));
+  if (first === undefined) return null;
+  // All shards fill the same targets, each for its own series.
+  const targets = new Set(terms.flat().flatMap((step) => step.targets));
+  return {
+    standby: first.standby,
+    targets: targets.size,
+    sinceMs: Math.min(first.atMs, ...more.map(({ atMs }) => atMs)),
+  };
+}
+
+/** Returns the steps of the open term, starting with `open`, or an empty list. */
+function openTerm({ fills, epoch }: WrittenFills): WrittenFills['fills'] {
+  const steps = fills.filter((step) => step.epoch === epoch);
+  const term = steps.slice(steps.findLastIndex(({ kind }) => kind === 'open'));
+  return term[0]?.kind !== 'open' || term.some(({ kind }) => kind === 'close') ? [] : term;
 }

@@ -1,23 +1,22 @@
+import type { LogRecord, RecordReader } from '@tandem/log';
 import { clusterId, electionRecord, type Election } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/log';
 
-import { type ClusterName, type ClusterQuery } from './cluster-name.ts';
-import { readTopic } from './read-topic.ts';
+import { readTopic } from '../log/read-topic.ts';
+import type { ClusterName, ClusterQuery } from './cluster-name.ts';
 
-/** How far the clocks of two brokers may be apart, ms: a record may seem appended before the one that caused it. */
+/** Allows for clock skew between brokers, which can make a record search older than its cause. */
 const CLOCK_MARGIN_MS = 60_000;
 
-/** Elections of the clusters that were asked for. */
-export interface ElectionsRead {
-  /** In the order of log time. Of all tenants with such a cluster, where none was named. */
+interface ElectionsRead {
+  /** Sorted by log time. Without a tenant in the query, this covers all tenants that have the cluster. */
   readonly elections: readonly Election[];
-  /** Every cluster that had an election in what was read, whether it was asked for or not. */
+  /** Every cluster that had an election in the range, whether it matches the query or not. */
   readonly names: readonly ClusterName[];
-  /** Records that cannot be read, of any cluster. */
+  /** The number of unreadable records, across all clusters. */
   readonly unreadable: number;
 }
 
-/** Reads the topic `elections` to the barrier; `sinceMs` is log time, Unix ms. @throws {LogError} `unknown-topic` */
+/** Reads the `elections` topic. `sinceMs` is log time, Unix ms. @throws {LogError} `unknown-topic` */
 export async function readElections(
   reader: RecordReader,
   topic: string,
@@ -41,7 +40,7 @@ export async function readElections(
   return { elections: elections.toSorted(inOrder), names: [...names.values()], unreadable };
 }
 
-/** By log time: epochs begin anew where the log was emptied. */
+/** Sorts by log time first, because epochs restart if the log is emptied. */
 function inOrder(a: Election, b: Election): number {
   return a.electedAtMs - b.electedAtMs || a.epoch - b.epoch;
 }

@@ -1,49 +1,47 @@
 import { readInForce, readSettings, type StoredSettings } from '@tandem/dedup';
-import { isSettings, settingsRecord, settingsScope } from '@tandem/records';
 import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
+import { isSettings, settingsRecord, settingsScope } from '@tandem/records';
 
-import { type ClusterPlace } from './cluster-place.ts';
-import { type HaTopics } from './open-log-to-read.ts';
-import { readTopic } from './read-topic.ts';
+import type { HaTopics } from '../log/existing-log.ts';
+import { readTopic } from '../log/read-topic.ts';
+import type { ClusterLocation } from './read-clusters.ts';
 
-/** Where settings are in force. */
-export type SettingsPlace = Pick<ClusterPlace, 'of' | 'partition'>;
+export type SettingsLocation = Pick<ClusterLocation, 'of' | 'partition'>;
 
-/** What came of settings, as `commands` tells. A document that this version cannot read comes as the problem with it. */
+/** A settings outcome from the `commands` topic. If the document is unreadable, `settings` is the error message. */
 export interface SettingsNote extends Omit<StoredSettings, 'fromOffset'> {
-  /** When it was written down, log time, Unix ms. */
+  /** Log time, Unix ms. */
   readonly notedMs: number;
-  /** first, applied, renewed, unchanged, older; or what a later version says. */
+  /** One of first, applied, renewed, unchanged and older. Later versions may add more. */
   readonly outcome: string;
-  /** The first offset that is judged by them; `null`: they did not come into force there. */
+  /** The first offset that the settings apply to, or null if they did not take effect. */
   readonly fromOffset: number | null;
 }
 
-/** What `commands` tells of the settings of one partition. */
-export interface SettingsNotes {
-  /** In the order of the log. */
+interface SettingsNotes {
+  /** In log order. */
   readonly notes: readonly SettingsNote[];
-  /** Records of settings that cannot be read, of any partition. */
+  /** The number of unreadable settings records, across all partitions. */
   readonly unreadable: number;
 }
 
-/** Reads what came of the settings of a partition, as far as `commands` keeps it. @throws {LogError} `unknown-topic` */
+/** Reads a partition's settings outcomes from `commands`. @throws {LogError} `unknown-topic` */
 export async function readSettingsNotes(
   reader: RecordReader,
   topic: string,
-  place: SettingsPlace,
+  location: SettingsLocation,
 ): Promise<SettingsNotes> {
   const notes: SettingsNote[] = [];
   let unreadable = 0;
   const apply = (record: LogRecord): void => {
-    if (!isSettings(record.headers) || settingsScope(record.key) !== place.of) return;
+    if (!isSettings(record.headers) || settingsScope(record.key) !== location.of) return;
     const decoded = settingsRecord.decode(record);
     if (!decoded.ok) {
       unreadable++;
       return;
     }
     const { sourcePartition, outcome, json, ...note } = decoded.value;
-    if (sourcePartition !== place.partition || outcome === null) return;
+    if (sourcePartition !== location.partition || outcome === null) return;
     notes.push({ ...note, json, outcome, settings: readSettings(json), notedMs: record.timestampMs });
   };
   await readTopic(reader, { topic, apply });
@@ -51,33 +49,33 @@ export async function readSettingsNotes(
 }
 
 /**
- * The settings of a partition and from where on each was in force, the oldest first: the newest ones by `clusters`, those before
- * by `commands`. None: there are none yet.
+ * Returns a partition's settings with their start offsets, oldest first. The recent ones come from `clusters` and the
+ * earlier ones from `commands`.
  *
  * @throws {LogError} `unknown-topic`
  */
 export async function readSettingsChanges(
   reader: RecordReader,
   topics: Pick<HaTopics, 'clusters' | 'commands'>,
-  place: SettingsPlace,
+  location: SettingsLocation,
 ): Promise<readonly StoredSettings[]> {
-  const standing = await readStanding(reader, topics.clusters, place);
-  const { notes } = await readSettingsNotes(reader, topics.commands, place);
-  const oldest = standing[0]?.fromOffset ?? Infinity;
+  const state = await readActiveSettings(reader, topics.clusters, location);
+  const { notes } = await readSettingsNotes(reader, topics.commands, location);
+  const oldest = state[0]?.fromOffset ?? Infinity;
   const before: StoredSettings[] = [];
   for (const { fromOffset, ...note } of notes) {
     if (fromOffset === null) continue;
-    // Where the log was emptied offsets begin anew: what is later in `commands` counts.
+    // Offsets restart if the log is emptied, so later records in `commands` win.
     while ((before.at(-1)?.fromOffset ?? -1) >= fromOffset) before.pop();
     before.push({ ...note, fromOffset });
   }
-  return [...before.filter(({ fromOffset }) => fromOffset < oldest), ...standing];
+  return [...before.filter(({ fromOffset }) => fromOffset < oldest), ...state];
 }
 
-async function readStanding(
+async function readActiveSettings(
   reader: RecordReader,
   topic: string,
-  { of, partition }: SettingsPlace,
+  { of, partition }: SettingsLocation,
 ): Promise<readonly StoredSettings[]> {
   let changes: readonly StoredSettings[] = [];
   const { start } = await reader.bounds(topic, partition);

@@ -1,18 +1,17 @@
-import { decisionInWords } from '@tandem/alerts';
 import { formatLabelSet } from '@tandem/alertmanager';
-import { type NotificationDecision } from '@tandem/records';
+import { decisionInWords } from '@tandem/alerts';
+import type { NotificationDecision } from '@tandem/records';
 
-import { formatTable } from '../ha/table.ts';
-import { formatTime } from '../ha/times.ts';
+import { formatTable } from '../common/output.ts';
+import { formatTime } from '../common/times.ts';
 
 const HEAD = ['TIME', 'OUTCOME', 'TARGET', 'GROUP', 'INSTANCE', 'WHY'];
 
-/** Decisions for people, a line each. */
 export function decisionTable(decisions: readonly NotificationDecision[]): string {
   return formatTable(HEAD, decisions.map(decisionRow));
 }
 
-/** One of them without its head, for a list that goes on. */
+/** Formats a single row without the header, for `tail`. */
 export function decisionLine(decision: NotificationDecision): string {
   return formatTable(decisionRow(decision), []);
 }
@@ -23,7 +22,7 @@ function decisionRow(decision: NotificationDecision): readonly string[] {
   return [formatTime(decidedAtMs), outcome, targetOf(decision), group, instance, decisionInWords(decision)];
 }
 
-/** `receiver/integration/index`, or the receiver where it was decided for all integrations. */
+/** Returns `receiver/integration/index`, or just the receiver if the decision covers all its integrations. */
 export function targetOf({ receiver, integration, index }: NotificationDecision): string {
   return integration === null || index === null ? receiver : `${receiver}/${integration}/${index}`;
 }

@@ -1,31 +1,29 @@
-import { type NotificationDecision } from '@tandem/records';
-import { type RecordReader } from '@tandem/log';
+import { isWanted, type DecisionFilter } from '@tandem/alerts';
+import type { LogRecord, RecordReader } from '@tandem/log';
+import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 
-import { readTopic } from '../ha/read-topic.ts';
-import { DecisionReader, type WantedDecisions } from './decision-reader.ts';
+import { readTopic } from '../log/read-topic.ts';
 
-/** How far clocks may be apart, ms: a decision may seem appended before it was made. */
+/** Allows for clock skew, which can make a decision look appended before it was made. */
 const CLOCK_MARGIN_MS = 60_000;
 
-/** What is to be read. */
 export interface DecisionsQuery extends WantedDecisions {
-  /** The most decisions, the newest ones. */
+  /** Only this many of the newest decisions are returned. */
   readonly limit: number;
 }
 
-/** Decisions that were asked for. */
-export interface DecisionsRead {
-  /** The oldest first. */
+interface DecisionsRead {
+  /** Oldest first. */
   readonly decisions: readonly NotificationDecision[];
-  /** Older ones that were left out. */
+  /** The number of older decisions omitted because of the limit. */
   readonly cut: number;
   readonly unreadable: number;
 }
 
 /**
- * Reads the topic `notifications` to the barrier.
+ * Reads the `notifications` topic to its current end.
  *
- * @param records remembers what it has read
+ * @param records can be shared between reads to skip decisions that were already seen
  * @throws {LogError} `unknown-topic`
  */
 export async function readDecisions(
@@ -56,7 +54,47 @@ export async function readDecisions(
   return { decisions: found, cut, unreadable: records.unreadable };
 }
 
-/** By the time of the decision, then as their writer made them. */
 export function inOrder(a: NotificationDecision, b: NotificationDecision): number {
   return a.decidedAtMs - b.decidedAtMs || a.sequence - b.sequence;
+}
+
+interface WantedDecisions {
+  readonly filter: DecisionFilter;
+  /** Restricts the result to one alerts cluster. */
+  readonly cluster?: string | undefined;
+}
+
+/** Decodes, deduplicates and filters records of the `notifications` topic. Each partition must be read in order. */
+export class DecisionReader {
+  /** The number of unreadable records so far. */
+  unreadable = 0;
+  readonly #wanted: WantedDecisions;
+  /** Each writer's last sequence number per partition, used to detect retried appends. */
+  readonly #sequences = new Map<string, number>();
+
+  constructor(wanted: WantedDecisions) {
+    this.#wanted = wanted;
+  }
+
+  /** Returns undefined if the record is unreadable, filtered out or a duplicate. */
+  read(record: LogRecord, partition: number): NotificationDecision | undefined {
+    const decoded = notificationDecisionRecord.decode(record);
+    if (!decoded.ok) {
+      this.unreadable += 1;
+      return undefined;
+    }
+    const { filter, cluster } = this.#wanted;
+    const decision = decoded.value;
+    if (this.#isDuplicate(decision, partition)) return undefined;
+    if (cluster !== undefined && decision.cluster !== cluster) return undefined;
+    return isWanted(filter, decision) ? decision : undefined;
+  }
+
+  #isDuplicate({ writer, sequence }: NotificationDecision, partition: number): boolean {
+    const key = `${partition}/${writer}`;
+    const last = this.#sequences.get(key);
+    if (last !== undefined && sequence <= last) return true;
+    this.#sequences.set(key, sequence);
+    return false;
+  }
 }

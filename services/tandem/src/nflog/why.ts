@@ -1,126 +1,125 @@
-import { type Matcher } from '@tandem/alertmanager';
-import { type NotificationDecision } from '@tandem/records';
-import { type RecordReader } from '@tandem/log';
+import { formatLabelSet, parseMatchers } from '@tandem/alertmanager';
+import { decisionInWords, decisionJson } from '@tandem/alerts';
+import { topicName } from '@tandem/log';
+import type { NotificationDecision } from '@tandem/records';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { readAlerts, type AlertInLog } from './alerts-in-log.ts';
-import { targetOf } from './decision-table.ts';
-import { inOrder, readDecisions } from './read-decisions.ts';
+import { CommandExit } from '../common/command-exit.ts';
+import { durationFlag } from '../common/flags.ts';
+import { formatJson, printable, printReport, unreadableNote } from '../common/output.ts';
+import { formatSpan, formatTime, rfc3339 } from '../common/times.ts';
+import { takeOperands } from '../config/command-line.ts';
+import { withExistingLog } from '../log/existing-log.ts';
+import { decisionTable } from './decision-table.ts';
+import { pointInTime } from './flags.ts';
+import { type AlertInLog, findWhy, type TargetWhy, type Why, type WhyQuery } from './why-evidence.ts';
 
-/** What `tandem nflog why` was asked. */
-export interface WhyQuery {
-  /** The alerts that are asked about: one alert fulfils all. */
-  readonly matchers: readonly Matcher[];
-  /** Unix ms. */
-  readonly timeMs: number;
-  /** How far around it decisions are shown, ms. */
-  readonly windowMs: number;
-  readonly cluster: string | undefined;
+export interface NflogWhyFlags {
+  readonly window: string;
+  readonly cluster?: string;
+  readonly json?: boolean;
 }
 
-/** The names of the topics that are read. */
-export interface WhyTopics {
-  readonly notifications: string;
-  readonly alerts: string;
-}
+const USAGE = `tandem nflog why 'alertname="Down"' 2026-03-01T03:12:00Z`;
 
-/** What was decided for one integration of a group's receiver, around a time. */
-export interface TargetWhy {
-  /** `receiver/integration/index`, or the receiver. */
-  readonly target: string;
-  readonly groupKey: string;
-  /** The last decision of each instance before the time, the newest first: what held then. */
-  readonly before: readonly NotificationDecision[];
-  /** Decisions in the window, the oldest first. */
-  readonly around: readonly NotificationDecision[];
-  /** The first decision behind the time. */
-  readonly next: NotificationDecision | undefined;
-  /** Ticks next to the time, as far as they can be counted from decisions, Unix ms. */
-  readonly ticks: { readonly beforeMs: number; readonly afterMs: number };
-}
-
-/** Why somebody was, or was not, told. */
-export interface Why {
-  readonly targets: readonly TargetWhy[];
-  /** Instances that decided anything in the window, of whatever group, and how often. */
-  readonly active: ReadonlyMap<string, number>;
-  /** Alerts that match, as they stand now; read where nothing was decided. */
-  readonly alerts: readonly AlertInLog[];
-  readonly unreadable: number;
-}
-
-/** Decisions that repeat are written every four hours; with room for late ones. */
-const STANDING_MS = 5 * 3_600_000;
-const EVERYTHING = 1_000_000;
-
-/** Reads what was decided around a time about alerts, and what else may say why nothing was. */
-export async function findWhy(reader: RecordReader, topics: WhyTopics, query: WhyQuery): Promise<Why> {
-  const { timeMs, windowMs, cluster, matchers } = query;
-  const filter = { sinceMs: timeMs - Math.max(STANDING_MS, windowMs), untilMs: timeMs + windowMs + 1 };
-  const active = new Map<string, number>();
-  const read = await readDecisions(reader, topics.notifications, {
-    filter: { ...filter, alert: matchers },
-    cluster,
-    limit: EVERYTHING,
-  });
-  const targets = [...groupedBy(read.decisions, receiverOf).values()].flatMap((decisions) =>
-    ofTargets(decisions).map((own) => targetWhy(own, query)),
+/** Runs `tandem nflog why`, which explains why a notification was or was not sent at a given time. */
+export async function nflogWhy(args: readonly string[], flags: NflogWhyFlags): Promise<number> {
+  const { operands, argv } = takeOperands(
+    args,
+    ['alert matchers', 'time'].map((name) => ({ name, usage: USAGE })),
   );
-  if (targets.length > 0) return { targets, active, alerts: [], unreadable: read.unreadable };
-  const others = await readDecisions(reader, topics.notifications, {
-    filter: { ...filter, sinceMs: timeMs - windowMs },
-    cluster,
-    limit: EVERYTHING,
+  const [text = '', time = ''] = operands;
+  const parsed = parseMatchers(text, 'default');
+  if (!parsed.ok) throw new CommandExit(EXIT_CODES.usage, `cannot read ALERTS: ${parsed.error}`);
+  if (parsed.value.matchers.length === 0) throw new CommandExit(EXIT_CODES.usage, `ALERTS: no matchers: ${USAGE}`);
+  const timeMs = pointInTime(time, Date.now());
+  const windowMs = durationFlag('--window', flags.window, '30m') ?? 0;
+  const query = { matchers: parsed.value.matchers, timeMs, windowMs, cluster: flags.cluster };
+  const report = await withExistingLog(argv, async (reader, _topics, { stream }) => {
+    const prefix = stream.kafka.topic_prefix;
+    const notifications = topicName(prefix, 'notifications');
+    const why = await findWhy(reader, { notifications, alerts: topicName(prefix, 'alerts') }, query);
+    const notes = unreadableNote(notifications, why.unreadable);
+    return { text: flags.json === true ? whyJson(why, query) : whyText(why, query), notes };
   });
-  for (const { instance } of others.decisions) active.set(instance, (active.get(instance) ?? 0) + 1);
-  const alerts = await readAlerts(reader, topics.alerts, matchers);
-  return { targets, active, alerts, unreadable: read.unreadable };
+  printReport(report);
+  return 0;
 }
 
-function receiverOf({ cluster, groupKey, receiver }: NotificationDecision): string {
-  return JSON.stringify([cluster, groupKey, receiver]);
+export function whyText(why: Why, query: WhyQuery): string {
+  if (why.targets.length === 0) return nothingDecided(why, query).join('\n');
+  return why.targets.map((target) => targetText(target, query)).join('\n\n');
 }
 
-/** The decisions of each integration of a receiver; what was decided for all of them is among those of each. */
-function ofTargets(decisions: readonly NotificationDecision[]): readonly (readonly NotificationDecision[])[] {
-  const whole = decisions.filter(({ integration }) => integration === null);
-  const own = groupedBy(
-    decisions.filter(({ integration }) => integration !== null),
-    targetOf,
-  );
-  if (own.size === 0) return [whole];
-  return [...own.values()].map((some) => [...whole, ...some].toSorted(inOrder));
+export function whyJson(why: Why, query: WhyQuery): string {
+  return formatJson({
+    time: rfc3339(query.timeMs),
+    targets: why.targets.map((target) => ({
+      target: target.target,
+      groupKey: target.groupKey,
+      verdict: verdict(target, query.timeMs),
+      tickBefore: rfc3339(target.ticks.beforeMs),
+      tickAfter: rfc3339(target.ticks.afterMs),
+      decisions: target.around.map(decisionJson),
+      standing: target.before.map(decisionJson),
+    })),
+    reasons: why.targets.length === 0 ? nothingDecided(why, query) : [],
+  });
 }
 
-function targetWhy(decisions: readonly NotificationDecision[], { timeMs, windowMs }: WhyQuery): TargetWhy {
-  const until = decisions.filter(({ decidedAtMs }) => decidedAtMs <= timeMs);
-  const lastOfEach = groupedBy(until, ({ instance }) => instance);
-  const before = [...lastOfEach.values()].flatMap((own) => own.at(-1) ?? []);
-  const newest = decisions.find(({ decidedAtMs }) => decidedAtMs > timeMs) ?? decisions.at(-1);
-  const named = decisions.find(({ integration }) => integration !== null) ?? newest;
-  return {
-    target: named === undefined ? '' : targetOf(named),
-    groupKey: named?.groupKey ?? '',
-    before: before.toSorted((a, b) => b.decidedAtMs - a.decidedAtMs),
-    around: decisions.filter(({ decidedAtMs }) => decidedAtMs >= timeMs - windowMs),
-    next: decisions.find(({ decidedAtMs }) => decidedAtMs > timeMs),
-    ticks: ticksAround(newest, timeMs),
-  };
+function targetText(target: TargetWhy, { timeMs }: WhyQuery): string {
+  const { around, before } = target;
+  const standing = before.filter((decision) => !around.includes(decision)).toReversed();
+  const shown = [...standing, ...around];
+  return [
+    `${printable(target.target)}, group ${printable(target.groupKey)}`,
+    verdict(target, timeMs),
+    ...(shown.length === 0 ? [] : [decisionTable(shown)]),
+  ].join('\n');
 }
 
-/** Ticks are a group_interval apart. */
-function ticksAround(decision: NotificationDecision | undefined, timeMs: number): TargetWhy['ticks'] {
-  const { tickMs = 0, groupIntervalMs = 1 } = decision ?? {};
-  const intervalMs = Math.max(1, groupIntervalMs);
-  const beforeMs = tickMs + Math.floor((timeMs - tickMs) / intervalMs) * intervalMs;
-  return { beforeMs, afterMs: beforeMs + intervalMs };
-}
-
-function groupedBy<T>(all: readonly T[], key: (one: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const one of all) {
-    const known = groups.get(key(one));
-    if (known === undefined) groups.set(key(one), [one]);
-    else known.push(one);
+/** Describes the notification sent in the current tick, or the decision that prevented one. */
+function verdict({ before, next, ticks }: TargetWhy, timeMs: number): string {
+  const tick = `the group ticks at ${formatTime(ticks.beforeMs)} and ${formatTime(ticks.afterMs)}`;
+  const sent = before.find(({ outcome, decidedAtMs }) => outcome === 'sent' && decidedAtMs >= ticks.beforeMs);
+  if (sent !== undefined) return `at ${formatTime(sent.decidedAtMs)}, ${sent.instance}: ${decisionInWords(sent)}`;
+  const [last] = before.filter(({ outcome }) => outcome !== 'held');
+  const holding = last ?? before[0];
+  if (holding === undefined) {
+    const first = next === undefined ? '' : `; the first decision is ${after(next, timeMs)}: ${decisionInWords(next)}`;
+    return `nothing was decided yet: the group did not exist or had not ticked (group_wait)${first}`;
   }
-  return groups;
+  const now = holding.decidedAtMs >= ticks.beforeMs ? 'decided' : 'still held';
+  const words = `${holding.instance} ${now} since ${formatTime(holding.decidedAtMs)}: ${decisionInWords(holding)}`;
+  return holding.decidedAtMs >= ticks.beforeMs ? words : `${words}; ${tick}, and nothing new was decided until then`;
+}
+
+function after({ decidedAtMs }: NotificationDecision, timeMs: number): string {
+  return `${formatSpan(decidedAtMs - timeMs)} later, ${formatTime(decidedAtMs)}`;
+}
+
+/** Lists possible reasons why there is no decision. */
+function nothingDecided({ active, alerts }: Why, query: WhyQuery): readonly string[] {
+  const { timeMs, windowMs } = query;
+  const from = `${formatTime(timeMs - windowMs)} to ${formatTime(timeMs + windowMs)}`;
+  const who = [...active].map(([instance, count]) => `${printable(instance)} (${count})`).join(', ');
+  const others =
+    active.size === 0
+      ? `no instance wrote any decision from ${from}: none ran, or no group had anything new`
+      : `instances that wrote decisions of other groups from ${from}: ${who}`;
+  return ['no decisions were found for these alerts', ...describeAlerts(alerts, timeMs), others];
+}
+
+function describeAlerts(alerts: readonly AlertInLog[], timeMs: number): readonly string[] {
+  if (alerts.length === 0) {
+    return ['the log has no such alert: none was received, or it was resolved and has been deleted'];
+  }
+  return alerts.map((alert) => `${printable(formatLabelSet(alert.labels))}: ${describeAlert(alert, timeMs)}`);
+}
+
+function describeAlert({ startsAtMs, endsAtMs, updatedAtMs, receivedBy }: AlertInLog, timeMs: number): string {
+  if (startsAtMs > timeMs) return `it began at ${formatTime(startsAtMs)}, after the given time`;
+  if (endsAtMs <= timeMs) return `it was resolved at ${formatTime(endsAtMs)}, before the given time`;
+  const received = `last received by ${receivedBy} at ${formatTime(updatedAtMs)}`;
+  return `it has been firing since ${formatTime(startsAtMs)} (${received}): its group had not ticked (group_wait), or no instance flushed it`;
 }

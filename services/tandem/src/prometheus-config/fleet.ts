@@ -1,40 +1,38 @@
-import { type Emitted, type EmittedMap } from '@tandem/alertmanager/go-yaml';
-import { type IdentityLabels } from '@tandem/remote-write';
+import type { Emitted, EmittedMap } from '@tandem/alertmanager/go-yaml';
+import type { IdentityLabels } from '@tandem/remote-write';
 
-import { at, itemsOf, type Plain, treeOf, withItems, withValue } from './tree.ts';
+import { at, itemsOf, type Plain, treeOf, withItems, withValue } from './yaml-tree.ts';
 
 /** Prometheus servers that share the targets of one configuration. */
-export interface Fleet extends IdentityLabels {
-  /** The configuration, as if one server did everything. */
+interface Fleet extends IdentityLabels {
+  /** The configuration of a single server that scrapes all targets. */
   readonly base: Emitted;
-  /** Servers the targets are divided among. */
   readonly shards: number;
-  /** Servers that scrape the same targets. */
+  /** The number of servers per shard. */
   readonly replicas: number;
-  /** Where Tandem takes remote write: `http://tandem:9460`. */
+  /** The base URL for remote write, such as `http://tandem:9460`. */
   readonly url: string;
-  /** Where Tandem answers /federate. */
+  /** The base URL for /federate. */
   readonly federateUrl: string;
-  /** Whose the servers are, and the header that says it. Default: nothing says it. */
+  /** The tenant header to send, if any. */
   readonly tenant?: { readonly header: string; readonly name: string };
 }
 
-/** A configuration with the name of its file. */
-export interface NamedConfig {
+interface NamedConfig {
   readonly name: string;
   readonly config: Emitted;
 }
 
-/** What replicas are called; there are no more. */
+/** This list also limits the number of replicas. */
 export const REPLICA_NAMES = Array.from('abcdefghijklmnopqrstuvwxyz');
-/** A label that is not kept: which shard a target belongs to. */
+/** A temporary label that holds a target's shard. */
 const SHARD_LABEL = '__tmp_shard';
-/** What a target is told by: its address, and behind an exporter that probes others theirs. */
+/** The labels that identify a target, including one behind a probing exporter. */
 const TARGET = ['__address__', '__param_target'];
-/** An address that is another server on each machine; nothing is probed through it. */
+/** Matches loopback targets that are not probes. They differ on each machine, so every shard scrapes them. */
 const LOCAL = String.raw`(localhost|127\.[\d.]+|\[::1\])(:\d+)?;`;
 
-/** The configurations of all servers, and of one that reads from Tandem what is recorded over all of them. */
+/** Returns a configuration for each replica of each shard, and one for a global server that federates from Tandem. */
 export function fleetConfigs(fleet: Fleet): readonly NamedConfig[] {
   const workers = Array.from({ length: fleet.shards }, (_, shard) =>
     REPLICA_NAMES.slice(0, fleet.replicas).map((replica) => ({
@@ -52,7 +50,7 @@ function workerConfig(fleet: Fleet, shard: number, replica: string): Emitted {
     withItems(job, 'relabel_configs', shardRules(fleet, shard)),
   );
   const scraping = withValue(named, 'scrape_configs', { kind: 'list', items: jobs });
-  // Alerts of the replicas are the same ones: Alertmanager tells them by their labels.
+  // Alertmanager deduplicates by labels, so the replicas' alerts must not carry the replica label.
   const drop = { action: 'labeldrop', regex: replicaLabel };
   const alerting = withItems(at(base, 'alerting'), 'alert_relabel_configs', [drop]);
   return withItems(withValue(scraping, 'alerting', alerting), 'remote_write', [remoteWrite(fleet, shard, replica)]);
@@ -73,7 +71,7 @@ function shardRules({ shards }: Fleet, shard: number): readonly Plain[] {
   ];
 }
 
-/** The replicas of each shard are a cluster of their own, which is elected for by itself; the label stays the same. */
+/** The URL makes each shard a separate cluster with its own election, while the cluster label stays the same. */
 function remoteWrite({ base, url, clusterLabel, tenant }: Fleet, shard: number, replica: string): Plain {
   const sender = new URLSearchParams({ cluster: `${clusterOf(base, clusterLabel) ?? ''}-${shard}`, replica });
   return {
@@ -84,7 +82,7 @@ function remoteWrite({ base, url, clusterLabel, tenant }: Fleet, shard: number, 
   };
 }
 
-/** The name that all servers have in common; `undefined` where the configuration gives none. */
+/** Returns the value of the external cluster label, if it is set. */
 export function clusterOf(base: Emitted, clusterLabel: string): string | undefined {
   const label = at(at(at(base, 'global'), 'external_labels'), clusterLabel);
   return label?.kind === 'scalar' && label.text !== '' ? label.text : undefined;
@@ -98,7 +96,7 @@ function globalConfig({ base, federateUrl, tenant }: Fleet): Emitted {
     scheme: protocol.replace(':', ''),
     metrics_path: `${pathname.replace(/\/$/u, '')}/federate`,
     ...(tenant === undefined ? {} : { http_headers: { [tenant.header]: { values: [tenant.name] } } }),
-    // There is nothing but what rules record.
+    // Matching everything is safe because /federate serves only recorded series.
     params: { 'match[]': ['{__name__=~".+"}'] },
     static_configs: [{ targets: [host] }],
   };

@@ -2,125 +2,154 @@
 export interface DocumentedRoute {
   readonly method: string;
   readonly path: string;
-  /** Services that answer it; every process answers what `all` answers. */
+  /** The service that serves the route, or `all` for every process. */
   readonly by: string;
   readonly answer: string;
 }
 
-/** Every path Tandem answers; a test holds it to what processes really route. */
+/** All HTTP routes. A test compares this list with the routes of running processes. */
 export const HTTP_ROUTES: readonly DocumentedRoute[] = [
   {
     method: 'POST',
     path: '/api/v1/write',
     by: 'ingest',
     answer:
-      'Remote write 1.0 and 2.0. 204 once the log has everything; 400 content that cannot be used, 413 too large, ' +
-      '415 other content type or encoding (senders drop it); 429 with Retry-After when a tenant sends too fast; 503 with Retry-After when the log cannot take it now or ' +
-      'too much is in flight (senders send again). With `ingest.credentials` 401 without one, 403 for another tenant than its own. Parameters: `cluster`, `replica` (in place of the labels, for all series).',
+      'Accepts remote write 1.0 and 2.0, and returns 204 once the whole request is in the log. Senders drop the ' +
+      'request on 400 (invalid content), 413 (too large) and 415 (unsupported content type or encoding). 429 ' +
+      '(tenant rate limit) and 503 (log unavailable, or too much in flight) carry Retry-After. With ' +
+      '`ingest.credentials`, missing credentials get 401 and those of another tenant 403. The parameters ' +
+      '`cluster` and `replica` take the place of the labels for all series.',
   },
   {
     method: 'GET',
     path: '/api/v1/ha/clusters',
     by: 'dedup',
     answer:
-      'JSON: each cluster held by this process, with the elected replica, its epoch and times, and the replicas last heard; each shard of a spread cluster held by it, with whom it follows and what is filled.',
+      'Returns JSON with each cluster that this process owns: its elected replica, epoch, timestamps and recently' +
+      ' seen replicas. For each owned shard of a spread cluster, it shows the replica followed and any active ' +
+      'fill.',
   },
   {
     method: 'GET',
     path: '/federate',
     by: 'rollup',
     answer:
-      'Where something is rolled up: as Prometheus 3.14, the newest value of each series that rules record, as text 0.0.4 or delimited protobuf. Parameter: `match[]` (a selector; repeated: any). 400 for what is no selector, 405 for everything but GET, 401 and 403 as of `/api/v1/write`, 503 while it is still read, and where an answer takes longer than `rollup.federate.timeout`.',
+      'Returns the latest value of each recorded series, like Prometheus 3.14, as text 0.0.4 or delimited ' +
+      'protobuf. It exists only if rollups are configured. `match[]` is a repeatable selector, and a series must ' +
+      'match at least one. Returns 400 for an invalid selector, 405 for other methods, 401 and 403 like ' +
+      '`/api/v1/write`, and 503 while loading or after `rollup.federate.timeout`.',
   },
   {
     method: 'GET',
     path: '/api/v2/status',
     by: 'alerts',
     answer:
-      'As Alertmanager 0.34: the cluster, the configuration in force (secrets masked), versions, since when it is up.',
+      'Compatible with Alertmanager 0.34. Returns the cluster status, the active configuration with secrets ' +
+      'masked, versions and the start time.',
   },
   {
     method: 'GET',
     path: '/api/v2/receivers',
     by: 'alerts',
-    answer: 'As Alertmanager 0.34. Parameter: `receiver_matchers` (a matcher of their labels; repeated: all).',
+    answer:
+      'Compatible with Alertmanager 0.34. `receiver_matchers` filters by receiver labels. If it is repeated, all ' +
+      'matchers must match.',
   },
   {
     method: 'GET',
     path: '/api/v2/alerts',
     by: 'alerts',
     answer:
-      'As Alertmanager 0.34: alerts that are not over, by fingerprint. Parameters: `filter` and `receiver_matchers` (a matcher; ' +
-      'repeated: all), `receiver` (a regular expression of the whole name), `active`, `silenced`, `inhibited` (default true).',
+      'Compatible with Alertmanager 0.34. Lists unresolved alerts, sorted by fingerprint. Parameters: `filter` ' +
+      'and `receiver_matchers` (repeatable, all must match), `receiver` (an anchored regular expression), and ' +
+      '`active`, `silenced` and `inhibited` (default true).',
   },
   {
     method: 'POST',
     path: '/api/v2/alerts',
     by: 'alerts',
     answer:
-      'As Alertmanager 0.34: 200 once the log has them, or once they are kept because it is away; 400 with what is wrong with ' +
-      'some, and the others are taken; 415, 422 for what is no list of alerts.',
+      'Compatible with Alertmanager 0.34. Returns 200 once the alerts are in the log, or buffered while it is ' +
+      'unavailable. If some are invalid, it accepts the rest and returns 400. Returns 415 or 422 if the body is ' +
+      'not a list of alerts.',
   },
   {
     method: 'GET',
     path: '/api/v2/alerts/groups',
     by: 'alerts',
-    answer: 'As Alertmanager 0.34: alerts by group. Parameters as of `/api/v2/alerts`, and `muted` (default true).',
+    answer:
+      'Compatible with Alertmanager 0.34. Lists alerts by group. It takes the parameters of `/api/v2/alerts`, ' +
+      'plus `muted` (default true).',
   },
   {
     method: 'GET',
     path: '/api/v2/silences',
     by: 'alerts',
     answer:
-      'As Alertmanager 0.34: active ones by end, pending ones by start, expired ones the latest first. Parameters: `filter` ' +
-      '(a matcher that a silence has; repeated: all), `active`, `pending`, `expired` (default true).',
+      'Compatible with Alertmanager 0.34. Lists active silences by end time, pending silences by start time, and ' +
+      'expired silences newest first. Parameters: `filter` (repeatable, a silence must have every matcher), and ' +
+      '`active`, `pending` and `expired` (default true).',
   },
   {
     method: 'POST',
     path: '/api/v2/silences',
     by: 'alerts',
     answer:
-      'As Alertmanager 0.34: 200 with `silenceID` once the log has it; 400, 404, 422 as there; 503 while the log is away.',
+      'Compatible with Alertmanager 0.34. Returns 200 with `silenceID` once the silence is in the log, 400, 404 ' +
+      'or 422 like Alertmanager, and 503 while the log is unavailable.',
   },
   {
     method: 'GET',
     path: '/api/v2/silence/{silenceID}',
     by: 'alerts',
-    answer: 'As Alertmanager 0.34: 200, 404 for one that is not known, 422 for what is no UUID.',
+    answer:
+      'Compatible with Alertmanager 0.34. Returns the silence, 404 if it is unknown, or 422 if the ID is not a ' +
+      'UUID.',
   },
   {
     method: 'DELETE',
     path: '/api/v2/silence/{silenceID}',
     by: 'alerts',
-    answer: 'As Alertmanager 0.34: ends it; 200 too where it is over already. 503 while the log is away.',
+    answer:
+      'Compatible with Alertmanager 0.34. Expires the silence and returns 200, even if it has already expired. ' +
+      'Returns 503 while the log is unavailable.',
   },
   {
     method: 'GET',
     path: '/',
     by: 'alerts',
-    answer: 'Plain pages: `#/alerts`, `#/silences`, `#/status`, with the parameters that links in notifications have.',
+    answer:
+      'Serves a minimal UI at `#/alerts`, `#/silences` and `#/status`, which accepts the parameters used by links' +
+      ' in notifications.',
   },
   {
     method: 'GET',
     path: '/api/v2/tandem/notifications',
     by: 'alerts',
     answer:
-      'JSON: how flushes ended, and why, the newest first (`notifications`, each with its `summary` in words), of 30 days. ' +
-      'Parameters: `receiver` (a regular expression of the whole name), `group` (a group key, or matchers of its labels), ' +
-      '`filter` (a matcher; repeated: one alert fulfils all), `outcome` (sent, skipped, suppressed, failed, held, stopped; ' +
-      'repeated: any), `instance` (repeated: any), `since` and `until` (RFC 3339 or Unix seconds), `limit` (100; 1000 at most), ' +
-      '`cursor` (`nextCursor` of the page before; null: there are no more). `complete` is false while the index is behind the ' +
-      'log. 400 with a JSON string for a bad parameter, 503 while the log is away.',
+      'Returns the notification decisions of the last 30 days as JSON, newest first. Each entry of ' +
+      '`notifications` has a readable `summary`. Parameters: `receiver` (an anchored regular expression), `group`' +
+      ' (a group key or label matchers), `filter` (repeatable, one alert must match all), `outcome` (repeatable: ' +
+      'sent, skipped, suppressed, failed, held or stopped), `instance` (repeatable), `since` and `until` (RFC ' +
+      '3339 or Unix seconds), `limit` (default 100, maximum 1000) and `cursor` (the previous page’s `nextCursor`,' +
+      ' which is null on the last page). `complete` is false while the index lags behind the log. Returns 400 ' +
+      'with a JSON string for an invalid parameter, and 503 while the log is unavailable.',
   },
   {
     method: 'POST',
     path: '/-/reload',
     by: 'all',
     answer:
-      'Reads the configuration again, rule files and alertmanager.yml included: 200 with what is applied and what needs a restart; 500 with the ' +
-      'problem, and the configuration before stays; 403 unless `web.enable_lifecycle` (`tandem alerts` always does it).',
+      'Reloads the configuration, rule files and alertmanager.yml. A 200 response lists the applied changes and ' +
+      'those that need a restart. On an error it returns 500 and keeps the previous configuration. Returns 403 ' +
+      'unless `web.enable_lifecycle` is set, except in `tandem alerts`.',
   },
-  { method: 'GET', path: '/-/healthy', by: 'all', answer: '200 while the process is alive.' },
-  { method: 'GET', path: '/-/ready', by: 'all', answer: '200 when it does its work; 503 with the reasons otherwise.' },
-  { method: 'GET', path: '/metrics', by: 'all', answer: 'Metrics in the text format of Prometheus.' },
+  { method: 'GET', path: '/-/healthy', by: 'all', answer: 'Returns 200 while the process is alive.' },
+  {
+    method: 'GET',
+    path: '/-/ready',
+    by: 'all',
+    answer: 'Returns 200 if the process is ready, or 503 with the reasons.',
+  },
+  { method: 'GET', path: '/metrics', by: 'all', answer: 'Returns metrics in the Prometheus text format.' },
 ];

@@ -9,28 +9,27 @@ import {
   NOTIFICATION_METRICS,
   SILENCE_METRICS,
 } from '@tandem/alerts';
-import { configKeys, formatDuration, formatSize } from '@tandem/runtime/config';
 import { DEDUP_METRICS } from '@tandem/dedup';
-import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { FORWARD_METRICS } from '@tandem/forward';
-import { ROLLUP_METRICS } from '@tandem/rollup';
 import { INGEST_METRICS } from '@tandem/ingest';
+import { topicSettings } from '@tandem/log';
+import { ROLLUP_METRICS } from '@tandem/rollup';
+import { configKeys, formatDuration, formatSize } from '@tandem/runtime/config';
+import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { RELOAD_METRICS } from '@tandem/runtime/lifecycle';
 import { SERVER_METRICS } from '@tandem/runtime/server';
-import { topicSettings } from '@tandem/log';
 import { BUILD_METRICS, type MetricDefinitions } from '@tandem/runtime/telemetry';
-import { type Command } from 'commander';
+import type { Command } from 'commander';
 
 import { ALERT_FLAGS } from '../alerts/flags/alert-flags.ts';
-import { type Flag } from '../alerts/flags/flag.ts';
-import { LOG_METRICS } from '../compose/log-health.ts';
+import type { Flag } from '../alerts/flags/flag.ts';
 import { tandemSchema } from '../config/schema.ts';
+import { LOG_METRICS } from '../log/health.ts';
 import { createProgram } from '../program.ts';
 import { HTTP_ROUTES } from './http.ts';
-import { code, page, table, type Page } from './markdown.ts';
 import { TOPIC_NOTES } from './topic-notes.ts';
 
-/** The pages of `docs/reference`, made from what the code itself goes by. */
+/** Generates the pages of `docs/reference` from the definitions that the code uses. */
 export function renderReference(): readonly Page[] {
   return [configPage(), metricsPage(), errorsPage(), httpPage(), cliPage(), topicsPage()];
 }
@@ -44,11 +43,11 @@ function configPage(): Page {
     key.flag === undefined ? 'file only' : `${code(key.flag)} ${code(key.env)}`,
   ]);
   return page('config', 'Configuration', [
-    'One file (`--config.file`, or `tandem.yaml` where the command is run, if it is there). Flags win over environment\n' +
-      'variables, those over the file, that over the defaults. Lists are comma-separated in flags and variables.\n' +
-      '`${NAME}` in a value of the file is replaced by the environment variable. Unknown keys are refused. Files that the file names\n' +
-      'are relative to it, those of flags and variables, and `storage.path`, to where the command is run.\n',
-    table(['key', 'type', 'default', 'what it does', 'flag and variable'], rows),
+    'Tandem reads the file in `--config.file`, or `tandem.yaml` in the working directory if it exists. Flags override\n' +
+      'environment variables, which override the file. Lists are comma-separated in flags and variables.\n' +
+      '`${NAME}` in a value in the file expands to that environment variable. Unknown keys are rejected. Paths in the file are\n' +
+      'relative to the file. Paths in flags and variables, and `storage.path`, are relative to the working directory.\n',
+    table(['key', 'type', 'default', 'description', 'flag and variable'], rows),
   ]);
 }
 
@@ -79,7 +78,7 @@ function metricsPage(): Page {
       const rows = definitions
         .flatMap((some) => Object.values(some))
         .map(({ name, type, labels, help }) => [code(name), type, labels.map(code).join(' '), help]);
-      return `## ${title}\n\n${table(['metric', 'type', 'labels', 'what it tells'], rows)}`;
+      return `## ${title}\n\n${table(['metric', 'type', 'labels', 'description'], rows)}`;
     }),
   );
 }
@@ -94,8 +93,8 @@ function errorsPage(): Page {
 function httpPage(): Page {
   const rows = HTTP_ROUTES.map(({ method, path, by, answer }) => [code(`${method} ${path}`), by, answer]);
   return page('http', 'HTTP', [
-    '`tandem up` answers what ingest and dedup answer, and where `alerts.config_file` is set what alerts answers, at one address.\n',
-    table(['request', 'answered by', 'answer'], rows),
+    '`tandem up` serves the routes of all its services on one address. It runs alerts only if `alerts.config_file` is set.\n',
+    table(['request', 'service', 'response'], rows),
   ]);
 }
 
@@ -111,13 +110,13 @@ function cliPage(): Page {
     command.options.map((option) => code(option.flags)).join(', '),
   ]);
   return page('cli', 'Command line', [
-    'Commands that take the configuration take its keys as flags as well (`tandem up --help` lists them). Lists of sections, such as `forward.targets`, stand in the file alone.\n' +
-      'Exit codes: 0 as asked, 1 failed, 2 the configuration or the command line is wrong, 3 stopped but not in time.\n',
-    table(['command', 'what it does', 'flags of its own'], rows),
+    'Commands that read the configuration also accept its keys as flags, which `tandem up --help` lists. Lists of\nsections, such as `forward.targets`, can only be set in the file.\n\n' +
+      'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time.\n',
+    table(['command', 'description', 'flags'], rows),
     '## tandem alerts\n\n' +
-      'Takes the flags of Alertmanager 0.34, read as Alertmanager reads them, and exits as it does: 0 when it was stopped, 1\n' +
-      'otherwise. The flags of the configuration stand behind `--tandem.`: `--tandem.stream.driver=kafka`.\n',
-    table(['flag', 'default', 'what it does', 'without effect'], Object.entries(ALERT_FLAGS).map(alertFlagRow)),
+      'This command accepts the flags of Alertmanager 0.34. Like Alertmanager, it exits with 0 after a shutdown and with 1\n' +
+      'otherwise. Tandem’s configuration flags take the prefix `--tandem.`, as in `--tandem.stream.driver=kafka`.\n',
+    table(['flag', 'default', 'description', 'without effect'], Object.entries(ALERT_FLAGS).map(alertFlagRow)),
   ]);
 }
 
@@ -143,7 +142,32 @@ function topicsPage(): Page {
     formatSize(maxRecordBytes),
   ]);
   return page('topics', 'Topics', [
-    'Names are behind `stream.kafka.topic_prefix` (`tandem.`). The log’s append time is the time of every record.\n',
-    table(['topic', 'key', 'value', 'policy', 'kept', 'largest record'], rows),
+    'Topic names are prefixed with `stream.kafka.topic_prefix` (`tandem.`). A record’s timestamp is its log append time.\n',
+    table(['topic', 'key', 'value', 'policy', 'retention', 'largest record'], rows),
   ]);
+}
+
+/** A generated page. Its path is relative to the repository root. */
+interface Page {
+  readonly path: string;
+  readonly text: string;
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]): string => `| ${cells.map(escapeCell).join(' | ')} |\n`;
+  return line(head) + line(head.map(() => '---')) + rows.map(line).join('');
+}
+
+function page(name: string, title: string, parts: readonly string[]): Page {
+  const note = '<!-- Made by `npm run generate`. Do not edit. -->';
+  return { path: `docs/reference/${name}.md`, text: `# ${title}\n\n${note}\n\n${parts.join('\n')}` };
+}
+
+/** Formats non-empty text as inline code. */
+function code(text: string | undefined): string {
+  return text === undefined || text === '' ? '' : `\`${text}\``;
+}
+
+function escapeCell(cell: string): string {
+  return cell.replaceAll('|', '\\|').replaceAll('\n', ' ');
 }

@@ -1,78 +1,112 @@
-import { type TopicId } from '@tandem/log';
+import type { TopicId } from '@tandem/log';
 
-/** What a topic's records are, for people. */
-export interface TopicNote {
+interface TopicNote {
   readonly key: string;
   readonly value: string;
 }
 
 const note = (key: string, value: string): TopicNote => ({ key, value });
 
-/** Keys and values of every topic. */
 export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   samples: note(
-    'tenant/cluster; tenant/cluster/shard (spread clusters); tenant//partition (series of no pair); tenant (metadata; senders)',
-    'a remote-write body of one tenant, cluster and replica, snappy, as received where possible. Headers: version, tenant, cluster, replica, shard, protocol, samples, min-ts, max-ts, received-at, down-targets; replica-label, the label to be removed, where the tenant has labels of its own. Or, with the header kind `command`, an operator’s command (`proto/avro/command.avsc`); with the kind `settings`, key //settings, settings that are in force behind it (`proto/avro/settings.avsc`); with the kind `barrier`, an election of a spread cluster as it takes effect in a shard (`proto/avro/barrier.avsc`); with the kind `sender`, that a sender without one of the two labels was heard (`proto/avro/sender.avsc`)',
+    'tenant/cluster; tenant/cluster/shard (spread clusters); tenant//partition (unpaired series); tenant (metadata; senders)',
+    'A snappy-compressed remote-write body for one tenant, cluster and replica, unchanged where possible. ' +
+      'Headers: version, tenant, cluster, replica, shard, protocol, samples, min-ts, max-ts, received-at, ' +
+      'down-targets, and replica-label (the label to remove, if the tenant has its own). Other records have a ' +
+      'kind header. `command` is an operator command (`proto/avro/command.avsc`). `settings`, with the key ' +
+      '//settings, holds the settings for subsequent records (`proto/avro/settings.avsc`). `barrier` marks where ' +
+      'an election of a spread cluster takes effect in a shard (`proto/avro/barrier.avsc`). `sender` reports a ' +
+      'sender that lacks the cluster or replica label (`proto/avro/sender.avsc`).',
   ),
   deduped: note(
     'as in samples',
-    'the same without the replica label and without repeats. In a 2.0 body the replica label may have an empty value instead: as in Prometheus, a label of empty value is none, and readers leave it out. Headers as in samples but replica-label, and epoch, source-partition, source-offset, high-ts, watermark; `fill` where a target is filled from a standby (offset at which that began; `replica` is then the standby); `out-of-order: true` where all samples are older than the last one of their series. Or a watermark: no key, no value, the headers version, kind `watermark` and watermark (Unix ms): what comes behind it in order is later, but for what is late (its min-ts tells). With the kind `carried`: samples that were let through before, under another shard; they go nowhere. Read committed transactions only',
+    'A remote-write body without the replica label and without duplicates. In a 2.0 body the label may instead ' +
+      'be empty, which readers must treat as absent, like Prometheus does. It has the headers of samples except ' +
+      'replica-label, plus epoch, source-partition, source-offset, high-ts and watermark. If a target is filled, ' +
+      '`fill` is the offset at which the fill began and `replica` is the standby. `out-of-order: true` means that' +
+      ' every sample is older than the last one of its series. A record of kind `watermark` has no key or value, ' +
+      'only the headers version, kind and watermark (Unix ms). Subsequent samples are newer than the watermark ' +
+      'unless they are late, which their min-ts shows. A record of kind `carried` holds samples already emitted ' +
+      'under another shard, and is not forwarded. Read committed transactions only.',
   ),
-  elections: note('tenant/cluster', 'Avro (`proto/avro/election.avsc`): one record for each election'),
+  elections: note('tenant/cluster', 'One Avro record per election (`proto/avro/election.avsc`).'),
   clusters: note(
-    'tenant/cluster; tenant/cluster/shard; tenant//sender/cluster/replica; //place/tenant/cluster (a tombstone by which a new cluster queues for one of dedup.max_clusters); //settings; //settings/heartbeats',
-    'Avro (`proto/avro/cluster.avsc`): the election as it stands. With the header kind `settings`: the settings by which the partition is judged (`proto/avro/settings-in-force.avsc`); with the kind `shard`: what a shard of a spread cluster follows (`proto/avro/shard.avsc`); with the kind `sender`: a sender without one of the two labels (`proto/avro/sender.avsc`)',
+    'tenant/cluster; tenant/cluster/shard; tenant//sender/cluster/replica; //place/tenant/cluster (a tombstone that queues a new cluster for a slot under dedup.max_clusters); //settings; //settings/heartbeats',
+    'The current election state, in Avro (`proto/avro/cluster.avsc`). Kind `settings` holds the partition’s ' +
+      'active settings (`proto/avro/settings-in-force.avsc`), kind `shard` the state of a spread cluster’s shard ' +
+      '(`proto/avro/shard.avsc`), and kind `sender` a sender that lacks the cluster or replica label ' +
+      '(`proto/avro/sender.avsc`).',
   ),
   heartbeats: note(
     'tenant/cluster; //settings/heartbeats',
-    'Avro (`proto/avro/heartbeat.avsc`): once a second what ingest has appended of a replica of a spread cluster; and operators’ commands of such clusters (header kind `command`), and settings by which they are elected from there on (kind `settings`, key //settings/heartbeats)',
+    'A summary, once a second, of the records that ingest appended for a replica of a spread cluster, in Avro ' +
+      '(`proto/avro/heartbeat.avsc`). The topic also carries these clusters’ operator commands (kind `command`) ' +
+      'and election settings (kind `settings`, key //settings/heartbeats).',
   ),
   commands: note(
     'tenant/cluster; //settings; //settings/heartbeats',
-    'Avro (`proto/avro/command.avsc`): what operators wanted of a cluster, who, when, why, and what came of it. With the header kind `settings`: settings that were met in samples or heartbeats, and what came of them (`proto/avro/settings.avsc`)',
+    'An operator command with its author, time, reason and outcome, in Avro (`proto/avro/command.avsc`). Kind ' +
+      '`settings` holds the outcome of a settings record in samples or heartbeats (`proto/avro/settings.avsc`).',
   ),
   ledger: note(
-    'tenant/cluster; tenant/ (series of no pair)',
-    'Avro (`proto/avro/ledger-row.avsc`): what a replica sent in a minute and what became of it. Rows are parts: readers add them up',
+    'tenant/cluster; tenant/ (unpaired series)',
+    'A replica’s received, emitted and dropped samples in one minute, in Avro (`proto/avro/ledger-row.avsc`). ' +
+      'Rows are partial, so readers must sum them.',
   ),
   tallies: note(
     'none',
-    'Avro (`proto/avro/tally.avsc`): what each transaction counted since the last rows of the ledger',
+    'The counts of each transaction since the last ledger rows, in Avro (`proto/avro/tally.avsc`).',
   ),
   partials: note(
-    'group of rules: file;name;hash',
-    'Avro (`proto/avro/parts.avsc`): what a partition of deduped came to for an evaluation, as far as it belongs to this partition',
+    'rule group: file;name;hash',
+    'This partition’s share of the partial results that one partition of deduped produced for an evaluation, in' +
+      ' Avro (`proto/avro/parts.avsc`).',
   ),
   rollups: note(
-    'group of rules: file;name;hash',
-    'a remote-write 1.0 body, snappy, of what a group of rules recorded at one time; stale markers of series that ended. Headers as in deduped. Or, with the header kind `progress`, how far each group is recorded (`proto/avro/rollup-progress.avsc`). Read committed transactions only',
+    'rule group: file;name;hash',
+    'A snappy-compressed remote-write 1.0 body with the results of one rule group evaluation, including stale ' +
+      'markers for series that ended. It has the headers of deduped. Kind `progress` holds how far each group has' +
+      ' been recorded (`proto/avro/rollup-progress.avsc`). Read committed transactions only.',
   ),
   alerts: note(
     'alerts cluster/fingerprint; alerts cluster/group/group id',
-    'Avro (`proto/avro/alert.avsc`): an alert as it stands; a tombstone when it is resolved and past its use. With the header kind `group`: when a group was opened, from which its ticks are counted (`proto/avro/alert-group.avsc`)',
+    'An alert’s current state, in Avro (`proto/avro/alert.avsc`), or a tombstone once it is resolved and no ' +
+      'longer needed. Kind `group` holds a group’s creation time, from which its ticks are counted ' +
+      '(`proto/avro/alert-group.avsc`).',
   ),
   silences: note(
     'alerts cluster/id',
-    'Avro (`proto/avro/silence.avsc`): a silence as it stands; a tombstone when it is past its retention',
+    'A silence’s current state, in Avro (`proto/avro/silence.avsc`), or a tombstone once its retention has ' +
+      'passed.',
   ),
   nflog: note(
     'alerts cluster/group key:receiver/integration/index; alerts cluster/claim/instance/group key:receiver/integration/index',
-    'Avro (`proto/avro/notification-entry.avsc`): what an integration was last told of a group; a tombstone when that has expired. Of more than 40,000 alerts the others are in records before it, of keys with part/1/, part/2/ … before the group key. With the header kind `claim`: an instance means to notify (`proto/avro/notification-claim.avsc`); a tombstone when it does no longer',
+    'The last notification that an integration received for a group, in Avro ' +
+      '(`proto/avro/notification-entry.avsc`), or a tombstone once it has expired. Alerts beyond 40,000 are in ' +
+      'preceding records, whose keys have part/1/, part/2/ … before the group key. Kind `claim` announces that an' +
+      ' instance is about to notify (`proto/avro/notification-claim.avsc`), and a tombstone releases the claim.',
   ),
   notifications: note(
     'group key:receiver/integration/index; group key:receiver (for all integrations)',
-    'Avro (`proto/avro/notification-decision.avsc`, header kind `decision`): how a flush of a group ended, and why: sent, skipped, suppressed, failed, held or stopped, by which instance, at which position, after which wait, with which answers, kept back by which silences, alerts and time intervals. What an instance decides again and again is written once in 4 hours, and counted (`repeats`)',
+    'The outcome of a group flush, in Avro with kind `decision` (`proto/avro/notification-decision.avsc`): ' +
+      'sent, skipped, suppressed, failed, held or stopped. It includes the instance, its position and wait, the ' +
+      'receiver’s responses, and any silences, alerts and time intervals that suppressed the notification. A ' +
+      'repeated decision is written once every 4 hours, with a count in `repeats`.',
   ),
   members: note(
     'alerts cluster/instance',
-    'Avro (`proto/avro/member.avsc`): an instance of an alerts cluster lives, twice a second; a tombstone when it says good-bye',
+    'An alerts instance’s heartbeat, twice a second, in Avro (`proto/avro/member.avsc`), or a tombstone when ' +
+      'the instance leaves.',
   ),
   rejects: note(
     'source topic',
-    'Avro (`proto/avro/reject.avsc`): a record that could not be processed or was refused by a target, and why',
+    'A record that could not be processed or that a target rejected, with the reason, in Avro ' +
+      '(`proto/avro/reject.avsc`).',
   ),
   layout: note(
     'layout',
-    'JSON: how many partitions the topics have since `tandem topics grow`, and where those end that they had before. Topics of samples, elections and roll-ups have the suffix `.v1`, `.v2` … from then on; what is in those without it, or with a smaller number, is read as long as it is kept. And the list of spread clusters',
+    'JSON with the partition count set by `tandem topics grow`, the end offsets of earlier layouts and the list' +
+      ' of spread clusters. After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
+      '`.v2` and so on. Earlier topics are still read until their records expire.',
   ),
 };

@@ -1,18 +1,15 @@
-import { type DecodedSeries } from '@tandem/remote-write';
+import type { DecodedSeries } from '@tandem/remote-write';
 
-import { SeriesRecord } from './series-record.ts';
-
-/** What a checking sink has found so far. */
 export interface SinkReport {
   readonly requests: number;
   readonly series: number;
-  /** Samples taken, native histograms included. */
+  /** Samples received, including native histograms. */
   readonly samples: number;
-  /** Samples whose series already had one of that time. */
+  /** Samples with a duplicate timestamp. */
   readonly twice: number;
   /** Samples older than their series' newest one. */
   readonly late: number;
-  /** Spacings of over one and a half usual intervals, over all series. */
+  /** Gaps longer than 1.5 times a series' usual interval, across all series. */
   readonly holes: number;
   /** Samples that would have filled the holes. */
   readonly missing: number;
@@ -21,16 +18,16 @@ export interface SinkReport {
   readonly seriesWithReplicaLabel: number;
   /** Series left out because the limit was reached. */
   readonly seriesNotChecked: number;
-  /** A few violations in words, the oldest first. */
+  /** Descriptions of the first few violations. */
   readonly examples: readonly string[];
 }
 
-/** Told of every sample that was new to its series. */
+/** Called for every sample that is neither a duplicate nor late. */
 export type SampleListener = (series: string, timestampMs: number) => void;
 
 const MAX_EXAMPLES = 10;
 
-/** Name of a series in the Prometheus notation, labels sorted, one label left out. */
+/** Formats a series in Prometheus notation, with sorted labels and without the given label. */
 export function seriesName(labels: DecodedSeries['labels'], without: string): string {
   const rest = labels.filter(({ name }) => name !== without && name !== '__name__');
   const name = labels.find((label) => label.name === '__name__')?.value ?? '';
@@ -38,7 +35,7 @@ export function seriesName(labels: DecodedSeries['labels'], without: string): st
   return `${name}{${rest.map((label) => `${label.name}=${JSON.stringify(label.value)}`).join(',')}}`;
 }
 
-/** Verifies a stream that should be one clean copy: order, gaps and doubles of each series. */
+/** Checks each series of a stream for out-of-order samples, gaps and duplicates. */
 export class StreamChecker {
   readonly #replicaLabel: string;
   readonly #maxSeries: number;
@@ -58,13 +55,11 @@ export class StreamChecker {
     this.#onSample = options.onSample;
   }
 
-  /** Takes the series of one request. */
   add(request: readonly DecodedSeries[]): void {
     this.#counts.requests += 1;
     for (const series of request) this.#addSeries(series);
   }
 
-  /** The findings so far. */
   report(): SinkReport {
     const { requests, samples, twice, late, notChecked } = this.#counts;
     const holes = [...this.#records.values()].map((record) => record.holes());
@@ -120,5 +115,69 @@ export class StreamChecker {
 
   #note(example: string): void {
     if (this.#examples.length < MAX_EXAMPLES) this.#examples.push(example);
+  }
+}
+
+/** Spacings are rounded to this step because scrape times jitter by a few milliseconds. */
+const SPACING_STEP_MS = 100;
+/** The limit on distinct spacings per series. Further spacings are counted as the longest. */
+const MAX_SPACINGS = 64;
+/** The number of recent timestamps kept per series, to distinguish duplicates from late samples. */
+const RECENT = 16;
+
+type SampleVerdict = 'new' | 'twice' | 'late';
+
+interface Holes {
+  /** The most common spacing, or undefined with fewer than two samples. */
+  readonly intervalMs: number | undefined;
+  /** Spacings over one and a half intervals. */
+  readonly holes: number;
+  /** Samples that would have filled them. */
+  readonly missing: number;
+  readonly longestMs: number;
+}
+
+/** Tracks the timestamps of one series in bounded memory. */
+class SeriesRecord {
+  readonly #recent: number[] = [];
+  readonly #spacings = new Map<number, number>();
+  #newest = -Infinity;
+
+  add(timestampMs: number): SampleVerdict {
+    if (timestampMs <= this.#newest) return this.#recent.includes(timestampMs) ? 'twice' : 'late';
+    if (this.#newest > -Infinity) this.#countSpacing(timestampMs - this.#newest);
+    this.#newest = timestampMs;
+    this.#recent.push(timestampMs);
+    if (this.#recent.length > RECENT) this.#recent.shift();
+    return 'new';
+  }
+
+  holes(): Holes {
+    const intervalMs = this.#usualSpacing();
+    if (intervalMs === undefined) return { intervalMs, holes: 0, missing: 0, longestMs: 0 };
+    let holes = 0;
+    let missing = 0;
+    for (const [spacing, count] of this.#spacings) {
+      if (spacing <= 1.5 * intervalMs) continue;
+      holes += count;
+      missing += count * (Math.round(spacing / intervalMs) - 1);
+    }
+    return { intervalMs, holes, missing, longestMs: Math.max(...this.#spacings.keys()) };
+  }
+
+  #countSpacing(spacingMs: number): void {
+    const rounded = Math.max(SPACING_STEP_MS, Math.round(spacingMs / SPACING_STEP_MS) * SPACING_STEP_MS);
+    const known = this.#spacings.has(rounded) || this.#spacings.size < MAX_SPACINGS;
+    const spacing = known ? rounded : Math.max(...this.#spacings.keys());
+    this.#spacings.set(spacing, (this.#spacings.get(spacing) ?? 0) + 1);
+  }
+
+  #usualSpacing(): number | undefined {
+    let usual: number | undefined;
+    let most = 0;
+    for (const [spacing, count] of this.#spacings) {
+      if (count > most || (count === most && usual !== undefined && spacing < usual)) [usual, most] = [spacing, count];
+    }
+    return usual;
   }
 }

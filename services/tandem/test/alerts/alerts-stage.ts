@@ -1,6 +1,6 @@
 import { type AlertsPeer, until } from '@tandem/testing';
 
-/** A configuration whose groups are told of soon. */
+/** Returns a configuration with short group timers. */
 export function quickConfig(url: string, more = ''): string {
   return `
 route: { receiver: sink, group_by: [alertname], group_wait: 1s, group_interval: 2s, repeat_interval: 1h${more} }
@@ -8,7 +8,7 @@ receivers: [{ name: sink, webhook_configs: [{ url: '${url}' }] }]
 `;
 }
 
-/** Posts alerts that fire until they are posted with an end. */
+/** Posts an alert, which fires until it is posted again with `endsAt`. */
 export async function post(
   peer: Pick<AlertsPeer, 'url'>,
   labels: Readonly<Record<string, string>>,
@@ -23,13 +23,11 @@ export async function post(
   return response.status;
 }
 
-/** Names of the alerts an instance has. */
 export async function alertnames(peer: Pick<AlertsPeer, 'url'>): Promise<readonly string[]> {
   const alerts = (await get(peer, '/api/v2/alerts')) as readonly { readonly labels: { readonly alertname: string } }[];
   return alerts.map(({ labels }) => labels.alertname).toSorted();
 }
 
-/** What `status` says of the cluster. */
 export async function clusterOf(peer: Pick<AlertsPeer, 'url'>): Promise<{
   readonly status: string;
   readonly peers: readonly { readonly name: string; readonly address: string }[];
@@ -39,8 +37,8 @@ export async function clusterOf(peer: Pick<AlertsPeer, 'url'>): Promise<{
 }
 
 /**
- * Waits until each instance has looked into the notification log so many more times for each of its groups. It does
- * that at every flush, before it would send, so by then a second notification would have come.
+ * Waits until each instance has queried the notification log `times` more times per group. Every flush does that
+ * before sending, so a duplicate notification would have arrived by then.
  */
 export async function untilFlushed(peers: readonly Pick<AlertsPeer, 'url'>[], times = 3): Promise<void> {
   const waits = peers.map(async (peer) => {

@@ -10,7 +10,7 @@ import { runAmtool } from './amtool.ts';
 
 const describeWithAmtool = await requires(amtool34);
 
-describeWithAmtool('amtool, asked of tandem alerts', () => {
+describeWithAmtool('amtool against tandem alerts', () => {
   const folder = tempDir('alerts-amtool');
   let peer: AlertsPeer;
 
@@ -32,14 +32,14 @@ describeWithAmtool('amtool, asked of tandem alerts', () => {
     expect(shown).toContain(peer.clusterAddress);
   });
 
-  it('adds an alert, and finds it', async () => {
+  it('adds and queries an alert', async () => {
     await ask('alert', 'add', 'Added', 'team=db', '--annotation=summary=hello');
     await until(async () => (await alertnames(peer)).includes('Added'), { what: 'the alert' });
     expect(await ask('alert', 'query', 'team=db')).toMatch(/Added/u);
     expect(await ask('alert', 'query', 'team=web')).not.toMatch(/Added/u);
   });
 
-  it('adds a silence, finds it, and ends it', async () => {
+  it('adds, queries and expires a silence', async () => {
     const id = (await ask('silence', 'add', 'alertname=Added', '--comment=x', '--author=y')).trim();
     expect(id).toMatch(/^[\da-f-]{36}$/u);
     expect(await ask('silence', 'query')).toContain(id);
@@ -54,7 +54,7 @@ describeWithAmtool('amtool, asked of tandem alerts', () => {
     }
   });
 
-  it('takes silences from one instance and gives them to another', async () => {
+  it('exports and imports silences', async () => {
     await ask('silence', 'add', 'alertname=Carried', '--comment=x', '--author=y');
     const file = path.join(folder.path, 'silences.json');
     writeFileSync(file, await ask('silence', 'query', '-o', 'json'));

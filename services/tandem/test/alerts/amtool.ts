@@ -2,7 +2,7 @@ import { acquireBinary, runToEnd } from '@tandem/testing';
 
 const AMTOOL = { binary: 'amtool' };
 
-/** Runs amtool against an address: gives what it says, and fails where it ends with another code than 0. */
+/** Runs amtool against a URL and returns its output. Throws on a non-zero exit code. */
 export async function runAmtool(url: string, ...args: readonly string[]): Promise<string> {
   const command = await acquireBinary(AMTOOL);
   const all = [`--alertmanager.url=${url}`, ...args];

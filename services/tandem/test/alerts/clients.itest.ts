@@ -26,14 +26,14 @@ afterAll(async () => {
   await Promise.all([sink.stop(), refusing.stop(), folder.remove()]);
 });
 
-test('the end of an alert is told where repeat_interval is far shorter than group_interval', async () => {
+test('a resolved notification is sent even if repeat_interval is much shorter than group_interval', async () => {
   await post(peer, { alertname: 'Short' });
   await until(() => sink.count('Short') > 0, { what: 'the notification' });
   await post(peer, { alertname: 'Short' }, { endsAt: new Date().toISOString() });
   expect(await until(() => sink.count('Short', 'resolved') > 0, { what: 'the end' })).toBe(true);
 });
 
-test('metrics and webhooks get the version of the Alertmanager that Tandem stands in for', async () => {
+test('metrics and webhooks report the compatible Alertmanager version', async () => {
   await post(peer, { alertname: 'Version' });
   expect(await until(() => sink.userAgent, { what: 'a notification' })).toBe(`Alertmanager/${COMPATIBLE_VERSION}`);
   expect(await (await fetch(`${peer.url}/metrics`)).text()).toContain(
@@ -41,11 +41,11 @@ test('metrics and webhooks get the version of the Alertmanager that Tandem stand
   );
 });
 
-test('the start names the process id', () => {
+test('the startup message includes the process ID', () => {
   expect(peer.process.output.text).toContain(`pid=${peer.process.pid}`);
 });
 
-test('a webhook that fails again and again is logged once, and so is its recovery', async () => {
+test('a repeatedly failing webhook is logged once, and so is its recovery', async () => {
   refusing.status = 400;
   await post(peer, { alertname: 'Refused' });
   await until(() => refusing.count('Refused') >= 3, { what: 'three attempts' });
@@ -72,11 +72,11 @@ function silenceWith(count: number): string {
 
 test.each([
   ['a silence of megabytes', 'silences', silenceWith(100_000), /bytes of JSON/u],
-  ['a silence that fits into no record', 'silences', silenceWith(30_000), /limit: 900000 bytes/u],
+  ['a silence too large for a record', 'silences', silenceWith(30_000), /limit: 900000 bytes/u],
   ['a silence of thousands of expressions', 'silences', silenceWith(5000), /too large/u],
   ['a filter of many repetitions', `alerts?receiver=${'a{1000}'.repeat(100)}`, null, /too large/u],
   ['a post of a million alerts', 'alerts', `[${'{},'.repeat(1e6)}`, /JSON values/u],
-])('%s is refused before it is parsed or compiled', async (_, path, body, says) => {
+])('%s is rejected before it is parsed or compiled', async (_, path, body, says) => {
   const init = { method: body === null ? 'GET' : 'POST', headers: { 'content-type': 'application/json' }, body };
   const response = await fetch(`${peer.url}/api/v2/${path}`, init);
   expect([response.status, await response.text()]).toEqual([400, expect.stringMatching(says)]);

@@ -18,7 +18,7 @@ interface Stage {
   readonly peers: readonly AlertsPeer[];
 }
 
-/** Instances on one directory, and the webhook they all tell. */
+/** Starts instances that share a data directory and a webhook. */
 async function stage(names: readonly string[], flags: readonly string[] = []): Promise<Stage> {
   const folder = tempDir('alerts-cluster');
   cleanups.push(() => folder.remove());
@@ -53,7 +53,7 @@ async function deliveries({ sink, peers }: Pick<Stage, 'sink' | 'peers'>, names:
 }
 
 describe('three instances on one data directory', () => {
-  test('are one cluster: each alert is everywhere and told once, whoever got it', async () => {
+  test('form a cluster that shares every alert and notifies once, whichever instance received it', async () => {
     const { sink, peers } = await stage(['a', 'b', 'c']);
     for (const peer of peers) {
       const { status, peers: known } = await clusterOf(peer);
@@ -74,7 +74,7 @@ describe('three instances on one data directory', () => {
     expect(await deliveries({ sink, peers }, names)).toEqual([1, 1, 1, 1]);
   });
 
-  test('go on, once, for one that was killed before its webhook answered', async () => {
+  test('retry once for an instance that was killed before the webhook responded', async () => {
     const { sink, peers } = await stage(['a', 'b']);
     let open: () => void = () => undefined;
     sink.gate = new Promise((resolve) => {
@@ -87,13 +87,13 @@ describe('three instances on one data directory', () => {
     await sender.process.kill();
     sink.gate = undefined;
     open();
-    // Nobody knows whether it arrived: the other one goes on behind the claim, once.
+    // The first delivery is unconfirmed, so the other instance takes over the claim and sends once more.
     await until(() => sink.count('Killed') === 2, { what: 'the attempt of the other' });
     await untilFlushed(peers.filter((peer) => peer !== sender));
     expect(sink.count('Killed')).toBe(2);
   });
 
-  test('forget nothing when all are restarted: no alert, no silence, and nobody is told again', async () => {
+  test('keep alerts and silences across a full restart without notifying again', async () => {
     const { sink, peers } = await stage(['a', 'b']);
     await post(first(peers), { alertname: 'Kept' });
     expect(await deliveries({ sink, peers }, ['Kept'])).toEqual([1]);
@@ -122,7 +122,7 @@ describe('three instances on one data directory', () => {
 });
 
 describe('one instance', () => {
-  test('tells of the end as well, and where to by a configuration that was changed meanwhile', async () => {
+  test('sends the resolved notification to the receiver of the reloaded configuration', async () => {
     const { sink, peers } = await stage(['a']);
     const other = await WebhookSink.start();
     cleanups.push(() => other.stop());

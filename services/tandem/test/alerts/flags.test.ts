@@ -29,7 +29,7 @@ function error(...argv: readonly string[]): string {
 }
 
 describe('flags of tandem alerts', () => {
-  test('have the defaults of Alertmanager 0.34, but for the time between peers', () => {
+  test('have the defaults of Alertmanager 0.34, except for the peer timeout', () => {
     expect(values()).toMatchObject({
       'config.file': 'alertmanager.yml',
       'storage.path': 'data/',
@@ -43,14 +43,14 @@ describe('flags of tandem alerts', () => {
     });
   });
 
-  test('take their value behind a space or an equals sign', () => {
+  test('take their value after a space or an equals sign', () => {
     expect(values('--config.file', 'a.yml')['config.file']).toBe('a.yml');
     expect(values('--config.file=a=b.yml')['config.file']).toBe('a=b.yml');
     expect(values('--cluster.listen-address=')['cluster.listen-address']).toBe('');
     expect(values('--cluster.listen-address', '')['cluster.listen-address']).toBe('');
   });
 
-  test('are lists where upstream’s may be given again, and the default is then gone', () => {
+  test('are repeatable like Alertmanager’s, replacing the default', () => {
     expect(values('--web.listen-address=:1', '--web.listen-address', ':2')['web.listen-address']).toEqual([':1', ':2']);
     expect(values('--cluster.peer=a:1', '--cluster.peer=b:1')['cluster.peer']).toEqual(['a:1', 'b:1']);
   });
@@ -71,13 +71,13 @@ describe('flags of tandem alerts', () => {
     expect(values(`--data.retention=${text}`)['data.retention']).toBe(ms);
   });
 
-  test('whole numbers are cut at the point, as upstream cuts them', () => {
+  test('integers are truncated like in Alertmanager', () => {
     expect(values('--silences.max-silences=1e3')['silences.max-silences']).toBe(1000);
     expect(values('--silences.max-silences=1.5')['silences.max-silences']).toBe(1);
     expect(values('--silences.max-silences=-1')['silences.max-silences']).toBe(-1);
   });
 
-  // Each was seen on the running program.
+  // These messages were captured from a running Alertmanager.
   test.each([
     [['--foo'], "unknown long flag '--foo'"],
     [['--foo=1'], "unknown long flag '--foo'"],
@@ -99,11 +99,11 @@ describe('flags of tandem alerts', () => {
     [['--silences.max-silences=a'], 'strconv.ParseFloat: parsing "a": invalid syntax'],
     [['--log.level=foo'], 'unrecognized log level foo'],
     [['--log.format=x'], 'unrecognized log format x'],
-  ])('%j is refused as upstream refuses it', (argv, expected) => {
+  ])('%j is rejected with Alertmanager’s message', (argv, expected) => {
     expect(error(...argv)).toBe(expected);
   });
 
-  test('words are taken in any case', () => {
+  test('enum values are case-insensitive', () => {
     expect(values('--log.level=INFO')['log.level']).toBe('info');
   });
 
@@ -113,7 +113,7 @@ describe('flags of tandem alerts', () => {
     expect(error('--help', '--foo')).toBe("unknown long flag '--foo'");
   });
 
-  test('those of the Tandem configuration are passed on without their prefix', () => {
+  test('Tandem configuration flags are passed through without their prefix', () => {
     const outcome = parse('--tandem.stream.driver', 'kafka', '--no-tandem.ingest.strict', '--tandem.ingest.strict');
     expect(outcome).toMatchObject({
       kind: 'parsed',
@@ -124,13 +124,13 @@ describe('flags of tandem alerts', () => {
     expect(error('--tandem.stream.driver')).toBe("expected argument for flag '--tandem.stream.driver'");
   });
 
-  test('say in the help what they do, and which are without effect', () => {
+  test('are described in the help, which marks the ignored flags', () => {
     const help = formatFlagHelp('tandem alerts [<flags>]', ALERT_FLAGS);
     expect(help).toMatch(/^usage: tandem alerts \[<flags>\]\n/u);
     expect(help).toContain('--web.listen-address=:9093 ...');
     expect(help).toContain('--[no-]log.silences');
     expect(help).toContain('--cluster.listen-address=0.0.0.0:9094');
-    expect(help.replaceAll(/\s+/gu, ' ')).toContain('Accepted, without effect: instances meet in the log');
+    expect(help.replaceAll(/\s+/gu, ' ')).toContain('Accepted but ignored: instances coordinate through the log');
     for (const line of help.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   });
 });

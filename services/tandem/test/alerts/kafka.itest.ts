@@ -20,7 +20,7 @@ import { WebhookSink } from './webhook-sink.ts';
 
 const describeWithKafka = await requires(kafka);
 
-describeWithKafka('two instances of directories of their own, on Kafka', () => {
+describeWithKafka('two instances with separate directories on Kafka', () => {
   const folders = [tempDir('alerts-kafka-a'), tempDir('alerts-kafka-b')];
   const peers: AlertsPeer[] = [];
   let broker: Kafka;
@@ -39,7 +39,7 @@ describeWithKafka('two instances of directories of their own, on Kafka', () => {
         if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
       }
       const flags = [`--tandem.config-file=${file}`, '--cluster.peer-timeout=1s'];
-      // The first one never gets to send, so the kill cannot fall between a notification and its record.
+      // The first instance never sends, so it cannot be killed between a notification and its record.
       const routes = index === 0 ? ', routes: [{ group_wait: 1h }]' : '';
       peers.push(
         await launchAlerts({ name: index === 0 ? 'a' : 'b', config: quickConfig(sink.url, routes), dir, flags }),
@@ -53,7 +53,7 @@ describeWithKafka('two instances of directories of their own, on Kafka', () => {
     for (const folder of folders) await folder.remove();
   });
 
-  test('are one cluster, and tell of an alert once, also when the one that got it is killed', async () => {
+  test('form a cluster and notify once, even if the receiving instance is killed', async () => {
     const [a, b] = peers;
     if (a === undefined || b === undefined) throw new Error('no peers');
     const known = async () => (await clusterOf(b)).peers.map(({ name }) => name).toSorted();
@@ -67,7 +67,7 @@ describeWithKafka('two instances of directories of their own, on Kafka', () => {
     await until(async () => (await known()).join() === 'b', { what: 'b alone' });
   });
 
-  test('an instance whose topics are missing ends at its start, and says how they are made', async () => {
+  test('an instance exits at startup if topics are missing, and explains how to create them', async () => {
     const dir = folders[0]?.path ?? '.';
     const file = path.join(dir, 'missing.yaml');
     writeFileSync(path.join(dir, 'missing.yml'), quickConfig(sink.url));
@@ -77,7 +77,7 @@ describeWithKafka('two instances of directories of their own, on Kafka', () => {
     );
     const flags = [`--tandem.config-file=${file}`, '--config.file=missing.yml', '--web.listen-address=127.0.0.1:0'];
     const { exit, output } = await runTandem(['alerts', ...flags], { cwd: dir });
-    expect(output).toMatch(/missing: \\?"tandem topics create\\?" makes what is missing/u);
+    expect(output).toMatch(/missing: run \\?"tandem topics create\\?"/u);
     expect(exit.code).toBe(1);
   });
 });

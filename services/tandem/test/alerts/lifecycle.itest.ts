@@ -48,15 +48,15 @@ async function metric(peer: AlertsPeer, name: string): Promise<number> {
   return Number(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'mu').exec(text)?.[1]);
 }
 
-describe('P1: tandem alerts, asked what it is', () => {
-  test('says its flags in the shape of upstream', async () => {
+describe('P1: the command line of tandem alerts', () => {
+  test('prints help in Alertmanager’s format', async () => {
     const { exit, output } = await run('--help');
     expect(exit.code).toBe(0);
     expect(output).toMatch(/^usage: tandem alerts \[<flags>\]/u);
     expect(output).toContain('--config.file=alertmanager.yml');
   });
 
-  test('says its version, to itself and not to the program above', async () => {
+  test('handles --version itself', async () => {
     const { exit, output } = await run('--web.timeout=5', '--version');
     expect({ code: exit.code, output }).toMatchObject({
       code: 0,
@@ -64,7 +64,7 @@ describe('P1: tandem alerts, asked what it is', () => {
     });
   });
 
-  test('refuses what it does not know with 1 and a line that says so', async () => {
+  test('exits with 1 on an unknown flag', async () => {
     const { exit, output } = await run('--foo');
     expect([exit.code, output]).toEqual([1, "tandem alerts: error: unknown long flag '--foo', try --help\n"]);
   });
@@ -75,17 +75,17 @@ describe('P1: tandem alerts, asked what it is', () => {
       ['--config.file=bad.yml'],
       /err="error loading configuration file: bad\.yml:2:1: field foo not found/u,
     ],
-    ['a configuration that is not there', ['--config.file=none.yml'], /err=.*none\.yml/u],
+    ['a missing configuration', ['--config.file=none.yml'], /err=.*none\.yml/u],
     [
-      'a feature nobody knows',
+      'an unknown feature',
       ['--config.file=bad.yml', '--enable-feature=xx'],
       /unknown option 'xx' for --enable-feature/u,
     ],
-    ['an address that is none', ['--web.listen-address=abc'], /cannot listen on/u],
-    ['an external URL that is none', ['--web.external-url=foo'], /failed to determine external URL/u],
+    ['an invalid address', ['--web.listen-address=abc'], /cannot listen on/u],
+    ['an invalid external URL', ['--web.external-url=foo'], /failed to determine external URL/u],
     ['a web configuration with a problem', ['--config.file=good.yml', '--web.config.file=bad.yml'], /bad\.yml/u],
     ['a Tandem configuration with a problem', ['--tandem.stream.driver=carrier-pigeon'], /stream\.driver/u],
-  ])('ends with 1 at %s', async (_what, flags, line) => {
+  ])('exits with 1 on %s', async (_what, flags, line) => {
     const dir = folders[0]?.path ?? '.';
     writeFileSync(path.join(dir, 'bad.yml'), 'route: { receiver: a }\nfoo: 1\nreceivers: [{ name: a }]\n');
     writeFileSync(path.join(dir, 'good.yml'), CONFIG);
@@ -96,8 +96,8 @@ describe('P1: tandem alerts, asked what it is', () => {
   });
 });
 
-describe('a process of tandem alerts', () => {
-  test('P2, P3: says where it listens in logfmt, answers, and ends with 0 at SIGTERM', async () => {
+describe('a running tandem alerts', () => {
+  test('P2, P3: logs its address in logfmt, becomes ready and exits with 0 on SIGTERM', async () => {
     const peer = await start();
     const [line] = await peer.process.waitForLine(/^time=\S+ level=INFO msg="Listening on".*$/mu);
     expect(line).toContain(`address=${new URL(peer.url).host}`);
@@ -105,7 +105,7 @@ describe('a process of tandem alerts', () => {
     expect(await peer.process.stop()).toEqual({ code: 0, signal: null });
   });
 
-  test('listens on all the addresses it is told', async () => {
+  test('listens on all configured addresses', async () => {
     const port = await freePort();
     const peer = await start({ flags: [`--web.listen-address=127.0.0.1:${port}`] });
     for (const url of [peer.url, `http://127.0.0.1:${port}`]) {
@@ -113,14 +113,14 @@ describe('a process of tandem alerts', () => {
     }
   });
 
-  test('serves below a prefix, and sends who comes without it there', async () => {
+  test('serves under a route prefix and redirects the root to it', async () => {
     const peer = await start({ flags: ['--web.external-url=http://example.org/am/'] });
     expect((await fetch(`${peer.url}/am/api/v2/status`)).status).toBe(200);
     expect((await fetch(`${peer.url}/am/metrics`)).status).toBe(200);
     expect((await fetch(`${peer.url}/`, { redirect: 'manual' })).headers.get('location')).toBe('/am');
   });
 
-  test('P4: takes another configuration at SIGHUP and at POST /-/reload, and keeps the old one where the new one is bad', async () => {
+  test('P4: reloads on SIGHUP and POST /-/reload, and keeps the old configuration if the new one is invalid', async () => {
     const peer = await start();
     const hash = await metric(peer, 'alertmanager_config_hash');
     writeFileSync(peer.configFile, CONFIG.replace('1h', '2h'));
@@ -139,7 +139,7 @@ describe('a process of tandem alerts', () => {
     expect((await fetch(`${peer.url}/-/reload`)).status).toBe(405);
   });
 
-  test('asks for passwords where the web configuration has users', async () => {
+  test('requires a password if the web configuration has users', async () => {
     const folder = tempDir('alerts-users');
     folders.push(folder);
     const file = path.join(folder.path, 'web.yml');
@@ -150,7 +150,7 @@ describe('a process of tandem alerts', () => {
     expect((await fetch(`${peer.url}/-/healthy`, { headers: { authorization } })).status).toBe(200);
   });
 
-  test('reads the Tandem configuration: labels that are dropped at intake make one alert of two', async () => {
+  test('merges alerts that differ only in alerts.drop_labels', async () => {
     const folder = tempDir('alerts-dropped');
     folders.push(folder);
     const file = path.join(folder.path, 'tandem.yaml');

@@ -13,7 +13,7 @@ import { requires } from '@tandem/testing/suites';
 import { post, quickConfig } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';
 
-/** What the alerting rules and dashboards of Alertmanager's mixin ask for, and whoever watches its notifications. */
+/** The metrics used by the Alertmanager mixin and by common notification monitoring. */
 const WATCHED = [
   'alertmanager_alerts',
   'alertmanager_alerts_received_total',
@@ -34,8 +34,12 @@ const WATCHED = [
   'alertmanager_nflog_queries_total',
   'alertmanager_nflog_query_errors_total',
 ];
-/** Gauges without labels that are there in a cluster alone. */
-const OF_CLUSTERS = ['alertmanager_cluster_members', 'alertmanager_cluster_failed_peers', 'alertmanager_peer_position'];
+/** Unlabelled gauges that Alertmanager exposes only when clustered. */
+const CLUSTER_GAUGES = [
+  'alertmanager_cluster_members',
+  'alertmanager_cluster_failed_peers',
+  'alertmanager_peer_position',
+];
 
 const describeWithPeers = await requires(alertmanager34);
 
@@ -60,13 +64,13 @@ describeWithPeers('the metrics of tandem alerts', () => {
     await folder.remove();
   });
 
-  test('are those of Alertmanager 0.34 that people watch: names, types, labels and their values', async () => {
+  test('match Alertmanager 0.34 in names, types, labels and label values', async () => {
     const [theirs, own] = [await scrape(upstream), await scrape(ours)];
     for (const name of WATCHED) {
       expect(seriesOf(theirs, name)).not.toEqual([]);
       expect(seriesOf(own, name)).toEqual(seriesOf(theirs, name));
     }
-    for (const name of OF_CLUSTERS) expect(seriesOf(own, name)).toEqual([`# TYPE ${name} gauge`, `${name} `]);
+    for (const name of CLUSTER_GAUGES) expect(seriesOf(own, name)).toEqual([`# TYPE ${name} gauge`, `${name} `]);
   });
 });
 
@@ -74,7 +78,7 @@ async function scrape({ url }: Pick<Peer, 'url'>): Promise<string> {
   return (await fetch(`${url}/metrics`)).text();
 }
 
-/** Type and series of a metric, with their labels in one order; values differ. */
+/** Returns a metric's type and series, with sorted labels and without sample values. */
 function seriesOf(text: string, name: string): readonly string[] {
   const ofName = new RegExp(String.raw`^(?:# TYPE )?${name}(?:_bucket|_sum|_count)?[ {]`, 'u');
   return text

@@ -19,13 +19,13 @@ import { WebhookSink } from './webhook-sink.ts';
 
 const describeWithPrometheus = await requires(prometheus);
 
-/** How often a Prometheus behind the balancer sends an alert that fires again. */
+/** The alert resend delay of the Prometheus servers that use the load balancer. */
 const RESEND_MS = 2000;
 
-/** The distribution's Prometheus, and the newest one there is. */
+/** The distribution's Prometheus and the latest release. */
 const VERSIONS = [{ packaged: true }, { packaged: false }] as const;
 
-/** A Prometheus that tells some targets of the alerts in files of rules. */
+/** Configures a Prometheus that sends its alerts to the given targets. */
 function prometheusConfig(targets: readonly string[], rules: string): string {
   return `
 global: { evaluation_interval: 1s, scrape_interval: 5s, external_labels: { replica: here } }
@@ -36,12 +36,12 @@ alerting:
 `;
 }
 
-/** An alert that fires once Prometheus has found where to send it: what fires before is sent again a minute later. */
+/** The alert waits for Alertmanager discovery. If it fired earlier, it would only be resent a minute later. */
 function rule(alert: string, holdFor = '8s'): string {
   return `groups: [{ name: ${alert}, rules: [{ alert: ${alert}, expr: vector(1), for: ${holdFor}, labels: { severity: page } }] }]\n`;
 }
 
-describeWithPrometheus('pairs of real Prometheus and three instances', () => {
+describeWithPrometheus('real Prometheus pairs with three instances', () => {
   const folder = tempDir('alerts-prometheus');
   const peers: AlertsPeer[] = [];
   const direct: PrometheusPeer[] = [];
@@ -64,7 +64,7 @@ describeWithPrometheus('pairs of real Prometheus and three instances', () => {
     write('direct.rules', rule('AlwaysFiring'));
     write('balanced-1.rules', rule('Balanced'));
     const hosts = ports().map((port) => `127.0.0.1:${port}`);
-    // One tells them all, as is done with Alertmanager; the other one of them.
+    // One replica sends to all instances, as is usual with Alertmanager. The other sends to just one.
     for (const targets of [hosts, hosts.slice(0, 1)]) {
       const config = prometheusConfig(targets, path.join(folder.path, 'direct.rules'));
       direct.push(await launchPrometheus({ config }));
@@ -83,7 +83,7 @@ describeWithPrometheus('pairs of real Prometheus and three instances', () => {
     await folder.remove();
   });
 
-  it('make one notification of one alert, and every instance has it', async () => {
+  it('produce one notification per alert, and every instance has the alert', async () => {
     await until(() => sink.count('AlwaysFiring') > 0, { what: 'the notification' });
     for (const peer of peers) {
       const has = async () => (await alertnames(peer)).includes('AlwaysFiring');
@@ -95,9 +95,9 @@ describeWithPrometheus('pairs of real Prometheus and three instances', () => {
     expect(delivery?.alerts.map(({ labels }) => labels)).toEqual([{ alertname: 'AlwaysFiring', severity: 'page' }]);
   });
 
-  it('behind a TCP balancer are told of once for each alert, also while an instance is killed', async () => {
+  it('notify once per alert behind a TCP load balancer, even when an instance is killed', async () => {
     await until(() => sink.count('Balanced') > 0, { what: 'the first notification' });
-    // They connect anew each time they send: some of them may not have had their turn at the first notification.
+    // Prometheus reconnects for every send, so some instances may not have had a connection yet.
     await until(() => ports().every((port) => balancer.taken(port) > 0), { what: 'a connection to each' });
     await untilFlushed(peers);
     await peers[0]?.process.kill();
@@ -105,7 +105,7 @@ describeWithPrometheus('pairs of real Prometheus and three instances', () => {
     for (const one of balanced) expect((await fetch(`${one.url}/-/reload`, { method: 'POST' })).status).toBe(200);
     await until(() => sink.count('AmidTheKill') > 0, { what: 'the second notification' });
     await peers[0]?.process.start();
-    // Six flushes take longer than an alert lives that is not sent again.
+    // An alert that was not resent would expire within six flushes.
     await untilFlushed(peers, 6);
     const counts = ['Balanced', 'AmidTheKill'].flatMap((name) => [sink.count(name), sink.count(name, 'resolved')]);
     expect(counts).toEqual([1, 0, 1, 0]);

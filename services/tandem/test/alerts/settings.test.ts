@@ -2,15 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 import { buildRoutes, type Route } from '@tandem/alertmanager';
 import { readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager/config';
 
-import { alertsSettings, listenAddresses } from '../../src/alerts/alert-settings.ts';
-import { configHashMetric } from '../../src/alerts/config-hash.ts';
-import { webAddress } from '../../src/alerts/external-url.ts';
-import { parseFeatures } from '../../src/alerts/features.ts';
+import { alertsSettings, listenAddresses, parseFeatures, webAddress } from '../../src/alerts/settings.ts';
+import { configHashMetric } from '../../src/alerts/config-file.ts';
 import { ALERT_FLAGS, type AlertFlags } from '../../src/alerts/flags/alert-flags.ts';
 import { parseFlags } from '../../src/alerts/flags/parse-flags.ts';
-import { alertsInstance } from '../../src/alerts/instance.ts';
-import { peersElsewhere } from '../../src/alerts/peers-elsewhere.ts';
-import { intervalWarnings } from '../../src/compose/alerts/interval-warnings.ts';
+import { alertsInstance, remotePeers } from '../../src/alerts/instance.ts';
+import { intervalWarnings } from '../../src/alerts/active-config.ts';
 
 function flagsOf(...argv: readonly string[]): AlertFlags {
   const outcome = parseFlags(argv, { flags: ALERT_FLAGS, prefix: 'tandem.', isPrefixedSwitch: () => undefined });
@@ -20,7 +17,7 @@ function flagsOf(...argv: readonly string[]): AlertFlags {
 
 const HOUR_MS = 3_600_000;
 
-/** A routing tree with routes below its root. */
+/** Builds a routing tree with the given child routes. */
 function routesOf(routes: string): Route {
   const outcome = readAlertmanagerConfig(`route: { receiver: r, routes: [${routes}] }\nreceivers: [{ name: r }]\n`);
   if (!outcome.ok) throw new Error(JSON.stringify(outcome));
@@ -31,14 +28,14 @@ const FACTS = { hostname: 'am-0', machineAddress: '10.0.0.7', webPort: 9093, ran
 const instance = (...argv: readonly string[]) => alertsInstance(flagsOf(...argv), FACTS);
 
 describe('the name of an instance', () => {
-  test('is the one it is given, else its address, else its machine and port', () => {
+  test('is the peer name, else the advertise address, else the hostname and port', () => {
     expect(instance('--cluster.peer-name=a', '--cluster.advertise-address=h:1').name).toBe('a');
     expect(instance('--cluster.advertise-address=h:1').name).toBe('h:1');
     expect(instance().name).toBe('am-0:9093');
     expect(alertsInstance(flagsOf(), { ...FACTS, webPort: 0 }).name).toBe('am-0:f00d');
   });
 
-  test('goes with an address others can read: the machine’s where it listens on all', () => {
+  test('comes with the machine’s address if the listen address is a wildcard', () => {
     expect(instance().address).toBe('10.0.0.7:9094');
     expect(instance('--cluster.listen-address=:9999').address).toBe('10.0.0.7:9999');
     expect(instance('--cluster.listen-address=127.0.0.1:9999').address).toBe('127.0.0.1:9999');
@@ -47,7 +44,7 @@ describe('the name of an instance', () => {
   });
 });
 
-describe('the address people reach an instance by', () => {
+describe('the external URL', () => {
   const parts = { externalUrl: '', routePrefix: undefined, hostname: 'am-0', port: 9093 };
 
   test.each([
@@ -62,18 +59,18 @@ describe('the address people reach an instance by', () => {
     expect(webAddress({ ...parts, ...given })).toEqual({ ok: true, value });
   });
 
-  test.each(['foo', 'ftp://x.org', ':9093', 'http://', 'https:///am'])('%s is none', (externalUrl) => {
+  test.each(['foo', 'ftp://x.org', ':9093', 'http://', 'https:///am'])('%s is invalid', (externalUrl) => {
     expect(webAddress({ ...parts, externalUrl })).toMatchObject({ ok: false });
   });
 
-  test('is refused without telling a password', () => {
+  test('is rejected without revealing a password', () => {
     const outcome = webAddress({ ...parts, externalUrl: 'ftp://u:hunter2@x.org' });
     expect(JSON.stringify(outcome)).not.toContain('hunter2');
   });
 });
 
 describe('features', () => {
-  test('are read by commas, as upstream', () => {
+  test('are parsed as a comma-separated list, like in Alertmanager', () => {
     expect(parseFeatures('')).toMatchObject({ value: { matcherMode: 'default' } });
     expect(parseFeatures('classic-mode,receiver-name-in-metrics,auto-gomemlimit')).toEqual({
       ok: true,
@@ -104,14 +101,14 @@ describe('settings', () => {
   } as const;
   const settings = (...argv: readonly string[]) => alertsSettings(flagsOf(...argv), NO_FEATURES, TANDEM);
 
-  test('are those of the flags and of the Tandem configuration', () => {
+  test('combine the flags and the Tandem configuration', () => {
     expect(settings('--cluster.label=x', '--cluster.listen-address=', '--cluster.peer-timeout=1s')).toMatchObject({
       ok: true,
       value: { cluster: 'x', clusterDisabled: true, stepMs: 1000, mode: 'owners', dropLabels: new Set(['replica']) },
     });
   });
 
-  test('of no limit are nothing, whichever way they are said', () => {
+  test('treat a negative limit as no limit', () => {
     expect(settings('--silences.max-silences=-5')).toMatchObject({ value: { maxSilences: 0 } });
   });
 
@@ -119,7 +116,7 @@ describe('settings', () => {
     expect(settings(`--${name}=0s`)).toMatchObject({ ok: false, error: `--${name} must be positive` });
   });
 
-  test('addresses are read, and refused with what they should be', () => {
+  test('listen addresses are parsed and validated', () => {
     expect(listenAddresses([':9093', '[::1]:1'])).toEqual({
       ok: true,
       value: [
@@ -132,7 +129,7 @@ describe('settings', () => {
   });
 });
 
-test('intervals that are rarely meant are told of, by route', () => {
+test('suspicious intervals produce a warning per route', () => {
   const warnings = intervalWarnings(
     routesOf('{ repeat_interval: 300h }, { group_interval: 2h, repeat_interval: 1h }'),
     120 * HOUR_MS,
@@ -144,13 +141,13 @@ test('intervals that are rarely meant are told of, by route', () => {
   expect(intervalWarnings(routesOf(''), 120 * HOUR_MS)).toEqual([]);
 });
 
-test('the hash of a configuration is upstream’s', () => {
-  // alertmanager_config_hash 1.29524931035765e+14, as 0.34 gave it for this file.
+test('the configuration hash matches Alertmanager’s', () => {
+  // Alertmanager 0.34 reports alertmanager_config_hash 1.29524931035765e+14 for this file.
   const file = "route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]\n";
   expect(configHashMetric(file)).toBe(129_524_931_035_765);
 });
 
-test('peers are elsewhere when no address of theirs is this machine’s', async () => {
+test('peers are remote unless they resolve to this machine', async () => {
   const machine = { hostname: 'am-0', addresses: new Set(['10.0.0.7', '::1']) };
   const names = new Map([
     ['am-1', ['10.0.0.8']],
@@ -158,6 +155,6 @@ test('peers are elsewhere when no address of theirs is this machine’s', async 
   ]);
   const resolve = (host: string) => Promise.resolve(names.get(host) ?? [host]);
   const peers = ['am-0:9094', 'localhost:1', '127.0.0.1:2', '[::1]:3', 'self:4', 'am-1:5', '10.0.0.9:6'];
-  expect(await peersElsewhere(peers, machine, resolve)).toEqual(['am-1:5', '10.0.0.9:6']);
-  expect(await peersElsewhere(['gone:1'], machine, () => Promise.reject(new Error('ENOTFOUND')))).toEqual(['gone:1']);
+  expect(await remotePeers(peers, machine, resolve)).toEqual(['am-1:5', '10.0.0.9:6']);
+  expect(await remotePeers(['gone:1'], machine, () => Promise.reject(new Error('ENOTFOUND')))).toEqual(['gone:1']);
 });

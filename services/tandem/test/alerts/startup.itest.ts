@@ -5,7 +5,7 @@ import { launchAlerts, runTandem, tempDir, type AlertsPeer } from '@tandem/testi
 
 import { quickConfig } from './alerts-stage.ts';
 
-/** Says on standard error what is loaded. */
+/** Prints every loaded module to standard error. */
 const HOOK = `
 import { writeSync } from 'node:fs';
 export async function load(url, context, next) {
@@ -34,13 +34,13 @@ test.each([
   ['a driver of Kafka or Redis', /\/dist\/(?:kafka|redis)\//u],
   ['the other services', /\/services\/(?:ingest|dedup|forward)\/|\/libs\/remote-write\//u],
   ['the other commands', /\/node_modules\/commander\/|\/program\.js/u],
-])('P7: a start with an embedded log does not load %s', (_what, pattern) => {
+])('P7: starting with an embedded log does not load %s', (_what, pattern) => {
   const loaded = loadedBy(peer.process.output.text);
   expect(loaded).toContainEqual(expect.stringMatching(/\/log\/dist\/embedded\//u));
   expect(loaded.filter((line) => pattern.test(line))).toEqual([]);
 });
 
-test('P7: the help of the command line loads neither services nor drivers', async () => {
+test('P7: --help loads neither services nor drivers', async () => {
   const { exit, output } = await runTandem(['--help'], { cwd: folder.path, env: ENV });
   expect(exit.code).toBe(0);
   const loaded = loadedBy(output);
@@ -50,7 +50,7 @@ test('P7: the help of the command line loads neither services nor drivers', asyn
   expect(loaded.filter((line) => unwanted.test(line))).toEqual([]);
 });
 
-/** Lists the modules that were loaded. A file of the bundle stands for the sources in its map. */
+/** Lists the loaded modules, expanding each bundle chunk to the sources in its source map. */
 function loadedBy(output: string): readonly string[] {
   return [...output.matchAll(/^loads (.*)$/gmu)].flatMap(([, url = '']) => {
     if (!url.includes('/dist/bundle/') || !existsSync(new URL(`${url}.map`))) return [url];

@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { SYSTEM_ALERTS_CLOCK } from '../../src/compose/alerts/system-clock.ts';
+import { SYSTEM_ALERTS_CLOCK } from '../../src/alerts/parts.ts';
 
 const sleep = (ms: number, signal: AbortSignal): Promise<boolean> => SYSTEM_ALERTS_CLOCK.sleep(ms, signal);
 
-describe('a wait by the clock of the machine', () => {
-  it('ends when its time has come, at once where that is over', async () => {
+describe('sleeping on the system clock', () => {
+  it('ends after the delay, or immediately if it is negative', async () => {
     await expect(sleep(1, new AbortController().signal)).resolves.toBe(true);
     await expect(sleep(-1, new AbortController().signal)).resolves.toBe(true);
   });
 
-  it('ends when its signal aborts, or has before, however long it is', async () => {
+  it('ends when the signal is aborted, however long the delay is', async () => {
     const ending = new AbortController();
     const waits = [sleep(1000, ending.signal), sleep(Number.MAX_SAFE_INTEGER, ending.signal)];
     ending.abort();

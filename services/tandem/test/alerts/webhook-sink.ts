@@ -1,7 +1,6 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 
-/** A notification as a webhook gets it. */
 export interface Delivery {
   readonly receiver: string;
   readonly status: 'firing' | 'resolved';
@@ -10,12 +9,11 @@ export interface Delivery {
   readonly alerts: readonly { readonly status: string; readonly labels: Readonly<Record<string, string>> }[];
 }
 
-/** A webhook that keeps what it is told. */
+/** A webhook that records its deliveries. */
 export class WebhookSink {
   readonly deliveries: Delivery[] = [];
-  /** What requests wait for before they are answered. */
+  /** Responses are held until this resolves. */
   gate: Promise<void> | undefined;
-  /** Status of the answers. */
   status = 200;
   userAgent: string | undefined;
   readonly #server: Server;
@@ -24,7 +22,6 @@ export class WebhookSink {
     this.#server = server;
   }
 
-  /** Listens on a free port of the loopback. */
   static async start(): Promise<WebhookSink> {
     const server = createServer();
     await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
@@ -45,7 +42,7 @@ export class WebhookSink {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
   }
 
-  /** How often a group of the alert was delivered in a status. */
+  /** Counts the deliveries with this status that contain the alert. */
   count(alertname: string, status: 'firing' | 'resolved' = 'firing'): number {
     const fits = ({ labels }: Delivery['alerts'][number]): boolean => labels['alertname'] === alertname;
     return this.deliveries.filter((delivery) => delivery.status === status && delivery.alerts.some(fits)).length;

@@ -1,4 +1,4 @@
-/** A configuration as people have them: with files, anchors, an exporter that probes others, and the server itself. */
+/** A realistic configuration with files, anchors, a probing exporter and self-scraping. */
 export const BASE = `
 global:
   scrape_interval: 15s

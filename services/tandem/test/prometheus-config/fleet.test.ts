@@ -6,8 +6,7 @@ import { emitYaml } from '@tandem/alertmanager/go-yaml';
 import { tempDir } from '@tandem/testing';
 
 import { fleetConfigs } from '../../src/prometheus-config/fleet.ts';
-import { movePaths } from '../../src/prometheus-config/move-paths.ts';
-import { readBase } from '../../src/prometheus-config/read-base.ts';
+import { movePaths, readBase } from '../../src/prometheus-config/command.ts';
 import { BASE } from './base.ts';
 
 const dir = tempDir('prometheus-config');
@@ -44,19 +43,19 @@ describe('the configurations of two shards with two replicas', () => {
     ]);
   });
 
-  it('name each server by labels, and to Tandem by its address', () => {
+  it('identify each server in its labels and its remote-write URL', () => {
     const text = texts.get('prometheus-1-b.yml');
     expect(text).toContain('    cluster: prod\n    region: "01"\n    worker: "1"\n    __replica__: b\n');
     expect(text).toContain('url: http://tandem:9460/api/v1/write?cluster=prod-1&replica=b\n');
   });
 
-  it('take the replica out of alerts, and keep the alertmanagers', () => {
+  it('drop the replica label from alerts and keep the alertmanagers', () => {
     expect(texts.get('prometheus-0-a.yml')).toContain(
       '      - alertmanager:9093\n  alert_relabel_configs:\n  - action: labeldrop\n    regex: __replica__\n',
     );
   });
 
-  it('divide targets behind the relabeling that a job has, also where it is merged in', () => {
+  it('shard targets after a job’s own relabeling, including merged rules', () => {
     const text = texts.get('prometheus-0-a.yml') ?? '';
     expect(
       text.match(/target_label: host\n {2}- source_labels:\n {4}- __address__\n {4}- __param_target\n/gu),
@@ -64,7 +63,7 @@ describe('the configurations of two shards with two replicas', () => {
     expect(text.match(/modulus: 2/gu)).toHaveLength(4);
   });
 
-  it('let one server read what is recorded', () => {
+  it('include a global server that federates', () => {
     expect(texts.get('prometheus-global.yml')).toContain(
       'honor_labels: true\n  scheme: https\n  metrics_path: /x/federate\n',
     );
@@ -85,14 +84,14 @@ describe('the configurations of a tenant’s servers', () => {
     expect(worker).toContain('/api/v1/write?cluster=prod-0&replica=a\n');
   });
 
-  it('say whose they are, where they write and where they read', () => {
+  it('send the tenant header for remote write and federation', () => {
     expect(worker).toContain('  headers:\n    X-Scope-OrgID: team1\n');
     expect(global).toContain('  http_headers:\n    X-Scope-OrgID:\n      values:\n      - team1\n');
   });
 });
 
-describe('a configuration that is put elsewhere', () => {
-  it('names the same files', () => {
+describe('a configuration written to another directory', () => {
+  it('refers to the same files', () => {
     const text = emitYaml(movePaths(base(BASE), '/etc/prometheus', '/etc/fleet'));
     expect(text).toContain('rule_files:\n- ../prometheus/rules.yml\n');
     expect(text).toContain('ca_file: ../prometheus/ca.crt\n');
@@ -100,9 +99,9 @@ describe('a configuration that is put elsewhere', () => {
   });
 });
 
-describe('a base is refused', () => {
+describe('a base is rejected', () => {
   it.each([
-    ['', 'there is nothing in it'],
+    ['', 'the file is empty'],
     ['global: [', '1:'],
     ['global: {}', 'global.external_labels needs the label "cluster"'],
     ['global: {external_labels: {cluster: a}}\nscrape_config_files: [a.yml]', 'would be scraped by all servers'],

@@ -10,7 +10,7 @@ import { BASE } from './base.ts';
 const SHARDS = 3;
 const describeWithPromtool = await requires(promtool3);
 
-describeWithPromtool('of the configurations that are written', () => {
+describeWithPromtool('the generated configurations', () => {
   const dir = tempDir('prometheus-config-peers');
   const output = path.join(dir.path, 'fleet');
 
@@ -22,7 +22,7 @@ describeWithPromtool('of the configurations that are written', () => {
   });
   afterAll(() => dir.remove());
 
-  it('each is one to promtool', async () => {
+  it('pass promtool check config', async () => {
     const files = readdirSync(output).map((name) => path.join(output, name));
     expect(files).toHaveLength(SHARDS * 2 + 1);
     expect(await runPromtool('check', 'config', ...files)).toMatchObject({ exitCode: 0 });
@@ -32,7 +32,7 @@ describeWithPromtool('of the configurations that are written', () => {
     ['node', 8, 1],
     ['probes', 6, 1],
     ['prometheus', 1, SHARDS],
-  ])('the targets of the job %s, %d of them, are scraped by %d servers each', async (job, targets, servers) => {
+  ])('job %s has %d targets, each scraped by %d servers', async (job, targets, servers) => {
     const scraped: string[] = [];
     for (let shard = 0; shard < SHARDS; shard++) {
       const file = path.join(output, `prometheus-${shard}-a.yml`);

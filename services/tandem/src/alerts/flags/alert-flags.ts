@@ -1,130 +1,151 @@
-import { decimal, duration, integer, optionalText, text, texts, toggle, word } from './flag-kinds.ts';
-import { type FlagValues } from './flag.ts';
+import { decimal, duration, type FlagValues, integer, optionalText, text, texts, toggle, word } from './flag.ts';
+import type { ParsedFlags } from './parse-flags.ts';
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 
-const NO_GOSSIP = 'instances meet in the log, they do not gossip.';
+const NO_GOSSIP = 'instances coordinate through the log instead of gossip.';
 
 const STORAGE_FLAGS = {
-  'config.file': text('alertmanager.yml', { help: 'The configuration of alerts: routes, receivers, inhibition.' }),
+  'config.file': text('alertmanager.yml', {
+    help: 'Alertmanager configuration file, with routes, receivers and inhibition rules.',
+  }),
   'storage.path': text('data/', {
-    help: 'Directory of the embedded log. Snapshots of an Alertmanager that lie here are taken over at the first start.',
+    help: 'Directory of the embedded log. Alertmanager snapshots in it are imported on the first start.',
   }),
   'data.retention': duration('120h', 120 * HOUR_MS, {
-    help: 'How long silences are kept after their end, and entries of the notification log at most.',
+    help: 'Retention of expired silences, and maximum retention of notification log entries.',
   }),
   'data.maintenance-interval': duration('15m', 15 * MINUTE_MS, {
-    help: 'Time between two sweeps of silences and entries of the notification log that are past their retention.',
+    help: 'Interval between garbage collections of silences and the notification log.',
   }),
 };
 
 const LIMIT_FLAGS = {
-  'silences.max-silences': integer(0, { help: 'Most silences, expired ones included. 0 or less: no limit.' }),
-  'silences.max-silence-size-bytes': integer(0, { help: 'Largest silence, bytes. 0 or less: no limit.' }),
-  'log.silences': toggle({ help: 'Log every silence that is set or ended here, and by whom it was made.' }),
-  'alerts.gc-interval': duration('30m', 30 * MINUTE_MS, { help: 'Time between two sweeps of alerts that are over.' }),
-  'alerts.per-alertname-limit': integer(0, { help: 'Most alerts of one alert name. 0 or less: no limit.' }),
+  'silences.max-silences': integer(0, {
+    help: 'Maximum number of silences, including expired ones. 0 or less means no limit.',
+  }),
+  'silences.max-silence-size-bytes': integer(0, {
+    help: 'Maximum size of a silence in bytes. 0 or less means no limit.',
+  }),
+  'log.silences': toggle({ help: 'Log every silence that is set or expired on this instance, with its author.' }),
+  'alerts.gc-interval': duration('30m', 30 * MINUTE_MS, {
+    help: 'Interval between garbage collections of resolved alerts.',
+  }),
+  'alerts.per-alertname-limit': integer(0, {
+    help: 'Maximum number of alerts per alert name. 0 or less means no limit.',
+  }),
   'dispatch.maintenance-interval': duration('30s', 30 * SECOND_MS, {
-    help: 'Time between two sweeps of empty groups.',
-    ignored: 'an empty group is gone at once.',
+    help: 'Interval between cleanups of empty groups.',
+    ignored: 'empty groups are removed immediately.',
   }),
   'dispatch.start-delay': duration('0s', 0, {
-    help: 'How long after the start nothing is notified of. Not needed to be as long as Prometheus’ resend delay here: alerts are in the log.',
+    help: 'Delay after startup before notifications are sent. It need not cover Prometheus’ resend delay, because alerts are stored in the log.',
   }),
 };
 
 const WEB_FLAGS = {
-  'web.systemd-socket': toggle({ help: 'Listen on sockets of systemd. Refused: not offered.' }),
-  'web.listen-address': texts(':9093', { help: 'Where to listen. May be given again for more addresses.' }),
-  'web.config.file': text('', { help: 'File with TLS, users and headers, as Prometheus’ exporter-toolkit reads it.' }),
+  'web.systemd-socket': toggle({ help: 'Use systemd socket activation. This is not supported and causes an error.' }),
+  'web.listen-address': texts(':9093', { help: 'Address to listen on. Repeat the flag for multiple addresses.' }),
+  'web.config.file': text('', {
+    help: 'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format.',
+  }),
   'web.external-url': text('', {
-    help: 'The URL people reach this by; links in notifications begin with it. Without it, the name of the machine and the port.',
+    help: 'External URL of this instance, used for links in notifications. Defaults to the hostname and port.',
     placeholder: 'WEB.EXTERNAL-URL',
   }),
-  'web.route-prefix': optionalText({ help: 'Prefix of every path. Without it, the path of --web.external-url.' }),
+  'web.route-prefix': optionalText({ help: 'Prefix for all HTTP routes. Defaults to the path of --web.external-url.' }),
   'web.get-concurrency': integer(0, {
-    help: 'Most GET requests at once. 0 or less: 8, or the number of processors where there are more.',
+    help: 'Maximum number of concurrent GET requests. 0 or less means the number of CPUs, but at least 8.',
   }),
-  'web.timeout': duration('0', 0, { help: 'Longest time of a request. 0 or less: no limit.' }),
-  'auto-gomemlimit.ratio': decimal(0.9, { help: 'Share of the memory to use.', ignored: 'there is no Go here.' }),
+  'web.timeout': duration('0', 0, { help: 'Timeout for HTTP requests. 0 or less means no timeout.' }),
+  'auto-gomemlimit.ratio': decimal(0.9, {
+    help: 'Fraction of the available memory to use.',
+    ignored: 'Tandem does not use the Go runtime.',
+  }),
 };
 
 const CLUSTER_FLAGS = {
   'cluster.listen-address': text('0.0.0.0:9094', {
-    help: 'Names this instance among the others where no other flag does. Nothing listens on it. Empty: no cluster, this instance is alone.',
+    help: 'Address shown in the peer list unless --cluster.advertise-address is set. Nothing listens on it. An empty value disables clustering.',
   }),
   'cluster.advertise-address': text('', {
-    help: 'The address of this instance in the list of peers.',
+    help: 'Address of this instance in the peer list.',
     placeholder: 'CLUSTER.ADVERTISE-ADDRESS',
   }),
   'cluster.peer-name': text('', {
-    help: 'Name of this instance, stable over restarts. Without it, made of its address.',
+    help: 'Name of this instance, which should be stable across restarts. By default it is derived from the address.',
   }),
   'cluster.peer': texts(undefined, {
-    help: 'Other instances. Accepted, not needed: instances of one label on one log are one cluster.',
+    help: 'Other instances. This is optional, because instances with the same log and cluster label form a cluster.',
     placeholder: 'CLUSTER.PEER',
   }),
   'cluster.peer-timeout': duration('5s', 5 * SECOND_MS, {
-    help: 'How much longer each instance waits than the one before it, before it looks whether it has to send.',
+    help: 'Additional time that each instance waits after the previous one before it checks whether to send a notification.',
   }),
   'cluster.settle-timeout': duration('1m0s', MINUTE_MS, {
-    help: 'Longest wait for the log to be read to its end before the first notification.',
+    help: 'Maximum time to wait for the log to be read before sending notifications.',
   }),
-  'cluster.label': text('', { help: 'Name of the cluster: instances of the same label on the same log.' }),
+  'cluster.label': text('', { help: 'Name of the cluster. Instances with the same log and label form a cluster.' }),
 };
 
 const GOSSIP_FLAGS = {
   'cluster.peers-resolve-timeout': duration('15s', 15 * SECOND_MS, {
-    help: 'Time to resolve peers.',
+    help: 'Timeout for resolving peers.',
     ignored: NO_GOSSIP,
   }),
-  'cluster.gossip-interval': duration('200ms', 200, { help: 'Time between two rounds of gossip.', ignored: NO_GOSSIP }),
+  'cluster.gossip-interval': duration('200ms', 200, { help: 'Interval between gossip messages.', ignored: NO_GOSSIP }),
   'cluster.pushpull-interval': duration('1m0s', MINUTE_MS, {
-    help: 'Time between two full exchanges.',
+    help: 'Interval between full state syncs.',
     ignored: NO_GOSSIP,
   }),
-  'cluster.tcp-timeout': duration('10s', 10 * SECOND_MS, { help: 'Of a stream to a peer.', ignored: NO_GOSSIP }),
-  'cluster.probe-timeout': duration('500ms', 500, { help: 'Of a probe of a peer.', ignored: NO_GOSSIP }),
-  'cluster.probe-interval': duration('1s', SECOND_MS, { help: 'Time between two probes.', ignored: NO_GOSSIP }),
+  'cluster.tcp-timeout': duration('10s', 10 * SECOND_MS, {
+    help: 'Timeout for stream connections to peers.',
+    ignored: NO_GOSSIP,
+  }),
+  'cluster.probe-timeout': duration('500ms', 500, { help: 'Timeout for probing a peer.', ignored: NO_GOSSIP }),
+  'cluster.probe-interval': duration('1s', SECOND_MS, { help: 'Interval between peer probes.', ignored: NO_GOSSIP }),
   'cluster.reconnect-interval': duration('10s', 10 * SECOND_MS, {
-    help: 'Time between two attempts to reach a lost peer.',
+    help: 'Interval between attempts to reconnect to a lost peer.',
     ignored: NO_GOSSIP,
   }),
   'cluster.reconnect-timeout': duration('6h0m0s', 6 * HOUR_MS, {
-    help: 'How long a lost peer is looked for.',
+    help: 'Maximum time to keep reconnecting to a lost peer.',
     ignored: NO_GOSSIP,
   }),
   'cluster.tls-config': text('', {
-    help: 'TLS between peers.',
-    ignored: `${NO_GOSSIP} TLS to the log is in the Tandem configuration.`,
+    help: 'TLS configuration for connections between peers.',
+    ignored: `${NO_GOSSIP} TLS for the log is set in the Tandem configuration.`,
   }),
   'cluster.allow-insecure-public-advertise-address-discovery': toggle({
-    help: 'Advertise a public address that was found.',
+    help: 'Allow advertising a discovered public address.',
     ignored: NO_GOSSIP,
   }),
 };
 
 const PROCESS_FLAGS = {
   'enable-feature': text('', {
-    help: 'Features by commas: classic-mode, utf8-strict-mode, receiver-name-in-metrics, alert-names-in-metrics, group-key-in-metrics, event-recorder, auto-gomemlimit.',
+    help: 'Comma-separated features to enable: classic-mode, utf8-strict-mode, receiver-name-in-metrics, alert-names-in-metrics, group-key-in-metrics, event-recorder, auto-gomemlimit.',
   }),
   'log.level': word('log level', ['debug', 'info', 'warn', 'error'], {
     fallback: 'info',
-    help: 'Least level of the lines that are logged: debug, info, warn or error.',
+    help: 'Minimum severity of log messages: debug, info, warn or error.',
   }),
   'log.format': word('log format', ['logfmt', 'json'], {
     fallback: 'logfmt',
-    help: 'How log lines are written: logfmt or json.',
+    help: 'Format of log messages: logfmt or json.',
   }),
   'tandem.config-file': optionalText({
-    help: 'The Tandem configuration: where the log is, and the section alerts. Each of its keys is a flag too: --tandem.stream.driver=kafka.',
+    help: 'Tandem configuration file, for the log settings and the alerts section. Its keys are also available as flags, such as --tandem.stream.driver=kafka.',
     placeholder: 'FILE',
   }),
 };
 
-/** Flags of `tandem alerts`: those of Alertmanager 0.34 with its defaults (but for the peer timeout: decision 27), and ours. */
+/**
+ * The flags of Alertmanager 0.34, plus `--tandem.config-file`. The defaults are Alertmanager's, except that the peer
+ * timeout is shorter because claims in the log prevent duplicate notifications.
+ */
 export const ALERT_FLAGS = {
   ...STORAGE_FLAGS,
   ...LIMIT_FLAGS,
@@ -134,5 +155,6 @@ export const ALERT_FLAGS = {
   ...PROCESS_FLAGS,
 };
 
-/** What the flags of `tandem alerts` say. */
 export type AlertFlags = FlagValues<typeof ALERT_FLAGS>;
+
+export type AlertsCommandLine = ParsedFlags<typeof ALERT_FLAGS>;

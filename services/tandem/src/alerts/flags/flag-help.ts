@@ -1,34 +1,34 @@
-import { type Flag, type FlagTable } from './flag.ts';
+import type { Flag, FlagTable } from './flag.ts';
 
-/** Where what a flag does begins, and where lines end, as kingpin lays them out. */
+/** These match kingpin's help layout. */
 const HELP_COLUMN = 33;
 const WIDTH = 80;
 
-/** The text of `--help`, one paragraph a flag. */
+/** Formats the output of `--help`. */
 export function formatFlagHelp(usage: string, flags: FlagTable): string {
   const own: readonly (readonly [string, string])[] = [
-    ['  -h, --[no-]help', 'Show this text.'],
+    ['  -h, --[no-]help', 'Show this help.'],
     ...Object.entries(flags).map(([name, flag]) => [`      ${signature(name, flag)}`, helpOf(flag)] as const),
     ['      --[no-]version', 'Show the version.'],
   ];
   return [`usage: ${usage}`, '', '', 'Flags:', ...own.flatMap(([left, help]) => paragraph(left, help)), ''].join('\n');
 }
 
-/** A flag as `--help` and the reference show it: `--data.retention=120h`. */
-export function signature(name: string, flag: Flag<unknown>): string {
+/** Formats a flag with its default, such as `--data.retention=120h`. */
+function signature(name: string, flag: Flag<unknown>): string {
   if (flag.kind === 'switch') return `--[no-]${name}`;
   const placeholder = flag.placeholder ?? name.toUpperCase();
   const value = flag.fallback === undefined ? placeholder : shown(flag.fallback);
   return `--${name}=${value}${flag.kind === 'list' ? ' ...' : ''}`;
 }
 
-/** Texts with dots or signs are quoted as upstream does: only what is empty or has a space would be read wrongly bare. */
+/** Quotes a default that would otherwise be ambiguous. */
 function shown(fallback: string): string {
   return fallback === '' || /\s/u.test(fallback) ? JSON.stringify(fallback) : fallback;
 }
 
 function helpOf({ help, ignored }: Flag<unknown>): string {
-  return ignored === undefined ? help : `${help} Accepted, without effect: ${ignored}`;
+  return ignored === undefined ? help : `${help} Accepted but ignored: ${ignored}`;
 }
 
 function paragraph(left: string, help: string): readonly string[] {

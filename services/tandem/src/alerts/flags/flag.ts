@@ -1,31 +1,105 @@
-import { type Outcome } from '@tandem/alertmanager';
+import { failure, type Outcome, success } from '@tandem/alertmanager';
+import { parseGoDuration } from '@tandem/alertmanager/config';
 
-/** What a flag is called, means and does where it is not given. */
-export interface FlagText {
-  /** For people, one or two sentences. */
+interface FlagText {
   readonly help: string;
-  /** What stands for the value in `--help` where there is no default; without it the name in capitals. */
+  /** Shown in `--help` if there is no default. It defaults to the upper-case flag name. */
   readonly placeholder?: string;
-  /** Upstream knows it; here it has no effect, and this says why. */
+  /** The reason why this Alertmanager flag has no effect in Tandem. */
   readonly ignored?: string;
 }
 
-/** A flag whose values are of a type. */
 export interface Flag<Value> extends FlagText {
-  /** A switch takes no value, and has a `--no-`; a list may be given again. */
+  /** A switch takes no value and has a `--no-` form. A list may be repeated. */
   readonly kind: 'value' | 'list' | 'switch';
-  /** As one writes it; `undefined`: none is shown. */
+  /** The default as it is shown in `--help`. */
   readonly fallback: string | undefined;
-  /** The value where it is not given. */
+  /** The parsed default. */
   readonly initial: Value;
-  /** Reads what is given, in its order; a switch is given `true` or `false`. An error is a sentence about a text. */
+  /** Parses the arguments in command-line order. A switch receives `true` or `false`. */
   readonly read: (texts: readonly string[]) => Outcome<Value>;
 }
 
-/** Flags by their names. */
 export type FlagTable = Readonly<Record<string, Flag<unknown>>>;
 
-/** The values of a table. */
 export type FlagValues<Table extends FlagTable> = {
   readonly [Name in keyof Table]: Table[Name] extends Flag<infer Value> ? Value : never;
 };
+
+const MS_NANOSECONDS = 1e6;
+const HOURS: Readonly<Record<string, number>> = { d: 24, w: 168 };
+
+export function text(fallback: string, about: FlagText): Flag<string> {
+  return { ...about, kind: 'value', fallback, initial: fallback, read: (texts) => success(last(texts)) };
+}
+
+export function optionalText(about: FlagText): Flag<string | undefined> {
+  return { ...about, kind: 'value', fallback: undefined, initial: undefined, read: (texts) => success(last(texts)) };
+}
+
+/** Defines a repeatable flag. Explicit values replace the default. */
+export function texts(fallback: string | undefined, about: FlagText): Flag<readonly string[]> {
+  const initial = fallback === undefined ? [] : [fallback];
+  return { ...about, kind: 'list', fallback, initial, read: (given) => success(given) };
+}
+
+/** Defines a boolean flag, written `--name` or `--no-name`. */
+export function toggle(about: FlagText): Flag<boolean> {
+  return {
+    ...about,
+    kind: 'switch',
+    fallback: undefined,
+    initial: false,
+    read: (given) => success(last(given) === 'true'),
+  };
+}
+
+/** Defines a Go duration that also accepts days and weeks (`36h`, `5d`). The value is in ms. */
+export function duration(fallback: string, initialMs: number, about: FlagText): Flag<number> {
+  return { ...about, kind: 'value', fallback, initial: initialMs, read: (given) => durationMs(last(given)) };
+}
+
+/** Defines an integer flag. Fractions are truncated. */
+export function integer(fallback: number, about: FlagText): Flag<number> {
+  const read = (given: readonly string[]): Outcome<number> => {
+    const number = parseNumber(last(given));
+    return number.ok ? success(Math.trunc(number.value)) : number;
+  };
+  return { ...about, kind: 'value', fallback: String(fallback), initial: fallback, read };
+}
+
+export function decimal(fallback: number, about: FlagText): Flag<number> {
+  const read = (given: readonly string[]): Outcome<number> => parseNumber(last(given));
+  return { ...about, kind: 'value', fallback: String(fallback), initial: fallback, read };
+}
+
+/** Defines a case-insensitive enum. `what` names it in error messages, such as `log level`. */
+export function word<const Word extends string>(
+  what: string,
+  words: readonly [Word, ...Word[]],
+  about: FlagText & { readonly fallback: Word },
+): Flag<Word> {
+  const read = (given: readonly string[]): Outcome<Word> => {
+    const found = words.find((known) => known === last(given).toLowerCase());
+    return found === undefined ? failure(`unrecognized ${what} ${last(given)}`) : success(found);
+  };
+  return { ...about, kind: 'value', initial: about.fallback, read };
+}
+
+function last(given: readonly string[]): string {
+  return given.at(-1) ?? '';
+}
+
+function durationMs(given: string): Outcome<number> {
+  const inHours = given.replaceAll(
+    /(\d*\.?\d+)([dw])/gu,
+    (_, amount: string, unit: string) => `${Number(amount) * (HOURS[unit] ?? 1)}h`,
+  );
+  const nanoseconds = parseGoDuration(inHours);
+  return nanoseconds.ok ? success(nanoseconds.value / MS_NANOSECONDS) : nanoseconds;
+}
+
+function parseNumber(given: string): Outcome<number> {
+  const isNumber = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/iu.test(given);
+  return isNumber ? success(Number(given)) : failure(`strconv.ParseFloat: parsing "${given}": invalid syntax`);
+}

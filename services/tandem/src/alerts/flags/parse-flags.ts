@@ -1,35 +1,33 @@
 import { failure, success, type Outcome } from '@tandem/alertmanager';
 
-import { type Flag, type FlagTable, type FlagValues } from './flag.ts';
+import type { Flag, FlagTable, FlagValues } from './flag.ts';
 
-/** What a command line asks for. */
 export interface ParsedFlags<Table extends FlagTable> {
   readonly values: FlagValues<Table>;
   /** Names of the flags that were given. */
   readonly given: ReadonlySet<string>;
-  /** Flags behind the prefix, as they came but for it: `--stream.driver=kafka`. */
+  /** The prefixed flags with the prefix removed, such as `--stream.driver=kafka`. */
   readonly prefixed: readonly string[];
 }
 
-/** What came of a command line. `help` and `version` win over bad values, not over unknown flags, as upstream. */
+/** Like in kingpin, `help` and `version` take precedence over invalid values but not over unknown flags. */
 export type FlagsOutcome<Table extends FlagTable> =
   | { readonly kind: 'parsed'; readonly flags: ParsedFlags<Table> }
   | { readonly kind: 'help' | 'version' }
-  /** In a few words, without a line break: `unknown long flag '--x'`. */
+  /** The error is one short line, such as `unknown long flag '--x'`. */
   | { readonly kind: 'refused'; readonly error: string };
 
-/** How a command line is read. */
-export interface FlagSyntax<Table extends FlagTable> {
+interface FlagSyntax<Table extends FlagTable> {
   readonly flags: Table;
-  /** Flags that begin with it (`tandem.`) are somebody else's, and passed on. */
+  /** Flags with this prefix (`tandem.`) are passed through unparsed. */
   readonly prefix: string;
-  /** Whether one of those takes no value; `undefined`: there is none of that name. */
+  /** Returns whether a prefixed flag is boolean, or undefined if the flag does not exist. */
   readonly isPrefixedSwitch: (name: string) => boolean | undefined;
 }
 
 /**
- * Reads flags as kingpin does, which Prometheus' programs use: `--name value`, `--name=value` (a value is never a flag of its
- * own), `--name` and `--no-name` of switches, `-h`; `--` ends the flags.
+ * Parses flags like kingpin, the parser used by Prometheus and Alertmanager. It accepts `--name value` (unless the
+ * value looks like a flag), `--name=value`, `--name` and `--no-name` for switches, and `-h`. `--` ends the flags.
  */
 export function parseFlags<Table extends FlagTable>(
   argv: readonly string[],
@@ -45,10 +43,9 @@ export function parseFlags<Table extends FlagTable>(
   return { kind: 'parsed', flags: { values: values.value, given, prefixed: reader.prefixed } };
 }
 
-/** What flags say where none is given. */
 export function defaultValues<Table extends FlagTable>(flags: Table): FlagValues<Table> {
   const values = Object.entries(flags).map(([name, { initial }]) => [name, initial]);
-  // Each name of the table has the value of its own flag.
+  // The cast is safe because every name maps to its own flag's default.
   return Object.fromEntries(values) as FlagValues<Table>;
 }
 
@@ -72,7 +69,7 @@ class FlagsReader {
     this.#syntax = syntax;
   }
 
-  /** @returns why it cannot be read */
+  /** Returns the first error, if any. */
   read(): string | undefined {
     for (let argument = this.#left.shift(); argument !== undefined; argument = this.#left.shift()) {
       const error = this.#argument(argument);
@@ -132,7 +129,7 @@ class FlagsReader {
     return undefined;
   }
 
-  /** The next argument, where it is a value. */
+  /** Consumes the next argument unless it is a flag. */
   #value(): string | undefined {
     const [next] = this.#left;
     if (next === undefined || (next.startsWith('-') && next !== '-')) return undefined;
@@ -148,7 +145,7 @@ class FlagsReader {
     return undefined;
   }
 
-  /** The flag without its prefix, where it is known. */
+  /** Looks up a prefixed flag and strips the prefix. */
   #foreignFlag(name: string): { readonly flag: string; readonly isSwitch: boolean } | undefined {
     const { prefix, isPrefixedSwitch } = this.#syntax;
     const negation = name.startsWith(`no-${prefix}`) ? 'no-' : '';
@@ -176,6 +173,6 @@ function valuesOf<Table extends FlagTable>(
     if (!value.ok) return failure(value.error);
     values.push([name, value.value]);
   }
-  // Each name of the table has the value its own flag read.
+  // The cast is safe because every value was parsed by its own flag.
   return success(Object.fromEntries(values) as FlagValues<Table>);
 }

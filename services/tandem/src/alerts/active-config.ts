@@ -1,0 +1,118 @@
+import { buildRoutes, type Route } from '@tandem/alertmanager';
+import { formatPrometheusDuration, routeSpec } from '@tandem/alertmanager/config';
+import { CONFIGURATION_METRICS, type AlertsConfig, type AlertsService } from '@tandem/alerts';
+import { createIntegrations, type Integrations } from '@tandem/alerts/receivers';
+import { describeError, TandemError } from '@tandem/runtime/errors';
+import type { Logger, Metrics } from '@tandem/runtime/telemetry';
+
+import type { AlertsConfigFile } from './config-file.ts';
+
+interface AlertsConfigurationOptions {
+  /** Used only in log messages. */
+  readonly file: string;
+  /** Reads and validates the file. @throws {Error} listing every problem */
+  readonly read: () => AlertsConfigFile;
+  readonly externalUrl: string;
+  readonly version: string;
+  readonly retentionMs: number;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** Called with the integrations of each configuration that becomes active. */
+  readonly onIntegrations: (byReceiver: Integrations['byReceiver']) => void;
+  /** Wall clock, Unix ms. */
+  readonly now: () => number;
+}
+
+export type AlertsReload = { readonly ok: true } | { readonly ok: false; readonly problem: string };
+
+/**
+ * Holds the active alertmanager.yml and its integrations. Reloads run in sequence, and a failed one changes nothing.
+ */
+export class AlertsConfiguration {
+  readonly #options: AlertsConfigurationOptions;
+  readonly #metrics;
+  #integrations: Integrations;
+  #last: Promise<unknown> = Promise.resolve();
+  readonly #closing = new Set<Promise<void>>();
+  readonly initial: AlertsConfig;
+
+  /** @throws {TandemError} if the configuration is invalid */
+  constructor(options: AlertsConfigurationOptions) {
+    this.#options = options;
+    this.#metrics = options.metrics.instruments(CONFIGURATION_METRICS);
+    try {
+      const file = options.read();
+      this.#integrations = this.#create(file);
+      this.initial = this.#take(file);
+    } catch (cause) {
+      throw new TandemError('TANDEM_ALERTS_CONFIG', 'error loading configuration file', { cause });
+    }
+  }
+
+  /** Reloads the file and applies it to the service. Never rejects. */
+  reload(service: Pick<AlertsService, 'reload'>): Promise<AlertsReload> {
+    const next = this.#last.then(() => this.#reload(service));
+    this.#last = next;
+    return next;
+  }
+
+  /** Closes the integrations of the current and all earlier configurations. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#closing, this.#integrations.close()]);
+  }
+
+  #reload(service: Pick<AlertsService, 'reload'>): AlertsReload {
+    const { file, logger, read } = this.#options;
+    logger.info({ file }, 'Loading configuration file');
+    try {
+      const config = read();
+      const before = this.#integrations;
+      this.#integrations = this.#create(config);
+      service.reload(this.#take(config));
+      this.#retire(before);
+      logger.info({ file }, 'Completed loading of configuration file');
+      return { ok: true };
+    } catch (error) {
+      this.#metrics.lastReloadSuccessful.set(0);
+      const problem = describeError(error);
+      logger.error({ file, err: problem }, 'Loading configuration file failed');
+      return { ok: false, problem };
+    }
+  }
+
+  /** Lets in-flight notifications finish in the background. */
+  #retire(integrations: Integrations): void {
+    const closing: Promise<void> = integrations.close().finally(() => this.#closing.delete(closing));
+    this.#closing.add(closing);
+  }
+
+  #create({ config }: AlertsConfigFile): Integrations {
+    const { externalUrl, version } = this.#options;
+    return createIntegrations(config, { externalUrl, version, environment: process.env });
+  }
+
+  #take({ config, hash, warnings }: AlertsConfigFile): AlertsConfig {
+    const { logger, now, retentionMs } = this.#options;
+    const odd = intervalWarnings(buildRoutes(routeSpec(config.route)), retentionMs);
+    for (const warning of [...warnings, ...odd]) logger.warn({ warning }, 'configuration');
+    this.#options.onIntegrations(this.#integrations.byReceiver);
+    this.#metrics.hash.set(hash);
+    this.#metrics.lastReloadSuccessful.set(1);
+    this.#metrics.lastReloadSuccess.set(now() / 1000);
+    return { config, hash: String(hash), integrations: this.#integrations.byReceiver };
+  }
+}
+
+/** Returns warnings about route intervals that are valid but probably unintended. */
+export function intervalWarnings(route: Route, retentionMs: number): readonly string[] {
+  const { groupIntervalMs, repeatIntervalMs } = route.options;
+  const repeat = `repeat_interval ${formatPrometheusDuration(repeatIntervalMs)} of route ${route.id}`;
+  const own: string[] = [];
+  if (repeatIntervalMs > retentionMs) {
+    own.push(`${repeat} is longer than --data.retention: notifications will repeat when the retention expires`);
+  }
+  if (repeatIntervalMs < groupIntervalMs) {
+    own.push(`${repeat} is shorter than its group_interval: notifications will repeat only every group_interval`);
+  }
+  return [...own, ...route.routes.flatMap((child) => intervalWarnings(child, retentionMs))];
+}

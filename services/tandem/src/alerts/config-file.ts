@@ -1,0 +1,118 @@
+import { createHash } from 'node:crypto';
+import path from 'node:path';
+
+import type { MatcherMode } from '@tandem/alertmanager';
+import {
+  type AlertmanagerConfig,
+  type Problem,
+  readAlertmanagerConfig,
+  TEMPLATE_FUNCTIONS,
+  templateProblem,
+} from '@tandem/alertmanager/config';
+import { createIntegrations, unsendableReceivers } from '@tandem/alerts/receivers';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError, TandemError } from '@tandem/runtime/errors';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+
+import { CommandExit } from '../common/command-exit.ts';
+import { BadPattern, globFiles } from '../common/glob.ts';
+import type { TandemConfig } from '../config/schema.ts';
+
+export interface AlertsConfigFile {
+  readonly config: AlertmanagerConfig;
+  /** The value of the `alertmanager_config_hash` metric. */
+  readonly hash: number;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Reads and validates an alertmanager.yml.
+ *
+ * @throws {TandemError} `TANDEM_ALERTS_CONFIG`, listing every problem with its position
+ */
+export function readAlertsConfigFile(file: string, mode: MatcherMode): AlertsConfigFile {
+  const checked = checkAlertsFile(file, mode);
+  if (checked.config === undefined || !isUsable(checked)) {
+    throw new TandemError('TANDEM_ALERTS_CONFIG', [...checked.problems, ...checked.templateProblems].join('; '));
+  }
+  return { config: checked.config, hash: configHashMetric(checked.text), warnings: checked.warnings };
+}
+
+/**
+ * Validates the alertmanager.yml in `alerts.config_file`, if that is set.
+ *
+ * @throws {CommandExit} 2, listing every problem
+ */
+export function validateAlertsConfig({ alerts }: Pick<TandemConfig, 'alerts'>): void {
+  if (alerts.config_file === undefined) return;
+  try {
+    const { config } = readAlertsConfigFile(alerts.config_file, 'default');
+    // This opens the receivers' certificates. Nothing connects before something is sent.
+    void createIntegrations(config, { externalUrl: '', version: '', environment: process.env }).close();
+  } catch (error) {
+    throw new CommandExit(EXIT_CODES.usage, `alerts.config_file: ${describeError(error)}`);
+  }
+}
+
+/** The result of checking an alertmanager.yml. Problems and warnings are printable lines. */
+export interface CheckedFile {
+  readonly file: string;
+  /** Empty if the file could not be read. */
+  readonly text: string;
+  /** Undefined if the file could not be parsed. */
+  readonly config: AlertmanagerConfig | undefined;
+  readonly problems: readonly string[];
+  readonly templateProblems: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Checks an alertmanager.yml and its templates. It never throws: read errors are returned as problems. */
+export function checkAlertsFile(file: string, mode: MatcherMode): CheckedFile {
+  let text: string;
+  try {
+    text = readTextFile(file);
+  } catch (error) {
+    return { file, text: '', config: undefined, problems: [describeError(error)], templateProblems: [], warnings: [] };
+  }
+  const directory = path.dirname(file);
+  const resolvePath = (name: string): string => (path.isAbsolute(name) ? name : path.join(directory, name));
+  const outcome = readAlertmanagerConfig(text, { mode, resolvePath });
+  if (!outcome.ok) {
+    const problems = outcome.problems.map((problem) => at(file, problem));
+    return { file, text, config: undefined, problems, templateProblems: [], warnings: [] };
+  }
+  const { refused, unused } = unsendableReceivers(outcome.config);
+  return {
+    file,
+    text,
+    config: outcome.config,
+    problems: refused,
+    templateProblems: outcome.config.templates.flatMap(checkTemplates),
+    warnings: [...outcome.warnings.map((warning) => at(file, warning)), ...unused],
+  };
+}
+
+export function isUsable({ problems, templateProblems }: CheckedFile): boolean {
+  return problems.length === 0 && templateProblems.length === 0;
+}
+
+function at(file: string, { line, column, message }: Problem): string {
+  return `${file}:${line}:${column}: ${message}`;
+}
+
+/** A pattern without matches is not an error, because the files may be added later. */
+function checkTemplates(pattern: string): readonly string[] {
+  try {
+    return globFiles(pattern).flatMap((file) => {
+      const problem = templateProblem(readTextFile(file), TEMPLATE_FUNCTIONS);
+      return problem === undefined ? [] : [`${file}: ${problem}`];
+    });
+  } catch (error) {
+    return [`${pattern}: ${error instanceof BadPattern ? error.message : describeError(error)}`];
+  }
+}
+
+/** Hashes the file like Alertmanager does: the first 48 bits of its MD5, little-endian. */
+export function configHashMetric(text: string): number {
+  return createHash('md5').update(text).digest().readUIntLE(0, 6);
+}

@@ -1,0 +1,116 @@
+import { buildRoutes, TimeIntervals, type MatcherMode, type Route } from '@tandem/alertmanager';
+import {
+  type AlertmanagerConfig,
+  formatAlertmanagerConfig,
+  namedTimeIntervals,
+  routeSpec,
+} from '@tandem/alertmanager/config';
+import { parseTime } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+
+import { checkAlertsFile, type CheckedFile, isUsable } from '../alerts/config-file.ts';
+import { CommandExit } from '../common/command-exit.ts';
+import { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from './alert-routes.ts';
+
+export interface CheckAlertsFlags {
+  readonly route?: string;
+  readonly verify?: string;
+  readonly at?: string;
+  readonly tree?: boolean;
+  readonly print?: boolean;
+  readonly enableFeature?: string;
+}
+
+const MODES: ReadonlyMap<string, MatcherMode> = new Map([
+  ['classic-mode', 'classic'],
+  ['utf8-strict-mode', 'utf8-strict'],
+]);
+
+/** Runs `tandem check alerts`. Returns 1 if a file is invalid or `--verify` fails. */
+export function checkAlerts(files: readonly string[], flags: CheckAlertsFlags): number {
+  const mode = modeOf(flags.enableFeature ?? '');
+  if (asksOne(flags)) return showOne(files, flags, mode);
+  if (flags.verify !== undefined || flags.at !== undefined) throw usage('--verify and --at require --route');
+  const checked = files.map((file) => checkAlertsFile(file, mode));
+  for (const one of checked) {
+    console.log(checkReport(one));
+    for (const warning of one.warnings) console.error(`warning: ${warning}`);
+  }
+  const refused = checked.filter((one) => !isUsable(one)).length;
+  if (refused > 0) console.error(`tandem: ${refused} of ${files.length} files refused`);
+  return refused > 0 ? EXIT_CODES.failed : EXIT_CODES.clean;
+}
+
+function asksOne({ route, tree, print }: CheckAlertsFlags): boolean {
+  return route !== undefined || tree === true || print === true;
+}
+
+function modeOf(features: string): MatcherMode {
+  const names = features.split(',').filter((name) => name !== '');
+  const [name, ...others] = names;
+  if (name === undefined) return 'default';
+  const mode = MODES.get(name);
+  if (mode !== undefined && others.length === 0) return mode;
+  throw usage(`--enable-feature: expected ${[...MODES.keys()].join(' or ')}, got "${features}"`);
+}
+
+/** Unsupported receivers are only warnings here, because the routes can still be shown. */
+function showOne(files: readonly string[], flags: CheckAlertsFlags, mode: MatcherMode): number {
+  const [file, ...others] = files;
+  if (file === undefined || others.length > 0) throw usage('--route, --tree and --print take one file');
+  const checked = checkAlertsFile(file, mode);
+  for (const line of [...checked.warnings, ...checked.problems, ...checked.templateProblems]) {
+    console.error(`${checked.config === undefined ? 'tandem' : 'warning'}: ${line}`);
+  }
+  if (checked.config === undefined) return EXIT_CODES.failed;
+  if (flags.print === true) process.stdout.write(formatAlertmanagerConfig(checked.config));
+  const root = buildRoutes(routeSpec(checked.config.route));
+  if (flags.route === undefined) {
+    if (flags.tree === true) console.log(routeTree(root));
+    return EXIT_CODES.clean;
+  }
+  return showRoute(root, checked.config, flags, mode);
+}
+
+function showRoute(root: Route, config: AlertmanagerConfig, flags: CheckAlertsFlags, mode: MatcherMode): number {
+  const labels = parseAlertLabels(flags.route ?? '', mode);
+  if (!labels.ok) throw usage(`--route: ${labels.error}`);
+  const timeMs = flags.at === undefined ? Date.now() : parseTime(flags.at);
+  if (timeMs === undefined) throw usage(`--at: expected RFC 3339 or Unix seconds, got "${flags.at ?? ''}"`);
+  if (flags.tree === true) console.log(`${matchingTree(root, labels.value)}\n`);
+  const test = testRoute(root, labels.value, new TimeIntervals(namedTimeIntervals(config)), timeMs);
+  console.log(test.receivers.join(','));
+  console.log(`\n${test.details}`);
+  if (flags.verify === undefined || isExpected(test.receivers, flags.verify)) return EXIT_CODES.clean;
+  console.error(`tandem: expected the receivers ${flags.verify}, got ${test.receivers.join(',')}`);
+  return EXIT_CODES.failed;
+}
+
+function usage(message: string): CommandExit {
+  return new CommandExit(EXIT_CODES.usage, `tandem: ${message}`);
+}
+
+/** Formats the result like `amtool check-config`, including the trailing empty line. */
+export function checkReport(checked: CheckedFile): string {
+  const { file, config, problems } = checked;
+  const head = `Checking '${file}'  ${problems.length === 0 ? 'SUCCESS' : failed(problems)}`;
+  return [head, ...(config === undefined ? [] : found(config, checked)), ''].join('\n');
+}
+
+function found(config: AlertmanagerConfig, { templateProblems }: CheckedFile): readonly string[] {
+  const templates = config.templates.length;
+  return [
+    'Found:',
+    ' - global config',
+    ' - route',
+    ` - ${config.inhibit_rules.length} inhibit rules`,
+    ` - ${config.receivers.length} receivers`,
+    ` - ${templates} templates`,
+    ...(templates === 0 ? [] : [`  ${templateProblems.length === 0 ? 'SUCCESS' : failed(templateProblems)}`]),
+  ];
+}
+
+function failed(problems: readonly string[]): string {
+  const [first = ''] = problems;
+  return problems.length === 1 ? `FAILED: ${first}` : ['FAILED:', ...problems.map((one) => `  ${one}`)].join('\n');
+}

@@ -1,0 +1,58 @@
+export interface Report {
+  /** Printed to standard output unless it is empty. */
+  readonly text: string;
+  /** Printed to standard error, one per line. */
+  readonly notes: readonly string[];
+}
+
+export function printReport({ text, notes }: Report): void {
+  if (text !== '') console.log(text);
+  for (const note of notes) console.error(note);
+}
+
+export function formatJson(value: unknown): string {
+  return JSON.stringify(value, undefined, 2);
+}
+
+export function unreadableNote(topic: string, count: number): readonly string[] {
+  if (count === 0) return [];
+  const what = count === 1 ? '1 record' : `${count} records`;
+  return [
+    `${what} of ${topic} cannot be read and ${count === 1 ? 'is' : 'are'} skipped: this version of Tandem may be too old`,
+  ];
+}
+
+const GAP = '  ';
+
+/** Formats rows as aligned columns under a header, without truncating cells. */
+export function formatTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const lines = [head, ...rows].map((cells) => cells.map(printable));
+  const widths = head.map((_, column) => Math.max(...lines.map((cells) => width(cells[column] ?? ''))));
+  return lines.map((cells) => formatLine(cells, widths)).join('\n');
+}
+
+/** Formats name-value pairs with the values aligned. */
+export function formatFields(fields: readonly (readonly [name: string, value: string])[]): string {
+  const widths = [Math.max(...fields.map(([name]) => width(name)))];
+  return fields.map((field) => formatLine(field.map(printable), widths)).join('\n');
+}
+
+function formatLine(cells: readonly string[], widths: readonly number[]): string {
+  const padded = cells.map((cell, column) => cell + ' '.repeat(Math.max(0, (widths[column] ?? 0) - width(cell))));
+  return padded.join(GAP).trimEnd();
+}
+
+/** Escapes control and invisible characters, because names come from untrusted senders. */
+export function printable(cell: string): string {
+  if (cell === '') return '""';
+  return cell.replaceAll(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu, escape);
+}
+
+function escape(character: string): string {
+  return `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`;
+}
+
+/** Counts code points instead of UTF-16 code units. */
+function width(text: string): number {
+  return Array.from(text).length;
+}

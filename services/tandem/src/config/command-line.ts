@@ -1,0 +1,71 @@
+import { configKeys } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import type { Command } from 'commander';
+
+import { CommandExit } from '../common/command-exit.ts';
+import { tandemSchema } from './schema.ts';
+
+/** Lists the configuration flags for `--help`. */
+function configHelp(): string {
+  const flags = configKeys(tandemSchema).filter((key) => key.flag !== undefined);
+  const lines = flags.flatMap(({ flag, type, default: value, description }) => [
+    `  ${flag ?? ''} <${type}>${value === undefined ? '' : ` (default: ${value})`}`,
+    `      ${description}`,
+  ]);
+  return [
+    '',
+    'Configuration (in order of precedence: flags, environment, --config.file, defaults):',
+    '  --config.file <path>',
+    ...lines,
+  ].join('\n');
+}
+
+/** Receives a command's exit code. */
+export type Finish = (exitCode: number) => void;
+
+/** Lets a command accept the configuration flags. */
+export function configured(command: Command): Command {
+  return command.allowUnknownOption().allowExcessArguments().addHelpText('after', configHelp);
+}
+
+/** Returns a lookup of whether a key such as `stream.driver` is boolean. It yields undefined for unknown keys. */
+export function tandemFlags(): (name: string) => boolean | undefined {
+  const switches = new Map(configKeys(tandemSchema).map(({ flag, type }) => [flag, type === 'boolean']));
+  return (name) => switches.get(`--${name}`);
+}
+
+interface Operands {
+  readonly operands: readonly string[];
+  /** The remaining arguments, which are configuration flags. */
+  readonly argv: readonly string[];
+}
+
+export interface WantedOperand {
+  /** The name and usage example appear in the error for a missing operand. */
+  readonly name: string;
+  readonly usage: string;
+}
+
+/** Extracts the operands, which may appear anywhere among the flags. @throws {CommandExit} 2 if one is missing */
+export function takeOperands(args: readonly string[], wanted: readonly WantedOperand[]): Operands {
+  const alone = flagsWithoutValue();
+  const operands: string[] = [];
+  let argv = args;
+  for (const { name, usage } of wanted) {
+    const at = argv.findIndex((argument, index) => !argument.startsWith('--') && !takesValue(argv[index - 1], alone));
+    const operand = argv[at];
+    if (operand === undefined) throw new CommandExit(EXIT_CODES.usage, `the ${name} is missing: ${usage}`);
+    operands.push(operand);
+    argv = argv.toSpliced(at, 1);
+  }
+  return { operands, argv };
+}
+
+function takesValue(before: string | undefined, alone: ReadonlySet<string>): boolean {
+  return before?.startsWith('--') === true && !before.includes('=') && !alone.has(before);
+}
+
+function flagsWithoutValue(): ReadonlySet<string> {
+  const flags = configKeys(tandemSchema).filter(({ type }) => type === 'boolean');
+  return new Set(flags.flatMap(({ flag = '' }) => [flag, flag.replace(/^--/u, '--no-')]));
+}

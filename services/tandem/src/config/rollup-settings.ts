@@ -1,0 +1,110 @@
+import { topicName } from '@tandem/log';
+import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
+import type { RollupRules, RollupSettings } from '@tandem/rollup';
+import { planGroups, type PlannedGroup, reachOf, type RefusedRule, type RuleGroup } from '@tandem/rollup/engine';
+import { formatDuration } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { CommandExit } from '../common/command-exit.ts';
+import { readAggregations, readRuleGroups } from './rule-files.ts';
+import type { TandemConfig } from './schema.ts';
+import { dedupSettings } from './service-settings.ts';
+
+/** After a partition has been idle for this long, the clock advances its watermark. */
+const IDLE_AFTER_MS = 10_000;
+/** The interval between checks for idle partitions. */
+const LOOK_AROUND_MS = 5000;
+/** Evaluations wait up to an hour for a partition. */
+const PENDING = { waitMs: 3_600_000, most: 5000 };
+/** The retention needed beyond the rules' lookback, to allow for clock skew and delays. */
+const RETENTION_MARGIN_MS = 120_000;
+
+export function rollupSettings(config: TandemConfig): RollupSettings {
+  const { stream, dedup, ingest } = config;
+  const topic = (id: 'samples' | 'deduped' | 'partials' | 'rollups'): string =>
+    topicName(stream.kafka.topic_prefix, id);
+  return {
+    topics: {
+      samples: topic('samples'),
+      deduped: topic('deduped'),
+      partials: topic('partials'),
+      rollups: topic('rollups'),
+    },
+    dedupGroup: dedupSettings(config).group,
+    watermarkDelayMs: dedup.watermark_delay,
+    idleAfterMs: IDLE_AFTER_MS,
+    patienceMs: Math.max(IDLE_AFTER_MS, dedup.watermark_patience),
+    lookAroundMs: LOOK_AROUND_MS,
+    pending: PENDING,
+    maxDecodedBytes: ingest.max_decoded_size,
+  };
+}
+
+/** Reads and plans all configured rules. @throws {CommandExit} 2, listing every problem */
+export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>): RollupRules {
+  const { rollup, stream } = config;
+  const single = federationGroups(config);
+  const aggregations = readAggregations(config);
+  const plan = planGroups([...readRuleGroups(config, logger), ...single], {
+    maxWindowMs: rollup.max_window,
+    isAggregated: aggregations.records,
+  });
+  const groups = [...plan.groups, ...aggregations.groups];
+  refuseShortRetention(groups, stream.samples_retention_time);
+  handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
+  const isSingle = ({ group }: PlannedGroup): boolean => single.some((one) => one === group);
+  return { groups, federatedOnly: new Set(groups.filter(isSingle).map(({ id }) => id)) };
+}
+
+/** Skips or rejects rules that cannot be computed, according to `rollup.unsupported`. */
+function handleUnsupported(
+  reasons: readonly string[],
+  unsupported: TandemConfig['rollup']['unsupported'],
+  logger: Pick<Logger, 'warn'>,
+): void {
+  if (reasons.length > 0 && unsupported === 'refuse') {
+    const hint = 'leave these to Prometheus or vmagent, or set rollup.unsupported to skip';
+    throw new CommandExit(EXIT_CODES.usage, [...reasons, hint].join('\n'));
+  }
+  for (const reason of reasons) logger.warn({ reason }, 'skipping a rule that cannot be computed on the stream');
+}
+
+/**
+ * Each `rollup.federate.match` selector gets its own group, so that exceeding the limit does not affect the others.
+ */
+function federationGroups({ rollup }: TandemConfig): readonly RuleGroup[] {
+  return rollup.federate.match.map((text) => {
+    const parsed = parseExpression(text);
+    if (!parsed.ok)
+      throw new CommandExit(EXIT_CODES.usage, `rollup.federate.match: ${formatProblem(text, parsed.problem)}`);
+    return {
+      name: text,
+      file: 'rollup.federate.match',
+      intervalMs: rollup.evaluation_interval,
+      evaluationOffsetMs: 0,
+      queryOffsetMs: rollup.query_offset,
+      limit: rollup.federate.match_limit,
+      rules: [{ record: '', text, line: 1, expression: parsed.value, labels: [] }],
+    };
+  });
+}
+
+/** Windows are rebuilt from the log after a restart, so the retention must cover them. */
+function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: number): void {
+  for (const { group, leaves, pastMs } of groups) {
+    const neededMs = Math.max(pastMs, reachOf(leaves)) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
+    if (neededMs <= retentionMs) continue;
+    const problem = `stream.samples_retention_time: group "${group.name}" of ${group.file} looks back`;
+    throw new CommandExit(
+      EXIT_CODES.usage,
+      `${problem} ${formatDuration(neededMs)}, the log keeps ${formatDuration(retentionMs)}`,
+    );
+  }
+}
+
+function formatRefusal({ group, rule, refusal }: RefusedRule): string {
+  const { reason, span } = refusal;
+  const where = formatProblem(rule.text, { message: reason, span }).replace(' parse error:', '');
+  return `${group.file}: group "${group.name}", rule "${rule.record}", ${where}`;
+}

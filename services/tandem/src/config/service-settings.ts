@@ -1,0 +1,92 @@
+import { dedupSettings as settingsOfDedup, labelsOfTenants, type DedupSettings } from '@tandem/dedup';
+import type { ForwardSettings, Target, TargetConfig } from '@tandem/forward';
+import { limitSettings, type IngestSettings, type TenantSettings } from '@tandem/ingest';
+import { topicName } from '@tandem/log';
+import type { RemoteWriteAuth, RemoteWriteTls } from '@tandem/remote-write/client';
+
+import { defined } from '../common/defined.ts';
+import type { TandemConfig } from './schema.ts';
+
+/** The maximum record size in any topic, and the part of it reserved for the key and headers. */
+const MAX_RECORD_BYTES = 1_048_576;
+const RECORD_MARGIN_BYTES = 64 * 1024;
+
+export function ingestSettings(config: TandemConfig): IngestSettings {
+  const { ingest, stream } = config;
+  return {
+    ...tenantSettings(config),
+    topic: topicName(stream.kafka.topic_prefix, 'samples'),
+    unpairedTopic: topicName(stream.kafka.topic_prefix, 'rollups'),
+    heartbeatsTopic: topicName(stream.kafka.topic_prefix, 'heartbeats'),
+    spread: stream.spread,
+    firstSeriesDecides: ingest.first_series_decides,
+    tenantHeader: ingest.tenant_header.toLowerCase(),
+    defaultTenant: ingest.default_tenant,
+    maxBodyBytes: ingest.max_body_size,
+    maxDecodedBytes: ingest.max_decoded_size,
+    maxRecordBytes: MAX_RECORD_BYTES - RECORD_MARGIN_BYTES,
+    maxFutureMs: ingest.max_future,
+    retryAfterSeconds: ingest.retry_after,
+  };
+}
+
+/** Returns the reloadable part of the ingest settings. */
+export function tenantSettings({ ingest, dedup }: TandemConfig): TenantSettings {
+  return { labelsOf: labelsOfTenants(dedup), limits: limitSettings(ingest) };
+}
+
+/** Returns whether rollup produces series that are forwarded to the targets. */
+export function forwardsRollups({ rollup }: TandemConfig): boolean {
+  return rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
+}
+
+export function forwardSettings(config: TandemConfig): ForwardSettings {
+  const { forward, ingest, stream } = config;
+  return {
+    targets: forward.targets.map(targetOf),
+    topics: {
+      sources: [
+        topicName(stream.kafka.topic_prefix, 'deduped'),
+        ...(forwardsRollups(config) ? [topicName(stream.kafka.topic_prefix, 'rollups')] : []),
+      ],
+      rejects: topicName(stream.kafka.topic_prefix, 'rejects'),
+    },
+    commitIntervalMs: forward.commit_interval,
+    maxRecordBytes: MAX_RECORD_BYTES,
+    maxDecodedBytes: ingest.max_decoded_size,
+  };
+}
+
+export function dedupSettings(config: TandemConfig): DedupSettings {
+  return settingsOfDedup(config.dedup, {
+    prefix: config.stream.kafka.topic_prefix,
+    spread: config.stream.spread,
+    maxDecodedBytes: config.ingest.max_decoded_size,
+    maxRecordBytes: MAX_RECORD_BYTES - RECORD_MARGIN_BYTES,
+  });
+}
+
+function targetOf(target: TargetConfig): Target {
+  const { name, url, timeout: timeoutMs, tls } = target;
+  const headers = Object.fromEntries(Object.entries(target.headers).map(([key, value]) => [key, value.reveal()]));
+  const client = { url: url.reveal(), timeoutMs, headers, auth: authOf(target), tls: tls && tlsOf(tls) };
+  return { name, client: defined(client) };
+}
+
+function authOf({ basic_auth: basic, bearer_token_file: tokenFile }: TargetConfig): RemoteWriteAuth | undefined {
+  if (tokenFile !== undefined) return { kind: 'bearer', tokenFile };
+  if (basic === undefined) return undefined;
+  const { username, password, password_file: passwordFile } = basic;
+  if (passwordFile !== undefined) return { kind: 'basic', username, passwordFile };
+  return { kind: 'basic', username, password: password?.reveal() ?? '' };
+}
+
+function tlsOf(tls: NonNullable<TargetConfig['tls']>): RemoteWriteTls {
+  return defined({
+    caFile: tls.ca_file,
+    certFile: tls.cert_file,
+    keyFile: tls.key_file,
+    serverName: tls.server_name,
+    insecureSkipVerify: tls.insecure_skip_verify,
+  });
+}

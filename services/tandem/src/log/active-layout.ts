@@ -1,0 +1,93 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { LaidOutLog, type LaidOutLogOptions, type Log, type LogLayout, partitionOf, type PastView } from '@tandem/log';
+import { isUnpairedKey, withPastWatermark } from '@tandem/records';
+import { wait, type Component } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { TandemConfig } from '../config/schema.ts';
+
+/** Wraps a driver so that its topics are mapped through the active layout. */
+export function withActiveLayout(
+  log: Log,
+  { stream }: Pick<TandemConfig, 'stream'>,
+  onLayout: (layout: LogLayout) => void = () => undefined,
+): LaidOutLog {
+  return new LaidOutLog({ log, prefix: stream.kafka.topic_prefix, past: PAST, onLayout });
+}
+
+/** Readers of these topics filter by cluster themselves. */
+const everything: PastView = (record) => record;
+
+/**
+ * Keeps the `deduped` records whose key maps to this partition. Keyless records, such as watermarks, belong to every
+ * partition. The progress of a rollup source is dropped, because its parts restart after the last recorded result.
+ */
+const ownSeries: PastView = (record, from, { partition, partitions }) => {
+  if (record.key !== null && homeOf(record.key, from.partition, partitions) !== partition) return undefined;
+  return { ...record, headers: withPastWatermark(record.headers) };
+};
+
+/** Unpaired series stay in their original partition. */
+function homeOf(key: Uint8Array, from: number, partitions: number): number {
+  return isUnpairedKey(key) ? from : partitionOf(key, partitions);
+}
+
+const PAST: LaidOutLogOptions['past'] = {
+  samples: everything,
+  heartbeats: everything,
+  deduped: ownSeries,
+  // Readers of these topics read all partitions.
+  elections: 'first',
+  commands: 'first',
+  ledger: 'first',
+  tallies: 'first',
+  rejects: 'first',
+  rollups: 'first',
+  // The contents of these topics are rewritten in the new layout.
+  clusters: 'none',
+  partials: 'none',
+};
+
+const RETRY_MS = 1000;
+
+/** Calls `onChange` once when `tandem topics grow` or `renew` activates another layout. */
+export function layoutWatch(log: Pick<LaidOutLog, 'outdated'>, onChange: () => void, logger: Logger): Component {
+  const stopping = new AbortController();
+  const watch = async (): Promise<void> => {
+    try {
+      if (await log.outdated(stopping.signal)) onChange();
+    } catch (error) {
+      if (stopping.signal.aborted) return;
+      logger.warn({ error }, 'cannot watch the log for layout changes');
+      await wait(RETRY_MS, stopping.signal);
+      await watch();
+    }
+  };
+  return {
+    name: 'layout',
+    start: () => void watch(),
+    stop: () => stopping.abort(),
+  };
+}
+
+interface FollowingConfig {
+  /** Services read `stream.spread` only after connecting to the log, by which time it has been updated. */
+  readonly config: TandemConfig;
+  readonly onLayout: (layout: LogLayout) => void;
+}
+
+/** Replaces `stream.spread` with the list stored in the log, if any, so that all instances agree. */
+export function followSpread(configured: TandemConfig, logger: Logger): FollowingConfig {
+  const spread = [...configured.stream.spread];
+  return {
+    config: { ...configured, stream: { ...configured.stream, spread } },
+    onLayout: ({ spread: active }) => {
+      if (active === undefined || isDeepStrictEqual(active, spread)) return;
+      const message =
+        'stream.spread differs from the active list in the log, which takes precedence; run "tandem topics renew" to apply it';
+      logger.warn({ in_force: JSON.stringify(active) }, message);
+      spread.splice(0, spread.length, ...active);
+    },
+  };
+}

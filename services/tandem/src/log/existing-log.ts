@@ -1,0 +1,70 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { LogError, topicName, type ConsumerGroups, type Log, type RecordReader } from '@tandem/log';
+import { createLogger, type Logger } from '@tandem/runtime/telemetry';
+
+import { loadConfig } from '../config/load.ts';
+import type { TandemConfig } from '../config/schema.ts';
+import { withActiveLayout } from './active-layout.ts';
+import { openLog } from './drivers.ts';
+
+/** The full names of the topics that `tandem ha` uses. */
+export interface HaTopics {
+  readonly clusters: string;
+  readonly elections: string;
+  readonly samples: string;
+  readonly heartbeats: string;
+  readonly deduped: string;
+  readonly commands: string;
+  readonly ledger: string;
+  readonly tallies: string;
+}
+
+export type HaLog = RecordReader & Pick<ConsumerGroups, 'committed'>;
+
+export function haTopics(prefix: string): HaTopics {
+  return {
+    clusters: topicName(prefix, 'clusters'),
+    elections: topicName(prefix, 'elections'),
+    samples: topicName(prefix, 'samples'),
+    heartbeats: topicName(prefix, 'heartbeats'),
+    deduped: topicName(prefix, 'deduped'),
+    commands: topicName(prefix, 'commands'),
+    ledger: topicName(prefix, 'ledger'),
+    tallies: topicName(prefix, 'tallies'),
+  };
+}
+
+/** The longest timer delay. It disables retention, which commands leave to the services. */
+const NEVER_MS = 2 ** 31 - 1;
+
+/**
+ * Runs `work` on the log that the flags configure, then closes the log.
+ *
+ * @throws {CommandExit} 2 if the configuration is invalid
+ * @throws {LogError} `misconfigured` if the log does not exist, `unavailable` if it is unreachable
+ */
+export async function withExistingLog<T>(
+  argv: readonly string[],
+  work: (log: Log, topics: HaTopics, config: TandemConfig) => Promise<T>,
+): Promise<T> {
+  const { config } = loadConfig(argv);
+  const log = await openExistingLog(config, createLogger({ level: 'warn', format: config.log.format }));
+  try {
+    return await work(log, haTopics(config.stream.kafka.topic_prefix), config);
+  } finally {
+    await log.close();
+  }
+}
+
+/** Checks that an embedded log exists first, because the driver would otherwise create it. */
+async function openExistingLog(config: TandemConfig, logger: Logger): Promise<Log> {
+  if (config.stream.driver !== 'embedded') return openLog(config, logger);
+  const path = join(config.storage.path, 'log');
+  if (!existsSync(join(path, 'data.mdb'))) {
+    throw new LogError('misconfigured', `cannot open the log: there is none in "${path}"; check storage.path`);
+  }
+  const { openEmbeddedLog } = await import('@tandem/log/embedded');
+  return withActiveLayout(await openEmbeddedLog({ path, logger, housekeepingMs: NEVER_MS }), config);
+}

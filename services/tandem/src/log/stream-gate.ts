@@ -1,0 +1,155 @@
+import { type Log, LogError, type LogRecord, partitionOf, type TopicMismatch, type TopicSettings } from '@tandem/log';
+import { forgottenRecord, isSettings, senderRecord } from '@tandem/records';
+import { TandemError } from '@tandem/runtime/errors';
+import type { Component } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+interface StreamGateOptions {
+  readonly log: Pick<Log, 'ping' | 'createTopics' | 'checkTopics' | 'bounds' | 'partitions' | 'read'>;
+  readonly topics: readonly TopicSettings[];
+  /** The full name of the `clusters` topic. If set, the partitioning of its records is checked. */
+  readonly clustersTopic?: string;
+  /** Set for the embedded log, whose topics are created on startup. */
+  readonly createTopics: boolean;
+  readonly logger: Logger;
+}
+
+const RETRY_MS = 1000;
+/** An unchanged error is logged again after this many attempts, which is at most twice a minute. */
+const REMIND_ATTEMPTS = 30;
+/** One wrong setting is usually wrong in every topic. */
+const MAX_LISTED = 3;
+/** The longest delay that `setTimeout` accepts. */
+const FOR_EVER_MS = 2_147_483_647;
+
+/**
+ * Blocks startup until the log is reachable and its topics have the right settings. During an outage the process stays
+ * up, is not ready and responds with 503. A wrong topic setting is fatal.
+ */
+export function streamGate(options: StreamGateOptions): Component {
+  return {
+    name: 'stream',
+    startDeadlineMs: FOR_EVER_MS,
+    start: (signal) => pass(options, signal),
+    stop: () => undefined,
+  };
+}
+
+async function pass(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
+  let logged: string | undefined;
+  for (let attempt = 0; !signal.aborted; attempt++) {
+    try {
+      await open(options, signal);
+      return;
+    } catch (error) {
+      if (!(error instanceof LogError) || !error.retryable) throw error;
+      if (error.message !== logged || attempt % REMIND_ATTEMPTS === 0) {
+        options.logger.warn({ error }, 'waiting for the log');
+      }
+      logged = error.message;
+      await pause(signal);
+    }
+  }
+}
+
+async function open(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
+  const { log, topics, createTopics } = options;
+  await log.ping();
+  if (createTopics) await log.createTopics(topics);
+  const mismatches = await log.checkTopics(topics);
+  if (mismatches.length > 0) refuseTopics(mismatches);
+  // Only Tandem can change the topics of an embedded log.
+  if (!createTopics) await checkPartitioning(options, signal);
+}
+
+/**
+ * If both the topics and `stream.partitions` were grown by hand, the settings match but cluster state is misplaced.
+ */
+async function checkPartitioning({ log, clustersTopic: topic }: StreamGateOptions, signal: AbortSignal): Promise<void> {
+  const misplaced = topic === undefined ? undefined : await misplacedCluster(log, topic, signal);
+  if (misplaced === undefined) return;
+  const remedy = 'partitions were added without "tandem topics grow"; start a new log (stream.kafka.topic_prefix)';
+  throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${misplaced}: ${remedy}`);
+}
+
+function refuseTopics(mismatches: readonly TopicMismatch[]): never {
+  const missing = mismatches.filter(({ actual }) => actual === 'missing').map(({ topic }) => topic);
+  const wrong = mismatches
+    .filter(({ actual }) => actual !== 'missing')
+    .map(({ topic, setting, expected, actual }) => `${topic}: ${setting} is ${actual}, expected ${expected}`);
+  const isOtherNumber = mismatches.some(({ setting, actual }) => setting === 'partitions' && actual !== 'missing');
+  const problems = [
+    ...(missing.length > 0 ? [`${listed(missing, ', ')} missing: run "tandem topics create"`] : []),
+    ...(wrong.length > 0 ? [listed(wrong, '; ')] : []),
+    ...(isOtherNumber ? ['"tandem topics grow" adds partitions'] : []),
+  ];
+  throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${problems.join('; ')}`);
+}
+
+function listed(what: readonly string[], separator: string): string {
+  const more = what.length > MAX_LISTED ? ` and ${what.length - MAX_LISTED} more` : '';
+  return what.slice(0, MAX_LISTED).join(separator) + more;
+}
+
+function pause(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = setTimeout(end, RETRY_MS);
+    signal.addEventListener('abort', end);
+  });
+}
+
+/**
+ * Starts the components that work without the log before the gate, so that they run during an outage. If the gate
+ * creates the topics, it has to go first. That only applies to the embedded log, which is always available.
+ */
+export function orderAroundGate(
+  gate: Component,
+  failOpen: readonly Component[],
+  createTopics: boolean,
+): readonly Component[] {
+  return createTopics ? [gate, ...failOpen] : [...failOpen, gate];
+}
+
+/**
+ * The number of records checked at the start of each partition. Stale clusters are among them, because active clusters
+ * are rewritten every few seconds and compaction keeps one record per cluster.
+ */
+const MAX_CHECKED_RECORDS = 10_000;
+
+/**
+ * Describes the first cluster whose state is not in the partition that its key maps to. This happens when partitions
+ * were added directly in Kafka, which remaps keys but leaves their state behind.
+ *
+ * @throws {LogError}
+ */
+async function misplacedCluster(
+  log: StreamGateOptions['log'],
+  topic: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const partitions = await log.partitions(topic);
+  for (let partition = 0; partition < partitions; partition++) {
+    const { start, end } = await log.bounds(topic, partition);
+    const until = Math.min(end, start + MAX_CHECKED_RECORDS);
+    for await (const { records } of log.read({ topic, partition, from: start, until, signal })) {
+      for (const { key } of records.filter(isOfCluster)) {
+        if (key === null) continue;
+        const expected = partitionOf(key, partitions);
+        if (expected === partition) continue;
+        const name = JSON.stringify(Buffer.from(key).toString());
+        return `${topic}: cluster ${name} is stored in partition ${partition}, but with ${partitions} partitions its records go to ${expected}`;
+      }
+    }
+  }
+  return undefined;
+}
+
+/** Records of settings, senders and forgotten clusters are not partitioned by their key. */
+function isOfCluster({ headers, value }: LogRecord): boolean {
+  return value !== null && !isSettings(headers) && !senderRecord.is(headers) && !forgottenRecord.is(headers);
+}

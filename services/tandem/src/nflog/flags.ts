@@ -1,0 +1,59 @@
+import { type DecisionFilter, readFilter } from '@tandem/alerts';
+import { parseDuration, parseTime } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+
+import { CommandExit } from '../common/command-exit.ts';
+
+/** These flags mirror the filter parameters of the HTTP API. */
+export interface NflogFilterFlags {
+  readonly receiver?: string;
+  readonly group?: string;
+  readonly filter?: readonly string[];
+  readonly outcome?: readonly string[];
+  readonly instance?: readonly string[];
+  /** A duration, or a time. */
+  readonly since?: string;
+  readonly until?: string;
+  readonly cluster?: string;
+  readonly json?: boolean;
+}
+
+/** Builds a filter. Durations count back from `nowMs`. @throws {CommandExit} 2 if a flag is invalid */
+export function filterOf(flags: NflogFilterFlags, nowMs: number): DecisionFilter {
+  const { receiver, group, filter, outcome, instance } = flags;
+  const sinceMs = timeFlag('--since', flags.since, nowMs);
+  const untilMs = timeFlag('--until', flags.until, nowMs);
+  const read = readFilter({ receiver, group, filter, outcome, instance, sinceMs, untilMs }, 'default');
+  if (!read.ok) throw new CommandExit(EXIT_CODES.usage, read.error);
+  return read.value;
+}
+
+function timeFlag(flag: string, text: string | undefined, nowMs: number): number | undefined {
+  if (text === undefined) return undefined;
+  const durationMs = parseDuration(text);
+  const timeMs = durationMs === undefined ? parseTime(text) : nowMs - durationMs;
+  if (timeMs !== undefined) return timeMs;
+  const expected = 'a duration before now such as 24h, RFC 3339 or Unix seconds';
+  throw new CommandExit(EXIT_CODES.usage, `${flag}: expected ${expected}, got "${text}"`);
+}
+
+const CLOCK_TIME = /^(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d)?$/u;
+const DAY_MS = 86_400_000;
+
+/**
+ * Parses RFC 3339, Unix seconds or a UTC time of day such as `03:12`, which means its most recent occurrence.
+ *
+ * @throws {CommandExit} 2 if it is invalid
+ */
+export function pointInTime(text: string, nowMs: number): number {
+  const timeMs = CLOCK_TIME.test(text) ? lastTimeOfDay(text, nowMs) : parseTime(text);
+  if (timeMs !== undefined) return timeMs;
+  const expected = 'RFC 3339, Unix seconds, or a time of day in UTC such as 03:12';
+  throw new CommandExit(EXIT_CODES.usage, `TIME: expected ${expected}, got "${text}"`);
+}
+
+function lastTimeOfDay(text: string, nowMs: number): number {
+  const [hours = 0, minutes = 0, seconds = 0] = text.split(':').map(Number);
+  const timeMs = nowMs - (nowMs % DAY_MS) + ((hours * 60 + minutes) * 60 + seconds) * 1000;
+  return timeMs <= nowMs ? timeMs : timeMs - DAY_MS;
+}

@@ -1,0 +1,42 @@
+import { decisionJson } from '@tandem/alerts';
+import { type RecordReader, topicName } from '@tandem/log';
+
+import { countFlag } from '../common/flags.ts';
+import { formatJson, printReport, type Report, unreadableNote } from '../common/output.ts';
+import { withExistingLog } from '../log/existing-log.ts';
+import { decisionTable } from './decision-table.ts';
+import { filterOf, type NflogFilterFlags } from './flags.ts';
+import { readDecisions, type DecisionsQuery } from './read-decisions.ts';
+
+export interface NflogSearchFlags extends NflogFilterFlags {
+  readonly limit: string;
+}
+
+export async function nflogSearch(args: readonly string[], flags: NflogSearchFlags): Promise<number> {
+  const filter = filterOf(flags, Date.now());
+  const { cluster, json = false } = flags;
+  const query = { filter, cluster, json, limit: countFlag('--limit', flags.limit) };
+  const report = await withExistingLog(args, (reader, _topics, { stream }) =>
+    searchDecisions(reader, topicName(stream.kafka.topic_prefix, 'notifications'), query),
+  );
+  printReport(report);
+  return 0;
+}
+
+/** Lists the matching decisions, oldest first. @throws {LogError} `unknown-topic` */
+export async function searchDecisions(
+  reader: RecordReader,
+  topic: string,
+  { json, ...query }: DecisionsQuery & { readonly json: boolean },
+): Promise<Report> {
+  const { decisions, cut, unreadable } = await readDecisions(reader, topic, query);
+  const notes = [
+    ...(decisions.length === 0 ? ['no decisions'] : []),
+    ...(cut > 0
+      ? [`the newest ${decisions.length} of ${decisions.length + cut} decisions: raise --limit to see more`]
+      : []),
+    ...unreadableNote(topic, unreadable),
+  ];
+  if (json) return { text: formatJson(decisions.map(decisionJson)), notes };
+  return { text: decisions.length === 0 ? '' : decisionTable(decisions), notes };
+}

@@ -1,0 +1,157 @@
+import { type LabelSet, type Matcher, matchesAll } from '@tandem/alertmanager';
+import { LogError, type LogRecord, type RecordReader } from '@tandem/log';
+import { alertGroupRecord, alertRecord, type NotificationDecision } from '@tandem/records';
+
+import { readTopic } from '../log/read-topic.ts';
+import { targetOf } from './decision-table.ts';
+import { inOrder, readDecisions } from './read-decisions.ts';
+
+export interface WhyQuery {
+  /** A single alert must satisfy all matchers. */
+  readonly matchers: readonly Matcher[];
+  /** Unix ms. */
+  readonly timeMs: number;
+  /** Decisions within this many ms of `timeMs` are shown. */
+  readonly windowMs: number;
+  readonly cluster: string | undefined;
+}
+
+interface WhyTopics {
+  readonly notifications: string;
+  readonly alerts: string;
+}
+
+/** The decisions for one group and integration around the queried time. */
+export interface TargetWhy {
+  /** `receiver/integration/index`, or the receiver. */
+  readonly target: string;
+  readonly groupKey: string;
+  /** Each instance's last decision up to the queried time, newest first. */
+  readonly before: readonly NotificationDecision[];
+  /** The decisions in the window, oldest first. */
+  readonly around: readonly NotificationDecision[];
+  /** The first decision after the queried time. */
+  readonly next: NotificationDecision | undefined;
+  /** The group's ticks on either side of the queried time, inferred from the decisions, Unix ms. */
+  readonly ticks: { readonly beforeMs: number; readonly afterMs: number };
+}
+
+export interface Why {
+  readonly targets: readonly TargetWhy[];
+  /** The number of decisions per instance in the window, across all groups. */
+  readonly active: ReadonlyMap<string, number>;
+  /** The latest state of the matching alerts. It is read only if there are no decisions. */
+  readonly alerts: readonly AlertInLog[];
+  readonly unreadable: number;
+}
+
+/** A repeated decision is written only every four hours. The extra hour allows for delays. */
+const LOOKBACK_MS = 5 * 3_600_000;
+const EVERYTHING = 1_000_000;
+
+/** Reads the decisions about the matching alerts around a time or, if there are none, clues as to why. */
+export async function findWhy(reader: RecordReader, topics: WhyTopics, query: WhyQuery): Promise<Why> {
+  const { timeMs, windowMs, cluster, matchers } = query;
+  const filter = { sinceMs: timeMs - Math.max(LOOKBACK_MS, windowMs), untilMs: timeMs + windowMs + 1 };
+  const active = new Map<string, number>();
+  const read = await readDecisions(reader, topics.notifications, {
+    filter: { ...filter, alert: matchers },
+    cluster,
+    limit: EVERYTHING,
+  });
+  const targets = [...groupedBy(read.decisions, receiverOf).values()].flatMap((decisions) =>
+    ofTargets(decisions).map((own) => targetWhy(own, query)),
+  );
+  if (targets.length > 0) return { targets, active, alerts: [], unreadable: read.unreadable };
+  const others = await readDecisions(reader, topics.notifications, {
+    filter: { ...filter, sinceMs: timeMs - windowMs },
+    cluster,
+    limit: EVERYTHING,
+  });
+  for (const { instance } of others.decisions) active.set(instance, (active.get(instance) ?? 0) + 1);
+  const alerts = await readAlerts(reader, topics.alerts, matchers);
+  return { targets, active, alerts, unreadable: read.unreadable };
+}
+
+function receiverOf({ cluster, groupKey, receiver }: NotificationDecision): string {
+  return JSON.stringify([cluster, groupKey, receiver]);
+}
+
+/** Groups a receiver's decisions by integration. Decisions for the whole receiver appear in every group. */
+function ofTargets(decisions: readonly NotificationDecision[]): readonly (readonly NotificationDecision[])[] {
+  const whole = decisions.filter(({ integration }) => integration === null);
+  const own = groupedBy(
+    decisions.filter(({ integration }) => integration !== null),
+    targetOf,
+  );
+  if (own.size === 0) return [whole];
+  return [...own.values()].map((some) => [...whole, ...some].toSorted(inOrder));
+}
+
+function targetWhy(decisions: readonly NotificationDecision[], { timeMs, windowMs }: WhyQuery): TargetWhy {
+  const until = decisions.filter(({ decidedAtMs }) => decidedAtMs <= timeMs);
+  const lastOfEach = groupedBy(until, ({ instance }) => instance);
+  const before = [...lastOfEach.values()].flatMap((own) => own.at(-1) ?? []);
+  const newest = decisions.find(({ decidedAtMs }) => decidedAtMs > timeMs) ?? decisions.at(-1);
+  const named = decisions.find(({ integration }) => integration !== null) ?? newest;
+  return {
+    target: named === undefined ? '' : targetOf(named),
+    groupKey: named?.groupKey ?? '',
+    before: before.toSorted((a, b) => b.decidedAtMs - a.decidedAtMs),
+    around: decisions.filter(({ decidedAtMs }) => decidedAtMs >= timeMs - windowMs),
+    next: decisions.find(({ decidedAtMs }) => decidedAtMs > timeMs),
+    ticks: ticksAround(newest, timeMs),
+  };
+}
+
+/** Ticks are a group_interval apart. */
+function ticksAround(decision: NotificationDecision | undefined, timeMs: number): TargetWhy['ticks'] {
+  const { tickMs = 0, groupIntervalMs = 1 } = decision ?? {};
+  const intervalMs = Math.max(1, groupIntervalMs);
+  const beforeMs = tickMs + Math.floor((timeMs - tickMs) / intervalMs) * intervalMs;
+  return { beforeMs, afterMs: beforeMs + intervalMs };
+}
+
+function groupedBy<T>(all: readonly T[], key: (one: T) => string): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const one of all) {
+    const known = groups.get(key(one));
+    if (known === undefined) groups.set(key(one), [one]);
+    else known.push(one);
+  }
+  return groups;
+}
+
+/** An alert's latest state in the log. Times are Unix ms. */
+export interface AlertInLog {
+  readonly labels: LabelSet;
+  readonly startsAtMs: number;
+  readonly endsAtMs: number;
+  readonly updatedAtMs: number;
+  readonly receivedBy: string;
+}
+
+/** Reads the latest state of the matching alerts. Returns an empty list if the topic does not exist. */
+async function readAlerts(
+  reader: RecordReader,
+  topic: string,
+  matchers: readonly Matcher[],
+): Promise<readonly AlertInLog[]> {
+  const byKey = new Map<string, AlertInLog>();
+  const decoder = new TextDecoder();
+  const apply = (record: LogRecord): void => {
+    const key = decoder.decode(record.key ?? undefined);
+    byKey.delete(key);
+    if (record.value === null || alertGroupRecord.is(record.headers)) return;
+    const decoded = alertRecord.decode(record);
+    if (!decoded.ok) return;
+    const labels = new Map(Object.entries(decoded.value.labels));
+    if (matchesAll(matchers, labels)) byKey.set(key, { ...decoded.value, labels });
+  };
+  try {
+    await readTopic(reader, { topic, apply });
+  } catch (error) {
+    if (!(error instanceof LogError) || error.reason !== 'unknown-topic') throw error;
+  }
+  return [...byKey.values()].toSorted((a, b) => a.startsAtMs - b.startsAtMs);
+}

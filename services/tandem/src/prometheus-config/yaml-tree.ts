@@ -1,0 +1,44 @@
+import { type Emitted, emitLiteral, type EmittedMap, emitText } from '@tandem/alertmanager/go-yaml';
+
+export type Plain = string | number | boolean | readonly Plain[] | { readonly [key: string]: Plain };
+
+export function treeOf(value: Plain): Emitted {
+  if (typeof value === 'string') return emitText(value);
+  if (typeof value !== 'object') return emitLiteral(value);
+  if (isList(value)) return { kind: 'list', items: value.map(treeOf) };
+  return {
+    kind: 'map',
+    entries: Object.entries(value).map(([key, one]) => ({ key: emitText(key), value: treeOf(one) })),
+  };
+}
+
+function isList(value: Plain): value is readonly Plain[] {
+  return Array.isArray(value);
+}
+
+/** Returns the value of a key in a mapping. */
+export function at(tree: Emitted | undefined, key: string): Emitted | undefined {
+  if (tree?.kind !== 'map') return undefined;
+  return tree.entries.find((entry) => isKey(entry.key, key))?.value;
+}
+
+export function itemsOf(tree: Emitted | undefined): readonly Emitted[] {
+  return tree?.kind === 'list' ? tree.items : [];
+}
+
+/** Returns a copy of a mapping with a key set. A new key is added at the end. */
+export function withValue(tree: Emitted | undefined, key: string, value: Emitted): EmittedMap {
+  const entries = tree?.kind === 'map' ? tree.entries : [];
+  const isKnown = entries.some((entry) => isKey(entry.key, key));
+  const changed = entries.map((entry) => (isKey(entry.key, key) ? { ...entry, value } : entry));
+  return { kind: 'map', entries: isKnown ? changed : [...changed, { key: emitText(key), value }] };
+}
+
+/** Returns a copy of a mapping with items appended to the list at a key. */
+export function withItems(tree: Emitted | undefined, key: string, items: readonly Plain[]): EmittedMap {
+  return withValue(tree, key, { kind: 'list', items: [...itemsOf(at(tree, key)), ...items.map(treeOf)] });
+}
+
+function isKey(key: Emitted, text: string): boolean {
+  return key.kind === 'scalar' && key.text === text;
+}

@@ -1,0 +1,74 @@
+import { hostname } from 'node:os';
+
+import type { DroppedBeside } from '@tandem/alertmanager';
+import { snapshotImport } from '@tandem/alerts';
+import { replicaLabelsOfTenants } from '@tandem/dedup';
+import type { Log } from '@tandem/log';
+
+import { readAlertsConfigFile } from '../alerts/config-file.ts';
+import { ALERT_FLAGS } from '../alerts/flags/alert-flags.ts';
+import { defaultValues } from '../alerts/flags/parse-flags.ts';
+import { thisInstance } from '../alerts/instance.ts';
+import { createAlertsParts, type AlertsParts, type AlertsWeb } from '../alerts/parts.ts';
+import { alertsSettings, orThrow, parseFeatures, webAddress } from '../alerts/settings.ts';
+import type { TandemConfig } from '../config/schema.ts';
+import type { ProcessOptions } from './service-parts.ts';
+
+interface SharedAlerts extends AlertsParts {
+  /** Applies the tenant labels of a reloaded configuration. */
+  readonly onTenants: (config: TandemConfig) => void;
+}
+
+/**
+ * Builds the alerts service for `tandem up`. Settings that the Tandem configuration lacks use the flag defaults of
+ * `tandem alerts`.
+ *
+ * @param file alertmanager.yml
+ * @throws {TandemError} `TANDEM_ALERTS_CONFIG` if the file is invalid
+ */
+export async function createSharedAlerts(options: ProcessOptions, log: Log, file: string): Promise<SharedAlerts> {
+  const { config, defaultAddress, logger, metrics, version } = options;
+  const address = config.web.listen_address ?? defaultAddress;
+  const flags = defaultValues(ALERT_FLAGS);
+  const features = orThrow(parseFeatures(flags['enable-feature']));
+  // Both replicas of a pair send the same alert, differing only in the replica label.
+  const dropLabels = [...config.alerts.drop_labels, config.dedup.replica_label];
+  const settings = {
+    ...orThrow(alertsSettings(flags, features, { ...config.alerts, drop_labels: dropLabels })),
+    dropBeside: droppedBeside(config),
+  };
+  const parts = createAlertsParts({
+    log,
+    topicPrefix: config.stream.kafka.topic_prefix,
+    settings,
+    // The peer list shows the API address of each instance.
+    instance: thisInstance({ ...flags, 'cluster.listen-address': `:${address.port}` }, address, version),
+    file,
+    read: () => readAlertsConfigFile(file, features.matcherMode),
+    web: webOf(config.web.external_url, address.port),
+    receiverNameInMetrics: features.receiverNameInMetrics,
+    importInto: await snapshotImport({
+      directory: config.storage.path,
+      retentionMs: settings.retentionMs,
+      logger: logger.child({ component: 'import' }),
+      metrics,
+    }),
+    logger,
+    metrics,
+  });
+  return { ...parts, onTenants: (changed) => parts.dropBeside(droppedBeside(changed)) };
+}
+
+/** Alerts carry no tenant, so a tenant's alerts are recognised by its cluster label. */
+function droppedBeside({ dedup }: TandemConfig): readonly DroppedBeside[] {
+  return replicaLabelsOfTenants(dedup).map(({ replicaLabel, clusterLabel }) => ({
+    label: replicaLabel,
+    beside: clusterLabel,
+  }));
+}
+
+/** Routes have no prefix here. A reverse proxy must strip any path in the external URL. */
+function webOf(externalUrl: URL | undefined, port: number): AlertsWeb {
+  const address = webAddress({ externalUrl: externalUrl?.href ?? '', routePrefix: '/', hostname: hostname(), port });
+  return { ...orThrow(address), getConcurrency: 0, timeoutMs: 0, isShared: true };
+}

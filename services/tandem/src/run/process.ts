@@ -1,0 +1,121 @@
+import { topicName, topicSettings, type LaidOutLog, type Log } from '@tandem/log';
+import { App, Reloader, type Component } from '@tandem/runtime/lifecycle';
+import {
+  createServer,
+  reloadRoute,
+  type HttpServer,
+  type ReadinessCheck,
+  type ReloadAnswer,
+  type ServerSecurity,
+} from '@tandem/runtime/server';
+
+import { defined } from '../common/defined.ts';
+import { followSpread, layoutWatch } from '../log/active-layout.ts';
+import { openLeases, openLog, topicOptions } from '../log/drivers.ts';
+import { LogHealth } from '../log/health.ts';
+import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
+import { openSecurity } from '../security/tenant-security.ts';
+import { RunningConfig } from './reload.ts';
+import type { BuiltServices, ProcessOptions } from './service-parts.ts';
+import { createServices } from './services.ts';
+
+export interface TandemProcess {
+  readonly app: App;
+  readonly server: HttpServer;
+  /** Reloads the Tandem configuration and alertmanager.yml. An error in one does not affect the other. */
+  readonly reload: Reload;
+}
+
+type Reload = () => Promise<readonly ReloadAnswer[]>;
+
+/**
+ * Builds a process from services. The server starts early, so the process is healthy at once and ready at the end. The
+ * log gate, the leases and the services follow, from the end of the pipeline to its start. Shutdown runs in reverse,
+ * so that accepted samples keep flowing for as long as possible.
+ */
+export async function composeProcess(options: ProcessOptions): Promise<TandemProcess> {
+  const logger = options.logger.child({ component: 'log' });
+  const { config, onLayout } = followSpread(options.config, logger);
+  const health = new LogHealth(options.metrics);
+  const log = await openLog(config, logger, { onLayout, health });
+  try {
+    const composed = await composeOn(log, { ...options, config });
+    composed.server.addReadiness('kafka', health.readiness);
+    return composed;
+  } catch (error) {
+    // An open log keeps the process alive.
+    await log.close();
+    throw error;
+  }
+}
+
+async function composeOn(log: LaidOutLog, options: ProcessOptions): Promise<TandemProcess> {
+  const { config, logger, onLayoutChange: onChange } = options;
+  // This comes first because the services open handles that would keep the process alive if it failed.
+  const security = await openSecurity(config, logger);
+  const built = await createServices(options, {
+    log,
+    openLeases: () => openLeases(config, logger.child({ component: 'lease' })),
+  });
+  const reload = reloadOf(options, built);
+  const server = listen(options, log, built, reload, security);
+  const createTopics = config.stream.driver === 'embedded';
+  const gate = streamGate({
+    log,
+    topics: topicSettings(topicOptions(config)),
+    clustersTopic: topicName(config.stream.kafka.topic_prefix, 'clusters'),
+    createTopics,
+    logger: logger.child({ component: 'log' }),
+  });
+  const components: Component[] = [
+    closing('log', () => log.close()),
+    ...built.beforeServer,
+    server,
+    ...orderAroundGate(gate, built.failOpen, createTopics),
+    ...(onChange === undefined ? [] : [layoutWatch(log, onChange, logger.child({ component: 'log' }))]),
+    ...built.components,
+  ];
+  const app = new App({ components, logger: logger.child({ component: 'process' }) });
+  server.addReadiness('process', () => (app.state === 'running' ? undefined : `the process is ${app.state}`));
+  return { app, server, reload };
+}
+
+function listen(
+  options: ProcessOptions,
+  log: Log,
+  built: BuiltServices,
+  reload: Reload,
+  security: ServerSecurity | undefined,
+): HttpServer {
+  const { config, defaultAddress, logger, metrics } = options;
+  return createServer({
+    listenAddress: config.web.listen_address ?? defaultAddress,
+    routes: [...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })],
+    readiness: { log: pinged(() => log.ping()), ...built.readiness },
+    logger: logger.child({ component: 'web' }),
+    metrics,
+    maxBodyBytes: config.ingest.max_body_size,
+    maxBytesInFlight: config.ingest.max_inflight_size,
+    ...defined({ security }),
+  });
+}
+
+function reloadOf(options: ProcessOptions, { onDedup, onTenants, readRules, reloadAlerts }: BuiltServices): Reload {
+  const { config, logger, metrics, readConfig } = options;
+  const running = new RunningConfig(config, { logger, onDedup, onTenants, readRules });
+  const read = () => running.apply(readConfig());
+  const reloader = new Reloader({ read, logger: logger.child({ component: 'process' }), metrics, now: Date.now });
+  return () => Promise.all([reloader.reload(), ...(reloadAlerts === undefined ? [] : [reloadAlerts()])]);
+}
+
+function pinged(ping: () => Promise<void>): ReadinessCheck {
+  return () =>
+    ping().then(
+      () => undefined,
+      (error: unknown) => (error instanceof Error ? error.message : String(error)),
+    );
+}
+
+function closing(name: string, close: () => Promise<void>): Component {
+  return { name, start: () => undefined, stop: close };
+}

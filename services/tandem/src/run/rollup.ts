@@ -1,0 +1,41 @@
+import { type Log, topicName } from '@tandem/log';
+import { createFederation, createRollup, RulesInForce } from '@tandem/rollup';
+
+import { readRules, rollupSettings } from '../config/rollup-settings.ts';
+import type { ReadRules } from './reload.ts';
+import type { BuiltServices, ProcessOptions } from './service-parts.ts';
+
+/** Builds the rollup service and `/federate`. @throws {CommandExit} 2 if a rule file is invalid */
+export function createRollupParts(
+  { config, logger, metrics }: ProcessOptions,
+  log: Log,
+): Pick<BuiltServices, 'components' | 'routes' | 'readiness'> & { readonly readRules: ReadRules } {
+  const settings = rollupSettings(config);
+  const rules = new RulesInForce(readRules(config, logger));
+  const { federate } = config.rollup;
+  const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
+  const rollup = createRollup({ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings });
+  const federation = createFederation({
+    ...common,
+    settings: {
+      ...settings,
+      topic: topicName(config.stream.kafka.topic_prefix, 'rollups'),
+      lookbackMs: federate.lookback,
+      maxSeries: federate.max_series,
+      timeoutMs: federate.timeout,
+      externalLabels: Object.entries(federate.external_labels).map(([name, value]) => ({ name, value })),
+      tenantHeader: config.ingest.tenant_header,
+      defaultTenant: config.ingest.default_tenant,
+    },
+  });
+  return {
+    components: [rollup, federation],
+    routes: [federation.route],
+    readiness: { rollup: () => rollup.readiness(), federation: federation.readiness },
+    readRules: (changed) => {
+      // The log's settings cannot be reloaded, so only the rollup section is replaced.
+      const read = readRules({ ...config, rollup: changed.rollup }, logger);
+      return () => rules.replace(read);
+    },
+  };
+}

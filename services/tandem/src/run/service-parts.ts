@@ -1,0 +1,47 @@
+import type { Address } from '@tandem/runtime/config';
+import type { Component } from '@tandem/runtime/lifecycle';
+import type { ReadinessCheck, ReloadAnswer, Route } from '@tandem/runtime/server';
+import type { Metrics, RootLogger } from '@tandem/runtime/telemetry';
+
+import type { TandemConfig } from '../config/schema.ts';
+import type { ReadRules } from './reload.ts';
+
+/** Alerts run alongside the other services only if `alerts.config_file` is set. */
+export const SERVICES = ['ingest', 'dedup', 'rollup', 'forward', 'alerts'] as const;
+
+export type ServiceName = (typeof SERVICES)[number];
+
+export interface ProcessOptions {
+  readonly config: TandemConfig;
+  readonly services: readonly ServiceName[];
+  /** Used if `web.listen_address` is not set. */
+  readonly defaultAddress: Address;
+  readonly logger: RootLogger;
+  readonly metrics: Metrics;
+  /** Identifies this process as a lease owner and consumer group member. */
+  readonly instance: string;
+  readonly version: string;
+  /** Reads the configuration again from its original sources. @throws {Error} listing every problem */
+  readonly readConfig: () => TandemConfig;
+  /** Called when the log's layout changes and the process must be rebuilt. If omitted, the layout is not watched. */
+  readonly onLayoutChange?: () => void;
+}
+
+/** The components, routes and reload hooks that services contribute to a process. */
+export interface BuiltServices {
+  /** Components that also work while the log is unavailable, in start order. */
+  readonly failOpen: readonly Component[];
+  /** Components that start once the log is available, in start order. */
+  readonly components: readonly Component[];
+  /** Components that request handlers use. They start before the server and stop after its last response. */
+  readonly beforeServer: readonly Component[];
+  readonly routes: readonly Route[];
+  readonly readiness: Readonly<Record<string, ReadinessCheck>>;
+  /** These are called after a reload that changed dedup settings or tenant settings, respectively. */
+  readonly onDedup: (config: TandemConfig) => void;
+  readonly onTenants: (config: TandemConfig) => void;
+  /** Undefined unless the process runs rollup. */
+  readonly readRules: ReadRules | undefined;
+  /** Reloads alertmanager.yml if the process runs alerts. Never rejects. */
+  readonly reloadAlerts: (() => Promise<ReloadAnswer>) | undefined;
+}

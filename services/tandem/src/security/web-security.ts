@@ -1,0 +1,158 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import path from 'node:path';
+import { createSecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
+
+import { formatProblem, parseConfig } from '@tandem/runtime/config';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError, TandemError } from '@tandem/runtime/errors';
+import type { Admission, RequestHead, ServerSecurity, ServerTls } from '@tandem/runtime/server';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { BasicAuth, type Authentication } from './basic-auth.ts';
+import { signatureOf } from './file-signature.ts';
+import { asksClients, filesOf, refusalOf, secureContextOf, tlsProblem, wantsTls } from './tls.ts';
+import { type WebConfig, webConfigSchema } from './web-config-schema.ts';
+
+/**
+ * Enforces a `--web.config.file`. The file and the files it refers to are reloaded when they change, and an invalid
+ * change is ignored. Turning TLS or client certificates on or off requires a restart.
+ */
+export class WebSecurity implements ServerSecurity {
+  readonly tls: ServerTls | undefined;
+  readonly #file: string;
+  readonly #logger: Logger;
+  readonly #basicAuth = new BasicAuth();
+  #config: WebConfig;
+  #context: SecureContextOptions | undefined;
+  #headers: Readonly<Record<string, string>> = {};
+  #signature: string;
+  #version = 0;
+
+  /** @throws {TandemError} `TANDEM_SERVER_WEB_CONFIG` if the file is invalid */
+  constructor(file: string, logger: Logger) {
+    this.#file = file;
+    this.#logger = logger;
+    this.#config = readWebConfig(file);
+    this.#signature = this.#signatureNow();
+    const secured = wantsTls(this.#config.tls_server_config);
+    this.#take(this.#config, secured ? contextOf(this.#config) : undefined);
+    this.tls = secured ? this.#serverTls() : undefined;
+  }
+
+  async admit({ headers }: Pick<RequestHead, 'headers'>): Promise<Admission> {
+    const auth = await this.authenticate(headers);
+    return auth.outcome === 'refused' ? auth : { outcome: 'admitted', headers };
+  }
+
+  authenticate(headers: IncomingHttpHeaders): Promise<Authentication> {
+    this.#refresh();
+    return this.#basicAuth.authenticate(this.#config.basic_auth_users, headers);
+  }
+
+  hasUser(name: string): boolean {
+    return Object.hasOwn(this.#config.basic_auth_users, name);
+  }
+
+  headers(): Readonly<Record<string, string>> {
+    return this.#headers;
+  }
+
+  #serverTls(): ServerTls {
+    return {
+      asksClients: asksClients(this.#config.tls_server_config),
+      context: () => this.#context ?? {},
+      version: () => {
+        this.#refresh();
+        return this.#version;
+      },
+      refusal: (socket: TLSSocket) => refusalOf(this.#config.tls_server_config, socket),
+    };
+  }
+
+  #refresh(): void {
+    const signature = this.#signatureNow();
+    if (signature === this.#signature) return;
+    this.#signature = signature;
+    try {
+      const config = readWebConfig(this.#file);
+      this.#checkFixed(config);
+      this.#take(config, this.tls === undefined ? undefined : contextOf(config));
+      this.#signature = this.#signatureNow();
+      this.#logger.info({ file: this.#file }, 'web configuration reloaded');
+    } catch (error) {
+      this.#logger.error(
+        { file: this.#file, err: describeError(error) },
+        'invalid web configuration, keeping the previous one',
+      );
+    }
+  }
+
+  #checkFixed({ tls_server_config: tls }: WebConfig): void {
+    const before = this.#config.tls_server_config;
+    if (wantsTls(tls) === wantsTls(before) && asksClients(tls) === asksClients(before)) return;
+    throw new TandemError(
+      'TANDEM_SERVER_WEB_CONFIG',
+      'turning TLS or client certificates on or off requires a restart',
+    );
+  }
+
+  #take(config: WebConfig, context: SecureContextOptions | undefined): void {
+    this.#config = config;
+    this.#context = context;
+    const headers = Object.entries(config.http_server_config.headers);
+    this.#headers = Object.fromEntries(headers.map(([name, value]) => [name.toLowerCase(), value]));
+    this.#version++;
+  }
+
+  #signatureNow(): string {
+    return [this.#file, ...filesOf(this.#config.tls_server_config)].map(signatureOf).join(' ');
+  }
+}
+
+/** @throws {TandemError} if the certificate or key is unreadable, or they do not match */
+function contextOf({ tls_server_config: tls }: WebConfig): SecureContextOptions {
+  const context = secureContextOf(tls);
+  try {
+    createSecureContext(context);
+    return context;
+  } catch (cause) {
+    throw new TandemError('TANDEM_SERVER_WEB_CONFIG', 'cannot use the certificate and its key', { cause });
+  }
+}
+
+/**
+ * Reads a `--web.config.file` and resolves its paths relative to the file.
+ *
+ * @throws {TandemError} `TANDEM_SERVER_WEB_CONFIG`, listing every problem
+ */
+export function readWebConfig(file: string): WebConfig {
+  const outcome = parseConfig(webConfigSchema, { argv: [], env: {}, file, text: textOf(file) });
+  if (!outcome.ok) throw unusable(file, outcome.problems.map(formatProblem).join('\n'));
+  const { tls_server_config: tls } = outcome.config;
+  const problem = wantsTls(tls) ? tlsProblem(tls) : undefined;
+  if (problem !== undefined) throw unusable(file, `${file}: tls_server_config: ${problem}`);
+  return { ...outcome.config, tls_server_config: located(tls, path.dirname(file)) };
+}
+
+function textOf(file: string): string {
+  try {
+    return readTextFile(file);
+  } catch (cause) {
+    throw new TandemError('TANDEM_SERVER_WEB_CONFIG', `cannot read "${file}"`, { cause });
+  }
+}
+
+function unusable(file: string, problems: string): TandemError {
+  return new TandemError('TANDEM_SERVER_WEB_CONFIG', `cannot use "${file}": ${problems}`);
+}
+
+function located(tls: WebConfig['tls_server_config'], folder: string): WebConfig['tls_server_config'] {
+  const at = (name: string | undefined): string | undefined =>
+    name === undefined ? undefined : path.resolve(folder, name);
+  return {
+    ...tls,
+    cert_file: at(tls.cert_file),
+    key_file: at(tls.key_file),
+    client_ca_file: at(tls.client_ca_file),
+  };
+}

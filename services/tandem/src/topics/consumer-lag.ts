@@ -1,0 +1,118 @@
+import { dedupTopics, electorGroup } from '@tandem/dedup';
+import {
+  firstRecordFrom,
+  topicName,
+  type LaidOutLog,
+  type ReadRequest,
+  type RecordReader,
+  type TopicId,
+} from '@tandem/log';
+
+import type { TandemConfig } from '../config/schema.ts';
+import { dedupSettings, forwardSettings } from '../config/service-settings.ts';
+
+export type LagLog = RecordReader & Pick<LaidOutLog, 'committed' | 'beginOf'>;
+
+const MAX_LISTED = 5;
+
+interface Consumer {
+  /** The name shown in progress messages. */
+  readonly name: string;
+  readonly group: string;
+  readonly topic: string;
+}
+
+/** Lists the consumers that must catch up before the layout can change, in pipeline order. */
+export function consumersOf(config: TandemConfig): readonly Consumer[] {
+  const prefix = config.stream.kafka.topic_prefix;
+  const { targets, topics } = forwardSettings(config);
+  return [
+    { name: 'dedup', group: dedupSettings(config).group, topic: dedupTopics(prefix).samples },
+    electorOf(config),
+    ...targets.flatMap(({ name }) =>
+      topics.sources.map((topic) => ({
+        name: `forward to ${name}`,
+        group: `${prefix}forward.${name}`,
+        topic,
+      })),
+    ),
+  ];
+}
+
+/** The elector of spread clusters is always included, because the active list may differ from the configured one. */
+export function electorOf(config: TandemConfig): Consumer {
+  const { heartbeats } = dedupTopics(config.stream.kafka.topic_prefix);
+  return { name: 'dedup', group: electorGroup(dedupSettings(config)), topic: heartbeats };
+}
+
+export async function endOffsets(
+  log: Pick<RecordReader, 'bounds' | 'partitions'>,
+  topic: string,
+): Promise<readonly number[]> {
+  const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
+  return Promise.all(partitions.map(async (partition) => (await log.bounds(topic, partition)).end));
+}
+
+/** Returns whether a consumer has reached the given offset in every partition. */
+export async function hasRead(log: LagLog, { group, topic }: Consumer, ends: readonly number[]): Promise<boolean> {
+  const left = await Promise.all(ends.map((until, partition) => unread(log, group, { topic, partition, until })));
+  return left.every((count) => count === 0);
+}
+
+/** Describes the lag of each consumer that has not caught up. */
+export async function describeLag(log: LagLog, readers: readonly Consumer[]): Promise<readonly string[]> {
+  const open = await Promise.all(
+    readers.map(async ({ name, group, topic }) => {
+      const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
+      const left = await Promise.all(partitions.map((partition) => unread(log, group, { topic, partition })));
+      const records = left.reduce((sum, count) => sum + count, 0);
+      const behind = partitions.filter((partition) => left[partition] !== 0);
+      return records === 0 ? [] : [`${name} (${records} unread in ${topic}, partitions ${listed(behind)})`];
+    }),
+  );
+  return open.flat();
+}
+
+function listed(partitions: readonly number[]): string {
+  const more = partitions.length - MAX_LISTED;
+  return partitions.slice(0, MAX_LISTED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+/** Returns a group's lag in offsets, or 0 if the remaining offsets hold no records. */
+async function unread(
+  log: LagLog,
+  group: string,
+  { topic, partition, until = Infinity }: Pick<ReadRequest, 'topic' | 'partition' | 'until'>,
+): Promise<number> {
+  const bounds = await log.bounds(topic, partition);
+  const { start } = bounds;
+  const end = Math.min(bounds.end, until);
+  const committed = await log.committed(group, topic, partition);
+  const from = Math.max(start, committed ?? (await log.beginOf(topic, partition)));
+  if (from >= end) return 0;
+  // The last record may be followed by a transaction marker, which consumers never see.
+  const source = { topic, partition, withMoved: true, signal: new AbortController().signal };
+  return (await firstRecordFrom(log, source, { from, until: end })) === undefined ? 0 : end - from;
+}
+
+/** The topics that the pipeline writes to. */
+const WRITTEN = [
+  'samples',
+  'heartbeats',
+  'deduped',
+  'elections',
+  'clusters',
+  'commands',
+  'ledger',
+  'tallies',
+  'rollups',
+] as const satisfies readonly TopicId[];
+
+/** Serialises the end offsets of all topics. They keep changing while any service is writing. */
+export async function snapshotEndOffsets(
+  log: Pick<RecordReader, 'bounds' | 'partitions'>,
+  prefix: string,
+): Promise<string> {
+  const topics = WRITTEN.map((id) => topicName(prefix, id));
+  return JSON.stringify(await Promise.all(topics.map((topic) => endOffsets(log, topic))));
+}

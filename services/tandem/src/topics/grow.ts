@@ -1,0 +1,90 @@
+import type { Log } from '@tandem/log';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { createLogger } from '@tandem/runtime/telemetry';
+
+import { CommandExit } from '../common/command-exit.ts';
+import { durationFlag } from '../common/flags.ts';
+import { loadConfig } from '../config/load.ts';
+import type { TandemConfig } from '../config/schema.ts';
+import { openDriver } from '../log/drivers.ts';
+import { growPartitions, openSamples } from './change-layout.ts';
+import type { LayoutOptions } from './layout.ts';
+
+export interface GrowTopicsFlags {
+  /** Only `grow` takes this flag. */
+  readonly to?: string;
+  readonly timeout?: string;
+}
+
+const DEFAULT_TIMEOUT_MS = 600_000;
+
+/**
+ * Adds partitions to the topics while the services keep running.
+ *
+ * @throws {CommandExit} 1 if it was aborted, in which case nothing has changed
+ */
+export async function growTopics(args: readonly string[], flags: GrowTopicsFlags): Promise<number> {
+  const partitions = Number(flags.to);
+  if (flags.to === undefined || !Number.isInteger(partitions)) {
+    throw new CommandExit(EXIT_CODES.usage, '--to: expected the new number of partitions');
+  }
+  return withLog(args, flags, async (options) => {
+    const layout = await growPartitions({ ...options, partitions });
+    const what = layout === undefined ? ' already' : ': running processes restart automatically';
+    options.report(`there are ${partitions} partitions${what}`);
+  });
+}
+
+/**
+ * Drains the pipeline and then activates `stream.spread` for all processes.
+ *
+ * @throws {CommandExit} 1 if it was aborted, in which case nothing has changed
+ */
+export function renewTopics(args: readonly string[], flags: GrowTopicsFlags): Promise<number> {
+  return withLog(args, flags, async (options) => {
+    await growPartitions({ ...options, spread: options.config.stream.spread });
+    options.report('the list is active: running processes restart automatically');
+  });
+}
+
+/** Resumes ingestion after `grow` or `renew` was killed. */
+export function openTopics(args: readonly string[]): Promise<number> {
+  return withLog(args, {}, async (options) => {
+    await openSamples(options);
+    options.report('ingestion has resumed');
+  });
+}
+
+/** Runs `work` on the log, aborting it on a signal or timeout. A second signal also aborts the cleanup. */
+async function withLog(
+  args: readonly string[],
+  { timeout }: Pick<GrowTopicsFlags, 'timeout'>,
+  work: (options: LayoutOptions) => Promise<void>,
+): Promise<number> {
+  const { config } = loadConfig(args);
+  const timeoutMs = durationFlag('--timeout', timeout, '10m') ?? DEFAULT_TIMEOUT_MS;
+  const ended = new AbortController();
+  const abandoned = new AbortController();
+  const giveUp = (why: string): void => ended.abort(new CommandExit(EXIT_CODES.failed, `aborted: ${why}`));
+  const onSignal = (): void => {
+    if (ended.signal.aborted) abandoned.abort();
+    else giveUp('received a stop signal');
+  };
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, onSignal);
+  const timer = setTimeout(() => giveUp(`the pipeline did not drain within ${timeoutMs / 1000} s`), timeoutMs);
+  const log = await open(config);
+  try {
+    await work({ log, config, report: (text) => console.log(text), signal: ended.signal, abandoned: abandoned.signal });
+    return EXIT_CODES.clean;
+  } catch (error) {
+    throw error instanceof RangeError ? new CommandExit(EXIT_CODES.usage, error.message) : error;
+  } finally {
+    clearTimeout(timer);
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.off(signal, onSignal);
+    await log.close();
+  }
+}
+
+function open(config: TandemConfig): Promise<Log> {
+  return openDriver(config, createLogger({ level: 'warn', format: config.log.format }));
+}

@@ -1,0 +1,76 @@
+import { LAYOUT_PARTITION, LogError, topicName, type Claim, type Log } from '@tandem/log';
+
+import { type LayoutOptions, retryWhileUnavailable } from './layout.ts';
+
+/** The delay before reporting a wait for the lock. It exceeds Kafka's initial group rebalance delay. */
+const REPORT_WAIT_MS = 6000;
+
+/**
+ * Runs `work` while no other command can change the layout or seal its topics, waiting for the lock if necessary.
+ *
+ * @param work receives the claim for committing a new layout, and a signal that also aborts if the claim is lost
+ * @throws {LogError} `fenced` if the claim was lost, which can be retried, or `unknown-topic` without a `layout` topic
+ */
+export async function withLayoutLock<T>(
+  { log, config, report, signal }: Pick<LayoutOptions, 'log' | 'config' | 'report' | 'signal'>,
+  work: (claim: Claim, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const prefix = config.stream.kafka.topic_prefix;
+  const topic = topicName(prefix, 'layout');
+  await retryWhileUnavailable(signal, () => expectTopic(log, topic));
+  let take: (claim: Claim) => void = () => undefined;
+  const taken = new Promise<Claim>((resolve) => (take = resolve));
+  const request = {
+    group: `${prefix}layout`,
+    topics: [topic],
+    onClaim: async (claim: Claim) => {
+      if (claim.partition === LAYOUT_PARTITION) take(claim);
+      await aborted(claim.signal);
+    },
+  };
+  const membership = await retryWhileUnavailable(signal, () => log.join(request));
+  const waiting = setTimeout(
+    () => report('waiting for another command that is running or was just killed'),
+    REPORT_WAIT_MS,
+  );
+  let claim: Claim | undefined;
+  try {
+    claim = await Promise.race([taken, aborted(signal)]);
+    clearTimeout(waiting);
+    signal.throwIfAborted();
+    if (claim === undefined) throw new Error('unreachable: the lock was neither acquired nor aborted');
+    return await work(claim, AbortSignal.any([signal, claim.signal]));
+  } catch (error) {
+    if (signal.aborted || claim?.signal.aborted !== true || !isCausedByLostClaim(error)) throw error;
+    throw new LogError('fenced', 'lost the layout lock because the log was unavailable', { cause: error });
+  } finally {
+    clearTimeout(waiting);
+    await membership.leave();
+  }
+}
+
+export function isLayoutLost(error: unknown): boolean {
+  return error instanceof LogError && error.reason === 'fenced';
+}
+
+function isCausedByLostClaim(error: unknown): boolean {
+  if (error instanceof LogError) return error.retryable || isLayoutLost(error);
+  return error instanceof Error && error.name === 'AbortError';
+}
+
+async function expectTopic(log: Log, topic: string): Promise<void> {
+  try {
+    await log.partitions(topic);
+  } catch (cause) {
+    if (!(cause instanceof LogError && cause.reason === 'unknown-topic')) throw cause;
+    const message = `cannot change partitions: "${topic}" is missing: run "tandem topics create"`;
+    throw new LogError('unknown-topic', message, { cause });
+  }
+}
+
+function aborted(signal: AbortSignal): Promise<undefined> {
+  return new Promise((resolve) => {
+    if (signal.aborted) resolve(undefined);
+    else signal.addEventListener('abort', () => resolve(undefined), { once: true });
+  });
+}

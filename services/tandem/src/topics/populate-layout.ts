@@ -1,0 +1,221 @@
+import {
+  laidOutNames,
+  LayoutMap,
+  type LogLayout,
+  type LogRecord,
+  type OutgoingRecord,
+  partitionOf,
+  readToBarrier,
+  type RecordAppender,
+  type RecordReader,
+  topicName,
+} from '@tandem/log';
+import {
+  type Cluster,
+  clusterKey,
+  clusterRecord,
+  forgottenRecord,
+  isSettings,
+  senderRecord,
+  shardKey,
+  shardRecord,
+} from '@tandem/records';
+
+import { carryCluster, keysOf, type MovedCluster } from './carry-shards.ts';
+import { type LayoutOptions, physicalName, retryWhileUnavailable } from './layout.ts';
+
+interface PopulateOptions extends LayoutOptions {
+  /** The log in the active layout. */
+  readonly from: RecordReader;
+  readonly next: LogLayout;
+  readonly moved: readonly MovedCluster[];
+}
+
+/** Maps keys in `clusters` to the clusters whose elections move to another topic. Null marks an obsolete shard. */
+type MovedElections = ReadonlyMap<string, MovedElection | null>;
+
+/** Writes the state that the next layout's topics must contain before it is activated. */
+export async function populateLayout(options: PopulateOptions): Promise<void> {
+  const { log, config, report, signal, from, next } = options;
+  const elections = await carryAll(options);
+  const copy: ClustersCopy = {
+    from,
+    topic: topicName(config.stream.kafka.topic_prefix, 'clusters'),
+    to: log,
+    copy: physicalName(config, next, 'clusters'),
+    partitions: next.partitions,
+    signal,
+    replace: replacerOf(elections, options),
+  };
+  // The copy is idempotent, so it can be retried.
+  const copied = await retryWhileUnavailable(signal, () => copyClusters(copy));
+  report(`${copied} cluster records were copied to the new partitions`);
+}
+
+/** Copies the recent samples of every cluster whose shard count changes. */
+async function carryAll({
+  log: to,
+  config,
+  report,
+  signal,
+  from,
+  next,
+  moved,
+}: PopulateOptions): Promise<MovedElections> {
+  const elections = new Map<string, MovedElection | null>();
+  const nameIn = (id: 'samples' | 'deduped'): string => physicalName(config, next, id);
+  const options = { from, to, nameOf: nameIn, config, partitions: next.partitions, signal };
+  for (const cluster of moved) {
+    report(`moving the recent samples of ${cluster.cluster} from ${cluster.before} to ${cluster.after} shards`);
+    // A retry is safe because dedup drops samples that were copied twice.
+    const highs = await retryWhileUnavailable(signal, () => carryCluster(cluster, options));
+    if (!changesElectionTopic(cluster)) continue;
+    for (const key of keysOf(cluster, cluster.before)) elections.set(keyText(key), null);
+    elections.set(keyText(clusterKey(cluster.tenant, cluster.cluster)), { ...cluster, highs });
+  }
+  return elections;
+}
+
+function replacerOf(elections: MovedElections, { config, next }: PopulateOptions): ClustersCopy['replace'] {
+  const prefix = config.stream.kafka.topic_prefix;
+  const map = new LayoutMap(next, laidOutNames(prefix));
+  const place: ElectionDestination = {
+    topic: physicalName(config, next, 'clusters'),
+    partitions: next.partitions,
+    beginOf: (id, partition) => map.baseOf(topicName(prefix, id), partition),
+  };
+  return (record) => {
+    const moved = record.key === null ? undefined : elections.get(keyText(record.key));
+    if (moved === undefined) return undefined;
+    return moved === null ? [] : movedElection(record, moved, place);
+  };
+}
+
+/** All of Tandem's keys are valid UTF-8. */
+export function keyText(key: Uint8Array): string {
+  return Buffer.from(key).toString();
+}
+
+interface ClustersCopy {
+  /** The log in the active layout. */
+  readonly from: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
+  readonly topic: string;
+  /** The raw driver. `copy` is the physical name of the destination topic. */
+  readonly to: RecordAppender;
+  readonly copy: string;
+  /** The destination's partition count, a multiple of the source's. */
+  readonly partitions: number;
+  readonly signal: AbortSignal;
+  /** Returns the replacement for a record, or undefined to copy it unchanged. */
+  readonly replace: (record: LogRecord) => readonly OutgoingRecord[] | undefined;
+}
+
+const BATCH_RECORDS = 500;
+const SLASH = '/'.charCodeAt(0);
+
+/** Copies the `clusters` topic into the new partitions and returns the number of records written. */
+async function copyClusters({ from, topic, to, copy, partitions, signal, replace }: ClustersCopy): Promise<number> {
+  const before = await from.partitions(topic);
+  let count = 0;
+  for (let partition = 0; partition < before; partition++) {
+    // A compacted topic may still contain older records for a key.
+    const newest = new Map<string, LogRecord>();
+    const { start } = await from.bounds(topic, partition);
+    await readToBarrier(from, { topic, partition, signal }, start, (record) => {
+      if (record.key === null) return;
+      const key = Buffer.from(record.key).toString('latin1');
+      if (record.value === null) newest.delete(key);
+      else newest.set(key, record);
+    });
+    signal.throwIfAborted();
+    const parts = Array.from({ length: partitions / before }, (_, index) => partition + index * before);
+    const records = [...newest.values()].flatMap((record) => {
+      const { key, value, headers } = record;
+      const places = placesOf(record, parts, partitions);
+      return replace(record) ?? places.map((place) => ({ topic: copy, partition: place, key, value, headers }));
+    });
+    for (let at = 0; at < records.length; at += BATCH_RECORDS) await to.append(records.slice(at, at + BATCH_RECORDS));
+    count += records.length;
+  }
+  return count;
+}
+
+/** A record about a whole partition is copied to every partition that it splits into. */
+function placesOf(
+  { key, headers }: Pick<LogRecord, 'key' | 'headers'>,
+  parts: readonly number[],
+  partitions: number,
+): readonly number[] {
+  if (key === null || isSettings(headers) || forgottenRecord.is(headers)) return parts;
+  return [partitionOf(senderRecord.is(headers) ? tenantOf(key) : key, partitions)];
+}
+
+/** Unpaired senders are partitioned like their tenant's metadata, whose key is a prefix of theirs. */
+function tenantOf(key: Uint8Array): Uint8Array {
+  return key.subarray(0, key.indexOf(SLASH));
+}
+
+/** A cluster whose elections move between `samples` and `heartbeats` because it starts or stops being spread. */
+interface MovedElection extends MovedCluster {
+  /** Each replica's newest sample timestamp, Unix ms. Without it, the next request would look like missed scrapes. */
+  readonly highs: ReadonlyMap<string, number>;
+}
+
+interface ElectionDestination {
+  /** The physical name of the new `clusters` topic. */
+  readonly topic: string;
+  readonly partitions: number;
+  /** Returns a partition's first offset in the new layout. */
+  readonly beginOf: (topic: 'samples' | 'heartbeats', partition: number) => number;
+}
+
+function changesElectionTopic({ before, after }: MovedCluster): boolean {
+  return before > 1 !== after > 1;
+}
+
+/**
+ * Rewrites a cluster's record in `clusters` so that its election stays valid and its new shards follow it. Returns
+ * undefined if the record is unreadable.
+ */
+export function movedElection(
+  record: LogRecord,
+  { after, highs }: MovedElection,
+  { topic, partitions, beginOf }: ElectionDestination,
+): readonly OutgoingRecord[] | undefined {
+  const decoded = clusterRecord.decode(record);
+  if (!decoded.ok) return undefined;
+  const { tenant, cluster, epoch, replica, replicas } = decoded.value;
+  const key = clusterKey(tenant, cluster);
+  const partition = partitionOf(key, partitions);
+  const moved: Cluster = {
+    ...decoded.value,
+    shards: after,
+    sourceOffset: beginOf(after > 1 ? 'heartbeats' : 'samples', partition) - 1,
+    // These refer to offsets in the old topic, which has been fully drained.
+    seams: [],
+    fills: [],
+    watch: null,
+    replicas: replicas.map((one) => ({ ...one, highTimestampMs: highs.get(one.replica) ?? one.highTimestampMs })),
+  };
+  const shards = replica === null || after === 1 ? [] : Array.from({ length: after }, (_, shard) => shard);
+  const nothing = { seams: [], fills: [], watch: null, steps: [], atMs: null, waitingFromOffset: null };
+  return [
+    { topic, partition, key, ...clusterRecord.encode(moved) },
+    ...shards.map((shard): OutgoingRecord => {
+      const ownKey = shardKey(tenant, cluster, shard);
+      const place = partitionOf(ownKey, partitions);
+      const sourceOffset = beginOf('samples', place) - 1;
+      const follows = {
+        tenant,
+        cluster,
+        shard,
+        epoch,
+        replica,
+        sourceOffset,
+        doubtFromOffset: null,
+        doubtUntilMs: null,
+      };
+      return { topic, partition: place, key: ownKey, ...shardRecord.encode({ ...nothing, ...follows }) };
+    }),
+  ];
+}

@@ -1,0 +1,70 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { promtool3, runPromtool, runTandem, tempDir } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+
+import { BAD_RULE_FILES, GOOD_RULE_FILES } from './rule-files.ts';
+
+const dir = tempDir('check-rules-peers');
+afterAll(() => dir.remove());
+
+function write(name: string, text: string): string {
+  const file = path.join(dir.path, name);
+  writeFileSync(file, text);
+  return file;
+}
+
+const describeWithPromtool = await requires(promtool3);
+
+describeWithPromtool('promtool and Tandem agree', () => {
+  it('that these files are bad, and why', async () => {
+    const files = BAD_RULE_FILES.map(({ text }, index) => write(`bad-${index}.yml`, text));
+    const { exitCode, output } = await runPromtool('check', 'rules', ...files);
+    const said = output.split('FAILED:').slice(1);
+    expect(exitCode).toBe(1);
+    expect(said).toHaveLength(files.length);
+    for (const [index, { name, says }] of BAD_RULE_FILES.entries()) {
+      for (const words of says) expect([name, said[index]]).toEqual([name, expect.stringContaining(words)]);
+    }
+  });
+
+  it('that these files are good', async () => {
+    const files = GOOD_RULE_FILES.map(({ text }, index) => write(`good-${index}.yml`, text));
+    const { exitCode, output } = await runPromtool('check', 'rules', '--lint=none', ...files);
+    expect([exitCode, output.split('SUCCESS').length - 1]).toEqual([0, files.length]);
+  });
+});
+
+describe('tandem check rules', () => {
+  const good = write('cli-good.yml', '{groups: [{name: a, rules: [{record: x, expr: sum(y)}, {alert: z, expr: y}]}]}');
+  const doubtful = write('cli-doubtful.yml', '{groups: [{name: a, rules: [{record: w, expr: y @ 5}]}]}');
+  const bad = write('cli-bad.yml', '{groups: [{rules: []}]}');
+
+  it('uses promtool’s exit codes', async () => {
+    const ends = [
+      [good, doubtful],
+      [good, bad],
+      ['--lint-fatal', good],
+      ['--lint-fatal', doubtful],
+      [path.join(dir.path, 'nothing')],
+    ];
+    const codes = [];
+    for (const args of ends) codes.push((await runTandem(['check', 'rules', ...args])).exit.code);
+    expect(codes).toEqual([0, 1, 0, 3, 1]);
+  });
+
+  it('counts the rules, or gives them as JSON', async () => {
+    const { output } = await runTandem(['check', 'rules', good, doubtful]);
+    expect(output).toContain('1 rule on the stream, 1 not, 1 alerting rule left to Prometheus');
+    const json = await runTandem(['check', 'rules', '--json', doubtful]);
+    expect(JSON.parse(json.output)).toMatchObject([
+      {
+        file: doubtful,
+        problems: [],
+        rules: [{ line: 1, group: 'a', name: 'w', verdict: 'refused', refusal: { at: { column: 1 } } }],
+      },
+    ]);
+  });
+});

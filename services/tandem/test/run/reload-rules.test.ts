@@ -1,0 +1,116 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
+import { RulesInForce } from '@tandem/rollup';
+import { prometheusOffsetOf } from '@tandem/rollup/rule-files';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { tempDir, type TempDir } from '@tandem/testing';
+
+import { RunningConfig } from '../../src/run/reload.ts';
+import { readRules } from '../../src/config/rollup-settings.ts';
+import { configFromText } from '../../src/config/load.ts';
+
+const metrics = createMetrics({ version: 'test', processMetrics: false });
+const logger = { level: 'info' as const };
+let dir: TempDir;
+let rules: RulesInForce;
+let reload: (text?: string) => Promise<ReloadOutcome>;
+
+function write(expr: string): void {
+  const group = { name: 'g', rules: [{ record: 'job:up:sum', expr }] };
+  writeFileSync(path.join(dir.path, 'a.yml'), JSON.stringify({ groups: [group] }));
+}
+
+beforeEach(() => {
+  dir = tempDir('reload-rules');
+  write('sum by (job) (up)');
+  const configured = `rollup: { rule_files: ["${dir.path}/*.yml"] }`;
+  const started = configFromText(configured);
+  rules = new RulesInForce(readRules(started, NO_LOGGER));
+  const running = new RunningConfig(started, {
+    logger,
+    onDedup: () => undefined,
+    onTenants: () => undefined,
+    readRules: (config) => {
+      const read = readRules(config, NO_LOGGER);
+      return () => rules.replace(read);
+    },
+  });
+  let text = configured;
+  const reloader = new Reloader({
+    read: () => running.apply(configFromText(text)),
+    logger: NO_LOGGER,
+    metrics,
+    now: () => 1000,
+  });
+  reload = (changed = configured) => {
+    text = changed;
+    return reloader.reload();
+  };
+});
+afterEach(() => dir.remove());
+
+const texts = (): unknown => rules.configured.map((group) => group.rules.map(({ rule }) => rule.text));
+
+describe('reloaded rule files', () => {
+  test('take effect even if the configuration is unchanged', async () => {
+    const { groups, changed } = rules;
+    expect(await reload()).toEqual({ ok: true, applied: [], restart: [] });
+    expect([rules.groups === groups, changed.aborted]).toEqual([true, false]);
+    write('max by (job) (up)');
+    expect(await reload()).toEqual({ ok: true, applied: ['rollup.rule_files'], restart: [] });
+    expect([texts(), changed.aborted]).toEqual([[['max by (job) (up)']], true]);
+  });
+
+  test.each([
+    ['cannot be read', 'sum by (job (up)', 'could not parse expression'],
+    ['cannot be computed on the stream', 'max_over_time(up[1h:1m])', 'a subquery is not computed on the stream'],
+  ])('change nothing if one %s, and the metrics report the failure', async (_, expr, problem) => {
+    write(expr);
+    const outcome = await reload(`{ log: { level: debug }, rollup: { rule_files: ["${dir.path}/*.yml"] } }`);
+    expect(outcome).toMatchObject({ ok: false, problem: expect.stringContaining(problem) });
+    expect([texts(), logger.level]).toEqual([[['sum by (job) (up)']], 'info']);
+    expect(await metrics.render()).toContain('tandem_config_last_reload_successful 0');
+    write('sum by (job) (up)');
+    await reload();
+    expect(await metrics.render()).toContain('tandem_config_last_reload_successful 1');
+  });
+
+  test('are read once if several patterns match them', async () => {
+    expect(await reload(`rollup: { rule_files: ["${dir.path}/*.yml", "${dir.path}/a.yml"] }`)).toMatchObject({
+      ok: true,
+    });
+    expect(rules.configured).toHaveLength(1);
+  });
+
+  test('must not look back beyond the log’s retention', () => {
+    const started = configFromText(
+      `{ stream: { samples_retention_time: 1h }, rollup: { rule_files: ["${dir.path}/*.yml"] } }`,
+    );
+    write('max_over_time(up[56m])');
+    expect(readRules(started, NO_LOGGER).groups).toHaveLength(1);
+    write('max_over_time(up[58m])');
+    expect(() => readRules(started, NO_LOGGER)).toThrow('looks back 1h1m, the log keeps 1h');
+  });
+
+  test('can use Prometheus’ evaluation offsets, unless a group reads one with a different offset', async () => {
+    const configured = `rollup: { evaluation_offset: prometheus, rule_files: ["${dir.path}/*.yml"] }`;
+    expect(await reload(configured)).toEqual({ ok: true, applied: ['rollup.evaluation_offset'], restart: [] });
+    const groups = rules.configured.map(({ group }) => group);
+    expect(groups.map((group) => group.evaluationOffsetMs)).toEqual(groups.map(prometheusOffsetOf));
+    const reader = { name: 'h', rules: [{ record: 'up:sum', expr: 'sum(job:up:sum)' }] };
+    writeFileSync(path.join(dir.path, 'b.yml'), JSON.stringify({ groups: [reader] }));
+    expect(await reload(configured)).toMatchObject({ ok: false, problem: expect.stringContaining('at other times') });
+    expect(await reload()).toMatchObject({ ok: true });
+  });
+
+  test('are checked against the reloaded max_window', async () => {
+    write('max_over_time(up[2h])');
+    expect(await reload()).toMatchObject({ ok: false });
+    const configured = `rollup: { max_window: 3h, rule_files: ["${dir.path}/*.yml"] }`;
+    expect(await reload(configured)).toEqual({ ok: true, applied: ['rollup.max_window'], restart: [] });
+    expect(texts()).toEqual([['max_over_time(up[2h])']]);
+  });
+});

@@ -1,0 +1,85 @@
+import { describe, expect, test } from '@jest/globals';
+import { labelsOfTenants } from '@tandem/dedup';
+import { type LogLevel } from '@tandem/runtime/telemetry';
+
+import { RunningConfig } from '../../src/run/reload.ts';
+import { configFromText } from '../../src/config/load.ts';
+import { type TandemConfig } from '../../src/config/schema.ts';
+
+function running(text: string) {
+  const logger: { level: LogLevel } = { level: 'info' };
+  const dedupConfigs: TandemConfig[] = [];
+  const tenants: TandemConfig[] = [];
+  const targets = {
+    logger,
+    onDedup: (one: TandemConfig) => dedupConfigs.push(one),
+    onTenants: (one: TandemConfig) => tenants.push(one),
+    readRules: undefined,
+  };
+  return {
+    logger,
+    dedupConfigs,
+    tenants,
+    config: new RunningConfig(configFromText(text), targets),
+  };
+}
+
+describe('a configuration reload', () => {
+  test('applies the election settings and the log level', () => {
+    const { logger, dedupConfigs, config } = running('dedup: { failover_timeout: 30s }');
+    const changed = configFromText('{ dedup: { failover_timeout: 40s }, log: { level: debug } }');
+    expect(config.apply(changed)).toEqual({ applied: ['log.level', 'dedup.failover_timeout'], restart: [] });
+    expect(logger.level).toBe('debug');
+    expect(dedupConfigs.map(({ dedup }) => dedup.failover_timeout)).toEqual([40_000]);
+    expect(config.apply(changed)).toEqual({ applied: [], restart: [] });
+    expect(dedupConfigs).toHaveLength(1);
+  });
+
+  test('applies the tenant limits but no other ingest keys', () => {
+    const { tenants, dedupConfigs, config } = running('');
+    const changed = configFromText('ingest: { max_labels: 7, default_tenant: other }');
+    expect(config.apply(changed)).toEqual({ applied: ['ingest.max_labels'], restart: ['ingest.default_tenant'] });
+    expect(tenants.map(({ ingest }) => ingest.max_labels)).toEqual([7]);
+    expect(dedupConfigs).toEqual([]);
+  });
+
+  test('keeps reporting keys that need a restart until they are reverted', () => {
+    const { dedupConfigs, config } = running('storage: { path: a }');
+    const changed = configFromText('{ storage: { path: b }, dedup: { replica_label: other, commit_interval: 1s } }');
+    const restart = ['storage.path', 'dedup.replica_label', 'dedup.commit_interval'];
+    expect(config.apply(changed)).toEqual({ applied: [], restart });
+    expect(config.apply(changed)).toEqual({ applied: [], restart });
+    expect(config.apply(configFromText('storage: { path: a }'))).toEqual({ applied: [], restart: [] });
+    expect(dedupConfigs).toEqual([]);
+  });
+
+  test('needs a restart to add the first rules', () => {
+    const { config } = running('');
+    const changed = configFromText('rollup: { rule_files: ["*.yml"] }');
+    expect(config.apply(changed)).toEqual({ applied: [], restart: ['rollup.rule_files'] });
+  });
+
+  test('keeps the default labels from startup', () => {
+    const { dedupConfigs, config } = running('dedup: { replica_label: one }');
+    config.apply(configFromText('dedup: { replica_label: two, max_clusters: 7 }'));
+    expect(dedupConfigs.map(({ dedup }) => [dedup.replica_label, dedup.max_clusters])).toEqual([['one', 7]]);
+  });
+
+  test('applies tenant labels on top of the default labels from startup', () => {
+    const { tenants, config } = running('');
+    const overrides = '[{ tenant: t, replica_label: own }]';
+    const changed = configFromText(`dedup: { cluster_label: zone, overrides: ${overrides} }`);
+    expect(config.apply(changed)).toEqual({ applied: ['dedup.overrides'], restart: ['dedup.cluster_label'] });
+    expect(tenants.map(({ dedup }) => labelsOfTenants(dedup)('t'))).toEqual([
+      expect.objectContaining({ clusterLabel: 'cluster', replicaLabel: 'own' }),
+    ]);
+  });
+
+  test('fails if a tenant label collides with a default label from startup', () => {
+    const { dedupConfigs, tenants, config } = running('');
+    const overrides = '[{ tenant: t, replica_label: cluster }]';
+    const changed = configFromText(`dedup: { cluster_label: zone, max_clusters: 7, overrides: ${overrides} }`);
+    expect(() => config.apply(changed)).toThrow('dedup.overrides.0.replica_label: must not be the cluster label');
+    expect([dedupConfigs, tenants]).toEqual([[], []]);
+  });
+});
