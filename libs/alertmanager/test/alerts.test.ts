@@ -19,7 +19,7 @@ const posted = (own: Partial<PostedAlert> = {}): PostedAlert => ({
   ...own,
 });
 
-describe('taking a posted alert', () => {
+describe("accepting a posted alert", () => {
   it.each([
     [{}, { startsAtMs: NOW, endsAtMs: NOW + 300_000, timeout: true }],
     [{ startsAtMs: 5 }, { startsAtMs: 5, endsAtMs: NOW + 300_000, timeout: true }],
@@ -28,12 +28,12 @@ describe('taking a posted alert', () => {
       { startsAtMs: 5, endsAtMs: 7 },
       { startsAtMs: 5, endsAtMs: 7, timeout: false },
     ],
-  ])('gives %j the times %j (A1)', (times, expected) => {
+  ])("completes the times %j to %j (A1)", (times, expected) => {
     const taken = takeAlert(posted(times), NOW, SETTINGS);
     expect(taken).toMatchObject({ ok: true, value: { ...expected, updatedAtMs: NOW } });
   });
 
-  it('leaves out empty labels and those that are dropped, and keeps empty annotations (A2)', () => {
+  it("removes empty and dropped labels but keeps empty annotations (A2)", () => {
     const taken = takeAlert(
       posted({ labels: labels({ a: '', b: '1', replica: 'x' }), annotations: labels({ a: '' }) }),
       NOW,
@@ -49,7 +49,7 @@ describe('taking a posted alert', () => {
       { cluster: 'prod', replica: 'a' },
     ],
     [{ k8s_cluster: '', replica: 'a' }, { replica: 'a' }],
-  ])('leaves out what is dropped beside another label only where that is (A2): %j', (given, kept) => {
+  ])("drops a conditional label only when the other label is present (A2): %j", (given, kept) => {
     const dropBeside = [{ label: 'replica', beside: 'k8s_cluster' }];
     const taken = takeAlert(posted({ labels: labels(given) }), NOW, { ...SETTINGS, dropBeside });
     expect(taken).toMatchObject({ ok: true, value: { labels: labels(kept) } });
@@ -62,11 +62,11 @@ describe('taking a posted alert', () => {
     [posted({ labels: labels({ '': 'b' }) }), 'invalid label set: invalid name ""'],
     [posted({ annotations: labels({ '': 'b' }) }), 'invalid annotations: invalid name ""'],
     [posted({ labels: labels({ a: '\uD800' }) }), 'invalid label set: invalid value "�"'],
-  ])('refuses what upstream refuses, in its words (A3): %#', (wrong, error) => {
+  ])("rejects invalid alerts with Alertmanager’s messages (A3): %#", (wrong, error) => {
     expect(takeAlert(wrong, NOW, SETTINGS)).toEqual({ ok: false, error });
   });
 
-  it('takes names beyond ASCII but in classic mode', () => {
+  it("accepts non-ASCII names except in classic mode", () => {
     const wanted = posted({ labels: labels({ 'ü.x': '1' }) });
     expect(takeAlert(wanted, NOW, SETTINGS).ok).toBe(true);
     expect(takeAlert(wanted, NOW, { ...SETTINGS, mode: 'classic' })).toEqual({
@@ -87,7 +87,7 @@ describe('an alert that is received again', () => {
     ['is the old one again', { startsAtMs: 100, endsAtMs: 200 }, false],
     ['is around the old one', { startsAtMs: 50, endsAtMs: 250 }, false],
     ['is after the old one', { startsAtMs: 300, endsAtMs: 400 }, false],
-  ])('and %s becomes one with it or replaces it (A5)', (_, times, merges) => {
+  ])("is merged only on overlap, when it %s (A5)", (_, times, merges) => {
     const received = alert({ a: '1' }, { ...times, updatedAtMs: 2, annotations: labels({ note: 'new' }) });
     const result = receiveAgain(known, received, 10);
     expect(result.annotations).toEqual(labels({ note: 'new' }));
@@ -102,7 +102,7 @@ describe('an alert that is received again', () => {
     { older: 300, timeout: true, younger: 200, nowMs: 350, end: 300 },
     { older: 300, timeout: false, younger: 200, nowMs: 350, end: 300 },
     { older: 200, timeout: false, younger: 300, nowMs: 350, end: 300 },
-  ])('has the right end of the two (A5): %j', ({ older, timeout, younger, nowMs, end }) => {
+  ])("gets the correct end time when merged (A5): %j", ({ older, timeout, younger, nowMs, end }) => {
     const one = alert({ a: '1' }, { startsAtMs: 10, endsAtMs: older, updatedAtMs: 1, timeout });
     const other = alert({ a: '1' }, { startsAtMs: 20, endsAtMs: younger, updatedAtMs: 2 });
     for (const merged of [mergeAlerts(one, other, nowMs), mergeAlerts(other, one, nowMs)]) {
@@ -110,7 +110,7 @@ describe('an alert that is received again', () => {
     }
   });
 
-  it('is resolved from its end on (A6)', () => {
+  it("is resolved from its end time onwards (A6)", () => {
     expect([199, 200, 201].map((nowMs) => isResolved(known, nowMs))).toEqual([false, true, true]);
   });
 });

@@ -7,19 +7,18 @@ import {
   type RouteSpec,
 } from '../src/index.ts';
 
-/** A matcher that must be one. */
+/** Creates a matcher, and throws if it is invalid. */
 export function matcher(type: MatchType, name: string, value: string): Matcher {
   const made = createMatcher(type, name, value);
   if (!made.ok) throw new Error(made.error);
   return made.value;
 }
 
-/** Labels of pairs. */
 export function labels(pairs: Readonly<Record<string, string>>): LabelSet {
   return new Map(Object.entries(pairs));
 }
 
-/** A route as written, with nothing said but what is given. */
+/** Builds a route that sets only the given fields. */
 export function routeSpec(own: Partial<RouteSpec> = {}): RouteSpec {
   return {
     matchers: [],

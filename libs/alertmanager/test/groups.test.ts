@@ -21,14 +21,14 @@ const beat = (own: Partial<GroupBeat> = {}): GroupBeat => ({
   ...own,
 });
 
-describe('ticks of a group (G2)', () => {
+describe("group ticks (G2)", () => {
   it.each([
     [{}, 130_000],
     [{ firstStartsAtMs: 70_000 }, 130_000],
     [{ firstStartsAtMs: 69_999 }, 100_000],
     [{ firstStartsAtMs: 200_000 }, 130_000],
     [{ groupWaitMs: 0 }, 100_000],
-  ])('of %j begin at %d', (own, first) => {
+  ])("with %j start at %d", (own, first) => {
     expect(firstTickMs(beat(own))).toBe(first);
   });
 
@@ -43,7 +43,7 @@ describe('ticks of a group (G2)', () => {
     expect(tickAfter(beat(), timeMs)).toBe(after);
   });
 
-  it('are an interval apart wherever one looks', () => {
+  it("are always one interval apart", () => {
     fc.assert(
       fc.property(fc.nat(10_000_000), fc.integer({ min: 1, max: 600_000 }), (timeMs, groupIntervalMs) => {
         const own = beat({ groupIntervalMs });
@@ -55,13 +55,13 @@ describe('ticks of a group (G2)', () => {
     );
   });
 
-  it('give a flush until the next one, ten seconds at least, and the wait', () => {
+  it("give a flush one interval, at least ten seconds, plus its wait", () => {
     expect(flushTimeoutMs(300_000, 5000)).toBe(305_000);
     expect(flushTimeoutMs(1000, 0)).toBe(10_000);
   });
 });
 
-describe('the table of groups', () => {
+describe("GroupTable", () => {
   const root = buildRoutes(
     routeSpec({
       receiver: 'all',
@@ -73,7 +73,7 @@ describe('the table of groups', () => {
     }),
   );
 
-  it('has an alert in a group of each of its routes (G1)', () => {
+  it("puts an alert in one group per matching route (G1)", () => {
     const table = new GroupTable(root);
     const opened = table.put(alert({ alertname: 'X', team: 'a' }), 5);
     expect(opened.map(({ group, route }) => [group.key, route.options.receiver])).toEqual([
@@ -86,12 +86,12 @@ describe('the table of groups', () => {
     expect(table.size).toBe(3);
   });
 
-  it('opens no group for an alert that is resolved already', () => {
+  it("does not open a group for a resolved alert", () => {
     const table = new GroupTable(root);
     expect(table.put(alert({ alertname: 'X' }, { endsAtMs: 5 }), 5)).toEqual([]);
   });
 
-  it('lets resolved alerts go when they were told of, unless they came again, and ends with the last (G4)', () => {
+  it("removes flushed resolved alerts unless they were received again, and deletes the empty group (G4)", () => {
     const table = new GroupTable(root);
     const over = alert({ alertname: 'X', n: '1' }, { endsAtMs: 10 });
     const firing = alert({ alertname: 'X', n: '2' });
@@ -113,7 +113,7 @@ describe('the table of groups', () => {
     expect(table.alertsAt(id, 0)).toEqual([]);
   });
 
-  it('ticks from when the log says that a group was opened (G3)', () => {
+  it("ticks from the opening time in the log (G3)", () => {
     const table = new GroupTable(root);
     const [group] = table.put(alert({ alertname: 'X' }), 70_000);
     table.openedAt(group?.id ?? '', 60_500, 60_000);
@@ -122,8 +122,8 @@ describe('the table of groups', () => {
   });
 });
 
-describe('alerts of a notification', () => {
-  it('are in order of job, instance, and all labels, those without coming last (G5)', () => {
+describe("sortAlerts", () => {
+  it("sorts by job, instance and then all labels, with a missing job or instance last (G5)", () => {
     const order = [
       { job: 'a', instance: '1' },
       { job: 'a', instance: '2' },

@@ -27,18 +27,18 @@ describe('inhibition', () => {
     [{ s: '1', t: '1', e: '1' }, { t: '1', e: '1' }, true],
     [{ s: '1', t: '1', e: '1' }, { s: '1', t: '1', e: '1', x: '1' }, false],
     [{ s: '1', e: '1' }, { s: '1', t: '1', e: '1' }, true],
-  ])('by a source %j keeps %j back: %s (H1, H2)', (source, target, kept) => {
+  ])("source %j inhibits %j: %s (H1, H2)", (source, target, kept) => {
     const by = inhibitor([rule()], alert(source)).inhibitedBy(labels(target), 100_000);
     expect(by?.source).toBe(kept ? fingerprint(labels(source)) : undefined);
   });
 
-  it('is over when the source is resolved', () => {
+  it("ends when the source resolves", () => {
     const made = inhibitor([rule()], alert({ s: '1' }, { endsAtMs: 200_000 }));
     expect(made.inhibitedBy(labels({ t: '1' }), 199_999)).toBeDefined();
     expect(made.inhibitedBy(labels({ t: '1' }), 200_000)).toBeUndefined();
   });
 
-  it('goes on by another source when one is resolved or gone (H4)', () => {
+  it("continues with another source when one is resolved or deleted (H4)", () => {
     const [one, other] = [alert({ s: '1', n: '1' }, { endsAtMs: 200_000 }), alert({ s: '1', n: '2' })];
     const made = inhibitor([rule()], one, other);
     expect(made.inhibitedBy(labels({ t: '1' }), 300_000)?.source).toBe(fingerprint(other.labels));
@@ -48,12 +48,12 @@ describe('inhibition', () => {
     expect(made.inhibitedBy(labels({ t: '1' }), 100_000)).toBeUndefined();
   });
 
-  it('tells apart values that look alike when they are written one after another', () => {
+  it("distinguishes label values that concatenate to the same string", () => {
     const made = inhibitor([rule({ equal: ['e', 'f'] })], alert({ s: '1', e: 'a', f: 'b' }));
     expect(made.inhibitedBy(labels({ t: '1', e: 'ab', f: '' }), 0)).toBeUndefined();
   });
 
-  it('asks no more of many alerts that are on both sides than of few', () => {
+  it("does constant work per alert when many alerts match both sides", () => {
     let asked = 0;
     const counted = { ...matcher('=~', 's', '.+'), matches: () => (asked += 1) > 0 };
     const alerts = Array.from({ length: 500 }, (_, n) => alert({ s: String(n) }));
@@ -63,12 +63,12 @@ describe('inhibition', () => {
     expect(asked).toBeLessThanOrEqual(2 * alerts.length);
   });
 
-  it('takes a rule without matchers for one that every alert is on both sides of: nothing is kept back', () => {
+  it("inhibits nothing with an empty rule, because every alert matches both sides", () => {
     const made = inhibitor([rule({ source: [], target: [], equal: [] })], alert({ a: '1' }));
     expect(made.inhibitedBy(labels({ b: '1' }), 0)).toBeUndefined();
   });
 
-  it('names the rule that keeps an alert back, the first of them', () => {
+  it("reports the first rule that inhibits an alert", () => {
     const rules = [rule({ name: 'first', source: [matcher('=', 's', '9')] }), rule({ name: 'second' }), rule()];
     expect(inhibitor(rules, alert({ s: '1' })).inhibitedBy(labels({ t: '1' }), 0)?.rule.name).toBe('second');
   });

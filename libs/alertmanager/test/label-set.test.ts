@@ -13,12 +13,12 @@ describe('L1: a fingerprint is FNV-1a over the sorted pairs', () => {
     [{ ü: '🙂', a: 'x"y\n' }, '0dbb1ea93fb9abda'],
     [{ b: '1' }, '02957199a0ccbf96'],
     [{ '🙂': '1', '\ue000': '2' }, 'fabfce49bada2490'],
-  ])('of %j it is %s', (pairs, hash) => {
+  ])("%j hashes to %s", (pairs, hash) => {
     expect(fingerprint(labels(pairs))).toBe(hash);
   });
 });
 
-describe('L2: a label set is written as in a group key', () => {
+describe("L2: a label set is formatted as in a group key", () => {
   it.each([
     [{}, '{}'],
     [{ b: '1', a: '2' }, '{a="2", b="1"}'],
@@ -41,7 +41,7 @@ describe('L3: label sets are ordered', () => {
     expect(compareLabelSets(labels(first), labels(first))).toBe(0);
   });
 
-  it('texts compare as their UTF-8 bytes', () => {
+  it("strings compare by their UTF-8 bytes", () => {
     const text = fc.string({ unit: 'binary' });
     fc.assert(
       fc.property(text, text, (a, b) => {

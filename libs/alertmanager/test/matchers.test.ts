@@ -32,7 +32,7 @@ describe('M1: the UTF-8 syntax', () => {
     ['ü=🙂', ['ü="🙂"']],
     ['a:b=c', ['a:b="c"']],
     [String.raw`"a\u00fc\x41"="\101\n"`, [String.raw`aüA="A\n"`]],
-  ])('takes %s', (input, matchers) => {
+  ])("accepts %s", (input, matchers) => {
     expect(read(input, 'utf8-strict')).toEqual(matchers);
   });
 
@@ -57,7 +57,7 @@ describe('M1: the UTF-8 syntax', () => {
     [String.raw`"\xff"=a`, String.raw`0:6: "\xff": invalid input`],
     ['🙂🙂', `end of input: ${OPERATOR}`],
     ['🙂=🙂,=', '4:5: unexpected =: expected a matcher or close brace after comma'],
-  ])('refuses %s with columns in characters', (input, error) => {
+  ])("rejects %s, counting columns in characters", (input, error) => {
     expect(read(input, 'utf8-strict')).toBe(error);
   });
 });
@@ -74,7 +74,7 @@ describe('M2: the classic syntax', () => {
     ['a="b,c", d != e ,', ['a="b,c"', 'd!="e"']],
     [String.raw`a="b\"c,d",e=\f\n`, [String.raw`a="b\"c,d"`, String.raw`e="\\f\n"`]],
     [String.raw`a=b\ `.trim(), [String.raw`a="b\\"`]],
-  ])('takes %s', (input, matchers) => {
+  ])("accepts %s", (input, matchers) => {
     expect(read(input, 'classic')).toEqual(matchers);
   });
 
@@ -85,41 +85,41 @@ describe('M2: the classic syntax', () => {
     ['a="b', 'matcher value contains unescaped double quote: "b'],
     ['a=b"', 'matcher value contains unescaped double quote: b"'],
     ['a=~(', 'error parsing regexp: missing closing ): `^(?:()$`'],
-  ])('refuses %s', (input, error) => {
+  ])("rejects %s", (input, error) => {
     expect(read(input, 'classic')).toBe(error);
   });
 
-  it('reads a value of many blanks in no time', () => {
+  it("parses a value with many spaces quickly", () => {
     const blanks = ' '.repeat(200_000);
     expect(read(`a="${blanks}x"`, 'classic')).toEqual([`a="${blanks}x"`]);
   });
 });
 
-describe('M3: by default both are asked', () => {
-  it('where they agree nothing is said', () => {
+describe("M3: the default mode tries both parsers", () => {
+  it("does not warn when they agree", () => {
     expect(parseMatchers('a="b"', 'default')).toEqual({ ok: true, value: { matchers: [expect.anything()] } });
   });
 
-  it('where they disagree the classic reading holds, with a warning', () => {
+  it("uses the classic result and warns when they disagree", () => {
     const parsed = parseMatchers(String.raw`a="\x41"`, 'default');
     expect(read(String.raw`a="\x41"`, 'default')).toEqual([String.raw`a="\\x41"`]);
     expect(parsed.ok && parsed.value.warning).toContain('mean something else in the UTF-8 syntax');
   });
 
-  it('what the classic syntax alone reads is taken, with what to write instead', () => {
+  it("accepts classic-only input and suggests a replacement", () => {
     const parsed = parseMatchers('a=b c', 'default');
     expect(parsed.ok && parsed.value.warning).toContain('write a="b c"');
   });
 
-  it('what the UTF-8 syntax alone reads is taken', () => {
+  it("accepts UTF-8-only input", () => {
     expect(read('"a b"=c', 'default')).toEqual(['"a b"="c"']);
   });
 
-  it('what neither reads is refused in the words of the classic one', () => {
+  it("returns the classic error when both fail", () => {
     expect(read('a', 'default')).toBe('bad matcher format: a');
   });
 
-  it.each(['{a=b', 'a=b}'])('a single matcher has no braces: %s', (input) => {
+  it.each(['{a=b', 'a=b}'])("rejects braces around a single matcher: %s", (input) => {
     expect(parseMatcher(input, 'default')).toEqual({
       ok: false,
       error: `unexpected open or close brace: ${input}`,
@@ -135,7 +135,7 @@ describe('M3: by default both are asked', () => {
   });
 });
 
-describe('M4: a matcher compares a whole value, of a missing label ""', () => {
+describe("M4: a matcher tests the whole value, which is \"\" for a missing label", () => {
   it.each([
     ['a=""', {}, true],
     ['a!="x"', {}, true],
@@ -153,9 +153,9 @@ describe('M4: a matcher compares a whole value, of a missing label ""', () => {
   });
 });
 
-describe('M5: what was written is read again as the same', () => {
+describe("M5: round trips", () => {
   const text = fc.string({ unit: 'grapheme' });
-  it('in the UTF-8 syntax, for every name and value', () => {
+  it("any formatted matcher parses back in the UTF-8 syntax", () => {
     fc.assert(
       fc.property(fc.constantFrom(...MATCH_TYPES.slice(0, 2)), text, text, (type, name, value) => {
         fc.pre(name !== '');
@@ -168,7 +168,7 @@ describe('M5: what was written is read again as the same', () => {
     );
   });
 
-  it('and a quoted text is unquoted to itself', () => {
+  it("unquote reverses quote", () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (written) => {
         fc.pre(!/\p{Cs}/u.test(written));

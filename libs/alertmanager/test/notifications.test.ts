@@ -30,7 +30,7 @@ const entry = (own: Partial<NotificationEntry> = {}): NotificationEntry => ({
   ...own,
 });
 
-describe('whether a target is told (N3)', () => {
+describe("deciding whether to notify (N3)", () => {
   const known = (firing: readonly number[], resolved: readonly number[], ageMinutes: number): NotificationEntry =>
     entry({ firing: set(...firing), resolved: set(...resolved), timestampMs: NOW - ageMinutes * MINUTE });
 
@@ -65,21 +65,21 @@ describe('whether a target is told (N3)', () => {
   });
 });
 
-describe('whether a target may have been told what no entry says (N9)', () => {
+describe("uncertainty about an unlogged notification (N9)", () => {
   const claim = { owner: 'a', id: '1', untilMs: NOW };
 
-  it('is so where a claim has had no end, and what was told before was told before it', () => {
+  it("arises when an unfinished claim expires after the last entry", () => {
     expect(isUncertain({ claim })).toBe(true);
     expect(isUncertain({ claim, entry: entry({ timestampMs: NOW - 1 }) })).toBe(true);
   });
 
-  it('is not so without a claim, and where something was told when the claim was over', () => {
+  it("does not arise without a claim, or with an entry from after the claim expired", () => {
     expect(isUncertain({})).toBe(false);
     expect(isUncertain({ entry: entry() })).toBe(false);
     expect(isUncertain({ claim, entry: entry() })).toBe(false);
   });
 
-  it('ends with an entry of the claim, and with its release', () => {
+  it("ends with the claim’s entry or release", () => {
     const told: NotificationRecord = { kind: 'entry', entry: entry({ timestampMs: NOW - 1 }), claimId: '1' };
     const released: NotificationRecord = { kind: 'release', owner: 'a' };
     for (const record of [told, released]) {
@@ -88,7 +88,7 @@ describe('whether a target may have been told what no entry says (N9)', () => {
   });
 });
 
-/** Read from a notification log that Alertmanager 0.34 wrote. */
+/** These come from a notification log that Alertmanager 0.34 wrote. */
 const HASHES: readonly (readonly [Readonly<Record<string, string>>, string])[] = [
   [{ alertname: 'X', cluster: 'y' }, '7b5c6048e9a025fe'],
   [{ alertname: 'ü', 'grafana.x': 'z ', a: 'b' }, '8cff7d1effa48763'],
@@ -96,11 +96,11 @@ const HASHES: readonly (readonly [Readonly<Record<string, string>>, string])[] =
 
 describe('the notification log', () => {
   const entries = fc.nat(50).map((timestampMs) =>
-    // A time belongs to one sending: entries of one time are the same.
+    // Each timestamp stands for one notification, so entries with equal timestamps are equal.
     entry({ timestampMs, firing: set(timestampMs) }),
   );
 
-  it('merges the same whatever the order, the grouping and the repetitions (N2)', () => {
+  it("merges idempotently, commutatively and associatively (N2)", () => {
     fc.assert(
       fc.property(entries, entries, entries, (a, b, c) => {
         expect(newerEntry(a, a)).toEqual(a);
@@ -110,7 +110,7 @@ describe('the notification log', () => {
     );
   });
 
-  it('keeps the older of two entries of one time', () => {
+  it("keeps the existing entry when timestamps are equal", () => {
     const [known, other] = [entry({ firing: set(1) }), entry({ firing: set(2) })];
     expect(newerEntry(known, other)).toBe(known);
   });
@@ -120,11 +120,11 @@ describe('the notification log', () => {
     expect(entryExpiresAtMs(10, { repeatIntervalMs: 600, groupIntervalMs: 5 }, 1000)).toBe(1010);
   });
 
-  it('knows a target by group, receiver, integration and place', () => {
+  it("keys a target by group, receiver, integration and index", () => {
     expect(notificationKey(target)).toBe('{}:{a="1"}:team/webhook/0');
   });
 
-  it.each(HASHES)('hashes the labels %j as upstream’s own log has them', (pairs, hash) => {
+  it.each(HASHES)("hashes the labels %j like Alertmanager", (pairs, hash) => {
     expect(alertHash(labels(pairs))).toBe(hash);
     expect(alertHash(new Map([...labels(pairs)].toReversed()))).toBe(hash);
   });
@@ -138,7 +138,7 @@ describe('claims', () => {
   const after = (...records: readonly (readonly [number, NotificationRecord])[]): TargetState =>
     records.reduce<TargetState>((state, [atMs, record]) => applyNotification(state, record, atMs), {});
 
-  it('hold from their place in the log until their end (N4)', () => {
+  it("are active from their append until they expire (N4)", () => {
     const state = after([10, claim('a', 100)]);
     expect(standingOf(state, 'a', 99)).toEqual({ kind: 'mine' });
     expect(standingOf(state, 'b', 99)).toEqual({ kind: 'held', owner: 'owner of a', untilMs: 100 });
@@ -146,7 +146,7 @@ describe('claims', () => {
     expect(standingOf(state, 'a', 100)).toEqual({ kind: 'free' });
   });
 
-  it('are none while another holds, and hold once that one is over', () => {
+  it("are ignored while another is active, and succeed after it expires", () => {
     expect(standingOf(after([10, claim('a', 100)], [11, claim('b', 200)]), 'b', 50).kind).toBe('held');
     expect(standingOf(after([10, claim('a', 100)], [100, claim('b', 200)]), 'b', 150)).toEqual({ kind: 'mine' });
   });
@@ -156,7 +156,7 @@ describe('claims', () => {
     expect(standingOf(state, 'a', 199)).toEqual({ kind: 'mine' });
   });
 
-  it('end with their own entry or their owner’s release, and with no other', () => {
+  it("are ended only by their own entry or their owner’s release", () => {
     const sent: NotificationRecord = { kind: 'entry', entry: entry(), claimId: 'a' };
     const release: NotificationRecord = { kind: 'release', owner: 'owner of a' };
     expect(standingOf(after([10, claim('a', 100)], [20, sent]), 'b', 30).kind).toBe('free');
@@ -166,7 +166,7 @@ describe('claims', () => {
     expect(standingOf(after([10, claim('a', 100)], [20, other]), 'b', 30).kind).toBe('held');
   });
 
-  it('are held by one at most, by whatever every instance reads (N5)', () => {
+  it("have at most one holder for any sequence of records (N5)", () => {
     const step = fc.record({
       id: fc.constantFrom('a', 'b', 'c'),
       gap: fc.nat(20),

@@ -68,7 +68,7 @@ describe('R1: an alert goes to the deepest routes that match', () => {
     expect(at(pairs)).toEqual(receivers);
   });
 
-  it('nowhere, when the root does not match', () => {
+  it("no route, when the root does not match", () => {
     expect(matchRoutes(buildRoutes(routeSpec({ matchers: [matcher('=', 'a', 'b')] })), labels({}))).toEqual([]);
   });
 });
@@ -80,7 +80,7 @@ describe('R2: options are inherited', () => {
     matchRoutes(tree, labels({ owner: 'team-A', env: 'prod', bar: 'baz' }))[0]?.options,
   ];
 
-  it('but where a route says otherwise; labels one by one', () => {
+  it("unless a route overrides them, and labels merge individually", () => {
     expect(production).toMatchObject({ groupWaitMs: 1000, groupIntervalMs: 2000, repeatIntervalMs: 3000 });
     expect(production?.groupBy).toEqual(new Set(['env', 'job']));
     expect(production?.labels).toEqual(labels({ a: '1', b: '2' }));
@@ -96,13 +96,13 @@ describe('R2: options are inherited', () => {
     });
   });
 
-  it('the names of time intervals are not', () => {
+  it("except for time intervals", () => {
     expect(tree.options.muteTimeIntervals).toEqual(['never inherited']);
     expect(third?.muteTimeIntervals).toEqual([]);
   });
 });
 
-describe('R3: a group key is the route key with the labels of the group', () => {
+describe("R3: a group key is the route key plus the group labels", () => {
   it.each([
     [{ owner: 'x', alertname: 'X', cluster: 'y' }, '{}:{alertname="X"}'],
     [{ owner: 'x', cluster: 'y' }, '{}:{}'],
@@ -111,7 +111,7 @@ describe('R3: a group key is the route key with the labels of the group', () => 
       { owner: 'team-A', env: 'prod', bar: 'baz', q: 'a"b' },
       String.raw`{}/${A}/{bar="baz",env=~"prod.*"}:{bar="baz", env="prod", owner="team-A", q="a\"b"}`,
     ],
-  ])('of %j', (pairs, key) => {
+  ])("for %j", (pairs, key) => {
     const [route] = matchRoutes(tree, labels(pairs));
     expect(route && groupOf(route, labels(pairs)).key).toBe(key);
   });

@@ -19,7 +19,7 @@ function silenceOf(id: number, ...matcherSets: readonly (readonly Matcher[])[]):
   };
 }
 
-test('the index finds the same silences as trying all of them, while they come and go', () => {
+test("the index agrees with a full scan as silences are added and removed", () => {
   const pattern = fc.array(fc.constantFrom('a', 'b', 'ab', '.*', '|', '(a|bb)', '(ab)?', 'b+', '(?i:A)'), {
     maxLength: 4,
   });

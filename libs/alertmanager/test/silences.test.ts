@@ -36,7 +36,7 @@ const wanted = (own: Partial<WantedSilence> = {}): WantedSilence => ({
   ...own,
 });
 
-describe('a silence that is asked for', () => {
+describe("a requested silence", () => {
   it.each([
     [{ matcherSets: [] }, 'at least one matcher set required'],
     [{ matcherSets: [[]] }, 'matcher set 0: at least one matcher required'],
@@ -57,16 +57,16 @@ describe('a silence that is asked for', () => {
       'invalid label matcher 0 in set 0: invalid regular expression "(": error parsing regexp: missing closing ): `(`',
     ],
     [{ startsAtMs: 2, endsAtMs: 1 }, 'end time must not be before start time'],
-  ] as const)('is refused for what upstream refuses it for, in its words (Z1): %#', (own, error) => {
+  ] as const)("is rejected with Alertmanager’s messages (Z1): %#", (own, error) => {
     expect(checkSilence(wanted(own), 'default')).toEqual({ ok: false, error });
   });
 
-  it.each(['!=', '!~'] as const)('is taken when its only matcher is %s', (type) => {
+  it.each(['!=', '!~'] as const)("is accepted when its only matcher is %s", (type) => {
     const matcherSets = [[{ type, name: 'alertname', value: 'Watchdog' }]];
     expect(checkSilence(wanted({ matcherSets }), 'default').ok).toBe(true);
   });
 
-  it('is taken when one of its matchers does not match the empty text', () => {
+  it("is accepted when one matcher does not match the empty string", () => {
     const checked = checkSilence(
       wanted({
         matcherSets: [
@@ -83,7 +83,7 @@ describe('a silence that is asked for', () => {
 
   const other = [[matcher('=', 'a', '2')]];
   it.each([
-    // now, change, changed in place
+    // The columns are the time, the change and whether it happens in place.
     [5000, { endsAtMs: 30_000 }, true],
     [5000, { startsAtMs: 6000 }, true],
     [5000, { startsAtMs: 4000 }, false],
@@ -95,7 +95,7 @@ describe('a silence that is asked for', () => {
     [15_000, { endsAtMs: 14_999 }, false],
     [15_000, { matcherSets: other }, false],
     [25_000, { endsAtMs: 30_000 }, false],
-  ])('at %d with %j changes the known one in place: %s (Z2)', (nowMs, change, inPlace) => {
+  ])("at %d with %j is updated in place: %s (Z2)", (nowMs, change, inPlace) => {
     const known = silence();
     const { silence: result, expired } = setSilence(known, { ...known, ...change }, nowMs, 's2');
     expect(result).toMatchObject({ id: inPlace ? 's1' : 's2', updatedAtMs: nowMs });
@@ -105,7 +105,7 @@ describe('a silence that is asked for', () => {
   });
 });
 
-describe('the life of a silence', () => {
+describe("a stored silence", () => {
   it('is pending before its start, expired after its end, active at both', () => {
     expect([9999, 10_000, 20_000, 20_001].map((nowMs) => silenceState(silence(), nowMs))).toEqual([
       'pending',
@@ -115,7 +115,7 @@ describe('the life of a silence', () => {
     ]);
   });
 
-  it('ends when it is expired, and ends once', () => {
+  it("can be expired only once", () => {
     expect(expireSilence(silence(), 15_000)).toMatchObject({
       startsAtMs: 10_000,
       endsAtMs: 15_000,
@@ -125,7 +125,7 @@ describe('the life of a silence', () => {
     expect(expireSilence(silence(), 20_001)).toBeUndefined();
   });
 
-  it('holds for alerts that fulfil all matchers of any set (Z3)', () => {
+  it("applies to alerts that match all matchers of any set (Z3)", () => {
     const meant = silence({
       matcherSets: [[matcher('=', 'a', '1'), matcher('=', 'b', '2')], [matcher('=~', 'c', 'x+')]],
     });
@@ -134,7 +134,7 @@ describe('the life of a silence', () => {
     expect(silences(meant, labels({ c: 'xx' }))).toBe(true);
   });
 
-  it('is the version updated last, in whatever order versions are seen (Z4)', () => {
+  it("converges on the latest update, in any arrival order (Z4)", () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.nat(1000), { minLength: 1, maxLength: 6 }), (times) => {
         const last = times.map((updatedAtMs) => silence({ updatedAtMs })).reduce((a, b) => newerSilence(a, b));
@@ -144,7 +144,7 @@ describe('the life of a silence', () => {
   });
 });
 
-describe('the table of silences', () => {
+describe("SilenceTable", () => {
   const MATCHERS = [
     matcher('=', 'a', '1'),
     matcher('=', 'a', '2'),
@@ -153,7 +153,7 @@ describe('the table of silences', () => {
     matcher('=~', 'a', '1|2'),
   ];
 
-  it('finds what a look at each silence finds, whatever came, changed and went in between', () => {
+  it("agrees with a full scan after any inserts, updates and deletes", () => {
     const step = fc.record({
       id: fc.constantFrom('s1', 's2', 's3'),
       matchers: fc.array(fc.constantFrom(...MATCHERS), { minLength: 1, maxLength: 2 }),
@@ -182,7 +182,7 @@ describe('the table of silences', () => {
     );
   });
 
-  it('forgets silences a retention after their end (Z5)', () => {
+  it("collects silences once the retention has passed since their end (Z5)", () => {
     const table = new SilenceTable();
     table.put(silence());
     expect(table.forgettable(20_999, 1000)).toEqual([]);

@@ -44,8 +44,8 @@ const suppressors = (): Suppressors => {
 const HOUR = 3_600_000;
 const alerts = [flushed({ t: '1' }), flushed({ quiet: 'yes' }), flushed({ a: '1' })];
 
-describe('what a flush leaves out (P1)', () => {
-  it('is what is inhibited and silenced now', () => {
+describe("suppress (P1)", () => {
+  it("removes alerts that are currently inhibited or silenced", () => {
     const {
       alerts: left,
       inhibited,
@@ -58,7 +58,7 @@ describe('what a flush leaves out (P1)', () => {
     expect(muted).toEqual([]);
   });
 
-  it('is everything else, when the route is muted at the tick', () => {
+  it("mutes all uninhibited alerts when the route is muted at the tick", () => {
     const route = { ...DEFAULT_ROUTE_OPTIONS, muteTimeIntervals: ['nights'] };
     const result = suppress(alerts, route, { tickMs: HOUR, nowMs: 500 }, suppressors());
     expect(result).toMatchObject({ alerts: [], silenced: [], mutedBy: { reason: 'mute-time', names: ['nights'] } });
@@ -66,7 +66,7 @@ describe('what a flush leaves out (P1)', () => {
     expect(suppress(alerts, route, { tickMs: 7 * HOUR, nowMs: 500 }, suppressors()).mutedBy).toBeUndefined();
   });
 
-  it('is nothing else, when nothing is left to be muted', () => {
+  it("does not report muting when every alert is inhibited", () => {
     const route = { ...DEFAULT_ROUTE_OPTIONS, muteTimeIntervals: ['nights'] };
     const result = suppress(alerts.slice(0, 1), route, { tickMs: HOUR, nowMs: 500 }, suppressors());
     expect(result.mutedBy).toBeUndefined();

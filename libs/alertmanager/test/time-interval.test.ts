@@ -28,7 +28,7 @@ const holds = (interval: TimeInterval, time: string): boolean =>
 const location = (name: string): { readonly location: TimeZone | undefined } => ({ location: TimeZone.of(name) });
 const days = (text: string): TimeInterval => ({ daysOfMonth: [value(parseDaysOfMonth(text))] });
 
-describe('T1: fields hold all, and of a field one range', () => {
+describe("T1: a time must match one range of every field", () => {
   const office: TimeInterval = {
     times: [value(parseTimeRange('09:00', '17:00')), value(parseTimeRange('22:00', '24:00'))],
     weekdays: [value(parseWeekdays('monday:friday'))],
@@ -48,7 +48,7 @@ describe('T1: fields hold all, and of a field one range', () => {
     expect(holds(office, time)).toBe(expected);
   });
 
-  it('a field that is empty holds never, one that is not there always', () => {
+  it("an empty field never matches, and a missing field always does", () => {
     expect(holds({ times: [] }, '2026-11-20T09:00:00Z')).toBe(false);
     expect(holds({}, '2026-11-20T09:00:00Z')).toBe(true);
   });
@@ -70,7 +70,7 @@ describe('T2: days of a month', () => {
     expect(holds(days(range), time)).toBe(expected);
   });
 
-  it('a month in which clocks are set forward has all of its days', () => {
+  it("the month in which daylight saving time starts keeps all its days", () => {
     expect(holds({ ...days('-1'), ...location('Europe/Berlin') }, '2026-03-31T10:00:00Z')).toBe(true);
     expect(holds({ ...days('-1'), ...location('Europe/Berlin') }, '2026-03-30T10:00:00Z')).toBe(false);
   });
@@ -82,7 +82,7 @@ describe('T3: wall clocks', () => {
     ['Europe/Berlin', '2026-07-01T00:30:00Z', true],
     ['Europe/Berlin', '2026-01-01T00:30:00Z', false],
     ['Europe/Berlin', '2026-01-01T01:30:00Z', true],
-    // Both of the hours that are called two o'clock.
+    // The hour from 02:00 occurs twice on this day.
     ['Europe/Berlin', '2026-10-25T00:30:00Z', true],
     ['Europe/Berlin', '2026-10-25T01:30:00Z', true],
     ['Asia/Kolkata', '2026-01-01T20:45:00Z', true],
@@ -91,7 +91,7 @@ describe('T3: wall clocks', () => {
     expect(holds({ ...morning, ...location(zone) }, time)).toBe(expected);
   });
 
-  it('weekday and day are the location’s', () => {
+  it("the weekday is evaluated in the location", () => {
     const sunday: TimeInterval = { weekdays: [value(parseWeekdays('sunday'))], ...location('Pacific/Auckland') };
     expect(holds(sunday, '2026-11-21T12:00:00Z')).toBe(true);
     expect(holds(sunday, '2026-11-22T12:00:00Z')).toBe(false);
@@ -101,12 +101,12 @@ describe('T3: wall clocks', () => {
     expect(TimeZone.of(name)).toBeDefined();
   });
 
-  it.each(['europe/berlin', 'Mars/Olympus', '+01:00', '../etc/passwd'])('%j is none', (name) => {
+  it.each(['europe/berlin', 'Mars/Olympus', '+01:00', '../etc/passwd'])("%j is not a location", (name) => {
     expect(TimeZone.of(name)).toBeUndefined();
   });
 });
 
-describe('T4: ranges are written as they are read', () => {
+describe("T4: ranges survive parsing and formatting", () => {
   const round = (outcome: Outcome<InclusiveRange>, format: (range: InclusiveRange) => string): string =>
     format(value(outcome));
   it.each(['sunday', 'monday:friday'])('%s', (text) => {

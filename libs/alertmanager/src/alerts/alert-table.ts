@@ -1,28 +1,27 @@
 import { isResolved, type Alert } from './alert.ts';
 import { receiveAgain } from './merge-alerts.ts';
 
-/** What came of a record of the log. */
+/** The result of applying one log record to the table. */
 export interface FoldedAlert {
-  /** What is known of the alert from now on. */
+  /** The alert's state after the record. */
   readonly alert: Alert;
   /**
-   * Whether the record alone would tell the same. Where it does not, another one came in between, and what came of both has
-   * to be written down, as compaction keeps the last record only.
+   * Whether the record alone describes that state. If not, another record came in between, and the merged alert must
+   * be appended because compaction keeps only the last record.
    */
   readonly isWhole: boolean;
 }
 
 /**
- * The alerts of a cluster (SPEC.md, W1 to W4): what the log says of each, folded in the order of the log, and on top of it what
- * this instance has received and has not read back yet.
+ * Holds the alerts of a cluster. Log records are merged in log order, and alerts that this instance has received but
+ * not yet read back are overlaid on the result.
  */
 export class AlertTable {
-  /** By fingerprint, as the log says. */
+  /** The state in the log, by fingerprint. */
   readonly #logged = new Map<string, Alert>();
-  /** By fingerprint: received here, and not read back yet; what the log says is part of it. */
+  /** Alerts received here and not yet read back, by fingerprint. They are already merged with the state in the log. */
   readonly #ahead = new Map<string, Alert>();
 
-  /** How many are known. */
   get size(): number {
     let onlyAhead = 0;
     for (const fingerprint of this.#ahead.keys()) if (!this.#logged.has(fingerprint)) onlyAhead += 1;
@@ -33,17 +32,17 @@ export class AlertTable {
     return this.#ahead.get(fingerprint) ?? this.#logged.get(fingerprint);
   }
 
-  /** Every alert that is known, by fingerprint. */
+  /** Yields every alert with its fingerprint. */
   *entries(): IterableIterator<readonly [string, Alert]> {
     for (const [fingerprint, alert] of this.#logged) yield [fingerprint, this.#ahead.get(fingerprint) ?? alert];
     for (const entry of this.#ahead) if (!this.#logged.has(entry[0])) yield entry;
   }
 
   /**
-   * An alert was received here, at a log time.
+   * Records an alert that this instance received. `nowMs` is log time.
    *
-   * @returns what is known of it now, which is to be appended; `undefined` where it tells nothing new, as with the second of a
-   * pair of replicas
+   * @returns the merged alert to append, or `undefined` if nothing changed, as when the second replica of a pair posts
+   * it
    */
   received(fingerprint: string, alert: Alert, nowMs: number): Alert | undefined {
     const known = this.get(fingerprint);
@@ -53,12 +52,12 @@ export class AlertTable {
     return merged;
   }
 
-  /** What was received here, as it is to be appended; `undefined` where everything was read back. */
+  /** Returns the state that has yet to be read back from the log, if any. */
   ahead(fingerprint: string): Alert | undefined {
     return this.#ahead.get(fingerprint);
   }
 
-  /** A record of the log, appended at a log time; it counts as received then. */
+  /** Applies a log record. Its append time counts as the time the alert was received. */
   apply(fingerprint: string, record: Alert, appendedAtMs: number): FoldedAlert {
     const alert = again(this.#logged.get(fingerprint), { ...record, updatedAtMs: appendedAtMs }, appendedAtMs);
     this.#logged.set(fingerprint, alert);
@@ -69,9 +68,10 @@ export class AlertTable {
   }
 
   /**
-   * A tombstone of the log. It forgets what is over as of then; what fires was received since whoever wrote it looked.
+   * Applies a tombstone. An alert that is firing at the append time stays, because it must have been received after
+   * the tombstone's writer checked it.
    *
-   * @returns whether the alert is forgotten
+   * @returns whether the alert was removed
    */
   forget(fingerprint: string, appendedAtMs: number): boolean {
     const alert = this.get(fingerprint);
@@ -80,7 +80,7 @@ export class AlertTable {
     return this.#logged.delete(fingerprint) || alert !== undefined;
   }
 
-  /** What was received here counts as read back when the log tells the same, whoever wrote it. */
+  /** A pending alert counts as read back once the log holds the same state, whichever instance wrote it. */
   #comeBack(fingerprint: string, ahead: Alert): void {
     const logged = this.#logged.get(fingerprint);
     if (logged !== undefined && tellsTheSame(logged, ahead)) this.#ahead.delete(fingerprint);
@@ -88,7 +88,7 @@ export class AlertTable {
   }
 }
 
-/** Texts are kept as they were known where they are the same: an alert comes again and again, and only its times are others. */
+/** Merges a repeated alert and reuses its unchanged strings, since usually only the timestamps differ. */
 function again(known: Alert | undefined, alert: Alert, nowMs: number): Alert {
   const received = receiveAgain(known, alert, nowMs);
   if (known === undefined) return received;

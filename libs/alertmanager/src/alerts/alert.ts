@@ -1,23 +1,23 @@
 import { type LabelSet } from '../labels/label-set.ts';
 
-/** An alert as it is kept. Times are Unix ms. */
+/** A stored alert. Times are Unix ms. */
 export interface Alert {
-  /** What it is: none has an empty value, at least one is there. */
+  /** The alert's identity. There is at least one label, and no value is empty. */
   readonly labels: LabelSet;
-  /** What is said of it; values may be empty. */
+  /** Values may be empty. */
   readonly annotations: LabelSet;
   readonly startsAtMs: number;
-  /** From here on it is resolved, unless it is posted again. */
+  /** The alert resolves at this time unless it is posted again. */
   readonly endsAtMs: number;
-  /** When it was last received. */
+  /** The time it was last received. */
   readonly updatedAtMs: number;
-  /** Its end was not posted: it is when it was received, and `resolve_timeout` on. */
+  /** True if no end was posted, so that `endsAtMs` is the receive time plus `resolve_timeout`. */
   readonly timeout: boolean;
-  /** Link to what raised it, as posted; "" where nothing was. */
+  /** The link to the alert's source as posted, or "". */
   readonly generatorUrl: string;
 }
 
-/** Whether an alert is over: there is no other resolving than that its end has come. */
+/** An alert resolves only by reaching its end time. */
 export function isResolved({ endsAtMs }: Pick<Alert, 'endsAtMs'>, nowMs: number): boolean {
   return endsAtMs <= nowMs;
 }

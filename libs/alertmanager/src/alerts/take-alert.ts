@@ -4,7 +4,7 @@ import { quote } from '../labels/quote.ts';
 import { failure, success, type Outcome } from '../outcome.ts';
 import { type Alert } from './alert.ts';
 
-/** An alert as it was posted: what is not set is absent. Times are Unix ms. */
+/** An alert as posted to the API. Times are Unix ms. */
 export interface PostedAlert {
   readonly labels: LabelSet;
   readonly annotations: LabelSet;
@@ -13,25 +13,23 @@ export interface PostedAlert {
   readonly generatorUrl: string;
 }
 
-/** How posted alerts are taken. */
 export interface IntakeSettings {
-  /** `global.resolve_timeout`: how long an alert without an end lasts. */
+  /** `global.resolve_timeout`, the lifetime of an alert that has no end time. */
   readonly resolveTimeoutMs: number;
   readonly mode: MatcherMode;
-  /** Labels left out, so that replicas whose alerts carry their names send the same alert. */
+  /** Labels to drop, so that replicas that add their own name still post the same alert. */
   readonly dropLabels: ReadonlySet<string>;
-  /** Those left out of some alerts alone. Default: none. */
+  /** Labels to drop conditionally. The default is none. */
   readonly dropBeside?: readonly DroppedBeside[];
 }
 
-/** A label that is left out of alerts which have another one as well, and stays in all others. */
+/** Drops `label` only from alerts that also have the label `beside`. */
 export interface DroppedBeside {
   readonly label: string;
-  /** The other one. */
   readonly beside: string;
 }
 
-/** An alert taken from what was posted (SPEC.md, A1 to A4). The error is upstream's, word by word. */
+/** Fills in missing times, drops labels and validates a posted alert. Errors match Alertmanager's word for word. */
 export function takeAlert(posted: PostedAlert, nowMs: number, settings: IntakeSettings): Outcome<Alert> {
   const alert: Alert = {
     labels: keptOf(posted.labels, settings),

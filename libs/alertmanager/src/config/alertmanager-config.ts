@@ -28,8 +28,8 @@ const fields = {
 type ConfigFile = StructOf<typeof fields>;
 
 /**
- * A configuration as it is in effect: defaults filled in, what `global` says taken over by the receivers. Keys are those of
- * the file; durations are in ms, secrets `SecretText`.
+ * The effective configuration, with defaults applied and `global` inherited by the receivers. Keys match the file.
+ * Durations are in ms and secrets are `SecretText`.
  */
 export interface AlertmanagerConfig {
   readonly global: GlobalConfig;
@@ -43,7 +43,7 @@ export interface AlertmanagerConfig {
   readonly event_recorder: EventRecorderConfig;
 }
 
-/** The whole file. */
+/** The schema of the whole file. */
 export const configFile = struct({
   name: 'the configuration',
   fields,

@@ -21,7 +21,6 @@ type Chat = Pick<
   | 'mattermost_configs'
 >;
 
-/** Integrations that write where people talk. */
 export function inheritChat(receiver: ReceiverConfig, inheritance: Inheritance): Chat {
   const { global, lacking } = inheritance;
   return {
@@ -73,7 +72,7 @@ function inheritTelegram(config: TelegramConfig, { global, lacking }: Inheritanc
   return { ...config, http_config: http, api_url: url, bot_token: token, bot_token_file: file };
 }
 
-/** Of HTTP settings of its own, it takes the proxy over alone. */
+/** An integration with its own HTTP settings still inherits the proxy. */
 function inheritMsteamsV2(config: MsteamsV2Config, { global }: Inheritance): MsteamsV2Config {
   const own = config.http_config;
   if (own === undefined) return { ...config, http_config: global.http_config };

@@ -6,7 +6,6 @@ import { isGiven } from './schema/given.ts';
 
 type Paging = Pick<ReceiverConfig, 'pagerduty_configs' | 'victorops_configs' | 'jira_configs'>;
 
-/** Integrations that page people, or open issues. */
 export function inheritPaging(receiver: ReceiverConfig, inheritance: Inheritance): Paging {
   const { global, lacking } = inheritance;
   return {
@@ -34,7 +33,6 @@ function inheritVictorops(config: VictoropsConfig, { global, lacking }: Inherita
   return { ...config, http_config: http, api_url: withSlash(url), api_key: key, api_key_file: file };
 }
 
-/** Opsgenie takes over its address and key. */
 export function inheritOpsgenie(config: OpsgenieConfig, { global, lacking }: Inheritance): OpsgenieConfig {
   const url = config.api_url ?? global.opsgenie_api_url;
   if (url === undefined) lacking(config, 'no global OpsGenie URL set');

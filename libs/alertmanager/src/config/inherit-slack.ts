@@ -5,8 +5,8 @@ import { countGiven } from './schema/given.ts';
 import { SecretText } from './secret.ts';
 
 /**
- * Slack by an incoming webhook, or by an app: an app's token is taken over where neither an address nor an authorization
- * of its own says otherwise, and then stands for both.
+ * Slack uses an incoming webhook or an app token. The global token is inherited unless the integration has its own
+ * URL, token or authorization. A token then determines both the URL and the authorization.
  */
 export function inheritSlack(config: SlackConfig, { global, lacking }: Inheritance): SlackConfig {
   const appUrl = config.app_url ?? global.slack_app_url;

@@ -7,7 +7,7 @@ import { type GlobalConfig } from './schema/global.ts';
 import { type RouteConfig } from './schema/route.ts';
 import { isGiven } from './schema/given.ts';
 
-/** The receivers with what `global` says where they say nothing. */
+/** Fills in the receivers' unset values from `global`. */
 export function inheritAll(receivers: readonly ReceiverConfig[], inheritance: Inheritance): readonly ReceiverConfig[] {
   return receivers.map((receiver) => ({
     ...receiver,
@@ -23,8 +23,8 @@ export function inheritAll(receivers: readonly ReceiverConfig[], inheritance: In
 }
 
 /**
- * `global` as it becomes by being inherited: upstream ends an API's address that a receiver takes over with a `/`, in
- * `global` too, and prints it so.
+ * Adds a trailing `/` to each global API URL that a receiver inherits. Alertmanager modifies `global` in the same way,
+ * and that shows in the printed configuration.
  */
 export function endAddresses(global: GlobalConfig, receivers: readonly ReceiverConfig[]): GlobalConfig {
   const inherits = (key: 'opsgenie_configs' | 'wechat_configs' | 'victorops_configs'): boolean =>
@@ -62,7 +62,7 @@ function inheritEmail(config: EmailConfig, { global, lacking }: Inheritance): Em
 
 const SUBJECT = '{{ template "email.default.subject" . }}';
 
-/** Receivers that routes name, with the headers their mail has in any case: those of others stay as they are. */
+/** Adds the default email headers, but only to receivers that a route uses. */
 export function withMailHeaders(receivers: readonly ReceiverConfig[], root: RouteConfig): readonly ReceiverConfig[] {
   const used = receiversOf(root);
   return receivers.map((receiver) => {
@@ -76,7 +76,7 @@ function withHeaders(config: EmailConfig): EmailConfig {
   return { ...config, headers: new Map([['Subject', SUBJECT], ['To', to], ['From', from], ...headers]) };
 }
 
-/** Names of the receivers that routes send to. */
+/** Returns the names of the receivers used in a routing tree. */
 export function receiversOf(route: RouteConfig): ReadonlySet<string> {
   const below = route.routes.flatMap((child) => [...receiversOf(child)]);
   return new Set(route.receiver === '' ? below : [route.receiver, ...below]);

@@ -4,13 +4,15 @@ import { type HeaderValues } from './schema/headers.ts';
 import { type HttpConfig } from './schema/http.ts';
 import { type TlsConfig } from './schema/tls.ts';
 
-/** Makes an absolute path, or one from where the process is, of one from where the file is. */
+/**
+ * Converts a path relative to the configuration file into one that is absolute or relative to the working directory.
+ */
 export type ResolvePath = (path: string) => string;
 
 /**
- * The configuration with the paths resolved that are meant from the file's directory: templates, and what HTTP and TLS
- * settings name. Others (`url_file`, `auth_password_file`, …) are from where the process is, as upstream has them; so are
- * those of `incidentio_configs` and of mail.
+ * Resolves the paths that are relative to the configuration file: templates and the files in HTTP and TLS settings.
+ * Like Alertmanager, it leaves the rest (`url_file`, `auth_password_file`, and all paths in `incidentio_configs` and
+ * `email_configs`) relative to the working directory.
  */
 export function resolvePaths(config: AlertmanagerConfig, resolve: ResolvePath): AlertmanagerConfig {
   const at: ResolvePath = (path) => (path === '' ? '' : resolve(path));

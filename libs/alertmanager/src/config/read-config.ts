@@ -12,22 +12,21 @@ import { withMailHeaders } from './inherit.ts';
 import { resolvePaths, type ResolvePath } from './paths.ts';
 import { globalConfig } from './schema/global.ts';
 
-/** How a configuration is read. */
 export interface ReadOptions {
-  /** Which syntax of matchers holds. */
+  /** The matcher syntax. */
   readonly mode?: MatcherMode;
-  /** Resolves paths that are meant from the file's directory; without it they stay as they are. */
+  /** Resolves paths relative to the file's directory. Without it, paths are left unchanged. */
   readonly resolvePath?: ResolvePath;
 }
 
-/** The configuration with what is noteworthy about it, or everything that is wrong with it; both in the file's order. */
+/** The configuration and its warnings, or all of its problems. Both lists are in file order. */
 export type ConfigOutcome =
   | { readonly ok: true; readonly config: AlertmanagerConfig; readonly warnings: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 const START = { line: 1, column: 1 };
 
-/** Reads an alertmanager.yml of version 0.34, and checks it as Alertmanager does when it loads it. */
+/** Parses and validates an alertmanager.yml the way Alertmanager 0.34 does. */
 export function readAlertmanagerConfig(text: string, options: ReadOptions = {}): ConfigOutcome {
   const document = readDocument(text);
   if (!document.ok) return refused([document.problem]);
@@ -44,7 +43,7 @@ export function readAlertmanagerConfig(text: string, options: ReadOptions = {}):
   }
 }
 
-/** A text of any shape as YAML: what a leaf of a webhook's `payload` stands for. `undefined`: it is not YAML. */
+/** Parses free-form YAML, such as a leaf of a webhook's `payload`. Returns `undefined` if it is invalid. */
 export function readAnyValue(text: string): AnyValue | undefined {
   const document = readDocument(text);
   if (!document.ok) return undefined;
@@ -80,7 +79,7 @@ function inOrder(problems: readonly Problem[]): readonly Problem[] {
   return problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/** A configuration as YAML: defaults filled in, secrets as `<secret>`; what `/api/v2/status` answers as `config.original`. */
+/** Prints the effective configuration with secrets as `<secret>`, like `config.original` in `/api/v2/status`. */
 export function formatAlertmanagerConfig(config: AlertmanagerConfig): string {
   return emitYaml(configFile.encode(config));
 }

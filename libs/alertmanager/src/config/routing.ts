@@ -7,7 +7,7 @@ import { type AlertmanagerConfig } from './alertmanager-config.ts';
 import { type NamedIntervalsConfig } from './schema/intervals.ts';
 import { ALL_LABELS, type RouteConfig } from './schema/route.ts';
 
-/** A route of the file as the routing tree is built from it; `match` and `match_re` are matchers like others. */
+/** Converts a configured route for `buildRoutes`. `match` and `match_re` become ordinary matchers. */
 export function routeSpec(route: RouteConfig): RouteSpec {
   return {
     receiver: route.receiver,
@@ -24,7 +24,7 @@ export function routeSpec(route: RouteConfig): RouteSpec {
   };
 }
 
-/** The inhibition rules of a configuration; matchers of the old spelling are matchers like others. */
+/** Returns the inhibition rules, with the deprecated `*_match` and `*_match_re` converted to matchers. */
 export function inhibitRules(config: AlertmanagerConfig): readonly InhibitRule[] {
   return config.inhibit_rules.map((rule) => ({
     name: rule.name,
@@ -53,7 +53,7 @@ function known(type: MatchType, name: string, value: string): Matcher {
   return matcher.value;
 }
 
-/** Every named time interval of a configuration. */
+/** Returns the intervals from both `mute_time_intervals` and `time_intervals`. */
 export function namedTimeIntervals(config: AlertmanagerConfig): readonly NamedTimeIntervals[] {
   return [...config.mute_time_intervals, ...config.time_intervals].map(intervalsOf);
 }

@@ -1,7 +1,7 @@
-/** What is written in place of a secret. */
+/** The placeholder printed instead of a secret. */
 export const MASK = '<secret>';
 
-/** A text nobody may read by accident: logs, JSON and the printed configuration show `<secret>`. */
+/** Protects a string from accidental disclosure. Logs, JSON and the printed configuration show `<secret>`. */
 export class SecretText {
   readonly #text: string;
 
@@ -9,12 +9,10 @@ export class SecretText {
     this.#text = text;
   }
 
-  /** The secret. */
   reveal(): string {
     return this.#text;
   }
 
-  /** Whether there is none. */
   get empty(): boolean {
     return this.#text === '';
   }

@@ -6,16 +6,14 @@ import { formatFloat, meaningOf } from './scalars.ts';
 import { mergedMaps } from './struct.ts';
 import { FAILED, type Failed, type Type } from './type.ts';
 
-/** A value of any shape: whole numbers are bigints, others numbers; a date is its text. */
+/** A free-form value. Integers are bigints, floats are numbers and timestamps stay strings. */
 export type AnyValue = null | boolean | bigint | number | string | readonly AnyValue[] | AnyMap;
 
-/** A mapping of any shape; keys are scalars. */
 export type AnyMap = ReadonlyMap<AnyKey, AnyValue>;
 
-/** What may be a key. */
 export type AnyKey = null | boolean | bigint | number | string;
 
-/** The type of what is free: a payload, details, custom fields, claims. */
+/** The type of free-form settings such as payloads, details, custom fields and claims. */
 export const anyValue: Type<AnyValue> = {
   name: 'a value',
   zero: () => null,
@@ -70,10 +68,10 @@ function emitMap(value: AnyMap): Emitted {
   return { kind: 'map', entries: entries.map(([key, one]) => ({ key: emitAny(key), value: emitAny(one) })) };
 }
 
-/** Kinds of keys in their order, where they cannot be compared as numbers; `object` is null. */
+/** The sort order of keys that cannot be compared numerically. `object` is null. */
 const KINDS: readonly string[] = ['boolean', 'bigint', 'number', 'object', 'string'];
 
-/** Numbers and booleans by value, then null, then texts. */
+/** Sorts numbers and booleans by value, followed by null and then strings. */
 function compareAnyKeys(a: AnyKey, b: AnyKey): number {
   if (typeof a === 'string' && typeof b === 'string') return compareKeys(a, b);
   const kinds = KINDS.indexOf(typeof a) - KINDS.indexOf(typeof b);

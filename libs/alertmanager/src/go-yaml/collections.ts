@@ -6,7 +6,7 @@ import { text, textOf } from './scalars.ts';
 import { mergedMaps, type Fields, type StructOf, type StructType } from './struct.ts';
 import { FAILED, type Type } from './type.ts';
 
-/** A value that may be missing: null, or not there, is `undefined`; an empty one is something. */
+/** Works like a Go pointer. A null or missing value is `undefined`, while an empty value counts as set. */
 export function optional<T>(type: Type<T>): Type<T | undefined> {
   return {
     name: type.name,
@@ -17,17 +17,15 @@ export function optional<T>(type: Type<T>): Type<T | undefined> {
   };
 }
 
-/** As `optional`, of a structure. */
 export function optionalStruct<F extends Fields>(type: StructType<F>): Type<StructOf<F> | undefined> {
   return optional<StructOf<F>>(type);
 }
 
-/** A list; where it is not given, `undefined` is told from an empty one. */
+/** A list that distinguishes missing (`undefined`) from empty. */
 export function optionalList<T>(item: Type<T>): Type<readonly T[] | undefined> {
   return { ...optional(list(item)), isZero: (value) => value === undefined || value.length === 0 };
 }
 
-/** A list. */
 export function list<T>(item: Type<T>): Type<readonly T[]> {
   const name = `a list`;
   return {
@@ -45,7 +43,7 @@ export function list<T>(item: Type<T>): Type<readonly T[]> {
   };
 }
 
-/** A list whose items must be there: `- ` with nothing behind it is refused. */
+/** A list that rejects null items, such as a bare `- `, with the message `missing`. */
 export function listOf<T>(item: Type<T>, missing: string): Type<readonly T[]> {
   const whole = list(optional(item));
   return {
@@ -62,7 +60,7 @@ export function listOf<T>(item: Type<T>, missing: string): Type<readonly T[]> {
   };
 }
 
-/** Texts with values of one type, in the order of the file. */
+/** A map with string keys. It is decoded in file order and printed sorted. */
 export function mapOf<T>(item: Type<T>): Type<ReadonlyMap<string, T>> {
   const name = 'a map';
   return {
@@ -99,8 +97,6 @@ function fill<T>(values: Map<string, T>, node: MapNode, item: Type<T>, decoding:
   }
 }
 
-/** Texts with texts. */
 export const textMap: Type<ReadonlyMap<string, string>> = mapOf(text);
 
-/** A list of texts. */
 export const texts: Type<readonly string[]> = list(text);

@@ -1,7 +1,7 @@
 const LETTER = /^\p{L}$/u;
 const DIGIT = /^\p{Nd}$/u;
 
-/** The order in which yaml.v2 writes the keys of a mapping: letters after other signs, numbers within a text by value. */
+/** Orders map keys like yaml.v2. Letters come after other characters, and runs of digits compare by value. */
 export function compareKeys(a: string, b: string): number {
   const [left, right] = [Array.from(a), Array.from(b)];
   for (let at = 0; at < left.length && at < right.length; at++) {
@@ -20,7 +20,7 @@ function compareAt(left: readonly string[], right: readonly string[], at: number
 }
 
 function compareNumbers(left: readonly string[], right: readonly string[], at: number): number {
-  // Within a number that has begun, a zero counts.
+  // A zero is significant once the number has had a non-zero digit.
   const zero = left[at] === '0' || right[at] === '0';
   const begun = zero && numberBegan(left, at) ? '1' : '0';
   const [m, n] = [begun + digits(left, at), begun + digits(right, at)];

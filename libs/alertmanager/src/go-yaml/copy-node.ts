@@ -5,7 +5,7 @@ import { follow, isMergeKey, type MapNode, type YamlNode } from './node.ts';
 /**
  * Copies a node so that it can be written again, with aliases and merge keys resolved.
  *
- * @throws {ReadingStopped} at a key that stands twice in one mapping
+ * @throws {ReadingStopped} if a mapping has a duplicate key
  */
 export function copyNode(node: YamlNode): Emitted {
   const read = follow(node);
@@ -15,7 +15,7 @@ export function copyNode(node: YamlNode): Emitted {
   return isLiteral ? { kind: 'scalar', text: read.text, as: 'literal' } : emitText(read.text);
 }
 
-/** Own keys win over those that are merged in, and of these the first. */
+/** Explicit keys win over merged keys, and earlier merged keys win over later ones. */
 function copyMap({ entries }: MapNode): EmittedMap {
   const copied = new Map<string, EmittedEntry>();
   const merged: EmittedEntry[] = [];

@@ -5,16 +5,16 @@ import { type Problem } from './problem.ts';
 import { resolveScalar } from './resolve-scalar.ts';
 import { FAILED, type Failed, type Type } from './type.ts';
 
-/** Up to here (nodes read) the share of aliased ones is not looked at; yaml.v2's numbers. */
+/** These node counts are yaml.v2's. The alias ratio is only checked above the first two. */
 const FREE_ALIASED = 100;
 const FREE_NODES = 1000;
 const LARGE_NODES = 400_000;
 const HUGE_NODES = 4_000_000;
-/** No configuration is nested deeper; far below what the stack takes. */
+/** This is deeper than any real configuration and well within the call stack. */
 const MAX_DEPTH = 500;
 export const TOO_DEEP = `yaml: nested too deeply: the limit is ${MAX_DEPTH} levels of mappings and lists`;
 
-/** Stops reading a document: everything further would only cost. */
+/** Aborts decoding when it is pointless or too expensive to continue. */
 export class ReadingStopped extends Error {
   readonly at: Position;
 
@@ -24,7 +24,7 @@ export class ReadingStopped extends Error {
   }
 }
 
-/** One reading of a document: what is wrong with it, what is noteworthy, and where what was read stands. */
+/** Collects problems, warnings and source positions while one document is decoded. */
 export class Decoding {
   readonly mode: MatcherMode;
   readonly problems: Problem[] = [];
@@ -39,7 +39,7 @@ export class Decoding {
     this.mode = mode;
   }
 
-  /** Reads a node as a type; null is the type's nothing. `current` is what stands there so far. */
+  /** Decodes a node. Null gives the type's zero value. `current` is the value that the field holds so far. */
   read<T>(type: Type<T>, node: YamlNode, current: T): T | Failed {
     this.#count(node.at);
     if (this.#depth >= MAX_DEPTH) throw new ReadingStopped(node.at, TOO_DEEP);
@@ -60,28 +60,27 @@ export class Decoding {
     return type.decode(node, this, current);
   }
 
-  /** Something is wrong at a place. @returns `FAILED` */
+  /** Records a problem at a position. */
   fail(at: Position, message: string): Failed {
     this.problems.push({ line: at.line, column: at.column, message });
     return FAILED;
   }
 
-  /** A node is of the wrong kind: ``cannot unmarshal !!str `abc` into a boolean``. @returns `FAILED` */
+  /** Records a type mismatch, such as ``cannot unmarshal !!str `abc` into a boolean``. */
   mismatch(node: Exclude<YamlNode, { kind: 'alias' }>, type: string): Failed {
     return this.fail(node.at, `cannot unmarshal ${describe(node)} into ${type}`);
   }
 
-  /** Something an operator should know. */
   warn(at: Position, message: string): void {
     this.warnings.push({ line: at.line, column: at.column, message });
   }
 
-  /** Remembers which node a structure was read from. */
+  /** Remembers which node a struct was decoded from. */
   locate(value: object, node: YamlNode): void {
     this.#nodes.set(value, node);
   }
 
-  /** Where a structure, or a key of it, stands; the beginning of the file for what is nowhere. */
+  /** Returns the position of a struct or one of its keys, or the start of the file if it is unknown. */
   positionOf(value: object, key?: string): Position {
     const node = this.#nodes.get(value);
     if (node === undefined) return { line: 1, column: 1 };
@@ -104,14 +103,14 @@ function allowedShare(read: number): number {
   return 0.99 - (0.89 * (read - LARGE_NODES)) / (HUGE_NODES - LARGE_NODES);
 }
 
-/** Whether a node is null: written so, or nothing at all. */
+/** Checks for an explicit null or an empty value. */
 export function isNull(node: YamlNode): boolean {
   if (node.kind !== 'scalar') return false;
   if (node.tag !== undefined) return node.tag === '!!null';
   return node.plain && resolveScalar(node.text).tag === '!!null';
 }
 
-/** Where a key of a mapping stands, its merged mappings included. */
+/** Finds a key in a mapping or in the mappings merged into it. */
 function keyPosition(node: YamlNode, key: string): Position | undefined {
   if (node.kind === 'alias') return keyPosition(node.target, key);
   if (node.kind === 'list') return node.items.map((item) => keyPosition(item, key)).find((at) => at !== undefined);
@@ -122,7 +121,7 @@ function keyPosition(node: YamlNode, key: string): Position | undefined {
   return merged.find((at) => at !== undefined);
 }
 
-/** ``!!str `abcdefg...` ``, `!!seq`, `!!map`. */
+/** Describes a node for an error message: ``!!str `abcdefg...` ``, `!!seq` or `!!map`. */
 function describe(node: Exclude<YamlNode, { kind: 'alias' }>): string {
   if (node.kind === 'map') return '!!map';
   if (node.kind === 'list') return '!!seq';

@@ -5,19 +5,18 @@ import { INDENT, LineWriter } from './line-writer.ts';
 import { styleOfText } from './scalar-style.ts';
 import { writeBlock, writeDoubleQuoted, writePlain, writeSingleQuoted, type ScalarContext } from './write-scalar.ts';
 
-/** Longest key, bytes, that is written without a `?`. */
+/** Longer keys are written with an explicit `?`. */
 const SIMPLE_KEY_BYTES = 128;
 
 /**
- * Writes a value as yaml.v2 does, byte for byte: what an Alertmanager answers on `/api/v2/status` is read again by
- * `amtool`, and compared by people who look for drift.
+ * Writes a value exactly like yaml.v2. The bytes matter because `amtool` parses the configuration in `/api/v2/status`,
+ * and operators compare it to detect drift.
  */
 export function emitYaml(value: Emitted): string {
   const emitter = new Emitter();
   return emitter.document(value);
 }
 
-/** Where a node stands. */
 interface Place {
   readonly parent: 'root' | 'list' | 'map';
   readonly simpleKey: boolean;
@@ -29,12 +28,12 @@ const AS_KEY: Place = { parent: 'map', simpleKey: true };
 
 class Emitter {
   readonly #writer = new LineWriter();
-  /** Column of the level; nothing before the first. */
+  /** The current indentation in columns, or -1 at the root. */
   #indent = -1;
   #flowLevel = 0;
   /**
-   * Whether the next list or mapping goes into one line. Stays set behind a scalar, as in yaml.v2: the interval after one
-   * with a location is therefore written in braces.
+   * Whether the next collection uses flow style. Like in yaml.v2, a scalar does not reset it, so the time interval
+   * that follows one with a location is written in braces.
    */
   #flow = false;
 
@@ -64,7 +63,7 @@ class Emitter {
       this.#flowList(items);
       return;
     }
-    // A list that is a value stands in its key's column; one within a list does not.
+    // A list under a key is not indented, but a list inside a list is.
     const indentless = parent === 'map' && !this.#writer.indention;
     this.#within(this.#deeper(false, indentless), () => {
       for (const item of items) {
@@ -139,7 +138,7 @@ class Emitter {
     });
   }
 
-  /** Whether a list or mapping is to be in one line; asks and forgets. */
+  /** Returns whether a collection uses flow style, and resets the flag. */
   #takesFlow(): boolean {
     const flow = this.#flow;
     this.#flow = false;

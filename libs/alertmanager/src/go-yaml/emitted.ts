@@ -1,40 +1,34 @@
-/** A value as it is to be written. */
+/** A value that is ready to be written as YAML. */
 export type Emitted = EmittedScalar | EmittedList | EmittedMap;
 
-/** A scalar. */
 export interface EmittedScalar {
   readonly kind: 'scalar';
   readonly text: string;
-  /** `literal`: a number, a boolean or null, never quoted. `text`: quoted where it would be read as something else. */
+  /** A `literal` (number, boolean or null) is never quoted. A `text` is quoted if it would be misread otherwise. */
   readonly as: 'literal' | 'text';
 }
 
-/** A list. */
 export interface EmittedList {
   readonly kind: 'list';
   readonly items: readonly Emitted[];
 }
 
-/** A mapping. */
 export interface EmittedMap {
   readonly kind: 'map';
   readonly entries: readonly EmittedEntry[];
 }
 
-/** An entry of a mapping. */
 export interface EmittedEntry {
   readonly key: Emitted;
   readonly value: Emitted;
-  /** Of a structure's field: whether the next list or mapping is written in one line. Mappings of free keys say nothing. */
+  /** Whether the next collection uses flow style. Only struct fields set it. */
   readonly flow?: boolean;
 }
 
-/** A text. */
 export function emitText(text: string): EmittedScalar {
   return { kind: 'scalar', text, as: 'text' };
 }
 
-/** A number, a boolean or null. */
 export function emitLiteral(value: boolean | number | bigint | null): EmittedScalar {
   return { kind: 'scalar', text: String(value), as: 'literal' };
 }

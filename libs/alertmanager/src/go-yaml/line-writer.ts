@@ -1,50 +1,46 @@
-/** From this column on a blank within a text becomes a line break. */
+/** Past this column, a space inside a string becomes a line break. */
 const BEST_WIDTH = 80;
 
-/** Columns a level is indented by. */
+/** Columns per indentation level. */
 export const INDENT = 2;
 
-/** Text being written, with what libyaml's emitter knows about the place it is at. */
+/** An output buffer that tracks the same line state as libyaml's emitter. */
 export class LineWriter {
   #text = '';
   #column = 0;
   #whitespace = true;
   #indention = true;
 
-  /** What was written. */
   get text(): string {
     return this.#text;
   }
 
-  /** Whether nothing but indentation and `-` stands in the line. */
+  /** Whether the line contains only indentation and `-` so far. */
   get indention(): boolean {
     return this.#indention;
   }
 
-  /** Whether the line is longer than it should become. */
   get tooWide(): boolean {
     return this.#column > BEST_WIDTH;
   }
 
-  /** One character as it is. */
   put(character: string): void {
     this.#text += character;
     this.#column++;
   }
 
-  /** Ends the line. */
   lineBreak(): void {
     this.#text += '\n';
     this.#column = 0;
   }
 
-  /** A break that belongs to a text: `\n` as the line's own, others as they are. */
+  /** Writes a line break character that is part of a string. */
   writeBreak(character: string): void {
     this.#text += character;
     this.#column = 0;
   }
 
-  /** Goes to a column of a new line, or of this one where nothing stands in it yet. */
+  /** Moves to a column, starting a new line unless the current one is still blank. */
   indent(columns: number): void {
     const fresh = this.#indention && (this.#column < columns || (this.#column === columns && this.#whitespace));
     if (!fresh) this.lineBreak();
@@ -53,7 +49,7 @@ export class LineWriter {
     this.#indention = true;
   }
 
-  /** A sign of the syntax, after a blank where one is needed. */
+  /** Writes a YAML indicator such as `-` or `:`. */
   indicator(sign: string, { blankBefore = false, blank = false, indention = false }: IndicatorPlace = {}): void {
     if (blankBefore && !this.#whitespace) this.put(' ');
     for (const character of sign) this.put(character);
@@ -61,23 +57,22 @@ export class LineWriter {
     this.#indention &&= indention;
   }
 
-  /** A blank before a plain text, unless there is one. */
+  /** Writes a space unless the output already ends in whitespace. */
   separate(): void {
     if (!this.#whitespace) this.put(' ');
   }
 
-  /** A text has ended here. */
   textEnded(): void {
     this.#whitespace = false;
     this.#indention = false;
   }
 
-  /** Within a text: whether the next character begins a line. */
+  /** Records whether the next character of a string starts a line. */
   markIndention(indention: boolean): void {
     this.#indention = indention;
   }
 
-  /** The head of a block is written; its lines follow. */
+  /** Ends the header line of a block scalar. */
   blockBegins(): void {
     this.lineBreak();
     this.#indention = true;
@@ -85,12 +80,11 @@ export class LineWriter {
   }
 }
 
-/** How a sign sits in its line. */
 export interface IndicatorPlace {
-  /** A blank must stand before it. */
+  /** The indicator must be preceded by whitespace. */
   readonly blankBefore?: boolean;
-  /** It counts as a blank for what follows. */
+  /** The indicator counts as whitespace for the next token. */
   readonly blank?: boolean;
-  /** It leaves the line as good as empty. */
+  /** The indicator counts as indentation. */
   readonly indention?: boolean;
 }

@@ -1,58 +1,55 @@
-/** Where something stands in a file; both from 1. */
+/** A 1-based position in a file. */
 export interface Position {
   readonly line: number;
   readonly column: number;
 }
 
-/** A scalar as it stands in the file. */
+/** A scalar as written in the file. */
 export interface ScalarNode {
   readonly kind: 'scalar';
   readonly text: string;
-  /** Written without quotes and not as a block: only then it may be a number, a boolean, null, a merge key. */
+  /** True if neither quoted nor a block. Only a plain scalar resolves to a number, boolean, null or merge key. */
   readonly plain: boolean;
-  /** As `!!int`; nothing where none is written. */
+  /** The explicit tag, such as `!!int`. */
   readonly tag: string | undefined;
   readonly at: Position;
 }
 
-/** A list. */
 export interface ListNode {
   readonly kind: 'list';
   readonly items: readonly YamlNode[];
   readonly at: Position;
 }
 
-/** A mapping, duplicate and merge keys included. */
+/** A mapping, including its duplicate and merge keys. */
 export interface MapNode {
   readonly kind: 'map';
   readonly entries: readonly MapEntry[];
   readonly at: Position;
 }
 
-/** What an alias (`*name`) stands for; it may be seen more often than it was written. */
+/** An alias (`*name`). Several aliases may share one target. */
 export interface AliasNode {
   readonly kind: 'alias';
   readonly target: YamlNode;
   readonly at: Position;
 }
 
-/** A key with its value. */
 export interface MapEntry {
   readonly key: YamlNode;
   readonly value: YamlNode;
 }
 
-/** A node of a document. */
 export type YamlNode = ScalarNode | ListNode | MapNode | AliasNode;
 
-/** What a node or alias is in the end. */
+/** Resolves an alias to its target. */
 export function follow(node: YamlNode): Exclude<YamlNode, AliasNode> {
   let current = node;
   while (current.kind === 'alias') current = current.target;
   return current;
 }
 
-/** Whether a key is `<<`, which takes over the entries of its value. */
+/** Checks for `<<`, which merges the entries of its value into the mapping. */
 export function isMergeKey(key: YamlNode): boolean {
   return key.kind === 'scalar' && key.text === '<<' && (key.tag === undefined ? key.plain : key.tag === '!!merge');
 }

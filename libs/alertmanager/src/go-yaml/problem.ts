@@ -1,6 +1,6 @@
 import { type Position } from './node.ts';
 
-/** Something that is wrong with a file, and where. Never the value of a secret. */
+/** An error or warning at a position in a file. It never contains a secret. */
 export interface Problem extends Position {
   readonly message: string;
 }

@@ -17,20 +17,20 @@ import { type Problem } from './problem.ts';
 
 const LONG_TAG = 'tag:yaml.org,2002:';
 
-/** What came of reading a text: its first document (`undefined` where it has none), or why it is not YAML. */
+/** The first document (`undefined` if there is none), or the syntax error. */
 export type DocumentOutcome =
   | { readonly ok: true; readonly root: YamlNode | undefined; readonly warnings?: readonly Problem[] }
   | { readonly ok: false; readonly problem: Problem };
 
 /**
- * Reads the first document of a YAML text; whatever follows it is passed over with a warning, as upstream does. Scalars are left as they
- * are written: what they mean is for `resolveScalar`.
+ * Parses the first YAML document. Like yaml.v2 it ignores later documents, but it warns about them. Scalars stay as
+ * written until `resolveScalar` interprets them.
  */
 export function readDocument(text: string): DocumentOutcome {
   try {
     return readFirst(text);
   } catch (error) {
-    // The stack is what ends a nesting.
+    // Very deep nesting overflows the stack.
     if (!(error instanceof RangeError)) throw error;
     return { ok: false, problem: { line: 1, column: 1, message: TOO_DEEP } };
   }

@@ -1,11 +1,11 @@
-/** What a scalar means, by the rules of YAML 1.1 as yaml.v2 reads them. */
+/** A scalar resolved by yaml.v2's version of the YAML 1.1 rules. */
 export type ScalarValue =
   | { readonly tag: '!!null' }
   | { readonly tag: '!!bool'; readonly value: boolean }
-  /** Within 64 bits, signed or not. */
+  /** The value fits a signed or unsigned 64-bit integer. */
   | { readonly tag: '!!int'; readonly value: bigint }
   | { readonly tag: '!!float'; readonly value: number }
-  /** A date: no type takes it but text. */
+  /** A timestamp can only be decoded as a string. */
   | { readonly tag: '!!timestamp' }
   | { readonly tag: '!!str' };
 
@@ -29,12 +29,12 @@ function floats(value: number, texts: readonly string[]): readonly [string, Scal
 const TIMESTAMP =
   /^\d{4}-\d{1,2}-\d{1,2}(?:(?:[Tt]\d{1,2}:\d{1,2}:\d{1,2}(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d))|(?: \d{1,2}:\d{1,2}:\d{1,2}(?:[.,]\d+)?))?$/;
 const FLOAT = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
-/** By Go's `ParseInt` with base 0, underscores already gone: hexadecimal, octal (`0o17`, `017`), binary, decimal. */
+/** The syntax of Go's `ParseInt` with base 0, without underscores: hex, octal (`0o17`, `017`), binary and decimal. */
 const INTEGER = /^([-+]?)(0[xX][\da-fA-F]+|0[oO]?[0-7]+|0[bB][01]+|0|[1-9]\d*)$/;
 const MAX_UINT = 2n ** 64n - 1n;
 const MIN_INT = -(2n ** 63n);
 
-/** Reads a plain scalar without a tag. */
+/** Resolves a plain, untagged scalar. */
 export function resolveScalar(text: string): ScalarValue {
   const word = WORDS.get(text);
   if (word !== undefined) return word;
@@ -47,7 +47,7 @@ export function resolveScalar(text: string): ScalarValue {
   return floatOf(digits);
 }
 
-/** What is too large for a double is a text. */
+/** A number that overflows a double stays a string. */
 function floatOf(text: string): ScalarValue {
   const value = FLOAT.test(text) ? Number(text) : Number.NaN;
   return Number.isFinite(value) ? { tag: '!!float', value } : { tag: '!!str' };
@@ -68,7 +68,7 @@ function parseInteger(text: string): bigint | undefined {
   const octal = /^0[oO]?([0-7]+)$/.exec(digits)?.[1];
   const size = BigInt(octal === undefined ? digits : `0o${octal}`);
   const value = sign === '-' ? -size : size;
-  // A sign makes it a signed number.
+  // A number with a sign must fit int64.
   const most = sign === '' ? MAX_UINT : MAX_UINT / 2n;
   return value < MIN_INT || value > most ? undefined : value;
 }

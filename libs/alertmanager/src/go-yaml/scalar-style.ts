@@ -1,19 +1,17 @@
 import { resolveScalar } from './resolve-scalar.ts';
 
-/** How a scalar is written. */
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'block';
 
-/** Where a scalar stands. */
 export interface ScalarPlace {
   readonly flow: boolean;
-  /** As the key of a mapping, in one line. */
+  /** Whether the scalar is a single-line mapping key. */
   readonly simpleKey: boolean;
 }
 
-/** YAML 1.1's sexagesimal numbers: nobody here reads them, others do. */
+/** YAML 1.1's sexagesimal numbers. yaml.v2 does not parse them, but quotes them for parsers that do. */
 const BASE_60 = /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/;
 
-/** The style in which yaml.v2 writes a text. */
+/** Chooses the style in which yaml.v2 writes a string. */
 export function styleOfText(text: string, place: ScalarPlace): ScalarStyle {
   const allowed = analyse(text);
   if (text.includes('\n')) {
@@ -38,7 +36,7 @@ const BREAKS: ReadonlySet<string> = new Set(['\r', '\n', '\u0085', '\u2028', '\u
 const FIRST_INDICATORS: ReadonlySet<string> = new Set('#,[]{}&*!|>\'"%@`');
 const LATER_FLOW_INDICATORS: ReadonlySet<string> = new Set(',?[]{}');
 
-/** What libyaml's emitter finds in a text; by its own, wider list of what must be escaped. */
+/** Finds the styles that libyaml's emitter allows for a string. It escapes more characters than YAML requires. */
 function analyse(text: string): Allowed {
   const characters = Array.from(text);
   const { flow, block } = indicators(text, characters);
@@ -101,7 +99,7 @@ function isSpace(character: string): boolean {
   return character === SPACE;
 }
 
-/** What ends a line for libyaml. */
+/** Checks whether libyaml treats a character as a line break. */
 export function isBreak(character: string): boolean {
   return BREAKS.has(character);
 }
@@ -110,7 +108,7 @@ function isSpaceOrBreak(character: string): boolean {
   return character === SPACE || BREAKS.has(character);
 }
 
-/** What libyaml writes without an escape: nothing beyond U+FFFD, and no tab. */
+/** Checks whether libyaml writes a character unescaped. It escapes tabs and everything above U+FFFD. */
 export function isPrintable(character: string): boolean {
   const code = character.codePointAt(0) ?? 0;
   if (code === 0x0a || (code >= 0x20 && code <= 0x7e)) return true;

@@ -10,7 +10,7 @@ import { FAILED, type Failed, type Type } from './type.ts';
 
 type Resolved = Exclude<YamlNode, { kind: 'alias' }>;
 
-/** What a scalar means; its tag, where it has one, wins. */
+/** Resolves a scalar. An explicit tag takes precedence. */
 export function meaningOf(node: ScalarNode): ScalarValue {
   if (node.tag === undefined) return node.plain ? resolveScalar(node.text) : { tag: '!!str' };
   if (node.tag === '!!str' || node.tag === '!!binary') return { tag: '!!str' };
@@ -19,7 +19,7 @@ export function meaningOf(node: ScalarNode): ScalarValue {
   return value.tag === node.tag ? value : { tag: '!!str' };
 }
 
-/** The text of a scalar of any kind: a number or a boolean is taken as it is written. */
+/** Decodes any scalar as a string. Numbers and booleans keep their spelling. */
 export function textOf(node: Resolved, decoding: Decoding, name: string): string | Failed {
   if (node.kind !== 'scalar') return decoding.mismatch(node, name);
   if (node.tag !== '!!binary') return node.text;
@@ -27,7 +27,6 @@ export function textOf(node: Resolved, decoding: Decoding, name: string): string
   return bytes.toString('utf8');
 }
 
-/** A text. */
 export const text: Type<string> = {
   name: 'a string',
   zero: () => '',
@@ -55,7 +54,7 @@ function integerBetween(name: string, least: number): Type<number> {
     isZero: (value) => value === 0,
     decode: (node, decoding) => {
       const value = numberOf(node);
-      // What a double does not hold exactly is no count or identifier anybody has.
+      // No real count or ID is too large for a double to hold exactly.
       if (value === undefined || !(Math.trunc(value) >= least) || !Number.isSafeInteger(Math.trunc(value))) {
         return decoding.mismatch(node, name);
       }
@@ -65,13 +64,12 @@ function integerBetween(name: string, least: number): Type<number> {
   };
 }
 
-/** A whole number; a fraction is cut off. */
+/** An integer. Fractions are truncated. */
 export const integer: Type<number> = integerBetween('an integer', Number.MIN_SAFE_INTEGER);
 
-/** A whole number that is not negative. */
+/** A non-negative integer. */
 export const count: Type<number> = integerBetween('an integer from 0', 0);
 
-/** A number. */
 export const fraction: Type<number> = {
   name: 'a number',
   zero: () => 0,
@@ -86,7 +84,7 @@ function numberOf(node: Resolved): number | undefined {
   return meaning?.tag === '!!float' ? meaning.value : undefined;
 }
 
-/** A number as Go writes it: with an exponent from 1e+06 on, and below 1e-04. */
+/** Formats a float like Go, which uses an exponent from 1e+06 up and below 1e-04. */
 export function formatFloat(value: number): string {
   if (Number.isNaN(value)) return '.nan';
   if (!Number.isFinite(value)) return value > 0 ? '.inf' : '-.inf';
@@ -101,17 +99,16 @@ function plainDecimal(value: number): string {
   return written.includes('e') ? value.toFixed(20).replace(/0+$/, '') : written;
 }
 
-/** A text that is read as something, and written as its text. */
 export interface ParsedText<T> {
   readonly name: string;
   readonly zero: T;
   readonly isZero: (value: T) => boolean;
   readonly parse: (text: string) => Outcome<T>;
-  /** `null` is written as such. */
+  /** Returning `null` writes a YAML null. */
   readonly format: (value: T) => string | null;
 }
 
-/** The type of a text that is read as something. */
+/** Builds the type of a value that is parsed from a string and formatted back into one. */
 export function parsed<T>({ name, zero, isZero, parse, format }: ParsedText<T>): Type<T> {
   return {
     name,

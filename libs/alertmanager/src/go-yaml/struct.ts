@@ -4,51 +4,49 @@ import { follow, isMergeKey, type MapNode, type YamlNode } from './node.ts';
 import { textOf } from './scalars.ts';
 import { FAILED, type Type } from './type.ts';
 
-/** A key of a structure. */
 export interface Field<T> {
   readonly type: Type<T>;
-  /** Left out where it is nothing. */
+  /** Go's `omitempty`: a zero value is not printed. */
   readonly omitEmpty: boolean;
-  /** Written in one line. */
+  /** Go's `flow`: the value is printed in flow style. */
   readonly flow: boolean;
 }
 
-/** A key that is written in every case. */
+/** Declares a field that is always printed. */
 export function always<T>(type: Type<T>): Field<T> {
   return { type, omitEmpty: false, flow: false };
 }
 
-/** A key that is left out where it is nothing. */
+/** Declares a field that is printed only if it is not zero. */
 export function given<T>(type: Type<T>): Field<T> {
   return { type, omitEmpty: true, flow: false };
 }
 
-/** As `given`, written in one line. */
+/** Declares a field that is printed in flow style, and only if it is not zero. */
 export function inline<T>(type: Type<T>): Field<T> {
   return { type, omitEmpty: true, flow: true };
 }
 
-/** Keys with what they hold, in the order in which they are written. */
+/** A struct's fields, in printing order. */
 export type Fields = Readonly<Record<string, Field<unknown>>>;
 
-/** The value of a structure. */
+/** The decoded value of a struct. */
 export type StructOf<F extends Fields> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
 
-/** Says what is wrong with a structure; `key` is the one it is about. */
+/** Reports a validation error at `key`, or at the struct itself. */
 export type Refuse = (message: string, key?: string) => void;
 
-/** A structure. */
 export interface StructOptions<F extends Fields> {
-  /** For messages. */
+  /** The name used in error messages. */
   readonly name: string;
   readonly fields: F;
-  /** What holds where a key is not given. */
+  /** Values for missing keys. */
   readonly defaults?: Partial<StructOf<F>>;
-  /** Checks what was read, and completes it. Not called where a part of it could not be read. */
+  /** Validates and completes the decoded value. It is not called if any field failed to decode. */
   finish?(value: StructOf<F>, refuse: Refuse, decoding: Decoding): StructOf<F>;
 }
 
-/** The type of a structure: known keys alone, each once. */
+/** Decodes a mapping strictly, rejecting unknown and duplicate keys. */
 export class StructType<F extends Fields> implements Type<StructOf<F>> {
   readonly name: string;
   readonly fields: F;
@@ -66,7 +64,7 @@ export class StructType<F extends Fields> implements Type<StructOf<F>> {
     return Object.fromEntries(this.#entries.map(([key, { type }]) => [key, type.zero()])) as StructOf<F>;
   }
 
-  /** What holds where nothing is given. */
+  /** Returns the zero value with the defaults applied. */
   initial(): StructOf<F> {
     return { ...this.zero(), ...this.#options.defaults };
   }
@@ -131,7 +129,6 @@ export class StructType<F extends Fields> implements Type<StructOf<F>> {
   }
 }
 
-/** A structure's type. */
 export function struct<F extends Fields>(options: StructOptions<F>): StructType<F> {
   return new StructType(options);
 }
@@ -142,7 +139,7 @@ function refuseAt(value: object, decoding: Decoding): Refuse {
   };
 }
 
-/** The mappings a merge key takes over, the one that wins last. */
+/** Returns the mappings that a merge key refers to, with the highest precedence last. */
 export function mergedMaps(node: YamlNode, decoding: Decoding): readonly MapNode[] {
   const value = follow(node);
   const candidates = value.kind === 'list' && node.kind === 'list' ? value.items.map(follow).toReversed() : [value];

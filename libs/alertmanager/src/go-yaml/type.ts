@@ -2,23 +2,21 @@ import { type Decoding } from './decoding.ts';
 import { type Emitted } from './emitted.ts';
 import { type YamlNode } from './node.ts';
 
-/** It could not be read; the decoding knows why. */
+/** Marks a value that failed to decode. The reason is in `Decoding.problems`. */
 export const FAILED: unique symbol = Symbol('failed');
-/** See `FAILED`. */
 export type Failed = typeof FAILED;
 
-/** How a value of the configuration is read, told to be nothing, and written. */
+/** Describes how a value is decoded and encoded. */
 export interface Type<T> {
-  /** For messages: `a list of strings`. */
+  /** The name used in error messages, such as `a list`. */
   readonly name: string;
-  /** What stands where nothing is set, and for null. */
+  /** Returns the value used for null and for unset fields. */
   zero(): T;
-  /** Whether a field that leaves nothings out leaves this out. */
+  /** Decides whether an `omitEmpty` field omits the value. */
   isZero(value: T): boolean;
-  /** Reads a node that is not null. `current` is what the field holds so far: a default. */
+  /** Decodes a non-null node. `current` is the field's value so far, usually its default. */
   decode(node: Exclude<YamlNode, { kind: 'alias' }>, decoding: Decoding, current: T): T | Failed;
   encode(value: T): Emitted;
 }
 
-/** What a type reads. */
 export type TypeOf<Of> = Of extends Type<infer T> ? T : never;

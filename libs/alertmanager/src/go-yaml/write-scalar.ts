@@ -1,15 +1,13 @@
 import { INDENT, type LineWriter } from './line-writer.ts';
 import { isBreak, isPrintable } from './scalar-style.ts';
 
-/** Where a scalar is written. */
 export interface ScalarContext {
-  /** Column of its further lines. */
+  /** The indentation of continuation lines. */
   readonly indent: number;
-  /** Whether it may be broken into lines: not as a key. */
+  /** Whether the scalar may be folded. Keys may not. */
   readonly breaks: boolean;
 }
 
-/** Writes a text without quotes. */
 export function writePlain(writer: LineWriter, text: string, { indent, breaks }: ScalarContext): void {
   writer.separate();
   const characters = Array.from(text);
@@ -24,7 +22,7 @@ export function writePlain(writer: LineWriter, text: string, { indent, breaks }:
   writer.textEnded();
 }
 
-/** Writes a text in single quotes; it has no line breaks. */
+/** The string must not contain line breaks. */
 export function writeSingleQuoted(writer: LineWriter, text: string, { indent, breaks }: ScalarContext): void {
   writer.indicator("'", { blankBefore: true });
   const characters = Array.from(text);
@@ -41,13 +39,12 @@ export function writeSingleQuoted(writer: LineWriter, text: string, { indent, br
   writer.textEnded();
 }
 
-/** A blank within a text, with none behind it. */
+/** Checks for an interior space that is not followed by another space. */
 function isLoneSpace(characters: readonly string[], index: number): boolean {
   const inside = index > 0 && index < characters.length - 1;
   return inside && characters[index] === ' ' && characters[index + 1] !== ' ';
 }
 
-/** Writes a text in double quotes. */
 export function writeDoubleQuoted(writer: LineWriter, text: string, { indent, breaks }: ScalarContext): void {
   writer.indicator('"', { blankBefore: true });
   const characters = Array.from(text);
@@ -93,7 +90,7 @@ function escapeCharacter(character: string): string {
   return `\\${letter}${code.toString(16).toUpperCase().padStart(digits, '0')}`;
 }
 
-/** Writes a text of several lines as a block (`|`). */
+/** Writes a multi-line string as a literal block (`|`). */
 export function writeBlock(writer: LineWriter, text: string, { indent }: ScalarContext): void {
   const characters = Array.from(text);
   writer.indicator('|', { blankBefore: true });
@@ -117,7 +114,7 @@ export function writeBlock(writer: LineWriter, text: string, { indent }: ScalarC
   }
 }
 
-/** `-` where the text ends within a line, `+` where it ends with empty ones. */
+/** Returns `-` if the string has no final line break, and `+` if it ends in blank lines. */
 function chompHint(characters: readonly string[]): string {
   const last = characters.at(-1);
   if (last === undefined || !isBreak(last)) return '-';

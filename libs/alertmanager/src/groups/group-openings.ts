@@ -1,36 +1,36 @@
 import { type GroupBeat } from './group-ticks.ts';
 
-/** When a group was opened; times are Unix ms. */
+/** Records when a group was opened. Times are Unix ms. */
 export interface GroupOpening extends Pick<GroupBeat, 'openedAtMs' | 'firstStartsAtMs'> {
-  /** When the group of the same id was opened that ended before this one; 0 where none is known. */
+  /** The opening time of the previous group with the same ID, or 0 if unknown. */
   readonly followsMs: number;
 }
 
 /**
- * When groups were opened, as the log says (SPEC.md, W5 to W7): of several records that of the newest group holds, and of those
- * of one group the earliest. It does not matter in which order they are read, nor which of them compaction has left out.
+ * Tracks the groups' opening times from the log. The record of the newest group with an ID wins, and within one group
+ * the earliest record wins. The result does not depend on read order or on compaction.
  */
 export class GroupOpenings {
   readonly #standing = new Map<string, GroupOpening>();
-  /** When the last group of an id was opened that has ended. */
+  /** The opening time of the last ended group, by ID. */
   readonly #ended = new Map<string, number>();
 
-  /** When an open group was opened; `undefined` where the log does not say, or says that it has ended. */
+  /** Returns `undefined` if the log has no opening for the group, or the group has ended. */
   get(id: string): GroupOpening | undefined {
     return this.#standing.get(id);
   }
 
-  /** Ids of the groups that are open by the log. */
+  /** Returns the IDs of the groups that are open according to the log. */
   ids(): IterableIterator<string> {
     return this.#standing.keys();
   }
 
-  /** What is to be said of a group that opens. */
+  /** Builds the record for a new group, linking it to the previous group with the same ID. */
   following(id: string, { openedAtMs, firstStartsAtMs }: Omit<GroupOpening, 'followsMs'>): GroupOpening {
     return { openedAtMs, firstStartsAtMs, followsMs: this.#ended.get(id) ?? 0 };
   }
 
-  /** A record that says when a group was opened. @returns the one that holds */
+  /** Applies an opening record and returns the winning record. */
   opened(id: string, opening: GroupOpening): GroupOpening {
     const known = this.#standing.get(id);
     const standing = known === undefined || compare(opening, known) < 0 ? opening : known;
@@ -38,7 +38,7 @@ export class GroupOpenings {
     return standing;
   }
 
-  /** A group has ended. @returns whether it was open */
+  /** Marks a group as ended and returns whether it was open. */
   ended(id: string): boolean {
     const standing = this.#standing.get(id);
     if (standing === undefined) return false;
@@ -46,20 +46,19 @@ export class GroupOpenings {
     return this.#standing.delete(id);
   }
 
-  /** Forgets groups that have ended and were opened before a time: nobody speaks of them any more. */
+  /** Forgets ended groups that are too old for any record to refer to. */
   forgetEnded(openedBeforeMs: number): void {
     for (const [id, openedAtMs] of this.#ended) if (openedAtMs < openedBeforeMs) this.#ended.delete(id);
   }
 }
 
-/** Which of two records of a group holds: less than 0 where it is the first. */
+/** Returns a negative number if `one` wins. */
 function compare(one: GroupOpening, other: GroupOpening): number {
   return (
     other.followsMs - one.followsMs || one.openedAtMs - other.openedAtMs || one.firstStartsAtMs - other.firstStartsAtMs
   );
 }
 
-/** Whether two records say the same. */
 export function isSameOpening(one: GroupOpening, other: GroupOpening): boolean {
   return compare(one, other) === 0;
 }

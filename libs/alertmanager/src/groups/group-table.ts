@@ -4,30 +4,28 @@ import { groupOf, matchRoutes, type AlertGroup, type Route } from '../routing/ro
 import { type GroupBeat } from './group-ticks.ts';
 import { sortAlerts } from './sort-alerts.ts';
 
-/** Alerts of a route that are notified together. */
+/** The alerts of a route that share a notification. */
 export interface Group {
-  /** `<route id>:<fingerprint of the group's labels>`: no two groups have the same, as two may of the key. */
+  /** `<route id>:<fingerprint of the group's labels>`. Unlike the group key, it is unique. */
   readonly id: string;
   readonly route: Route;
   readonly group: AlertGroup;
   readonly beat: GroupBeat;
-  /** By fingerprint. */
+  /** The alerts by fingerprint. */
   readonly alerts: ReadonlyMap<string, Alert>;
 }
 
-/** A group as it is told from others, whether it is there or not. */
+/** Identifies a group, which need not be open. */
 export type GroupPlace = Pick<Group, 'id' | 'route' | 'group'>;
 
-/** How an alert is taken into the groups of its routes. */
 interface Taking {
   readonly fingerprint: string;
   readonly isTaken: (group: GroupPlace, isOpen: boolean) => boolean;
 }
 
-/** An alert at a flush. */
 export interface FlushedAlert extends Alert {
   readonly fingerprint: string;
-  /** As of the flush. */
+  /** Whether the alert was resolved at the time of the flush. */
   readonly resolved: boolean;
 }
 
@@ -36,11 +34,11 @@ interface OpenGroup extends Group {
   readonly alerts: Map<string, Alert>;
 }
 
-/** The groups of a routing tree, and the alerts in them (SPEC.md, G1 to G5). */
+/** Holds the aggregation groups of a routing tree and their alerts. */
 export class GroupTable {
   readonly #root: Route;
   readonly #groups = new Map<string, OpenGroup>();
-  /** Ids of the groups of an alert, by its fingerprint: routes are asked once. */
+  /** Group IDs by alert fingerprint, cached so that each alert is routed once. */
   readonly #idsOf = new Map<string, readonly string[]>();
 
   constructor(root: Route) {
@@ -48,11 +46,10 @@ export class GroupTable {
   }
 
   /**
-   * Takes an alert into its groups.
+   * Adds an alert to its groups. A resolved alert does not open a group.
    *
-   * @param atMs log time at which it came: when groups that are not there yet open
-   * @param fingerprint of the alert, where it is known
-   * @returns the groups it opened
+   * @param atMs the alert's arrival in log time, which becomes the opening time of new groups
+   * @returns the newly opened groups
    */
   put(alert: Alert, atMs: number, fingerprint: string = fingerprintOf(alert.labels)): readonly Group[] {
     const known = this.#idsOf.get(fingerprint);
@@ -61,10 +58,10 @@ export class GroupTable {
   }
 
   /**
-   * Takes an alert that is over into those of its groups that it has not left yet.
+   * Puts a resolved alert back into the groups that it has not left yet.
    *
-   * @param isAwaited whether such a group is open, and waits for the alert's end to be told
-   * @returns the groups it opened
+   * @param isAwaited whether a group is open and still has to send the alert's resolution
+   * @returns the newly opened groups
    */
   restore(alert: Alert, fingerprint: string, isAwaited: (group: GroupPlace) => boolean): readonly Group[] {
     return this.#putByRoutes(alert, alert.updatedAtMs, { fingerprint, isTaken: isAwaited });
@@ -82,13 +79,13 @@ export class GroupTable {
     return this.#groups.size;
   }
 
-  /** The log says when a group was opened: what it says last holds for every instance. */
+  /** Adopts the opening time from the log, so that all instances tick together. */
   openedAt(id: string, openedAtMs: number, firstStartsAtMs: number): void {
     const known = this.#groups.get(id);
     if (known !== undefined) known.beat = { ...known.beat, openedAtMs, firstStartsAtMs };
   }
 
-  /** The alerts of a group in the order of a notification, as of a time; empty where there is no such group. */
+  /** Returns a group's alerts in notification order, or an empty list for an unknown group. */
   alertsAt(id: string, nowMs: number): readonly FlushedAlert[] {
     const alerts = [...(this.#groups.get(id)?.alerts ?? [])];
     return sortAlerts(
@@ -97,10 +94,9 @@ export class GroupTable {
   }
 
   /**
-   * A flush has succeeded: the alerts that were resolved in it leave the group, unless they came again since. A group that
-   * is left without alerts is destroyed.
+   * Removes the alerts that a successful flush sent as resolved, unless they were received again since.
    *
-   * @returns whether it was
+   * @returns whether the group became empty and was deleted
    */
   flushed(id: string, alerts: readonly FlushedAlert[]): boolean {
     const group = this.#groups.get(id);
@@ -112,9 +108,9 @@ export class GroupTable {
   }
 
   /**
-   * A group has ended elsewhere: what is over leaves it.
+   * Removes the resolved alerts of a group that another instance has ended.
    *
-   * @returns whether it is gone; not where alerts that fire came since
+   * @returns whether the group is gone, which it is not if firing alerts have arrived since
    */
   ended(id: string, nowMs: number): boolean {
     const group = this.#groups.get(id);
@@ -123,7 +119,7 @@ export class GroupTable {
     return group.alerts.size === 0 && this.#groups.delete(id);
   }
 
-  /** An alert leaves a group: its end was told. @returns whether the group is gone with it */
+  /** Removes an alert whose resolution was sent. Returns whether the group became empty and was deleted. */
   leave(id: string, fingerprint: string): boolean {
     const group = this.#groups.get(id);
     if (group === undefined) return false;
@@ -131,12 +127,12 @@ export class GroupTable {
     return group.alerts.size === 0 && this.#groups.delete(id);
   }
 
-  /** Forgets where an alert belongs that is known no more. */
+  /** Drops the cached group IDs of a deleted alert. */
   forget(fingerprint: string): void {
     this.#idsOf.delete(fingerprint);
   }
 
-  /** Whether any group still has an alert. */
+  /** Checks whether any group still contains the alert. */
   holds(alert: Alert, fingerprint: string = fingerprintOf(alert.labels)): boolean {
     const ids = this.#idsOf.get(fingerprint) ?? this.#candidates(alert).map(({ id }) => id);
     return ids.some((id) => this.#groups.get(id)?.alerts.has(fingerprint) === true);

@@ -1,36 +1,36 @@
-/** When a group was opened, and by what it ticks. Times are Unix ms, log time. */
+/** Determines when a group ticks. Times are log time in Unix ms. */
 export interface GroupBeat {
-  /** When its first alert came. */
+  /** The arrival time of the group's first alert. */
   readonly openedAtMs: number;
-  /** When that alert began. */
+  /** The start time of that alert. */
   readonly firstStartsAtMs: number;
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
 }
 
-/** The first tick: after `group_wait`, or at once where the alert has been firing for longer than that (SPEC.md, G2). */
+/** The first tick comes after `group_wait`, or immediately if the alert has been firing for longer than that. */
 export function firstTickMs({ openedAtMs, firstStartsAtMs, groupWaitMs }: GroupBeat): number {
   return firstStartsAtMs + groupWaitMs < openedAtMs ? openedAtMs : openedAtMs + groupWaitMs;
 }
 
-/** The first tick after a time: ticks are a `group_interval` apart, whatever a flush takes. */
+/** Returns the next tick after a time. Ticks are `group_interval` apart, however long a flush takes. */
 export function tickAfter(beat: GroupBeat, timeMs: number): number {
   const first = firstTickMs(beat);
   if (timeMs < first) return first;
   return first + (Math.floor((timeMs - first) / beat.groupIntervalMs) + 1) * beat.groupIntervalMs;
 }
 
-/** The last tick at or before a time, or `undefined` before the first. */
+/** Returns the last tick at or before a time, or `undefined` before the first tick. */
 export function tickBefore(beat: GroupBeat, timeMs: number): number | undefined {
   const first = firstTickMs(beat);
   if (timeMs < first) return undefined;
   return first + Math.floor((timeMs - first) / beat.groupIntervalMs) * beat.groupIntervalMs;
 }
 
-/** The shortest time a flush is given, whatever the interval. */
+/** The minimum flush timeout, even for a shorter interval. */
 const MIN_FLUSH_MS = 10_000;
 
-/** How long a flush may take: until the next tick, and as much longer as it waits for those before it. */
+/** A flush may take until the next tick, plus the time it waits for instances at lower positions. */
 export function flushTimeoutMs(groupIntervalMs: number, waitMs: number): number {
   return Math.max(groupIntervalMs, MIN_FLUSH_MS) + waitMs;
 }

@@ -1,10 +1,11 @@
 import { type Alert } from '../alerts/alert.ts';
 import { compareLabelSets, compareText } from '../labels/label-set.ts';
 
-/** Labels that order the alerts of a notification before all others. */
 const FIRST = ['job', 'instance'] as const;
 
-/** The alerts of a notification in upstream's order: by `job`, `instance` (those without it last), then all labels. */
+/**
+ * Sorts alerts like Alertmanager: by `job`, then `instance`, then all labels. A missing job or instance sorts last.
+ */
 export function sortAlerts<A extends Pick<Alert, 'labels'>>(alerts: readonly A[]): readonly A[] {
   return alerts.toSorted((a, b) => compareAlerts(a, b));
 }

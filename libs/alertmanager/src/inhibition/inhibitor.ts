@@ -2,23 +2,22 @@ import { isResolved, type Alert } from '../alerts/alert.ts';
 import { type LabelSet } from '../labels/label-set.ts';
 import { matchesAll, type Matcher } from '../matchers/matcher.ts';
 
-/** Alerts of the source side keep those of the target side back, where the equal labels have the same values. */
+/** Source alerts inhibit target alerts that have the same values for the `equal` labels. */
 export interface InhibitRule {
-  /** For metrics and explanations; "" where it has none. */
+  /** The name shown in metrics and explanations, or "". */
   readonly name: string;
   readonly source: readonly Matcher[];
   readonly target: readonly Matcher[];
   readonly equal: readonly string[];
 }
 
-/** What keeps an alert back. */
 export interface InhibitedBy {
-  /** Fingerprint of the source. */
+  /** The source alert's fingerprint. */
   readonly source: string;
   readonly rule: InhibitRule;
 }
 
-/** Which alerts keep which others back, by the rules of a configuration (SPEC.md, H1 to H4). */
+/** Tracks source alerts and decides which alerts they inhibit. */
 export class Inhibitor {
   readonly #rules: readonly RuleSources[];
 
@@ -26,17 +25,16 @@ export class Inhibitor {
     this.#rules = rules.map((rule) => new RuleSources(rule));
   }
 
-  /** Takes an alert as it is now. */
+  /** Adds or updates an alert. */
   put(fingerprint: string, alert: Alert): void {
     for (const rule of this.#rules) rule.put(fingerprint, alert);
   }
 
-  /** Forgets an alert. */
   delete(fingerprint: string, labels: LabelSet): void {
     for (const rule of this.#rules) rule.delete(fingerprint, labels);
   }
 
-  /** What keeps an alert back now, by the first rule that does. */
+  /** Returns the first rule that inhibits an alert, with its source alert. */
   inhibitedBy(labels: LabelSet, nowMs: number): InhibitedBy | undefined {
     for (const rule of this.#rules) {
       const source = rule.inhibits(labels, nowMs);
@@ -46,15 +44,17 @@ export class Inhibitor {
   }
 }
 
-/** Sources of a rule with the same values of its equal labels, by fingerprint. */
+/** Source alerts that share the values of the `equal` labels, by fingerprint. */
 interface Sources {
-  /** Those that are on the source side alone. */
+  /** Alerts that match only the source side. */
   readonly single: Map<string, Alert>;
-  /** Those that are on both sides. */
+  /** Alerts that match both sides. */
   readonly both: Map<string, Alert>;
 }
 
-/** The sources of one rule, by the values of its equal labels: all of them, so that one that ends uncovers another. */
+/**
+ * Indexes a rule's sources by their `equal` values. It keeps them all, so that another takes over when one resolves.
+ */
 class RuleSources {
   readonly rule: InhibitRule;
   readonly #byValues = new Map<string, Sources>();
@@ -85,7 +85,7 @@ class RuleSources {
     if (!matchesAll(this.rule.target, labels)) return undefined;
     const sources = this.#byValues.get(this.#values(labels));
     if (sources === undefined) return undefined;
-    // Two alerts that are both on both sides would keep each other back, and nobody would be told.
+    // Two alerts that match both sides would inhibit each other, and neither would be sent.
     const isSource = matchesAll(this.rule.source, labels);
     return firing(sources.single, nowMs) ?? (isSource ? undefined : firing(sources.both, nowMs));
   }
@@ -95,7 +95,6 @@ class RuleSources {
   }
 }
 
-/** The first that fires. */
 function firing(sources: ReadonlyMap<string, Alert>, nowMs: number): string | undefined {
   for (const [fingerprint, source] of sources) if (!isResolved(source, nowMs)) return fingerprint;
   return undefined;

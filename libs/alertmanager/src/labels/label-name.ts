@@ -1,17 +1,17 @@
 /**
- * Which syntax of matchers and label names holds: `default` reads both and prefers what the classic one says,
- * `classic` (`--enable-feature=classic-mode`) and `utf8-strict` (`utf8-strict-mode`) read one alone.
+ * Selects the syntax of matchers and label names. `default` tries both parsers and prefers the classic result.
+ * `classic` and `utf8-strict` match Alertmanager's feature flags `classic-mode` and `utf8-strict-mode`.
  */
 export type MatcherMode = 'default' | 'classic' | 'utf8-strict';
 
 const CLASSIC = /^[A-Za-z_]\w*$/;
 
-/** Whether a name is one of before UTF-8: what `match`, `match_re` and `…_match(_re)` take in every mode. */
+/** Checks for a pre-UTF-8 label name, which `match`, `match_re` and `*_match(_re)` require in every mode. */
 export function isClassicLabelName(name: string): boolean {
   return CLASSIC.test(name);
 }
 
-/** Whether a label may have the name: any text that is not empty, in classic mode a classic one. */
+/** Accepts any non-empty Unicode string, or only classic names in classic mode. */
 export function isLabelName(name: string, mode: MatcherMode): boolean {
   return mode === 'classic' ? isClassicLabelName(name) : name !== '' && !/\p{Cs}/u.test(name);
 }

@@ -6,10 +6,10 @@ import { quote } from './quote.ts';
 
 export { compareText } from '@tandem/prometheus/series';
 
-/** Names with their values. A label that is not there has the value "". */
+/** Label values by name. A missing label is equivalent to "". */
 export type LabelSet = ReadonlyMap<string, string>;
 
-/** Names of a label set in the order of their UTF-8 bytes. They nearly always come in order: asking is cheaper than sorting. */
+/** Returns the names in UTF-8 byte order. They are usually sorted already, and checking is cheaper than sorting. */
 export function sortedNames(labels: LabelSet): readonly string[] {
   const names = [...labels.keys()];
   const isInOrder = names.every((name, index) => index === 0 || compareText(names[index - 1] ?? '', name) < 0);
@@ -17,8 +17,8 @@ export function sortedNames(labels: LabelSet): readonly string[] {
 }
 
 /**
- * Order of label sets, by which alerts of a notification are sorted where `job` and `instance` do not tell them apart:
- * fewer labels first; then, at the first name of either, the one without it, then the lower value.
+ * Orders label sets by size. Sets of equal size are compared name by name, where a missing label sorts first and
+ * otherwise the lower value does.
  */
 export function compareLabelSets(a: LabelSet, b: LabelSet): number {
   if (a.size !== b.size) return a.size - b.size;
@@ -32,21 +32,21 @@ export function compareLabelSets(a: LabelSet, b: LabelSet): number {
   return 0;
 }
 
-/** `{a="b", c="d"}`: sorted by name, names bare, values as Go quotes them. Second half of a group key. */
+/** Formats labels as in a group key: `{a="b", c="d"}`, sorted by name, with Go-quoted values. */
 export function formatLabelSet(labels: LabelSet): string {
   return `{${sortedNames(labels)
     .map((name) => `${name}=${quote(labels.get(name) ?? '')}`)
     .join(', ')}}`;
 }
 
-/** Hash of the empty set, and the start of every other: the offset basis of FNV-1a, 64 bits. */
+/** The offset basis of 64-bit FNV-1a, which is also the hash of the empty set. */
 const OFFSET_HIGH = 0xcbf2_9ce4;
 const OFFSET_LOW = 0x8422_2325;
 /** The prime is 2^40 + 0x1b3. */
 const PRIME_LOW = 0x1b3;
 const SEPARATOR = 0xff;
 
-/** Computes something once of each label set: it is asked for at each reading, and label sets never change. */
+/** Caches a function per label set. This is safe because label sets are immutable. */
 export function rememberedOf(compute: (labels: LabelSet) => string): (labels: LabelSet) => string {
   const remembered = new WeakMap<LabelSet, string>();
   return (labels) => {
@@ -59,8 +59,8 @@ export function rememberedOf(compute: (labels: LabelSet) => string): (labels: La
 }
 
 /**
- * Fingerprint of a label set, 16 hex digits: FNV-1a (64 bits) of `name 0xFF value 0xFF …` by name. Identifies an alert in
- * the API, and a group within its route.
+ * Returns the 64-bit FNV-1a hash of the sorted `name 0xFF value 0xFF …` pairs as 16 hex digits. It identifies an alert
+ * in the API and a group within its route.
  */
 export const fingerprint = rememberedOf(computeFingerprint);
 
@@ -91,7 +91,7 @@ function addText(hash: Hash, text: string): void {
   }
 }
 
-/** hash = (hash ^ byte) * prime modulo 2^64, in halves of 32 bits: each product stays below 2^53. */
+/** Computes (hash ^ byte) * prime modulo 2^64 in 32-bit halves, so that each product stays below 2^53. */
 function addByte(hash: Hash, byte: number): void {
   const low = (hash.low ^ byte) >>> 0;
   const product = low * PRIME_LOW;

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-/** What Go prints as it is (`unicode.IsPrint`): letters, marks, numbers, punctuation, symbols, and the ASCII space. */
+/** Go's `unicode.IsPrint`: letters, marks, numbers, punctuation, symbols and the ASCII space. */
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
 
 const ESCAPED: ReadonlyMap<string, string> = new Map([
@@ -15,7 +15,7 @@ const ESCAPED: ReadonlyMap<string, string> = new Map([
   ['\\', String.raw`\\`],
 ]);
 
-/** A text in double quotes as Go's `strconv.Quote` writes it: group keys and quoted label names are made of it. */
+/** Quotes a string like Go's `strconv.Quote`. Group keys and quoted label names depend on the exact output. */
 export function quote(text: string): string {
   let quoted = '"';
   for (const character of text) quoted += escapeCharacter(character);
@@ -27,7 +27,7 @@ function escapeCharacter(character: string): string {
   if (known !== undefined) return known;
   if (PRINTABLE.test(character)) return character;
   const code = character.codePointAt(0) ?? 0;
-  // A lone surrogate cannot be written as UTF-8: what Go would have read is the replacement character.
+  // A lone surrogate has no UTF-8 encoding, so Go would have seen the replacement character.
   if (code >= 0xd800 && code <= 0xdfff) return '\ufffd';
   if (code < 0x80) return String.raw`\x${hex(code, 2)}`;
   return code > 0xffff ? String.raw`\U${hex(code, 8)}` : String.raw`\u${hex(code, 4)}`;
@@ -49,12 +49,12 @@ const SINGLE: ReadonlyMap<string, number> = new Map([
   ['"', 34],
 ]);
 
-/** One escape: by letter, octal, a byte, or a code point. */
+/** Matches a letter, octal, hex or Unicode escape. */
 const ESCAPE = /\\(?:([abfnrtv\\"])|([0-7]{3})|x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8}))/uy;
 
 /**
- * Reads a text in double quotes as Go's `strconv.Unquote`; `undefined` where that fails, or where bytes written as `\x..`
- * are not UTF-8.
+ * Unquotes a double-quoted string like Go's `strconv.Unquote`. Returns `undefined` if the syntax is invalid or the
+ * result is not UTF-8.
  */
 export function unquote(quoted: string): string | undefined {
   if (quoted.length < 2 || !quoted.startsWith('"') || !quoted.endsWith('"')) return undefined;

@@ -1,13 +1,13 @@
 import { createMatcher, type Matcher, type MatchType } from './matcher.ts';
 import { failure, success, type Outcome } from '../outcome.ts';
 
-/** Name and operator; `=~` stands before `=`, or the `~` would be of the value. */
+/** Matches the name and operator. `=~` must come before `=`, or the `~` would become part of the value. */
 const HEAD = /^[\t\n\f\r ]*([A-Za-z_:][\w:]*)[\t\n\f\r ]*(=~|=|!=|!~)/;
 const BLANK: ReadonlySet<string> = new Set(['\t', '\n', '\f', '\r', ' ']);
 
 /**
- * Reads matchers in the syntax of before 0.27: no name needs quotes, a value may stand without them, and a comma within
- * quotes does not separate. One leading `{` and one trailing `}` are passed over, paired or not.
+ * Parses the matcher syntax from before Alertmanager 0.27. Names are unquoted, and quotes around values are optional.
+ * One leading `{` and one trailing `}` are ignored, even if unbalanced.
  */
 export function parseClassicMatchers(input: string): Outcome<readonly Matcher[]> {
   const matchers: Matcher[] = [];
@@ -19,7 +19,7 @@ export function parseClassicMatchers(input: string): Outcome<readonly Matcher[]>
   return success(matchers);
 }
 
-/** At commas that do not stand within quotes; what is blank behind the last comma is no piece. */
+/** Splits at commas outside quotes and drops a blank last item. */
 function split(input: string): readonly string[] {
   const pieces: string[] = [];
   let piece = '';
@@ -32,7 +32,7 @@ function split(input: string): readonly string[] {
       continue;
     }
     if (character === '"' && !escaped) quoted = !quoted;
-    // A comma within quotes leaves an escape standing, as it does upstream.
+    // Like in Alertmanager, a quoted comma does not end a pending escape.
     if (character === '\\') escaped = !escaped;
     else if (character !== ',') escaped = false;
     piece += character;
@@ -41,7 +41,6 @@ function split(input: string): readonly string[] {
   return last === '' ? pieces : [...pieces, last];
 }
 
-/** Reads one matcher in the classic syntax. */
 export function parseClassicMatcher(input: string): Outcome<Matcher> {
   const match = HEAD.exec(input);
   if (match === null) return failure(`bad matcher format: ${input}`);
@@ -52,7 +51,7 @@ export function parseClassicMatcher(input: string): Outcome<Matcher> {
   return createMatcher(type as MatchType, name, value);
 }
 
-/** By hand: an expression for the end of a text tries every run of blanks in it. */
+/** Uses loops because a regular expression anchored at the end would take quadratic time on runs of spaces. */
 function trimBlanks(text: string): string {
   let from = 0;
   let to = text.length;
@@ -61,7 +60,7 @@ function trimBlanks(text: string): string {
   return text.slice(from, to);
 }
 
-/** `undefined` where a quote stands inside, or only at one end. */
+/** Returns `undefined` for an unescaped or unbalanced quote. */
 function unescapeValue(raw: string): string | undefined {
   const opened = raw.startsWith('"');
   const text = opened ? raw.slice(1) : raw;
@@ -82,7 +81,7 @@ function unescapeValue(raw: string): string | undefined {
   return closed ? value : undefined;
 }
 
-/** A backslash before anything else stands for itself. */
+/** An unknown escape keeps its backslash. */
 function unescapeCharacter(character: string): string {
   if (character === 'n') return '\n';
   return character === '"' || character === '\\' ? character : `\\${character}`;

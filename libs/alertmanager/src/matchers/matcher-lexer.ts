@@ -1,9 +1,8 @@
 import { isReserved } from './matcher.ts';
 
-/** What a piece of matcher syntax is. */
 export type TokenKind = '{' | '}' | ',' | '=' | '!=' | '=~' | '!~' | 'quoted' | 'unquoted' | 'end';
 
-/** A piece of the input; columns count characters from 0, the end is exclusive. */
+/** Columns count characters from 0, and `end` is exclusive. */
 export interface Token {
   readonly kind: TokenKind;
   readonly text: string;
@@ -11,7 +10,6 @@ export interface Token {
   readonly end: number;
 }
 
-/** The input is no piece of matcher syntax from here on. */
 export interface LexicalError {
   readonly kind: 'error';
   readonly message: string;
@@ -20,7 +18,7 @@ export interface LexicalError {
 const SIGNS: ReadonlySet<string> = new Set(['{', '}', ',']);
 const SPACE = /^\p{White_Space}$/u;
 
-/** Cuts an input into tokens; after an error, or at the end, it stays there. */
+/** Splits the input into tokens. It does not advance past an error or the end. */
 export class MatcherLexer {
   readonly #input: readonly string[];
   #at = 0;
@@ -30,13 +28,11 @@ export class MatcherLexer {
     this.#input = Array.from(input);
   }
 
-  /** The next token, which stays the next one. */
   peek(): Token | LexicalError {
     this.#next ??= this.#scan();
     return this.#next;
   }
 
-  /** The next token, taken. */
   take(): Token | LexicalError {
     const token = this.peek();
     if (token.kind !== 'error' && token.kind !== 'end') this.#next = undefined;

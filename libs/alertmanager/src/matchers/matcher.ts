@@ -13,12 +13,12 @@ export {
   type MatchType,
 } from '@tandem/prometheus/series';
 
-/** Whether a label set fulfils every matcher. */
+/** A missing label is matched as "". */
 export function matchesAll(matchers: readonly Matcher[], labels: LabelSet): boolean {
   return matchers.every((matcher) => matcher.matches(labels.get(matcher.name) ?? ''));
 }
 
-/** By name, then value, then operator. */
+/** Orders matchers by name, then value, then operator. */
 export function compareMatchers(a: Matcher, b: Matcher): number {
   return (
     compareText(a.name, b.name) ||
@@ -27,21 +27,21 @@ export function compareMatchers(a: Matcher, b: Matcher): number {
   );
 }
 
-/** What ends a name that stands without quotes: white space as Unicode has it, and the signs of the syntax. */
+/** Unicode whitespace and syntax characters end an unquoted name. */
 const RESERVED = /[\p{White_Space}{}!=~,\\"'`]/u;
 
-/** Whether a character must be quoted in a name. */
+/** Checks whether a character forces a name to be quoted. */
 export function isReserved(character: string): boolean {
   return RESERVED.test(character);
 }
 
-/** `name="value"`; a name with a reserved character is quoted, and so is its value then, as Go quotes. */
+/** Formats `name="value"`. If the name has a reserved character, both name and value are Go-quoted. */
 export function formatMatcher({ type, name, value }: Matcher): string {
   if (RESERVED.test(name)) return `${quote(name)}${type}${quote(value)}`;
   return `${name}${type}"${escapeOpenMetrics(value)}"`;
 }
 
-/** `{a="b",c=~"d"}`, in the order given. */
+/** Formats `{a="b",c=~"d"}` without sorting. */
 export function formatMatchers(matchers: readonly Matcher[]): string {
   return `{${matchers.map(formatMatcher).join(',')}}`;
 }

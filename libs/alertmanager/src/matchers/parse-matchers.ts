@@ -4,21 +4,20 @@ import { failure, success, type Outcome } from '../outcome.ts';
 import { formatMatcher, type Matcher } from './matcher.ts';
 import { parseUtf8Matchers } from './utf8-matchers.ts';
 
-/** Matchers, and what an operator should know about how they were read. */
 export interface ParsedMatchers {
   readonly matchers: readonly Matcher[];
-  /** Why the classic reading was taken; nothing where both agree. */
+  /** Explains why the classic result was used. It is absent if the parsers agree. */
   readonly warning?: string;
 }
 
-/** Reads matchers: a comma-separated list, in braces or not. */
+/** Parses a comma-separated list of matchers, with optional braces. */
 export function parseMatchers(input: string, mode: MatcherMode): Outcome<ParsedMatchers> {
   const utf8 = mode === 'classic' ? undefined : parseUtf8Matchers(input);
   const classic = mode === 'utf8-strict' ? undefined : parseClassicMatchers(input);
   return agree(input, utf8, classic);
 }
 
-/** Reads one matcher, without braces. */
+/** Parses a single matcher without braces. */
 export function parseMatcher(input: string, mode: MatcherMode): Outcome<ParsedMatchers> {
   if (mode !== 'classic' && (input.startsWith('{') || input.endsWith('}'))) {
     return failure(`unexpected open or close brace: ${input}`);
@@ -36,7 +35,7 @@ function exactlyOne(parsed: Outcome<readonly Matcher[]>): Outcome<readonly Match
 
 type Parsed = Outcome<readonly Matcher[]> | undefined;
 
-/** Where only one was asked, it says; where both were, and differ, the classic one does, as upstream has it. */
+/** Chooses between the parsers' results. Like in Alertmanager, the classic result wins if they differ. */
 function agree(input: string, utf8: Parsed, classic: Parsed): Outcome<ParsedMatchers> {
   if (classic?.ok !== true) return plain(utf8?.ok === true ? utf8 : (classic ?? utf8));
   if (utf8 === undefined) return plain(classic);

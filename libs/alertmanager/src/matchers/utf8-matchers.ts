@@ -6,12 +6,11 @@ import { unquote } from '../labels/quote.ts';
 const OPERATORS: readonly TokenKind[] = ['=', '!=', '=~', '!~'];
 const TEXTS: readonly TokenKind[] = ['quoted', 'unquoted'];
 
-/** Ends the parser; the message goes out as the outcome. */
 class Refused extends Error {}
 
 /**
- * Reads matchers in the UTF-8 syntax: `{name="value", …}`, braces optional, names and values quoted or without reserved
- * characters. The states and every way between them are in SPEC.md, "Matchers". Errors begin with their columns.
+ * Parses the UTF-8 syntax `{name="value", …}`. Braces are optional, and names and values need quotes only if they
+ * contain reserved characters. Errors start with a column range. SPEC.md has the state table.
  */
 export function parseUtf8Matchers(input: string): Outcome<readonly Matcher[]> {
   try {
@@ -26,7 +25,7 @@ class Utf8Parser {
   readonly #lexer: MatcherLexer;
   readonly #matchers: Matcher[] = [];
   #braced = false;
-  /** Column behind the last token taken. */
+  /** The column after the last consumed token. */
   #column = 0;
 
   constructor(input: string) {

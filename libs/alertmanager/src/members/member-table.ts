@@ -1,61 +1,60 @@
 import { compareText } from '../labels/label-set.ts';
 
-/** An instance of an alerts cluster, as it told of itself. */
+/** An instance of an alerts cluster, as described by its heartbeat. */
 export interface Member {
-  /** Stable name: by it, positions are given. */
+  /** The stable name that determines the member's position. */
   readonly name: string;
-  /** Tells one life of an instance from the next. */
+  /** An ID that changes with every restart. */
   readonly life: string;
-  /** Address it can be reached at, `host:port`. */
+  /** The advertised `host:port`. */
   readonly address: string;
-  /** Hash of its configuration: instances of a cluster should have the same. */
+  /** The configuration hash, which should be equal across the cluster. */
   readonly configHash: string;
   readonly version: string;
 }
 
-/** A member, and when it was last heard (log time, Unix ms). */
+/** A member with the log time of its last heartbeat, in Unix ms. */
 export interface HeardMember {
   readonly member: Member;
   readonly heardAtMs: number;
 }
 
 /**
- * The instances of a cluster by their heartbeats. What was heard last of a name holds: an instance that comes back takes
- * its old place.
+ * Tracks cluster membership from heartbeats. Members are keyed by name, so a restarted instance gets its position
+ * back.
  */
 export class MemberTable {
   readonly #byName = new Map<string, HeardMember>();
   readonly #timeoutMs: number;
   #lastHeardMs: number | undefined;
 
-  /** @param timeoutMs silence after which a member is not there any more */
+  /** @param timeoutMs the time without a heartbeat after which a member counts as gone */
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** A heartbeat, appended at a log time. */
+  /** Records a heartbeat at its log time. */
   heard(member: Member, heardAtMs: number): void {
     this.#byName.set(member.name, { member, heardAtMs });
     this.#heardAt(heardAtMs);
   }
 
-  /** A member has said good-bye, at a log time. */
+  /** Removes a member that announced its departure. */
   left(name: string, leftAtMs: number): void {
     this.#byName.delete(name);
     this.#heardAt(leftAtMs);
   }
 
-  /** What was heard last of a member. */
   get(name: string): HeardMember | undefined {
     return this.#byName.get(name);
   }
 
-  /** Names of members that were not heard for the timeout. */
+  /** Returns the names of the members that have timed out. */
   gone(logTimeMs: number): readonly string[] {
     return [...this.#byName].filter(([, { heardAtMs }]) => !this.#isLive(heardAtMs, logTimeMs)).map(([name]) => name);
   }
 
-  /** Members heard within the timeout, by name. */
+  /** Returns the members seen within the timeout, sorted by name. */
   live(logTimeMs: number): readonly Member[] {
     return [...this.#byName.values()]
       .filter(({ heardAtMs }) => this.#isLive(heardAtMs, logTimeMs))
@@ -63,12 +62,12 @@ export class MemberTable {
       .toSorted((a, b) => compareText(a.name, b.name));
   }
 
-  /** Place among the live members, itself included; what the wait of an instance is counted by. */
+  /** Counts the live members with a lower name. The position determines how long an instance waits before sending. */
   positionOf(name: string, logTimeMs: number): number {
     return this.live(logTimeMs).filter((member) => compareText(member.name, name) < 0).length;
   }
 
-  /** When anybody was last heard, a good-bye included, or `undefined` where nobody ever was. */
+  /** Returns the time of the latest heartbeat or departure of any member, if there was one. */
   lastHeardMs(): number | undefined {
     return this.#lastHeardMs;
   }

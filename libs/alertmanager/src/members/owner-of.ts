@@ -1,10 +1,10 @@
 import { hashOfText } from '../labels/xxh64.ts';
 
 /**
- * Which of several instances owns a group (rendezvous hashing, SPEC.md, C3): when one goes, its groups alone go to others, and
- * evenly. `undefined` where there is none.
+ * Picks a group's owner by rendezvous hashing. When an instance leaves, only its groups move, and they spread evenly.
+ * Returns `undefined` if there are no instances.
  *
- * @param names of the instances, each once
+ * @param names the unique instance names
  */
 export function ownerOf(groupId: string, names: readonly string[]): string | undefined {
   let owner: { readonly name: string; readonly rank: bigint } | undefined;

@@ -6,8 +6,8 @@ import { hashOfBytes } from '../labels/xxh64.ts';
 const SEPARATOR = Buffer.of(0xff);
 
 /**
- * What the notification log knows an alert by: XXH64 (seed 0) of `name 0xFF value 0xFF …` by name, 16 hex digits. It is
- * upstream's, so that its notification logs can be read; the fingerprint is another hash of the same bytes.
+ * Returns an alert's ID in the notification log: the XXH64 (seed 0) of the same bytes as the fingerprint, as 16 hex
+ * digits. It matches Alertmanager's hash so that its notification logs can be imported.
  */
 export const alertHash = rememberedOf(computeHash);
 

@@ -1,31 +1,31 @@
 import { newerEntry, type NotificationEntry } from './notification-entry.ts';
 
-/** An instance means to notify a target, and nobody else may until it has, or its time is over. */
+/** Gives one instance the exclusive right to notify a target until it has done so or the claim expires. */
 export interface Claim {
-  /** Name of the instance. */
+  /** The instance name. */
   readonly owner: string;
-  /** Tells this claim from others, of its owner too. */
+  /** The ID is unique, even among claims of the same owner. */
   readonly id: string;
-  /** Log time from which on it holds no longer, Unix ms. */
+  /** The expiry in log time, Unix ms. */
   readonly untilMs: number;
 }
 
-/** A record of the notification log, as far as claims look at it. */
+/** The parts of a notification log record that affect a target's state. */
 export type NotificationRecord =
   | { readonly kind: 'claim'; readonly claim: Claim }
-  /** A notification was sent, and the claim to it, if there was one, has ended. */
+  /** A notification was sent, which ends its claim if it had one. */
   | { readonly kind: 'entry'; readonly entry: NotificationEntry; readonly claimId?: string | undefined }
-  /** An instance has no claim any more. */
+  /** An instance gave up its claim. */
   | { readonly kind: 'release'; readonly owner: string };
 
-/** What the notification log says of a target. */
+/** A target's state according to the notification log. */
 export interface TargetState {
   readonly entry?: NotificationEntry | undefined;
-  /** The claim that holds, or held last. */
+  /** The latest winning claim, which may have expired. */
   readonly claim?: Claim | undefined;
 }
 
-/** The state after a record (SPEC.md, N4): entries by their times, claims by their places in the log. */
+/** Applies a record. The newest entry wins by timestamp, and the first claim wins by log order. */
 export function applyNotification(state: TargetState, record: NotificationRecord, appendedAtMs: number): TargetState {
   const entry = record.kind === 'entry' ? newerEntry(state.entry, record.entry) : state.entry;
   return { entry, claim: claimAfter(state.claim, record, appendedAtMs) };
@@ -43,23 +43,21 @@ function isOver({ untilMs }: Claim, logTimeMs: number): boolean {
 }
 
 /**
- * Whether a target may have been told what no entry says (SPEC.md, N9): somebody claimed it, and neither sent nor gave up as
- * far as the log knows.
+ * Checks whether a target may have received a notification that was never logged. That is possible when an instance
+ * claimed it and then logged neither an entry nor a release.
  */
 export function isUncertain({ entry, claim }: TargetState): boolean {
   return claim !== undefined && claim.untilMs > (entry?.timestampMs ?? 0);
 }
 
-/** What an instance may do, by what the log says. */
+/** The status of a target's claim from one instance's point of view. */
 export type Standing =
-  /** Nobody claims the target. */
   | { readonly kind: 'free' }
-  /** It has the claim it asked for. */
   | { readonly kind: 'mine' }
-  /** Somebody else has it, until then at most (log time, Unix ms). */
+  /** Another claim is active until `untilMs` at the latest (log time, Unix ms). */
   | { readonly kind: 'held'; readonly owner: string; readonly untilMs: number };
 
-/** What an instance with (or without) a claim of its own may do at a log time. */
+/** Returns the claim status at a log time. `claimId` is the caller's own claim, if it has one. */
 export function standingOf(state: TargetState, claimId: string | undefined, logTimeMs: number): Standing {
   const { claim } = state;
   if (claim === undefined || isOver(claim, logTimeMs)) return { kind: 'free' };

@@ -1,20 +1,19 @@
 import { type NotificationEntry } from './notification-entry.ts';
 
-/** What a flush would tell a target. */
+/** The content that a flush would send to a target. */
 export interface Flush {
-  /** Hashes of the alerts. */
+  /** Alert hashes, from `alertHash`. */
   readonly firing: ReadonlySet<string>;
   readonly resolved: ReadonlySet<string>;
-  /** Whether the integration wants to hear of resolved alerts. */
   readonly sendResolved: boolean;
   readonly repeatIntervalMs: number;
-  /** Time of the tick, Unix ms. */
+  /** The tick time, in Unix ms. */
   readonly nowMs: number;
-  /** Somebody may have told it that something fires, and nobody knows (N9). */
+  /** True if the target may have received a firing notification that was never logged. */
   readonly isUncertain?: boolean | undefined;
 }
 
-/** Why a target is told; the words that templates and payloads have (`notification_reason`). */
+/** The values of `notification_reason` in templates and payloads. */
 export type NotificationReason =
   | 'first notification'
   | 'new alerts added'
@@ -22,20 +21,18 @@ export type NotificationReason =
   | 'some alerts resolved'
   | 'repeat interval elapsed';
 
-/** Why it is not. */
 export type SkipReason =
   /** Nothing is firing, and nothing was ever sent. */
   | 'nothing firing'
-  /** It was told already that all are resolved. */
+  /** The target already knows that all alerts are resolved. */
   | 'already resolved'
-  /** What it was told is still so, and was told recently. */
+  /** The last notification is still accurate, and the repeat interval has not elapsed. */
   | 'unchanged';
 
-/** Whether a target is to be told. */
 export type NotificationDecision =
   { readonly send: true; readonly reason: NotificationReason } | { readonly send: false; readonly reason: SkipReason };
 
-/** The table of SPEC.md, N3, and N9: the first row that applies decides. */
+/** Decides whether to notify a target, given its last notification log entry. The first matching rule wins. */
 export function decideNotification(entry: NotificationEntry | undefined, flush: Flush): NotificationDecision {
   if (flush.firing.size === 0) return decideEnd(entry, flush);
   if (entry === undefined) return send('first notification');
@@ -46,7 +43,7 @@ export function decideNotification(entry: NotificationEntry | undefined, flush: 
   return entry.timestampMs < flush.nowMs - flush.repeatIntervalMs ? send('repeat interval elapsed') : skip('unchanged');
 }
 
-/** Nothing fires: whoever was, or may have been, told that something does is told so. */
+/** When nothing fires, a target is notified only if it received, or may have received, a firing notification. */
 function decideEnd(entry: NotificationEntry | undefined, { isUncertain = false }: Flush): NotificationDecision {
   if (isUncertain || (entry !== undefined && entry.firing.size > 0)) return send('all alerts resolved');
   return skip(entry === undefined ? 'nothing firing' : 'already resolved');

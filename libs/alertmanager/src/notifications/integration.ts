@@ -3,44 +3,42 @@ import { type LabelSet } from '../labels/label-set.ts';
 import { type NotificationReason } from './decide-notification.ts';
 import { type NotificationTarget, type ReceiverData } from './notification-entry.ts';
 
-/** What a receiver is told. */
 export interface Notification {
   readonly target: NotificationTarget;
   readonly groupLabels: LabelSet;
   readonly routeLabels: LabelSet;
   readonly reason: NotificationReason;
-  /** In order; resolved ones only where the integration wants them. At least one. */
+  /** The sorted alerts, at least one. Resolved alerts are included only with `send_resolved`. */
   readonly alerts: readonly FlushedAlert[];
-  /** What the integration remembers of the group. */
+  /** The integration's stored state for this group. */
   readonly receiverData: ReceiverData;
 }
 
-/** Why an attempt failed; the words of `alertmanager_notifications_failed_total{reason}`. */
+/** The values of `reason` in `alertmanager_notifications_failed_total`. */
 export type FailureReason =
   'other' | 'clientError' | 'serverError' | 'contextCanceled' | 'contextDeadlineExceeded' | 'authError' | 'rateLimited';
 
-/** What came of one attempt. Messages have no secrets in them. */
+/** The result of one delivery attempt. Messages never contain secrets. */
 export type SendOutcome =
   | {
       readonly outcome: 'sent';
-      /** What the receiver answered, for the notification log: `200 OK`. */
+      /** The receiver's response for the notification log, such as `200 OK`. */
       readonly answer: string;
-      /** What is to be remembered from now on; absent: as before. */
+      /** The new state to store. If absent, the old state is kept. */
       readonly receiverData?: ReceiverData;
     }
-  /** It may succeed later. */
+  /** The failure is temporary. */
   | { readonly outcome: 'retry'; readonly reason: FailureReason; readonly message: string }
-  /** It will not. */
+  /** The failure is permanent. */
   | { readonly outcome: 'failed'; readonly reason: FailureReason; readonly message: string };
 
-/** One way of a receiver to be told, such as a webhook. */
+/** One delivery channel of a receiver, such as a webhook. */
 export interface Integration {
-  /** Type: `webhook`. */
+  /** The integration type, such as `webhook`. */
   readonly type: string;
-  /** Its place among those of its type in the receiver. */
+  /** The index among the receiver's integrations of this type. */
   readonly index: number;
-  /** Whether it wants to hear of resolved alerts. */
   readonly sendResolved: boolean;
-  /** Sends once. Never rejects; ends soon after the signal aborts. */
+  /** Makes one attempt. It never rejects, and it returns promptly when the signal aborts. */
   send(notification: Notification, signal: AbortSignal): Promise<SendOutcome>;
 }

@@ -1,42 +1,42 @@
 import { type RouteOptions } from '../routing/route.ts';
 
-/** What a notification was about, and to whom: one integration of a receiver, for one group. */
+/** One integration of a receiver, for one group. */
 export interface NotificationTarget {
   readonly groupKey: string;
   readonly receiver: string;
-  /** Type of the integration: `webhook`. */
+  /** The integration type, such as `webhook`. */
   readonly integration: string;
-  /** Its place among those of its type in the receiver. */
+  /** The index among the receiver's integrations of this type. */
   readonly index: number;
 }
 
-/** What an integration remembers of a group beside what was sent, such as the id of a message. */
+/** State that an integration stores per group, such as a message ID. */
 export type ReceiverData = ReadonlyMap<string, string | number>;
 
-/** An entry of the notification log: what a target was last told. Times are Unix ms. */
+/** The last notification sent to a target. Times are Unix ms. */
 export interface NotificationEntry {
   readonly target: NotificationTarget;
-  /** When it had been sent. */
+  /** The time it was sent. */
   readonly timestampMs: number;
-  /** Hashes of the alerts that were firing, see `alertHash`. */
+  /** Alert hashes, from `alertHash`. */
   readonly firing: ReadonlySet<string>;
   readonly resolved: ReadonlySet<string>;
   readonly receiverData: ReceiverData;
-  /** From here on it is as if nothing had been sent. */
+  /** The time after which the entry may be garbage collected. */
   readonly expiresAtMs: number;
 }
 
-/** `<group key>:<receiver>/<integration>/<index>`: what the notification log knows a target by. */
+/** Returns a target's key in the notification log. */
 export function notificationKey({ groupKey, receiver, integration, index }: NotificationTarget): string {
   return `${groupKey}:${receiver}/${integration}/${index}`;
 }
 
-/** Of two entries of a target the one that was sent later; of those sent at once the one that was there (SPEC.md, N2). */
+/** Picks the entry that was sent later. The existing entry wins a tie. */
 export function newerEntry(known: NotificationEntry | undefined, other: NotificationEntry): NotificationEntry {
   return known === undefined || known.timestampMs < other.timestampMs ? other : known;
 }
 
-/** An entry expires after twice the repeat interval or the retention, but it always outlasts its group's next turn. */
+/** An entry lives for twice the repeat interval, capped by the retention, but for at least two group intervals. */
 export function entryExpiresAtMs(
   sentAtMs: number,
   { repeatIntervalMs, groupIntervalMs }: Pick<RouteOptions, 'repeatIntervalMs' | 'groupIntervalMs'>,

@@ -4,32 +4,31 @@ import { type RouteOptions } from '../routing/route.ts';
 import { type SilenceTable } from '../silences/silence-table.ts';
 import { type MutedBy, type TimeIntervals } from '../times/mute-times.ts';
 
-/** What keeps notifications back. */
 export interface Suppressors {
   readonly inhibitor: Inhibitor;
   readonly times: TimeIntervals;
   readonly silences: SilenceTable;
 }
 
-/** Alerts of a flush that nobody is told of, and why. */
+/** The alerts removed from a flush, by cause. */
 export interface Suppressed {
   readonly inhibited: readonly { readonly alert: FlushedAlert; readonly by: InhibitedBy }[];
   readonly silenced: readonly { readonly alert: FlushedAlert; readonly ids: readonly string[] }[];
-  /** All that were not inhibited. */
+  /** If the route is muted, all alerts that were not inhibited. */
   readonly muted: readonly FlushedAlert[];
   readonly mutedBy?: MutedBy;
 }
 
-/** What is left of a flush, and what is not. */
+/** The remaining alerts of a flush, along with the suppressed ones. */
 export interface Suppression extends Suppressed {
   readonly alerts: readonly FlushedAlert[];
 }
 
 /**
- * Asks the stages before the wait, in their order: inhibition, active times, mute times, silences (SPEC.md, P1).
+ * Filters a flush through inhibition, active times, mute times and silences, in that order.
  *
- * @param tickMs time of the tick, which time intervals are asked for
- * @param nowMs inhibition and silences are as of now
+ * @param tickMs the time at which time intervals are evaluated
+ * @param nowMs the time at which inhibition and silences are evaluated
  */
 export function suppress(
   alerts: readonly FlushedAlert[],

@@ -1,12 +1,12 @@
 import { fingerprint, formatLabelSet, type LabelSet } from '../labels/label-set.ts';
 import { compareMatchers, formatMatchers, matchesAll, type Matcher } from '../matchers/matcher.ts';
 
-/** A route as it was written: what is `undefined` is inherited. */
+/** A route as configured. Undefined fields are inherited. */
 export interface RouteSpec {
   readonly receiver?: string | undefined;
-  /** Labels to group by; `'...'` stands for all of them, an empty list for one group of everything. */
+  /** Labels to group by. `'...'` means all labels, and an empty list puts all alerts in one group. */
   readonly groupBy?: readonly string[] | '...' | undefined;
-  /** Matchers of every spelling, in any order. */
+  /** All matchers, including `match` and `match_re`, in any order. */
   readonly matchers: readonly Matcher[];
   readonly continue: boolean;
   readonly groupWaitMs?: number | undefined;
@@ -18,15 +18,15 @@ export interface RouteSpec {
   readonly routes: readonly RouteSpec[];
 }
 
-/** What holds for the alerts of a route: its own settings over those of the routes above it. */
+/** A route's effective settings after inheritance. */
 export interface RouteOptions {
   readonly receiver: string;
-  /** `'...'` is every label of an alert. */
+  /** `'...'` means all labels. */
   readonly groupBy: ReadonlySet<string> | '...';
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
   readonly repeatIntervalMs: number;
-  /** Of this route alone: these are not inherited. */
+  /** Time intervals are not inherited. */
   readonly muteTimeIntervals: readonly string[];
   readonly activeTimeIntervals: readonly string[];
   readonly labels: LabelSet;
@@ -35,17 +35,17 @@ export interface RouteOptions {
 /** A node of the routing tree. */
 export interface Route {
   readonly options: RouteOptions;
-  /** Sorted. */
+  /** The matchers are sorted. */
   readonly matchers: readonly Matcher[];
   readonly continue: boolean;
-  /** Matchers from the root to here: `{}/{a="b"}`. First half of a group key; two routes may have the same. */
+  /** The matchers from the root down, such as `{}/{a="b"}`. It prefixes the group key and need not be unique. */
   readonly key: string;
-  /** The key with the place among its siblings at each level: `{}/{a="b"}/0`. No two routes have the same. */
+  /** The key with the sibling index at each level, such as `{}/{a="b"}/0`. It is unique. */
   readonly id: string;
   readonly routes: readonly Route[];
 }
 
-/** What the root has where the configuration says nothing. */
+/** Defaults for the root route. */
 export const DEFAULT_ROUTE_OPTIONS: RouteOptions = {
   receiver: '',
   groupBy: new Set(),
@@ -57,7 +57,6 @@ export const DEFAULT_ROUTE_OPTIONS: RouteOptions = {
   labels: new Map(),
 };
 
-/** The routing tree of a root route. */
 export function buildRoutes(root: RouteSpec): Route {
   const matchers = root.matchers.toSorted(compareMatchers);
   const key = formatMatchers(matchers);
@@ -95,8 +94,8 @@ function groupByOf({ groupBy }: RouteSpec, above: RouteOptions): RouteOptions['g
 }
 
 /**
- * The routes an alert goes to, in the order of the tree: of the children that match, the first one and, as long as each
- * says `continue`, the next; the route itself where none matches. Empty where the root does not match.
+ * Returns an alert's routes in depth-first order. The search stops at the first matching child without `continue`. A
+ * matching route with no matching child is itself the result.
  */
 export function matchRoutes(route: Route, labels: LabelSet): readonly Route[] {
   if (!matchesAll(route.matchers, labels)) return [];
@@ -109,17 +108,17 @@ export function matchRoutes(route: Route, labels: LabelSet): readonly Route[] {
   return found.length === 0 ? [route] : found;
 }
 
-/** A group of a route's alerts: those with the same values of the labels it groups by. */
+/** Identifies the alerts of a route that share the values of its `group_by` labels. */
 export interface AlertGroup {
-  /** Those of the labels that the alert has. */
+  /** The `group_by` labels that the alert has. */
   readonly labels: LabelSet;
-  /** Tells the group from others of its route. */
+  /** Identifies the group within its route. */
   readonly fingerprint: string;
-  /** `{}/{a="b"}:{alertname="X"}`: what the notification log and receivers know the group by. */
+  /** The group key that receivers and the notification log see, such as `{}/{a="b"}:{alertname="X"}`. */
   readonly key: string;
 }
 
-/** The group an alert belongs to at a route. */
+/** Returns the group that an alert belongs to on a route. */
 export function groupOf(route: Route, labels: LabelSet): AlertGroup {
   const { groupBy } = route.options;
   const grouped = groupBy === '...' ? labels : new Map([...labels].filter(([name]) => groupBy.has(name)));

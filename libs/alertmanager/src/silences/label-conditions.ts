@@ -1,24 +1,24 @@
 import { type Matcher } from '@tandem/prometheus/series';
 import { type Silence } from './silence.ts';
 
-/** A matcher, and the silences that are filed under it. */
+/** A matcher and the silences indexed under it. */
 interface Condition {
   readonly matcher: Matcher;
-  /** A value that fulfils a regular expression contains one of these. */
+  /** Any value that matches the regular expression contains one of these literals. */
   readonly texts: readonly string[];
   readonly silences: Set<Silence>;
 }
 
-/** Longer texts are cut, which bounds the number of lengths that a value is searched for. */
+/** Longer literals are truncated, which bounds the number of substring lengths to search. */
 const MAX_TEXT_LENGTH = 32;
 /** An expression without a literal is tried on every value, so any other matcher is preferred. */
 const COST_WITHOUT_TEXT = 100;
-/** The results are forgotten when their values and lists are this long together. */
+/** The cache is cleared when the total length of its values and result lists exceeds this. */
 const MAX_REMEMBERED = 2_000_000;
 
 /**
- * The `=` and `=~` matchers that silences have on one label. A regular expression is tried only on values that contain
- * one of its literals, and on each of them once.
+ * Indexes the `=` and `=~` matchers that silences have on one label. A regular expression runs only on values that
+ * contain one of its literals, and only once per value.
  */
 export class LabelConditions {
   readonly #conditions = new Map<string, Condition>();
@@ -31,7 +31,7 @@ export class LabelConditions {
     return this.#conditions.size === 0;
   }
 
-  /** Estimates how many others are looked at together with a silence that is filed under this matcher. */
+  /** Estimates how many other silences a lookup would visit along with one indexed under this matcher. */
   costOf(matcher: Matcher): number {
     const sharing = this.#conditions.get(keyOf(matcher))?.silences.size ?? 0;
     return matcher.type === '=' ? sharing : sharing + 1 + this.#crowding(this.#rarestTexts(matcher));
@@ -51,7 +51,7 @@ export class LabelConditions {
     }
   }
 
-  /** Lists the conditions that a value fulfils. */
+  /** Yields the conditions that match a value. */
   *fulfilledBy(value: string): IterableIterator<Condition> {
     const equal = this.#conditions.get(keyOf({ type: '=', value }));
     if (equal !== undefined) yield equal;
@@ -88,7 +88,7 @@ export class LabelConditions {
     this.#remembered = 0;
   }
 
-  /** Every value contains the empty text, which is the last resort. */
+  /** Falls back to the empty string, which every value contains. */
   #rarestTexts({ requiredTexts = [] }: Matcher): readonly string[] {
     const choices = requiredTexts.flatMap((texts) => [
       texts.map((text) => text.slice(0, MAX_TEXT_LENGTH)),

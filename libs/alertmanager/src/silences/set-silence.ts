@@ -5,29 +5,31 @@ import { compilePattern, createMatcher, formatMatcher, type Matcher, type MatchT
 import { failure, success, type Outcome } from '../outcome.ts';
 import { silenceState, type Silence } from './silence.ts';
 
-/** A condition as it is asked for: its regular expression may be none. */
+/** A matcher from a request, not yet validated. */
 export interface WantedMatcher {
   readonly type: MatchType;
   readonly name: string;
   readonly value: string;
 }
 
-/** A silence as it is asked for. */
+/** A silence from a request, not yet validated. */
 export interface WantedSilence extends Omit<Silence, 'id' | 'matcherSets' | 'updatedAtMs' | 'startsAtMs'> {
   readonly matcherSets: readonly (readonly WantedMatcher[])[];
-  /** Absent: from now on. */
+  /** The default is now. */
   readonly startsAtMs?: number | undefined;
 }
 
-/** What is to be written for a silence that was asked for. */
+/** The silences to write for a request. */
 export interface SilenceChange {
-  /** The silence as it is from now on. */
+  /** The new or updated silence. */
   readonly silence: Silence;
-  /** The one it takes the place of, ended. */
+  /** The silence that it replaces, now expired. */
   readonly expired?: Silence;
 }
 
-/** Checks what was asked for (SPEC.md, Z1). The error is upstream's, without `invalid silence: `. */
+/**
+ * Validates a silence and compiles its matchers. Errors are Alertmanager's, without the prefix `invalid silence: `.
+ */
 export function checkSilence(wanted: WantedSilence, mode: MatcherMode): Outcome<readonly (readonly Matcher[])[]> {
   if (wanted.matcherSets.length === 0) return failure('at least one matcher set required');
   const patterns = wanted.matcherSets.flat().filter(({ type }) => type.endsWith('~'));
@@ -54,7 +56,7 @@ function matchersOfSet(wanted: readonly WantedMatcher[], set: number, mode: Matc
     if (!matcher.ok) return failure(`invalid label matcher ${index} in set ${set}: ${matcher.error}`);
     made.push(matcher.value);
   }
-  // As in Alertmanager, a negative matcher never counts as matching the empty string.
+  // Like in Alertmanager, a negative matcher never counts as matching the empty string.
   if (made.some(({ type, matches }) => type.startsWith('!') || !matches(''))) return success(made);
   return failure(`matcher set ${set}: at least one matcher must not match the empty string`);
 }
@@ -66,11 +68,11 @@ function conditionProblem({ type, name, value }: WantedMatcher, mode: MatcherMod
 }
 
 /**
- * What comes of a silence that was asked for (SPEC.md, Z2): the known one is changed in place where that changes nothing of
- * what it has done so far; otherwise it ends, and another one begins.
+ * Creates or updates a silence. An update happens in place if it does not rewrite the silence's history. Otherwise the
+ * old silence expires and a new one starts.
  *
- * @param known the silence that is to be changed, if one is
- * @param newId id of another one, should it be needed
+ * @param known the silence to update, if any
+ * @param newId the ID to use if a new silence is needed
  */
 export function setSilence(
   known: Silence | undefined,
@@ -107,7 +109,7 @@ function sameMatchers(one: Silence['matcherSets'], other: Silence['matcherSets']
   return written(one) === written(other);
 }
 
-/** A silence ended now; `undefined` where it is over already. */
+/** Ends a silence now. Returns `undefined` if it has already expired. */
 export function expireSilence(silence: Silence, nowMs: number): Silence | undefined {
   const state = silenceState(silence, nowMs);
   if (state === 'expired') return undefined;

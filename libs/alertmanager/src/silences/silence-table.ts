@@ -2,40 +2,39 @@ import { type LabelSet } from '../labels/label-set.ts';
 import { newerSilence, silenceForgottenAtMs, silences, silenceState, type Silence } from './silence.ts';
 import { SilencesByLabel } from './silences-by-label.ts';
 
-/** What a silence is kept with: the version of the table that it came in. */
+/** A silence with the table version at which it was stored. */
 interface Kept {
   readonly silence: Silence;
   readonly version: number;
 }
 
-/** The silences that are meant for an alert, as far as the table was looked through for it. */
+/** The silences that matched an alert at a table version. */
 interface Known {
   readonly version: number;
   readonly ids: readonly string[];
 }
 
-/** With more new silences than this, asking the index is cheaper than trying each. */
+/** With more new silences than this, an index lookup is cheaper than testing each one. */
 const FEW = 8;
 
 /**
- * The silences there are, and which are meant for an alert. An alert that was asked for before is held against those alone
- * that have come since, if they are few.
+ * Stores silences and finds the ones that match an alert. Results are cached per alert. If only a few silences have
+ * changed since, only those are tested.
  */
 export class SilenceTable {
   readonly #byId = new Map<string, Kept>();
   readonly #byLabel = new SilencesByLabel();
-  /** By version, those that have come to nothing since among them. */
+  /** Entries in version order, including some that have been replaced or deleted. */
   #inOrder: Kept[] = [];
-  /** By fingerprint. */
+  /** Cached results by alert fingerprint. */
   readonly #known = new Map<string, Known>();
   #version = 0;
 
-  /** How many there are. */
   get size(): number {
     return this.#byId.size;
   }
 
-  /** Takes a silence, or a newer version of one; says whether it was newer than what was known. */
+  /** Stores a silence if it is new or newer than the stored version, and returns whether it did. */
   put(silence: Silence): boolean {
     const known = this.#byId.get(silence.id)?.silence;
     if (newerSilence(known, silence) === known) return false;
@@ -63,25 +62,25 @@ export class SilenceTable {
     for (const { silence } of this.#byId.values()) yield silence;
   }
 
-  /** Ids of the silences that are active and meant for an alert, sorted. */
+  /** Returns the sorted IDs of the active silences that match an alert. */
   silencedBy(fingerprint: string, labels: LabelSet, nowMs: number): readonly string[] {
     const ids = this.#meantFor(fingerprint, labels);
     return ids.length === 0 ? ids : ids.filter((id) => this.#isActive(id, nowMs)).toSorted();
   }
 
-  /** Forgets what the table knows of an alert that is gone. */
+  /** Drops the cached result of a deleted alert. */
   forgetAlert(fingerprint: string): void {
     this.#known.delete(fingerprint);
   }
 
-  /** The ids of silences that are over for longer than the retention. */
+  /** Returns the IDs of the silences whose retention has passed. */
   forgettable(nowMs: number, retentionMs: number): readonly string[] {
     return [...this.values()]
       .filter((silence) => silenceForgottenAtMs(silence, retentionMs) <= nowMs)
       .map(({ id }) => id);
   }
 
-  /** Whether it is there still, and no newer version of it is. */
+  /** Checks that an entry has been neither deleted nor replaced. */
   #isKept(kept: Kept): boolean {
     return this.#byId.get(kept.silence.id) === kept;
   }
@@ -113,7 +112,7 @@ export class SilenceTable {
     return [...ids];
   }
 
-  /** Those that came behind a version, the newest first: the others are not looked at. */
+  /** Yields the silences stored after a version, newest first, without visiting older ones. */
   *#since(version: number): IterableIterator<Silence> {
     for (let at = this.#inOrder.length - 1; at >= 0; at--) {
       const kept = this.#inOrder[at];

@@ -5,10 +5,10 @@ import { type Silence, silences } from './silence.ts';
 
 const NO_CONDITIONS = new LabelConditions();
 
-/** Files each set of matchers under its most telling one, so that an alert is held against few of many silences. */
+/** Indexes each matcher set under its most selective matcher, so that an alert is tested against few silences. */
 export class SilencesByLabel {
   readonly #byName = new Map<string, LabelConditions>();
-  /** Silences with a set that needs no label to be there. */
+  /** Silences with a matcher set that does not require any label to be present. */
   readonly #unfiled = new Set<Silence>();
 
   put(silence: Silence): void {
@@ -31,7 +31,7 @@ export class SilencesByLabel {
     }
   }
 
-  /** Lists the silences that are meant for an alert; one may come several times. */
+  /** Yields the silences that match an alert, possibly with duplicates. */
   *meantFor(labels: LabelSet): IterableIterator<Silence> {
     for (const silence of this.#unfiled) if (silences(silence, labels)) yield silence;
     for (const [name, value] of labels) {
@@ -48,7 +48,7 @@ export class SilencesByLabel {
   }
 }
 
-/** Like `silences`, without trying again the matcher that is known to hold. */
+/** Like `silenceMatches`, but skips the matcher that is already known to match. */
 function silencesGiven(known: Matcher, { matcherSets }: Silence, labels: LabelSet): boolean {
   const holds = ({ type, name, value, matches }: Matcher): boolean =>
     (type === known.type && name === known.name && value === known.value) || matches(labels.get(name) ?? '');

@@ -7,40 +7,37 @@ const FIXED64 = 1;
 const BYTES = 2;
 const FIXED32 = 5;
 
-/** What a field holds: a number of 64 bits, or bytes. */
+/** A 64-bit number or a length-delimited value. */
 type FieldValue = bigint | Uint8Array;
 
-/** A field of a message as it is on the wire. */
 interface Field {
   readonly number: number;
   readonly wireType: number;
   readonly value: FieldValue;
 }
 
-/** A file, or a message within it, is not what it should be. */
+/** Reports a malformed snapshot or message. */
 export class Unreadable extends Error {}
 
-/** A protobuf message: fields by number, those that are asked for as another kind are passed over, as Go does. */
+/** Reads protobuf fields by number. Like Go, it ignores fields with an unexpected wire type. */
 export class Message {
   readonly #fields: readonly Field[];
 
-  /** @throws {Unreadable} where it is no message */
+  /** @throws {SnapshotError} if the message is malformed */
   constructor(bytes: Uint8Array) {
     this.#fields = [...readFields(bytes)];
   }
 
-  /** A number without a sign; 0 where there is none. */
+  /** Returns 0 for a missing field. */
   uint(number: number): bigint {
     return this.#last(number, VARINT) ?? 0n;
   }
 
-  /** A number with a sign; `undefined` where there is none. */
   int(number: number): bigint | undefined {
     const value = this.#last(number, VARINT);
     return value === undefined ? undefined : BigInt.asIntN(64, value);
   }
 
-  /** `undefined` where there is none. */
   double(number: number): number | undefined {
     const value = this.#last(number, FIXED64);
     if (value === undefined) return undefined;
@@ -49,12 +46,16 @@ export class Message {
     return bytes.readDoubleLE();
   }
 
-  /** "" where there is none. @throws {Unreadable} where it is not UTF-8 */
+  /**
+   * Returns "" for a missing field.
+   *
+   * @throws {SnapshotError} if the field is not UTF-8
+   */
   text(number: number): string {
     return this.optionalText(number) ?? '';
   }
 
-  /** @throws {Unreadable} where it is not UTF-8 */
+  /** @throws {SnapshotError} if the field is not UTF-8 */
   optionalText(number: number): string | undefined {
     const bytes = this.#allBytes(number).at(-1);
     if (bytes === undefined) return undefined;
@@ -65,17 +66,25 @@ export class Message {
     }
   }
 
-  /** The last one; `undefined` where there is none. @throws {Unreadable} where it is none */
+  /**
+   * Returns the field's last occurrence.
+   *
+   * @throws {SnapshotError} if it is malformed
+   */
   message(number: number): Message | undefined {
     return this.messages(number).at(-1);
   }
 
-  /** @throws {Unreadable} where one is none */
+  /** @throws {SnapshotError} if a message is malformed */
   messages(number: number): readonly Message[] {
     return this.#allBytes(number).map((bytes) => new Message(bytes));
   }
 
-  /** Numbers of a list, packed or one by one. @throws {Unreadable} where it is no list */
+  /**
+   * Reads a repeated field, packed or not.
+   *
+   * @throws {SnapshotError} if it is malformed
+   */
   uints(number: number): readonly bigint[] {
     return this.#fields.flatMap((field) => {
       if (field.number !== number) return [];
@@ -127,7 +136,7 @@ function unpack(bytes: Uint8Array): readonly bigint[] {
   return values;
 }
 
-/** @throws {Unreadable} where bytes are missing, or a number is too long */
+/** @throws {SnapshotError} if the input is truncated or a varint is too long */
 function within<T>(read: () => T): T {
   try {
     return read();

@@ -3,7 +3,7 @@ import { type NotificationEntry } from '../notifications/notification-entry.ts';
 import { Unreadable, type Message } from './message.ts';
 import { mapOf, readSnapshot, timeOf, type SnapshotOutcome } from './snapshot.ts';
 
-/** Reads `nflog` of Alertmanager's `--storage.path`: `nflogpb.MeshEntry`, of versions from 0.15 to 0.34. */
+/** Reads the `nflog` file (`nflogpb.MeshEntry` records) of Alertmanager 0.15 to 0.34. */
 export function readNflogSnapshot(bytes: Uint8Array): SnapshotOutcome<NotificationEntry> {
   return readSnapshot(bytes, readMeshEntry);
 }
@@ -27,7 +27,7 @@ function readMeshEntry(mesh: Message): NotificationEntry {
   };
 }
 
-/** Hashes as `alertHash` writes them. */
+/** Formats hashes like `alertHash`. */
 function hashes(values: readonly bigint[]): ReadonlySet<string> {
   return new Set(values.map((value) => value.toString(16).padStart(16, '0')));
 }

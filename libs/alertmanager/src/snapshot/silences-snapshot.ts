@@ -4,10 +4,10 @@ import { type Silence } from '../silences/silence.ts';
 import { Unreadable, type Message } from './message.ts';
 import { mapOf, readSnapshot, timeOf, type SnapshotOutcome } from './snapshot.ts';
 
-/** Operators by their numbers in `silencepb.Matcher.Type`. */
+/** Operators, indexed by `silencepb.Matcher.Type`. */
 const TYPES: readonly MatchType[] = ['=', '=~', '!=', '!~'];
 
-/** Reads `silences` of Alertmanager's `--storage.path`: `silencepb.MeshSilence`, of versions from 0.15 to 0.34. */
+/** Reads the `silences` file (`silencepb.MeshSilence` records) of Alertmanager 0.15 to 0.34. */
 export function readSilencesSnapshot(bytes: Uint8Array): SnapshotOutcome<Silence> {
   return readSnapshot(bytes, readMeshSilence);
 }
@@ -17,7 +17,7 @@ function readMeshSilence(mesh: Message): Silence {
   if (silence === undefined) throw new Unreadable('it has no silence');
   const id = silence.text(1);
   if (id === '') throw new Unreadable('its silence has no id');
-  // Of before 0.12: several comments, each with its author.
+  // Before 0.12, a silence had a list of comments, each with its author.
   const commented = silence.messages(7)[0];
   return {
     id,
@@ -31,7 +31,7 @@ function readMeshSilence(mesh: Message): Silence {
   };
 }
 
-/** Several sets since 0.33; the first of them stands where the only one stood before. */
+/** Since 0.33 a silence has several matcher sets, and the old field repeats the first. */
 function matcherSetsOf(silence: Message): Silence['matcherSets'] {
   const sets = silence.messages(11).map((set) => set.messages(1).map(readMatcher));
   const only = silence.messages(2).map(readMatcher);

@@ -1,13 +1,10 @@
 import { Message, Unreadable } from './message.ts';
 
-/** What a snapshot file holds, or where and why it cannot be read. */
+/** The records of a snapshot file, or the position and cause of the first error. */
 export type SnapshotOutcome<T> =
   { readonly ok: true; readonly records: readonly T[] } | { readonly ok: false; readonly problem: string };
 
-/**
- * Reads a file of messages that each have their length before them. One that cannot be read makes the file unreadable: what
- * is behind it cannot be found.
- */
+/** Reads length-delimited messages. One bad record fails the whole file, since later boundaries cannot be trusted. */
 export function readSnapshot<T>(bytes: Uint8Array, read: (message: Message) => T): SnapshotOutcome<T> {
   const records: T[] = [];
   let at = 0;
@@ -24,7 +21,7 @@ export function readSnapshot<T>(bytes: Uint8Array, read: (message: Message) => T
   }
 }
 
-/** Lengths of more bytes than this are none. */
+/** The longest valid length prefix. */
 const MAX_LENGTH_BYTES = 5;
 
 function boundsAt(bytes: Uint8Array, at: number): { readonly from: number; readonly to: number } {
@@ -41,11 +38,15 @@ function boundsAt(bytes: Uint8Array, at: number): { readonly from: number; reado
   throw new Unreadable('its length cannot be read');
 }
 
-/** Years beyond which JavaScript has no time, ms either side of 1970. */
+/** The range of a JavaScript date on either side of 1970. */
 const MAX_TIME_MS = 8.64e15;
 const NANOSECONDS_PER_MS = 1e6;
 
-/** A `Timestamp` in Unix ms; of one that is not there, 0. @throws {Unreadable} where it is out of range */
+/**
+ * Converts a `Timestamp` to Unix ms, or 0 if it is missing.
+ *
+ * @throws {SnapshotError} if it is out of range
+ */
 export function timeOf(message: Message | undefined): number {
   if (message === undefined) return 0;
   const seconds = Number(message.int(1) ?? 0n);
@@ -55,7 +56,11 @@ export function timeOf(message: Message | undefined): number {
   return ms;
 }
 
-/** A map of texts, or of messages: later ones go before earlier ones. @throws {Unreadable} where a name is not UTF-8 */
+/**
+ * Reads a protobuf map. Later entries win.
+ *
+ * @throws {SnapshotError} if a key is not UTF-8
+ */
 export function mapOf<T>(entries: readonly Message[], read: (entry: Message) => T): ReadonlyMap<string, T> {
   return new Map(entries.map((entry) => [entry.text(1), read(entry)]));
 }

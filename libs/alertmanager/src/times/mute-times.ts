@@ -1,14 +1,13 @@
 import { containsTime, type NamedTimeIntervals, type TimeInterval } from './time-interval.ts';
 import { TimeZone } from './time-zone.ts';
 
-/** Why a route notifies nobody at a time. */
+/** The reason a route is muted. */
 export type MutedBy =
-  /** It is within one of these, which the route mutes at. */
+  /** The time is inside these mute intervals. */
   | { readonly reason: 'mute-time'; readonly names: readonly string[] }
-  /** It is within none of these, at which alone the route is active. */
+  /** The time is outside all of the route's active intervals. */
   | { readonly reason: 'not-active-time'; readonly names: readonly string[] };
 
-/** Names that routes are muted, or active, at. */
 export interface RouteTimes {
   readonly muteTimeIntervals: readonly string[];
   readonly activeTimeIntervals: readonly string[];
@@ -26,7 +25,7 @@ export class TimeIntervals {
     this.#utc = utc;
   }
 
-  /** What mutes a route at a time (Unix ms), or `undefined`: active times are asked first, as the pipeline does. */
+  /** Returns why a route is muted at a time (Unix ms), if it is. Active intervals are checked first. */
   mutedBy({ muteTimeIntervals, activeTimeIntervals }: RouteTimes, timeMs: number): MutedBy | undefined {
     if (activeTimeIntervals.length > 0 && !activeTimeIntervals.some((name) => this.contains(name, timeMs))) {
       return { reason: 'not-active-time', names: activeTimeIntervals };
@@ -35,7 +34,7 @@ export class TimeIntervals {
     return names.length > 0 ? { reason: 'mute-time', names } : undefined;
   }
 
-  /** Whether a time (Unix ms) is within one of a name's intervals; a name that is not known has none. */
+  /** Checks whether a time (Unix ms) is inside a named interval. An unknown name never matches. */
   contains(name: string, timeMs: number): boolean {
     return this.#byName.get(name)?.some((interval) => containsTime(interval, timeMs, this.#utc)) ?? false;
   }

@@ -19,7 +19,7 @@ const MONTHS = [
 
 const CLOCK = /^(?:(?:[01]\d|2[0-3]):[0-5]\d|24:00)$/;
 
-/** `start_time` and `end_time`, HH:MM each, 24:00 at most. */
+/** Parses `start_time` and `end_time`, each HH:MM up to 24:00. */
 export function parseTimeRange(start: string, end: string): Outcome<TimeRange> {
   if (start === '' || end === '') return failure('both start and end times must be provided');
   for (const time of [start, end]) {
@@ -35,12 +35,12 @@ function minuteOf(time: string): number {
   return hours * 60 + minutes;
 }
 
-/** `HH:MM` of a minute of the day. */
+/** Formats a minute of the day as `HH:MM`. */
 export function formatMinute(minute: number): string {
   return `${String(Math.floor(minute / 60)).padStart(2, '0')}:${String(minute % 60).padStart(2, '0')}`;
 }
 
-/** `monday`, or `monday:friday`; the week begins with Sunday. */
+/** Parses `monday` or `monday:friday`. The week starts on Sunday. */
 export function parseWeekdays(text: string): Outcome<InclusiveRange> {
   const range = parseRange(text, (member) => {
     const index = WEEKDAYS.indexOf(member as (typeof WEEKDAYS)[number]);
@@ -50,7 +50,7 @@ export function parseWeekdays(text: string): Outcome<InclusiveRange> {
   return range;
 }
 
-/** `1:5`, `-3:-1`: days from the month's beginning, or from its end. */
+/** Parses `1:5` or `-3:-1`. Negative days count from the end of the month. */
 export function parseDaysOfMonth(text: string): Outcome<InclusiveRange> {
   const range = parseRange(text, parseInteger);
   if (!range.ok) return range;
@@ -65,12 +65,12 @@ export function parseDaysOfMonth(text: string): Outcome<InclusiveRange> {
   return range;
 }
 
-/** Of two days counted from different ends, a month of 28 days says most surely whether they can be in order. */
+/** Days counted from opposite ends are compared in a 28-day month, the strictest case. */
 function inShortestMonth(day: number): number {
   return day < 0 ? 28 + day : day;
 }
 
-/** `january:march`, or by number. */
+/** Parses `january:march` or `1:3`. */
 export function parseMonths(text: string): Outcome<InclusiveRange> {
   const range = parseRange(text, (member) => {
     const index = MONTHS.indexOf(member as (typeof MONTHS)[number]);
@@ -83,20 +83,20 @@ export function parseMonths(text: string): Outcome<InclusiveRange> {
   return failure(`end month ${MONTHS[end - 1] ?? ''} is before start month ${MONTHS[begin - 1] ?? ''}`);
 }
 
-/** `2026`, or `2026:2028`. */
+/** Parses `2026` or `2026:2028`. */
 export function parseYears(text: string): Outcome<InclusiveRange> {
   const range = parseRange(text, parseInteger);
   if (!range.ok || range.value.begin <= range.value.end) return range;
   return failure(`end year ${range.value.end} is before start year ${range.value.begin}`);
 }
 
-/** `monday:friday`, or one day. */
+/** Formats `monday:friday`, or a single day. */
 export function formatWeekdays({ begin, end }: InclusiveRange): string {
   const [first = '', last = ''] = [WEEKDAYS[begin], WEEKDAYS[end]];
   return begin === end ? first : `${first}:${last}`;
 }
 
-/** `1:5`, or one number. */
+/** Formats `1:5`, or a single number. */
 export function formatRange({ begin, end }: InclusiveRange): string {
   return begin === end ? String(begin) : `${begin}:${end}`;
 }
@@ -113,7 +113,7 @@ function parseRange(text: string, parseMember: (member: string) => Outcome<numbe
   return success({ begin: begin.value, end: end.value });
 }
 
-/** As Go's `strconv.Atoi`: a sign, digits, and no more than 64 bits hold. */
+/** Parses an integer with the syntax and errors of Go's `strconv.Atoi`. */
 function parseInteger(text: string): Outcome<number> {
   if (!/^[-+]?\d+$/.test(text)) return failure(`strconv.Atoi: parsing "${text}": invalid syntax`);
   const value = Number(text);

@@ -1,40 +1,39 @@
 import { type TimeZone, type WallTime } from './time-zone.ts';
 
-/** Both ends are within. */
 export interface InclusiveRange {
   readonly begin: number;
   readonly end: number;
 }
 
-/** Minutes since midnight; the end is not within, 1440 is 24:00. */
+/** Minutes since midnight. The end is exclusive, and 1440 is 24:00. */
 export interface TimeRange {
   readonly startMinute: number;
   readonly endMinute: number;
 }
 
 /**
- * Times by wall clock: every field that is there must hold, and of a field one value must. A field that is there and empty
- * holds never.
+ * A wall-clock time matches if it is inside at least one range of every field that is set. An empty list never
+ * matches.
  */
 export interface TimeInterval {
   readonly times?: readonly TimeRange[] | undefined;
   /** 0 is Sunday. */
   readonly weekdays?: readonly InclusiveRange[] | undefined;
-  /** From 1; negative ones count from the end of the month, -1 is its last day. */
+  /** Days start at 1. Negative days count from the end of the month, so -1 is the last day. */
   readonly daysOfMonth?: readonly InclusiveRange[] | undefined;
   readonly months?: readonly InclusiveRange[] | undefined;
   readonly years?: readonly InclusiveRange[] | undefined;
-  /** UTC where there is none. */
+  /** The default is UTC. */
   readonly location?: TimeZone | undefined;
 }
 
-/** A name that routes mute, or are active, by: any of its intervals. */
+/** A named union of intervals that routes can refer to. */
 export interface NamedTimeIntervals {
   readonly name: string;
   readonly intervals: readonly TimeInterval[];
 }
 
-/** Whether a time (Unix ms) is within; `utc` is what stands for no location. */
+/** Checks whether an interval contains a time (Unix ms). `utc` is used if it has no location. */
 export function containsTime(interval: TimeInterval, timeMs: number, utc: TimeZone): boolean {
   const wall = (interval.location ?? utc).wallTime(timeMs);
   return (
@@ -54,7 +53,7 @@ function within({ begin, end }: InclusiveRange, value: number): boolean {
   return value >= begin && value <= end;
 }
 
-/** A range that begins behind the month's end is none in this month; an end behind it is its end. */
+/** A range that starts after the month's last day is empty. An end after the last day is clamped. */
 function containsDay(range: InclusiveRange, { year, month, day }: WallTime): boolean {
   const days = daysInMonth(year, month);
   const begin = range.begin < 0 ? days + range.begin + 1 : range.begin;

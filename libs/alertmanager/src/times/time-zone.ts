@@ -1,7 +1,7 @@
 /** Wall-clock time in a zone. */
 export interface WallTime {
   readonly year: number;
-  /** From 1. */
+  /** 1 is January. */
   readonly month: number;
   readonly day: number;
   /** 0 is Sunday. */
@@ -10,7 +10,7 @@ export interface WallTime {
   readonly minute: number;
 }
 
-/** `Local` is the zone of the process (`TZ`), as Go's. */
+/** Like in Go, `Local` is the process's time zone (`TZ`). */
 const LOCAL = 'Local';
 
 /** A location of the IANA time zone database, `UTC`, or `Local`. */
@@ -23,7 +23,7 @@ export class TimeZone {
     this.#format = format;
   }
 
-  /** The zone of a name; `undefined` where there is none. Case counts, as it does for Go on most systems. */
+  /** Looks up a zone, or returns `undefined`. Names are case-sensitive, as they are for Go on most systems. */
   static of(name: string): TimeZone | undefined {
     if (name === LOCAL) return new TimeZone(LOCAL, formatOf(undefined));
     if (name === '' || name === 'UTC') return new TimeZone('UTC', formatOf('UTC'));
@@ -36,7 +36,7 @@ export class TimeZone {
     }
   }
 
-  /** What a clock in the zone shows at a time (Unix ms). */
+  /** Converts Unix ms to the zone's wall-clock time. */
   wallTime(timeMs: number): WallTime {
     const parts = new Map(this.#format.formatToParts(timeMs).map(({ type, value }) => [type, Number(value)]));
     const part = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
@@ -58,7 +58,7 @@ function formatOf(timeZone: string | undefined): Intl.DateTimeFormat {
   });
 }
 
-/** Intl takes `europe/berlin`, which is nothing in a configuration that others read too. */
+/** Intl accepts `europe/berlin`, but Go programs that read the same configuration would not. */
 function differsInCase(name: string): boolean {
   const lower = name.toLowerCase();
   const known = Intl.supportedValuesOf('timeZone').find((zone) => zone.toLowerCase() === lower);

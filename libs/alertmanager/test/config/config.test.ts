@@ -41,8 +41,8 @@ receivers:
     pagerduty_configs: [{routing_key: ${SECRET}}]
 `;
 
-describe('C1: everything that is wrong is said, in the order of the file', () => {
-  it('with line and column', () => {
+describe("C1: configuration errors", () => {
+  it("are all reported in file order, with line and column", () => {
     const text =
       'route:\n  receiver: other\n  group_wait: 1\n  speed: 5\nreceivers:\n  - labels: {}\n    name:\nextra: 1\n';
     expect(problems(text)).toEqual([
@@ -53,13 +53,13 @@ describe('C1: everything that is wrong is said, in the order of the file', () =>
     ]);
   });
 
-  it('what depends on a part that is wrong is not judged', () => {
+  it("skip checks that depend on an invalid section", () => {
     expect(problems('route: {receiver: a, continue: perhaps}\nreceivers: [{name: b}]\n')).toHaveLength(1);
   });
 });
 
 describe('C2: secrets', () => {
-  it('are shown nowhere', () => {
+  it("are masked in YAML, JSON and inspect output", () => {
     const read = config(WITH_SECRETS);
     expect(formatAlertmanagerConfig(read)).not.toContain(SECRET);
     expect(formatAlertmanagerConfig(read)).toContain('url: <secret>');
@@ -73,7 +73,7 @@ describe('C2: secrets', () => {
     `ftp://${SECRET}.example/`,
     `https://x.example/%${SECRET}`,
     `{{ ${SECRET} }`,
-  ])('a url that is refused is not shown: %#', (url) => {
+  ])("do not appear in the error for an invalid URL: %#", (url) => {
     const text = `${LEAST}    webhook_configs: [{url: '${url}'}]\n`.replaceAll(SECRET, 'zz-tell');
     expect(problems(text)).toHaveLength(1);
     expect(problems(text).join('')).not.toContain(url.replaceAll(SECRET, 'zz-tell'));
@@ -81,18 +81,18 @@ describe('C2: secrets', () => {
 });
 
 describe('C3: defaults and inheritance', () => {
-  it('the least file has all of the defaults', () => {
+  it("a minimal file gets all defaults", () => {
     const read = config(LEAST);
     expect(read.global).toMatchObject({ resolve_timeout: 300_000, smtp_hello: 'localhost', smtp_require_tls: true });
     expect(read.receivers[0]?.labels).toEqual(new Map([['name', 'team']]));
   });
 
-  it('null takes a default away', () => {
+  it("null clears a default", () => {
     const read = config(`${LEAST}    webhook_configs: [{url: http://x.example, send_resolved: }]\n`);
     expect(read.receivers[0]?.webhook_configs[0]?.send_resolved).toBe(false);
   });
 
-  it('paths are resolved from the directory where upstream does', () => {
+  it("the same paths as in Alertmanager are relative to the file", () => {
     const text = `${LEAST}    webhook_configs: [{url_file: u, http_config: {bearer_token_file: b}}]\ntemplates: [t]\n`;
     const read = config(text, { resolvePath: (path) => `/etc/${path}` });
     expect(read.templates).toEqual(['/etc/t']);
@@ -105,12 +105,12 @@ describe('C3: defaults and inheritance', () => {
 
 describe('C4: modes', () => {
   const utf8 = LEAST.replace('team\n', 'team\n  group_by: [ü]\n');
-  it('classic refuses what is UTF-8', () => {
+  it("classic rejects UTF-8 label names", () => {
     expect(problems(utf8, { mode: 'classic' })).toEqual(['3:3: invalid label name "ü" in group_by list']);
     expect(problems(utf8)).toEqual([]);
   });
 
-  it('utf8-strict refuses what only the classic syntax reads', () => {
+  it("utf8-strict rejects classic-only matchers", () => {
     const classic = LEAST.replace('team\n', 'team\n  routes: [{matchers: ["a=b c"]}]\n');
     expect(problems(classic, { mode: 'utf8-strict' })).toEqual([
       '3:24: 4:5: unexpected c: expected a comma or close brace',
@@ -120,8 +120,8 @@ describe('C4: modes', () => {
   });
 });
 
-describe('C5: any text', () => {
-  it('is read or refused, never more', () => {
+describe("C5: robustness", () => {
+  it("arbitrary input is accepted or rejected without throwing", () => {
     const piece = fc.constantFrom(
       ...['route', 'receivers', 'name', 'global', 'routes', ': ', '\n', '  ', '- ', '[', ']', '{', '}', ','],
       ...['a', '&a ', '*a', '<<: ', '"', "'", '|', '>', '~', '5', '!!str ', '? ', '#', '\t', '---\n', '%', '@'],
@@ -135,7 +135,7 @@ describe('C5: any text', () => {
     );
   });
 
-  it('what is printed is read again, and printed the same', () => {
+  it("a printed configuration survives a round trip", () => {
     const printed = formatAlertmanagerConfig(config(WITH_SECRETS));
     expect(formatAlertmanagerConfig(config(printed))).toBe(printed);
   });

@@ -7,7 +7,7 @@ import { formatHostPort, parseHostPort } from '../../src/config/go/host-port.ts'
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tandem/prometheus/series';
 import { templateProblem, TEMPLATE_FUNCTIONS } from '../../src/config/index.ts';
 
-describe('G1: durations of Prometheus', () => {
+describe("Prometheus durations", () => {
   it.each([
     ['0', '0s'],
     ['1h30m', '1h30m'],
@@ -16,7 +16,7 @@ describe('G1: durations of Prometheus', () => {
     ['90d', '90d'],
     ['365d', '1y'],
     ['1y2w3d4h5m6s7ms', '382d4h5m6s7ms'],
-  ])('%s is written %s', (text, expected) => {
+  ])("formats %s as %s", (text, expected) => {
     const outcome = parsePrometheusDuration(text);
     expect(outcome.ok && formatPrometheusDuration(outcome.value)).toBe(expected);
   });
@@ -27,11 +27,11 @@ describe('G1: durations of Prometheus', () => {
     ['1m1h', 'not a valid duration string: "1m1h"'],
     ['1.5h', 'unknown unit "." in duration "1.5h"'],
     ['300y', 'duration out of range'],
-  ])('%s is refused', (text, error) => {
+  ])("rejects %s", (text, error) => {
     expect(parsePrometheusDuration(text)).toEqual({ ok: false, error });
   });
 
-  it('every number of ms is read again as the same', () => {
+  it("round-trips any number of milliseconds", () => {
     fc.assert(
       fc.property(fc.nat(), (ms) => {
         expect(parsePrometheusDuration(formatPrometheusDuration(ms))).toEqual({ ok: true, value: ms });
@@ -40,7 +40,7 @@ describe('G1: durations of Prometheus', () => {
   });
 });
 
-describe('G2: durations of Go', () => {
+describe("Go durations", () => {
   it.each([
     ['1h', '1h0m0s'],
     ['90s', '1m30s'],
@@ -50,7 +50,7 @@ describe('G2: durations of Go', () => {
     ['.5s', '500ms'],
     ['10ns', '10ns'],
     ['0', '0s'],
-  ])('%s is written %s', (text, expected) => {
+  ])("formats %s as %s", (text, expected) => {
     const outcome = parseGoDuration(text);
     expect(outcome.ok && formatGoDuration(outcome.value)).toBe(expected);
   });
@@ -61,13 +61,13 @@ describe('G2: durations of Go', () => {
     ['1d', 'time: unknown unit "d" in duration "1d"'],
     ['s', 'time: invalid duration "s"'],
     ['300000000h', 'time: invalid duration "300000000h"'],
-  ])('%s is refused', (text, error) => {
+  ])("rejects %s", (text, error) => {
     expect(parseGoDuration(text)).toEqual({ ok: false, error });
   });
 });
 
-describe('G3: addresses', () => {
-  it.each(['mail.example:25', '[::1]:25', ':25'])('%s is taken', (text) => {
+describe("host:port addresses", () => {
+  it.each(['mail.example:25', '[::1]:25', ':25'])("accepts %s", (text) => {
     const outcome = parseHostPort(text);
     expect(outcome.ok && formatHostPort(outcome.value)).toBe(text);
   });
@@ -78,12 +78,12 @@ describe('G3: addresses', () => {
     ['::1:25', 'address ::1:25: too many colons in address'],
     ['[::1', "address [::1: missing ']' in address"],
     ['[::1]', 'address [::1]: missing port in address'],
-  ])('%s is refused', (text, error) => {
+  ])("rejects %s", (text, error) => {
     expect(parseHostPort(text)).toEqual({ ok: false, error });
   });
 });
 
-describe('G4: URLs as Go writes them', () => {
+describe("Go URLs", () => {
   it.each([
     ['http://x.example', 'http://x.example'],
     ['HTTP://X.example/', 'http://X.example/'],
@@ -95,7 +95,7 @@ describe('G4: URLs as Go writes them', () => {
     ['http://[::1]:80/', 'http://[::1]:80/'],
     ["http://x.example/(a)'*", "http://x.example/(a)'*"],
     ['mailto:a@b', 'mailto:a@b'],
-  ])('%s is %s', (text, expected) => {
+  ])("formats %s as %s", (text, expected) => {
     const outcome = parseGoUrl(text);
     expect(outcome.ok && formatGoUrl(outcome.value)).toBe(expected);
   });
@@ -107,12 +107,12 @@ describe('G4: URLs as Go writes them', () => {
     ['://x', 'missing protocol scheme'],
     ['1:2', 'first path segment in URL cannot contain colon'],
     ['http://x\u007f', 'net/url: invalid control character in URL'],
-  ])('%s is refused without showing it', (text, error) => {
+  ])("rejects %s without echoing the URL", (text, error) => {
     expect(parseGoUrl(text)).toEqual({ ok: false, error });
   });
 });
 
-describe('G5: the syntax of templates', () => {
+describe("Go template syntax", () => {
   it.each([
     '',
     'no action',
@@ -123,7 +123,7 @@ describe('G5: the syntax of templates', () => {
     '{{ template "a" . }}{{ block "b" (dict "k" `v`) }}{{ . }}{{ end }}',
     '{{ printf "%d %c" -1.5e3 \'x\' | safeHtml }}',
     '{{ $.Alerts.Firing | len }}',
-  ])('%s is a template', (text) => {
+  ])("accepts %s", (text) => {
     expect(templateProblem(text, TEMPLATE_FUNCTIONS)).toBeUndefined();
   });
 
@@ -147,7 +147,7 @@ describe('G5: the syntax of templates', () => {
     ['{{ template a }}', 'unexpected <a> in template clause'],
     ['{{ .A ! }}', 'unexpected "!" in command'],
     ['{{ "a""b" }}', 'unexpected <"b"> in operand'],
-  ])('%s is none', (text, problem) => {
+  ])("rejects %s", (text, problem) => {
     expect(templateProblem(text, TEMPLATE_FUNCTIONS)).toContain(problem);
   });
 });

@@ -18,7 +18,7 @@ function read(text: string): AnyValue {
 
 const written = (text: string): string => emitYaml(anyValue.encode(read(text)));
 
-describe('Y1: scalars are those of YAML 1.1 as yaml.v2 reads them', () => {
+describe("Y1: scalars decode like in yaml.v2", () => {
   it.each<readonly [string, AnyValue]>([
     ['yes', true],
     ['Off', false],
@@ -48,7 +48,7 @@ describe('Y1: scalars are those of YAML 1.1 as yaml.v2 reads them', () => {
   });
 });
 
-describe('Y2: texts are written as yaml.v2 writes them', () => {
+describe("Y2: values are printed like in yaml.v2", () => {
   it.each([
     ['b', 'b'],
     ['"yes"', '"yes"'],
@@ -74,12 +74,12 @@ describe('Y2: texts are written as yaml.v2 writes them', () => {
     expect(written(`a: ${text}\n`)).toBe(`a: ${expected}\n`);
   });
 
-  it('long ones are folded at a blank behind column 80', () => {
+  it("folds long strings at a space after column 80", () => {
     const word = 'x'.repeat(78);
     expect(written(`a: ${word} y z\n`)).toBe(`a: ${word}\n  y z\n`);
   });
 
-  it('keys in the order of people: numbers by value, letters after signs', () => {
+  it("sorts keys naturally, with numbers by value and letters after punctuation", () => {
     expect(written('{k10: 1, k9: 1, K: 1, "-": 1, 2: 1, true: 1, null: 1}').split('\n')).toEqual(
       ['true: 1', '2: 1', 'null: 1', '"-": 1', 'K: 1', 'k9: 1', 'k10: 1', ''].map((line) =>
         line === '"-": 1' ? "'-': 1" : line,
@@ -88,8 +88,8 @@ describe('Y2: texts are written as yaml.v2 writes them', () => {
   });
 });
 
-describe('Y3: what would exhaust is refused', () => {
-  it('aliases that multiply', () => {
+describe("Y3: resource limits", () => {
+  it("rejects exponentially expanding aliases", () => {
     const levels = Array.from({ length: 9 }, (_, level) => {
       const items = level === 0 ? 'x' : `*a${level - 1}`;
       return `a${level}: &a${level} [${Array.from({ length: 9 }, () => items).join(', ')}]`;
@@ -100,18 +100,18 @@ describe('Y3: what would exhaust is refused', () => {
   it.each([
     ['without end', '['.repeat(100_000)],
     ['with one', `${'['.repeat(20_000)}${']'.repeat(20_000)}`],
-  ])('a nesting %s', (_what, text) => {
+  ])("rejects deep nesting that is %s", (_what, text) => {
     const outcome = readDocument(text);
     expect(outcome).toMatchObject({ ok: false, problem: { message: expect.stringContaining('yaml: ') } });
   });
 
-  it('a nesting that can be read and is too deep to be understood', () => {
+  it("rejects routes that parse but are too deep to decode", () => {
     const routes = `${'{routes: ['.repeat(300)}{receiver: a}${']}'.repeat(300)}`;
     const outcome = readAlertmanagerConfig(`route: ${routes}`);
     expect(outcome).toMatchObject({ ok: false });
   });
 
-  it('an anchor within itself', () => {
+  it("rejects an anchor that contains itself", () => {
     const outcome = readDocument('a: &x [*x]');
     expect(outcome).toMatchObject({ ok: false, problem: { line: 1, column: 8 } });
   });

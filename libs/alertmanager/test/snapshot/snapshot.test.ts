@@ -8,7 +8,7 @@ import protobuf from 'protobufjs/minimal.js';
 
 import { readNflogSnapshot, readSilencesSnapshot } from '../../src/snapshot/index.ts';
 
-/** What Alertmanager 0.25 and 0.34 have written when they were stopped. */
+/** Reads a snapshot that Alertmanager 0.25.0 or 0.34.0 wrote on shutdown. */
 function fixture(name: string): Buffer {
   return readFileSync(new URL(`fixtures/${name}.bin`, import.meta.url));
 }
@@ -20,7 +20,7 @@ function records<T>(
   return outcome.records;
 }
 
-/** A message with its length before it. */
+/** Encodes length-delimited messages. */
 function delimited(...writers: readonly ((writer: protobuf.Writer) => protobuf.Writer)[]): Uint8Array {
   const writer = protobuf.Writer.create();
   for (const write of writers) write(writer.fork()).ldelim();
@@ -36,8 +36,8 @@ const HASHES = ['1', '2'].map((i) =>
   ),
 );
 
-describe('a snapshot of the notification log', () => {
-  it.each(['v025', 'v034'])('of %s says what each target was told, alerts by the hashes we know them by', (version) => {
+describe("a notification log snapshot", () => {
+  it.each(['v025', 'v034'])("from %s yields each target’s entry, with hashes that match alertHash", (version) => {
     const entries = records(readNflogSnapshot(fixture(`${version}-nflog`)));
     const of = (index: number) =>
       entries.find(({ target }) => target.groupKey === '{}:{alertname="A"}' && target.index === index);
@@ -49,12 +49,12 @@ describe('a snapshot of the notification log', () => {
     expect(new Set(keptMs)).toEqual(new Set([120 * 3_600_000]));
   });
 
-  it('takes times to the millisecond', () => {
+  it("keeps timestamps to the millisecond", () => {
     const [first] = records(readNflogSnapshot(fixture('v025-nflog')));
     expect(first?.timestampMs).toBe(Date.UTC(2026, 10, 22, 2, 14, 23, 653));
   });
 
-  it('reads what integrations remember: texts, whole numbers, others', () => {
+  it("yields string, integer and float receiver data", () => {
     const datum = (name: string, value: (writer: protobuf.Writer) => protobuf.Writer) => (writer: protobuf.Writer) =>
       value(writer.uint32(66).fork().uint32(10).string(name).uint32(18).fork()).ldelim().ldelim();
     const entry = (writer: protobuf.Writer): protobuf.Writer => {
@@ -77,8 +77,8 @@ describe('a snapshot of the notification log', () => {
   });
 });
 
-describe('a snapshot of silences', () => {
-  it('of 0.34 has all of them, expired ones too', () => {
+describe("a silences snapshot", () => {
+  it("from 0.34 yields all silences, including expired ones", () => {
     const silences = records(readSilencesSnapshot(fixture('v034-silences')));
     expect(silences.map(({ comment }) => comment).toSorted()).toEqual(['', 'c', 'first "one"']);
     const pending = silences.find(({ comment }) => comment === '');
@@ -92,7 +92,7 @@ describe('a snapshot of silences', () => {
     expect(pending?.matcherSets.map(formatMatchers)).toEqual(['{b!~".+",c="d"}']);
   });
 
-  it('of 0.25 has one set of matchers', () => {
+  it("from 0.25 yields one matcher set per silence", () => {
     const silences = records(readSilencesSnapshot(fixture('v025-silences')));
     const [first] = silences.toSorted((a, b) => a.startsAtMs - b.startsAtMs);
     expect(first?.matcherSets.map(formatMatchers)).toEqual(['{alertname="A",i=~"x|y",e!="ü"}']);
@@ -100,8 +100,8 @@ describe('a snapshot of silences', () => {
   });
 });
 
-describe('what is no snapshot', () => {
-  it('is told with its place', () => {
+describe("malformed snapshots", () => {
+  it("errors give the record number and byte offset", () => {
     const whole = fixture('v034-nflog');
     expect(readNflogSnapshot(whole.subarray(0, whole.length - 1))).toEqual({
       ok: false,
@@ -138,12 +138,12 @@ describe('what is no snapshot', () => {
     });
   });
 
-  it('holds nothing where there is nothing: a file of no bytes has no records', () => {
+  it("an empty file has no records", () => {
     expect(readNflogSnapshot(new Uint8Array())).toEqual({ ok: true, records: [] });
     expect(readSilencesSnapshot(new Uint8Array())).toEqual({ ok: true, records: [] });
   });
 
-  it('is refused, or read, but never ends otherwise, whatever its bytes', () => {
+  it("arbitrary bytes are accepted or rejected without throwing", () => {
     const whole = [fixture('v034-silences'), fixture('v034-nflog')];
     const changed = fc
       .tuple(fc.constantFrom(...whole), fc.array(fc.tuple(fc.nat(475), fc.nat(255)), { maxLength: 4 }))

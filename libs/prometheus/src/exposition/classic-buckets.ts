@@ -1,13 +1,13 @@
 import { type FloatHistogram } from '../histogram/float-histogram.ts';
 
-/** A bucket as exporters have them. */
+/** A classic histogram bucket. */
 export interface CumulativeBucket {
   readonly upperBound: number;
   /** All observations up to the bound. */
   readonly count: number;
 }
 
-/** The buckets of a histogram with custom bounds, without that for +Inf: its count is the histogram's. */
+/** Converts custom buckets to classic ones. It omits the +Inf bucket, whose count is the histogram's count. */
 export function cumulativeBuckets({ customBounds, positive }: FloatHistogram): readonly CumulativeBucket[] {
   let count = 0;
   let place = 0;

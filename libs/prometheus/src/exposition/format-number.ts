@@ -1,8 +1,8 @@
-/** From this exponent on, and below the other one, Go writes a number with its exponent. */
+/** Go uses scientific notation from the high exponent up and below the low one. */
 const HIGH_EXPONENT = 6;
 const LOW_EXPONENT = -4;
 
-/** A number in the fewest digits that say it exactly, as Go writes it: `1e+06`, `0.25`, `+Inf`. */
+/** Formats a number like Go, with the fewest digits that preserve it: `1e+06`, `0.25`, `+Inf`. */
 export function formatNumber(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';

@@ -1,9 +1,8 @@
-/** Leaves a line at the first thing that is wrong with it; does not leave this package. */
+/** Aborts parsing at the first error. `parseText` catches it. */
 export class LineError extends Error {
   override readonly name = 'LineError';
 }
 
-/** Reads the tokens of one line. */
 export class LineReader {
   readonly #line: string;
   #at = 0;
@@ -12,24 +11,22 @@ export class LineReader {
     this.#line = line;
   }
 
-  /** Whether the line is read to its end. */
   atEnd(): boolean {
     return this.#at >= this.#line.length;
   }
 
-  /** Passes over spaces and tabs; says whether there were any. */
+  /** Skips spaces and tabs, and returns whether there were any. */
   skipBlanks(): boolean {
     const from = this.#at;
     while (this.#line[this.#at] === ' ' || this.#line[this.#at] === '\t') this.#at++;
     return this.#at > from;
   }
 
-  /** Whether a text comes next. */
   startsWith(text: string): boolean {
     return this.#line.startsWith(text, this.#at);
   }
 
-  /** Passes over a text if it is what comes next. */
+  /** Consumes `text` if it comes next. */
   accept(text: string): boolean {
     if (!this.startsWith(text)) return false;
     this.#at += text.length;
@@ -40,7 +37,7 @@ export class LineReader {
     if (!this.accept(text)) throw new LineError(`expected "${text}", found ${this.#next()}`);
   }
 
-  /** What a sticky expression matches here. */
+  /** Consumes the match of a sticky pattern. */
   match(pattern: RegExp, what: string): string {
     pattern.lastIndex = this.#at;
     const found = pattern.exec(this.#line)?.[0];
@@ -49,21 +46,21 @@ export class LineReader {
     return found;
   }
 
-  /** Everything up to the next blank, or the end. */
+  /** Consumes everything up to the next space or tab. */
   word(): string {
     const from = this.#at;
     while (!this.atEnd() && this.#line[this.#at] !== ' ' && this.#line[this.#at] !== '\t') this.#at++;
     return this.#line.slice(from, this.#at);
   }
 
-  /** Everything up to the end. */
+  /** Consumes the rest of the line. */
   rest(): string {
     const rest = this.#line.slice(this.#at);
     this.#at = this.#line.length;
     return rest;
   }
 
-  /** A text in double quotes, with `\\`, `\"` and `\n` in it. */
+  /** Consumes a double-quoted string and unescapes `\\`, `\"` and `\n`. */
   quoted(): string {
     this.expect('"');
     let text = '';
@@ -84,12 +81,12 @@ export class LineReader {
   }
 }
 
-/** The text of a HELP line, with `\\` and `\n` in it. */
+/** Unescapes `\\` and `\n` in a HELP line. */
 export function unescapeHelp(text: string): string {
   return text.replace(/\\(.)/g, (_, char: string) => escaped(char, false));
 }
 
-/** What an escape stands for; one that is none stands for itself. */
+/** An unknown escape keeps its backslash. */
 function escaped(char: string, quote: boolean): string {
   if (char === 'n') return '\n';
   if (char === '\\' || (quote && char === '"')) return char;

@@ -1,22 +1,21 @@
 import { type FloatHistogram } from '../histogram/float-histogram.ts';
 import { type Label } from '../series/label.ts';
 
-/** What the samples of a family are. `gaugehistogram`: native histograms that are no counters. */
+/** `gaugehistogram` is for native histograms that are not counters. */
 export type FamilyType = 'counter' | 'gauge' | 'untyped' | 'histogram' | 'gaugehistogram';
 
-/** What is said of a metric before its samples. */
+/** The metadata that precedes a family's samples. */
 export interface FamilyHead {
   readonly name: string;
   readonly type: FamilyType;
-  /** In one line; absent: nothing is said. */
+  /** One line of help text. */
   readonly help?: string;
 }
 
-/** A sample as it is written. */
 export interface WrittenSample {
-  /** Without the metric's name; one of empty value is written as it is. */
+  /** The labels without the metric name. Empty values are written too. */
   readonly labels: readonly Label[];
-  /** A histogram where the family is of histograms, a number otherwise. */
+  /** A histogram in a histogram family, and a number otherwise. */
   readonly value: number | FloatHistogram;
   /** Unix ms. */
   readonly timestampMs: number;
@@ -24,9 +23,9 @@ export interface WrittenSample {
 
 /** Writes metrics, family by family. */
 export interface ExpositionWriter {
-  /** Begins a family: the samples that follow are its. */
+  /** Starts a family. The samples that follow belong to it. */
   family(head: FamilyHead): void;
   sample(sample: WrittenSample): void;
-  /** Everything that was written; nothing is written after it. */
+  /** Returns the output. The writer must not be used afterwards. */
   finish(): Uint8Array;
 }

@@ -3,20 +3,19 @@ import { type ExpositionWriter } from './metric-family.ts';
 import { ProtobufWriter } from './write-protobuf.ts';
 import { TextWriter } from './write-text.ts';
 
-/** What a client is answered in. */
 export interface ExpositionFormat {
   readonly contentType: string;
-  /** Whether it has a place for native histograms with exponential buckets. */
+  /** Whether the format can carry native histograms with exponential buckets. */
   readonly hasNativeHistograms: boolean;
   createWriter(): ExpositionWriter;
 }
 
-/** A kind of content that a client takes. */
+/** One media range of an `Accept` header. */
 interface Accepted {
-  /** Which of ours it is, if any. */
+  /** The supported format that it names, if any. */
   readonly format: 'text' | 'protobuf' | undefined;
   readonly escaping: Escaping | undefined;
-  /** From 0 to 1: how much it is wanted. */
+  /** The `q` weight, from 0 to 1. */
   readonly quality: number;
 }
 
@@ -25,8 +24,8 @@ const FAMILY_MESSAGE = 'io.prometheus.client.MetricFamily';
 const TEXT_VERSION = '0.0.4';
 
 /**
- * The format that an `Accept` header asks for: what it wants most among text 0.0.4 and delimited protobuf, text where it wants
- * neither. The escaping of names is the one that was asked for last on the way there.
+ * Chooses text 0.0.4 or delimited protobuf from an `Accept` header, defaulting to text. The escaping is the last one
+ * named in preference order up to the chosen entry.
  */
 export function negotiateFormat(accept: string | undefined): ExpositionFormat {
   const accepted = readAccept(accept ?? '');
@@ -34,8 +33,8 @@ export function negotiateFormat(accept: string | undefined): ExpositionFormat {
   const before = place === -1 ? accepted : accepted.slice(0, place + 1);
   const escaping = before.findLast((each) => each.escaping !== undefined)?.escaping;
   if (accepted[place]?.format !== 'protobuf') return textFormat(escaping ?? 'underscores');
-  // Prometheus says which names it takes beside its text formats only, although it takes them in protobuf as well. Its own
-  // federation escapes them then, and several series may become one.
+  // Prometheus sends `escaping` only with its text formats, although it accepts UTF-8 names in protobuf too. Its own
+  // federation then escapes them, which can merge distinct series.
   const ofAny = accepted.find((each) => each.escaping !== undefined)?.escaping;
   return protobufFormat(escaping ?? ofAny ?? 'underscores');
 }
@@ -56,7 +55,7 @@ function textFormat(escaping: Escaping): ExpositionFormat {
   };
 }
 
-/** What is accepted, the most wanted first; what is wanted alike in the order of the header. */
+/** Sorts the media ranges by weight. Ties keep their header order. */
 function readAccept(header: string): readonly Accepted[] {
   return header
     .split(',')

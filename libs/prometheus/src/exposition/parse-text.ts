@@ -1,45 +1,42 @@
 import { type Label } from '../series/label.ts';
 import { LineError, LineReader, unescapeHelp } from './line-reader.ts';
 
-/** The type of a metric family. */
 export type MetricType = 'counter' | 'gauge' | 'histogram' | 'summary' | 'untyped';
 
-/** What HELP and TYPE lines say of a family of metrics. */
+/** The metadata from a family's HELP and TYPE lines. */
 export interface ExpositionFamily {
   readonly name: string;
   readonly type?: MetricType;
   readonly help?: string;
 }
 
-/** One sample line. */
 export interface ExpositionSample {
-  /** `__name__` first, then the labels as written; those of empty value are left out. */
+  /** `__name__` followed by the labels in input order. Empty labels are dropped. */
   readonly labels: readonly Label[];
   readonly value: number;
-  /** Unix ms. Absent: the time of the scrape. */
+  /** Unix ms. If absent, the scrape time applies. */
   readonly timestampMs?: number;
 }
 
-/** What is wrong with a text, and on which line (the first is 1). */
+/** A syntax error with its 1-based line number. */
 export interface ParseFailure {
   readonly ok: false;
   readonly line: number;
   readonly message: string;
 }
 
-/** What {@link parseText} says. */
 export type ParseResult =
   | {
       readonly ok: true;
       readonly samples: readonly ExpositionSample[];
-      /** Families that have a HELP or a TYPE, in the order of the text. */
+      /** The families that have a HELP or TYPE line, in input order. */
       readonly families: readonly ExpositionFamily[];
     }
   | ParseFailure;
 
 const METRIC_NAME = /[a-zA-Z_:][a-zA-Z0-9_:]*/y;
 const LABEL_NAME = /[a-zA-Z_][a-zA-Z0-9_]*/y;
-/** A decimal number; what Go's ParseFloat takes beside it (hexadecimal, underscores) no exporter writes. */
+/** Go's ParseFloat also accepts hexadecimal and underscores, but no exporter writes them. */
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
 const INFINITE = /^([+-]?)inf(?:inity)?$/i;
 const NOT_A_NUMBER = /^[+-]?nan$/i;
@@ -47,9 +44,8 @@ const TIMESTAMP = /^-?\d+$/;
 const TYPES: readonly MetricType[] = ['counter', 'gauge', 'histogram', 'summary', 'untyped'];
 
 /**
- * Parses Prometheus' text format, version 0.0.4, names with dots and other UTF-8 in quotes included. All or nothing: a
- * text with a wrong line gives a failure that names it. It does not check that the samples of a family are together,
- * or are of its type: no scraper does.
+ * Parses the Prometheus text format 0.0.4, including quoted UTF-8 names. One invalid line fails the whole input. Like
+ * other scrapers, it does not check that a family's samples are adjacent or match its type.
  */
 export function parseText(text: string): ParseResult {
   const samples: ExpositionSample[] = [];
@@ -108,7 +104,7 @@ function readSample(reader: LineReader): ExpositionSample {
   return { labels, value, timestampMs };
 }
 
-/** Reads what is between braces: labels, and first of all perhaps a metric name in quotes. */
+/** Reads the labels in braces. The first item may be a quoted metric name. */
 function readLabels(reader: LineReader, labels: Label[]): void {
   const names = new Set(labels.map((label) => label.name));
   for (let first = labels.length === 0; ; first = false) {

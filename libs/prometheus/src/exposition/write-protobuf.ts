@@ -7,12 +7,12 @@ import { cumulativeBuckets } from './classic-buckets.ts';
 import { escapeName, type Escaping } from './escape-name.ts';
 import { type ExpositionWriter, type FamilyHead, type FamilyType, type WrittenSample } from './metric-family.ts';
 
-/** The number of a field and how it is written, as one number. */
+/** Encodes a protobuf field tag. */
 function tag(field: number, wireType: 'varint' | 'fixed64' | 'bytes'): number {
   return (field << 3) | { varint: 0, fixed64: 1, bytes: 2 }[wireType];
 }
 
-/** By type of a family: its number in the enum `MetricType`, and the field of a metric that holds the value. */
+/** Each family type's `MetricType` value, and the `Metric` field that holds its samples. */
 const TYPES: Readonly<Record<FamilyType, { readonly code: number; readonly field: number }>> = {
   counter: { code: 0, field: 3 },
   gauge: { code: 1, field: 2 },
@@ -24,8 +24,8 @@ const TYPES: Readonly<Record<FamilyType, { readonly code: number; readonly field
 type Writer = protobuf.Writer;
 
 /**
- * Writes `io.prometheus.client.MetricFamily` messages, each behind its length. Native histograms are in their float form; one
- * with custom buckets comes out as a classic one.
+ * Writes length-delimited `io.prometheus.client.MetricFamily` messages. Native histograms use the float form, and
+ * histograms with custom buckets become classic histograms.
  */
 export class ProtobufWriter implements ExpositionWriter {
   readonly #escaping: Escaping;
@@ -93,8 +93,8 @@ function writeNative(message: Writer, histogram: FloatHistogram): void {
     writeBuckets(message, [9, 11], buckets.negativeSpans, buckets.negativeCounts);
     writeBuckets(message, [12, 14], buckets.positiveSpans, buckets.positiveCounts);
   }
-  // Without observations readers take it for one of integers, to which the counts of floats do not fit; and by this empty run
-  // they know that it is a native one.
+  // Readers treat an empty histogram as an integer histogram, so it must not have float counts. The empty span marks
+  // it as native.
   else writeBuckets(message, [12, 14], [{ offset: 0, length: 0 }], []);
 }
 

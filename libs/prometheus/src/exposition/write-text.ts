@@ -6,10 +6,10 @@ import { escapeName, type Escaping, isPlainName } from './escape-name.ts';
 import { formatNumber } from './format-number.ts';
 import { type ExpositionWriter, type FamilyHead, type WrittenSample } from './metric-family.ts';
 
-/** Characters that are put together before they become bytes. */
+/** The number of characters buffered before they are encoded. */
 const PIECE_LENGTH = 65_536;
 
-/** What a sample's lines begin with: its name, and its labels up to the closing brace. */
+/** One output line of a sample: the name suffix, the `le` bound and the value. */
 interface Line {
   readonly suffix: string;
   readonly bound?: number;
@@ -17,12 +17,12 @@ interface Line {
 }
 
 /**
- * Writes the text format, version 0.0.4. Histograms must have custom buckets: they come out as classic ones. The format has no
- * place for exponential ones.
+ * Writes the text format 0.0.4. Histograms must have custom buckets and become classic histograms, because the format
+ * cannot carry exponential buckets.
  */
 export class TextWriter implements ExpositionWriter {
   readonly #escaping: Escaping;
-  /** Names of labels as they are written, with what stands behind them: there are few, and they come again and again. */
+  /** Caches the escaped `name=` prefixes, since a few label names repeat constantly. */
   readonly #labelNames = new Map<string, string>();
   readonly #pieces: Uint8Array[] = [];
   #text = '';
@@ -62,7 +62,7 @@ export class TextWriter implements ExpositionWriter {
     let written = this.#labelNames.get(name);
     if (written === undefined) {
       const escaped = escapeName(name, this.#escaping);
-      // Of plain names only metrics may have a colon.
+      // A colon is valid in an unquoted metric name, but not in a label name.
       written = `${escaped.includes(':') ? quoted(escaped) : nameText(escaped)}=`;
       this.#labelNames.set(name, written);
     }
@@ -89,7 +89,7 @@ function withBound(pairs: string, bound: number | undefined): string {
   return `${pairs}${pairs === '' ? '' : ','}le="${formatNumber(bound)}"`;
 }
 
-/** `name{a="b"}`, or `{"name in UTF-8",a="b"}`. */
+/** Formats `name{a="b"}` or `{"UTF-8 name",a="b"}`. */
 function seriesText(name: string, pairs: string): string {
   if (isPlainName(name)) return pairs === '' ? name : `${name}{${pairs}}`;
   return `{${quoted(name)}${pairs === '' ? '' : ','}${pairs}}`;

@@ -9,29 +9,29 @@ import {
 } from './float-histogram.ts';
 import { commonLayout, inLayout } from './layout.ts';
 
-/** PromQL's `+`. Differing layouts are brought to the finest that both can have. */
+/** Implements PromQL's `+`. Different layouts are reduced to the finest common one. */
 export function add(a: FloatHistogram, b: FloatHistogram): FloatHistogram | Incompatible {
   return combine(a, b, (countA, countB) => countA + countB);
 }
 
-/** PromQL's `-`: a gauge, whatever the two are. */
+/** Implements PromQL's `-`. The result is always a gauge. */
 export function subtract(a: FloatHistogram, b: FloatHistogram): FloatHistogram | Incompatible {
   const difference = combine(a, b, (countA, countB) => countA - countB);
   return difference === 'incompatible' ? difference : { ...difference, resetHint: 'gauge' };
 }
 
-/** PromQL's `*`: every count and the sum; a gauge where the factor is negative. */
+/** Implements PromQL's `*` on all counts and the sum. A negative factor gives a gauge. */
 export function multiply(histogram: FloatHistogram, factor: number): FloatHistogram {
   return scale(histogram, (count) => count * factor, factor);
 }
 
-/** PromQL's `/`: every count and the sum; by 0 nothing is left in the buckets. */
+/** Implements PromQL's `/` on all counts and the sum. Division by 0 removes all buckets. */
 export function divide(histogram: FloatHistogram, divisor: number): FloatHistogram {
   const quotient = scale(histogram, (count) => count / divisor, divisor);
   return divisor === 0 ? { ...quotient, positive: NO_BUCKETS, negative: NO_BUCKETS } : quotient;
 }
 
-/** Without the buckets that are listed and empty. */
+/** Removes empty buckets. */
 export function compact(histogram: FloatHistogram): FloatHistogram {
   const positive = filterBuckets(histogram.positive, (_, count) => count !== 0);
   const negative = filterBuckets(histogram.negative, (_, count) => count !== 0);
@@ -40,7 +40,7 @@ export function compact(histogram: FloatHistogram): FloatHistogram {
     : { ...histogram, positive, negative };
 }
 
-/** An operation on all numbers of two histograms, in the layout that both can have. */
+/** Applies an operation to the counts and sums of two histograms in their common layout. */
 export function combine(a: FloatHistogram, b: FloatHistogram, operation: Operation): FloatHistogram | Incompatible {
   const layout = commonLayout(a, b);
   if (layout === 'incompatible') return layout;
@@ -67,7 +67,7 @@ function scale(histogram: FloatHistogram, operation: (count: number) => number, 
   const side = ({ indexes, counts }: Buckets): Buckets => ({ indexes, counts: counts.map(operation) });
   return {
     ...histogram,
-    // Custom buckets have no zero bucket, not even one of 0/0 observations.
+    // Custom buckets have no zero bucket, so its count must not become 0/0.
     zeroCount: hasCustomBuckets(histogram) ? 0 : operation(histogram.zeroCount),
     count: operation(histogram.count),
     sum: operation(histogram.sum),

@@ -1,11 +1,11 @@
 import { hasCustomBuckets, type Layout } from './float-histogram.ts';
 
-/** The highest resolution; the bounds of every lower one are among its. */
+/** The highest resolution. Its bounds include the bounds of every lower schema. */
 const FINEST_SCHEMA = 8;
 
 /**
- * 2^(i/256) for 0 ≤ i < 256, as products of the roots of 2. The last bits are those of Prometheus' own table (hence 2/√2,
- * not √2): zero thresholds that were made from it are compared with these.
+ * 2^(i/256) for 0 ≤ i < 256, computed from roots of 2. The values match Prometheus' table to the last bit (hence 2/√2
+ * instead of √2), because they are compared with zero thresholds taken from that table.
  */
 const MANTISSAS: readonly number[] = Array.from({ length: 1 << FINEST_SCHEMA }, (_, index) => {
   let mantissa = index < 128 ? 1 : 2 / Math.SQRT2;
@@ -18,8 +18,8 @@ const MANTISSAS: readonly number[] = Array.from({ length: 1 << FINEST_SCHEMA }, 
 });
 
 /**
- * The upper bound of an exponential bucket. That of the last bucket for finite numbers is the greatest of them; the one
- * after it is for infinity.
+ * Returns an exponential bucket's upper bound. The last finite bucket ends at the largest double, and the next one
+ * holds infinity.
  */
 export function exponentialBound(index: number, schema: number): number {
   const exponent = schema < 0 ? index * 2 ** -schema : index >> schema;
@@ -28,7 +28,7 @@ export function exponentialBound(index: number, schema: number): number {
   return (MANTISSAS[part << (FINEST_SCHEMA - schema)] ?? 1) * 2 ** exponent;
 }
 
-/** The upper bound of a bucket of the positive side; the one before it is its lower bound. */
+/** Returns a positive bucket's upper bound. Its lower bound is the upper bound of `index - 1`. */
 export function upperBound(layout: Layout, index: number): number {
   if (!hasCustomBuckets(layout)) return exponentialBound(index, layout.schema);
   return index < 0 ? -Infinity : (layout.customBounds[index] ?? Infinity);

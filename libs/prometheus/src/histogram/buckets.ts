@@ -1,9 +1,8 @@
 import { type Buckets } from './float-histogram.ts';
 
-/** Makes one count of two. */
 export type Operation = (a: number, b: number) => number;
 
-/** Bucket by bucket; where only one side has a bucket, the other's count is 0. */
+/** Combines buckets by index. A missing bucket counts as 0. */
 export function combineBuckets(a: Buckets, b: Buckets, operation: Operation): Buckets {
   if (haveSameItems(a.indexes, b.indexes)) {
     return { indexes: a.indexes, counts: a.counts.map((count, place) => operation(count, b.counts[place] ?? 0)) };
@@ -21,7 +20,7 @@ export function combineBuckets(a: Buckets, b: Buckets, operation: Operation): Bu
   return { indexes, counts };
 }
 
-/** Gives each bucket another index, in the same order; those that get the same one become one. */
+/** Maps buckets to new indexes and merges those that collide. `indexOf` must preserve order. */
 export function regroupBuckets({ indexes, counts }: Buckets, indexOf: (index: number) => number): Buckets {
   const grouped: { indexes: number[]; counts: number[] } = { indexes: [], counts: [] };
   indexes.forEach((from, place) => {
@@ -38,7 +37,6 @@ export function regroupBuckets({ indexes, counts }: Buckets, indexOf: (index: nu
   return grouped;
 }
 
-/** The buckets of which that is true. */
 export function filterBuckets(buckets: Buckets, isKept: (index: number, count: number) => boolean): Buckets {
   const { indexes, counts } = buckets;
   const kept = indexes.map((index, place) => isKept(index, counts[place] ?? 0));
@@ -46,7 +44,6 @@ export function filterBuckets(buckets: Buckets, isKept: (index: number, count: n
   return { indexes: indexes.filter((_, place) => kept[place]), counts: counts.filter((_, place) => kept[place]) };
 }
 
-/** Whether two lists have the same numbers in the same order. */
 export function haveSameItems(a: readonly number[], b: readonly number[]): boolean {
   return a === b || (a.length === b.length && a.every((item, place) => item === b[place]));
 }

@@ -3,21 +3,20 @@ import { type Bucket } from './ordered-buckets.ts';
 
 /** A series of a classic histogram. */
 export interface ClassicBucket {
-  /** Its label `le`. */
+  /** The `le` label. */
   readonly upperBound: number;
-  /** Cumulative: all observations up to the bound. */
+  /** The cumulative count up to the bound. */
   readonly count: number;
 }
 
-/** Counts that differ by less than this part of their sum are taken for the same. */
+/** Counts that differ by less than this fraction of their sum are treated as equal. */
 const TOLERANCE = 1e-12;
 /** The smallest number with full precision. */
 const SMALLEST_NORMAL = 2 ** -1022;
 
 /**
- * PromQL's `histogram_quantile` of a classic histogram, its buckets in any order: NaN without observations, without a
- * bucket for +Inf or without any other; −∞ for φ < 0, +∞ for φ > 1. Where a count is lower than that of a bucket before,
- * that one's is taken.
+ * Implements `histogram_quantile` for classic buckets in any order. Counts are forced to be monotonic. The result is
+ * NaN without observations, a +Inf bucket or a finite bucket. It is −∞ for φ < 0 and +∞ for φ > 1.
  */
 export function bucketQuantile(phi: number, buckets: readonly ClassicBucket[]): number {
   const outside = quantileOutside(phi);
@@ -28,14 +27,14 @@ export function bucketQuantile(phi: number, buckets: readonly ClassicBucket[]): 
 
   const rank = phi * all.count;
   const place = ascending.findIndex(({ count }) => count >= rank);
-  // Counts that are no numbers reach no rank: then it is in the last one, which is that at −1.
+  // NaN counts never reach the rank. The position is then −1, which selects the last bucket.
   const bucket = separated(ascending).at(place);
   if (bucket === undefined) return NaN;
   const before = ascending[place - 1]?.count ?? 0;
   return valueAt(bucket, (rank - before) / bucket.count, 'linear');
 }
 
-/** PromQL's `histogram_fraction` of a classic histogram: which part of the observations is between two values. */
+/** Implements `histogram_fraction` for classic buckets. */
 export function bucketFraction(lower: number, upper: number, buckets: readonly ClassicBucket[]): number {
   const ascending = inOrder(buckets);
   const all = ascending.at(-1);
@@ -49,7 +48,7 @@ export function bucketFraction(lower: number, upper: number, buckets: readonly C
   return (below(upper) - below(lower)) / all.count;
 }
 
-/** Each with its own observations alone. The first begins at 0 where it can. */
+/** Converts cumulative counts to per-bucket counts. The first bucket starts at 0 if its bound is positive. */
 function separated(ascending: readonly ClassicBucket[]): Bucket[] {
   return ascending.map(({ upperBound, count }, place) => {
     const before = ascending[place - 1] ?? { upperBound: upperBound > 0 ? 0 : -Infinity, count: 0 };
@@ -57,7 +56,7 @@ function separated(ascending: readonly ClassicBucket[]): Bucket[] {
   });
 }
 
-/** By ascending bounds; buckets of the same one (`1` and `1.0`) become one. */
+/** Sorts buckets and merges equal bounds, such as `1` and `1.0`. */
 function inOrder(buckets: readonly ClassicBucket[]): ClassicBucket[] {
   const counts = new Map<number, number>();
   for (const { upperBound, count } of buckets) counts.set(upperBound, (counts.get(upperBound) ?? 0) + count);

@@ -2,8 +2,8 @@ import { type Buckets, type FloatHistogram } from './float-histogram.ts';
 import { commonLayout, inLayout } from './layout.ts';
 
 /**
- * Whether a counter began anew between two of its histograms: a count fell (the sum does not tell, observations may be
- * negative), or the buckets became finer, which they only do after a reset. A hint that says so decides.
+ * Detects a counter reset between two histograms. An explicit hint decides. Otherwise a reset shows as a lower count
+ * or a finer layout. The sum is ignored because observations may be negative.
  */
 export function detectReset(current: FloatHistogram, previous: FloatHistogram): boolean {
   if (current.resetHint === 'reset') return true;

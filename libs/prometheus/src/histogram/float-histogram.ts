@@ -1,58 +1,53 @@
-/** The schema of custom buckets: their upper bounds are listed, as those of a classic histogram. */
+/** The schema of histograms that list their upper bounds, like classic histograms do. */
 export const CUSTOM_BUCKETS = -53;
 
-/**
- * What is known of a histogram's place in its series: whether its counter began anew since the one before, or that it is
- * no counter.
- */
+/** Says whether the counter was reset since the previous sample, or that the histogram is a gauge. */
 export type ResetHint = 'unknown' | 'reset' | 'not-reset' | 'gauge';
 
-/** The buckets of one side. A bucket that is not listed has no observations. */
+/** The positive or negative buckets. Unlisted buckets are empty. */
 export interface Buckets {
-  /** Ascending. */
+  /** Bucket indexes, in ascending order. */
   readonly indexes: readonly number[];
-  /** The observations in each, not cumulative. */
+  /** Per-bucket counts, not cumulative. */
   readonly counts: readonly number[];
 }
 
-/** What two histograms have in common when the same index means the same bucket. */
+/** Defines the bounds that each bucket index stands for. */
 export interface Layout {
   /**
-   * −4 to 8: exponential buckets, 2^schema of them to a power of two; the bucket `index` ends with 2^(index / 2^schema).
-   * Or {@link CUSTOM_BUCKETS}.
+   * Either {@link CUSTOM_BUCKETS}, or −4 to 8 for exponential buckets, where bucket `index` ends at 2^(index /
+   * 2^schema).
    */
   readonly schema: number;
-  /** The zero bucket is [−zeroThreshold, zeroThreshold]. 0 with custom buckets. */
+  /** The zero bucket is [−zeroThreshold, zeroThreshold]. The threshold is 0 with custom buckets. */
   readonly zeroThreshold: number;
-  /** The upper bounds of custom buckets, ascending, without the last one's +Inf; empty with exponential buckets. */
+  /** The ascending upper bounds of custom buckets, without +Inf. The list is empty for exponential buckets. */
   readonly customBounds: readonly number[];
 }
 
-/** A native histogram whose counts may be fractions, as PromQL has them. */
+/** A native histogram with float counts, as used in PromQL. */
 export interface FloatHistogram extends Layout {
   readonly zeroCount: number;
-  /** All observations, those of NaN included, which are in no bucket. */
+  /** The total count, including NaN observations, which are in no bucket. */
   readonly count: number;
   readonly sum: number;
-  /** With custom buckets: all of them. */
+  /** Custom buckets are all stored here. */
   readonly positive: Buckets;
-  /** Mirrored: the bucket `index` ends with −2^(index / 2^schema). */
+  /** The mirror image of `positive`: bucket `index` ends at −2^(index / 2^schema). */
   readonly negative: Buckets;
   readonly resetHint: ResetHint;
 }
 
-/** Why there is no result: of two histograms one has exponential and the other custom buckets. */
+/** The result of combining exponential buckets with custom buckets. */
 export type Incompatible = 'incompatible';
 
-/** No buckets. */
 export const NO_BUCKETS: Buckets = { indexes: [], counts: [] };
 
-/** Whether its buckets are custom ones. */
 export function hasCustomBuckets({ schema }: Layout): boolean {
   return schema === CUSTOM_BUCKETS;
 }
 
-/** One without observations, whose buckets fit those of another. */
+/** Creates an empty histogram that is compatible with a layout. */
 export function emptyLike({ schema, customBounds }: Layout): FloatHistogram {
   return {
     schema,

@@ -3,11 +3,11 @@ import { detectReset } from './detect-reset.ts';
 import { emptyLike, type FloatHistogram, type Incompatible } from './float-histogram.ts';
 
 /**
- * By how much a series grew from the first to the last of its histograms: a gauge. As a counter it is taken to have begun
- * at 0 wherever it was reset, as a gauge (`delta`) only the two ends count. `undefined`: there are fewer than two.
+ * Returns the growth from the first histogram to the last as a gauge, or `undefined` for fewer than two. A counter is
+ * assumed to restart from 0 at each reset. For a gauge, only the two ends matter.
  *
- * `increase`, `rate` and `delta` are this, stretched to the range as a number would be (by `count`) and divided by its
- * seconds; `irate` and `idelta` are this of the last two histograms, `irate` divided by the seconds between them.
+ * Callers extrapolate the result by its `count` for `increase`, `rate` and `delta`. For `irate` and `idelta` they pass
+ * the last two histograms. The rates are then divided by the elapsed seconds.
  */
 export function histogramIncrease(
   histograms: readonly FloatHistogram[],
@@ -16,7 +16,7 @@ export function histogramIncrease(
   const [start, second] = histograms;
   const last = histograms.at(-1);
   if (start === undefined || second === undefined || last === undefined) return undefined;
-  // After a reset nothing of the first one matters, not even whether its buckets fit.
+  // If a reset follows the first histogram, it is ignored, even if its layout is incompatible.
   const first = isCounter && detectReset(second, start) ? emptyLike(second) : start;
   const before = isCounter ? beforeResets([first, ...histograms.slice(1)]) : [];
   const grown = before.reduce<FloatHistogram | Incompatible>(
@@ -26,7 +26,7 @@ export function histogramIncrease(
   return grown === 'incompatible' ? grown : compact(grown);
 }
 
-/** What a counter had each time when it began anew. */
+/** Returns the last histogram before each reset. */
 function beforeResets(histograms: readonly FloatHistogram[]): FloatHistogram[] {
   return histograms.filter((histogram, place) => {
     const next = histograms[place + 1];

@@ -1,28 +1,26 @@
 import { type Bucket } from './ordered-buckets.ts';
 
 /**
- * How observations lie in a bucket: evenly (`linear`: custom buckets, the zero bucket, classic ones), or as they would fill
- * the finer buckets that it could be divided into (`exponential`).
+ * The assumed distribution inside a bucket. Custom, classic and zero buckets are `linear`. Other buckets are
+ * `exponential`, which fills the buckets of a finer schema evenly.
  */
 export type Spread = 'linear' | 'exponential';
 
-/**
- * What a quantile is whatever the observations are: −∞ for φ < 0, +∞ for φ > 1, NaN for NaN; `undefined` where they matter.
- */
+/** Returns −∞ for φ < 0, +∞ for φ > 1, NaN for NaN, and `undefined` for a valid φ. */
 export function quantileOutside(phi: number): number | undefined {
   if (phi < 0) return -Infinity;
   if (phi > 1) return Infinity;
   return Number.isNaN(phi) ? NaN : undefined;
 }
 
-/** The value below which there is that part (0 to 1) of the bucket's observations. */
+/** Returns the value below which a fraction (0 to 1) of the bucket's observations lie. */
 export function valueAt({ lower, upper }: Bucket, part: number, spread: Spread): number {
   if (spread === 'linear') return evenValueAt(lower, upper, part);
-  // From the bound that is nearer to 0, as the other one may be infinite.
+  // Interpolation starts from the bound nearer to 0, because the other may be infinite.
   return lower > 0 ? between(lower, upper, part) : -between(-upper, -lower, 1 - part);
 }
 
-/** How many observations are below a value; in the bucket that it is in, a part of them. `Infinity`: it is above all buckets. */
+/** Estimates the number of observations below a value. Returns `Infinity` if the value is above all buckets. */
 export function observationsBelow(
   value: number,
   buckets: readonly Bucket[],
@@ -37,7 +35,7 @@ export function observationsBelow(
   return Infinity;
 }
 
-/** Without a lower bound, a bucket begins at 0 where it can; otherwise its only bound is the answer. */
+/** A bucket without a lower bound starts at 0 if possible. Any other unbounded bucket yields its finite bound. */
 function evenValueAt(lower: number, upper: number, part: number): number {
   if (lower === -Infinity) return upper <= 0 ? upper : upper * part;
   return upper === Infinity ? lower : lower + (upper - lower) * part;

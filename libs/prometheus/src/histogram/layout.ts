@@ -9,8 +9,8 @@ import {
 } from './float-histogram.ts';
 
 /**
- * The finest layout that both can be brought to without cutting a bucket in two: the lower schema, a zero bucket that
- * ends where no populated bucket goes on, the custom bounds that both have.
+ * Finds the finest layout that fits both histograms without splitting a bucket. It has the lower schema and a zero
+ * threshold outside every populated bucket, or the custom bounds that both share.
  */
 export function commonLayout(a: FloatHistogram, b: FloatHistogram): Layout | Incompatible {
   if (hasCustomBuckets(a) !== hasCustomBuckets(b)) return 'incompatible';
@@ -24,15 +24,16 @@ export function commonLayout(a: FloatHistogram, b: FloatHistogram): Layout | Inc
 }
 
 /**
- * The same observations in a layout from {@link commonLayout}. What is in the zero bucket then is in no other one:
- * Prometheus' `a + b` counts some twice where `b` has the finer schema and the smaller zero bucket, its `b + a` does not.
+ * Converts a histogram to a layout from {@link commonLayout}. Observations that move into the zero bucket are counted
+ * once. Prometheus counts some twice in `a + b` (but not `b + a`) if `b` has the finer schema and the smaller zero
+ * bucket.
  */
 export function inLayout(histogram: FloatHistogram, layout: Layout): FloatHistogram {
   if (hasCustomBuckets(histogram)) return withBounds(histogram, layout.customBounds);
   return reduceSchema(withZeroThreshold(histogram, layout.zeroThreshold), layout.schema);
 }
 
-/** Brings a histogram with exponential buckets to a lower resolution; one that has it already, or custom buckets, stays. */
+/** Lowers the resolution of exponential buckets. Custom buckets and schemas that are low enough are unchanged. */
 export function reduceSchema(histogram: FloatHistogram, schema: number): FloatHistogram {
   if (schema >= histogram.schema || hasCustomBuckets(histogram)) return histogram;
   const merged = 2 ** (histogram.schema - schema);
@@ -59,7 +60,7 @@ function commonThreshold(a: FloatHistogram, b: FloatHistogram): number {
   }
 }
 
-/** The threshold, or the end of the populated bucket that it is in. */
+/** Raises a threshold that falls inside a populated bucket to that bucket's upper bound. */
 function uncutThreshold(histogram: FloatHistogram, threshold: number): number {
   if (threshold === histogram.zeroThreshold) return threshold;
   const { positive, negative, schema } = histogram;
@@ -86,7 +87,7 @@ function withZeroThreshold(histogram: FloatHistogram, zeroThreshold: number): Fl
   return { ...histogram, zeroThreshold, zeroCount, positive, negative };
 }
 
-/** @param customBounds some of the histogram's own */
+/** @param customBounds a subset of the histogram's bounds */
 function withBounds(histogram: FloatHistogram, customBounds: readonly number[]): FloatHistogram {
   const own = histogram.customBounds;
   if (haveSameItems(own, customBounds)) return histogram;

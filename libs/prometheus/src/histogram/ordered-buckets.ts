@@ -1,18 +1,17 @@
 import { upperBound } from './bounds.ts';
 import { type FloatHistogram, hasCustomBuckets } from './float-histogram.ts';
 
-/** Observations between two bounds. */
 export interface Bucket {
   readonly lower: number;
   readonly upper: number;
-  /** Not cumulative. */
+  /** The count is not cumulative. */
   readonly count: number;
 }
 
-/** All buckets that are listed, from the lowest to the highest bounds, the zero bucket where it has observations. */
+/** Lists the buckets in ascending order, including the zero bucket if it is populated. */
 export function orderedBuckets(histogram: FloatHistogram): Bucket[] {
   const { positive, negative, zeroCount, zeroThreshold } = histogram;
-  // The zero bucket may reach into its neighbours.
+  // The zero bucket may overlap its neighbours.
   const boundOf = (index: number): number =>
     hasCustomBuckets(histogram) ? upperBound(histogram, index) : Math.max(upperBound(histogram, index), zeroThreshold);
   const below = negative.indexes.map((index, place) => ({
@@ -28,7 +27,7 @@ export function orderedBuckets(histogram: FloatHistogram): Bucket[] {
   return [...below.reverse(), ...(zeroCount > 0 ? [zeroBucket(histogram)] : []), ...above];
 }
 
-/** Where all other buckets are on one side of 0, what is in the zero bucket is taken to be on that side, too. */
+/** If all other buckets are on one side of 0, the zero bucket's observations are assumed to be on that side too. */
 function zeroBucket({ positive, negative, zeroCount, zeroThreshold }: FloatHistogram): Bucket {
   const [hasPositive, hasNegative] = [positive.indexes.length > 0, negative.indexes.length > 0];
   return {

@@ -3,8 +3,8 @@ import { quantileOutside, type Spread, valueAt } from './interpolate.ts';
 import { type Bucket, orderedBuckets } from './ordered-buckets.ts';
 
 /**
- * PromQL's `histogram_quantile` of a native histogram: NaN without observations, and where the quantile is among
- * observations of NaN; −∞ for φ < 0, +∞ for φ > 1.
+ * Implements `histogram_quantile` for a native histogram. The result is NaN if the histogram is empty or the rank
+ * falls among NaN observations. It is −∞ for φ < 0 and +∞ for φ > 1.
  */
 export function histogramQuantile(phi: number, histogram: FloatHistogram): number {
   const { count, sum } = histogram;
@@ -12,7 +12,8 @@ export function histogramQuantile(phi: number, histogram: FloatHistogram): numbe
   if (outside !== undefined) return outside;
   if (count === 0) return NaN;
 
-  // Counted from the nearer end. Observations of NaN are in no bucket and rank highest, so then only from below.
+  // Counting starts at the nearer end. NaN observations rank highest and have no bucket, so they force it to start
+  // below.
   const fromBelow = Number.isNaN(sum) || phi < 0.5;
   const rank = (fromBelow ? phi : 1 - phi) * count;
   const buckets = orderedBuckets(histogram);
@@ -23,12 +24,11 @@ export function histogramQuantile(phi: number, histogram: FloatHistogram): numbe
   return valueAt(bucket, below / bucket.count, spreadOf(histogram, bucket));
 }
 
-/** How observations lie in a native histogram's bucket. */
 export function spreadOf(histogram: FloatHistogram, { lower, upper }: Bucket): Spread {
   return hasCustomBuckets(histogram) || (lower <= 0 && upper >= 0) ? 'linear' : 'exponential';
 }
 
-/** The bucket in which that many observations are reached, the last one where they are not; and how many are until its end. */
+/** Finds the bucket that contains a rank, or else the last bucket, along with the cumulative count at its end. */
 function bucketOfRank(buckets: readonly Bucket[], rank: number): { bucket: Bucket; reached: number } {
   let reached = 0;
   const bucket = buckets.find(({ count }) => {

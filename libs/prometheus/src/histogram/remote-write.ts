@@ -3,11 +3,11 @@ import { CUSTOM_BUCKETS, type FloatHistogram, type ResetHint } from './float-his
 import { reduceSchema } from './layout.ts';
 import { fromSpans, type Span, toSpans } from './spans.ts';
 
-/** `Histogram` of remote write 1.0 and 2.0, in the fields that say what was observed. */
+/** The value fields of the `Histogram` message in remote write 1.0 and 2.0. */
 export interface HistogramMessage {
-  /** Of an integer histogram, whose buckets are deltas. */
+  /** The count of an integer histogram, whose buckets are delta-encoded. */
   readonly countInt?: number | undefined;
-  /** Of a float histogram, whose buckets are counts. */
+  /** The count of a float histogram, whose buckets are absolute. */
   readonly countFloat?: number | undefined;
   readonly sum: number;
   readonly schema: number;
@@ -20,25 +20,25 @@ export interface HistogramMessage {
   readonly positiveSpans: readonly Span[];
   readonly positiveDeltas: readonly number[];
   readonly positiveCounts: readonly number[];
-  /** The number of the enum `ResetHint`. */
+  /** A value of the protobuf enum `ResetHint`. */
   readonly resetHint: number;
   readonly customValues: readonly number[];
 }
 
 const LOWEST_SCHEMA = -4;
 const HIGHEST_SCHEMA = 8;
-/** Up to here schemas are reserved, and brought to the highest one that is in use. */
+/** Reserved schemas up to this one are accepted and reduced to the highest supported schema. */
 const HIGHEST_RESERVED_SCHEMA = 52;
 
-/** No sender that is well has as many. */
+/** No healthy sender comes close to this limit. */
 const MOST_BUCKETS = 65_536;
 
-/** By the number on the wire. */
+/** Reset hints, indexed by their wire value. */
 const HINTS: readonly ResetHint[] = ['unknown', 'reset', 'not-reset', 'gauge'];
 
 /**
- * Reads a message, refusing what Prometheus refuses. That there was no reset is not taken from it: it is said of the
- * sample that this sender sent before, which after a failover is not the one we have.
+ * Decodes a message and validates it like Prometheus. A "not reset" hint is discarded because it refers to the
+ * sender's previous sample, which after a failover is not the previous sample in the stream.
  */
 export function fromMessage(message: HistogramMessage): Outcome<FloatHistogram> {
   const { schema, sum, zeroThreshold, customValues } = message;
@@ -60,7 +60,7 @@ export function fromMessage(message: HistogramMessage): Outcome<FloatHistogram> 
   return problem === undefined ? success(reduceSchema(histogram, HIGHEST_SCHEMA)) : failure(problem);
 }
 
-/** The message of a float histogram. */
+/** Encodes a histogram in float form. */
 export function toMessage(histogram: FloatHistogram): HistogramMessage {
   const { schema, sum, zeroThreshold, positive, negative } = histogram;
   return {
@@ -80,7 +80,7 @@ export function toMessage(histogram: FloatHistogram): HistogramMessage {
   };
 }
 
-/** What was counted, of either kind of histogram. */
+/** The absolute counts of an integer or float histogram. */
 interface Counts {
   readonly count: number;
   readonly zeroCount: number;
@@ -131,7 +131,7 @@ function problemOfExponential({ schema, customBounds, zeroThreshold }: FloatHist
   return zeroThreshold >= 0 ? undefined : 'its zero threshold is not a positive number';
 }
 
-/** Integer counts add up, but for observations of NaN, which are in no bucket; floats may have been rounded. */
+/** Integer buckets must add up to the count, except for NaN observations. Floats are exempt because of rounding. */
 function problemOfCounts(
   { count, sum, zeroCount, positive, negative }: FloatHistogram,
   isFloat: boolean,

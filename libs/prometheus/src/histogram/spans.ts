@@ -1,13 +1,13 @@
 import { type Buckets } from './float-histogram.ts';
 
-/** A run of buckets, as histograms are sent. */
+/** A run of consecutive buckets on the wire. */
 export interface Span {
-  /** How many buckets lie between the run before and this one; of the first run, the index of its first bucket. */
+  /** The gap after the previous span, or the starting index for the first span. */
   readonly offset: number;
   readonly length: number;
 }
 
-/** The buckets of a side from its runs; `undefined` where they do not fit the counts, or run backwards. */
+/** Expands spans into buckets. Returns `undefined` if they do not match the counts or run backwards. */
 export function fromSpans(spans: readonly Span[], counts: readonly number[]): Buckets | undefined {
   const isForward = spans.every(({ offset }, place) => place === 0 || offset >= 0);
   const length = spans.reduce((total, span) => total + span.length, 0);
@@ -21,7 +21,6 @@ export function fromSpans(spans: readonly Span[], counts: readonly number[]): Bu
   return { indexes, counts };
 }
 
-/** The runs of a side's buckets. */
 export function toSpans({ indexes }: Buckets): Span[] {
   const spans: { offset: number; length: number }[] = [];
   let next = 0;

@@ -3,12 +3,12 @@ import { observationsBelow } from './interpolate.ts';
 import { type Bucket, orderedBuckets } from './ordered-buckets.ts';
 import { spreadOf } from './quantile.ts';
 
-/** PromQL's `histogram_avg`; NaN without observations. */
+/** Implements `histogram_avg`, which is NaN for an empty histogram. */
 export function histogramAverage({ sum, count }: FloatHistogram): number {
   return sum / count;
 }
 
-/** PromQL's `histogram_stdvar`: of each bucket's observations, as if all were in its middle. */
+/** Implements `histogram_stdvar`, assuming that observations lie in the middle of their bucket. */
 export function histogramVariance(histogram: FloatHistogram): number {
   const average = histogramAverage(histogram);
   let squares = 0;
@@ -18,15 +18,12 @@ export function histogramVariance(histogram: FloatHistogram): number {
   return squares / histogram.count;
 }
 
-/** PromQL's `histogram_stddev`. */
+/** Implements `histogram_stddev`. */
 export function histogramDeviation(histogram: FloatHistogram): number {
   return Math.sqrt(histogramVariance(histogram));
 }
 
-/**
- * PromQL's `histogram_fraction`: which part of the observations is between two values. Those of NaN are between none, but
- * count among all.
- */
+/** Implements `histogram_fraction`. NaN observations are in no range but count towards the total. */
 export function histogramFraction(lower: number, upper: number, histogram: FloatHistogram): number {
   if (histogram.count === 0 || Number.isNaN(lower) || Number.isNaN(upper)) return NaN;
   if (lower >= upper) return 0;
@@ -41,7 +38,7 @@ export function histogramFraction(lower: number, upper: number, histogram: Float
   return (below(upper) - below(lower)) / histogram.count;
 }
 
-/** A custom bucket that 0 is in is taken to begin there. */
+/** A custom bucket that contains 0 is assumed to start at 0. */
 function fromZero(bucket: Bucket): Bucket {
   return bucket.lower <= 0 && bucket.upper >= 0 ? { ...bucket, lower: 0 } : bucket;
 }

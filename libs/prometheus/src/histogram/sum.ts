@@ -3,18 +3,15 @@ import { combineBuckets, haveSameItems } from './buckets.ts';
 import { type Buckets, type FloatHistogram, type Incompatible, type ResetHint } from './float-histogram.ts';
 import { inLayout } from './layout.ts';
 
-/**
- * A sum that histograms are added to. What rounding takes away is summed beside it and given back at the end (Kahan, as
- * improved by Neumaier), so their order hardly matters.
- */
+/** Adds histograms with Kahan-Neumaier compensated summation, so their order hardly affects the result. */
 export class HistogramSum {
-  /** Its layout and buckets are those of the numbers. */
+  /** The layout and bucket indexes that the flat arrays follow. */
   #shape: FloatHistogram | undefined;
   #resetHint: ResetHint = 'unknown';
   #sums: Float64Array = new Float64Array();
   #lost: Float64Array = new Float64Array();
 
-  /** Adds one; false where it has custom buckets and those before have none, or the other way round. */
+  /** Adds a histogram. Returns false if that would mix custom and exponential buckets. */
   add(histogram: FloatHistogram): boolean {
     if (this.#shape === undefined) {
       this.#shape = histogram;
@@ -30,7 +27,7 @@ export class HistogramSum {
     return true;
   }
 
-  /** The sum so far; `undefined` where there is none. */
+  /** The sum so far, or `undefined` if nothing was added. */
   get total(): FloatHistogram | undefined {
     if (this.#shape === undefined) return undefined;
     const lost = this.#lost;
@@ -38,7 +35,7 @@ export class HistogramSum {
     return { ...withNumbers(this.#shape, numbers), resetHint: this.#resetHint };
   }
 
-  /** Makes room for the buckets of another histogram, which is returned with all of the sum's. */
+  /** Converts the sum and a histogram to the same buckets, and returns the converted histogram. */
   #reshape(before: FloatHistogram, histogram: FloatHistogram): FloatHistogram | Incompatible {
     const sum = withNumbers(before, this.#sums);
     const shape = combine(sum, histogram, () => 0);
@@ -72,7 +69,7 @@ export class HistogramSum {
   }
 }
 
-/** PromQL's `sum` and `sum_over_time`; `undefined` where there are none. */
+/** Implements `sum` and `sum_over_time`. Returns `undefined` for empty input. */
 export function sumHistograms(histograms: Iterable<FloatHistogram>): FloatHistogram | Incompatible | undefined {
   const sum = new HistogramSum();
   for (const histogram of histograms) {
@@ -81,7 +78,7 @@ export function sumHistograms(histograms: Iterable<FloatHistogram>): FloatHistog
   return sum.total;
 }
 
-/** PromQL's `avg` and `avg_over_time`; `undefined` where there are none. */
+/** Implements `avg` and `avg_over_time`. Returns `undefined` for empty input. */
 export function averageHistograms(histograms: readonly FloatHistogram[]): FloatHistogram | Incompatible | undefined {
   const sum = sumHistograms(histograms);
   if (sum === undefined || sum === 'incompatible') return sum;
@@ -90,7 +87,7 @@ export function averageHistograms(histograms: readonly FloatHistogram[]): FloatH
   return sumHistograms(histograms.map((histogram) => divide(histogram, histograms.length)));
 }
 
-/** All that is counted, in one row. */
+/** Flattens the counts and the sum into one array. */
 function numbersOf({ zeroCount, count, sum, positive, negative }: FloatHistogram): Float64Array {
   const numbers = new Float64Array(3 + positive.counts.length + negative.counts.length);
   numbers[0] = zeroCount;

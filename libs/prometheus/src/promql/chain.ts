@@ -11,7 +11,7 @@ import {
 import { refuse } from './problem.ts';
 import { childrenOf, labelsOf, spanOf, type SyntaxText, textOf } from './syntax.ts';
 
-/** An expression with the text it takes, its parentheses included. */
+/** An expression whose span includes its parentheses. */
 interface Operand {
   readonly kind: 'operand';
   readonly expression: Expression;
@@ -28,21 +28,20 @@ type Link =
       readonly matching: Matching;
     };
 
-/** How the parts of a chain are read. */
 export interface PartReaders {
-  /** What is no operation, and stands for itself. */
+  /** Parses a node that is not an operation. */
   readonly operand: (node: SyntaxNode) => Expression;
-  /** What stands behind an operand (`offset 5m`), applied to it; `undefined`: the node is none of them. */
+  /** Returns a function that applies a postfix modifier such as `offset 5m`, or `undefined` for other nodes. */
   readonly modifier: (node: SyntaxNode) => ((body: Expression) => Expression) | undefined;
 }
 
-/** `^` binds more than a sign, and a sign as much as `*`. */
+/** `^` binds tighter than a sign, and a sign binds like `*`. */
 const SIGN = 5;
 const POWER = 6;
 
 /**
- * Reads a chain of operands with what stands between and around them. The grammar is an editor's, which puts `offset`,
- * `@` and the ranges of subqueries around all that is before them: what belongs together is worked out here.
+ * Flattens a chain of operators and rebuilds it with PromQL's precedence. The Lezer grammar is meant for editors and
+ * attaches `offset`, `@` and subquery ranges to the whole preceding expression.
  */
 export function readChain(source: SyntaxText, node: SyntaxNode, readers: PartReaders): Expression {
   const links = linksOf(source, node, readers);
@@ -70,7 +69,7 @@ function linksOf(source: SyntaxText, node: SyntaxNode, readers: PartReaders): Li
   return [...links, { kind: 'operand', expression: { ...modify(operand.expression), span: whole }, span: whole }];
 }
 
-/** A number comes with its sign, which is one by itself: `-1 ^ 2` is −(1 ^ 2). */
+/** Splits the sign off a number literal, because `-1 ^ 2` is −(1 ^ 2). */
 function operandOf(source: SyntaxText, node: SyntaxNode, { operand }: PartReaders): Link[] {
   const [expression, span] = [operand(node), spanOf(node)];
   const sign = expression.kind === 'number' ? /^[+-]/u.exec(textOf(source, node))?.[0] : undefined;
@@ -108,7 +107,6 @@ function matchingOf(source: SyntaxText, clause: SyntaxNode | null): Matching {
   return { mode, labels: labels ?? [], group: { many, include: include ?? [] } };
 }
 
-/** How much an operator binds. */
 function strengthOf(operator: BinaryOperator): number {
   if (operator === 'or') return 1;
   if (operator === 'and' || operator === 'unless') return 2;
@@ -117,7 +115,7 @@ function strengthOf(operator: BinaryOperator): number {
   return operator === '^' ? POWER : SIGN;
 }
 
-/** Puts the links of a chain together by how much their operators bind. */
+/** Builds the expression tree by precedence climbing. */
 class ChainReader {
   readonly #links: readonly Link[];
   readonly #span: Span;
@@ -128,7 +126,7 @@ class ChainReader {
     this.#span = span;
   }
 
-  /** Reads on while operators bind at least so much. */
+  /** Consumes operators whose precedence is at least `least`. */
   read(least: number): Operand {
     let left = this.#first();
     for (let link = this.#links[this.#at]; link?.kind === 'operator'; link = this.#links[this.#at]) {

@@ -11,7 +11,7 @@ import {
 import { AGGREGATIONS, FUNCTIONS, type FunctionSignature } from './functions.ts';
 import { refuse } from './problem.ts';
 
-/** How Prometheus' documentation calls the types. */
+/** The type names used in the Prometheus documentation. */
 const DOCUMENTED: Readonly<Record<ValueType, string>> = {
   scalar: 'scalar',
   string: 'string',
@@ -19,7 +19,7 @@ const DOCUMENTED: Readonly<Record<ValueType, string>> = {
   matrix: 'range vector',
 };
 
-/** What there is to do for each kind of expression. */
+/** One handler per kind of expression. */
 type ByKind<Result> = {
   readonly [Kind in Expression['kind']]: (expression: Extract<Expression, { kind: Kind }>) => Result;
 };
@@ -58,12 +58,12 @@ const CHECKS: ByKind<void> = {
   binary: checkBinary,
 };
 
-/** What an expression comes to. Only what {@link checkTypes} has passed has a type that means something. */
+/** Returns an expression's type. The result is only meaningful after {@link checkTypes} has passed. */
 export function typeOf(expression: Expression): ValueType {
   return apply(TYPES, expression);
 }
 
-/** Refuses an expression whose types do not fit, in the words of Prometheus. */
+/** Rejects an ill-typed expression with Prometheus' error message. */
 export function checkTypes(expression: Expression): void {
   apply(CHECKS, expression);
 }

@@ -1,15 +1,15 @@
 import { type Matcher } from '../series/matcher.ts';
 
-/** A part of the text of an expression: from a character, up to but without another. */
+/** A range of characters in the source. `to` is exclusive. */
 export interface Span {
   readonly from: number;
   readonly to: number;
 }
 
-/** What an expression comes to: a number, a text, a value for each series at one time, or many of them over a range. */
+/** `vector` is an instant vector, and `matrix` is a range vector. */
 export type ValueType = 'scalar' | 'string' | 'vector' | 'matrix';
 
-/** A PromQL expression without its parentheses; every node knows where it stands. */
+/** A PromQL syntax tree without parentheses. Every node has its source span. */
 export type Expression =
   NumberLiteral | StringLiteral | Selector | Subquery | Call | Aggregation | BinaryOperation | Negation;
 
@@ -27,23 +27,23 @@ export interface StringLiteral {
   readonly value: string;
 }
 
-/** Series by their labels: `up{job="node"}`, and with a range `up[5m]`. */
+/** `up{job="node"}`, or `up[5m]` with a range. */
 export interface Selector {
   readonly kind: 'selector';
   readonly span: Span;
-  /** The metric's name is a matcher of `__name__`. */
+  /** The metric name is a matcher on `__name__`. */
   readonly matchers: readonly Matcher[];
-  /** Length of the range, ms; absent: an instant vector. */
+  /** The range is absent for an instant vector. */
   readonly rangeMs?: number;
-  /** How far back it looks, ms; negative: ahead. */
+  /** A negative offset looks into the future. */
   readonly offsetMs?: number;
-  /** A fixed time, Unix ms, or an end of the query. */
+  /** The `@` modifier: Unix ms, `start()` or `end()`. */
   readonly at?: number | 'start' | 'end';
-  /** Experimental ways of reading a range. */
+  /** The experimental range modifiers. */
   readonly edges?: 'anchored' | 'smoothed';
 }
 
-/** An expression evaluated again and again over a range: `rate(x[5m])[1h:1m]`. */
+/** `rate(x[5m])[1h:1m]`. */
 export interface Subquery {
   readonly kind: 'subquery';
   readonly span: Span;
@@ -58,7 +58,7 @@ export interface Call {
   readonly args: readonly Expression[];
 }
 
-/** `by (a, b)` or `without (a, b)`; no clause is `by ()`. */
+/** `by (a, b)` or `without (a, b)`. A missing clause means `by ()`. */
 export interface Grouping {
   readonly mode: 'by' | 'without';
   readonly labels: readonly string[];
@@ -74,11 +74,11 @@ export interface Aggregation {
   readonly body: Expression;
 }
 
-/** How the series of two vectors find each other. */
+/** The vector matching of a binary operation. */
 export interface Matching {
   readonly mode: 'on' | 'ignoring';
   readonly labels: readonly string[];
-  /** `group_left` or `group_right`, with the labels that are taken along from the other side. */
+  /** `group_left` or `group_right`, with the labels copied from the "one" side. */
   readonly group?: { readonly many: 'left' | 'right'; readonly include: readonly string[] };
 }
 
@@ -102,7 +102,6 @@ export const BINARY_OPERATORS = [
   'unless',
 ] as const;
 
-/** One of {@link BINARY_OPERATORS}. */
 export type BinaryOperator = (typeof BINARY_OPERATORS)[number];
 
 /** `a / b`, `a > bool 5`. */
@@ -110,9 +109,9 @@ export interface BinaryOperation {
   readonly kind: 'binary';
   readonly span: Span;
   readonly operator: BinaryOperator;
-  /** Whether a comparison gives 0 or 1 in place of filtering. */
+  /** Whether a comparison returns 0 or 1 instead of filtering. */
   readonly bool: boolean;
-  /** Absent where an operand is a scalar: nothing is matched. */
+  /** The matching only applies if both operands are vectors. */
   readonly matching?: Matching;
   readonly left: Expression;
   readonly right: Expression;
@@ -128,17 +127,15 @@ export interface Negation {
 /** The label that holds a metric's name. */
 export const METRIC_NAME = '__name__';
 
-/** Whether an operator compares. */
 export function isComparison(operator: BinaryOperator): boolean {
   return ['==', '!=', '>', '<', '>=', '<='].includes(operator);
 }
 
-/** Whether an operator is of sets. */
 export function isSetOperator(operator: BinaryOperator): boolean {
   return operator === 'and' || operator === 'or' || operator === 'unless';
 }
 
-/** The metric a selector names, where it names exactly one. */
+/** Returns the metric name if the selector matches it by equality. */
 export function metricOf({ matchers }: Selector): string | undefined {
   return matchers.find(({ name, type, value }) => name === METRIC_NAME && type === '=' && value !== '')?.value;
 }

@@ -1,14 +1,13 @@
 import { type ValueType } from './expression.ts';
 
-/** What a function takes and gives. */
 export interface FunctionSignature {
   readonly args: readonly ValueType[];
-  /** How many arguments may be missing at the end. */
+  /** The number of optional trailing arguments. */
   readonly optional?: number;
-  /** Whether the last one may be repeated. */
+  /** Whether the last argument is variadic. */
   readonly repeated?: boolean;
   readonly returns: ValueType;
-  /** Whether Prometheus has it only behind a feature flag. */
+  /** Whether Prometheus requires a feature flag for it. */
   readonly experimental?: boolean;
 }
 
@@ -58,7 +57,7 @@ export const FUNCTIONS: ReadonlyMap<string, FunctionSignature> = new Map<string,
   ['time', { args: [], returns: 'scalar' }],
 ]);
 
-/** What the parameter of an aggregation is; those without one are `undefined`. */
+/** The aggregation operators, with the type of their parameter if they have one. */
 export const AGGREGATIONS: ReadonlyMap<string, { readonly parameter?: ValueType; readonly experimental?: boolean }> =
   new Map<string, { readonly parameter?: ValueType; readonly experimental?: boolean }>([
     ...['sum', 'avg', 'count', 'min', 'max', 'group', 'stddev', 'stdvar'].map((name) => [name, {}] as const),

@@ -2,7 +2,7 @@ import { parsePrometheusDuration } from '../series/duration.ts';
 
 const DECIMAL = /^(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/iu;
 
-/** A number as PromQL writes it: `1.5e3`, `0x1f`, `017` (octal), `Inf`, `NaN`, or a duration in seconds (`1h30m`). */
+/** Parses a PromQL number: `1.5e3`, `0x1f`, `017` (octal), `Inf`, `NaN`, or a duration (`1h30m`) as seconds. */
 export function parseNumber(text: string): number | undefined {
   const signed = /^[+-]/u.test(text);
   const value = magnitude((signed ? text.slice(1) : text).toLowerCase());

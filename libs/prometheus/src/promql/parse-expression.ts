@@ -11,10 +11,7 @@ import { childrenOf, durationOf, labelsOf, spanOf, stringOf, type SyntaxText, te
 import { selectorOf } from './selector.ts';
 import { strayToken } from './stray-token.ts';
 
-/**
- * Reads a PromQL expression of Prometheus 3.14 and checks its types. What is only there behind a feature flag is refused
- * as Prometheus refuses it.
- */
+/** Parses and type-checks an expression like Prometheus 3.14 with no feature flags enabled. */
 export function parseExpression(text: string): PromqlResult<Expression> {
   return resultOf(() => {
     const expression = read(text);
@@ -23,7 +20,7 @@ export function parseExpression(text: string): PromqlResult<Expression> {
   });
 }
 
-/** Reads an instant selector, as `match[]` takes it: unlike in a query, `{}` and `{a=""}` are ones. */
+/** Parses an instant selector for `match[]`. Unlike in a query, `{}` and `{a=""}` are valid. */
 export function parseSelector(text: string): PromqlResult<Selector> {
   return resultOf(() => {
     const stray = strayToken(text);
@@ -44,7 +41,7 @@ function read(text: string): Expression {
   return expressionOf(source, first);
 }
 
-/** The grammar is an editor's: it goes on behind what it does not understand, and says where that was. */
+/** The Lezer parser recovers from syntax errors and leaves error nodes in the tree. */
 function refuseErrors({ text }: SyntaxText, top: SyntaxNode): void {
   const cursor = top.cursor();
   do {
@@ -57,7 +54,7 @@ function treeOf(text: string): SyntaxNode {
   for (;;) {
     const tree = parse.advance();
     if (tree !== null) return tree.topNode;
-    // Lezer cuts a long row of operators with a syntax error, by this counter, and has no option for it.
+    // Lezer uses this counter to abort long operator chains with a syntax error, and has no option to disable that.
     Reflect.set(parse, 'bigReductionCount', 0);
   }
 }
@@ -71,10 +68,13 @@ function depthOf(top: SyntaxNode): number {
   return deepest;
 }
 
-/** Strings and comments, which may hold anything, or else a space that Prometheus does not know. */
+/** Skips strings and comments, and captures whitespace that Prometheus does not accept. */
 const ODD_SPACE = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|#[^\r\n]*|([^\S \t\r\n]|[\u0085\u200B])/gu;
 
-/** The grammar takes every space of Unicode, such as the non-breaking one that comes with text from a web page. */
+/**
+ * The grammar accepts all Unicode whitespace, such as a non-breaking space pasted from a web page. Prometheus does
+ * not.
+ */
 function refuseOddSpace(text: string): void {
   for (const { 1: space, index } of text.matchAll(ODD_SPACE)) {
     if (space === undefined) continue;
@@ -84,11 +84,11 @@ function refuseOddSpace(text: string): void {
 }
 
 function refuseAt(text: string, errorFrom: number): never {
-  // What is missing is noticed at what stands in its place.
+  // A missing token is reported at the token found instead.
   const from = errorFrom + (/^\s*/u.exec(text.slice(errorFrom))?.[0].length ?? 0);
   const found = /^(?:\w+|\S)/u.exec(text.slice(from))?.[0];
   if (found === undefined) return refuse('unexpected end of input', { from, to: from });
-  // A name that is no function's is read as a metric.
+  // The grammar parses an unknown function name as a metric name.
   const called = found === '(' ? /[a-z_]\w*$/iu.exec(text.slice(0, from))?.[0] : undefined;
   if (called === undefined) return refuse(`unexpected ${JSON.stringify(found)}`, { from, to: from + found.length });
   return refuse(`unknown function with name "${called}"`, { from: from - called.length, to: from });
@@ -124,7 +124,7 @@ const READERS: Readonly<Record<string, Reader>> = {
 
 type Modifier = (body: Expression) => Expression;
 
-/** What stands behind an expression, and changes what it selects. */
+/** Postfix modifiers, by node name. */
 const MODIFIERS: Readonly<Record<string, (source: SyntaxText, node: SyntaxNode) => Modifier>> = {
   OffsetExpr: (source, node) => (expression) => {
     const body = modified(expression, node, 'offset');
@@ -151,7 +151,7 @@ function expressionOf(source: SyntaxText, node: SyntaxNode): Expression {
   return reader === undefined ? refuse(`unexpected ${node.name}`, spanOf(node)) : reader(source, node);
 }
 
-/** The first child that is an expression. */
+/** Parses the first child that is an expression. */
 function bodyOf(source: SyntaxText, node: SyntaxNode): Expression {
   const body = childrenOf(node).find(({ name }) => name in READERS);
   return body === undefined ? refuse('unexpected end of input', spanOf(node)) : expressionOf(source, body);
@@ -174,10 +174,10 @@ function readRange(source: SyntaxText, node: SyntaxNode): Selector {
   return { ...selector, span: spanOf(node), rangeMs };
 }
 
-/** What an `offset` or an `@` stands behind. */
+/** Returns the selector that an `offset` or `@` applies to. */
 function modified(body: Expression, node: SyntaxNode, modifier: string): Selector {
   if (body.kind === 'selector') return body;
-  // What a subquery looks at matters to nobody here: it is not evaluated.
+  // Subqueries are never evaluated, so their modifiers are not modelled.
   if (body.kind === 'subquery') return refuse('subqueries with modifiers are not read', spanOf(node));
   return refuse(
     `${modifier} modifier must be preceded by an instant vector selector or range vector selector or a subquery`,

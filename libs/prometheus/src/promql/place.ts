@@ -1,16 +1,15 @@
 import { type Span } from './expression.ts';
 
-/** A part of an expression, for people: the line it begins in, and which part of that line it is. */
+/** A span prepared for display, limited to the line on which it starts. */
 export interface Place {
-  /** From 1, both; the column in characters. */
+  /** Line and column start at 1. The column counts characters. */
   readonly line: number;
   readonly column: number;
   readonly lineText: string;
-  /** Characters of that line. */
+  /** The number of characters that the span covers on that line. */
   readonly length: number;
 }
 
-/** Where a part of an expression is. */
 export function placeOf(text: string, { from, to }: Span): Place {
   const start = text.lastIndexOf('\n', from - 1) + 1;
   const [lineText = ''] = text.slice(start).split('\n', 1);

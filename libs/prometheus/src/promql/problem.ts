@@ -1,20 +1,18 @@
 import { type Span } from './expression.ts';
 
-/** Why a text is no expression, and where. */
 export interface PromqlProblem {
   readonly message: string;
   readonly span: Span;
 }
 
-/** What reading comes to. */
 export type PromqlResult<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problem: PromqlProblem };
 
-/** Whatever walks an expression recurses, and the stack takes this many levels. Each operator in a row is one level. */
+/** Expressions are walked recursively, and this depth fits the stack. Each operator in a chain adds a level. */
 export const MAX_DEPTH = 1000;
 export const TOO_DEEP = `the expression is nested too deeply: the limit is ${MAX_DEPTH} levels, or operators in a row`;
 
-/** Ends the reading of a text; never leaves the package. */
+/** Aborts parsing. `resultOf` catches it. */
 class Refusal extends Error {
   readonly span: Span;
 
@@ -24,12 +22,11 @@ class Refusal extends Error {
   }
 }
 
-/** Refuses the text because of this part of it. */
 export function refuse(message: string, span: Span): never {
   throw new Refusal(message, span);
 }
 
-/** What `read` gives, or why it refused. */
+/** Runs a parser and converts its errors to a result. */
 export function resultOf<T>(read: () => T): PromqlResult<T> {
   try {
     return { ok: true, value: read() };
@@ -40,7 +37,7 @@ export function resultOf<T>(read: () => T): PromqlResult<T> {
   }
 }
 
-/** `1:5: parse error: …`, as Prometheus says it: line and column from 1, the column in bytes. An empty text has no places. */
+/** Formats `1:5: parse error: …` like Prometheus. Positions start at 1, and the column counts bytes. */
 export function formatProblem(text: string, { message, span }: PromqlProblem): string {
   if (text === '') return `unknown position: parse error: ${message}`;
   const lines = text.slice(0, span.from).split('\n');

@@ -7,7 +7,7 @@ import { METRIC_NAME, type Selector } from './expression.ts';
 import { refuse } from './problem.ts';
 import { childrenOf, nameOf, spanOf, stringOf, type SyntaxText, textOf } from './syntax.ts';
 
-/** `name{label="value", "label in UTF-8"=~"…"}` or `{"name in UTF-8", …}`. */
+/** Parses `name{label="value", "UTF-8 label"=~"…"}` or `{"UTF-8 name", …}`. */
 export function selectorOf(source: SyntaxText, node: SyntaxNode): Selector {
   const identifier = node.getChild('Identifier');
   const name = identifier === null ? [] : [named(textOf(source, identifier))];
@@ -35,7 +35,10 @@ function matcherOf(source: SyntaxText, item: SyntaxNode): Matcher {
   return made.ok ? made.value : refuse(made.error, spanOf(item));
 }
 
-/** A dot stands for every character in Prometheus 3, line breaks too; and what is wrong is said of the expression as it was written. */
+/**
+ * In Prometheus 3 a dot also matches newlines. The pattern is compiled alone first, so that errors quote it as
+ * written.
+ */
 function matcherNamed(type: MatchType, name: string, value: string): Outcome<Matcher> {
   if (type === '=' || type === '!=') return createMatcher(type, name, value);
   const alone = compilePattern(value);

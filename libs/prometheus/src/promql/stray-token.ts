@@ -1,11 +1,11 @@
 import { type Span } from './expression.ts';
 
-/** A metric's name, blanks and comments, and what may stand in braces, where a text goes on. */
+/** Sticky patterns for a metric name, for whitespace and comments, and for a matcher list. */
 const NAME = /[a-zA-Z_:][a-zA-Z0-9_:]*/uy;
 const BETWEEN = /(?:\s|#.*)*/uy;
 const BRACES = /\{(?:[^}"'`]|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`)*\}/uy;
 
-/** What tokens are called, the first that fits; others stand in quotes. */
+/** Prometheus' descriptions of tokens. The first matching pattern wins. */
 const TOKENS: readonly (readonly [RegExp, (token: string) => string])[] = [
   [/(?:offset|by|without|on|ignoring|group_left|group_right|bool)\b/iuy, (token) => `<${token}>`],
   [/(?:and|or|unless|atan2)\b/iuy, (token) => `<op:${token}>`],
@@ -18,15 +18,15 @@ const TOKENS: readonly (readonly [RegExp, (token: string) => string])[] = [
 ];
 
 /**
- * What a text has besides one selector, in Prometheus' words: the first token that is none of it. `undefined`: nothing, or
- * nothing that can be told, because it is wrong inside of the braces.
+ * Reports the first token that is not part of a single selector, with Prometheus' message. Returns `undefined` if
+ * there is no such token or the braces are malformed.
  */
 export function strayToken(text: string): { readonly message: string; readonly span: Span } | undefined {
   const begin = endOf(BETWEEN, text, 0);
   const named = endOf(NAME, text, begin);
   const open = endOf(BETWEEN, text, named);
   const closed = endOf(BRACES, text, open);
-  // Braces that are not as they should be are the parser's to explain.
+  // The parser reports malformed braces.
   if (closed === open && text.startsWith('{', open)) return undefined;
   const from = closed === begin ? begin : endOf(BETWEEN, text, closed);
   if (from === text.length) {
@@ -39,7 +39,7 @@ export function strayToken(text: string): { readonly message: string; readonly s
   return undefined;
 }
 
-/** Where a sticky expression ends that begins at a place; the place itself where it does not match. */
+/** Returns the end of a sticky pattern's match, or `from` if it does not match. */
 function endOf(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from;
   return pattern.test(text) ? pattern.lastIndex : from;

@@ -1,4 +1,4 @@
-/** Compares texts by their UTF-8 bytes, as Go compares strings: not by UTF-16 units. */
+/** Compares strings by UTF-8 bytes like Go, rather than by UTF-16 code units. */
 export function compareText(a: string, b: string): number {
   if (a === b) return 0;
   const length = Math.min(a.length, b.length);

@@ -1,6 +1,6 @@
 import { failure, success, type Outcome } from './outcome.ts';
 
-/** Units from the largest to the smallest, as they must follow each other, in ms. */
+/** Units and their length in ms, in the required order. */
 const UNITS: readonly (readonly [string, number])[] = [
   ['y', 31_536_000_000],
   ['w', 604_800_000],
@@ -11,15 +11,15 @@ const UNITS: readonly (readonly [string, number])[] = [
   ['ms', 1],
 ];
 
-/** 64 bits of nanoseconds. */
+/** The longest duration that fits int64 nanoseconds. */
 const MAX_MS = 9_223_372_036_854;
 
-/** Reads a duration as Prometheus writes them (`1h30m`; units descending, whole numbers) into ms. */
+/** Parses a Prometheus duration such as `1h30m` into ms. Amounts are integers and units must descend. */
 export function parsePrometheusDuration(text: string): Outcome<number> {
   if (text === '0') return success(0);
   if (text === '') return failure('empty duration string');
   let [ms, last] = [0, -1];
-  // The last piece, behind everything, is empty.
+  // The last match is the empty one at the end of the input.
   for (const [, amount = '', unit = ''] of [...text.matchAll(/(\d*)(\D*)/gu)].slice(0, -1)) {
     const index = UNITS.findIndex(([name]) => name === unit);
     if (index <= last || amount === '') return failure(whyNot(text, amount, unit));
@@ -39,7 +39,7 @@ function whyNot(text: string, amount: string, unit: string): string {
   return `not a valid duration string: ${JSON.stringify(text)}`;
 }
 
-/** `1h30m` of ms; weeks and years only where nothing is left over. */
+/** Formats ms like `1h30m`. Weeks and years are used only if they divide the duration exactly. */
 export function formatPrometheusDuration(ms: number): string {
   if (ms === 0) return '0s';
   let rest = ms;

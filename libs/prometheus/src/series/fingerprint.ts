@@ -2,7 +2,7 @@ import { type Label } from './label.ts';
 
 const { imul } = Math;
 
-/** Multipliers of the two lanes: those of MurmurHash3's first lane for 128 bits, and of its 32-bit form. */
+/** The high half uses the first multipliers of 128-bit MurmurHash3, and the low half uses the 32-bit variant's. */
 const HIGH_1 = 0x239b961b;
 const HIGH_2 = 0xab0e9789;
 const LOW_1 = 0xcc9e2d51;
@@ -29,14 +29,16 @@ function rotate(word: number, bits: number): number {
 }
 
 /**
- * Hashes labels (the UTF-8 bytes of name and value) to 64 bits, in two independent lanes of 32. The fingerprint of a
- * series is the sum of its labels' hashes, lane by lane, so that their order does not matter. Stable for ever, on every
- * machine: series are assigned to partitions by it. Not cryptographic: who chooses label values can make collisions.
+ * Hashes a label's UTF-8 name and value into two independent 32-bit halves. A series fingerprint is the sum of its
+ * label hashes per half, so label order does not matter.
+ *
+ * The function must never change, because it assigns series to partitions. It is not cryptographic, so a sender can
+ * craft collisions.
  */
 export class LabelHasher {
-  /** The high lane of the label hashed last, a signed 32-bit integer. */
+  /** The high half of the last hash, a signed 32-bit integer. */
   high = 0;
-  /** The low lane of the label hashed last, a signed 32-bit integer. */
+  /** The low half of the last hash, a signed 32-bit integer. */
   low = 0;
   readonly #view: DataView;
 
@@ -44,7 +46,7 @@ export class LabelHasher {
     this.#view = view;
   }
 
-  /** Hashes the label of the name and the value at these offsets; the result is in `high` and `low`. */
+  /** Hashes the name and value at these byte offsets into `high` and `low`. */
   hash(nameFrom: number, nameTo: number, valueFrom: number, valueTo: number): void {
     const lengths = imul(nameTo - nameFrom, 0x9e3779b1) + (valueTo - valueFrom);
     this.high = 0x2f0b4a27 ^ lengths;
@@ -55,7 +57,7 @@ export class LabelHasher {
     this.low = finish(this.low);
   }
 
-  /** Takes in a text by words; the last one overlaps the one before, or is what there is of a short text. */
+  /** Mixes in four bytes at a time. The last word overlaps the previous one, or is partial for a short string. */
   #absorb(from: number, to: number): void {
     const view = this.#view;
     const last = to - 4;
@@ -84,9 +86,8 @@ export interface Fingerprint {
 }
 
 /**
- * The fingerprint of a series: the same for the same labels in whatever order and encoding, without the replica label
- * (so that the copies of all replicas share it) and without labels of empty value (which are no labels). For cold
- * paths and tests: the codecs add up the hashes of a {@link LabelHasher} over the bytes on the wire.
+ * Computes a series fingerprint. It skips empty labels, and skips the replica label so that all replicas get the same
+ * result. This is for cold paths and tests. The codecs run a {@link LabelHasher} directly on the wire bytes.
  */
 export function fingerprintOf(labels: readonly Label[], replicaLabel?: string | null): Fingerprint {
   let high = 0;
@@ -110,7 +111,7 @@ function hashOf({ name, value }: Label): Fingerprint {
   return { high: hasher.high, low: hasher.low };
 }
 
-/** The 16 hexadecimal digits of a 64-bit hash. */
+/** Formats a fingerprint as 16 hex digits. */
 export function toHex({ high, low }: Fingerprint): string {
   return (high >>> 0).toString(16).padStart(8, '0') + (low >>> 0).toString(16).padStart(8, '0');
 }

@@ -1,18 +1,18 @@
 const INITIAL = 128;
-/** Many lists stay empty. */
+/** Lists share this buffer until their first push, since many stay empty. */
 const NOTHING = new Int32Array(0);
 
-/** A list of 32-bit integers that is filled and emptied again and again without an allocation. */
+/** A list of 32-bit integers that can be cleared and refilled without allocating. */
 export class Int32List {
   length = 0;
   #items = NOTHING;
 
-  /** The item at an index below `length`. */
+  /** The index must be below `length`. */
   at(index: number): number {
     return this.#items[index] ?? 0;
   }
 
-  /** Replaces the item at an index below `length`. */
+  /** The index must be below `length`. */
   set(index: number, item: number): void {
     this.#items[index] = item;
   }

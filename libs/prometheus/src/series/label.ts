@@ -1,4 +1,4 @@
-/** One label of a series; both texts are any UTF-8. An empty value means the same as no such label. */
+/** Name and value may be any UTF-8. An empty value is equivalent to a missing label. */
 export interface Label {
   readonly name: string;
   readonly value: string;

@@ -2,10 +2,9 @@ import { RE2JS, RE2JSException } from 're2js';
 
 import { failure, success, type Outcome } from './outcome.ts';
 
-/** Operators, in the order in which matchers of one name and value are sorted. */
+/** The operators, in the sort order of matchers with equal name and value. */
 export const MATCH_TYPES = ['=', '!=', '=~', '!~'] as const;
 
-/** Equal, not equal, matches, does not match. */
 export type MatchType = (typeof MATCH_TYPES)[number];
 
 /** A condition on one label. */
@@ -14,13 +13,13 @@ export interface Matcher {
   readonly name: string;
   /** The value, or the regular expression as it was written. */
   readonly value: string;
-  /** Whether a label's value fulfils it; a label that is not there has the value "". */
+  /** Tests a label value. Callers pass "" for a missing label. */
   readonly matches: (value: string) => boolean;
-  /** For `=~`: lists of texts. A value that matches contains at least one text of each list. */
+  /** Literals for `=~`. A matching value contains at least one literal from each list. */
   readonly requiredTexts?: readonly (readonly string[])[];
 }
 
-/** A matcher; its regular expression (RE2 syntax) must match the whole value. */
+/** Creates a matcher. Regular expressions use RE2 syntax and must match the whole value. */
 export function createMatcher(type: MatchType, name: string, value: string): Outcome<Matcher> {
   if (type === '=') return success({ type, name, value, matches: (other) => other === value });
   if (type === '!=') return success({ type, name, value, matches: (other) => other !== value });
@@ -32,7 +31,7 @@ export function createMatcher(type: MatchType, name: string, value: string): Out
   return success({ type, name, value, matches, requiredTexts: expected && prefilter ? requiredTexts(prefilter) : [] });
 }
 
-/** The literals that re2js finds in an expression. They are not in its public types, so a test holds their shape. */
+/** The literals that re2js extracts from a pattern. They are not in its public types, so a test pins their shape. */
 interface Prefilter {
   readonly type: number;
   readonly str: string;
@@ -48,17 +47,17 @@ function requiredTexts({ type, str, subs }: Prefilter): readonly (readonly strin
   return type === PREFILTER.or && branches.every(({ length }) => length > 0) ? [branches.flat()] : [];
 }
 
-/** `^(?:value)$`: what a regular expression of a matcher stands for, and how `match_re` appears in a route's key. */
+/** Anchors a pattern at both ends. `match_re` appears in this form in a route key. */
 export function anchored(value: string): string {
   return `^(?:${value})$`;
 }
 
-/** Compiles a regular expression that must match a whole text. The error is RE2's: `error parsing regexp: …`. */
+/** Compiles a pattern that must match the whole string. The error is RE2's `error parsing regexp: …`. */
 export function compileAnchored(value: string): Outcome<RE2JS> {
   return compilePattern(anchored(value));
 }
 
-/** Compiles a regular expression as it is. The error is RE2's. */
+/** Compiles a pattern without anchoring it. */
 export function compilePattern(pattern: string): Outcome<RE2JS> {
   try {
     return success(RE2JS.compile(pattern));

@@ -1,15 +1,15 @@
 /** Compiling takes about 10 µs a character, and cannot be interrupted. */
 const MAX_SIZE = 50_000;
-/** The smallest expression costs as much as so many characters, and so does a Unicode class. */
+/** The fixed cost of each pattern and each Unicode class, in characters. */
 const BASE_SIZE = 20;
-/** Without regard to case, every letter of a range is looked at. One that reaches beyond Latin-1 may have all there are. */
+/** Case folding visits every letter in a range, and a range beyond Latin-1 may span all of Unicode. */
 const WIDE_FOLDED_RANGE_SIZE = 1000;
 const TOKEN =
   /\\Q.*?(?:\\E|$)|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\]?|\\[xpP]\{[^{}]*\}|\\.|\{(\d+)(?:,(\d*))?\}|./gsu;
 
 /**
- * Says why the regular expressions of one request are too large to compile, or `undefined`. Files and stored records
- * are not held to this limit.
+ * Returns an error if a request's regular expressions are too large to compile. The limit does not apply to files or
+ * stored records.
  */
 export function patternSizeProblem(patterns: Iterable<string>): string | undefined {
   let size = 0;
@@ -47,7 +47,7 @@ function foldingSize(pattern: string): number {
   return WIDE_FOLDED_RANGE_SIZE * (pattern.match(/-(?:\\x\{|[\u0100-\u{10FFFF}])/gu)?.length ?? 0);
 }
 
-/** RE2 refuses more than 1000 with an error of its own. */
+/** RE2 itself rejects more than 1000 repetitions. */
 function repetitions(least: string, most = ''): number {
   return Math.min(1000, Math.max(1, Number(least), Number(most)));
 }

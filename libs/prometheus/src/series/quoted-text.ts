@@ -1,11 +1,11 @@
 import { Buffer } from 'node:buffer';
 
-/** A quoted text that was read, and where it ends; or why it cannot be read, and where. */
+/** The unquoted string and its end offset, or an error and its offset. */
 export type QuotedText =
   | { readonly ok: true; readonly text: string; readonly end: number }
   | { readonly ok: false; readonly problem: string; readonly at: number };
 
-/** The escapes of one letter, as in Go. */
+/** Go's single-letter escapes. */
 const LETTERS: ReadonlyMap<string, string> = new Map([
   ['a', '\u0007'],
   ['b', '\b'],
@@ -16,16 +16,16 @@ const LETTERS: ReadonlyMap<string, string> = new Map([
   ['v', '\v'],
   ['\\', '\\'],
 ]);
-/** The escapes by number: `\x41`, `\101`, `\u0041`, `\U00000041`. */
+/** Numeric escapes: `\x41`, `\101`, `\u0041`, `\U00000041`. */
 const NUMBERED = /\\(?:x([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8}))/uy;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Reads a text in quotes as PromQL does: `"…"` and `'…'` with Go's escapes, `` `…` `` without. */
+/** Reads a PromQL string literal. `"…"` and `'…'` support Go's escapes, and `` `…` `` is raw. */
 export function readQuoted(source: string, from: number): QuotedText {
   const quote = source.charAt(from);
   if (quote === '`') return readRaw(source, from);
-  // Escapes by number name bytes, of which several may be one character.
+  // Hex and octal escapes denote bytes, so several of them may form one character.
   const parts: Buffer[] = [];
   for (let at = from + 1; at < source.length;) {
     const character = source.charAt(at);

@@ -1,12 +1,12 @@
 /**
- * Samples to be judged one after the other: of each, 16 bytes of one buffer hold the two halves of its series'
- * fingerprint (signed integers), and its time (a double, Unix ms).
+ * A packed batch of samples. Each takes 16 bytes: the two signed halves of its series fingerprint, then its timestamp
+ * as a double in Unix ms.
  */
 export interface SampleList {
-  /** The buffer as integers, and as doubles. */
+  /** Two views of the same buffer. */
   readonly words: Int32Array;
   readonly doubles: Float64Array;
-  /** Which 16 bytes of the buffer are the first sample's, and how many samples there are. */
+  /** The start and length of the batch, both counted in samples. */
   readonly from: number;
   readonly length: number;
 }

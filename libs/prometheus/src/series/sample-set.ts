@@ -1,6 +1,6 @@
 const MIN_SLOTS = 16;
 const MAX_LOAD = 0.7;
-/** The two halves of the fingerprint, and the time counted from 1; 0 marks a free slot. */
+/** A slot holds the two fingerprint halves and a 1-based time offset. An offset of 0 marks a free slot. */
 const WORDS = 3;
 
 /** An exact set of samples, by series and time, in one flat buffer of 17 to 34 bytes a sample. */
@@ -9,7 +9,7 @@ export class SampleSet {
   #words = new Int32Array(MIN_SLOTS * WORDS);
   #size = 0;
 
-  /** @param fromMs all times lie at or after this one, by less than 24 days */
+  /** @param fromMs the earliest timestamp. All timestamps must be less than 24 days after it. */
   constructor(fromMs: number) {
     this.#fromMs = fromMs;
   }

@@ -1,38 +1,39 @@
 import { type SampleList } from './sample-list.ts';
 
 /**
- * What a sample is to its series: `newer` than all of it; a `repeat` of one that was let through, or too old to tell from
- * one; `out-of-order` where it is neither.
+ * Classifies a sample within its series. It is `newer` than all accepted samples, a `repeat` of one (or too old to
+ * check), or else `out-of-order`.
  */
 export type SampleOrder = 'newer' | 'out-of-order' | 'repeat';
 
-/** How a {@link SeriesTable} begins. */
 export interface SeriesTableOptions {
-  /** Series expected; the table is made so that it need not grow until then. Default 1 000. */
+  /** The number of series that fit before the table grows. The default is 1,000. */
   readonly capacity?: number;
 }
 
-/** Samples whose series are looked for at once: so many of them stay in the cache that is nearest. */
+/** Samples are looked up in blocks that fit the L1 cache. */
 const BLOCK = 64;
-/** So many of a block that are not where they are expected, and the next one is looked at before it is judged. */
+/** If a block has more prediction misses than this, the next block is prefetched. */
 const MANY_ASTRAY = BLOCK / 4;
 const MIN_SERIES = 4;
 const MIN_SLOTS = 8;
 const MAX_LOAD = 0.7;
-/** By how much room for series grows: it is copied each time, and what is too much is memory for nothing. */
+/** The growth factor trades copying against unused memory. */
 const GROWTH = 1.25;
 const WORDS = 8;
 const DOUBLES = WORDS / 2;
 const PADDING = 16;
-/** Words of a series: the distances from its newest sample to the one before, and so on, in ms; 0: none is known. */
+/** These words hold the gaps in ms between a series' recent samples, newest first. 0 means unknown. */
 const FIRST_DISTANCE = 4;
 const LAST_DISTANCE = 6;
-/** The epoch of the newest sample, shifted by one; and whether what is before the oldest one known is behind a boundary. */
+/**
+ * This word holds the newest sample's epoch shifted left by one. Bit 0 marks an epoch boundary at the oldest sample.
+ */
 const MARK = 7;
-/** What lies further back than this from the sample behind it is not remembered, ms: 49 days. */
+/** Gaps longer than this (49 days) are not stored. */
 const MAX_DISTANCE_MS = 0xffffffff;
 
-/** The smallest power of two of slots that holds so many series below the load limit. */
+/** Returns the smallest power of two that keeps the index within its load factor. */
 function slotsFor(series: number): number {
   let slots = MIN_SLOTS;
   while (slots * MAX_LOAD < series) slots *= 2;
@@ -40,28 +41,28 @@ function slotsFor(series: number): number {
 }
 
 /**
- * From the fingerprint of a series to the times of its four newest samples that were let through: what tells a repeat
- * from a sample that is out of order (SPEC of the elections, "Order"). No object per series: 32 bytes each in one flat
- * buffer, in the order in which they were first seen, and an index of them by fingerprint; 38 to 52 bytes a series in all.
+ * Maps a series fingerprint to the timestamps of its four newest accepted samples, which distinguishes repeats from
+ * out-of-order samples. Each series is a 32-byte row in one flat buffer, in first-seen order. With the hash index,
+ * that makes 38 to 52 bytes per series.
  *
- * A sender goes through its series in the same order again and again. So a series is mostly the one behind the last one, and
- * found without the index, which in a large table is waiting for memory.
+ * Senders repeat their series in the same order, so the next row is usually the right one. Trying it first avoids the
+ * index, which causes cache misses in a large table.
  *
- * A fingerprint is two 32-bit halves, signed or unsigned alike; times are Unix ms. Growing copies the table in one go,
- * so a table that is known to become large is better made large.
+ * Fingerprint halves may be signed or unsigned, and times are Unix ms. Growing copies the whole table at once, so pass
+ * a capacity if the table will be large.
  */
 export class SeriesTable {
-  /** Of a series: words 0 and 1 are the fingerprint; the double behind them is the newest time. */
+  /** Words 0 and 1 of a row are the fingerprint. The double after them is the newest timestamp. */
   #words: Int32Array;
   #times: Float64Array;
-  /** Open addressing: in the slot of a fingerprint its place among the series, counted from 1; 0: free. */
+  /** An open-addressing index of 1-based row numbers. 0 marks a free slot. */
   #slots: Int32Array;
   #size = 0;
-  /** Where the next series is expected, and how many were not there. */
+  /** The predicted next row, and the number of wrong predictions. */
   #next = 0;
   #astray = 0;
   #epoch = 0;
-  /** Nothing that anybody needs: what was seen by looking ahead, which else would not be done. */
+  /** Stores the result of prefetching so that the compiler cannot remove the reads. */
   readonly #ahead = new Int32Array(1);
 
   constructor(options: SeriesTableOptions = {}) {
@@ -70,35 +71,32 @@ export class SeriesTable {
     this.#slots = new Int32Array(slotsFor(capacity));
   }
 
-  /** Series known. */
   get size(): number {
     return this.#size;
   }
 
-  /** Bytes held. */
   get memoryBytes(): number {
     return this.#words.byteLength + this.#slots.byteLength;
   }
 
-  /** The time of the newest sample of a series, Unix ms; `undefined` for a series not known. */
+  /** Returns the newest timestamp of a series, or `undefined` for an unknown series. */
   get(high: number, low: number): number | undefined {
     const place = this.#find(high | 0, low | 0);
     return place < 0 ? undefined : this.#times[place * DOUBLES + 1];
   }
 
   /**
-   * What comes now is of this epoch (0: of no pair). Of each series, what other epochs have let through is behind a
-   * boundary: nothing before it is taken for out of order.
+   * Sets the epoch of the samples that follow (0 for a sender outside an HA pair). A series' last sample from another
+   * epoch forms a boundary, and samples before it count as repeats rather than out of order.
    */
   begin(epoch: number): void {
     this.#epoch = epoch & 0x7fffffff;
   }
 
   /**
-   * Says what a sample is to its series, and takes note of it when it is newer than all of its series before it (or the
-   * first); otherwise nothing is changed.
+   * Classifies a sample, and records it only if it is `newer`. The first sample of a series is `newer`.
    *
-   * @throws RangeError when the machine has no memory for a larger table; nothing is changed then
+   * @throws RangeError if there is no memory to grow the table, which then stays unchanged
    */
   judge(high: number, low: number, timestampMs: number): SampleOrder {
     const place = this.#find(high | 0, low | 0);
@@ -115,11 +113,11 @@ export class SeriesTable {
   }
 
   /**
-   * Judges samples one after the other. Where they come in another order than before, most of the time goes into waiting
-   * for memory; what is looked at in one go is waited for together.
+   * Classifies a batch in order. If series arrive in an unexpected order, cache misses dominate, so rows are
+   * prefetched a block at a time.
    *
-   * @param onOther told of the samples that are not newer, by their place in the list; the table is theirs to change
-   * @throws RangeError as {@link judge}
+   * @param onOther receives the index of each sample that is not `newer`, and may modify the table
+   * @throws RangeError like {@link judge}
    */
   judgeAll(samples: SampleList, onOther: (index: number, order: Exclude<SampleOrder, 'newer'>) => void): void {
     const { words, doubles, from, length } = samples;
@@ -135,7 +133,7 @@ export class SeriesTable {
     }
   }
 
-  /** Takes note of samples that are or were let through, as {@link note} does, in their order. */
+  /** Records a batch of accepted samples in order, like {@link note}. */
   noteAll(samples: SampleList): void {
     const { words, doubles, from } = samples;
     this.judgeAll(samples, (index, order) => {
@@ -144,24 +142,27 @@ export class SeriesTable {
     });
   }
 
-  /** As {@link judgeAll}: tells of the samples that are not newer than all of their series before them. */
+  /** Like {@link judgeAll}, for callers that do not need the classification. */
   advanceAll(samples: SampleList, onOther: (index: number) => void): void {
     this.judgeAll(samples, onOther);
   }
 
-  /** As {@link judge}: whether the sample is newer than all of its series before it. */
+  /** Like {@link judge}, but only returns whether the sample is `newer`. */
   advance(high: number, low: number, timestampMs: number): boolean {
     return this.judge(high, low, timestampMs) === 'newer';
   }
 
-  /** Takes note of a sample that is or was let through, out of order or not. */
+  /** Records an accepted sample, even if it is out of order. */
   note(high: number, low: number, timestampMs: number): void {
     if (this.judge(high, low, timestampMs) !== 'out-of-order') return;
     const place = this.#find(high | 0, low | 0);
     this.#slip(place, (this.#times[place * DOUBLES + 1] ?? 0) - timestampMs);
   }
 
-  /** Whether a sample of the present epoch lies before all four that are remembered, so that the table cannot tell a repeat. */
+  /**
+   * Checks whether a sample of the current epoch predates all four stored timestamps, so that a repeat is
+   * undetectable.
+   */
   isTooOldToTell(high: number, low: number, timestampMs: number): boolean {
     const place = this.#find(high | 0, low | 0);
     const from = place * WORDS;
@@ -171,7 +172,7 @@ export class SeriesTable {
     return this.#words[from + LAST_DISTANCE] !== 0 && timestampMs < oldestMs;
   }
 
-  /** Forgets the series whose newest sample is older than `beforeMs`, gives the memory back, and says how many went. */
+  /** Removes the series whose newest sample is older than `beforeMs`, frees their memory and returns their number. */
   prune(beforeMs: number): number {
     let kept = 0;
     this.forEach((_high, _low, timestampMs) => {
@@ -182,7 +183,7 @@ export class SeriesTable {
     return removed;
   }
 
-  /** Visits all series in no particular order, each with its newest time; the visitor must not change the table. */
+  /** Visits every series with its newest timestamp, in no particular order. The visitor must not modify the table. */
   forEach(visit: (high: number, low: number, timestampMs: number) => void): void {
     for (let place = 0; place < this.#size; place++) {
       const at = place * WORDS;
@@ -191,10 +192,10 @@ export class SeriesTable {
   }
 
   /**
-   * The three newest distances between samples of some series, ms, the newest first; of series for which so many are known,
-   * here and there in the table.
+   * Returns the last three gaps between samples (ms, newest first) for an arbitrary selection of series that have
+   * three.
    *
-   * @param limit at most so many series, and at most sixteen times as many slots are looked at
+   * @param limit the maximum number of series. At most 16 times as many slots are scanned.
    */
   distances(limit: number): readonly (readonly [number, number, number])[] {
     const words = this.#words;
@@ -209,12 +210,11 @@ export class SeriesTable {
     return found;
   }
 
-  /** Forgets everything. */
   clear(): void {
     this.#keep(0, Infinity);
   }
 
-  /** Looks at where the series of samples should be by the index. */
+  /** Touches the index slots and rows of a block to load them into the cache. */
   #lookAhead({ words, from }: SampleList, block: number, stop: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;
@@ -227,7 +227,7 @@ export class SeriesTable {
     this.#ahead[0] = seen;
   }
 
-  /** The newest sample moves up, and the distances with it. */
+  /** Stores a new newest timestamp and shifts the gaps. */
   #advance(place: number, timestampMs: number, distanceMs: number): void {
     const words = this.#words;
     const at = place * WORDS;
@@ -246,7 +246,7 @@ export class SeriesTable {
     words[at + MARK] = (this.#epoch << 1) | (isNear ? 1 : 0);
   }
 
-  /** Whether a sample so far behind the newest one was let through, or is too old to tell. */
+  /** Checks whether a sample `behindMs` older than the newest was already accepted or is too old to check. */
   #isRepeat(place: number, behindMs: number): boolean {
     const words = this.#words;
     const from = place * WORDS;
@@ -263,7 +263,7 @@ export class SeriesTable {
     return true;
   }
 
-  /** A sample takes its place among the newest four; the oldest of five goes. */
+  /** Inserts a timestamp among the newest four and drops the oldest. */
   #slip(place: number, behindMs: number): void {
     const words = this.#words;
     const from = place * WORDS;
@@ -279,7 +279,7 @@ export class SeriesTable {
     words[at] = leftMs;
   }
 
-  /** The place of a series; -1: it is not known. */
+  /** Returns the row of a series, or -1. */
   #find(high: number, low: number): number {
     const words = this.#words;
     const next = this.#next;
@@ -319,7 +319,6 @@ export class SeriesTable {
     [this.#words, this.#times] = [words, times];
   }
 
-  /** An index of all series. */
   #indexOf(length: number): Int32Array {
     const slots = new Int32Array(length);
     for (let place = 0; place < this.#size; place++) {
@@ -328,7 +327,7 @@ export class SeriesTable {
     return slots;
   }
 
-  /** Keeps the series that have a sample since a time, which are so many. */
+  /** Rebuilds the table with the `count` series that have a sample at or after `sinceMs`. */
   #keep(count: number, sinceMs: number): void {
     const [words, times] = roomFor(Math.max(MIN_SERIES, count));
     let kept = 0;
@@ -344,7 +343,7 @@ export class SeriesTable {
   }
 }
 
-/** Enters the number of a series where its fingerprint is looked for. */
+/** Puts a 1-based row number into the fingerprint's first free slot. */
 function enter(slots: Int32Array, high: number, low: number, number: number): void {
   const mask = slots.length - 1;
   let slot = firstSlot(high, low) & mask;
@@ -353,15 +352,15 @@ function enter(slots: Int32Array, high: number, low: number, number: number): vo
 }
 
 /**
- * Room for so many series. Large buffers begin 16 bytes into a page with the allocators of Linux: as far behind that no series
- * lies across two lines of a cache, which would be waited for one after the other.
+ * Linux allocators start large buffers 16 bytes into a page. Another 16 bytes of padding keep rows from straddling two
+ * cache lines, which would double the misses.
  */
 function roomFor(series: number): readonly [Int32Array, Float64Array] {
   const buffer = new ArrayBuffer(series * WORDS * 4 + PADDING);
   return [new Int32Array(buffer, PADDING), new Float64Array(buffer, PADDING)];
 }
 
-/** Where a fingerprint is looked for first, before it is cut to the size of a table. */
+/** Returns the first slot to probe, before masking to the index size. */
 function firstSlot(high: number, low: number): number {
   return low ^ (high >>> 7);
 }

@@ -13,7 +13,7 @@ export const EXPONENTIAL: FloatHistogram = {
   resetHint: 'unknown',
 };
 
-/** As of a classic histogram; nothing was observed between 0.5 and 1. */
+/** Custom buckets, with no observations between 0.5 and 1. */
 export const CUSTOM: FloatHistogram = {
   schema: CUSTOM_BUCKETS,
   zeroThreshold: 0,

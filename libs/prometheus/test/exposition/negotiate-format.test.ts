@@ -7,7 +7,7 @@ const text = (escaping: string): string => `text/plain; version=0.0.4; charset=u
 const protobuf = (escaping: string): string =>
   `application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited; escaping=${escaping}`;
 
-describe('the format of an answer', () => {
+describe("the response format", () => {
   test.each([
     [undefined, text('underscores')],
     ['', text('underscores')],
@@ -19,7 +19,7 @@ describe('the format of an answer', () => {
     [PROTOBUF, protobuf('underscores')],
     [`text/plain;version=0.0.4;q=0.5,${PROTOBUF};escaping=allow-utf-8;q=0.6`, protobuf('allow-utf-8')],
     [`text/plain;version=0.0.4;q=0.6,${PROTOBUF};escaping=allow-utf-8;q=0.5`, text('underscores')],
-    // As Prometheus 3 asks where it wants native histograms.
+    // Prometheus 3 sends this when it wants native histograms.
     [
       `${PROTOBUF};q=0.6,application/openmetrics-text;version=1.0.0;escaping=allow-utf-8;q=0.5`,
       protobuf('allow-utf-8'),

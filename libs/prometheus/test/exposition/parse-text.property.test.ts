@@ -28,7 +28,7 @@ function lineOf({
 }
 
 describe('parsing', () => {
-  it('gives back what was written', () => {
+  it("round-trips generated samples", () => {
     fc.assert(
       fc.property(fc.array(sample, { maxLength: 8 }), (samples) => {
         const result = parseText(samples.map(lineOf).join('\n'));
@@ -45,7 +45,7 @@ describe('parsing', () => {
     );
   });
 
-  it('never throws, whatever the text, and names a line of it', () => {
+  it("never throws, and reports a valid line number", () => {
     const piece = fc.constantFrom(
       'm',
       '{',

@@ -54,7 +54,7 @@ describe('the text format', () => {
     expect(only(`m ${text}`)?.value).toBe(value);
   });
 
-  it('takes blanks, trailing commas, empty braces and comments as they come', () => {
+  it("accepts whitespace, trailing commas, empty braces and comments", () => {
     const text = ['  # a comment', '#', ' m { a = "1" , } 2 ', '\tn{} 3', 'o\t4\t-5'];
     expect(samplesOf(text.join('\n'))).toEqual([
       {
@@ -69,7 +69,7 @@ describe('the text format', () => {
     ]);
   });
 
-  it('reads names in quotes', () => {
+  it("reads quoted names", () => {
     const labels = [
       { name: '__name__', value: 'a.b' },
       { name: 'c d', value: 'e' },
@@ -78,7 +78,7 @@ describe('the text format', () => {
     expect(parseText('# TYPE "a.b" gauge')).toMatchObject({ families: [{ name: 'a.b', type: 'gauge' }] });
   });
 
-  it('leaves out labels of empty value, which are none', () => {
+  it("drops empty labels", () => {
     expect(only('m{a="",b="1"} 1')?.labels).toEqual([
       { name: '__name__', value: 'm' },
       { name: 'b', value: '1' },
@@ -100,7 +100,7 @@ describe('the text format', () => {
     ['1m 2', 'expected a metric name, found "1m 2"'],
     ['# TYPE m thing', 'unknown metric type "thing"'],
     ['m{a="1"', 'expected "}", found the end of the line'],
-  ])('refuses %s and says on which line', (line, message) => {
+  ])("rejects %s and reports the line", (line, message) => {
     expect(parseText(`ok 1\n\n${line}\nalso_ok 1`)).toEqual({ ok: false, line: 3, message });
   });
 });

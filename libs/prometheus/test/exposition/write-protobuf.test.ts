@@ -9,7 +9,7 @@ import { CUSTOM, EXPONENTIAL } from './histograms.ts';
 const schema = new protobuf.Root().loadSync(join(import.meta.dirname, '../../../../proto/metric_family.proto'));
 const MetricFamily = schema.lookupType('io.prometheus.client.MetricFamily');
 
-/** The messages, read by protobufjs after their description. */
+/** Decodes the writer's output with protobufjs and the .proto schema. */
 function written(write: (writer: ExpositionWriter) => void, escaping = 'allow-utf-8'): readonly unknown[] {
   const type = 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited';
   const writer = negotiateFormat(`${type};escaping=${escaping}`).createWriter();
@@ -30,7 +30,7 @@ const labels = [
 const sample = { labels, timestampMs: 1_700_000_000_000 };
 
 describe('the delimited protobuf format', () => {
-  test('has the numbers of each family in the field of its type', () => {
+  test("writes each value in the field for its family type", () => {
     const families = written((writer) => {
       writer.family({ name: 'a.b', type: 'counter', help: 'sum(x_total)' });
       writer.sample({ ...sample, value: 1.5 });
@@ -56,7 +56,7 @@ describe('the delimited protobuf format', () => {
     ]);
   });
 
-  test('has native histograms in float form', () => {
+  test("writes native histograms in float form", () => {
     const [family] = written((writer) => {
       writer.family({ name: 'h', type: 'gaugehistogram' });
       writer.sample({ ...sample, value: EXPONENTIAL });
@@ -84,7 +84,7 @@ describe('the delimited protobuf format', () => {
     });
   });
 
-  test('has one without observations in a form that still says that it is native', () => {
+  test("keeps an empty histogram recognisable as native", () => {
     const empty = { ...EXPONENTIAL, zeroCount: 0, count: 0, sum: 0, positive: { indexes: [3], counts: [0] } };
     const [family] = written((writer) => {
       writer.family({ name: 'h', type: 'histogram' });
@@ -94,7 +94,7 @@ describe('the delimited protobuf format', () => {
     expect(family).not.toHaveProperty('metric.0.histogram.positiveCount');
   });
 
-  test('has one with custom buckets as a classic one', () => {
+  test("writes custom buckets as a classic histogram", () => {
     const [family] = written((writer) => {
       writer.family({ name: 'h', type: 'histogram' });
       writer.sample({ ...sample, value: CUSTOM });
@@ -107,7 +107,7 @@ describe('the delimited protobuf format', () => {
     expect(family).toHaveProperty('metric.0.histogram', { sampleCountFloat: 10, sampleSum: 12.75, bucket });
   });
 
-  test('escapes names as it is asked to', () => {
+  test("applies the requested name escaping", () => {
     const [family] = written((writer) => {
       writer.family({ name: 'a.b', type: 'gauge' });
       writer.sample({ ...sample, value: 1 });

@@ -14,13 +14,13 @@ const sample = fc.record({
 const family = fc.record({
   name,
   type: fc.constantFrom('counter', 'gauge', 'untyped'),
-  // Blanks around a help text are not read.
+  // The parser does not preserve leading whitespace in help text.
   help: fc.string({ unit: 'grapheme' }).map((text) => text.trim()),
   samples: fc.array(sample, { minLength: 1, maxLength: 4 }),
 });
 
-describe('what is written as text', () => {
-  test('is read as it was, whatever its names, labels and numbers', () => {
+describe("text output", () => {
+  test("round-trips any names, labels and numbers", () => {
     fc.assert(
       fc.property(fc.uniqueArray(family, { maxLength: 4, selector: ({ name: of }) => of }), (families) => {
         const writer = negotiateFormat('text/plain;escaping=allow-utf-8').createWriter();

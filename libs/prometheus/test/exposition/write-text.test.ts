@@ -5,7 +5,7 @@ import { CUSTOM } from './histograms.ts';
 
 type Family = Partial<FamilyHead> & { readonly samples?: readonly Partial<WrittenSample>[] };
 
-/** The lines of families, without the one of their type. */
+/** Writes families and returns the output lines. */
 function linesOf(families: readonly Family[], escaping = 'underscores'): readonly string[] {
   const writer = negotiateFormat(`text/plain;escaping=${escaping}`).createWriter();
   for (const { samples = [{}], ...head } of families) {
@@ -17,7 +17,7 @@ function linesOf(families: readonly Family[], escaping = 'underscores'): readonl
 }
 
 describe('the text format', () => {
-  test('says what a family is before its samples, each with its time', () => {
+  test("writes a family’s metadata before its timestamped samples", () => {
     const requests = { name: 'requests', type: 'counter', help: 'of all\njobs \\ "all"' } as const;
     expect(linesOf([requests, { name: 'up', type: 'gauge', samples: [{ value: 0 }, { value: 1 }] }])).toEqual([
       String.raw`# HELP requests of all\njobs \\ "all"`,
@@ -29,7 +29,7 @@ describe('the text format', () => {
     ]);
   });
 
-  test('has labels in their order, empty ones too', () => {
+  test("keeps label order and empty labels", () => {
     const labels = [
       { name: 'b', value: 'a "b"\n\\' },
       { name: 'a', value: '' },
@@ -54,7 +54,7 @@ describe('the text format', () => {
     expect(linesOf([{ samples: [{ value }] }])[1]).toBe(`m ${text} 5`);
   });
 
-  test('has a histogram with custom buckets as a classic one', () => {
+  test("writes custom buckets as a classic histogram", () => {
     const samples = [{ labels: [{ name: 'job', value: 'a' }], value: CUSTOM }];
     expect(linesOf([{ type: 'histogram', samples }])).toEqual([
       '# TYPE m histogram',

@@ -28,7 +28,7 @@ describe('histograms are added', () => {
     expect(add(fine, exponential({ positive: buckets(1, 16) }))).toEqual(exponential({ positive: buckets(0, 3, 28) }));
   });
 
-  test('with the wider zero bucket, widened to the end of a populated bucket that it would cut', () => {
+  test("with the wider zero bucket, extended so that it splits no populated bucket", () => {
     const narrow = exponential({ zeroThreshold: 0.1, zeroCount: 1, positive: buckets(-1, 2, 4, 8) });
     const wide = exponential({ zeroThreshold: 0.7, zeroCount: 16, negative: buckets(2, 32) });
     const expected = exponential({
@@ -49,12 +49,12 @@ describe('histograms are added', () => {
     expect(sum).toMatchObject({ count: 5, zeroCount: 3, positive: { indexes: [-1, 1], counts: [1, 1] } });
   });
 
-  test('by the custom bounds that both have', () => {
+  test("using their shared custom bounds", () => {
     expect(add(custom([1, 2, 3], 1, 2, 3), custom([1, 3, 4], 1, 2, 3, 4))).toEqual(custom([1, 3], 2, 7, 7));
     expect(add(custom([1], 1, 2), custom([2], 3, 4))).toEqual(custom([], 10));
   });
 
-  test('not where one has custom buckets and the other exponential ones', () => {
+  test("unless they mix custom and exponential buckets", () => {
     expect(add(custom([1], 1), exponential({}))).toBe('incompatible');
     expect(subtract(exponential({}), custom([1], 1))).toBe('incompatible');
   });

@@ -11,11 +11,11 @@ test.each([
   [1, 8, 2 * 0.5013556375251013],
   [129, 8, 2 * 0.7090239421602076],
   [-1, 8, 0.9972960560854698],
-])('the bucket %i of schema %i ends with %d, to the last bit of what Prometheus has', (index, schema, bound) => {
+])("bucket %i of schema %i ends at %d, bit for bit like in Prometheus", (index, schema, bound) => {
   expect(exponentialBound(index, schema)).toBe(bound);
 });
 
-test('the last bucket of finite numbers ends with the greatest of them, the one after it is for infinity', () => {
+test("the last finite bucket ends at the largest double, and the next at infinity", () => {
   for (const schema of [-4, 0, 8]) {
     const index = 1024 * 2 ** schema;
     expect(exponentialBound(index, schema)).toBe(Number.MAX_VALUE);
@@ -23,7 +23,7 @@ test('the last bucket of finite numbers ends with the greatest of them, the one 
   }
 });
 
-test('bounds ascend, and each schema has those of the lower ones', () => {
+test("bounds ascend, and each schema includes the bounds of lower schemas", () => {
   for (let index = -600; index < 600; index++) {
     expect(exponentialBound(index, 8)).toBeGreaterThan(exponentialBound(index - 1, 8));
     for (let schema = -1; schema < 8; schema++) {

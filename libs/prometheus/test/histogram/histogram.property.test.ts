@@ -19,7 +19,7 @@ import { buckets, custom, exponential } from './histograms.ts';
 
 const counts = fc.array(fc.nat(1000), { maxLength: 12 });
 const side = fc.tuple(fc.integer({ min: -3, max: 9 }), counts).map(([first, all]) => buckets(first, ...all));
-/** All of them below the first bucket that there may be. */
+/** All thresholds are below the lowest generated bucket. */
 const thresholds = [0.01, 0.05, 0.06];
 
 const exponentials = fc
@@ -52,8 +52,8 @@ function known<T>(result: T | Incompatible | undefined): T {
 
 const plus = (a: FloatHistogram, b: FloatHistogram): FloatHistogram => compact(known(add(a, b)));
 
-describe('any histograms', () => {
-  test('add up to the same in any order', () => {
+describe("arbitrary histograms", () => {
+  test("have the same sum in any order", () => {
     fc.assert(
       fc.property(alike(3), ([a, b, c]) => {
         const [first, second, third] = [known(a), known(b), known(c)];
@@ -76,7 +76,7 @@ describe('any histograms', () => {
     );
   });
 
-  test('are what is left when another is added and taken away, in the layout of both', () => {
+  test("are unchanged, apart from layout, by adding and subtracting another", () => {
     fc.assert(
       fc.property(alike(2), ([a, b]) => {
         const [first, second] = [known(a), known(b)];
@@ -87,7 +87,7 @@ describe('any histograms', () => {
     );
   });
 
-  test('show no reset where only observations were added', () => {
+  test("show no reset when observations were only added", () => {
     fc.assert(
       fc.property(alike(2), ([a, b]) => {
         const sum = plus(known(a), known(b));
@@ -105,7 +105,7 @@ describe('any histograms', () => {
     );
   });
 
-  test('have quantiles that ascend, and fractions that lead back to them', () => {
+  test("have monotonic quantiles that histogramFraction inverts", () => {
     const phi = fc.double({ min: 0.001, max: 0.999, noNaN: true });
     fc.assert(
       fc.property(exponentials, phi, phi, (histogram, one, other) => {
@@ -118,7 +118,7 @@ describe('any histograms', () => {
     );
   });
 
-  test('come back from a message as they were', () => {
+  test("round-trip through a remote write message", () => {
     fc.assert(
       fc.property(alike(1), ([histogram]) => {
         expect(fromMessage(toMessage(known(histogram)))).toEqual({ ok: true, value: histogram });
@@ -134,7 +134,7 @@ test('a sum loses nothing to rounding', () => {
   expect(sumHistograms([exponential({}), custom([1], 1)])).toBe('incompatible');
 });
 
-test('an average has no overflow where the sum has one', () => {
+test("an average does not overflow when the sum does", () => {
   const huge = exponential({ sum: 1.5e308, positive: buckets(0, 1) });
   expect(known(averageHistograms([huge, huge, huge])).sum / 1.5e308).toBeCloseTo(1, 12);
 });

@@ -1,13 +1,13 @@
 import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram } from '../../src/histogram/index.ts';
 
-/** The counts of neighbouring buckets, the first of which has the index `first`. */
+/** Builds consecutive buckets, starting at index `first`. */
 export function buckets(first: number, ...counts: readonly number[]): Buckets {
   return { indexes: counts.map((_, place) => first + place), counts };
 }
 
 const total = ({ counts }: Buckets): number => counts.reduce((sum, count) => sum + count, 0);
 
-/** A histogram with exponential buckets and the count that they add up to. */
+/** Builds an exponential histogram and derives its count from the buckets. */
 export function exponential(parts: Partial<FloatHistogram>): FloatHistogram {
   const { positive = buckets(0), negative = buckets(0), zeroCount = 0 } = parts;
   const count = total(positive) + total(negative) + zeroCount;
@@ -15,7 +15,7 @@ export function exponential(parts: Partial<FloatHistogram>): FloatHistogram {
   return { ...plain, positive, negative, zeroCount, count, ...parts };
 }
 
-/** A histogram with custom buckets, all of them counted. */
+/** Builds a custom-bucket histogram and derives its count from the buckets. */
 export function custom(bounds: readonly number[], ...counts: readonly number[]): FloatHistogram {
   return exponential({ schema: CUSTOM_BUCKETS, customBounds: bounds, positive: buckets(0, ...counts) });
 }

@@ -15,7 +15,7 @@ describe('a counter was reset', () => {
     ['the zero bucket now ends within a bucket that was populated', { ...before, zeroThreshold: 0.7, count: 99 }],
     ['it has custom buckets now', { ...custom([1], 99), count: 99 }],
     ['it says so', { ...before, resetHint: 'reset' as const }],
-  ])('where %s', (_, current) => {
+  ])("when %s", (_, current) => {
     expect(detectReset(current, before)).toBe(true);
   });
 });
@@ -30,11 +30,11 @@ describe('a counter was not reset', () => {
     ],
     ['the buckets became coarser', { ...before, schema: -1, positive: buckets(0, 3, 4) }],
     ['it says so', { ...before, count: 0, resetHint: 'not-reset' as const }],
-  ])('where %s', (_, current) => {
+  ])("when %s", (_, current) => {
     expect(detectReset(current, before)).toBe(false);
   });
 
-  test('where other custom bounds still hold as much', () => {
+  test("when the custom bounds changed but no shared bucket decreased", () => {
     expect(detectReset(custom([1, 3, 4], 1, 5, 3, 1), custom([1, 2, 3], 1, 2, 3))).toBe(false);
     expect(detectReset(custom([1, 3, 4], 1, 4, 3, 1), custom([1, 2, 3], 1, 2, 3))).toBe(true);
   });
@@ -43,7 +43,7 @@ describe('a counter was not reset', () => {
 describe('the increase', () => {
   const at = (...counts: readonly number[]) => exponential({ positive: buckets(0, ...counts) });
 
-  test('of a counter has what it had before each reset', () => {
+  test("of a counter includes its value before each reset", () => {
     const increase = histogramIncrease([at(1, 2), at(2, 2), at(1, 1), at(4, 1)], true);
     expect(increase).toEqual(exponential({ positive: buckets(0, 5, 1), resetHint: 'gauge' }));
   });
@@ -53,7 +53,7 @@ describe('the increase', () => {
     expect(increase).toEqual(exponential({ positive: buckets(0, -1, 2), resetHint: 'gauge' }));
   });
 
-  test('does not look at a first histogram of other buckets, which a reset follows', () => {
+  test("ignores an incompatible first histogram that is followed by a reset", () => {
     expect(histogramIncrease([at(1), custom([1], 2), custom([1], 5)], true)).toMatchObject({ count: 5 });
     expect(histogramIncrease([at(1), at(2), custom([1], 5)], true)).toBe('incompatible');
     expect(histogramIncrease([at(1), custom([1], 2)], false)).toBe('incompatible');

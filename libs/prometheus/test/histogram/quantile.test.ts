@@ -10,25 +10,25 @@ import {
 import { buckets, custom, exponential } from './histograms.ts';
 
 describe('the quantile of a native histogram', () => {
-  test('is between the bounds of its bucket as the next finer buckets would have it', () => {
+  test("is interpolated exponentially within a bucket", () => {
     expect(histogramQuantile(0.5, exponential({ positive: buckets(1, 10) }))).toBeCloseTo(Math.SQRT2, 12);
     expect(histogramQuantile(0.5, exponential({ negative: buckets(1, 10) }))).toBeCloseTo(-Math.SQRT2, 12);
   });
 
-  test('is evenly spread in the zero bucket, which is on the side of all others', () => {
+  test("is linear in the zero bucket, which takes the side of the other buckets", () => {
     const zero = { zeroThreshold: 1, zeroCount: 10 };
     expect(histogramQuantile(0.25, exponential(zero))).toBe(-0.5);
     expect(histogramQuantile(0.25, exponential({ ...zero, positive: buckets(1, 10) }))).toBe(0.5);
     expect(histogramQuantile(0.75, exponential({ ...zero, negative: buckets(1, 10) }))).toBe(-0.5);
   });
 
-  test('is evenly spread in custom buckets, and a bound where a bucket has only one', () => {
+  test("is linear in custom buckets, and the finite bound in unbounded ones", () => {
     expect(histogramQuantile(0.5, custom([1, 2], 1, 2, 1))).toBe(1.5);
     expect(histogramQuantile(0.1, custom([-1, 2], 1, 2, 1))).toBe(-1);
     expect(histogramQuantile(0.99, custom([1, 2], 1, 2, 1))).toBe(2);
   });
 
-  test('is not a number among observations that are none', () => {
+  test("is NaN among NaN observations", () => {
     const histogram = exponential({ positive: buckets(1, 6), count: 10, sum: NaN });
     expect(histogramQuantile(0.7, histogram)).toBeNaN();
     expect(histogramQuantile(0.6, histogram)).toBe(2);
@@ -38,17 +38,17 @@ describe('the quantile of a native histogram', () => {
     [-0.1, -Infinity],
     [1.1, Infinity],
     [NaN, NaN],
-  ])('of %d is %d', (phi, quantile) => {
+  ])("at %d is %d", (phi, quantile) => {
     expect(histogramQuantile(phi, custom([1], 1))).toBe(quantile);
     expect(bucketQuantile(phi, [])).toBe(quantile);
   });
 
-  test('of nothing is not a number', () => {
+  test("is NaN for an empty histogram", () => {
     expect(histogramQuantile(0.5, exponential({}))).toBeNaN();
   });
 });
 
-test('the part of observations between two values leaves out those that are no numbers', () => {
+test("histogramFraction excludes NaN observations from every range", () => {
   const histogram = exponential({ positive: buckets(1, 4, 4), count: 16, sum: NaN });
   expect(histogramFraction(-Infinity, Infinity, histogram)).toBe(0.5);
   expect(histogramFraction(2, 9, histogram)).toBe(0.25);
@@ -66,11 +66,11 @@ describe('classic buckets', () => {
   const of = (...pairs: readonly (readonly [number, number])[]) =>
     pairs.map(([upperBound, count]) => ({ upperBound, count }));
 
-  test('may come in any order, and one bound in several notations', () => {
+  test("may be unordered and repeat a bound", () => {
     expect(bucketQuantile(0.5, of([Infinity, 8], [2, 3], [1, 2], [2, 3]))).toBeCloseTo(1.5, 12);
   });
 
-  test('that fall are held at the highest count before', () => {
+  test("are forced to be monotonic", () => {
     expect(bucketQuantile(0.5, of([1, 4], [2, 2], [4, 8], [Infinity, 6]))).toBe(1);
     expect(bucketQuantile(0.75, of([1, 4], [2, 2], [4, 8], [Infinity, 6]))).toBe(3);
   });
@@ -84,11 +84,11 @@ describe('classic buckets', () => {
     expect(bucketQuantile(0.5, none)).toBeNaN();
   });
 
-  test('whose counts are no numbers give the last bound', () => {
+  test("with NaN counts give the last finite bound", () => {
     expect(bucketQuantile(0.5, of([1, NaN], [2, NaN], [Infinity, NaN]))).toBe(2);
   });
 
-  test('begin at 0, or end at their bound where that is below', () => {
+  test("start at 0 unless the first bound is negative", () => {
     expect(bucketQuantile(0.25, of([1, 2], [Infinity, 4]))).toBe(0.5);
     expect(bucketQuantile(0.25, of([-1, 2], [Infinity, 4]))).toBe(-1);
     expect(bucketFraction(0.5, 9, of([1, 2], [Infinity, 4]))).toBe(0.25);

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { CUSTOM_BUCKETS, fromMessage, type HistogramMessage, toMessage } from '../../src/histogram/index.ts';
 import { buckets, custom, exponential } from './histograms.ts';
 
-/** As a client sends it: (0.5, 1]: 1, (1, 2]: 3, (8, 16]: 2; [−2, −1): 4. */
+/** The buckets hold 1 in (0.5, 1], 3 in (1, 2], 2 in (8, 16] and 4 in [−2, −1). */
 const integer: HistogramMessage = {
   countInt: 12,
   sum: 7.5,
@@ -41,7 +41,7 @@ const expected = exponential({
   negative: buckets(1, 4),
 });
 
-describe('a message is read', () => {
+describe("a message is decoded", () => {
   test('with integer counts, which are sent as deltas', () => {
     expect(fromMessage(integer)).toEqual({ ok: true, value: expected });
   });
@@ -57,14 +57,14 @@ describe('a message is read', () => {
     expect(fromMessage(customBuckets)).toEqual({ ok: true, value });
   });
 
-  test('in a resolution beyond the highest, which is lowered', () => {
+  test("with a reserved schema, which is reduced", () => {
     const spans = [{ offset: 2 ** 30, length: 1 }];
     const message = { ...integer, schema: 40, countInt: 7, positiveSpans: spans, positiveDeltas: [1] };
     const index = 2 ** (30 - 32);
     expect(fromMessage(message)).toMatchObject({ value: { schema: 8, positive: { indexes: [Math.ceil(index)] } } });
   });
 
-  test('with observations of NaN, which are in no bucket', () => {
+  test("with NaN observations, which are in no bucket", () => {
     expect(fromMessage({ ...integer, countInt: 13, sum: NaN })).toMatchObject({ ok: true, value: { count: 13 } });
   });
 
@@ -73,12 +73,12 @@ describe('a message is read', () => {
     [1, 'reset'],
     [2, 'unknown'],
     [3, 'gauge'],
-  ])('with the reset hint %i as %s: that there was none is said of the sender’s last sample', (resetHint, hint) => {
+  ])("with reset hint %i as %s, since \"not reset\" is unreliable after a failover", (resetHint, hint) => {
     expect(fromMessage({ ...integer, resetHint })).toMatchObject({ value: { resetHint: hint } });
   });
 });
 
-describe('a message is refused', () => {
+describe("a message is rejected", () => {
   test.each<[string, HistogramMessage]>([
     ['its spans do not fit its buckets', { ...integer, positiveDeltas: [1, 2] }],
     ['its spans do not fit its buckets', { ...integer, positiveSpans: [{ offset: 0, length: 4_000_000_000 }] }],

@@ -20,7 +20,7 @@ function problemOf(text: string): string {
   return result.ok ? 'accepted' : formatProblem(text, result.problem);
 }
 
-/** Who belongs to whom; the offset in brackets. */
+/** Prints the tree with explicit parentheses, and offsets in brackets. */
 function shapeOf(expression: Expression): string {
   if (expression.kind === 'number') return String(expression.value);
   if (expression.kind === 'negation') return `-${nested(expression.body)}`;
@@ -34,7 +34,7 @@ function nested(expression: Expression): string {
   return isWhole ? shapeOf(expression) : `(${shapeOf(expression)})`;
 }
 
-describe('an expression is read', () => {
+describe("parsing expressions", () => {
   test.each([
     ['1.5e3', 1500],
     ['0x1F', 31],
@@ -59,14 +59,14 @@ describe('an expression is read', () => {
     });
   });
 
-  test('an aggregation with its clause before or behind', () => {
+  test("an aggregation with a leading or trailing clause", () => {
     const before = parsed('sum by (job) (rate(x[1m]))');
     expect(before).toMatchObject({ kind: 'aggregation', operator: 'sum', grouping: { mode: 'by', labels: ['job'] } });
     expect(parsed('sum(rate(x[1m])) by (job)')).toMatchObject({ operator: 'sum', grouping: { labels: ['job'] } });
     expect(parsed('topk(3, x)')).toMatchObject({ operator: 'topk', parameter: { value: 3 } });
   });
 
-  test('matching of vectors, and the groups of one side', () => {
+  test("vector matching and group modifiers", () => {
     expect(parsed('a * on (x) group_left (y) b')).toMatchObject({
       operator: '*',
       matching: { mode: 'on', labels: ['x'], group: { many: 'left', include: ['y'] } },
@@ -74,7 +74,7 @@ describe('an expression is read', () => {
     expect(parsed('a / b')).toMatchObject({ matching: { mode: 'ignoring', labels: [] } });
   });
 
-  test('a power binds more than the sign before it, and to the right', () => {
+  test("^ binds tighter than a sign and is right-associative", () => {
     expect(parsed('-1 ^ 2')).toMatchObject({ kind: 'negation', body: { operator: '^', left: { value: 1 } } });
     expect(parsed('2 ^ 3 ^ 2')).toMatchObject({ left: { value: 2 }, right: { operator: '^' } });
   });
@@ -88,7 +88,7 @@ describe('an expression is read', () => {
     ['a or b and c > d + e % f', 'aor(band(c>(d+(e%f))))'],
     ['a - b - c offset 1m', '(a-b)-c[1m]'],
     ['a - (b - c) @ 5 offset 1m', 'refused'],
-  ])('%s is %s: what stands behind a selector is about it alone', (text, shape) => {
+  ])("%s is %s, with modifiers bound to the nearest selector", (text, shape) => {
     const result = parseExpression(text);
     expect(result.ok ? shapeOf(result.value) : 'refused').toBe(shape);
   });
@@ -104,12 +104,12 @@ describe('an expression is read', () => {
     expect(typeOf(parsed(text))).toBe(type);
   });
 
-  test('comments are passed over', () => {
+  test("comments are ignored", () => {
     expect(parsed('sum(x # all of them\n) # done')).toMatchObject({ kind: 'aggregation' });
   });
 });
 
-describe('what Prometheus refuses is refused, with the place', () => {
+describe("expressions that Prometheus rejects fail with a position", () => {
   test.each([
     ['', 'unknown position: parse error: no expression found in input'],
     [' ', '1:1: parse error: no expression found in input'],
@@ -140,7 +140,7 @@ describe('what Prometheus refuses is refused, with the place', () => {
     expect(problemOf(text)).toBe(problem);
   });
 
-  test('a regular expression that RE2 refuses', () => {
+  test("an invalid regular expression", () => {
     expect(problemOf('x{a=~"("}')).toBe('1:3: parse error: error parsing regexp: missing closing ): `(`');
   });
 });
@@ -166,12 +166,12 @@ describe('a selector for federation', () => {
     ['5', '1:1: parse error: unexpected number "5"'],
     ['"x"', String.raw`1:1: parse error: unexpected string "\"x\""`],
     ['{a="b"', '1:7: parse error: unexpected end of input'],
-  ])('is an instant selector and nothing else: %p', (text, problem) => {
+  ])("must be a single instant selector: %p", (text, problem) => {
     const result = parseSelector(text);
     expect(result.ok ? 'accepted' : formatProblem(text, result.problem)).toBe(problem);
   });
 
-  test('has regular expressions that match whole values, in which a dot is a line break, too', () => {
+  test("anchors regular expressions and lets a dot match newlines", () => {
     const result = parseSelector('{path=~"a.b|c"}');
     const [matcher] = result.ok ? result.value.matchers : [];
     expect(matcher?.value).toBe('a.b|c');
@@ -184,13 +184,13 @@ describe('a selector for federation', () => {
   });
 });
 
-describe('unusual texts', () => {
+describe("unusual input", () => {
   const chain = (operators: number): string => Array.from({ length: operators + 1 }, () => 'up{job="a"}').join(' + ');
 
   test.each([
     ['600 operators', chain(600)],
     ['a non-breaking space in a string and in a comment', 'up{a="\u00a0"} # \u00a0'],
-  ])('takes %s', (_what, text) => {
+  ])("accepts %s", (_what, text) => {
     expect(parseExpression(text).ok).toBe(true);
   });
 
@@ -198,7 +198,7 @@ describe('unusual texts', () => {
     ['2000 operators', chain(2000), 'the limit is 1000 levels'],
     ['5000 parentheses', `${'('.repeat(5000)}up${')'.repeat(5000)}`, 'the limit is 1000 levels'],
     ['a non-breaking space', 'sum\u00a0(up)', "unexpected character: '\\u00a0'"],
-  ])('refuses %s', (_what, text, message) => {
+  ])("rejects %s", (_what, text, message) => {
     expect(parseExpression(text)).toMatchObject({ problem: { message: expect.stringContaining(message) } });
   });
 });

@@ -9,7 +9,7 @@ const shuffled = labels.chain((list) =>
 );
 
 describe('the fingerprint of a series', () => {
-  it('is the same whatever the order of its labels', () => {
+  it("does not depend on label order", () => {
     fc.assert(
       fc.property(shuffled, ([list, other]) => {
         expect(fingerprintOf(other)).toEqual(fingerprintOf(list));
@@ -17,7 +17,7 @@ describe('the fingerprint of a series', () => {
     );
   });
 
-  it('leaves out the replica label and labels of empty value', () => {
+  it("ignores the replica label and empty labels", () => {
     fc.assert(
       fc.property(labels, fc.string(), fc.string(), (list, replica, empty) => {
         const others = list.filter(({ name }) => name !== '__replica__' && name !== empty);
@@ -43,7 +43,7 @@ describe('the fingerprint of a series', () => {
     );
   });
 
-  it('swaps: two names whose values are exchanged are another series', () => {
+  it("changes when two labels swap values", () => {
     const [a, b] = [
       { name: 'src', value: 'x' },
       { name: 'dst', value: 'y' },
@@ -56,7 +56,7 @@ describe('the fingerprint of a series', () => {
     );
   });
 
-  it('is fixed for ever: partitions depend on it', () => {
+  it("never changes, because partitioning depends on it", () => {
     const series = [
       { name: '__name__', value: 'http_requests_total' },
       { name: 'job', value: 'api' },
@@ -66,13 +66,13 @@ describe('the fingerprint of a series', () => {
   });
 });
 
-describe('a million series', () => {
-  /** What each value of a label adds. */
+describe("fingerprint collisions", () => {
+  /** Returns each label value's contribution to the fingerprint. */
   const hashesOf = (name: string, values: readonly string[]): readonly Fingerprint[] =>
     values.map((value) => fingerprintOf([{ name, value }]));
   const range = (prefix: string): string[] => Array.from({ length: 100 }, (_, i) => `${prefix}${i}`);
 
-  it('do not collide, and each half alone collides no more than chance would have it', () => {
+  it("do not occur in a million series, and each half collides at chance level", () => {
     const names = hashesOf('__name__', range('container_cpu_usage_seconds_total_'));
     const pods = hashesOf('pod', range('api-7c9d8b6f5-'));
     const instances = hashesOf(
@@ -97,7 +97,7 @@ describe('a million series', () => {
     expectNoMoreThanChance(halves);
   });
 
-  it('nor do the hashes of 300 000 labels that differ in a number', () => {
+  it("stay at chance level for 300,000 labels that differ only in a number", () => {
     const bytes = Buffer.alloc(64);
     const hasher = new LabelHasher(new DataView(bytes.buffer, bytes.byteOffset));
     const halves = [new Int32Array(300_000), new Int32Array(300_000)] as const;
@@ -112,7 +112,7 @@ describe('a million series', () => {
 
 function expectNoMoreThanChance(halves: readonly Int32Array[]): void {
   for (const half of halves) {
-    // How many of so many random 32-bit words repeat an earlier one, and six standard deviations more.
+    // The limit is the expected number of collisions among random 32-bit words, plus six standard deviations.
     const expected = half.length ** 2 / 2 ** 33;
     expect(repeats(half)).toBeLessThan(expected + 6 * Math.sqrt(expected));
   }

@@ -22,6 +22,6 @@ test.each([
   ['a group with a parenthesis in a class', [`(${'a'.repeat(500)}[(]){1000}`], true],
   ['wide ranges without regard to case', [`(?i)${'[B-\\x{1E942}]'.repeat(600)}`], true],
   ['a long group that is repeated', [`(${'ab'.repeat(100)}){1,1000}`], true],
-])('the size of regular expressions is judged without compiling them: %s', (_, patterns, isRefused) => {
+])("the size limit is checked without compiling: %s", (_, patterns, isRefused) => {
   expect(patternSizeProblem(patterns) !== undefined).toBe(isRefused);
 });

@@ -5,13 +5,13 @@ import { SeriesTable, type SampleOrder } from '../../src/series/index.ts';
 
 const MAX_DISTANCE_MS = 0xffffffff;
 
-/** A sample that was let through, of one series. */
+/** An accepted sample. */
 interface Passed {
   readonly timestampMs: number;
   readonly epoch: number;
 }
 
-/** What came of one series: epochs never go back. */
+/** Generates the samples of one series, with non-decreasing epochs. */
 const arrivals = (times: fc.Arbitrary<number>): fc.Arbitrary<readonly Passed[]> =>
   fc
     .array(fc.record({ timestampMs: times, next: fc.boolean() }), { maxLength: 40 })
@@ -23,7 +23,7 @@ function epochAt(steps: readonly { readonly next: boolean }[], until: number): n
 
 const near = fc.integer({ min: -15, max: 15 });
 
-/** The words of the SPEC (O1 to O3), over everything that was let through. */
+/** A reference model that classifies a sample against the full history of accepted samples. */
 function orderOf(passed: readonly Passed[], { timestampMs, epoch }: Passed): SampleOrder {
   const newest = Math.max(-Infinity, ...passed.map((one) => one.timestampMs));
   if (timestampMs > newest) return 'newer';
@@ -36,7 +36,7 @@ function orderOf(passed: readonly Passed[], { timestampMs, epoch }: Passed): Sam
   return timestampMs < (newestFour[3] ?? boundary) ? 'repeat' : 'out-of-order';
 }
 
-/** Puts samples through a table; what is out of order is let through too where that is allowed. */
+/** Feeds samples to a table. `isPassed` decides which out-of-order samples are accepted. */
 function run(samples: readonly Passed[], isPassed: (n: number) => boolean) {
   const table = new SeriesTable({ capacity: 0 });
   const passed: Passed[] = [];
@@ -52,8 +52,8 @@ function run(samples: readonly Passed[], isPassed: (n: number) => boolean) {
   return { verdicts, passed };
 }
 
-describe('order', () => {
-  test('O1, O2: a sample is newer, a repeat or out of order, as the SPEC says', () => {
+describe("sample order", () => {
+  test("O1, O2: samples are classified like in the reference model", () => {
     fc.assert(
       fc.property(arrivals(near), fc.boolean(), (samples, allowed) => {
         const { verdicts } = run(samples, () => allowed);
@@ -63,7 +63,7 @@ describe('order', () => {
     );
   });
 
-  test('O1: nothing is let through twice', () => {
+  test("O1: no sample is accepted twice", () => {
     fc.assert(
       fc.property(arrivals(near), (samples) => {
         const { passed } = run(samples, () => true);
@@ -72,7 +72,7 @@ describe('order', () => {
     );
   });
 
-  test('O3: a table made of what was let through from any place on says the same of what is later than all before it', () => {
+  test("O3: a table rebuilt from a suffix of the history agrees on samples newer than the omitted prefix", () => {
     const probes = Array.from({ length: 41 }, (_, i) => i - 20);
     fc.assert(
       fc.property(arrivals(near), fc.array(fc.boolean()), fc.nat({ max: 40 }), (samples, allowed, cut) => {
@@ -102,7 +102,7 @@ describe('order', () => {
     );
   });
 
-  test('what lies more than 49 days back is never taken for out of order', () => {
+  test("a sample more than 49 days back never counts as out of order", () => {
     const table = new SeriesTable();
     table.advance(1, 2, 0);
     table.advance(1, 2, MAX_DISTANCE_MS);
@@ -118,7 +118,7 @@ describe('order', () => {
     expect(table.judge(1, 2, MAX_DISTANCE_MS + 2)).toBe('out-of-order');
   });
 
-  test('the times of a series stay with it when the table grows', () => {
+  test("timestamps survive when the table grows", () => {
     const table = new SeriesTable({ capacity: 0 });
     table.begin(3);
     for (let i = 0; i < 1000; i++) for (const at of [10, 40, 30]) table.note(i, i, at);

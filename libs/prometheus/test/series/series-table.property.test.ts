@@ -9,7 +9,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ beforeMs: fc.integer({ min: -20, max: 20 }) }) },
 );
 
-/** The same, as a map of texts. */
+/** A reference implementation backed by a Map. */
 class Model {
   readonly newest = new Map<string, number>();
 
@@ -33,7 +33,7 @@ class Model {
 }
 
 describe('a series table', () => {
-  it('answers as a map would, however often it grows and is pruned', () => {
+  it("behaves like a Map through growth and pruning", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
         const table = new SeriesTable({ capacity: 1 });
@@ -53,7 +53,7 @@ describe('a series table', () => {
     );
   });
 
-  it('judges a list as it judges its samples one after the other, and takes note of it likewise', () => {
+  it("classifies and records a batch like individual samples", () => {
     const samples = fc.array(fc.record({ high: half, low: half, timestampMs: fc.integer({ min: -20, max: 20 }) }), {
       maxLength: 300,
     });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { SeriesTable } from '../../src/series/index.ts';
 
 describe('the series table', () => {
-  it('lets a sample through that is newer than all of its series, and no other', () => {
+  it("accepts only samples newer than the rest of their series", () => {
     const table = new SeriesTable();
     expect(table.advance(1, 2, 1000)).toBe(true);
     expect(table.advance(1, 2, 1000)).toBe(false);
@@ -12,20 +12,20 @@ describe('the series table', () => {
     expect(table.size).toBe(1);
   });
 
-  it('knows nothing of a series it has not seen', () => {
+  it("returns undefined for an unknown series", () => {
     const table = new SeriesTable();
     table.advance(1, 2, 1000);
     expect(table.get(2, 1)).toBeUndefined();
   });
 
-  it('takes times before 1970 and at 1970', () => {
+  it("accepts negative and zero timestamps", () => {
     const table = new SeriesTable();
     expect(table.advance(7, 7, -5)).toBe(true);
     expect(table.advance(7, 7, 0)).toBe(true);
     expect(table.get(7, 7)).toBe(0);
   });
 
-  it('tells apart fingerprints that share a half, and takes the halves signed or unsigned', () => {
+  it("distinguishes swapped halves, and accepts them signed or unsigned", () => {
     const table = new SeriesTable();
     table.advance(-1, 5, 10);
     table.advance(5, -1, 20);
@@ -34,7 +34,7 @@ describe('the series table', () => {
     expect(table.size).toBe(2);
   });
 
-  it('has a place for the fingerprint of zeros', () => {
+  it("stores the all-zero fingerprint", () => {
     const table = new SeriesTable();
     expect(table.get(0, 0)).toBeUndefined();
     expect(table.advance(0, 0, 10)).toBe(true);
@@ -42,7 +42,7 @@ describe('the series table', () => {
     expect(table.get(0, 0)).toBe(10);
   });
 
-  it('forgets series that went quiet, and gives their memory back', () => {
+  it("prunes inactive series and frees their memory", () => {
     const table = new SeriesTable();
     for (let i = 0; i < 10_000; i++) table.advance(i, i * 7, i);
     const before = table.memoryBytes;
@@ -53,7 +53,7 @@ describe('the series table', () => {
     expect(table.memoryBytes).toBeLessThan(before);
   });
 
-  it('keeps its place when there is nothing to forget', () => {
+  it("keeps its capacity when there is nothing to prune", () => {
     const table = new SeriesTable({ capacity: 10_000 });
     const { memoryBytes } = table;
     table.advance(1, 1, 5);

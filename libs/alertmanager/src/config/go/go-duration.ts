@@ -11,11 +11,11 @@ const NANOSECONDS: ReadonlyMap<string, number> = new Map([
   ['h', 3.6e12],
 ]);
 
-/** An amount, its fraction, and a unit: whatever stands up to the next digit or point. */
+/** Matches an integer part, a fraction and a unit, which runs up to the next digit or point. */
 const PART = /(\d*)(\.\d*)?([^\d.]*)/uy;
 const MAX_NANOSECONDS = 2 ** 63;
 
-/** Reads a duration as Go writes them (`1h30m`, `1.5s`, `-2ms`; any order of units) into nanoseconds. */
+/** Parses a Go duration (`1h30m`, `1.5s`, `-2ms`) into nanoseconds. Units may come in any order. */
 export function parseGoDuration(text: string): Outcome<number> {
   const unsigned = text.replace(/^[-+]/u, '');
   if (unsigned === '0') return success(0);
@@ -39,7 +39,7 @@ function parsePart([, whole = '', fraction = '', unit = '']: readonly string[], 
   return success(Number(`${whole || '0'}${fraction}`) * size);
 }
 
-/** `1h30m0s`, `1.5s`, `100ms` of nanoseconds. */
+/** Formats nanoseconds like Go: `1h30m0s`, `1.5s`, `100ms`. */
 export function formatGoDuration(nanoseconds: number): string {
   if (nanoseconds === 0) return '0s';
   const sign = nanoseconds < 0 ? '-' : '';

@@ -2,33 +2,32 @@ import { Buffer } from 'node:buffer';
 
 import { failure, success, type Outcome } from '../../outcome.ts';
 
-/** A URL as Go's `net/url` reads and writes it: not what browsers make of one. */
+/** A URL in the model of Go's `net/url`, which differs from the WHATWG URL of browsers. */
 export interface GoUrl {
   readonly scheme: string;
-  /** What stands behind the scheme where no `/` does: `mailto:` has it. */
+  /** The part after the scheme if it does not start with `/`, as in `mailto:`. */
   readonly opaque: string;
   readonly user: GoUserinfo | undefined;
-  /** With the port. */
+  /** The host, including the port. */
   readonly host: string;
-  /** Unescaped. */
+  /** The unescaped path. */
   readonly path: string;
-  /** As it was written, where that is not how `path` would be. */
+  /** The path as written, if that differs from the default encoding of `path`. */
   readonly rawPath: string;
-  /** Behind `?`; `undefined` where there is none. */
+  /** The part after `?`, or `undefined` without a `?`. */
   readonly query: string | undefined;
   readonly fragment: string;
 }
 
-/** Who logs on. */
 export interface GoUserinfo {
   readonly name: string;
   readonly password: string | undefined;
 }
 
-/** A piece of a URL; each escapes other signs. */
+/** Each URL component has its own escaping rules. */
 type Piece = 'path' | 'user' | 'host' | 'fragment';
 
-/** Signs that stand as they are, beside letters, digits and `-_.~`. */
+/** Characters that need no escaping, in addition to letters, digits and `-_.~`. */
 const UNESCAPED: Readonly<Record<Piece, string>> = {
   path: '$&+,/:;=@',
   user: '$&+,;=',
@@ -36,7 +35,7 @@ const UNESCAPED: Readonly<Record<Piece, string>> = {
   fragment: '$&+,/:;=?@!()*',
 };
 
-/** Reads a URL. The error says what is wrong, without the URL: it may hold a secret. */
+/** Parses a URL. The error omits the URL because it may contain a secret. */
 export function parseGoUrl(text: string): Outcome<GoUrl> {
   if (/[\u0000-\u001f\u007f]/u.test(text)) return failure('net/url: invalid control character in URL');
   const [beforeFragment = '', ...fragments] = text.split('#');
@@ -107,7 +106,7 @@ function unescapePiece(text: string, piece: Piece): Outcome<string> {
   const wrong = /%(?![\da-fA-F]{2}).{0,2}/u.exec(text);
   if (wrong !== null) return failure(`invalid URL escape "${wrong[0]}"`);
   if (piece === 'host') {
-    // Of ASCII, a host escapes nothing but the sign before a zone.
+    // The only ASCII character that a host may escape is the `%` before an IPv6 zone.
     const escaped = /%(?!25)[0-7][\da-fA-F]/u.exec(text);
     if (escaped !== null) return failure(`invalid URL escape "${escaped[0]}"`);
     const invalid = /[^\w\-.~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/u.exec(text);
@@ -134,7 +133,7 @@ function percent(character: string): string {
     .join('');
 }
 
-/** A URL as Go writes it. */
+/** Formats a URL like Go's `URL.String`. */
 export function formatGoUrl(url: GoUrl): string {
   const scheme = url.scheme === '' ? '' : `${url.scheme}:`;
   const authority =
@@ -146,7 +145,7 @@ export function formatGoUrl(url: GoUrl): string {
   return `${scheme}${authority}${slash}${path}${query}${fragment}`;
 }
 
-/** As it was written, as long as that means the path and holds nothing that must be escaped. */
+/** Keeps the original spelling if it is a valid encoding of the path. */
 function pathOf({ path, rawPath }: GoUrl): string {
   if (rawPath !== '' && /^(?:[\w\-.~!$&'()*+,;=:@/[\]]|%[\da-fA-F]{2})*$/.test(rawPath)) {
     const unescaped = unescapePiece(rawPath, 'path');
@@ -161,7 +160,7 @@ function userinfo(user: GoUserinfo | undefined): string {
   return `${escapePiece(user.name, 'user')}${password}@`;
 }
 
-/** A URL an integration may send to: http or https, with a host. */
+/** Parses an integration's URL, which must be http or https and have a host. */
 export function parseHttpUrl(text: string): Outcome<GoUrl> {
   const url = parseGoUrl(text);
   if (!url.ok) return url;

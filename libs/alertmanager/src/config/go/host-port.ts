@@ -1,15 +1,14 @@
 import { failure, success, type Outcome } from '../../outcome.ts';
 
-/** A host with a port; both empty where none is set. */
+/** Both fields are empty if no address is set. */
 export interface HostPort {
   readonly host: string;
   readonly port: string;
 }
 
-/** No address. */
 export const NO_HOST: HostPort = { host: '', port: '' };
 
-/** Reads `host:port`, `[::1]:port`; "" is no address. */
+/** Parses `host:port` or `[::1]:port`. The empty string means no address. */
 export function parseHostPort(text: string): Outcome<HostPort> {
   if (text === '') return success(NO_HOST);
   const colon = text.lastIndexOf(':');
@@ -43,7 +42,7 @@ function splitAt(text: string, host: string, colon: number): Outcome<HostPort> {
   return success({ host, port });
 }
 
-/** `host:port`, an IPv6 address in brackets; "" of no address. */
+/** Formats `host:port`, with an IPv6 address in brackets. An unset address gives "". */
 export function formatHostPort({ host, port }: HostPort): string {
   if (host === '' && port === '') return '';
   return host.includes(':') || host.includes('%') ? `[${host}]:${port}` : `${host}:${port}`;

@@ -1,4 +1,4 @@
-/** A piece of an action of a Go template. */
+/** A token inside a Go template action. */
 export interface TemplateToken {
   readonly kind:
     | 'identifier'
@@ -15,14 +15,13 @@ export interface TemplateToken {
     | ':='
     | '=';
   readonly text: string;
-  /** Whether white space stands before it: operands need some between them. */
+  /** Whether whitespace precedes the token. Operands must be separated by whitespace. */
   readonly spaced: boolean;
 }
 
-/** An action (`{{ … }}`), in pieces. */
+/** The tokens of one `{{ … }}` action. */
 export type TemplateAction = readonly TemplateToken[];
 
-/** A template that cannot be cut into actions. */
 export class TemplateSyntaxError extends Error {}
 
 const PIECES: readonly (readonly [TemplateToken['kind'], RegExp])[] = [
@@ -50,7 +49,7 @@ const CLOSE = /(?:[ \t\r\n]-)?\}\}/uy;
 const COMMENT = /\{\{(?:-[ \t\r\n])?\/\*/uy;
 const COMMENT_END = /\*\/(?:[ \t\r\n]-)?\}\}/uy;
 
-/** The actions of a template in order, comments left out. */
+/** Yields a template's actions in order and skips comments. */
 export function* templateActions(text: string): Generator<TemplateAction> {
   let at = text.indexOf('{{');
   while (at !== -1) {

@@ -3,7 +3,7 @@ import { templateActions, TemplateSyntaxError, type TemplateAction, type Templat
 /** Functions every Go template has. */
 const BUILT_IN = 'and or not len index slice print printf println html js urlquery call eq ne lt le gt ge'.split(' ');
 
-/** Functions of Alertmanager's templates. */
+/** Functions that Alertmanager adds. */
 export const TEMPLATE_FUNCTIONS: ReadonlySet<string> = new Set(
   (
     'toUpper toLower title trimSpace join match safeHtml safeUrl urlUnescape reReplaceAll stringSlice routeLabels date ' +
@@ -12,8 +12,8 @@ export const TEMPLATE_FUNCTIONS: ReadonlySet<string> = new Set(
 );
 
 /**
- * What is wrong with the syntax of a Go template, or `undefined`: actions and their nesting, pipelines, names of functions
- * and variables. Whether a field exists, or a template that is called, shows only when it is executed.
+ * Returns the first syntax error in a Go template, or `undefined`. It checks actions, nesting, pipelines and the names
+ * of functions and variables. Missing fields and templates only show up at execution.
  */
 export function templateProblem(text: string, functions: ReadonlySet<string>): string | undefined {
   try {
@@ -25,7 +25,6 @@ export function templateProblem(text: string, functions: ReadonlySet<string>): s
   }
 }
 
-/** What ends a list of actions. */
 type Ending = 'end' | 'else' | 'eof';
 
 class TemplateChecker {
@@ -112,7 +111,7 @@ class TemplateChecker {
     this.#close(keyword);
   }
 
-  /** `define`, `block` and `template`: a name first. */
+  /** Checks `define`, `block` and `template`, which all start with a name. */
   #named(keyword: string): void {
     const name = this.#take();
     if (name?.kind !== 'string') throw new TemplateSyntaxError(`unexpected ${shown(name)} in ${keyword} clause`);
@@ -137,7 +136,7 @@ class TemplateChecker {
     }
   }
 
-  /** `$x :=`, `$x =`, in a range also `$i, $x :=`. */
+  /** Checks `$x :=` and `$x =`, and in a range also `$i, $x :=`. */
   #declaration(context: string): void {
     const [first, second, third, sign] = this.#tokens.slice(this.#at, this.#at + 4);
     if (first?.kind !== 'variable') return;
@@ -210,7 +209,7 @@ class TemplateChecker {
   }
 }
 
-/** Kinds that have no fields. */
+/** Tokens that cannot be followed by a field access. */
 const UNCHAINED: ReadonlySet<TemplateToken['kind']> = new Set(['number', 'string', 'character', 'dot']);
 
 function isChained(token: TemplateToken | undefined): boolean {

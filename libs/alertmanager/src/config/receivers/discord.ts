@@ -4,7 +4,6 @@ import { text } from '../../go-yaml/scalars.ts';
 import { secretUrl } from '../schema/values.ts';
 import { oneOf, overHttp } from './common.ts';
 
-/** `discord_configs` */
 export const discord = struct({
   name: 'discord_configs',
   fields: {
@@ -28,5 +27,4 @@ export const discord = struct({
   },
 });
 
-/** Discord. */
 export type DiscordConfig = StructOf<(typeof discord)['fields']>;

@@ -33,10 +33,8 @@ const fields = {
   threading: given(threading),
 };
 
-/** Mail. */
 export type EmailConfig = StructOf<typeof fields>;
 
-/** `email_configs` */
 export const email = struct({
   name: 'email_configs',
   fields,

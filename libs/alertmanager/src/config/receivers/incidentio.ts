@@ -5,7 +5,6 @@ import { countGiven } from '../schema/given.ts';
 import { secret, timeout, url } from '../schema/values.ts';
 import { atMostOne, oneOf, overHttp } from './common.ts';
 
-/** `incidentio_configs` */
 export const incidentio = struct({
   name: 'incidentio_configs',
   fields: {
@@ -38,5 +37,4 @@ export const incidentio = struct({
   },
 });
 
-/** incident.io. Durations in ms. */
 export type IncidentioConfig = StructOf<(typeof incidentio)['fields']>;

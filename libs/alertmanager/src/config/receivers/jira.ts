@@ -16,7 +16,7 @@ const fieldStruct = struct({
 
 type JiraField = StructOf<(typeof fieldStruct)['fields']>;
 
-/** A template, or a template with whether it is written again when the issue is updated. */
+/** Accepts a template string, or a mapping that also says whether to rewrite the field when the issue is updated. */
 const field: Type<JiraField> = {
   name: fieldStruct.name,
   zero: () => fieldStruct.zero(),
@@ -26,7 +26,6 @@ const field: Type<JiraField> = {
   encode: (value) => fieldStruct.encode(value),
 };
 
-/** `jira_configs` */
 export const jira = struct({
   name: 'jira_configs',
   fields: {
@@ -62,5 +61,4 @@ export const jira = struct({
   },
 });
 
-/** Jira. Durations in ms. */
 export type JiraConfig = StructOf<(typeof jira)['fields']>;

@@ -45,7 +45,6 @@ const priority = struct({
   fields: { priority: given(text), requested_ack: given(flag), persistent_notifications: given(flag) },
 });
 
-/** `mattermost_configs` */
 export const mattermost = struct({
   name: 'mattermost_configs',
   fields: {
@@ -90,5 +89,4 @@ export const mattermost = struct({
   },
 });
 
-/** Mattermost. */
 export type MattermostConfig = StructOf<(typeof mattermost)['fields']>;

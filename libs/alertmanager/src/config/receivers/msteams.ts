@@ -6,7 +6,6 @@ import { oneOf, overHttp } from './common.ts';
 
 const address = { ...overHttp, webhook_url: given(secretUrl), webhook_url_file: given(text) };
 
-/** `msteams_configs` */
 export const msteams = struct({
   name: 'msteams_configs',
   fields: { ...address, title: given(text), summary: given(text), text: given(text) },
@@ -22,7 +21,6 @@ export const msteams = struct({
   },
 });
 
-/** `msteamsv2_configs` */
 export const msteamsV2 = struct({
   name: 'msteamsv2_configs',
   fields: { ...address, title: given(text), text: given(text) },
@@ -37,8 +35,7 @@ export const msteamsV2 = struct({
   },
 });
 
-/** Microsoft Teams by connectors. */
 export type MsteamsConfig = StructOf<(typeof msteams)['fields']>;
 
-/** Microsoft Teams by workflows. */
+/** Version 2 uses Teams workflows instead of connectors. */
 export type MsteamsV2Config = StructOf<(typeof msteamsV2)['fields']>;

@@ -12,7 +12,6 @@ const responderFields = { id: given(text), name: given(text), username: given(te
 
 const responder = struct({ name: 'responders', fields: responderFields });
 
-/** `opsgenie_configs` */
 export const opsgenie = struct({
   name: 'opsgenie_configs',
   fields: {
@@ -60,5 +59,4 @@ function checkResponder(value: StructOf<typeof responderFields>, refuse: Refuse)
   }
 }
 
-/** Opsgenie. */
 export type OpsgenieConfig = StructOf<(typeof opsgenie)['fields']>;

@@ -17,7 +17,6 @@ const DETAILS: ReadonlyMap<string, AnyValue> = new Map([
 const image = struct({ name: 'images', fields: { src: given(text), alt: given(text), href: given(text) } });
 const link = struct({ name: 'links', fields: { href: given(text), text: given(text) } });
 
-/** `pagerduty_configs` */
 export const pagerduty = struct({
   name: 'pagerduty_configs',
   fields: {
@@ -58,5 +57,4 @@ export const pagerduty = struct({
   },
 });
 
-/** PagerDuty. Durations in ms. */
 export type PagerdutyConfig = StructOf<(typeof pagerduty)['fields']>;

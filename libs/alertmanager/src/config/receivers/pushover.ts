@@ -4,7 +4,6 @@ import { given, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { secret, strictTimeout } from '../schema/values.ts';
 import { oneOf, overHttp } from './common.ts';
 
-/** `pushover_configs` */
 export const pushover = struct({
   name: 'pushover_configs',
   fields: {
@@ -43,5 +42,4 @@ export const pushover = struct({
   },
 });
 
-/** Pushover. Durations in ms. */
 export type PushoverConfig = StructOf<(typeof pushover)['fields']>;

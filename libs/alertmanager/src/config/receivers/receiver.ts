@@ -55,13 +55,12 @@ const fields = {
   mattermost_configs: integrations(mattermost, 'mattermost'),
 };
 
-/** Whom to notify, by which integrations. */
 export type ReceiverConfig = StructOf<typeof fields>;
 
-/** A kind of integration: the key of its list. */
+/** The configuration key of an integration type. */
 export type IntegrationKey = Exclude<keyof ReceiverConfig, 'name' | 'labels'>;
 
-/** Kinds of integrations, in the order in which Alertmanager builds them. */
+/** Integration types, in the order in which Alertmanager builds them. */
 export const INTEGRATION_KEYS: readonly IntegrationKey[] = [
   'webhook_configs',
   'email_configs',
@@ -83,7 +82,6 @@ export const INTEGRATION_KEYS: readonly IntegrationKey[] = [
   'mattermost_configs',
 ];
 
-/** `receivers` */
 export const receiver = struct({
   name: 'receivers',
   fields,

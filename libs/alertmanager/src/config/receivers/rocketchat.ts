@@ -5,7 +5,7 @@ import { listOf, optional } from '../../go-yaml/collections.ts';
 import { secret, url } from '../schema/values.ts';
 import { overHttp } from './common.ts';
 
-// The keys of these two have no underscores: upstream names them for JSON alone, and YAML takes the names of the Go fields.
+// These keys have no underscores. Alertmanager tags them only for JSON, so YAML uses the lowercased Go field names.
 const field = struct({
   name: 'fields',
   fields: { short: always(optional(flag)), title: always(text), value: always(text) },
@@ -26,7 +26,6 @@ const action = struct({
   },
 });
 
-/** `rocketchat_configs` */
 export const rocketchat = struct({
   name: 'rocketchat_configs',
   fields: {
@@ -69,5 +68,4 @@ export const rocketchat = struct({
   },
 });
 
-/** Rocket.Chat. */
 export type RocketchatConfig = StructOf<(typeof rocketchat)['fields']>;

@@ -32,7 +32,7 @@ const action = struct({
     for (const key of ['type', 'text'] as const) {
       if (value[key] === '') refuse(`missing ${key} in Slack action configuration`);
     }
-    // With a URL it is a link, and has nothing of a button.
+    // An action with a URL is a link, so the button settings are cleared.
     if (value.url !== '') return { ...value, name: '', value: '', confirm: undefined };
     if (value.name === '') refuse('missing name or url in Slack action configuration');
     return value;
@@ -50,7 +50,6 @@ const field = struct({
   },
 });
 
-/** `slack_configs` */
 export const slack = struct({
   name: 'slack_configs',
   fields: {
@@ -113,5 +112,5 @@ export const slack = struct({
   },
 });
 
-/** Slack. Durations in ms. */
+/** Durations are in ms. */
 export type SlackConfig = StructOf<(typeof slack)['fields']>;

@@ -27,7 +27,6 @@ const sigv4 = struct({
   },
 });
 
-/** `sns_configs` */
 export const sns = struct({
   name: 'sns_configs',
   fields: {
@@ -48,7 +47,7 @@ export const sns = struct({
     message: '{{ template "sns.default.message" . }}',
   },
   finish: (value, refuse) => {
-    // As upstream has it: none, or two of the three.
+    // Like Alertmanager, this rejects zero or two targets but accepts all three.
     const targets = [value.target_arn, value.topic_arn, value.phone_number];
     if (targets.filter((target) => target === '').length % 2 === 1) {
       refuse('must provide either a Target ARN, Topic ARN, or Phone Number for SNS config');
@@ -57,5 +56,4 @@ export const sns = struct({
   },
 });
 
-/** Amazon SNS. */
 export type SnsConfig = StructOf<(typeof sns)['fields']>;

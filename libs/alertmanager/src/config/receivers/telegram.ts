@@ -6,7 +6,6 @@ import { atMostOne, overHttp } from './common.ts';
 
 const PARSE_MODES: ReadonlySet<string> = new Set(['', 'Markdown', 'MarkdownV2', 'HTML']);
 
-/** `telegram_configs` */
 export const telegram = struct({
   name: 'telegram_configs',
   fields: {
@@ -34,5 +33,4 @@ export const telegram = struct({
   },
 });
 
-/** Telegram. */
 export type TelegramConfig = StructOf<(typeof telegram)['fields']>;

@@ -5,7 +5,7 @@ import { textMap } from '../../go-yaml/collections.ts';
 import { secret, url } from '../schema/values.ts';
 import { atMostOne, overHttp } from './common.ts';
 
-/** Fields that are sent in any case. */
+/** Fields that are always sent. */
 const RESERVED = [
   'routing_key',
   'message_type',
@@ -16,7 +16,6 @@ const RESERVED = [
   'entity_state',
 ];
 
-/** `victorops_configs` */
 export const victorops = struct({
   name: 'victorops_configs',
   fields: {
@@ -51,5 +50,4 @@ export const victorops = struct({
   },
 });
 
-/** VictorOps. */
 export type VictoropsConfig = StructOf<(typeof victorops)['fields']>;

@@ -4,7 +4,6 @@ import { text } from '../../go-yaml/scalars.ts';
 import { url } from '../schema/values.ts';
 import { overHttp } from './common.ts';
 
-/** `webex_configs` */
 export const webex = struct({
   name: 'webex_configs',
   fields: { ...overHttp, api_url: given(url), message: given(text), room_id: always(text) },
@@ -16,5 +15,4 @@ export const webex = struct({
   },
 });
 
-/** Webex. */
 export type WebexConfig = StructOf<(typeof webex)['fields']>;

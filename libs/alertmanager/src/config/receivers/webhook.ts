@@ -9,7 +9,7 @@ import { templateProblem } from '../go/template-syntax.ts';
 import { timeout } from '../schema/values.ts';
 import { oneOf, overHttp } from './common.ts';
 
-/** A URL that is a secret, and may be a template: only one that is none must be a URL already. */
+/** A secret URL that may be a template. It is validated as a URL only if it is not a template. */
 const templateUrl = parsed({
   name: 'a URL',
   zero: new SecretText(''),
@@ -26,7 +26,6 @@ const templateUrl = parsed({
   format: (value) => (value.empty ? null : MASK),
 });
 
-/** `webhook_configs` */
 export const webhook = struct({
   name: 'webhook_configs',
   fields: {
@@ -44,5 +43,5 @@ export const webhook = struct({
   },
 });
 
-/** A webhook. Durations in ms. */
+/** Durations are in ms. */
 export type WebhookConfig = StructOf<(typeof webhook)['fields']>;

@@ -6,7 +6,6 @@ import { atMostOne, overHttp } from './common.ts';
 
 const TYPES = '^(text|markdown)$';
 
-/** `wechat_configs` */
 export const wechat = struct({
   name: 'wechat_configs',
   fields: {
@@ -39,5 +38,4 @@ export const wechat = struct({
   },
 });
 
-/** WeChat. */
 export type WechatConfig = StructOf<(typeof wechat)['fields']>;

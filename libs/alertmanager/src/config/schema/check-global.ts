@@ -4,7 +4,7 @@ import { formatGoUrl } from '../go/go-url.ts';
 import { countGiven } from './given.ts';
 import { type GlobalConfig } from './global.ts';
 
-/** A value and the file it may be in instead, in the order in which upstream looks at them. */
+/** Pairs of an inline setting and its file, in the order in which Alertmanager checks them. */
 const ALTERNATIVES = [
   ['slack_app_token', 'slack_app_token_file'],
   ['slack_api_url', 'slack_api_url_file'],
@@ -19,7 +19,7 @@ const ALTERNATIVES = [
   ['mattermost_webhook_url', 'mattermost_webhook_url_file'],
 ] as const satisfies readonly (readonly [keyof GlobalConfig, keyof GlobalConfig])[];
 
-/** Refuses a `global` that says one thing twice. */
+/** Rejects mutually exclusive settings in `global`. */
 export function checkGlobal(global: GlobalConfig, refuse: Refuse): void {
   for (const [inline, file] of ALTERNATIVES) {
     if (countGiven(global[inline], global[file]) > 1) {
@@ -28,7 +28,7 @@ export function checkGlobal(global: GlobalConfig, refuse: Refuse): void {
   }
   const byApp = countGiven(global.slack_app_token, global.slack_app_token_file) > 0;
   const byWebhook = global.slack_api_url !== undefined || global.slack_api_url_file !== '';
-  // Both are fine where they say the same: an older way to give each receiver a token of its own.
+  // Both are allowed if the URLs are equal, which is an older way to give each receiver its own token.
   const appUrl = global.slack_app_url === undefined ? undefined : formatGoUrl(global.slack_app_url);
   if (byApp && byWebhook && global.slack_api_url?.reveal() !== appUrl) {
     refuse(

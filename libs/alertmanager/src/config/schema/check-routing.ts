@@ -4,7 +4,7 @@ import { type ReceiverConfig } from '../receivers/receiver.ts';
 import { type NamedIntervalsConfig } from './intervals.ts';
 import { type RouteConfig } from './route.ts';
 
-/** What routes refer to. */
+/** The routing tree and the sections that it refers to. */
 interface Routing {
   readonly route: RouteConfig | undefined;
   readonly receivers: readonly ReceiverConfig[];
@@ -12,7 +12,7 @@ interface Routing {
   readonly time_intervals: readonly NamedIntervalsConfig[];
 }
 
-/** Refuses names that are there twice, or not at all, and a root that does not take every alert. */
+/** Rejects duplicate names, undefined names and a root route that does not match every alert. */
 export function checkRouting(routing: Routing, decoding: Decoding): void {
   const receivers = uniqueNames(routing.receivers, 'notification config name', decoding);
   const { mute_time_intervals: mute, time_intervals: others } = routing;

@@ -82,7 +82,6 @@ function checkKafka(value: StructOf<typeof kafkaFields>, refuse: Refuse): void {
 
 const stdout = struct({ name: 'stdout_outputs', fields: {} });
 
-/** `event_recorder` */
 export const eventRecorder = struct({
   name: 'event_recorder',
   fields: {
@@ -93,5 +92,4 @@ export const eventRecorder = struct({
   },
 });
 
-/** Where what happens is written down. */
 export type EventRecorderConfig = StructOf<(typeof eventRecorder)['fields']>;

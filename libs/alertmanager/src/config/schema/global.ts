@@ -53,10 +53,9 @@ const fields = {
   mattermost_webhook_url_file: given(text),
 };
 
-/** What holds for every receiver that does not say otherwise. Durations in ms. */
+/** Defaults for all receivers. Durations are in ms. */
 export type GlobalConfig = StructOf<typeof fields>;
 
-/** `global` */
 export const globalConfig = struct({
   name: 'global',
   fields,

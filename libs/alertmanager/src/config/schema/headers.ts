@@ -4,7 +4,7 @@ import { type Type } from '../../go-yaml/type.ts';
 
 import { secret } from './values.ts';
 
-/** Set by the client itself, or changing the connection. */
+/** Headers that the client sets itself or that affect the connection. */
 const RESERVED: ReadonlySet<string> = new Set([
   'Authorization',
   'Host',
@@ -31,13 +31,10 @@ const header = struct({
   fields: { values: given(texts), secrets: given(list(secret)), files: given(texts) },
 });
 
-/** Values of one header. */
 export type HeaderValues = StructOf<(typeof header)['fields']>;
 
-/** Headers by name. */
 export const headers: Type<ReadonlyMap<string, HeaderValues> | undefined> = optional(mapOf<HeaderValues>(header));
 
-/** Refuses headers that a request may not be given. */
 export function refuseReservedHeaders(named: ReadonlyMap<string, HeaderValues> | undefined, refuse: Refuse): void {
   for (const name of named?.keys() ?? []) {
     const canonical = canonicalHeader(name);
@@ -45,7 +42,7 @@ export function refuseReservedHeaders(named: ReadonlyMap<string, HeaderValues> |
   }
 }
 
-/** `X-Request-Id` of any spelling; what is no header's name stays as it is. */
+/** Converts a header name to the form `X-Request-Id`. Invalid names are returned unchanged. */
 export function canonicalHeader(name: string): string {
   if (!/^[\w!#$%&'*+\-.^`|~]*$/.test(name)) return name;
   return name

@@ -42,7 +42,7 @@ const authorization = struct({
   },
 });
 
-/** What goes into a token: of any shape, by name. */
+/** Free-form JWT claims. */
 const claims: Type<ReadonlyMap<string, AnyValue>> = mapOf(anyValue);
 
 const oauth2 = struct({
@@ -86,10 +86,8 @@ const httpFields = {
   http_headers: given(headers),
 };
 
-/** How to speak HTTP to a receiver. */
 export type HttpConfig = StructOf<typeof httpFields>;
 
-/** `http_config`. */
 export const httpConfig = struct({
   name: 'http_config',
   fields: httpFields,
@@ -105,7 +103,6 @@ export const httpConfig = struct({
   },
 });
 
-/** How HTTP is spoken where nothing is said. */
 export function defaultHttpConfig(): HttpConfig {
   return httpConfig.initial();
 }
@@ -180,7 +177,7 @@ function checkProxy(value: StructOf<typeof proxyFields>, refuse: Refuse): void {
   else refuse('if no_proxy is configured, proxy_url must also be configured', 'no_proxy');
 }
 
-/** A type where none is given; a bearer token becomes the authorization it stands for. */
+/** Defaults the authorization type to Bearer, and converts `bearer_token` into an `authorization`. */
 function withAuthorization(value: HttpConfig): HttpConfig {
   const own = value.authorization;
   if (own !== undefined) {

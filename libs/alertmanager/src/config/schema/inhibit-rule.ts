@@ -16,10 +16,8 @@ const fields = {
   equal: given(texts),
 };
 
-/** While an alert matches the source side, those that match the target side, with equal labels, are muted. */
 export type InhibitRuleConfig = StructOf<typeof fields>;
 
-/** `inhibit_rules` */
 export const inhibitRule = struct({
   name: 'inhibit_rules',
   fields,

@@ -58,15 +58,12 @@ const timeInterval = struct({
   },
 });
 
-/** Times by wall clock. */
 export type TimeIntervalConfig = StructOf<(typeof timeInterval)['fields']>;
 
 const namedFields = { name: always(text), time_intervals: always(list<TimeIntervalConfig>(timeInterval)) };
 
-/** Times with a name. */
 export type NamedIntervalsConfig = StructOf<typeof namedFields>;
 
-/** `time_intervals` */
 export const namedIntervals = struct({
   name: 'time_intervals',
   fields: namedFields,
@@ -76,7 +73,7 @@ export const namedIntervals = struct({
   },
 });
 
-/** `mute_time_intervals`, as they were called before. */
+/** The deprecated name of `time_intervals`. */
 export const muteIntervals = struct({
   name: 'mute_time_intervals',
   fields: namedFields,

@@ -8,10 +8,10 @@ import { type Type } from '../../go-yaml/type.ts';
 
 import { duration, labelSet, matchers, matchExpressions, matchValues } from './values.ts';
 
-/** Every label of an alert. */
+/** The `group_by` wildcard. */
 export const ALL_LABELS = '...';
 
-/** Which alerts go to whom, and how they are put together. Durations in ms. */
+/** Durations are in ms. */
 export interface RouteConfig {
   readonly receiver: string;
   readonly group_by: readonly string[] | undefined;
@@ -30,7 +30,7 @@ export interface RouteConfig {
 
 type RouteFields = { readonly [Key in keyof RouteConfig]: Field<RouteConfig[Key]> };
 
-/** The routes within a route: its own type, which is there by the time it is asked. */
+/** Refers to `route` lazily, because the schema is recursive. */
 const nested: Type<RouteConfig> = {
   name: 'routes',
   zero: () => route.zero(),
@@ -39,7 +39,6 @@ const nested: Type<RouteConfig> = {
   encode: (value) => route.encode(value),
 };
 
-/** `route`, and each of its `routes`. */
 export const route: StructType<RouteFields> = struct<RouteFields>({
   name: 'route',
   fields: {

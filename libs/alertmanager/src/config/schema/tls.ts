@@ -31,10 +31,8 @@ const fields = {
   max_version: given(tlsVersion),
 };
 
-/** How to trust a server, and to be trusted. */
 export type TlsConfig = StructOf<typeof fields>;
 
-/** `tls_config`. */
 export const tlsConfig = struct({
   name: 'tls_config',
   fields,

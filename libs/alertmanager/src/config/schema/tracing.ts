@@ -29,10 +29,9 @@ const fields = {
   timeout: given(duration),
 };
 
-/** Where traces go. Durations in ms. */
+/** Durations are in ms. */
 export type TracingConfig = StructOf<typeof fields>;
 
-/** `tracing` */
 export const tracing = struct({
   name: 'tracing',
   fields,

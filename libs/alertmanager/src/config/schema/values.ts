@@ -16,7 +16,6 @@ import { MASK, SecretText } from '../secret.ts';
 
 const NO_SECRET = new SecretText('');
 
-/** A secret. */
 export const secret: Type<SecretText> = parsed({
   name: 'a string',
   zero: NO_SECRET,
@@ -25,7 +24,7 @@ export const secret: Type<SecretText> = parsed({
   format: (value) => (value.empty ? null : MASK),
 });
 
-/** A duration as Prometheus writes it, in ms. */
+/** A Prometheus duration, decoded to ms. */
 export const duration: Type<number> = parsed({
   name: 'a duration',
   zero: 0,
@@ -36,7 +35,7 @@ export const duration: Type<number> = parsed({
 
 const NANOSECONDS_PER_MS = 1e6;
 
-/** A duration as Go writes it, in ms; a bare number is nanoseconds. */
+/** A Go duration, decoded to ms. A bare number means nanoseconds. */
 export const timeout: Type<number> = {
   name: 'a duration such as 10s',
   zero: () => 0,
@@ -51,7 +50,7 @@ export const timeout: Type<number> = {
   encode: (ms) => emitText(formatGoDuration(Math.round(ms * NANOSECONDS_PER_MS))),
 };
 
-/** As `timeout`, where a bare number is refused. */
+/** Like `timeout`, but rejects a bare number. */
 export const strictTimeout: Type<number> = parsed({
   name: 'a duration such as 10s',
   zero: 0,
@@ -74,12 +73,12 @@ const NO_URL: GoUrl = {
   fragment: '',
 };
 
-/** A URL to send to. */
+/** An http or https URL. */
 export const url: Type<GoUrl | undefined> = optional(
   parsed({ name: 'a URL', zero: NO_URL, isZero: () => false, parse: parseHttpUrl, format: formatGoUrl }),
 );
 
-/** A URL that is a secret; `<secret>`, as a printed configuration has it, is taken too. */
+/** A secret URL. It also accepts `<secret>`, so that a printed configuration can be read back. */
 export const secretUrl: Type<SecretText | undefined> = optional(
   parsed({
     name: 'a URL',
@@ -94,7 +93,7 @@ export const secretUrl: Type<SecretText | undefined> = optional(
   }),
 );
 
-/** A proxy's URL: of any scheme; its password is not written. */
+/** A proxy URL with any scheme. Its password is masked when printed. */
 export const proxyUrl: Type<GoUrl | undefined> = optional(
   parsed({
     name: 'a URL',
@@ -109,14 +108,13 @@ export const proxyUrl: Type<GoUrl | undefined> = optional(
   }),
 );
 
-/** A URL that is known to be one. */
+/** Parses a constant URL, and throws if it is invalid. */
 export function knownUrl(written: string): GoUrl {
   const outcome = parseHttpUrl(written);
   if (!outcome.ok) throw new Error(`cannot read the URL "${written}": ${outcome.error}`);
   return outcome.value;
 }
 
-/** `host:port`. */
 export const hostPort: Type<HostPort> = parsed({
   name: 'an address',
   zero: NO_HOST,
@@ -125,7 +123,7 @@ export const hostPort: Type<HostPort> = parsed({
   format: formatHostPort,
 });
 
-/** A location of the time zone database. */
+/** A time zone name. */
 export const location: Type<TimeZone | undefined> = optional(
   parsed<TimeZone | undefined>({
     name: 'a location',
@@ -139,7 +137,7 @@ export const location: Type<TimeZone | undefined> = optional(
   }),
 );
 
-/** A list of matchers, sorted; an item may hold several. */
+/** A list of matchers, sorted after parsing. One item may contain several matchers. */
 export const matchers: Type<readonly Matcher[]> = {
   name: 'a list',
   zero: () => [],
@@ -160,7 +158,7 @@ export const matchers: Type<readonly Matcher[]> = {
   encode: (value) => ({ kind: 'list', items: value.map((matcher) => emitText(formatMatcher(matcher))) }),
 };
 
-/** A regular expression as it is written; `undefined` is none. */
+/** A validated regular expression, kept as written. */
 const expression: Type<string | undefined> = optional(
   parsed<string>({
     name: 'a regular expression',
@@ -176,7 +174,7 @@ const expression: Type<string | undefined> = optional(
 
 const expressions = mapOf(expression);
 
-/** Labels with the regular expressions their values must match. */
+/** The `match_re` map from label names to regular expressions. */
 export const matchExpressions: Type<ReadonlyMap<string, string>> = {
   name: expressions.name,
   zero: () => new Map(),
@@ -194,10 +192,9 @@ export const matchExpressions: Type<ReadonlyMap<string, string>> = {
   encode: (value) => expressions.encode(value),
 };
 
-/** Labels that matchers of before 0.22 compare. */
+/** The `match` map, deprecated since Alertmanager 0.22. */
 export const matchValues: Type<ReadonlyMap<string, string>> = textMap;
 
-/** Labels of a route. */
 export const labelSet: Type<ReadonlyMap<string, string>> = {
   ...textMap,
   decode: (node, decoding, current) => {
@@ -212,5 +209,4 @@ export const labelSet: Type<ReadonlyMap<string, string>> = {
   },
 };
 
-/** Secrets by name, several each. */
 export const secretLists: Type<ReadonlyMap<string, readonly SecretText[]>> = mapOf(list(secret));

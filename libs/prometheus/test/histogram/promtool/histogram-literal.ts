@@ -1,7 +1,7 @@
 import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram } from '../../../src/histogram/float-histogram.ts';
 import { compact } from '../../../src/histogram/arithmetic.ts';
 
-/** Native histograms in the notation of `promtool test rules`: `{{schema:0 sum:5 count:4 buckets:[1 2 1]}}`. */
+/** Formats a histogram for `promtool test rules`: `{{schema:0 sum:5 count:4 buckets:[1 2 1]}}`. */
 export function formatHistogram(histogram: FloatHistogram): string {
   const { schema, sum, count, zeroCount, zeroThreshold, customBounds, positive, negative, resetHint } = histogram;
   const fields = [`schema:${schema}`, `sum:${sum}`, `count:${count}`];
@@ -12,7 +12,7 @@ export function formatHistogram(histogram: FloatHistogram): string {
   return `{{${fields.join(' ')}}}`;
 }
 
-/** Reads what promtool prints. */
+/** Parses a histogram from promtool's output. */
 export function parseHistogram(text: string): FloatHistogram {
   const fields = new Map<string, string>();
   for (const [, name = '', list, value = ''] of text.matchAll(/(\w+):(?:\[([^\]]*)\]|([^ }]+))/g)) {
@@ -42,7 +42,7 @@ export function parseNumber(text: string): number {
   return Number(text.replace('Inf', 'Infinity'));
 }
 
-/** One run from the first to the last bucket: the notation has no gaps. */
+/** Fills gaps with zeros, because the notation has only one span. */
 function formatSide({ indexes, counts }: Buckets, name: string, offsetName: string): string[] {
   const [first, last] = [indexes[0], indexes.at(-1)];
   if (first === undefined || last === undefined) return [];

@@ -17,7 +17,7 @@ import fc from 'fast-check';
 import { formatHistogram, parseHistogram, parseNumber } from './histogram-literal.ts';
 import { randomSeries } from './random-histograms.ts';
 
-/** promtool does not take many more at once. */
+/** promtool cannot handle many more cases in one run. */
 const CASES = 120;
 const MINUTES = 6;
 const SEED = 20;
@@ -25,7 +25,7 @@ const SEED = 20;
 type Result = FloatHistogram | Incompatible | number | undefined;
 type Series = readonly FloatHistogram[];
 
-/** Each case is a counter: what was observed in each minute, added up, and begun anew at every fourth. */
+/** Accumulates per-minute observations into a counter that resets every fourth minute. */
 function counterOf(observed: Series): FloatHistogram[] {
   let last: FloatHistogram | undefined;
   return observed.map((histogram, minute) => {
@@ -36,7 +36,7 @@ function counterOf(observed: Series): FloatHistogram[] {
   });
 }
 
-/** Samples from minute 0 on, seen by a range that begins a minute before; a counter is not stretched to below 0. */
+/** Extrapolates to a range that starts a minute before the first sample. A counter is not extrapolated below 0. */
 function stretched(series: Series, isCounter: boolean): Result {
   const grown = histogramIncrease(series, isCounter);
   if (grown === undefined || grown === 'incompatible') return grown;
@@ -55,7 +55,7 @@ const last = (series: Series): FloatHistogram => {
   return histogram;
 };
 
-/** By expression, the same with our functions; the series are gauges `g`, counters `c` made of them, and of each gauge the last sample alone, `h`. */
+/** Our equivalent of each expression. `g` is a gauge, `c` is its accumulated counter and `h` is its last sample. */
 const EXPRESSIONS: Readonly<Record<string, (gauge: Series, counter: Series) => Result>> = {
   'histogram_quantile(0, h)': (gauge) => histogramQuantile(0, last(gauge)),
   'histogram_quantile(0.2, h)': (gauge) => histogramQuantile(0.2, last(gauge)),
@@ -82,7 +82,7 @@ const EXPRESSIONS: Readonly<Record<string, (gauge: Series, counter: Series) => R
   'irate(c[6m])': (_, counter) => perSecond(histogramIncrease(counter.slice(-2), true), 60),
 };
 
-/** By the label `case`. */
+/** Indexes the results by their `case` label. */
 function readCases(text: string): Map<number, FloatHistogram | number> {
   const results = new Map<number, FloatHistogram | number>();
   for (const [, name, histogram, number = ''] of text.matchAll(/\{case="(\d+)"\} (?:(\{\{.*?\}\})|([^,\s]+))/g)) {
@@ -107,7 +107,7 @@ function areAlike(ours: Result, theirs: Result): boolean {
 
 const describeWith = await requires(promtool3);
 
-describeWith('native histograms, as promtool has them', () => {
+describeWith("native histograms match promtool", () => {
   const gauges = fc.sample(randomSeries(MINUTES), { numRuns: CASES, seed: SEED });
   const counters = gauges.map(counterOf);
   let answers: ReadonlyMap<string, string>;
@@ -135,11 +135,11 @@ describeWith('native histograms, as promtool has them', () => {
   });
 });
 
-describeWith('classic buckets, as promtool has them', () => {
+describeWith("classic buckets match promtool", () => {
   const counts = fc.array(fc.nat(9), { minLength: 5, maxLength: 5 });
   const bounds = fc.constantFrom([-1, 0, 1, 2.5, Infinity], [0.1, 1, 2, 8, Infinity], [-3, -2, -1, 0, Infinity]);
   const cases = fc.sample(fc.tuple(bounds, counts), { numRuns: CASES, seed: SEED }).map(([uppers, observed]) => {
-    // Some fall, as buckets do that were not scraped together.
+    // Some counts decrease, as happens when buckets are not scraped together.
     return uppers.map((upperBound, place) => ({ upperBound, count: place * 4 + (observed[place] ?? 0) }));
   });
 

@@ -10,7 +10,7 @@ const NO_BUCKETS: Buckets = { indexes: [], counts: [] };
 const counts = fc.array(fc.nat(20), { maxLength: 7 });
 const quarters = fc.integer({ min: -400, max: 400 }).map((value) => value / 4);
 
-/** Layouts that may meet in a series: of one schema with any zero bucket, of several with one that all their bounds allow. */
+/** A series has either one schema with any zero threshold, or several schemas with thresholds on shared bounds. */
 const exponentialLayouts = fc.oneof(
   fc.integer({ min: -1, max: 8 }).map((schema) => ({ schemas: [schema], thresholds: [0.001, 0.3, 1.7] })),
   fc.constant({ schemas: [-1, 0, 1, 3], thresholds: [2 ** -8, 2 ** -4, 1] }),
@@ -62,7 +62,7 @@ function custom(bounds: readonly number[]): fc.Arbitrary<FloatHistogram> {
   });
 }
 
-/** Histograms of one series, of which the buckets change now and then; exponential or custom ones. */
+/** Generates an exponential or custom-bucket series whose layout changes occasionally. */
 export function randomSeries(length: number): fc.Arbitrary<FloatHistogram[]> {
   const size = { minLength: length, maxLength: length };
   return fc.oneof(
