@@ -1,113 +1,74 @@
-export { isResolved, type Alert } from './alerts/alert.ts';
-export { AlertTable, type FoldedAlert } from './alerts/alert-table.ts';
-export { mergeAlerts, receiveAgain } from './alerts/merge-alerts.ts';
-export { takeAlert, type DroppedBeside, type IntakeSettings, type PostedAlert } from './alerts/take-alert.ts';
-export { GroupOpenings, isSameOpening, type GroupOpening } from './groups/group-openings.ts';
-export { GroupTable, type FlushedAlert, type Group, type GroupPlace } from './groups/group-table.ts';
-export { firstTickMs, flushTimeoutMs, tickAfter, tickBefore, type GroupBeat } from './groups/group-ticks.ts';
-export { sortAlerts } from './groups/sort-alerts.ts';
-export { Inhibitor, type InhibitedBy, type InhibitRule } from './inhibition/inhibitor.ts';
-export { MemberTable, type HeardMember, type Member } from './members/member-table.ts';
-export { ownerOf } from './members/owner-of.ts';
-export { alertHash } from './notifications/alert-hash.ts';
 export {
-  applyNotification,
-  isUncertain,
-  standingOf,
-  type Claim,
-  type NotificationRecord,
-  type Standing,
-  type TargetState,
-} from './notifications/claim.ts';
+  compareText,
+  compileAnchored,
+  createMatcher,
+  failure,
+  type Matcher,
+  type MatchType,
+  type Outcome,
+  patternSizeProblem,
+  success,
+} from '@tandem/prometheus/series';
+export { AlertTable } from './alerts/alert-table.ts';
 export {
-  decideNotification,
-  type Flush,
-  type NotificationDecision,
-  type NotificationReason,
-  type SkipReason,
-} from './notifications/decide-notification.ts';
+  type Alert,
+  type DroppedBeside,
+  type IntakeSettings,
+  isResolved,
+  type PostedAlert,
+  receiveAgain,
+  takeAlert,
+} from './alerts/alert.ts';
+export { Inhibitor } from './alerts/inhibitor.ts';
+export { type GroupOpening, GroupOpenings, isSameOpening } from './groups/group-openings.ts';
+export { type FlushedAlert, type Group, type GroupPlace, GroupTable, sortAlerts } from './groups/group-table.ts';
+export { flushTimeoutMs, type GroupBeat, tickAfter, tickBefore } from './groups/group-ticks.ts';
+export { alertHash } from './labels/alert-hash.ts';
 export {
-  entryExpiresAtMs,
-  newerEntry,
-  notificationKey,
-  type NotificationEntry,
-  type NotificationTarget,
-  type ReceiverData,
-} from './notifications/notification-entry.ts';
+  compareLabelSets,
+  fingerprint,
+  formatLabelSet,
+  type LabelSet,
+  type MatcherMode,
+  sortedNames,
+} from './labels/label-set.ts';
+export { quote } from './labels/quote.ts';
+export { formatMatcher, formatMatchers, matchesAll } from './matchers/matcher.ts';
+export { parseMatcher, parseMatchers } from './matchers/parse-matchers.ts';
+export { type Member, MemberTable, ownerOf } from './members/member-table.ts';
+export { decideNotification, type NotificationReason, type SkipReason } from './notifications/decide-notification.ts';
 export {
   type FailureReason,
   type Integration,
   type Notification,
   type SendOutcome,
 } from './notifications/integration.ts';
-export { suppress, type Suppressed, type Suppression, type Suppressors } from './notifications/suppress.ts';
 export {
-  newerSilence,
-  silenceForgottenAtMs,
-  silences,
-  silenceState,
-  type Silence,
-  type SilenceState,
-} from './silences/silence.ts';
+  applyNotification,
+  type Claim,
+  entryExpiresAtMs,
+  isUncertain,
+  type NotificationEntry,
+  notificationKey,
+  type NotificationRecord,
+  type NotificationTarget,
+  type ReceiverData,
+  standingOf,
+  type TargetState,
+} from './notifications/notification-log.ts';
+export { suppress, type Suppression, type Suppressors } from './notifications/suppress.ts';
+export { buildRoutes, groupOf, matchRoutes, type Route, type RouteSpec } from './routing/route.ts';
+export { type MutedBy, TimeIntervals } from './routing/time-intervals.ts';
 export { SilenceTable } from './silences/silence-table.ts';
 export {
   checkSilence,
   expireSilence,
   setSilence,
+  type Silence,
   type SilenceChange,
+  silenceForgottenAtMs,
+  silenceState,
+  type SilenceState,
   type WantedMatcher,
   type WantedSilence,
-} from './silences/set-silence.ts';
-export {
-  compareLabelSets,
-  compareText,
-  fingerprint,
-  formatLabelSet,
-  sortedNames,
-  type LabelSet,
-} from './labels/label-set.ts';
-export { isClassicLabelName, isLabelName, type MatcherMode } from './labels/label-name.ts';
-export {
-  anchored,
-  compareMatchers,
-  compileAnchored,
-  createMatcher,
-  formatMatcher,
-  formatMatchers,
-  matchesAll,
-  MATCH_TYPES,
-  type Matcher,
-  type MatchType,
-} from './matchers/matcher.ts';
-export { TimeIntervals, type MutedBy, type RouteTimes } from './times/mute-times.ts';
-export { failure, success, type Outcome } from './outcome.ts';
-export { parseMatcher, parseMatchers, type ParsedMatchers } from './matchers/parse-matchers.ts';
-export {
-  formatMinute,
-  formatRange,
-  formatWeekdays,
-  parseDaysOfMonth,
-  parseMonths,
-  parseTimeRange,
-  parseWeekdays,
-  parseYears,
-} from './times/parse-time-interval.ts';
-export { quote } from './labels/quote.ts';
-export {
-  buildRoutes,
-  DEFAULT_ROUTE_OPTIONS,
-  groupOf,
-  matchRoutes,
-  type AlertGroup,
-  type Route,
-  type RouteOptions,
-  type RouteSpec,
-} from './routing/route.ts';
-export {
-  type InclusiveRange,
-  type NamedTimeIntervals,
-  type TimeInterval,
-  type TimeRange,
-} from './times/time-interval.ts';
-export { TimeZone, type WallTime } from './times/time-zone.ts';
-export { patternSizeProblem } from '@tandem/prometheus/series';
+} from './silences/silence.ts';

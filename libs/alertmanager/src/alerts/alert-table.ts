@@ -1,8 +1,7 @@
-import { isResolved, type Alert } from './alert.ts';
-import { receiveAgain } from './merge-alerts.ts';
+import { type Alert, isResolved, receiveAgain } from './alert.ts';
 
 /** The result of applying one log record to the table. */
-export interface FoldedAlert {
+export interface AppliedAlert {
   /** The alert's state after the record. */
   readonly alert: Alert;
   /**
@@ -20,22 +19,22 @@ export class AlertTable {
   /** The state in the log, by fingerprint. */
   readonly #logged = new Map<string, Alert>();
   /** Alerts received here and not yet read back, by fingerprint. They are already merged with the state in the log. */
-  readonly #ahead = new Map<string, Alert>();
+  readonly #pending = new Map<string, Alert>();
 
   get size(): number {
-    let onlyAhead = 0;
-    for (const fingerprint of this.#ahead.keys()) if (!this.#logged.has(fingerprint)) onlyAhead += 1;
-    return this.#logged.size + onlyAhead;
+    let onlyPending = 0;
+    for (const fingerprint of this.#pending.keys()) if (!this.#logged.has(fingerprint)) onlyPending += 1;
+    return this.#logged.size + onlyPending;
   }
 
   get(fingerprint: string): Alert | undefined {
-    return this.#ahead.get(fingerprint) ?? this.#logged.get(fingerprint);
+    return this.#pending.get(fingerprint) ?? this.#logged.get(fingerprint);
   }
 
   /** Yields every alert with its fingerprint. */
   *entries(): IterableIterator<readonly [string, Alert]> {
-    for (const [fingerprint, alert] of this.#logged) yield [fingerprint, this.#ahead.get(fingerprint) ?? alert];
-    for (const entry of this.#ahead) if (!this.#logged.has(entry[0])) yield entry;
+    for (const [fingerprint, alert] of this.#logged) yield [fingerprint, this.#pending.get(fingerprint) ?? alert];
+    for (const entry of this.#pending) if (!this.#logged.has(entry[0])) yield entry;
   }
 
   /**
@@ -46,25 +45,32 @@ export class AlertTable {
    */
   received(fingerprint: string, alert: Alert, nowMs: number): Alert | undefined {
     const known = this.get(fingerprint);
-    const merged = again(known, alert, nowMs);
-    if (known !== undefined && tellsTheSame(known, merged)) return undefined;
-    this.#ahead.set(fingerprint, merged);
+    const merged = mergeReusingStrings(known, alert, nowMs);
+    if (known !== undefined && isSameState(known, merged)) return undefined;
+    this.#pending.set(fingerprint, merged);
     return merged;
   }
 
   /** Returns the state that has yet to be read back from the log, if any. */
   ahead(fingerprint: string): Alert | undefined {
-    return this.#ahead.get(fingerprint);
+    return this.#pending.get(fingerprint);
   }
 
   /** Applies a log record. Its append time counts as the time the alert was received. */
-  apply(fingerprint: string, record: Alert, appendedAtMs: number): FoldedAlert {
-    const alert = again(this.#logged.get(fingerprint), { ...record, updatedAtMs: appendedAtMs }, appendedAtMs);
+  apply(fingerprint: string, record: Alert, appendedAtMs: number): AppliedAlert {
+    const alert = mergeReusingStrings(
+      this.#logged.get(fingerprint),
+      { ...record, updatedAtMs: appendedAtMs },
+      appendedAtMs,
+    );
     this.#logged.set(fingerprint, alert);
-    const ahead = this.#ahead.get(fingerprint);
+    const ahead = this.#pending.get(fingerprint);
     if (ahead !== undefined)
-      this.#comeBack(fingerprint, again(alert, { ...ahead, updatedAtMs: appendedAtMs }, appendedAtMs));
-    return { alert: this.get(fingerprint) ?? alert, isWhole: tellsTheSame(alert, record) };
+      this.#updatePending(
+        fingerprint,
+        mergeReusingStrings(alert, { ...ahead, updatedAtMs: appendedAtMs }, appendedAtMs),
+      );
+    return { alert: this.get(fingerprint) ?? alert, isWhole: isSameState(alert, record) };
   }
 
   /**
@@ -76,42 +82,42 @@ export class AlertTable {
   forget(fingerprint: string, appendedAtMs: number): boolean {
     const alert = this.get(fingerprint);
     if (alert !== undefined && !isResolved(alert, appendedAtMs)) return false;
-    this.#ahead.delete(fingerprint);
+    this.#pending.delete(fingerprint);
     return this.#logged.delete(fingerprint) || alert !== undefined;
   }
 
   /** A pending alert counts as read back once the log holds the same state, whichever instance wrote it. */
-  #comeBack(fingerprint: string, ahead: Alert): void {
+  #updatePending(fingerprint: string, ahead: Alert): void {
     const logged = this.#logged.get(fingerprint);
-    if (logged !== undefined && tellsTheSame(logged, ahead)) this.#ahead.delete(fingerprint);
-    else this.#ahead.set(fingerprint, ahead);
+    if (logged !== undefined && isSameState(logged, ahead)) this.#pending.delete(fingerprint);
+    else this.#pending.set(fingerprint, ahead);
   }
 }
 
 /** Merges a repeated alert and reuses its unchanged strings, since usually only the timestamps differ. */
-function again(known: Alert | undefined, alert: Alert, nowMs: number): Alert {
+function mergeReusingStrings(known: Alert | undefined, alert: Alert, nowMs: number): Alert {
   const received = receiveAgain(known, alert, nowMs);
   if (known === undefined) return received;
   const { labels, annotations, generatorUrl } = known;
   return {
     ...received,
     labels,
-    annotations: isSameText(annotations, received.annotations) ? annotations : received.annotations,
+    annotations: isSameAnnotations(annotations, received.annotations) ? annotations : received.annotations,
     generatorUrl: generatorUrl === received.generatorUrl ? generatorUrl : received.generatorUrl,
   };
 }
 
-function tellsTheSame(one: Alert, other: Alert): boolean {
+function isSameState(one: Alert, other: Alert): boolean {
   return (
     one.startsAtMs === other.startsAtMs &&
     one.endsAtMs === other.endsAtMs &&
     one.timeout === other.timeout &&
     one.generatorUrl === other.generatorUrl &&
-    isSameText(one.annotations, other.annotations)
+    isSameAnnotations(one.annotations, other.annotations)
   );
 }
 
-function isSameText(one: Alert['annotations'], other: Alert['annotations']): boolean {
+function isSameAnnotations(one: Alert['annotations'], other: Alert['annotations']): boolean {
   if (one === other) return true;
   if (one.size !== other.size) return false;
   for (const [name, value] of one) if (other.get(name) !== value) return false;

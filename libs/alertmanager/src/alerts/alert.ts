@@ -1,4 +1,6 @@
-import { type LabelSet } from '../labels/label-set.ts';
+import { failure, type Outcome, success } from '@tandem/prometheus/series';
+import { isLabelName, type LabelSet, type MatcherMode, sortedNames } from '../labels/label-set.ts';
+import { quote } from '../labels/quote.ts';
 
 /** A stored alert. Times are Unix ms. */
 export interface Alert {
@@ -20,4 +22,101 @@ export interface Alert {
 /** An alert resolves only by reaching its end time. */
 export function isResolved({ endsAtMs }: Pick<Alert, 'endsAtMs'>, nowMs: number): boolean {
   return endsAtMs <= nowMs;
+}
+
+/** An alert as posted to the API. Times are Unix ms. */
+export interface PostedAlert {
+  readonly labels: LabelSet;
+  readonly annotations: LabelSet;
+  readonly startsAtMs?: number | undefined;
+  readonly endsAtMs?: number | undefined;
+  readonly generatorUrl: string;
+}
+
+export interface IntakeSettings {
+  /** `global.resolve_timeout`, the lifetime of an alert that has no end time. */
+  readonly resolveTimeoutMs: number;
+  readonly mode: MatcherMode;
+  /** Labels to drop, so that replicas that add their own name still post the same alert. */
+  readonly dropLabels: ReadonlySet<string>;
+  /** Labels to drop conditionally. The default is none. */
+  readonly dropBeside?: readonly DroppedBeside[];
+}
+
+/** Drops `label` only from alerts that also have the label `beside`. */
+export interface DroppedBeside {
+  readonly label: string;
+  readonly beside: string;
+}
+
+/** Fills in missing times, drops labels and validates a posted alert. Errors match Alertmanager's word for word. */
+export function takeAlert(posted: PostedAlert, nowMs: number, settings: IntakeSettings): Outcome<Alert> {
+  const alert: Alert = {
+    labels: withoutDroppedLabels(posted.labels, settings),
+    annotations: posted.annotations,
+    startsAtMs: posted.startsAtMs ?? posted.endsAtMs ?? nowMs,
+    endsAtMs: posted.endsAtMs ?? nowMs + settings.resolveTimeoutMs,
+    updatedAtMs: nowMs,
+    timeout: posted.endsAtMs === undefined,
+    generatorUrl: posted.generatorUrl,
+  };
+  const problem = validateAlert(alert, settings.mode);
+  return problem === undefined ? success(alert) : failure(problem);
+}
+
+function withoutDroppedLabels(labels: LabelSet, { dropLabels, dropBeside = [] }: IntakeSettings): LabelSet {
+  const dropped = new Set(dropLabels);
+  for (const { label, beside } of dropBeside) {
+    if ((labels.get(beside) ?? '') !== '') dropped.add(label);
+  }
+  return new Map([...labels].filter(([name, value]) => value !== '' && !dropped.has(name)));
+}
+
+function validateAlert({ labels, annotations, startsAtMs, endsAtMs }: Alert, mode: MatcherMode): string | undefined {
+  if (endsAtMs < startsAtMs) return 'start time must be before end time';
+  if (labels.size === 0) return 'at least one label pair required';
+  const invalidLabel = invalidPair(labels, mode);
+  if (invalidLabel !== undefined) return `invalid label set: ${invalidLabel}`;
+  const invalidAnnotation = invalidPair(annotations, mode);
+  return invalidAnnotation === undefined ? undefined : `invalid annotations: ${invalidAnnotation}`;
+}
+
+function invalidPair(pairs: LabelSet, mode: MatcherMode): string | undefined {
+  for (const name of sortedNames(pairs)) {
+    if (!isLabelName(name, mode)) return `invalid name ${quote(name)}`;
+    const value = pairs.get(name) ?? '';
+    if (/\p{Cs}/u.test(value)) return `invalid value ${quote(value)}`;
+  }
+  return undefined;
+}
+
+/**
+ * Merges a received alert with the stored one if their time ranges overlap, and replaces the stored one otherwise.
+ *
+ * @param nowMs the receive time in log time, which decides whether either alert is resolved
+ */
+export function receiveAgain(old: Alert | undefined, received: Alert, nowMs: number): Alert {
+  return old !== undefined && overlap(old, received) ? mergeAlerts(old, received, nowMs) : received;
+}
+
+/** Checks whether the new alert starts or ends strictly inside the old one. */
+function overlap(old: Alert, received: Alert): boolean {
+  const within = (timeMs: number): boolean => timeMs > old.startsAtMs && timeMs < old.endsAtMs;
+  return within(received.endsAtMs) || within(received.startsAtMs);
+}
+
+/** Takes the more recently updated alert and gives it the earlier start time. */
+export function mergeAlerts(one: Alert, other: Alert, nowMs: number): Alert {
+  const [older, younger] = other.updatedAtMs < one.updatedAtMs ? [other, one] : [one, other];
+  return {
+    ...younger,
+    startsAtMs: Math.min(older.startsAtMs, younger.startsAtMs),
+    endsAtMs: olderEndWins(older, younger, nowMs) ? older.endsAtMs : younger.endsAtMs,
+  };
+}
+
+/** The older alert's later end wins if both are resolved, or if the younger one fires and that end was explicit. */
+function olderEndWins(older: Alert, younger: Alert, nowMs: number): boolean {
+  if (older.endsAtMs <= younger.endsAtMs) return false;
+  return isResolved(younger, nowMs) ? isResolved(older, nowMs) : !older.timeout;
 }

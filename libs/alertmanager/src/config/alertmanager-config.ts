@@ -1,16 +1,12 @@
-import { always, given, struct, type StructOf } from '../go-yaml/struct.ts';
-import { type Decoding } from '../go-yaml/decoding.ts';
 import { list, optionalStruct, texts } from '../go-yaml/collections.ts';
-
-import { endAddresses, inheritAll } from './inherit.ts';
+import { type Decoding } from '../go-yaml/decoding.ts';
+import { always, given, struct, type StructOf } from '../go-yaml/struct.ts';
+import { addTrailingSlashes, inheritAll } from './inherit.ts';
 import { receiver, type ReceiverConfig } from './receivers/receiver.ts';
-import { checkGlobal } from './schema/check-global.ts';
 import { eventRecorder, type EventRecorderConfig } from './schema/event-recorder.ts';
-import { globalConfig, type GlobalConfig } from './schema/global.ts';
-import { inhibitRule, type InhibitRuleConfig } from './schema/inhibit-rule.ts';
+import { checkGlobal, type GlobalConfig, globalConfig } from './schema/global.ts';
 import { muteIntervals, namedIntervals, type NamedIntervalsConfig } from './schema/intervals.ts';
-import { checkRouting } from './schema/check-routing.ts';
-import { route, type RouteConfig } from './schema/route.ts';
+import { inhibitRule, type InhibitRuleConfig, route, type RouteConfig } from './schema/route.ts';
 import { tracing, type TracingConfig } from './schema/tracing.ts';
 
 const fields = {
@@ -47,17 +43,82 @@ export interface AlertmanagerConfig {
 export const configFile = struct({
   name: 'the configuration',
   fields,
-  finish: (value, _refuse, decoding) => completed(value, decoding),
+  finish: (value, _refuse, decoding) => resolveAndValidate(value, decoding),
 });
 
-function completed(value: ConfigFile, decoding: Decoding): ConfigFile {
+function resolveAndValidate(value: ConfigFile, decoding: Decoding): ConfigFile {
   const written = value.global ?? globalConfig.initial();
   checkGlobal(written, (message, key) => decoding.fail(decoding.positionOf(written, key), message));
-  const global = endAddresses(written, value.receivers);
+  const global = addTrailingSlashes(written, value.receivers);
   const receivers = inheritAll(value.receivers, {
     global,
-    lacking: (integration, message) => decoding.fail(decoding.positionOf(integration), message),
+    reportMissing: (integration, message) => decoding.fail(decoding.positionOf(integration), message),
   });
   checkRouting(value, decoding);
   return { ...value, global, receivers };
+}
+
+/** Rejects duplicate names, undefined names and a root route that does not match every alert. */
+function checkRouting(file: ConfigFile, decoding: Decoding): void {
+  const receivers = uniqueNames(file.receivers, 'notification config name', decoding);
+  const { mute_time_intervals: mute, time_intervals: others } = file;
+  const muting = uniqueNames(mute, 'mute time interval', decoding);
+  const intervals = uniqueNames(others, 'time interval', decoding, muting);
+  const root = file.route;
+  if (root === undefined) {
+    decoding.fail({ line: 1, column: 1 }, 'no routes provided');
+    return;
+  }
+  checkRoot(root, decoding);
+  checkNames(root, receivers, intervals, decoding);
+}
+
+function uniqueNames(
+  named: readonly { readonly name: string }[],
+  what: string,
+  decoding: Decoding,
+  taken: ReadonlySet<string> = new Set(),
+): ReadonlySet<string> {
+  const names = new Set(taken);
+  for (const one of named) {
+    if (names.has(one.name)) decoding.fail(decoding.positionOf(one, 'name'), `${what} "${one.name}" is not unique`);
+    names.add(one.name);
+  }
+  return names;
+}
+
+function checkRoot(root: RouteConfig, decoding: Decoding): void {
+  const refuse = (key: keyof RouteConfig, message: string): void => {
+    decoding.fail(decoding.positionOf(root, key), message);
+  };
+  if (root.receiver === '') refuse('receiver', 'root route must specify a default receiver');
+  for (const key of ['match', 'match_re'] as const) {
+    if (root[key].size > 0) refuse(key, 'root route must not have any matchers');
+  }
+  if (root.matchers.length > 0) refuse('matchers', 'root route must not have any matchers');
+  if (root.mute_time_intervals.length > 0) {
+    refuse('mute_time_intervals', 'root route must not have any mute time intervals');
+  }
+  if (root.active_time_intervals.length > 0) {
+    refuse('active_time_intervals', 'root route must not have any active time intervals');
+  }
+  if (root.continue) refuse('continue', 'cannot have continue in root route');
+}
+
+function checkNames(
+  route: RouteConfig,
+  receivers: ReadonlySet<string>,
+  intervals: ReadonlySet<string>,
+  decoding: Decoding,
+): void {
+  for (const child of route.routes) checkNames(child, receivers, intervals, decoding);
+  if (route.receiver !== '' && !receivers.has(route.receiver)) {
+    const message = `undefined receiver "${route.receiver}" used in route`;
+    decoding.fail(decoding.positionOf(route, 'receiver'), message);
+  }
+  for (const key of ['active_time_intervals', 'mute_time_intervals'] as const) {
+    for (const name of route[key].filter((one) => !intervals.has(one))) {
+      decoding.fail(decoding.positionOf(route, key), `undefined time interval "${name}" used in route`);
+    }
+  }
 }

@@ -1,15 +1,12 @@
-import { type MatcherMode } from '../labels/label-name.ts';
-import { anyValue, type AnyValue } from '../go-yaml/any-value.ts';
-import { Decoding, isNull, ReadingStopped } from '../go-yaml/decoding.ts';
+import { anyValue, type AnyValue } from '../go-yaml/collections.ts';
+import { Decoding, FAILED, isNull, ReadingStopped } from '../go-yaml/decoding.ts';
 import { emitYaml } from '../go-yaml/emit.ts';
-import { FAILED } from '../go-yaml/type.ts';
-import { type Problem } from '../go-yaml/problem.ts';
+import { type Problem, type YamlNode } from '../go-yaml/node.ts';
 import { readDocument } from '../go-yaml/read-document.ts';
-import { type YamlNode } from '../go-yaml/node.ts';
-
-import { configFile, type AlertmanagerConfig } from './alertmanager-config.ts';
-import { withMailHeaders } from './inherit.ts';
-import { resolvePaths, type ResolvePath } from './paths.ts';
+import { type MatcherMode } from '../labels/label-set.ts';
+import { type AlertmanagerConfig, configFile } from './alertmanager-config.ts';
+import { withEmailHeaders } from './inherit.ts';
+import { type ResolvePath, resolvePaths } from './paths.ts';
 import { globalConfig } from './schema/global.ts';
 
 export interface ReadOptions {
@@ -29,9 +26,9 @@ const START = { line: 1, column: 1 };
 /** Parses and validates an alertmanager.yml the way Alertmanager 0.34 does. */
 export function readAlertmanagerConfig(text: string, options: ReadOptions = {}): ConfigOutcome {
   const document = readDocument(text);
-  if (!document.ok) return refused([document.problem]);
+  if (!document.ok) return invalid([document.problem]);
   if (document.root === undefined || isNull(document.root)) {
-    return refused([{ ...START, message: 'no route provided in config' }]);
+    return invalid([{ ...START, message: 'no route provided in config' }]);
   }
   const decoding = new Decoding(options.mode ?? 'default');
   decoding.warnings.push(...(document.warnings ?? []));
@@ -39,7 +36,7 @@ export function readAlertmanagerConfig(text: string, options: ReadOptions = {}):
     return readRoot(document.root, decoding, options.resolvePath);
   } catch (stopped) {
     if (!(stopped instanceof ReadingStopped)) throw stopped;
-    return refused([...decoding.problems, { ...stopped.at, message: stopped.message }]);
+    return invalid([...decoding.problems, { ...stopped.at, message: stopped.message }]);
   }
 }
 
@@ -60,22 +57,22 @@ export function readAnyValue(text: string): AnyValue | undefined {
 
 function readRoot(root: YamlNode, decoding: Decoding, resolve: ResolvePath | undefined): ConfigOutcome {
   const value = decoding.read(configFile, root, configFile.zero());
-  if (value === FAILED || value.route === undefined) return refused(decoding.problems);
+  if (value === FAILED || value.route === undefined) return invalid(decoding.problems);
   const config: AlertmanagerConfig = {
     ...value,
     global: value.global ?? globalConfig.initial(),
     route: value.route,
-    receivers: withMailHeaders(value.receivers, value.route),
+    receivers: withEmailHeaders(value.receivers, value.route),
   };
   const resolved = resolve === undefined ? config : resolvePaths(config, resolve);
-  return { ok: true, config: resolved, warnings: inOrder(decoding.warnings) };
+  return { ok: true, config: resolved, warnings: inFileOrder(decoding.warnings) };
 }
 
-function refused(problems: readonly Problem[]): ConfigOutcome {
-  return { ok: false, problems: inOrder(problems) };
+function invalid(problems: readonly Problem[]): ConfigOutcome {
+  return { ok: false, problems: inFileOrder(problems) };
 }
 
-function inOrder(problems: readonly Problem[]): readonly Problem[] {
+function inFileOrder(problems: readonly Problem[]): readonly Problem[] {
   return problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
 }
 

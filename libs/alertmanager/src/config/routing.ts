@@ -1,8 +1,7 @@
-import { anchored, createMatcher, type Matcher, type MatchType } from '../matchers/matcher.ts';
-import { type InhibitRule } from '../inhibition/inhibitor.ts';
-import { type NamedTimeIntervals } from '../times/time-interval.ts';
+import { anchored, createMatcher, type Matcher, type MatchType } from '@tandem/prometheus/series';
+import { type InhibitRule } from '../alerts/inhibitor.ts';
 import { type RouteSpec } from '../routing/route.ts';
-
+import { type NamedTimeIntervals } from '../routing/time-intervals.ts';
 import { type AlertmanagerConfig } from './alertmanager-config.ts';
 import { type NamedIntervalsConfig } from './schema/intervals.ts';
 import { ALL_LABELS, type RouteConfig } from './schema/route.ts';
@@ -40,16 +39,16 @@ function allMatchers(
   matchers: readonly Matcher[],
 ): readonly Matcher[] {
   return [
-    ...[...values].map(([name, value]) => known('=', name, value)),
+    ...[...values].map(([name, value]) => mustCreateMatcher('=', name, value)),
     // These appear anchored in a route's key.
-    ...[...expressions].map(([name, value]) => known('=~', name, anchored(value))),
+    ...[...expressions].map(([name, value]) => mustCreateMatcher('=~', name, anchored(value))),
     ...matchers,
   ];
 }
 
-function known(type: MatchType, name: string, value: string): Matcher {
+function mustCreateMatcher(type: MatchType, name: string, value: string): Matcher {
   const matcher = createMatcher(type, name, value);
-  if (!matcher.ok) throw new Error(`cannot read the matcher of ${name}, which was checked: ${matcher.error}`);
+  if (!matcher.ok) throw new Error(`cannot compile the validated matcher for ${name}: ${matcher.error}`);
   return matcher.value;
 }
 

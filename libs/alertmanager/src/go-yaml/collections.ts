@@ -1,10 +1,8 @@
-import { compareKeys } from './compare-keys.ts';
-import { type Decoding } from './decoding.ts';
-import { emitLiteral, emitText } from './emitted.ts';
-import { follow, isMergeKey, type MapNode } from './node.ts';
-import { text, textOf } from './scalars.ts';
-import { mergedMaps, type Fields, type StructOf, type StructType } from './struct.ts';
-import { FAILED, type Type } from './type.ts';
+import { type Decoding, FAILED, type Failed, type Type } from './decoding.ts';
+import { emitLiteral, type Emitted, emitText } from './emit.ts';
+import { isMergeKey, type MapNode, resolveAlias, type ScalarNode, type YamlNode } from './node.ts';
+import { formatFloat, resolveNode, text, textOf } from './scalars.ts';
+import { type Fields, mergedMaps, type StructOf, type StructType } from './struct.ts';
 
 /** Works like a Go pointer. A null or missing value is `undefined`, while an empty value counts as set. */
 export function optional<T>(type: Type<T>): Type<T | undefined> {
@@ -45,18 +43,18 @@ export function list<T>(item: Type<T>): Type<readonly T[]> {
 
 /** A list that rejects null items, such as a bare `- `, with the message `missing`. */
 export function listOf<T>(item: Type<T>, missing: string): Type<readonly T[]> {
-  const whole = list(optional(item));
+  const nullableList = list(optional(item));
   return {
-    name: whole.name,
+    name: nullableList.name,
     zero: () => [],
     isZero: (value) => value.length === 0,
     decode: (node, decoding) => {
-      const values = whole.decode(node, decoding, []);
+      const values = nullableList.decode(node, decoding, []);
       if (values === FAILED) return FAILED;
-      const there = values.filter((value) => value !== undefined);
-      return there.length === values.length ? there : decoding.fail(node.at, missing);
+      const present = values.filter((value) => value !== undefined);
+      return present.length === values.length ? present : decoding.fail(node.at, missing);
     },
-    encode: (value) => whole.encode(value),
+    encode: (value) => nullableList.encode(value),
   };
 }
 
@@ -70,7 +68,7 @@ export function mapOf<T>(item: Type<T>): Type<ReadonlyMap<string, T>> {
     decode: (node, decoding) => {
       if (node.kind !== 'map') return decoding.mismatch(node, name);
       const values = new Map<string, T>();
-      fill(values, node, item, decoding);
+      decodeEntries(values, node, item, decoding);
       return values;
     },
     encode: (value) => ({
@@ -82,13 +80,13 @@ export function mapOf<T>(item: Type<T>): Type<ReadonlyMap<string, T>> {
   };
 }
 
-function fill<T>(values: Map<string, T>, node: MapNode, item: Type<T>, decoding: Decoding): void {
+function decodeEntries<T>(values: Map<string, T>, node: MapNode, item: Type<T>, decoding: Decoding): void {
   for (const { key, value } of node.entries) {
     if (isMergeKey(key)) {
-      for (const merged of mergedMaps(value, decoding)) fill(values, merged, item, decoding);
+      for (const merged of mergedMaps(value, decoding)) decodeEntries(values, merged, item, decoding);
       continue;
     }
-    const name = textOf(follow(key), decoding, 'a string');
+    const name = textOf(resolveAlias(key), decoding, 'a string');
     if (name === FAILED) continue;
     const one = decoding.read(item, value, item.zero());
     if (one === FAILED) continue;
@@ -100,3 +98,123 @@ function fill<T>(values: Map<string, T>, node: MapNode, item: Type<T>, decoding:
 export const textMap: Type<ReadonlyMap<string, string>> = mapOf(text);
 
 export const texts: Type<readonly string[]> = list(text);
+
+/** A free-form value. Integers are bigints, floats are numbers and timestamps stay strings. */
+export type AnyValue = null | boolean | bigint | number | string | readonly AnyValue[] | AnyMap;
+
+export type AnyMap = ReadonlyMap<AnyKey, AnyValue>;
+
+export type AnyKey = null | boolean | bigint | number | string;
+
+/** The type of free-form settings such as payloads, details, custom fields and claims. */
+export const anyValue: Type<AnyValue> = {
+  name: 'a value',
+  zero: () => null,
+  isZero: (value) => value === null,
+  decode: (node, decoding) => {
+    if (node.kind === 'scalar') return scalarValue(node);
+    if (node.kind === 'list') {
+      return node.items.map((item) => decoding.read(anyValue, item, null)).filter((value) => value !== FAILED);
+    }
+    const values = new Map<AnyKey, AnyValue>();
+    decodeAnyEntries(values, node, decoding);
+    return values;
+  },
+  encode: emitAny,
+};
+
+function decodeAnyEntries(values: Map<AnyKey, AnyValue>, node: MapNode, decoding: Decoding): void {
+  for (const { key, value } of node.entries) {
+    if (isMergeKey(key)) {
+      for (const merged of mergedMaps(value, decoding)) decodeAnyEntries(values, merged, decoding);
+      continue;
+    }
+    const name = keyOf(key, decoding);
+    const one = decoding.read(anyValue, value, null);
+    if (name === FAILED || one === FAILED) continue;
+    if (values.has(name)) decoding.fail(value.at, `key ${JSON.stringify(String(name))} already set in map`);
+    else values.set(name, one);
+  }
+}
+
+function keyOf(key: YamlNode, decoding: Decoding): AnyKey | Failed {
+  const node = resolveAlias(key);
+  return node.kind === 'scalar' ? scalarValue(node) : decoding.fail(key.at, 'invalid map key');
+}
+
+function scalarValue(node: ScalarNode): AnyKey {
+  const resolved = resolveNode(node);
+  if (resolved.tag === '!!null') return null;
+  return 'value' in resolved ? resolved.value : node.text;
+}
+
+function emitAny(value: AnyValue): Emitted {
+  if (typeof value === 'string') return emitText(value);
+  if (typeof value === 'number') return { kind: 'scalar', text: formatFloat(value), as: 'literal' };
+  if (value === null || typeof value !== 'object') return emitLiteral(value);
+  if (value instanceof Map) return emitMap(value as AnyMap);
+  return { kind: 'list', items: (value as readonly AnyValue[]).map(emitAny) };
+}
+
+function emitMap(value: AnyMap): Emitted {
+  const entries = [...value].toSorted(([a], [b]) => compareAnyKeys(a, b));
+  return { kind: 'map', entries: entries.map(([key, one]) => ({ key: emitAny(key), value: emitAny(one) })) };
+}
+
+/** The sort order of keys that cannot be compared numerically. `object` is null. */
+const KINDS: readonly string[] = ['boolean', 'bigint', 'number', 'object', 'string'];
+
+/** Sorts numbers and booleans by value, followed by null and then strings. */
+function compareAnyKeys(a: AnyKey, b: AnyKey): number {
+  if (typeof a === 'string' && typeof b === 'string') return compareKeys(a, b);
+  const kinds = KINDS.indexOf(typeof a) - KINDS.indexOf(typeof b);
+  if (a === null || b === null || typeof a === 'string' || typeof b === 'string') return kinds;
+  return Number(a) - Number(b) || kinds;
+}
+
+const LETTER = /^\p{L}$/u;
+const DIGIT = /^\p{Nd}$/u;
+
+/** Orders map keys like yaml.v2. Letters come after other characters, and runs of digits compare by value. */
+function compareKeys(a: string, b: string): number {
+  const [left, right] = [Array.from(a), Array.from(b)];
+  for (let at = 0; at < left.length && at < right.length; at++) {
+    const [x = '', y = ''] = [left[at], right[at]];
+    if (x !== y) return compareAt(left, right, at);
+  }
+  return left.length - right.length;
+}
+
+function compareAt(left: readonly string[], right: readonly string[], at: number): number {
+  const [x, y] = [left[at] ?? '', right[at] ?? ''];
+  const [letterX, letterY] = [LETTER.test(x), LETTER.test(y)];
+  if (letterX && letterY) return code(x) - code(y);
+  if (letterX !== letterY) return letterY ? -1 : 1;
+  return compareNumbers(left, right, at) || code(x) - code(y);
+}
+
+function compareNumbers(left: readonly string[], right: readonly string[], at: number): number {
+  // A zero is significant once the number has had a non-zero digit.
+  const zero = left[at] === '0' || right[at] === '0';
+  const begun = zero && numberBegan(left, at) ? '1' : '0';
+  const [m, n] = [begun + digits(left, at), begun + digits(right, at)];
+  const difference = BigInt(m) - BigInt(n);
+  return difference === 0n ? m.length - n.length : Number(difference > 0n) * 2 - 1;
+}
+
+function numberBegan(text: readonly string[], at: number): boolean {
+  for (let index = at - 1; index >= 0 && DIGIT.test(text[index] ?? ''); index--) {
+    if (text[index] !== '0') return true;
+  }
+  return false;
+}
+
+function digits(text: readonly string[], at: number): string {
+  let end = at;
+  while (end < text.length && /^\d$/.test(text[end] ?? '')) end++;
+  return text.slice(at, end).join('');
+}
+
+function code(character: string): number {
+  return character.codePointAt(0) ?? 0;
+}

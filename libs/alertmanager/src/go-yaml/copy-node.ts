@@ -1,6 +1,6 @@
 import { ReadingStopped } from './decoding.ts';
-import { type Emitted, type EmittedEntry, type EmittedMap, emitText } from './emitted.ts';
-import { follow, isMergeKey, type MapNode, type YamlNode } from './node.ts';
+import { type Emitted, type EmittedEntry, type EmittedMap, emitText } from './emit.ts';
+import { isMergeKey, type MapNode, resolveAlias, type YamlNode } from './node.ts';
 
 /**
  * Copies a node so that it can be written again, with aliases and merge keys resolved.
@@ -8,7 +8,7 @@ import { follow, isMergeKey, type MapNode, type YamlNode } from './node.ts';
  * @throws {ReadingStopped} if a mapping has a duplicate key
  */
 export function copyNode(node: YamlNode): Emitted {
-  const read = follow(node);
+  const read = resolveAlias(node);
   if (read.kind === 'list') return { kind: 'list', items: read.items.map(copyNode) };
   if (read.kind === 'map') return copyMap(read);
   const isLiteral = read.plain && read.tag === undefined;
@@ -33,12 +33,12 @@ function copyMap({ entries }: MapNode): EmittedMap {
 }
 
 function mergedEntries(node: YamlNode): readonly EmittedEntry[] {
-  const read = follow(node);
+  const read = resolveAlias(node);
   if (read.kind === 'list') return read.items.flatMap(mergedEntries);
   return read.kind === 'map' ? copyMap(read).entries : [];
 }
 
 function textOf(node: YamlNode): string {
-  const read = follow(node);
+  const read = resolveAlias(node);
   return read.kind === 'scalar' ? read.text : '';
 }

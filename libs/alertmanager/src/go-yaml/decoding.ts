@@ -1,13 +1,11 @@
-import { type MatcherMode } from '../labels/label-name.ts';
-
-import { isMergeKey, type Position, type YamlNode } from './node.ts';
-import { type Problem } from './problem.ts';
+import { type MatcherMode } from '../labels/label-set.ts';
+import { type Emitted } from './emit.ts';
+import { isMergeKey, type Position, type Problem, type YamlNode } from './node.ts';
 import { resolveScalar } from './resolve-scalar.ts';
-import { FAILED, type Failed, type Type } from './type.ts';
 
 /** These node counts are yaml.v2's. The alias ratio is only checked above the first two. */
-const FREE_ALIASED = 100;
-const FREE_NODES = 1000;
+const MIN_CHECKED_ALIASES = 100;
+const MIN_CHECKED_NODES = 1000;
 const LARGE_NODES = 400_000;
 const HUGE_NODES = 4_000_000;
 /** This is deeper than any real configuration and well within the call stack. */
@@ -44,12 +42,12 @@ export class Decoding {
     this.#count(node.at);
     if (this.#depth >= MAX_DEPTH) throw new ReadingStopped(node.at, TOO_DEEP);
     this.#depth++;
-    const value = this.#readBelow(type, node, current);
+    const value = this.#decode(type, node, current);
     this.#depth--;
     return value;
   }
 
-  #readBelow<T>(type: Type<T>, node: YamlNode, current: T): T | Failed {
+  #decode<T>(type: Type<T>, node: YamlNode, current: T): T | Failed {
     if (node.kind === 'alias') {
       this.#aliasDepth++;
       const value = this.read(type, node.target, current);
@@ -90,14 +88,14 @@ export class Decoding {
   #count(at: Position): void {
     this.#read++;
     if (this.#aliasDepth > 0) this.#aliased++;
-    if (this.#aliased <= FREE_ALIASED || this.#read <= FREE_NODES) return;
-    if (this.#aliased / this.#read > allowedShare(this.#read)) {
+    if (this.#aliased <= MIN_CHECKED_ALIASES || this.#read <= MIN_CHECKED_NODES) return;
+    if (this.#aliased / this.#read > allowedAliasRatio(this.#read)) {
       throw new ReadingStopped(at, 'yaml: document contains excessive aliasing');
     }
   }
 }
 
-function allowedShare(read: number): number {
+function allowedAliasRatio(read: number): number {
   if (read <= LARGE_NODES) return 0.99;
   if (read >= HUGE_NODES) return 0.1;
   return 0.99 - (0.89 * (read - LARGE_NODES)) / (HUGE_NODES - LARGE_NODES);
@@ -127,4 +125,21 @@ function describe(node: Exclude<YamlNode, { kind: 'alias' }>): string {
   if (node.kind === 'list') return '!!seq';
   const tag = node.tag ?? (node.plain ? resolveScalar(node.text).tag : '!!str');
   return `${tag} \`${node.text.length > 10 ? `${node.text.slice(0, 7)}...` : node.text}\``;
+}
+
+/** Marks a value that failed to decode. The reason is in `Decoding.problems`. */
+export const FAILED: unique symbol = Symbol('failed');
+export type Failed = typeof FAILED;
+
+/** Describes how a value is decoded and encoded. */
+export interface Type<T> {
+  /** The name used in error messages, such as `a list`. */
+  readonly name: string;
+  /** Returns the value used for null and for unset fields. */
+  zero(): T;
+  /** Decides whether an `omitEmpty` field omits the value. */
+  isZero(value: T): boolean;
+  /** Decodes a non-null node. `current` is the field's value so far, usually its default. */
+  decode(node: Exclude<YamlNode, { kind: 'alias' }>, decoding: Decoding, current: T): T | Failed;
+  encode(value: T): Emitted;
 }

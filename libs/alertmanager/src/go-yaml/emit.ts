@@ -1,9 +1,6 @@
 import { Buffer } from 'node:buffer';
-
-import { type Emitted, type EmittedEntry, type EmittedList, type EmittedMap, type EmittedScalar } from './emitted.ts';
-import { INDENT, LineWriter } from './line-writer.ts';
 import { styleOfText } from './scalar-style.ts';
-import { writeBlock, writeDoubleQuoted, writePlain, writeSingleQuoted, type ScalarContext } from './write-scalar.ts';
+import { INDENT, LineWriter, writeBlock, writeDoubleQuoted, writePlain, writeSingleQuoted } from './write-scalar.ts';
 
 /** Longer keys are written with an explicit `?`. */
 const SIMPLE_KEY_BYTES = 128;
@@ -17,14 +14,14 @@ export function emitYaml(value: Emitted): string {
   return emitter.document(value);
 }
 
-interface Place {
+interface NodeContext {
   readonly parent: 'root' | 'list' | 'map';
   readonly simpleKey: boolean;
 }
 
-const IN_LIST: Place = { parent: 'list', simpleKey: false };
-const AS_VALUE: Place = { parent: 'map', simpleKey: false };
-const AS_KEY: Place = { parent: 'map', simpleKey: true };
+const IN_LIST: NodeContext = { parent: 'list', simpleKey: false };
+const AS_VALUE: NodeContext = { parent: 'map', simpleKey: false };
+const AS_KEY: NodeContext = { parent: 'map', simpleKey: true };
 
 class Emitter {
   readonly #writer = new LineWriter();
@@ -43,43 +40,43 @@ class Emitter {
     return this.#writer.text;
   }
 
-  #node(value: Emitted, place: Place): void {
-    if (value.kind === 'scalar') this.#scalar(value, place);
-    else if (value.kind === 'list') this.#list(value, place);
+  #node(value: Emitted, context: NodeContext): void {
+    if (value.kind === 'scalar') this.#scalar(value, context);
+    else if (value.kind === 'list') this.#list(value, context);
     else this.#map(value);
   }
 
-  #scalar({ text, as }: EmittedScalar, { simpleKey }: Place): void {
-    const context: ScalarContext = { indent: this.#deeper(true), breaks: !simpleKey };
-    const style = as === 'literal' ? 'plain' : styleOfText(text, { flow: this.#flowLevel > 0, simpleKey });
-    if (style === 'plain') writePlain(this.#writer, text, context);
-    else if (style === 'single') writeSingleQuoted(this.#writer, text, context);
-    else if (style === 'double') writeDoubleQuoted(this.#writer, text, context);
-    else writeBlock(this.#writer, text, context);
+  #scalar({ text, as }: EmittedScalar, { simpleKey }: NodeContext): void {
+    const indent = this.#nextIndent(true);
+    const style = as === 'literal' ? 'plain' : styleOfText(text, this.#flowLevel > 0, simpleKey);
+    if (style === 'plain') writePlain(this.#writer, text, indent, !simpleKey);
+    else if (style === 'single') writeSingleQuoted(this.#writer, text, indent, !simpleKey);
+    else if (style === 'double') writeDoubleQuoted(this.#writer, text, indent, !simpleKey);
+    else writeBlock(this.#writer, text, indent);
   }
 
-  #list({ items }: EmittedList, { parent }: Place): void {
-    if (this.#takesFlow() || items.length === 0) {
+  #list({ items }: EmittedList, { parent }: NodeContext): void {
+    if (this.#consumeFlowFlag() || items.length === 0) {
       this.#flowList(items);
       return;
     }
     // A list under a key is not indented, but a list inside a list is.
     const indentless = parent === 'map' && !this.#writer.indention;
-    this.#within(this.#deeper(false, indentless), () => {
+    this.#withIndent(this.#nextIndent(false, indentless), () => {
       for (const item of items) {
         this.#writer.indent(this.#indent);
-        this.#writer.indicator('-', { blankBefore: true, indention: true });
+        this.#writer.indicator('-', { needsSpace: true, indention: true });
         this.#node(item, IN_LIST);
       }
     });
   }
 
   #map({ entries }: EmittedMap): void {
-    if (this.#takesFlow() || entries.length === 0) {
+    if (this.#consumeFlowFlag() || entries.length === 0) {
       this.#flowMap(entries);
       return;
     }
-    this.#within(this.#deeper(false), () => {
+    this.#withIndent(this.#nextIndent(false), () => {
       for (const entry of entries) this.#entry(entry);
     });
   }
@@ -90,17 +87,17 @@ class Emitter {
       this.#node(key, AS_KEY);
       this.#writer.indicator(':');
     } else {
-      this.#writer.indicator('?', { blankBefore: true, indention: true });
+      this.#writer.indicator('?', { needsSpace: true, indention: true });
       this.#node(key, AS_VALUE);
       this.#writer.indent(this.#indent);
-      this.#writer.indicator(':', { blankBefore: true, indention: true });
+      this.#writer.indicator(':', { needsSpace: true, indention: true });
     }
     if (flow !== undefined) this.#flow = flow;
     this.#node(value, AS_VALUE);
   }
 
   #flowList(items: readonly Emitted[]): void {
-    this.#writer.indicator('[', { blankBefore: true, blank: true });
+    this.#writer.indicator('[', { needsSpace: true, blank: true });
     this.#inFlow(() => {
       for (const [index, item] of items.entries()) {
         this.#flowItem(index);
@@ -111,13 +108,13 @@ class Emitter {
   }
 
   #flowMap(entries: readonly EmittedEntry[]): void {
-    this.#writer.indicator('{', { blankBefore: true, blank: true });
+    this.#writer.indicator('{', { needsSpace: true, blank: true });
     this.#inFlow(() => {
       for (const [index, { key, value, flow }] of entries.entries()) {
         this.#flowItem(index);
-        if (!isSimpleKey(key)) this.#writer.indicator('?', { blankBefore: true });
+        if (!isSimpleKey(key)) this.#writer.indicator('?', { needsSpace: true });
         this.#node(key, isSimpleKey(key) ? AS_KEY : AS_VALUE);
-        this.#writer.indicator(':', { blankBefore: !isSimpleKey(key) });
+        this.#writer.indicator(':', { needsSpace: !isSimpleKey(key) });
         if (flow !== undefined) this.#flow = flow;
         this.#node(value, AS_VALUE);
       }
@@ -131,7 +128,7 @@ class Emitter {
   }
 
   #inFlow(write: () => void): void {
-    this.#within(this.#deeper(true), () => {
+    this.#withIndent(this.#nextIndent(true), () => {
       this.#flowLevel++;
       write();
       this.#flowLevel--;
@@ -139,18 +136,18 @@ class Emitter {
   }
 
   /** Returns whether a collection uses flow style, and resets the flag. */
-  #takesFlow(): boolean {
+  #consumeFlowFlag(): boolean {
     const flow = this.#flow;
     this.#flow = false;
     return flow || this.#flowLevel > 0;
   }
 
-  #deeper(flow: boolean, indentless = false): number {
+  #nextIndent(flow: boolean, indentless = false): number {
     if (this.#indent < 0) return flow ? INDENT : 0;
     return indentless ? this.#indent : this.#indent + INDENT;
   }
 
-  #within(indent: number, write: () => void): void {
+  #withIndent(indent: number, write: () => void): void {
     const before = this.#indent;
     this.#indent = indent;
     write();
@@ -162,4 +159,39 @@ function isSimpleKey(key: Emitted): boolean {
   if (key.kind === 'list') return key.items.length === 0;
   if (key.kind === 'map') return key.entries.length === 0;
   return !/[\r\n\u0085\u2028\u2029]/u.test(key.text) && Buffer.byteLength(key.text) <= SIMPLE_KEY_BYTES;
+}
+
+/** A value that is ready to be written as YAML. */
+export type Emitted = EmittedScalar | EmittedList | EmittedMap;
+
+export interface EmittedScalar {
+  readonly kind: 'scalar';
+  readonly text: string;
+  /** A `literal` (number, boolean or null) is never quoted. A `text` is quoted if it would be misread otherwise. */
+  readonly as: 'literal' | 'text';
+}
+
+export interface EmittedList {
+  readonly kind: 'list';
+  readonly items: readonly Emitted[];
+}
+
+export interface EmittedMap {
+  readonly kind: 'map';
+  readonly entries: readonly EmittedEntry[];
+}
+
+export interface EmittedEntry {
+  readonly key: Emitted;
+  readonly value: Emitted;
+  /** Whether the next collection uses flow style. Only struct fields set it. */
+  readonly flow?: boolean;
+}
+
+export function emitText(text: string): EmittedScalar {
+  return { kind: 'scalar', text, as: 'text' };
+}
+
+export function emitLiteral(value: boolean | number | bigint | null): EmittedScalar {
+  return { kind: 'scalar', text: String(value), as: 'literal' };
 }

@@ -43,7 +43,7 @@ export interface MapEntry {
 export type YamlNode = ScalarNode | ListNode | MapNode | AliasNode;
 
 /** Resolves an alias to its target. */
-export function follow(node: YamlNode): Exclude<YamlNode, AliasNode> {
+export function resolveAlias(node: YamlNode): Exclude<YamlNode, AliasNode> {
   let current = node;
   while (current.kind === 'alias') current = current.target;
   return current;
@@ -52,4 +52,9 @@ export function follow(node: YamlNode): Exclude<YamlNode, AliasNode> {
 /** Checks for `<<`, which merges the entries of its value into the mapping. */
 export function isMergeKey(key: YamlNode): boolean {
   return key.kind === 'scalar' && key.text === '<<' && (key.tag === undefined ? key.plain : key.tag === '!!merge');
+}
+
+/** An error or warning at a position in a file. It never contains a secret. */
+export interface Problem extends Position {
+  readonly message: string;
 }

@@ -1,4 +1,6 @@
 import {
+  type Alias,
+  type Document,
   isAlias,
   isMap,
   isScalar,
@@ -6,14 +8,10 @@ import {
   LineCounter,
   parseAllDocuments,
   Scalar,
-  type Alias,
-  type Document,
   type YAMLMap,
 } from 'yaml';
-import { TOO_DEEP } from './decoding.ts';
-
-import { type MapEntry, type Position, type YamlNode } from './node.ts';
-import { type Problem } from './problem.ts';
+import { ReadingStopped, TOO_DEEP } from './decoding.ts';
+import { type MapEntry, type Position, type Problem, type YamlNode } from './node.ts';
 
 const LONG_TAG = 'tag:yaml.org,2002:';
 
@@ -54,19 +52,10 @@ function readFirst(text: string): DocumentOutcome {
   return { ...outcome, warnings: [{ line: lines.linePos(second.range[0]).line, column: 1, message }] };
 }
 
-class Unreadable extends Error {
-  readonly at: Position;
-
-  constructor(at: Position, message: string) {
-    super(message);
-    this.at = at;
-  }
-}
-
 class DocumentReader {
   readonly #document: Document.Parsed;
   readonly #lines: LineCounter;
-  readonly #read = new Map<unknown, YamlNode>();
+  readonly #converted = new Map<unknown, YamlNode>();
   readonly #open = new Set<unknown>();
 
   constructor(document: Document.Parsed, lines: LineCounter) {
@@ -85,31 +74,31 @@ class DocumentReader {
     if (this.#document.contents === null) return { ok: true, root: undefined };
     try {
       return { ok: true, root: this.#node(this.#document.contents, { line: 1, column: 1 }) };
-    } catch (unreadable) {
-      if (!(unreadable instanceof Unreadable)) throw unreadable;
-      return { ok: false, problem: { ...unreadable.at, message: `yaml: ${unreadable.message}` } };
+    } catch (stopped) {
+      if (!(stopped instanceof ReadingStopped)) throw stopped;
+      return { ok: false, problem: { ...stopped.at, message: `yaml: ${stopped.message}` } };
     }
   }
 
   #node(node: unknown, near: Position): YamlNode {
-    const known = this.#read.get(node);
+    const known = this.#converted.get(node);
     if (known !== undefined) return known;
-    const made = this.#make(node, near);
-    if (node !== null) this.#read.set(node, made);
-    return made;
+    const converted = this.#convert(node, near);
+    if (node !== null) this.#converted.set(node, converted);
+    return converted;
   }
 
-  #make(node: unknown, near: Position): YamlNode {
+  #convert(node: unknown, near: Position): YamlNode {
     if (isAlias(node)) return this.#alias(node, near);
     if (isScalar(node)) return this.#scalar(node, near);
     if (!isMap(node) && !isSeq(node)) return { kind: 'scalar', text: '', plain: true, tag: undefined, at: near };
     const at = this.#positionOf(node, near);
     this.#open.add(node);
-    const made: YamlNode = isMap(node)
+    const converted: YamlNode = isMap(node)
       ? { kind: 'map', entries: this.#entries(node, at), at }
       : { kind: 'list', items: node.items.map((item) => this.#node(item, at)), at };
     this.#open.delete(node);
-    return made;
+    return converted;
   }
 
   #entries(map: YAMLMap, near: Position): readonly MapEntry[] {
@@ -128,8 +117,8 @@ class DocumentReader {
   #alias(alias: Alias, near: Position): YamlNode {
     const at = this.#positionOf(alias, near);
     const target = alias.resolve(this.#document);
-    if (target === undefined) throw new Unreadable(at, `unknown anchor '${alias.source}' referenced`);
-    if (this.#open.has(target)) throw new Unreadable(at, `anchor '${alias.source}' value contains itself`);
+    if (target === undefined) throw new ReadingStopped(at, `unknown anchor '${alias.source}' referenced`);
+    if (this.#open.has(target)) throw new ReadingStopped(at, `anchor '${alias.source}' value contains itself`);
     return { kind: 'alias', target: this.#node(target, at), at };
   }
 

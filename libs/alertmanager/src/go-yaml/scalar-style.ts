@@ -2,29 +2,23 @@ import { resolveScalar } from './resolve-scalar.ts';
 
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'block';
 
-export interface ScalarPlace {
-  readonly flow: boolean;
-  /** Whether the scalar is a single-line mapping key. */
-  readonly simpleKey: boolean;
-}
-
 /** YAML 1.1's sexagesimal numbers. yaml.v2 does not parse them, but quotes them for parsers that do. */
 const BASE_60 = /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/;
 
 /** Chooses the style in which yaml.v2 writes a string. */
-export function styleOfText(text: string, place: ScalarPlace): ScalarStyle {
+export function styleOfText(text: string, inFlow: boolean, isSimpleKey: boolean): ScalarStyle {
   const allowed = analyse(text);
   if (text.includes('\n')) {
-    if (place.simpleKey || place.flow || !allowed.block) return 'double';
+    if (isSimpleKey || inFlow || !allowed.block) return 'double';
     return 'block';
   }
   if (resolveScalar(text).tag !== '!!str' || BASE_60.test(text)) return 'double';
-  const plain = place.flow ? allowed.flowPlain : allowed.blockPlain;
+  const plain = inFlow ? allowed.flowPlain : allowed.blockPlain;
   if (plain) return 'plain';
   return allowed.single ? 'single' : 'double';
 }
 
-interface Allowed {
+interface AllowedStyles {
   readonly flowPlain: boolean;
   readonly blockPlain: boolean;
   readonly single: boolean;
@@ -37,12 +31,12 @@ const FIRST_INDICATORS: ReadonlySet<string> = new Set('#,[]{}&*!|>\'"%@`');
 const LATER_FLOW_INDICATORS: ReadonlySet<string> = new Set(',?[]{}');
 
 /** Finds the styles that libyaml's emitter allows for a string. It escapes more characters than YAML requires. */
-function analyse(text: string): Allowed {
+function analyse(text: string): AllowedStyles {
   const characters = Array.from(text);
   const { flow, block } = indicators(text, characters);
-  const special = characters.some((character) => !isPrintable(character)) || pairs(characters, isSpace, isBreak);
-  const single = !special && !pairs(characters, isBreak, isSpace);
-  const plain = single && !isEdged(characters) && !characters.some(isBreak);
+  const special = characters.some((character) => !isPrintable(character)) || hasAdjacent(characters, isSpace, isBreak);
+  const single = !special && !hasAdjacent(characters, isBreak, isSpace);
+  const plain = single && !hasOuterWhitespace(characters) && !characters.some(isBreak);
   return {
     flowPlain: plain && !flow && text !== '',
     blockPlain: plain && !block,
@@ -51,7 +45,7 @@ function analyse(text: string): Allowed {
   };
 }
 
-function isEdged(characters: readonly string[]): boolean {
+function hasOuterWhitespace(characters: readonly string[]): boolean {
   return [characters[0], characters.at(-1)].some((edge) => edge !== undefined && isSpaceOrBreak(edge));
 }
 
@@ -66,28 +60,31 @@ function indicators(text: string, characters: readonly string[]): Indicators {
   for (const [index, character] of characters.entries()) {
     const next = characters[index + 1];
     const blankFollows = next === undefined || next === SPACE || next === '\t';
-    const found = index === 0 ? first(character, blankFollows) : later(character, blankFollows, characters[index - 1]);
+    const found =
+      index === 0
+        ? firstIndicator(character, blankFollows)
+        : laterIndicator(character, blankFollows, characters[index - 1]);
     flow ||= found.flow;
     block ||= found.block;
   }
   return { flow, block };
 }
 
-function first(character: string, blankFollows: boolean): Indicators {
+function firstIndicator(character: string, blankFollows: boolean): Indicators {
   if (FIRST_INDICATORS.has(character)) return { flow: true, block: true };
   if (character === '?' || character === ':') return { flow: true, block: blankFollows };
   const dash = character === '-' && blankFollows;
   return { flow: dash, block: dash };
 }
 
-function later(character: string, blankFollows: boolean, previous: string | undefined): Indicators {
+function laterIndicator(character: string, blankFollows: boolean, previous: string | undefined): Indicators {
   if (LATER_FLOW_INDICATORS.has(character)) return { flow: true, block: false };
   if (character === ':') return { flow: true, block: blankFollows };
   const comment = character === '#' && previous !== undefined && (isSpaceOrBreak(previous) || previous === '\t');
   return { flow: comment, block: comment };
 }
 
-function pairs(
+function hasAdjacent(
   characters: readonly string[],
   before: (character: string) => boolean,
   after: (character: string) => boolean,

@@ -1,17 +1,14 @@
 import { Buffer } from 'node:buffer';
-
-import { type Outcome } from '../outcome.ts';
-
-import { type Decoding } from './decoding.ts';
-import { emitLiteral, emitText } from './emitted.ts';
+import { type Outcome } from '@tandem/prometheus/series';
+import { type Decoding, type Failed, FAILED, type Type } from './decoding.ts';
+import { emitLiteral, emitText } from './emit.ts';
 import { type ScalarNode, type YamlNode } from './node.ts';
 import { resolveScalar, type ScalarValue } from './resolve-scalar.ts';
-import { FAILED, type Failed, type Type } from './type.ts';
 
 type Resolved = Exclude<YamlNode, { kind: 'alias' }>;
 
 /** Resolves a scalar. An explicit tag takes precedence. */
-export function meaningOf(node: ScalarNode): ScalarValue {
+export function resolveNode(node: ScalarNode): ScalarValue {
   if (node.tag === undefined) return node.plain ? resolveScalar(node.text) : { tag: '!!str' };
   if (node.tag === '!!str' || node.tag === '!!binary') return { tag: '!!str' };
   const value = resolveScalar(node.text);
@@ -41,13 +38,13 @@ export const flag: Type<boolean> = {
   zero: () => false,
   isZero: (value) => !value,
   decode: (node, decoding) => {
-    const meaning = node.kind === 'scalar' ? meaningOf(node) : undefined;
-    return meaning?.tag === '!!bool' ? meaning.value : decoding.mismatch(node, 'a boolean');
+    const resolved = node.kind === 'scalar' ? resolveNode(node) : undefined;
+    return resolved?.tag === '!!bool' ? resolved.value : decoding.mismatch(node, 'a boolean');
   },
   encode: emitLiteral,
 };
 
-function integerBetween(name: string, least: number): Type<number> {
+function integerAtLeast(name: string, minimum: number): Type<number> {
   return {
     name,
     zero: () => 0,
@@ -55,7 +52,7 @@ function integerBetween(name: string, least: number): Type<number> {
     decode: (node, decoding) => {
       const value = numberOf(node);
       // No real count or ID is too large for a double to hold exactly.
-      if (value === undefined || !(Math.trunc(value) >= least) || !Number.isSafeInteger(Math.trunc(value))) {
+      if (value === undefined || !(Math.trunc(value) >= minimum) || !Number.isSafeInteger(Math.trunc(value))) {
         return decoding.mismatch(node, name);
       }
       return Math.trunc(value);
@@ -65,10 +62,10 @@ function integerBetween(name: string, least: number): Type<number> {
 }
 
 /** An integer. Fractions are truncated. */
-export const integer: Type<number> = integerBetween('an integer', Number.MIN_SAFE_INTEGER);
+export const integer: Type<number> = integerAtLeast('an integer', Number.MIN_SAFE_INTEGER);
 
 /** A non-negative integer. */
-export const count: Type<number> = integerBetween('an integer from 0', 0);
+export const count: Type<number> = integerAtLeast('a non-negative integer', 0);
 
 export const fraction: Type<number> = {
   name: 'a number',
@@ -79,9 +76,9 @@ export const fraction: Type<number> = {
 };
 
 function numberOf(node: Resolved): number | undefined {
-  const meaning = node.kind === 'scalar' ? meaningOf(node) : undefined;
-  if (meaning?.tag === '!!int') return Number(meaning.value);
-  return meaning?.tag === '!!float' ? meaning.value : undefined;
+  const resolved = node.kind === 'scalar' ? resolveNode(node) : undefined;
+  if (resolved?.tag === '!!int') return Number(resolved.value);
+  return resolved?.tag === '!!float' ? resolved.value : undefined;
 }
 
 /** Formats a float like Go, which uses an exponent from 1e+06 up and below 1e-04. */

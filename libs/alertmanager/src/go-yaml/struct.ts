@@ -1,8 +1,7 @@
-import { type Decoding } from './decoding.ts';
-import { emitText, type EmittedEntry } from './emitted.ts';
-import { follow, isMergeKey, type MapNode, type YamlNode } from './node.ts';
+import { type Decoding, FAILED, type Type } from './decoding.ts';
+import { type EmittedEntry, emitText } from './emit.ts';
+import { isMergeKey, type MapNode, resolveAlias, type YamlNode } from './node.ts';
 import { textOf } from './scalars.ts';
-import { FAILED, type Type } from './type.ts';
 
 export interface Field<T> {
   readonly type: Type<T>;
@@ -108,24 +107,17 @@ export class StructType<F extends Fields> implements Type<StructOf<F>> {
         for (const merged of mergedMaps(value, decoding)) this.#apply(merged, decoding, draft);
         continue;
       }
-      const name = textOf(follow(key), decoding, 'a string');
+      const name = textOf(resolveAlias(key), decoding, 'a string');
       if (name === FAILED) continue;
       const field = Object.hasOwn(this.fields, name) ? this.fields[name] : undefined;
       if (field === undefined) decoding.fail(key.at, `field ${name} not found in ${this.name}`);
       else if (seen.has(name)) decoding.fail(key.at, `field ${name} already set in ${this.name}`);
-      else this.#set(draft, { name, type: field.type }, value, decoding);
+      else {
+        const decoded = decoding.read(field.type, value, draft[name]);
+        if (decoded !== FAILED) draft[name] = decoded;
+      }
       seen.add(name);
     }
-  }
-
-  #set(
-    draft: Record<string, unknown>,
-    { name, type }: { readonly name: string; readonly type: Type<unknown> },
-    node: YamlNode,
-    decoding: Decoding,
-  ): void {
-    const value = decoding.read(type, node, draft[name]);
-    if (value !== FAILED) draft[name] = value;
   }
 }
 
@@ -141,8 +133,9 @@ function refuseAt(value: object, decoding: Decoding): Refuse {
 
 /** Returns the mappings that a merge key refers to, with the highest precedence last. */
 export function mergedMaps(node: YamlNode, decoding: Decoding): readonly MapNode[] {
-  const value = follow(node);
-  const candidates = value.kind === 'list' && node.kind === 'list' ? value.items.map(follow).toReversed() : [value];
+  const value = resolveAlias(node);
+  const candidates =
+    value.kind === 'list' && node.kind === 'list' ? value.items.map(resolveAlias).toReversed() : [value];
   const maps = candidates.filter((candidate) => candidate.kind === 'map');
   if (maps.length === candidates.length) return maps;
   decoding.fail(node.at, 'yaml: map merge requires map or sequence of maps as the value');

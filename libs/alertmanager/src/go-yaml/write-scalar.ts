@@ -1,34 +1,26 @@
-import { INDENT, type LineWriter } from './line-writer.ts';
 import { isBreak, isPrintable } from './scalar-style.ts';
 
-export interface ScalarContext {
-  /** The indentation of continuation lines. */
-  readonly indent: number;
-  /** Whether the scalar may be folded. Keys may not. */
-  readonly breaks: boolean;
-}
-
-export function writePlain(writer: LineWriter, text: string, { indent, breaks }: ScalarContext): void {
+export function writePlain(writer: LineWriter, text: string, indent: number, allowBreaks: boolean): void {
   writer.separate();
   const characters = Array.from(text);
   let spaces = false;
   for (const [index, character] of characters.entries()) {
-    const fold = character === ' ' && breaks && !spaces && writer.tooWide && characters[index + 1] !== ' ';
+    const fold = character === ' ' && allowBreaks && !spaces && writer.tooWide && characters[index + 1] !== ' ';
     if (fold) writer.indent(indent);
     else writer.put(character);
     spaces = character === ' ';
     if (!spaces) writer.markIndention(false);
   }
-  writer.textEnded();
+  writer.endScalar();
 }
 
 /** The string must not contain line breaks. */
-export function writeSingleQuoted(writer: LineWriter, text: string, { indent, breaks }: ScalarContext): void {
-  writer.indicator("'", { blankBefore: true });
+export function writeSingleQuoted(writer: LineWriter, text: string, indent: number, allowBreaks: boolean): void {
+  writer.indicator("'", { needsSpace: true });
   const characters = Array.from(text);
   let spaces = false;
   for (const [index, character] of characters.entries()) {
-    const mayFold = breaks && !spaces && isLoneSpace(characters, index);
+    const mayFold = allowBreaks && !spaces && isLoneSpace(characters, index);
     if (mayFold && writer.tooWide) writer.indent(indent);
     else writer.put(character);
     if (character === "'") writer.put(character);
@@ -36,7 +28,7 @@ export function writeSingleQuoted(writer: LineWriter, text: string, { indent, br
     if (!spaces) writer.markIndention(false);
   }
   writer.indicator("'");
-  writer.textEnded();
+  writer.endScalar();
 }
 
 /** Checks for an interior space that is not followed by another space. */
@@ -45,13 +37,13 @@ function isLoneSpace(characters: readonly string[], index: number): boolean {
   return inside && characters[index] === ' ' && characters[index + 1] !== ' ';
 }
 
-export function writeDoubleQuoted(writer: LineWriter, text: string, { indent, breaks }: ScalarContext): void {
-  writer.indicator('"', { blankBefore: true });
+export function writeDoubleQuoted(writer: LineWriter, text: string, indent: number, allowBreaks: boolean): void {
+  writer.indicator('"', { needsSpace: true });
   const characters = Array.from(text);
   let spaces = false;
   for (const [index, character] of characters.entries()) {
     const inside = index > 0 && index < characters.length - 1;
-    if (character === ' ' && breaks && !spaces && writer.tooWide && inside) {
+    if (character === ' ' && allowBreaks && !spaces && writer.tooWide && inside) {
       writer.indent(indent);
       if (characters[index + 1] === ' ') writer.put('\\');
     } else {
@@ -60,7 +52,7 @@ export function writeDoubleQuoted(writer: LineWriter, text: string, { indent, br
     spaces = character === ' ';
   }
   writer.indicator('"');
-  writer.textEnded();
+  writer.endScalar();
 }
 
 const ESCAPES: ReadonlyMap<string, string> = new Map([
@@ -91,14 +83,14 @@ function escapeCharacter(character: string): string {
 }
 
 /** Writes a multi-line string as a literal block (`|`). */
-export function writeBlock(writer: LineWriter, text: string, { indent }: ScalarContext): void {
+export function writeBlock(writer: LineWriter, text: string, indent: number): void {
   const characters = Array.from(text);
-  writer.indicator('|', { blankBefore: true });
+  writer.indicator('|', { needsSpace: true });
   const [first = ''] = characters;
   if (first === ' ' || isBreak(first)) writer.indicator(String(INDENT));
   const chomp = chompHint(characters);
   if (chomp !== '') writer.indicator(chomp);
-  writer.blockBegins();
+  writer.startBlock();
   let broken = true;
   for (const character of characters) {
     if (isBreak(character)) {
@@ -120,4 +112,95 @@ function chompHint(characters: readonly string[]): string {
   if (last === undefined || !isBreak(last)) return '-';
   const before = characters.at(-2);
   return before === undefined || isBreak(before) ? '+' : '';
+}
+
+/** Past this column, a space inside a string becomes a line break. */
+const BEST_WIDTH = 80;
+
+/** Columns per indentation level. */
+export const INDENT = 2;
+
+/** An output buffer that tracks the same line state as libyaml's emitter. */
+export class LineWriter {
+  #text = '';
+  #column = 0;
+  #whitespace = true;
+  #indention = true;
+
+  get text(): string {
+    return this.#text;
+  }
+
+  /** Whether the line contains only indentation and `-` so far. */
+  get indention(): boolean {
+    return this.#indention;
+  }
+
+  get tooWide(): boolean {
+    return this.#column > BEST_WIDTH;
+  }
+
+  put(character: string): void {
+    this.#text += character;
+    this.#column++;
+  }
+
+  lineBreak(): void {
+    this.#text += '\n';
+    this.#column = 0;
+  }
+
+  /** Writes a line break character that is part of a string. */
+  writeBreak(character: string): void {
+    this.#text += character;
+    this.#column = 0;
+  }
+
+  /** Moves to a column, starting a new line unless the current one is still blank. */
+  indent(columns: number): void {
+    const fresh = this.#indention && (this.#column < columns || (this.#column === columns && this.#whitespace));
+    if (!fresh) this.lineBreak();
+    while (this.#column < columns) this.put(' ');
+    this.#whitespace = true;
+    this.#indention = true;
+  }
+
+  /** Writes a YAML indicator such as `-` or `:`. */
+  indicator(sign: string, { needsSpace = false, blank = false, indention = false }: IndicatorOptions = {}): void {
+    if (needsSpace && !this.#whitespace) this.put(' ');
+    for (const character of sign) this.put(character);
+    this.#whitespace = blank;
+    this.#indention &&= indention;
+  }
+
+  /** Writes a space unless the output already ends in whitespace. */
+  separate(): void {
+    if (!this.#whitespace) this.put(' ');
+  }
+
+  endScalar(): void {
+    this.#whitespace = false;
+    this.#indention = false;
+  }
+
+  /** Records whether the next character of a string starts a line. */
+  markIndention(indention: boolean): void {
+    this.#indention = indention;
+  }
+
+  /** Ends the header line of a block scalar. */
+  startBlock(): void {
+    this.lineBreak();
+    this.#indention = true;
+    this.#whitespace = true;
+  }
+}
+
+interface IndicatorOptions {
+  /** The indicator must be preceded by whitespace. */
+  readonly needsSpace?: boolean;
+  /** The indicator counts as whitespace for the next token. */
+  readonly blank?: boolean;
+  /** The indicator counts as indentation. */
+  readonly indention?: boolean;
 }

@@ -11,18 +11,18 @@ export interface GroupOpening extends Pick<GroupBeat, 'openedAtMs' | 'firstStart
  * the earliest record wins. The result does not depend on read order or on compaction.
  */
 export class GroupOpenings {
-  readonly #standing = new Map<string, GroupOpening>();
+  readonly #open = new Map<string, GroupOpening>();
   /** The opening time of the last ended group, by ID. */
   readonly #ended = new Map<string, number>();
 
   /** Returns `undefined` if the log has no opening for the group, or the group has ended. */
   get(id: string): GroupOpening | undefined {
-    return this.#standing.get(id);
+    return this.#open.get(id);
   }
 
   /** Returns the IDs of the groups that are open according to the log. */
   ids(): IterableIterator<string> {
-    return this.#standing.keys();
+    return this.#open.keys();
   }
 
   /** Builds the record for a new group, linking it to the previous group with the same ID. */
@@ -32,18 +32,18 @@ export class GroupOpenings {
 
   /** Applies an opening record and returns the winning record. */
   opened(id: string, opening: GroupOpening): GroupOpening {
-    const known = this.#standing.get(id);
-    const standing = known === undefined || compare(opening, known) < 0 ? opening : known;
-    this.#standing.set(id, standing);
-    return standing;
+    const known = this.#open.get(id);
+    const current = known === undefined || compare(opening, known) < 0 ? opening : known;
+    this.#open.set(id, current);
+    return current;
   }
 
   /** Marks a group as ended and returns whether it was open. */
   ended(id: string): boolean {
-    const standing = this.#standing.get(id);
-    if (standing === undefined) return false;
-    this.#ended.set(id, standing.openedAtMs);
-    return this.#standing.delete(id);
+    const current = this.#open.get(id);
+    if (current === undefined) return false;
+    this.#ended.set(id, current.openedAtMs);
+    return this.#open.delete(id);
   }
 
   /** Forgets ended groups that are too old for any record to refer to. */

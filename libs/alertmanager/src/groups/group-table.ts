@@ -1,8 +1,8 @@
-import { isResolved, type Alert } from '../alerts/alert.ts';
-import { fingerprint as fingerprintOf } from '../labels/label-set.ts';
-import { groupOf, matchRoutes, type AlertGroup, type Route } from '../routing/route.ts';
+import { compareText } from '@tandem/prometheus/series';
+import { type Alert, isResolved } from '../alerts/alert.ts';
+import { compareLabelSets, fingerprint as fingerprintOf } from '../labels/label-set.ts';
+import { type AlertGroup, groupOf, matchRoutes, type Route } from '../routing/route.ts';
 import { type GroupBeat } from './group-ticks.ts';
-import { sortAlerts } from './sort-alerts.ts';
 
 /** The alerts of a route that share a notification. */
 export interface Group {
@@ -17,11 +17,6 @@ export interface Group {
 
 /** Identifies a group, which need not be open. */
 export type GroupPlace = Pick<Group, 'id' | 'route' | 'group'>;
-
-interface Taking {
-  readonly fingerprint: string;
-  readonly isTaken: (group: GroupPlace, isOpen: boolean) => boolean;
-}
 
 export interface FlushedAlert extends Alert {
   readonly fingerprint: string;
@@ -54,7 +49,7 @@ export class GroupTable {
   put(alert: Alert, atMs: number, fingerprint: string = fingerprintOf(alert.labels)): readonly Group[] {
     const known = this.#idsOf.get(fingerprint);
     if (known?.every((id) => this.#groups.get(id)?.alerts.set(fingerprint, alert) !== undefined) === true) return [];
-    return this.#putByRoutes(alert, atMs, { fingerprint, isTaken: (_, isOpen) => isOpen || !isResolved(alert, atMs) });
+    return this.#putByRoutes(alert, atMs, fingerprint, (_, isOpen) => isOpen || !isResolved(alert, atMs));
   }
 
   /**
@@ -64,7 +59,7 @@ export class GroupTable {
    * @returns the newly opened groups
    */
   restore(alert: Alert, fingerprint: string, isAwaited: (group: GroupPlace) => boolean): readonly Group[] {
-    return this.#putByRoutes(alert, alert.updatedAtMs, { fingerprint, isTaken: isAwaited });
+    return this.#putByRoutes(alert, alert.updatedAtMs, fingerprint, isAwaited);
   }
 
   get(id: string): Group | undefined {
@@ -138,7 +133,12 @@ export class GroupTable {
     return ids.some((id) => this.#groups.get(id)?.alerts.has(fingerprint) === true);
   }
 
-  #putByRoutes(alert: Alert, atMs: number, { fingerprint, isTaken }: Taking): readonly Group[] {
+  #putByRoutes(
+    alert: Alert,
+    atMs: number,
+    fingerprint: string,
+    shouldJoin: (group: GroupPlace, isOpen: boolean) => boolean,
+  ): readonly Group[] {
     const opened: Group[] = [];
     const candidates = this.#candidates(alert);
     this.#idsOf.set(
@@ -147,7 +147,7 @@ export class GroupTable {
     );
     for (const candidate of candidates) {
       const known = this.#groups.get(candidate.id);
-      if (!isTaken(candidate, known !== undefined)) continue;
+      if (!shouldJoin(candidate, known !== undefined)) continue;
       const open = known ?? openGroup(candidate, alert, atMs);
       open.alerts.set(fingerprint, alert);
       if (known === undefined) {
@@ -161,17 +161,33 @@ export class GroupTable {
   #candidates({ labels }: Alert): readonly GroupPlace[] {
     return matchRoutes(this.#root, labels).map((route) => {
       const group = groupOf(route, labels);
-      return { id: groupId(route, group), route, group };
+      return { id: `${route.id}:${group.fingerprint}`, route, group };
     });
   }
-}
-
-function groupId(route: Route, group: AlertGroup): string {
-  return `${route.id}:${group.fingerprint}`;
 }
 
 function openGroup(group: Omit<Group, 'beat' | 'alerts'>, first: Alert, atMs: number): OpenGroup {
   const { groupWaitMs, groupIntervalMs } = group.route.options;
   const beat = { openedAtMs: atMs, firstStartsAtMs: first.startsAtMs, groupWaitMs, groupIntervalMs };
   return { ...group, beat, alerts: new Map() };
+}
+
+const PRIMARY_SORT_LABELS = ['job', 'instance'] as const;
+
+/**
+ * Sorts alerts like Alertmanager: by `job`, then `instance`, then all labels. A missing job or instance sorts last.
+ */
+export function sortAlerts<A extends Pick<Alert, 'labels'>>(alerts: readonly A[]): readonly A[] {
+  return alerts.toSorted((a, b) => compareAlerts(a, b));
+}
+
+function compareAlerts(a: Pick<Alert, 'labels'>, b: Pick<Alert, 'labels'>): number {
+  for (const name of PRIMARY_SORT_LABELS) {
+    const [value, other] = [a.labels.get(name), b.labels.get(name)];
+    if (value === other) continue;
+    if (value === undefined) return 1;
+    if (other === undefined) return -1;
+    return compareText(value, other);
+  }
+  return compareLabelSets(a.labels, b.labels);
 }

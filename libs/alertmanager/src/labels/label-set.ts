@@ -1,10 +1,6 @@
 import { Buffer } from 'node:buffer';
-
 import { compareText } from '@tandem/prometheus/series';
-
 import { quote } from './quote.ts';
-
-export { compareText } from '@tandem/prometheus/series';
 
 /** Label values by name. A missing label is equivalent to "". */
 export type LabelSet = ReadonlyMap<string, string>;
@@ -47,13 +43,13 @@ const PRIME_LOW = 0x1b3;
 const SEPARATOR = 0xff;
 
 /** Caches a function per label set. This is safe because label sets are immutable. */
-export function rememberedOf(compute: (labels: LabelSet) => string): (labels: LabelSet) => string {
-  const remembered = new WeakMap<LabelSet, string>();
+export function memoizeByLabels(compute: (labels: LabelSet) => string): (labels: LabelSet) => string {
+  const cache = new WeakMap<LabelSet, string>();
   return (labels) => {
-    const known = remembered.get(labels);
+    const known = cache.get(labels);
     if (known !== undefined) return known;
     const computed = compute(labels);
-    remembered.set(labels, computed);
+    cache.set(labels, computed);
     return computed;
   };
 }
@@ -62,7 +58,7 @@ export function rememberedOf(compute: (labels: LabelSet) => string): (labels: La
  * Returns the 64-bit FNV-1a hash of the sorted `name 0xFF value 0xFF …` pairs as 16 hex digits. It identifies an alert
  * in the API and a group within its route.
  */
-export const fingerprint = rememberedOf(computeFingerprint);
+export const fingerprint = memoizeByLabels(computeFingerprint);
 
 function computeFingerprint(labels: LabelSet): string {
   const hash = { high: OFFSET_HIGH, low: OFFSET_LOW };
@@ -103,4 +99,22 @@ function addByte(hash: Hash, byte: number): void {
 
 function hex32(value: number): string {
   return value.toString(16).padStart(8, '0');
+}
+
+/**
+ * Selects the syntax of matchers and label names. `default` tries both parsers and prefers the classic result.
+ * `classic` and `utf8-strict` match Alertmanager's feature flags `classic-mode` and `utf8-strict-mode`.
+ */
+export type MatcherMode = 'default' | 'classic' | 'utf8-strict';
+
+const CLASSIC_NAME = /^[A-Za-z_]\w*$/;
+
+/** Checks for a pre-UTF-8 label name, which `match`, `match_re` and `*_match(_re)` require in every mode. */
+export function isClassicLabelName(name: string): boolean {
+  return CLASSIC_NAME.test(name);
+}
+
+/** Accepts any non-empty Unicode string, or only classic names in classic mode. */
+export function isLabelName(name: string, mode: MatcherMode): boolean {
+  return mode === 'classic' ? isClassicLabelName(name) : name !== '' && !/\p{Cs}/u.test(name);
 }

@@ -1,5 +1,4 @@
-import { createMatcher, type Matcher, type MatchType } from './matcher.ts';
-import { failure, success, type Outcome } from '../outcome.ts';
+import { createMatcher, failure, type Matcher, type MatchType, type Outcome, success } from '@tandem/prometheus/series';
 
 /** Matches the name and operator. `=~` must come before `=`, or the `~` would become part of the value. */
 const HEAD = /^[\t\n\f\r ]*([A-Za-z_:][\w:]*)[\t\n\f\r ]*(=~|=|!=|!~)/;

@@ -1,17 +1,6 @@
-import { MATCH_TYPES, type Matcher } from '@tandem/prometheus/series';
-
-import { compareText, type LabelSet } from '../labels/label-set.ts';
+import { compareText, MATCH_TYPES, type Matcher } from '@tandem/prometheus/series';
+import { type LabelSet } from '../labels/label-set.ts';
 import { quote } from '../labels/quote.ts';
-
-export {
-  anchored,
-  compileAnchored,
-  compilePattern,
-  createMatcher,
-  MATCH_TYPES,
-  type Matcher,
-  type MatchType,
-} from '@tandem/prometheus/series';
 
 /** A missing label is matched as "". */
 export function matchesAll(matchers: readonly Matcher[], labels: LabelSet): boolean {

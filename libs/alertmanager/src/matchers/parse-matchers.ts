@@ -1,7 +1,7 @@
+import { failure, type Matcher, type Outcome, success } from '@tandem/prometheus/series';
+import { type MatcherMode } from '../labels/label-set.ts';
 import { parseClassicMatcher, parseClassicMatchers } from './classic-matchers.ts';
-import { type MatcherMode } from '../labels/label-name.ts';
-import { failure, success, type Outcome } from '../outcome.ts';
-import { formatMatcher, type Matcher } from './matcher.ts';
+import { formatMatcher } from './matcher.ts';
 import { parseUtf8Matchers } from './utf8-matchers.ts';
 
 export interface ParsedMatchers {
@@ -14,7 +14,7 @@ export interface ParsedMatchers {
 export function parseMatchers(input: string, mode: MatcherMode): Outcome<ParsedMatchers> {
   const utf8 = mode === 'classic' ? undefined : parseUtf8Matchers(input);
   const classic = mode === 'utf8-strict' ? undefined : parseClassicMatchers(input);
-  return agree(input, utf8, classic);
+  return chooseResult(input, utf8, classic);
 }
 
 /** Parses a single matcher without braces. */
@@ -24,7 +24,7 @@ export function parseMatcher(input: string, mode: MatcherMode): Outcome<ParsedMa
   }
   const utf8 = mode === 'classic' ? undefined : exactlyOne(parseUtf8Matchers(input));
   const classic = mode === 'utf8-strict' ? undefined : parseClassicMatcher(input);
-  return agree(input, utf8, classic?.ok === true ? success([classic.value]) : classic);
+  return chooseResult(input, utf8, classic?.ok === true ? success([classic.value]) : classic);
 }
 
 function exactlyOne(parsed: Outcome<readonly Matcher[]>): Outcome<readonly Matcher[]> {
@@ -36,24 +36,24 @@ function exactlyOne(parsed: Outcome<readonly Matcher[]>): Outcome<readonly Match
 type Parsed = Outcome<readonly Matcher[]> | undefined;
 
 /** Chooses between the parsers' results. Like in Alertmanager, the classic result wins if they differ. */
-function agree(input: string, utf8: Parsed, classic: Parsed): Outcome<ParsedMatchers> {
-  if (classic?.ok !== true) return plain(utf8?.ok === true ? utf8 : (classic ?? utf8));
-  if (utf8 === undefined) return plain(classic);
+function chooseResult(input: string, utf8: Parsed, classic: Parsed): Outcome<ParsedMatchers> {
+  if (classic?.ok !== true) return withoutWarning(utf8?.ok === true ? utf8 : (classic ?? utf8));
+  if (utf8 === undefined) return withoutWarning(classic);
   const matchers = classic.value;
   if (!utf8.ok) {
     const suggestion = matchers.map(formatMatcher).join(',');
     const warning = `the matchers ${input} are not valid in the UTF-8 syntax (${utf8.error}): write ${suggestion}`;
     return success({ matchers, warning });
   }
-  if (sameMatchers(utf8.value, matchers)) return plain(utf8);
+  if (sameMatchers(utf8.value, matchers)) return withoutWarning(utf8);
   return success({
     matchers,
     warning: `the matchers ${input} mean something else in the UTF-8 syntax: quote the values`,
   });
 }
 
-function plain(parsed: Parsed): Outcome<ParsedMatchers> {
-  if (parsed === undefined) return failure('no syntax of matchers was asked for');
+function withoutWarning(parsed: Parsed): Outcome<ParsedMatchers> {
+  if (parsed === undefined) return failure('no matcher syntax is enabled');
   return parsed.ok ? success({ matchers: parsed.value }) : parsed;
 }
 

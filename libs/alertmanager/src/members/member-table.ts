@@ -1,4 +1,5 @@
-import { compareText } from '../labels/label-set.ts';
+import { compareText } from '@tandem/prometheus/series';
+import { xxh64 } from '../labels/alert-hash.ts';
 
 /** An instance of an alerts cluster, as described by its heartbeat. */
 export interface Member {
@@ -14,7 +15,7 @@ export interface Member {
 }
 
 /** A member with the log time of its last heartbeat, in Unix ms. */
-export interface HeardMember {
+export interface SeenMember {
   readonly member: Member;
   readonly heardAtMs: number;
 }
@@ -24,9 +25,9 @@ export interface HeardMember {
  * back.
  */
 export class MemberTable {
-  readonly #byName = new Map<string, HeardMember>();
+  readonly #byName = new Map<string, SeenMember>();
   readonly #timeoutMs: number;
-  #lastHeardMs: number | undefined;
+  #lastSeenMs: number | undefined;
 
   /** @param timeoutMs the time without a heartbeat after which a member counts as gone */
   constructor(timeoutMs: number) {
@@ -36,16 +37,16 @@ export class MemberTable {
   /** Records a heartbeat at its log time. */
   heard(member: Member, heardAtMs: number): void {
     this.#byName.set(member.name, { member, heardAtMs });
-    this.#heardAt(heardAtMs);
+    this.#updateLastSeen(heardAtMs);
   }
 
   /** Removes a member that announced its departure. */
   left(name: string, leftAtMs: number): void {
     this.#byName.delete(name);
-    this.#heardAt(leftAtMs);
+    this.#updateLastSeen(leftAtMs);
   }
 
-  get(name: string): HeardMember | undefined {
+  get(name: string): SeenMember | undefined {
     return this.#byName.get(name);
   }
 
@@ -69,14 +70,29 @@ export class MemberTable {
 
   /** Returns the time of the latest heartbeat or departure of any member, if there was one. */
   lastHeardMs(): number | undefined {
-    return this.#lastHeardMs;
+    return this.#lastSeenMs;
   }
 
   #isLive(heardAtMs: number, logTimeMs: number): boolean {
     return logTimeMs - heardAtMs < this.#timeoutMs;
   }
 
-  #heardAt(timeMs: number): void {
-    this.#lastHeardMs = Math.max(this.#lastHeardMs ?? timeMs, timeMs);
+  #updateLastSeen(timeMs: number): void {
+    this.#lastSeenMs = Math.max(this.#lastSeenMs ?? timeMs, timeMs);
   }
+}
+
+/**
+ * Picks a group's owner by rendezvous hashing. When an instance leaves, only its groups move, and they spread evenly.
+ * Returns `undefined` if there are no instances.
+ *
+ * @param names the unique instance names
+ */
+export function ownerOf(groupId: string, names: readonly string[]): string | undefined {
+  let owner: { readonly name: string; readonly rank: bigint } | undefined;
+  for (const name of names) {
+    const rank = xxh64(`${name}\u0000${groupId}`);
+    if (owner === undefined || rank > owner.rank) owner = { name, rank };
+  }
+  return owner?.name;
 }

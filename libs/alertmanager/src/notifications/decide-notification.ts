@@ -1,4 +1,4 @@
-import { type NotificationEntry } from './notification-entry.ts';
+import { type NotificationEntry } from './notification-log.ts';
 
 /** The content that a flush would send to a target. */
 export interface Flush {
@@ -34,7 +34,7 @@ export type NotificationDecision =
 
 /** Decides whether to notify a target, given its last notification log entry. The first matching rule wins. */
 export function decideNotification(entry: NotificationEntry | undefined, flush: Flush): NotificationDecision {
-  if (flush.firing.size === 0) return decideEnd(entry, flush);
+  if (flush.firing.size === 0) return decideAllResolved(entry, flush);
   if (entry === undefined) return send('first notification');
   if (!isSubset(flush.firing, entry.firing)) {
     return send(entry.firing.size === 0 ? 'first notification' : 'new alerts added');
@@ -44,7 +44,7 @@ export function decideNotification(entry: NotificationEntry | undefined, flush: 
 }
 
 /** When nothing fires, a target is notified only if it received, or may have received, a firing notification. */
-function decideEnd(entry: NotificationEntry | undefined, { isUncertain = false }: Flush): NotificationDecision {
+function decideAllResolved(entry: NotificationEntry | undefined, { isUncertain = false }: Flush): NotificationDecision {
   if (isUncertain || (entry !== undefined && entry.firing.size > 0)) return send('all alerts resolved');
   return skip(entry === undefined ? 'nothing firing' : 'already resolved');
 }

@@ -1,5 +1,6 @@
+import { type Matcher } from '@tandem/prometheus/series';
 import { fingerprint, formatLabelSet, type LabelSet } from '../labels/label-set.ts';
-import { compareMatchers, formatMatchers, matchesAll, type Matcher } from '../matchers/matcher.ts';
+import { compareMatchers, formatMatchers, matchesAll } from '../matchers/matcher.ts';
 
 /** A route as configured. Undefined fields are inherited. */
 export interface RouteSpec {
@@ -63,33 +64,38 @@ export function buildRoutes(root: RouteSpec): Route {
   return buildRoute(root, { options: optionsOf(root, DEFAULT_ROUTE_OPTIONS), matchers, key, id: key });
 }
 
-type Placed = Pick<Route, 'options' | 'matchers' | 'key' | 'id'>;
+type ResolvedRoute = Pick<Route, 'options' | 'matchers' | 'key' | 'id'>;
 
-function buildRoute(spec: RouteSpec, placed: Placed): Route {
+function buildRoute(spec: RouteSpec, resolved: ResolvedRoute): Route {
   const routes = spec.routes.map((child, index) => {
     const matchers = child.matchers.toSorted(compareMatchers);
     const text = formatMatchers(matchers);
-    const options = optionsOf(child, placed.options);
-    return buildRoute(child, { options, matchers, key: `${placed.key}/${text}`, id: `${placed.id}/${text}/${index}` });
+    const options = optionsOf(child, resolved.options);
+    return buildRoute(child, {
+      options,
+      matchers,
+      key: `${resolved.key}/${text}`,
+      id: `${resolved.id}/${text}/${index}`,
+    });
   });
-  return { ...placed, continue: spec.continue, routes };
+  return { ...resolved, continue: spec.continue, routes };
 }
 
-function optionsOf(spec: RouteSpec, above: RouteOptions): RouteOptions {
+function optionsOf(spec: RouteSpec, parent: RouteOptions): RouteOptions {
   return {
-    receiver: spec.receiver === undefined || spec.receiver === '' ? above.receiver : spec.receiver,
-    groupBy: groupByOf(spec, above),
-    groupWaitMs: spec.groupWaitMs ?? above.groupWaitMs,
-    groupIntervalMs: spec.groupIntervalMs ?? above.groupIntervalMs,
-    repeatIntervalMs: spec.repeatIntervalMs ?? above.repeatIntervalMs,
+    receiver: spec.receiver === undefined || spec.receiver === '' ? parent.receiver : spec.receiver,
+    groupBy: groupByOf(spec, parent),
+    groupWaitMs: spec.groupWaitMs ?? parent.groupWaitMs,
+    groupIntervalMs: spec.groupIntervalMs ?? parent.groupIntervalMs,
+    repeatIntervalMs: spec.repeatIntervalMs ?? parent.repeatIntervalMs,
     muteTimeIntervals: spec.muteTimeIntervals,
     activeTimeIntervals: spec.activeTimeIntervals,
-    labels: spec.labels.size === 0 ? above.labels : new Map([...above.labels, ...spec.labels]),
+    labels: spec.labels.size === 0 ? parent.labels : new Map([...parent.labels, ...spec.labels]),
   };
 }
 
-function groupByOf({ groupBy }: RouteSpec, above: RouteOptions): RouteOptions['groupBy'] {
-  if (groupBy === undefined) return above.groupBy;
+function groupByOf({ groupBy }: RouteSpec, parent: RouteOptions): RouteOptions['groupBy'] {
+  if (groupBy === undefined) return parent.groupBy;
   return groupBy === '...' ? groupBy : new Set(groupBy);
 }
 

@@ -1,33 +1,33 @@
 import { type LabelSet } from '../labels/label-set.ts';
-import { newerSilence, silenceForgottenAtMs, silences, silenceState, type Silence } from './silence.ts';
-import { SilencesByLabel } from './silences-by-label.ts';
+import { SilenceIndex } from './silence-index.ts';
+import { newerSilence, type Silence, silenceForgottenAtMs, silenceMatches, silenceState } from './silence.ts';
 
 /** A silence with the table version at which it was stored. */
-interface Kept {
+interface Entry {
   readonly silence: Silence;
   readonly version: number;
 }
 
 /** The silences that matched an alert at a table version. */
-interface Known {
+interface CachedMatches {
   readonly version: number;
   readonly ids: readonly string[];
 }
 
 /** With more new silences than this, an index lookup is cheaper than testing each one. */
-const FEW = 8;
+const MAX_INCREMENTAL = 8;
 
 /**
  * Stores silences and finds the ones that match an alert. Results are cached per alert. If only a few silences have
  * changed since, only those are tested.
  */
 export class SilenceTable {
-  readonly #byId = new Map<string, Kept>();
-  readonly #byLabel = new SilencesByLabel();
+  readonly #byId = new Map<string, Entry>();
+  readonly #index = new SilenceIndex();
   /** Entries in version order, including some that have been replaced or deleted. */
-  #inOrder: Kept[] = [];
+  #inOrder: Entry[] = [];
   /** Cached results by alert fingerprint. */
-  readonly #known = new Map<string, Known>();
+  readonly #cache = new Map<string, CachedMatches>();
   #version = 0;
 
   get size(): number {
@@ -38,13 +38,13 @@ export class SilenceTable {
   put(silence: Silence): boolean {
     const known = this.#byId.get(silence.id)?.silence;
     if (newerSilence(known, silence) === known) return false;
-    if (known !== undefined) this.#byLabel.delete(known);
-    this.#byLabel.put(silence);
+    if (known !== undefined) this.#index.delete(known);
+    this.#index.put(silence);
     this.#version += 1;
-    const kept = { silence, version: this.#version };
-    this.#byId.set(silence.id, kept);
-    this.#inOrder.push(kept);
-    if (this.#inOrder.length > 2 * this.#byId.size) this.#inOrder = this.#inOrder.filter((one) => this.#isKept(one));
+    const entry = { silence, version: this.#version };
+    this.#byId.set(silence.id, entry);
+    this.#inOrder.push(entry);
+    if (this.#inOrder.length > 2 * this.#byId.size) this.#inOrder = this.#inOrder.filter((one) => this.#isCurrent(one));
     return true;
   }
 
@@ -54,7 +54,7 @@ export class SilenceTable {
 
   delete(id: string): void {
     const known = this.get(id);
-    if (known !== undefined) this.#byLabel.delete(known);
+    if (known !== undefined) this.#index.delete(known);
     this.#byId.delete(id);
   }
 
@@ -64,13 +64,13 @@ export class SilenceTable {
 
   /** Returns the sorted IDs of the active silences that match an alert. */
   silencedBy(fingerprint: string, labels: LabelSet, nowMs: number): readonly string[] {
-    const ids = this.#meantFor(fingerprint, labels);
+    const ids = this.#matchingIds(fingerprint, labels);
     return ids.length === 0 ? ids : ids.filter((id) => this.#isActive(id, nowMs)).toSorted();
   }
 
   /** Drops the cached result of a deleted alert. */
   forgetAlert(fingerprint: string): void {
-    this.#known.delete(fingerprint);
+    this.#cache.delete(fingerprint);
   }
 
   /** Returns the IDs of the silences whose retention has passed. */
@@ -81,8 +81,8 @@ export class SilenceTable {
   }
 
   /** Checks that an entry has been neither deleted nor replaced. */
-  #isKept(kept: Kept): boolean {
-    return this.#byId.get(kept.silence.id) === kept;
+  #isCurrent(entry: Entry): boolean {
+    return this.#byId.get(entry.silence.id) === entry;
   }
 
   #isActive(id: string, nowMs: number): boolean {
@@ -90,23 +90,25 @@ export class SilenceTable {
     return silence !== undefined && silenceState(silence, nowMs) === 'active';
   }
 
-  #meantFor(fingerprint: string, labels: LabelSet): readonly string[] {
-    const known = this.#known.get(fingerprint);
+  #matchingIds(fingerprint: string, labels: LabelSet): readonly string[] {
+    const known = this.#cache.get(fingerprint);
     if (known?.version === this.#version) return known.ids;
     const ids =
-      known === undefined || this.#version - known.version > FEW ? this.#lookUp(labels) : this.#update(known, labels);
-    this.#known.set(fingerprint, { version: this.#version, ids });
+      known === undefined || this.#version - known.version > MAX_INCREMENTAL
+        ? this.#lookUp(labels)
+        : this.#update(known, labels);
+    this.#cache.set(fingerprint, { version: this.#version, ids });
     return ids;
   }
 
   #lookUp(labels: LabelSet): readonly string[] {
-    return Array.from(new Set(this.#byLabel.meantFor(labels)), ({ id }) => id);
+    return Array.from(new Set(this.#index.matching(labels)), ({ id }) => id);
   }
 
-  #update(known: Known, labels: LabelSet): readonly string[] {
+  #update(known: CachedMatches, labels: LabelSet): readonly string[] {
     const ids = new Set(known.ids.filter((id) => this.#byId.has(id)));
     for (const silence of this.#since(known.version)) {
-      if (silences(silence, labels)) ids.add(silence.id);
+      if (silenceMatches(silence, labels)) ids.add(silence.id);
       else ids.delete(silence.id);
     }
     return [...ids];
@@ -115,9 +117,9 @@ export class SilenceTable {
   /** Yields the silences stored after a version, newest first, without visiting older ones. */
   *#since(version: number): IterableIterator<Silence> {
     for (let at = this.#inOrder.length - 1; at >= 0; at--) {
-      const kept = this.#inOrder[at];
-      if (kept === undefined || kept.version <= version) return;
-      if (this.#isKept(kept)) yield kept.silence;
+      const entry = this.#inOrder[at];
+      if (entry === undefined || entry.version <= version) return;
+      if (this.#isCurrent(entry)) yield entry.silence;
     }
   }
 }

@@ -1,3 +1,1 @@
-export { readNflogSnapshot } from './nflog-snapshot.ts';
-export { readSilencesSnapshot } from './silences-snapshot.ts';
-export { type SnapshotOutcome } from './snapshot.ts';
+export { readNflogSnapshot, readSilencesSnapshot, type SnapshotOutcome } from './read-snapshot.ts';

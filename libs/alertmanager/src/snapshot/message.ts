@@ -1,5 +1,4 @@
 import { Buffer } from 'node:buffer';
-
 import protobuf from 'protobufjs/minimal.js';
 
 const VARINT = 0;
@@ -17,7 +16,7 @@ interface Field {
 }
 
 /** Reports a malformed snapshot or message. */
-export class Unreadable extends Error {}
+export class SnapshotError extends Error {}
 
 /** Reads protobuf fields by number. Like Go, it ignores fields with an unexpected wire type. */
 export class Message {
@@ -62,7 +61,7 @@ export class Message {
     try {
       return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
     } catch {
-      throw new Unreadable(`field ${number} is not UTF-8`);
+      throw new SnapshotError(`field ${number} is not UTF-8`);
     }
   }
 
@@ -107,10 +106,10 @@ export class Message {
 function* readFields(bytes: Uint8Array): Generator<Field> {
   const reader = protobuf.Reader.create(bytes);
   while (reader.pos < reader.len) {
-    const tag = within(() => reader.uint32());
+    const tag = readOrThrow(() => reader.uint32());
     const [number, wireType] = [tag >>> 3, tag & 7];
-    if (number === 0) throw new Unreadable('it has a field 0');
-    yield { number, wireType, value: within(() => readValue(reader, wireType)) };
+    if (number === 0) throw new SnapshotError('it has an invalid field number 0');
+    yield { number, wireType, value: readOrThrow(() => readValue(reader, wireType)) };
   }
 }
 
@@ -125,24 +124,24 @@ function readValue(reader: protobuf.Reader, wireType: number): FieldValue {
     case FIXED32:
       return BigInt(reader.fixed32());
     default:
-      throw new Unreadable(`it has a field of wire type ${wireType}`);
+      throw new SnapshotError(`it has an unsupported wire type ${wireType}`);
   }
 }
 
 function unpack(bytes: Uint8Array): readonly bigint[] {
   const reader = protobuf.Reader.create(bytes);
   const values: bigint[] = [];
-  while (reader.pos < reader.len) values.push(within(() => bigintOf(reader.uint64())));
+  while (reader.pos < reader.len) values.push(readOrThrow(() => bigintOf(reader.uint64())));
   return values;
 }
 
 /** @throws {SnapshotError} if the input is truncated or a varint is too long */
-function within<T>(read: () => T): T {
+function readOrThrow<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof Unreadable) throw error;
-    throw new Unreadable('it ends too early');
+    if (error instanceof SnapshotError) throw error;
+    throw new SnapshotError('it ends too early');
   }
 }
 

@@ -1,14 +1,8 @@
 import { inspect } from 'node:util';
-
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-
-import {
-  formatAlertmanagerConfig,
-  readAlertmanagerConfig,
-  type AlertmanagerConfig,
-  type ReadOptions,
-} from '../../src/config/index.ts';
+import { type AlertmanagerConfig } from '../../src/config/alertmanager-config.ts';
+import { formatAlertmanagerConfig, readAlertmanagerConfig, type ReadOptions } from '../../src/config/read-config.ts';
 
 function config(text: string, options: ReadOptions = {}): AlertmanagerConfig {
   const outcome = readAlertmanagerConfig(text, options);
@@ -21,7 +15,7 @@ function problems(text: string, options: ReadOptions = {}): readonly string[] {
   return outcome.ok ? [] : outcome.problems.map(({ line, column, message }) => `${line}:${column}: ${message}`);
 }
 
-const LEAST = 'route:\n  receiver: team\nreceivers:\n  - name: team\n';
+const MINIMAL = 'route:\n  receiver: team\nreceivers:\n  - name: team\n';
 const SECRET = 'do-not-tell';
 const WITH_SECRETS = `
 global:
@@ -41,8 +35,8 @@ receivers:
     pagerduty_configs: [{routing_key: ${SECRET}}]
 `;
 
-describe("C1: configuration errors", () => {
-  it("are all reported in file order, with line and column", () => {
+describe('C1: configuration errors', () => {
+  it('are all reported in file order, with line and column', () => {
     const text =
       'route:\n  receiver: other\n  group_wait: 1\n  speed: 5\nreceivers:\n  - labels: {}\n    name:\nextra: 1\n';
     expect(problems(text)).toEqual([
@@ -53,13 +47,13 @@ describe("C1: configuration errors", () => {
     ]);
   });
 
-  it("skip checks that depend on an invalid section", () => {
+  it('skip checks that depend on an invalid section', () => {
     expect(problems('route: {receiver: a, continue: perhaps}\nreceivers: [{name: b}]\n')).toHaveLength(1);
   });
 });
 
 describe('C2: secrets', () => {
-  it("are masked in YAML, JSON and inspect output", () => {
+  it('are masked in YAML, JSON and inspect output', () => {
     const read = config(WITH_SECRETS);
     expect(formatAlertmanagerConfig(read)).not.toContain(SECRET);
     expect(formatAlertmanagerConfig(read)).toContain('url: <secret>');
@@ -73,27 +67,27 @@ describe('C2: secrets', () => {
     `ftp://${SECRET}.example/`,
     `https://x.example/%${SECRET}`,
     `{{ ${SECRET} }`,
-  ])("do not appear in the error for an invalid URL: %#", (url) => {
-    const text = `${LEAST}    webhook_configs: [{url: '${url}'}]\n`.replaceAll(SECRET, 'zz-tell');
+  ])('do not appear in the error for an invalid URL: %#', (url) => {
+    const text = `${MINIMAL}    webhook_configs: [{url: '${url}'}]\n`.replaceAll(SECRET, 'zz-tell');
     expect(problems(text)).toHaveLength(1);
     expect(problems(text).join('')).not.toContain(url.replaceAll(SECRET, 'zz-tell'));
   });
 });
 
 describe('C3: defaults and inheritance', () => {
-  it("a minimal file gets all defaults", () => {
-    const read = config(LEAST);
+  it('a minimal file gets all defaults', () => {
+    const read = config(MINIMAL);
     expect(read.global).toMatchObject({ resolve_timeout: 300_000, smtp_hello: 'localhost', smtp_require_tls: true });
     expect(read.receivers[0]?.labels).toEqual(new Map([['name', 'team']]));
   });
 
-  it("null clears a default", () => {
-    const read = config(`${LEAST}    webhook_configs: [{url: http://x.example, send_resolved: }]\n`);
+  it('null clears a default', () => {
+    const read = config(`${MINIMAL}    webhook_configs: [{url: http://x.example, send_resolved: }]\n`);
     expect(read.receivers[0]?.webhook_configs[0]?.send_resolved).toBe(false);
   });
 
-  it("the same paths as in Alertmanager are relative to the file", () => {
-    const text = `${LEAST}    webhook_configs: [{url_file: u, http_config: {bearer_token_file: b}}]\ntemplates: [t]\n`;
+  it('the same paths as in Alertmanager are relative to the file', () => {
+    const text = `${MINIMAL}    webhook_configs: [{url_file: u, http_config: {bearer_token_file: b}}]\ntemplates: [t]\n`;
     const read = config(text, { resolvePath: (path) => `/etc/${path}` });
     expect(read.templates).toEqual(['/etc/t']);
     expect(read.receivers[0]?.webhook_configs[0]).toMatchObject({
@@ -104,14 +98,14 @@ describe('C3: defaults and inheritance', () => {
 });
 
 describe('C4: modes', () => {
-  const utf8 = LEAST.replace('team\n', 'team\n  group_by: [ü]\n');
-  it("classic rejects UTF-8 label names", () => {
+  const utf8 = MINIMAL.replace('team\n', 'team\n  group_by: [ü]\n');
+  it('classic rejects UTF-8 label names', () => {
     expect(problems(utf8, { mode: 'classic' })).toEqual(['3:3: invalid label name "ü" in group_by list']);
     expect(problems(utf8)).toEqual([]);
   });
 
-  it("utf8-strict rejects classic-only matchers", () => {
-    const classic = LEAST.replace('team\n', 'team\n  routes: [{matchers: ["a=b c"]}]\n');
+  it('utf8-strict rejects classic-only matchers', () => {
+    const classic = MINIMAL.replace('team\n', 'team\n  routes: [{matchers: ["a=b c"]}]\n');
     expect(problems(classic, { mode: 'utf8-strict' })).toEqual([
       '3:24: 4:5: unexpected c: expected a comma or close brace',
     ]);
@@ -120,8 +114,8 @@ describe('C4: modes', () => {
   });
 });
 
-describe("C5: robustness", () => {
-  it("arbitrary input is accepted or rejected without throwing", () => {
+describe('C5: robustness', () => {
+  it('arbitrary input is accepted or rejected without throwing', () => {
     const piece = fc.constantFrom(
       ...['route', 'receivers', 'name', 'global', 'routes', ': ', '\n', '  ', '- ', '[', ']', '{', '}', ','],
       ...['a', '&a ', '*a', '<<: ', '"', "'", '|', '>', '~', '5', '!!str ', '? ', '#', '\t', '---\n', '%', '@'],
@@ -135,7 +129,7 @@ describe("C5: robustness", () => {
     );
   });
 
-  it("a printed configuration survives a round trip", () => {
+  it('a printed configuration survives a round trip', () => {
     const printed = formatAlertmanagerConfig(config(WITH_SECRETS));
     expect(formatAlertmanagerConfig(config(printed))).toBe(printed);
   });

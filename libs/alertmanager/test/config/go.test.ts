@@ -1,46 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
-
 import { formatGoDuration, parseGoDuration } from '../../src/config/go/go-duration.ts';
 import { formatGoUrl, parseGoUrl } from '../../src/config/go/go-url.ts';
 import { formatHostPort, parseHostPort } from '../../src/config/go/host-port.ts';
-import { formatPrometheusDuration, parsePrometheusDuration } from '@tandem/prometheus/series';
-import { templateProblem, TEMPLATE_FUNCTIONS } from '../../src/config/index.ts';
+import { TEMPLATE_FUNCTIONS, templateProblem } from '../../src/config/go/template-syntax.ts';
 
-describe("Prometheus durations", () => {
-  it.each([
-    ['0', '0s'],
-    ['1h30m', '1h30m'],
-    ['90m', '1h30m'],
-    ['14d', '2w'],
-    ['90d', '90d'],
-    ['365d', '1y'],
-    ['1y2w3d4h5m6s7ms', '382d4h5m6s7ms'],
-  ])("formats %s as %s", (text, expected) => {
-    const outcome = parsePrometheusDuration(text);
-    expect(outcome.ok && formatPrometheusDuration(outcome.value)).toBe(expected);
-  });
-
-  it.each([
-    ['', 'empty duration string'],
-    ['5', 'not a valid duration string: "5"'],
-    ['1m1h', 'not a valid duration string: "1m1h"'],
-    ['1.5h', 'unknown unit "." in duration "1.5h"'],
-    ['300y', 'duration out of range'],
-  ])("rejects %s", (text, error) => {
-    expect(parsePrometheusDuration(text)).toEqual({ ok: false, error });
-  });
-
-  it("round-trips any number of milliseconds", () => {
-    fc.assert(
-      fc.property(fc.nat(), (ms) => {
-        expect(parsePrometheusDuration(formatPrometheusDuration(ms))).toEqual({ ok: true, value: ms });
-      }),
-    );
-  });
-});
-
-describe("Go durations", () => {
+describe('Go durations', () => {
   it.each([
     ['1h', '1h0m0s'],
     ['90s', '1m30s'],
@@ -50,7 +14,7 @@ describe("Go durations", () => {
     ['.5s', '500ms'],
     ['10ns', '10ns'],
     ['0', '0s'],
-  ])("formats %s as %s", (text, expected) => {
+  ])('formats %s as %s', (text, expected) => {
     const outcome = parseGoDuration(text);
     expect(outcome.ok && formatGoDuration(outcome.value)).toBe(expected);
   });
@@ -61,13 +25,13 @@ describe("Go durations", () => {
     ['1d', 'time: unknown unit "d" in duration "1d"'],
     ['s', 'time: invalid duration "s"'],
     ['300000000h', 'time: invalid duration "300000000h"'],
-  ])("rejects %s", (text, error) => {
+  ])('rejects %s', (text, error) => {
     expect(parseGoDuration(text)).toEqual({ ok: false, error });
   });
 });
 
-describe("host:port addresses", () => {
-  it.each(['mail.example:25', '[::1]:25', ':25'])("accepts %s", (text) => {
+describe('host:port addresses', () => {
+  it.each(['mail.example:25', '[::1]:25', ':25'])('accepts %s', (text) => {
     const outcome = parseHostPort(text);
     expect(outcome.ok && formatHostPort(outcome.value)).toBe(text);
   });
@@ -78,12 +42,12 @@ describe("host:port addresses", () => {
     ['::1:25', 'address ::1:25: too many colons in address'],
     ['[::1', "address [::1: missing ']' in address"],
     ['[::1]', 'address [::1]: missing port in address'],
-  ])("rejects %s", (text, error) => {
+  ])('rejects %s', (text, error) => {
     expect(parseHostPort(text)).toEqual({ ok: false, error });
   });
 });
 
-describe("Go URLs", () => {
+describe('Go URLs', () => {
   it.each([
     ['http://x.example', 'http://x.example'],
     ['HTTP://X.example/', 'http://X.example/'],
@@ -95,7 +59,7 @@ describe("Go URLs", () => {
     ['http://[::1]:80/', 'http://[::1]:80/'],
     ["http://x.example/(a)'*", "http://x.example/(a)'*"],
     ['mailto:a@b', 'mailto:a@b'],
-  ])("formats %s as %s", (text, expected) => {
+  ])('formats %s as %s', (text, expected) => {
     const outcome = parseGoUrl(text);
     expect(outcome.ok && formatGoUrl(outcome.value)).toBe(expected);
   });
@@ -107,12 +71,12 @@ describe("Go URLs", () => {
     ['://x', 'missing protocol scheme'],
     ['1:2', 'first path segment in URL cannot contain colon'],
     ['http://x\u007f', 'net/url: invalid control character in URL'],
-  ])("rejects %s without echoing the URL", (text, error) => {
+  ])('rejects %s without echoing the URL', (text, error) => {
     expect(parseGoUrl(text)).toEqual({ ok: false, error });
   });
 });
 
-describe("Go template syntax", () => {
+describe('Go template syntax', () => {
   it.each([
     '',
     'no action',
@@ -123,7 +87,7 @@ describe("Go template syntax", () => {
     '{{ template "a" . }}{{ block "b" (dict "k" `v`) }}{{ . }}{{ end }}',
     '{{ printf "%d %c" -1.5e3 \'x\' | safeHtml }}',
     '{{ $.Alerts.Firing | len }}',
-  ])("accepts %s", (text) => {
+  ])('accepts %s', (text) => {
     expect(templateProblem(text, TEMPLATE_FUNCTIONS)).toBeUndefined();
   });
 
@@ -147,7 +111,7 @@ describe("Go template syntax", () => {
     ['{{ template a }}', 'unexpected <a> in template clause'],
     ['{{ .A ! }}', 'unexpected "!" in command'],
     ['{{ "a""b" }}', 'unexpected <"b"> in operand'],
-  ])("rejects %s", (text, problem) => {
+  ])('rejects %s', (text, problem) => {
     expect(templateProblem(text, TEMPLATE_FUNCTIONS)).toContain(problem);
   });
 });

@@ -1,12 +1,10 @@
 import { readFileSync } from 'node:fs';
-
 import { describe, expect, it } from '@jest/globals';
-import { alertHash } from '../../src/notifications/alert-hash.ts';
-import { formatMatchers } from '../../src/matchers/matcher.ts';
 import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
-
-import { readNflogSnapshot, readSilencesSnapshot } from '../../src/snapshot/index.ts';
+import { alertHash } from '../../src/labels/alert-hash.ts';
+import { formatMatchers } from '../../src/matchers/matcher.ts';
+import { readNflogSnapshot, readSilencesSnapshot } from '../../src/snapshot/read-snapshot.ts';
 
 /** Reads a snapshot that Alertmanager 0.25.0 or 0.34.0 wrote on shutdown. */
 function fixture(name: string): Buffer {
@@ -36,8 +34,8 @@ const HASHES = ['1', '2'].map((i) =>
   ),
 );
 
-describe("a notification log snapshot", () => {
-  it.each(['v025', 'v034'])("from %s yields each target’s entry, with hashes that match alertHash", (version) => {
+describe('a notification log snapshot', () => {
+  it.each(['v025', 'v034'])('from %s yields each target’s entry, with hashes that match alertHash', (version) => {
     const entries = records(readNflogSnapshot(fixture(`${version}-nflog`)));
     const of = (index: number) =>
       entries.find(({ target }) => target.groupKey === '{}:{alertname="A"}' && target.index === index);
@@ -49,12 +47,12 @@ describe("a notification log snapshot", () => {
     expect(new Set(keptMs)).toEqual(new Set([120 * 3_600_000]));
   });
 
-  it("keeps timestamps to the millisecond", () => {
+  it('keeps timestamps to the millisecond', () => {
     const [first] = records(readNflogSnapshot(fixture('v025-nflog')));
     expect(first?.timestampMs).toBe(Date.UTC(2026, 10, 22, 2, 14, 23, 653));
   });
 
-  it("yields string, integer and float receiver data", () => {
+  it('yields string, integer and float receiver data', () => {
     const datum = (name: string, value: (writer: protobuf.Writer) => protobuf.Writer) => (writer: protobuf.Writer) =>
       value(writer.uint32(66).fork().uint32(10).string(name).uint32(18).fork()).ldelim().ldelim();
     const entry = (writer: protobuf.Writer): protobuf.Writer => {
@@ -77,8 +75,8 @@ describe("a notification log snapshot", () => {
   });
 });
 
-describe("a silences snapshot", () => {
-  it("from 0.34 yields all silences, including expired ones", () => {
+describe('a silences snapshot', () => {
+  it('from 0.34 yields all silences, including expired ones', () => {
     const silences = records(readSilencesSnapshot(fixture('v034-silences')));
     expect(silences.map(({ comment }) => comment).toSorted()).toEqual(['', 'c', 'first "one"']);
     const pending = silences.find(({ comment }) => comment === '');
@@ -92,7 +90,7 @@ describe("a silences snapshot", () => {
     expect(pending?.matcherSets.map(formatMatchers)).toEqual(['{b!~".+",c="d"}']);
   });
 
-  it("from 0.25 yields one matcher set per silence", () => {
+  it('from 0.25 yields one matcher set per silence', () => {
     const silences = records(readSilencesSnapshot(fixture('v025-silences')));
     const [first] = silences.toSorted((a, b) => a.startsAtMs - b.startsAtMs);
     expect(first?.matcherSets.map(formatMatchers)).toEqual(['{alertname="A",i=~"x|y",e!="ü"}']);
@@ -100,8 +98,8 @@ describe("a silences snapshot", () => {
   });
 });
 
-describe("malformed snapshots", () => {
-  it("errors give the record number and byte offset", () => {
+describe('malformed snapshots', () => {
+  it('errors give the record number and byte offset', () => {
     const whole = fixture('v034-nflog');
     expect(readNflogSnapshot(whole.subarray(0, whole.length - 1))).toEqual({
       ok: false,
@@ -113,13 +111,13 @@ describe("malformed snapshots", () => {
     });
     expect(readSilencesSnapshot(Buffer.alloc(20, 0xff))).toEqual({
       ok: false,
-      problem: 'record 1, at byte 0: its length cannot be read',
+      problem: 'record 1, at byte 0: its length prefix is invalid',
     });
   });
 
   it.each([
-    ['0100', 'it has a field 0'],
-    ['010b', 'it has a field of wire type 3'],
+    ['0100', 'it has an invalid field number 0'],
+    ['010b', 'it has an unsupported wire type 3'],
     ['020a05', 'it ends too early'],
     ['00', 'it has no silence'],
     ['020a00', 'its silence has no id'],
@@ -128,7 +126,7 @@ describe("malformed snapshots", () => {
     ['050a030a01ff', 'field 1 is not UTF-8'],
     [
       '0f0a0d0a01611208080112016e1a0128',
-      'its silence has a matcher that is none: error parsing regexp: missing closing ): `^(?:()$`',
+      'its silence has an invalid matcher: error parsing regexp: missing closing ): `^(?:()$`',
     ],
     ['0c0a0a0a01611205080912016e', 'its silence has a matcher of an unknown type'],
   ])('%s: %s', (hex, problem) => {
@@ -138,12 +136,12 @@ describe("malformed snapshots", () => {
     });
   });
 
-  it("an empty file has no records", () => {
+  it('an empty file has no records', () => {
     expect(readNflogSnapshot(new Uint8Array())).toEqual({ ok: true, records: [] });
     expect(readSilencesSnapshot(new Uint8Array())).toEqual({ ok: true, records: [] });
   });
 
-  it("arbitrary bytes are accepted or rejected without throwing", () => {
+  it('arbitrary bytes are accepted or rejected without throwing', () => {
     const whole = [fixture('v034-silences'), fixture('v034-nflog')];
     const changed = fc
       .tuple(fc.constantFrom(...whole), fc.array(fc.tuple(fc.nat(475), fc.nat(255)), { maxLength: 4 }))

@@ -1,7 +1,6 @@
-import { ESCAPINGS, type Escaping } from './escape-name.ts';
-import { type ExpositionWriter } from './metric-family.ts';
 import { ProtobufWriter } from './write-protobuf.ts';
 import { TextWriter } from './write-text.ts';
+import { type Escaping, ESCAPINGS, type ExpositionWriter } from './writer.ts';
 
 export interface ExpositionFormat {
   readonly contentType: string;
@@ -11,7 +10,7 @@ export interface ExpositionFormat {
 }
 
 /** One media range of an `Accept` header. */
-interface Accepted {
+interface MediaRange {
   /** The supported format that it names, if any. */
   readonly format: 'text' | 'protobuf' | undefined;
   readonly escaping: Escaping | undefined;
@@ -29,14 +28,14 @@ const TEXT_VERSION = '0.0.4';
  */
 export function negotiateFormat(accept: string | undefined): ExpositionFormat {
   const accepted = readAccept(accept ?? '');
-  const place = accepted.findIndex(({ format }) => format !== undefined);
-  const before = place === -1 ? accepted : accepted.slice(0, place + 1);
+  const position = accepted.findIndex(({ format }) => format !== undefined);
+  const before = position === -1 ? accepted : accepted.slice(0, position + 1);
   const escaping = before.findLast((each) => each.escaping !== undefined)?.escaping;
-  if (accepted[place]?.format !== 'protobuf') return textFormat(escaping ?? 'underscores');
+  if (accepted[position]?.format !== 'protobuf') return textFormat(escaping ?? 'underscores');
   // Prometheus sends `escaping` only with its text formats, although it accepts UTF-8 names in protobuf too. Its own
   // federation then escapes them, which can merge distinct series.
-  const ofAny = accepted.find((each) => each.escaping !== undefined)?.escaping;
-  return protobufFormat(escaping ?? ofAny ?? 'underscores');
+  const anyEscaping = accepted.find((each) => each.escaping !== undefined)?.escaping;
+  return protobufFormat(escaping ?? anyEscaping ?? 'underscores');
 }
 
 function protobufFormat(escaping: Escaping): ExpositionFormat {
@@ -56,10 +55,10 @@ function textFormat(escaping: Escaping): ExpositionFormat {
 }
 
 /** Sorts the media ranges by weight. Ties keep their header order. */
-function readAccept(header: string): readonly Accepted[] {
+function readAccept(header: string): readonly MediaRange[] {
   return header
     .split(',')
-    .map((part): Accepted => {
+    .map((part): MediaRange => {
       const [type = '', ...pairs] = part.split(';').map((piece) => piece.trim());
       const parameters = new Map(pairs.map((pair) => splitPair(pair)));
       const quality = Number(parameters.get('q') ?? 1);
@@ -72,7 +71,7 @@ function readAccept(header: string): readonly Accepted[] {
     .toSorted((a, b) => b.quality - a.quality);
 }
 
-function formatOf(type: string, parameters: ReadonlyMap<string, string>): Accepted['format'] {
+function formatOf(type: string, parameters: ReadonlyMap<string, string>): MediaRange['format'] {
   if (type === 'text/plain') return (parameters.get('version') ?? TEXT_VERSION) === TEXT_VERSION ? 'text' : undefined;
   const isOurs = parameters.get('proto') === FAMILY_MESSAGE && parameters.get('encoding') === 'delimited';
   return type === PROTOBUF && isOurs ? 'protobuf' : undefined;

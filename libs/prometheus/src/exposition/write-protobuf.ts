@@ -1,11 +1,15 @@
 import protobuf from 'protobufjs/minimal.js';
-
+import { cumulativeBuckets } from '../histogram/classic-buckets.ts';
 import { type FloatHistogram, hasCustomBuckets } from '../histogram/float-histogram.ts';
 import { toMessage } from '../histogram/remote-write.ts';
-
-import { cumulativeBuckets } from './classic-buckets.ts';
-import { escapeName, type Escaping } from './escape-name.ts';
-import { type ExpositionWriter, type FamilyHead, type FamilyType, type WrittenSample } from './metric-family.ts';
+import {
+  escapeName,
+  type Escaping,
+  type ExpositionWriter,
+  type FamilyHead,
+  type FamilyType,
+  type WrittenSample,
+} from './writer.ts';
 
 /** Encodes a protobuf field tag. */
 function tag(field: number, wireType: 'varint' | 'fixed64' | 'bytes'): number {
@@ -29,7 +33,7 @@ type Writer = protobuf.Writer;
  */
 export class ProtobufWriter implements ExpositionWriter {
   readonly #escaping: Escaping;
-  readonly #pieces: Uint8Array[] = [];
+  readonly #chunks: Uint8Array[] = [];
   #type: FamilyType = 'untyped';
   #family: Writer | undefined;
 
@@ -47,7 +51,7 @@ export class ProtobufWriter implements ExpositionWriter {
 
   sample({ labels, value, timestampMs }: WrittenSample): void {
     const metric = this.#family?.uint32(tag(4, 'bytes')).fork();
-    if (metric === undefined) throw new TypeError('cannot write a sample: no family has begun');
+    if (metric === undefined) throw new TypeError('cannot write a sample: no family has been started');
     for (const label of labels) {
       const pair = metric.uint32(tag(1, 'bytes')).fork();
       pair.uint32(tag(1, 'bytes')).string(escapeName(label.name, this.#escaping));
@@ -63,13 +67,13 @@ export class ProtobufWriter implements ExpositionWriter {
 
   finish(): Uint8Array {
     this.#end();
-    return Buffer.concat(this.#pieces);
+    return Buffer.concat(this.#chunks);
   }
 
   #end(): void {
     if (this.#family === undefined) return;
     const message = this.#family.finish();
-    this.#pieces.push(protobuf.Writer.create().uint32(message.length).finish(), message);
+    this.#chunks.push(protobuf.Writer.create().uint32(message.length).finish(), message);
     this.#family = undefined;
   }
 }

@@ -1,13 +1,17 @@
+import { cumulativeBuckets } from '../histogram/classic-buckets.ts';
 import { type FloatHistogram } from '../histogram/float-histogram.ts';
 import { type Label } from '../series/label.ts';
-
-import { cumulativeBuckets } from './classic-buckets.ts';
-import { escapeName, type Escaping, isPlainName } from './escape-name.ts';
-import { formatNumber } from './format-number.ts';
-import { type ExpositionWriter, type FamilyHead, type WrittenSample } from './metric-family.ts';
+import {
+  escapeName,
+  type Escaping,
+  type ExpositionWriter,
+  type FamilyHead,
+  isLegacyName,
+  type WrittenSample,
+} from './writer.ts';
 
 /** The number of characters buffered before they are encoded. */
-const PIECE_LENGTH = 65_536;
+const CHUNK_LENGTH = 65_536;
 
 /** One output line of a sample: the name suffix, the `le` bound and the value. */
 interface Line {
@@ -24,7 +28,7 @@ export class TextWriter implements ExpositionWriter {
   readonly #escaping: Escaping;
   /** Caches the escaped `name=` prefixes, since a few label names repeat constantly. */
   readonly #labelNames = new Map<string, string>();
-  readonly #pieces: Uint8Array[] = [];
+  readonly #chunks: Uint8Array[] = [];
   #text = '';
   #name = '';
 
@@ -45,16 +49,16 @@ export class TextWriter implements ExpositionWriter {
     for (const line of lines) {
       this.#text += `${seriesText(this.#name + line.suffix, withBound(pairs, line.bound))} ${formatNumber(line.value)} ${timestampMs}\n`;
     }
-    if (this.#text.length >= PIECE_LENGTH) this.#flush();
+    if (this.#text.length >= CHUNK_LENGTH) this.#flush();
   }
 
   finish(): Uint8Array {
     this.#flush();
-    return Buffer.concat(this.#pieces);
+    return Buffer.concat(this.#chunks);
   }
 
   #flush(): void {
-    this.#pieces.push(Buffer.from(this.#text));
+    this.#chunks.push(Buffer.from(this.#text));
     this.#text = '';
   }
 
@@ -91,12 +95,12 @@ function withBound(pairs: string, bound: number | undefined): string {
 
 /** Formats `name{a="b"}` or `{"UTF-8 name",a="b"}`. */
 function seriesText(name: string, pairs: string): string {
-  if (isPlainName(name)) return pairs === '' ? name : `${name}{${pairs}}`;
+  if (isLegacyName(name)) return pairs === '' ? name : `${name}{${pairs}}`;
   return `{${quoted(name)}${pairs === '' ? '' : ','}${pairs}}`;
 }
 
 function nameText(name: string): string {
-  return isPlainName(name) ? name : quoted(name);
+  return isLegacyName(name) ? name : quoted(name);
 }
 
 function quoted(text: string): string {
@@ -105,4 +109,18 @@ function quoted(text: string): string {
 
 function escapeText(text: string): string {
   return text.replaceAll('\\', String.raw`\\`).replaceAll('\n', String.raw`\n`);
+}
+
+/** Go uses scientific notation from the high exponent up and below the low one. */
+const HIGH_EXPONENT = 6;
+const LOW_EXPONENT = -4;
+
+/** Formats a number like Go, with the fewest digits that preserve it: `1e+06`, `0.25`, `+Inf`. */
+function formatNumber(value: number): string {
+  if (Number.isNaN(value)) return 'NaN';
+  if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
+  const size = Math.abs(value);
+  if (size === 0 || (size >= 10 ** LOW_EXPONENT && size < 10 ** HIGH_EXPONENT)) return String(value);
+  const [mantissa = '', exponent = ''] = value.toExponential().split('e');
+  return `${mantissa}e${exponent.slice(0, 1)}${exponent.slice(1).padStart(2, '0')}`;
 }

@@ -1,6 +1,6 @@
 import { add, compact, subtract } from './arithmetic.ts';
-import { detectReset } from './detect-reset.ts';
-import { emptyLike, type FloatHistogram, type Incompatible } from './float-histogram.ts';
+import { type Buckets, emptyLike, type FloatHistogram, type Incompatible } from './float-histogram.ts';
+import { commonLayout, inLayout } from './layout.ts';
 
 /**
  * Returns the growth from the first histogram to the last as a gauge, or `undefined` for fewer than two. A counter is
@@ -28,8 +28,37 @@ export function histogramIncrease(
 
 /** Returns the last histogram before each reset. */
 function beforeResets(histograms: readonly FloatHistogram[]): FloatHistogram[] {
-  return histograms.filter((histogram, place) => {
-    const next = histograms[place + 1];
+  return histograms.filter((histogram, position) => {
+    const next = histograms[position + 1];
     return next !== undefined && detectReset(next, histogram);
+  });
+}
+
+/**
+ * Detects a counter reset between two histograms. An explicit hint decides. Otherwise a reset shows as a lower count
+ * or a finer layout. The sum is ignored because observations may be negative.
+ */
+export function detectReset(current: FloatHistogram, previous: FloatHistogram): boolean {
+  if (current.resetHint === 'reset') return true;
+  if (current.resetHint === 'not-reset') return false;
+  if (current.count < previous.count) return true;
+  const layout = commonLayout(current, previous);
+  if (layout === 'incompatible') return true;
+  if (layout.schema < current.schema || layout.zeroThreshold > current.zeroThreshold) return true;
+
+  const [now, before] = [inLayout(current, layout), inLayout(previous, layout)];
+  return (
+    now.zeroCount < before.zeroCount ||
+    hasDecreased(now.positive, before.positive) ||
+    hasDecreased(now.negative, before.negative)
+  );
+}
+
+function hasDecreased(now: Buckets, before: Buckets): boolean {
+  let position = 0;
+  return before.indexes.some((index, at) => {
+    while ((now.indexes[position] ?? Infinity) < index) position++;
+    const count = now.indexes[position] === index ? (now.counts[position] ?? 0) : 0;
+    return count < (before.counts[at] ?? 0);
   });
 }

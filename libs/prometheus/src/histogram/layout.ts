@@ -1,5 +1,4 @@
-import { filterBuckets, haveSameItems, regroupBuckets } from './buckets.ts';
-import { exponentialBound } from './bounds.ts';
+import { exponentialBound, filterBuckets, haveSameItems, regroupBuckets } from './buckets.ts';
 import {
   type Buckets,
   type FloatHistogram,
@@ -54,20 +53,20 @@ function layoutOf({ schema, zeroThreshold, customBounds }: Layout): Layout {
 function commonThreshold(a: FloatHistogram, b: FloatHistogram): number {
   let threshold = Math.max(a.zeroThreshold, b.zeroThreshold);
   for (;;) {
-    const next = uncutThreshold(b, uncutThreshold(a, threshold));
+    const next = thresholdAtBucketBound(b, thresholdAtBucketBound(a, threshold));
     if (!(next > threshold)) return threshold;
     threshold = next;
   }
 }
 
 /** Raises a threshold that falls inside a populated bucket to that bucket's upper bound. */
-function uncutThreshold(histogram: FloatHistogram, threshold: number): number {
+function thresholdAtBucketBound(histogram: FloatHistogram, threshold: number): number {
   if (threshold === histogram.zeroThreshold) return threshold;
   const { positive, negative, schema } = histogram;
   for (const { indexes, counts } of [positive, negative]) {
-    const place = indexes.findIndex((index) => exponentialBound(index, schema) > threshold);
-    const index = indexes[place];
-    if (index === undefined || counts[place] === 0) continue;
+    const position = indexes.findIndex((index) => exponentialBound(index, schema) > threshold);
+    const index = indexes[position];
+    if (index === undefined || counts[position] === 0) continue;
     if (exponentialBound(index - 1, schema) < threshold) return exponentialBound(index, schema);
   }
   return threshold;

@@ -1,7 +1,6 @@
 import { failure, type Outcome, success } from '../series/outcome.ts';
-import { CUSTOM_BUCKETS, type FloatHistogram, type ResetHint } from './float-histogram.ts';
+import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram, type ResetHint } from './float-histogram.ts';
 import { reduceSchema } from './layout.ts';
-import { fromSpans, type Span, toSpans } from './spans.ts';
 
 /** The value fields of the `Histogram` message in remote write 1.0 and 2.0. */
 export interface HistogramMessage {
@@ -31,7 +30,7 @@ const HIGHEST_SCHEMA = 8;
 const HIGHEST_RESERVED_SCHEMA = 52;
 
 /** No healthy sender comes close to this limit. */
-const MOST_BUCKETS = 65_536;
+const MAX_BUCKETS = 65_536;
 
 /** Reset hints, indexed by their wire value. */
 const HINTS: readonly ResetHint[] = ['unknown', 'reset', 'not-reset', 'gauge'];
@@ -43,20 +42,20 @@ const HINTS: readonly ResetHint[] = ['unknown', 'reset', 'not-reset', 'gauge'];
 export function fromMessage(message: HistogramMessage): Outcome<FloatHistogram> {
   const { schema, sum, zeroThreshold, customValues } = message;
   const { count, zeroCount, ...counts } = countsOf(message);
-  if (counts.positive.length + counts.negative.length > MOST_BUCKETS) {
-    return failure(`it has more than ${MOST_BUCKETS} buckets`);
+  if (counts.positive.length + counts.negative.length > MAX_BUCKETS) {
+    return failure(`it has more than ${MAX_BUCKETS} buckets`);
   }
   const positive = fromSpans(message.positiveSpans, counts.positive);
   const negative = fromSpans(message.negativeSpans, counts.negative);
-  if (positive === undefined || negative === undefined) return failure('its spans do not fit its buckets');
+  if (positive === undefined || negative === undefined) return failure('its spans do not match its buckets');
 
   const hint = HINTS[message.resetHint] ?? 'unknown';
   const resetHint = hint === 'not-reset' ? 'unknown' : hint;
   const layout = { schema, zeroThreshold, customBounds: customValues };
   const histogram = { ...layout, zeroCount, count, sum, positive, negative, resetHint };
   const problem =
-    (schema === CUSTOM_BUCKETS ? problemOfCustom(histogram) : problemOfExponential(histogram)) ??
-    problemOfCounts(histogram, message.countFloat !== undefined);
+    (schema === CUSTOM_BUCKETS ? validateCustom(histogram) : validateExponential(histogram)) ??
+    validateCounts(histogram, message.countFloat !== undefined);
   return problem === undefined ? success(reduceSchema(histogram, HIGHEST_SCHEMA)) : failure(problem);
 }
 
@@ -107,32 +106,32 @@ function runningSums(deltas: readonly number[]): number[] {
   return deltas.map((delta) => (count += delta));
 }
 
-function problemOfCustom({
+function validateCustom({
   customBounds,
   positive,
   negative,
   zeroCount,
   zeroThreshold,
 }: FloatHistogram): string | undefined {
-  const isAscending = customBounds.every((bound, place) => bound > (customBounds[place - 1] ?? -Infinity));
+  const isAscending = customBounds.every((bound, position) => bound > (customBounds[position - 1] ?? -Infinity));
   if (!isAscending || customBounds.at(-1) === Infinity) return 'its custom bounds are not finite and ascending';
   if ((positive.indexes[0] ?? 0) < 0 || (positive.indexes.at(-1) ?? 0) > customBounds.length) {
     return 'it has more buckets than custom bounds';
   }
   if (negative.indexes.length > 0 || zeroCount !== 0 || zeroThreshold !== 0) {
-    return 'it has custom buckets, and a zero bucket or negative ones';
+    return 'it combines custom buckets with a zero bucket or negative buckets';
   }
   return undefined;
 }
 
-function problemOfExponential({ schema, customBounds, zeroThreshold }: FloatHistogram): string | undefined {
+function validateExponential({ schema, customBounds, zeroThreshold }: FloatHistogram): string | undefined {
   if (!(schema >= LOWEST_SCHEMA && schema <= HIGHEST_RESERVED_SCHEMA)) return `its schema ${schema} is not known`;
   if (customBounds.length > 0) return 'it has exponential buckets and custom bounds';
   return zeroThreshold >= 0 ? undefined : 'its zero threshold is not a positive number';
 }
 
 /** Integer buckets must add up to the count, except for NaN observations. Floats are exempt because of rounding. */
-function problemOfCounts(
+function validateCounts(
   { count, sum, zeroCount, positive, negative }: FloatHistogram,
   isFloat: boolean,
 ): string | undefined {
@@ -140,5 +139,38 @@ function problemOfCounts(
   if (count < 0 || counts.some((each) => each < 0)) return 'it has a negative count';
   const inBuckets = counts.reduce((total, each) => total + each, 0);
   const fits = isFloat || (Number.isNaN(sum) ? inBuckets <= count : inBuckets === count);
-  return fits ? undefined : `it has ${count} observations, and ${inBuckets} in its buckets`;
+  return fits ? undefined : `it has ${count} observations but ${inBuckets} in its buckets`;
+}
+
+/** A run of consecutive buckets on the wire. */
+export interface Span {
+  /** The gap after the previous span, or the starting index for the first span. */
+  readonly offset: number;
+  readonly length: number;
+}
+
+/** Expands spans into buckets. Returns `undefined` if they do not match the counts or run backwards. */
+function fromSpans(spans: readonly Span[], counts: readonly number[]): Buckets | undefined {
+  const isForward = spans.every(({ offset }, position) => position === 0 || offset >= 0);
+  const length = spans.reduce((total, span) => total + span.length, 0);
+  if (!isForward || length !== counts.length) return undefined;
+  let next = 0;
+  const indexes = spans.flatMap((span) => {
+    const first = next + span.offset;
+    next = first + span.length;
+    return Array.from({ length: span.length }, (_, position) => first + position);
+  });
+  return { indexes, counts };
+}
+
+function toSpans({ indexes }: Buckets): Span[] {
+  const spans: { offset: number; length: number }[] = [];
+  let next = 0;
+  for (const index of indexes) {
+    const last = spans.at(-1);
+    if (last !== undefined && index === next) last.length++;
+    else spans.push({ offset: index - next, length: 1 });
+    next = index + 1;
+  }
+  return spans;
 }

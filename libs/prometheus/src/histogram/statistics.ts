@@ -1,7 +1,6 @@
+import { type Bucket, orderedBuckets } from './buckets.ts';
 import { type FloatHistogram, hasCustomBuckets } from './float-histogram.ts';
-import { observationsBelow } from './interpolate.ts';
-import { type Bucket, orderedBuckets } from './ordered-buckets.ts';
-import { spreadOf } from './quantile.ts';
+import { type Interpolation, observationsBelow, outOfRangeQuantile, valueAt } from './interpolate.ts';
 
 /** Implements `histogram_avg`, which is NaN for an empty histogram. */
 export function histogramAverage({ sum, count }: FloatHistogram): number {
@@ -32,7 +31,7 @@ export function histogramFraction(lower: number, upper: number, histogram: Float
     ? buckets.reduce((total, { count }) => total + count, 0)
     : histogram.count;
   const below = (value: number): number => {
-    const observations = observationsBelow(value, buckets, (bucket) => spreadOf(histogram, bucket));
+    const observations = observationsBelow(value, buckets, (bucket) => interpolationOf(histogram, bucket));
     return Math.min(inBuckets, observations);
   };
   return (below(upper) - below(lower)) / histogram.count;
@@ -47,4 +46,40 @@ function middleOf({ lower, upper }: Bucket, isCustom: boolean): number {
   if (isCustom) return (lower + upper) / 2;
   if (lower <= 0 && upper >= 0) return 0;
   return Math.sign(upper) * Math.sqrt(lower * upper);
+}
+
+/**
+ * Implements `histogram_quantile` for a native histogram. The result is NaN if the histogram is empty or the rank
+ * falls among NaN observations. It is −∞ for φ < 0 and +∞ for φ > 1.
+ */
+export function histogramQuantile(phi: number, histogram: FloatHistogram): number {
+  const { count, sum } = histogram;
+  const outside = outOfRangeQuantile(phi);
+  if (outside !== undefined) return outside;
+  if (count === 0) return NaN;
+
+  // Counting starts at the nearer end. NaN observations rank highest and have no bucket, so they force it to start
+  // below.
+  const fromBelow = Number.isNaN(sum) || phi < 0.5;
+  const rank = (fromBelow ? phi : 1 - phi) * count;
+  const buckets = orderedBuckets(histogram);
+  const { bucket, reached } = bucketOfRank(fromBelow ? buckets : buckets.reverse(), rank);
+  const counted = Math.min(reached, count);
+  if (counted < rank) return Number.isNaN(sum) ? NaN : bucket.upper;
+  const below = fromBelow ? rank - (counted - bucket.count) : counted - rank;
+  return valueAt(bucket, below / bucket.count, interpolationOf(histogram, bucket));
+}
+
+export function interpolationOf(histogram: FloatHistogram, { lower, upper }: Bucket): Interpolation {
+  return hasCustomBuckets(histogram) || (lower <= 0 && upper >= 0) ? 'linear' : 'exponential';
+}
+
+/** Finds the bucket that contains a rank, or else the last bucket, along with the cumulative count at its end. */
+function bucketOfRank(buckets: readonly Bucket[], rank: number): { bucket: Bucket; reached: number } {
+  let reached = 0;
+  const bucket = buckets.find(({ count }) => {
+    reached += count;
+    return count !== 0 && reached >= rank;
+  });
+  return { bucket: bucket ?? buckets.at(-1) ?? { lower: 0, upper: 0, count: 0 }, reached };
 }

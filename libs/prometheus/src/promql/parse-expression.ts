@@ -1,15 +1,11 @@
 import { type SyntaxNode } from '@lezer/common';
-
 import { parser } from '@prometheus-io/lezer-promql';
-
 import { checkTypes } from './check-types.ts';
 import { type Aggregation, type Expression, type Grouping, type Selector } from './expression.ts';
-import { readChain } from './chain.ts';
-import { parseNumber } from './numbers.ts';
-import { MAX_DEPTH, type PromqlResult, refuse, resultOf, TOO_DEEP } from './problem.ts';
-import { childrenOf, durationOf, labelsOf, spanOf, stringOf, type SyntaxText, textOf } from './syntax.ts';
-import { selectorOf } from './selector.ts';
-import { strayToken } from './stray-token.ts';
+import { readChain } from './precedence.ts';
+import { fail, MAX_DEPTH, type PromqlResult, resultOf, TOO_DEEP } from './problem.ts';
+import { selectorOf, strayToken } from './selector.ts';
+import { childrenOf, durationOf, labelsOf, parseNumber, spanOf, stringOf, textOf } from './syntax.ts';
 
 /** Parses and type-checks an expression like Prometheus 3.14 with no feature flags enabled. */
 export function parseExpression(text: string): PromqlResult<Expression> {
@@ -24,28 +20,27 @@ export function parseExpression(text: string): PromqlResult<Expression> {
 export function parseSelector(text: string): PromqlResult<Selector> {
   return resultOf(() => {
     const stray = strayToken(text);
-    if (stray !== undefined) refuse(stray.message, stray.span);
+    if (stray !== undefined) fail(stray.message, stray.span);
     const expression = read(text);
-    return expression.kind === 'selector' ? expression : refuse('expected a selector', expression.span);
+    return expression.kind === 'selector' ? expression : fail('expected a selector', expression.span);
   });
 }
 
 function read(text: string): Expression {
-  refuseOddSpace(text);
+  checkWhitespace(text);
   const top = treeOf(text);
-  if (depthOf(top) > MAX_DEPTH) refuse(TOO_DEEP, { from: 0, to: 0 });
-  const source: SyntaxText = { text };
+  if (depthOf(top) > MAX_DEPTH) fail(TOO_DEEP, { from: 0, to: 0 });
   const [first] = childrenOf(top);
-  if (first === undefined || first.from === first.to) refuse('no expression found in input', { from: 0, to: 0 });
-  refuseErrors(source, top);
-  return expressionOf(source, first);
+  if (first === undefined || first.from === first.to) fail('no expression found in input', { from: 0, to: 0 });
+  checkErrorNodes(text, top);
+  return expressionOf(text, first);
 }
 
 /** The Lezer parser recovers from syntax errors and leaves error nodes in the tree. */
-function refuseErrors({ text }: SyntaxText, top: SyntaxNode): void {
+function checkErrorNodes(text: string, top: SyntaxNode): void {
   const cursor = top.cursor();
   do {
-    if (cursor.type.isError) refuseAt(text, cursor.from);
+    if (cursor.type.isError) failAt(text, cursor.from);
   } while (cursor.next());
 }
 
@@ -69,38 +64,38 @@ function depthOf(top: SyntaxNode): number {
 }
 
 /** Skips strings and comments, and captures whitespace that Prometheus does not accept. */
-const ODD_SPACE = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|#[^\r\n]*|([^\S \t\r\n]|[\u0085\u200B])/gu;
+const INVALID_SPACE = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|#[^\r\n]*|([^\S \t\r\n]|[\u0085\u200B])/gu;
 
 /**
  * The grammar accepts all Unicode whitespace, such as a non-breaking space pasted from a web page. Prometheus does
  * not.
  */
-function refuseOddSpace(text: string): void {
-  for (const { 1: space, index } of text.matchAll(ODD_SPACE)) {
+function checkWhitespace(text: string): void {
+  for (const { 1: space, index } of text.matchAll(INVALID_SPACE)) {
     if (space === undefined) continue;
     const code = space.charCodeAt(0).toString(16).padStart(4, '0');
-    refuse(`unexpected character: '\\u${code}'`, { from: index, to: index + 1 });
+    fail(`unexpected character: '\\u${code}'`, { from: index, to: index + 1 });
   }
 }
 
-function refuseAt(text: string, errorFrom: number): never {
+function failAt(text: string, errorFrom: number): never {
   // A missing token is reported at the token found instead.
   const from = errorFrom + (/^\s*/u.exec(text.slice(errorFrom))?.[0].length ?? 0);
   const found = /^(?:\w+|\S)/u.exec(text.slice(from))?.[0];
-  if (found === undefined) return refuse('unexpected end of input', { from, to: from });
+  if (found === undefined) return fail('unexpected end of input', { from, to: from });
   // The grammar parses an unknown function name as a metric name.
   const called = found === '(' ? /[a-z_]\w*$/iu.exec(text.slice(0, from))?.[0] : undefined;
-  if (called === undefined) return refuse(`unexpected ${JSON.stringify(found)}`, { from, to: from + found.length });
-  return refuse(`unknown function with name "${called}"`, { from: from - called.length, to: from });
+  if (called === undefined) return fail(`unexpected ${JSON.stringify(found)}`, { from, to: from + found.length });
+  return fail(`unknown function with name "${called}"`, { from: from - called.length, to: from });
 }
 
-type Reader = (source: SyntaxText, node: SyntaxNode) => Expression;
+type Reader = (source: string, node: SyntaxNode) => Expression;
 
 const READERS: Readonly<Record<string, Reader>> = {
   NumberDurationLiteral: (source, node) => ({
     kind: 'number',
     span: spanOf(node),
-    value: parseNumber(textOf(source, node)) ?? refuse(`bad number ${textOf(source, node)}`, spanOf(node)),
+    value: parseNumber(textOf(source, node)) ?? fail(`bad number ${textOf(source, node)}`, spanOf(node)),
   }),
   StringLiteral: (source, node) => ({ kind: 'string', span: spanOf(node), value: stringOf(source, node) }),
   VectorSelector: selectorOf,
@@ -118,99 +113,99 @@ const READERS: Readonly<Record<string, Reader>> = {
   OffsetExpr: readOperation,
   StepInvariantExpr: readOperation,
   SubqueryExpr: readOperation,
-  AnchoredExpr: (_source, node) => refuse('anchored modifier is experimental and not enabled', spanOf(node)),
-  SmoothedExpr: (_source, node) => refuse('smoothed modifier is experimental and not enabled', spanOf(node)),
+  AnchoredExpr: (_source, node) => fail('anchored modifier is experimental and not enabled', spanOf(node)),
+  SmoothedExpr: (_source, node) => fail('smoothed modifier is experimental and not enabled', spanOf(node)),
 };
 
 type Modifier = (body: Expression) => Expression;
 
 /** Postfix modifiers, by node name. */
-const MODIFIERS: Readonly<Record<string, (source: SyntaxText, node: SyntaxNode) => Modifier>> = {
+const MODIFIERS: Readonly<Record<string, (source: string, node: SyntaxNode) => Modifier>> = {
   OffsetExpr: (source, node) => (expression) => {
-    const body = modified(expression, node, 'offset');
-    if (body.offsetMs !== undefined) return refuse('offset may not be set multiple times', spanOf(node));
+    const body = modifierTarget(expression, node, 'offset');
+    if (body.offsetMs !== undefined) return fail('offset may not be set multiple times', spanOf(node));
     return { ...body, offsetMs: durationOf(source, childOf(node, 'OffsetDurationExpr')) };
   },
   StepInvariantExpr: (source, node) => (expression) => {
-    const body = modified(expression, node, '@');
-    if (body.at !== undefined) return refuse('@ <timestamp> may not be set multiple times', spanOf(node));
+    const body = modifierTarget(expression, node, '@');
+    if (body.at !== undefined) return fail('@ <timestamp> may not be set multiple times', spanOf(node));
     return { ...body, at: timeOf(source, node) };
   },
   SubqueryExpr: (_source, node) => (body) => ({ kind: 'subquery', span: spanOf(node), body }),
 };
 
-function readOperation(source: SyntaxText, node: SyntaxNode): Expression {
+function readOperation(source: string, node: SyntaxNode): Expression {
   return readChain(source, node, {
     operand: (part) => expressionOf(source, part),
     modifier: (part) => MODIFIERS[part.name]?.(source, part),
   });
 }
 
-function expressionOf(source: SyntaxText, node: SyntaxNode): Expression {
+function expressionOf(source: string, node: SyntaxNode): Expression {
   const reader = READERS[node.name];
-  return reader === undefined ? refuse(`unexpected ${node.name}`, spanOf(node)) : reader(source, node);
+  return reader === undefined ? fail(`unexpected ${node.name}`, spanOf(node)) : reader(source, node);
 }
 
 /** Parses the first child that is an expression. */
-function bodyOf(source: SyntaxText, node: SyntaxNode): Expression {
+function bodyOf(source: string, node: SyntaxNode): Expression {
   const body = childrenOf(node).find(({ name }) => name in READERS);
-  return body === undefined ? refuse('unexpected end of input', spanOf(node)) : expressionOf(source, body);
+  return body === undefined ? fail('unexpected end of input', spanOf(node)) : expressionOf(source, body);
 }
 
 function childOf(node: SyntaxNode, name: string): SyntaxNode {
-  return node.getChild(name) ?? refuse(`expected ${name}`, spanOf(node));
+  return node.getChild(name) ?? fail(`expected ${name}`, spanOf(node));
 }
 
-function argumentsOf(source: SyntaxText, node: SyntaxNode): readonly Expression[] {
+function argumentsOf(source: string, node: SyntaxNode): readonly Expression[] {
   return childrenOf(childOf(node, 'FunctionCallBody')).map((argument) => expressionOf(source, argument));
 }
 
-function readRange(source: SyntaxText, node: SyntaxNode): Selector {
+function readRange(source: string, node: SyntaxNode): Selector {
   const selector = bodyOf(source, node);
   const duration = childOf(node, 'DurationExpr');
   const rangeMs = durationOf(source, duration);
-  if (selector.kind !== 'selector') return refuse('ranges only allowed for vector selectors', spanOf(node));
-  if (rangeMs <= 0) return refuse('duration must be greater than 0', spanOf(duration));
+  if (selector.kind !== 'selector') return fail('ranges only allowed for vector selectors', spanOf(node));
+  if (rangeMs <= 0) return fail('duration must be greater than 0', spanOf(duration));
   return { ...selector, span: spanOf(node), rangeMs };
 }
 
 /** Returns the selector that an `offset` or `@` applies to. */
-function modified(body: Expression, node: SyntaxNode, modifier: string): Selector {
+function modifierTarget(body: Expression, node: SyntaxNode, modifier: string): Selector {
   if (body.kind === 'selector') return body;
   // Subqueries are never evaluated, so their modifiers are not modelled.
-  if (body.kind === 'subquery') return refuse('subqueries with modifiers are not read', spanOf(node));
-  return refuse(
+  if (body.kind === 'subquery') return fail('subqueries with modifiers are not supported', spanOf(node));
+  return fail(
     `${modifier} modifier must be preceded by an instant vector selector or range vector selector or a subquery`,
     spanOf(node),
   );
 }
 
-function timeOf(source: SyntaxText, node: SyntaxNode): number | 'start' | 'end' {
+function timeOf(source: string, node: SyntaxNode): number | 'start' | 'end' {
   const end = node.getChild('AtModifierPreprocessors');
   if (end !== null) return textOf(source, end).startsWith('start') ? 'start' : 'end';
   const number = childOf(node, 'NumberDurationLiteral');
   const seconds = parseNumber(textOf(source, number));
   if (seconds === undefined || !Number.isFinite(seconds)) {
-    return refuse('timestamp out of bounds for @ modifier', spanOf(number));
+    return fail('timestamp out of bounds for @ modifier', spanOf(number));
   }
   return Math.round(seconds * 1000);
 }
 
-function readAggregation(source: SyntaxText, node: SyntaxNode): Aggregation {
+function readAggregation(source: string, node: SyntaxNode): Aggregation {
   const span = spanOf(node);
   const operator = textOf(source, childOf(node, 'AggregateOp')).toLowerCase();
   const args = argumentsOf(source, node);
   const body = args.at(-1);
-  if (body === undefined) return refuse('no arguments for aggregate expression provided', span);
+  if (body === undefined) return fail('no arguments for aggregate expression provided', span);
   const [parameter] = args.length > 1 ? args : [];
   if (args.length > 2) {
-    return refuse(`wrong number of arguments for aggregate expression provided, got ${args.length}`, span);
+    return fail(`wrong number of arguments for aggregate expression provided, got ${args.length}`, span);
   }
   const grouping = groupingOf(source, node.getChild('AggregateModifier'));
   return { kind: 'aggregation', span, operator, grouping, body, ...(parameter === undefined ? {} : { parameter }) };
 }
 
-function groupingOf(source: SyntaxText, modifier: SyntaxNode | null): Grouping {
+function groupingOf(source: string, modifier: SyntaxNode | null): Grouping {
   if (modifier === null) return { mode: 'by', labels: [] };
   const mode = modifier.getChild('Without') === null ? 'by' : 'without';
   return { mode, labels: labelsOf(source, childOf(modifier, 'GroupingLabels')) };

@@ -13,7 +13,7 @@ export const MAX_DEPTH = 1000;
 export const TOO_DEEP = `the expression is nested too deeply: the limit is ${MAX_DEPTH} levels, or operators in a row`;
 
 /** Aborts parsing. `resultOf` catches it. */
-class Refusal extends Error {
+class ParseError extends Error {
   readonly span: Span;
 
   constructor(message: string, span: Span) {
@@ -22,8 +22,8 @@ class Refusal extends Error {
   }
 }
 
-export function refuse(message: string, span: Span): never {
-  throw new Refusal(message, span);
+export function fail(message: string, span: Span): never {
+  throw new ParseError(message, span);
 }
 
 /** Runs a parser and converts its errors to a result. */
@@ -31,7 +31,7 @@ export function resultOf<T>(read: () => T): PromqlResult<T> {
   try {
     return { ok: true, value: read() };
   } catch (error) {
-    if (error instanceof Refusal) return { ok: false, problem: { message: error.message, span: error.span } };
+    if (error instanceof ParseError) return { ok: false, problem: { message: error.message, span: error.span } };
     if (error instanceof RangeError) return { ok: false, problem: { message: TOO_DEEP, span: { from: 0, to: 0 } } };
     throw error;
   }
@@ -43,4 +43,26 @@ export function formatProblem(text: string, { message, span }: PromqlProblem): s
   const lines = text.slice(0, span.from).split('\n');
   const column = new TextEncoder().encode(lines.at(-1)).length + 1;
   return `${lines.length}:${column}: parse error: ${message}`;
+}
+
+/** A span prepared for display, limited to the line on which it starts. */
+export interface Place {
+  /** Line and column start at 1. The column counts characters. */
+  readonly line: number;
+  readonly column: number;
+  readonly lineText: string;
+  /** The number of characters that the span covers on that line. */
+  readonly length: number;
+}
+
+export function placeOf(text: string, { from, to }: Span): Place {
+  const start = text.lastIndexOf('\n', from - 1) + 1;
+  const [lineText = ''] = text.slice(start).split('\n', 1);
+  const [before, part] = [text.slice(start, from), lineText.slice(from - start, to - start)];
+  return {
+    line: text.slice(0, from).split('\n').length,
+    column: Array.from(before).length + 1,
+    lineText,
+    length: Math.max(1, Array.from(part.trimEnd()).length),
+  };
 }

@@ -1,4 +1,4 @@
-import { failure, success, type Outcome } from './outcome.ts';
+import { failure, type Outcome, success } from './outcome.ts';
 
 /** Units and their length in ms, in the required order. */
 const UNITS: readonly (readonly [string, number])[] = [
@@ -22,18 +22,14 @@ export function parsePrometheusDuration(text: string): Outcome<number> {
   // The last match is the empty one at the end of the input.
   for (const [, amount = '', unit = ''] of [...text.matchAll(/(\d*)(\D*)/gu)].slice(0, -1)) {
     const index = UNITS.findIndex(([name]) => name === unit);
-    if (index <= last || amount === '') return failure(whyNot(text, amount, unit));
+    if (index <= last || amount === '') return failure(describeError(text, amount, unit));
     last = index;
-    ms += Number(amount) * unitMsAt(index);
+    ms += Number(amount) * (UNITS[index]?.[1] ?? 0);
   }
   return ms > MAX_MS ? failure('duration out of range') : success(ms);
 }
 
-function unitMsAt(index: number): number {
-  return UNITS[index]?.[1] ?? 0;
-}
-
-function whyNot(text: string, amount: string, unit: string): string {
+function describeError(text: string, amount: string, unit: string): string {
   const unknown = amount !== '' && unit !== '' && !UNITS.some(([name]) => name === unit);
   if (unknown) return `unknown unit ${JSON.stringify(unit)} in duration ${JSON.stringify(text)}`;
   return `not a valid duration string: ${JSON.stringify(text)}`;

@@ -1,8 +1,7 @@
-export { fingerprintOf, LabelHasher, toHex, type Fingerprint } from './fingerprint.ts';
-export { compareText } from './compare-text.ts';
 export { formatPrometheusDuration, parsePrometheusDuration } from './duration.ts';
+export { fingerprintOf, LabelHasher, MAX_SHARDS, shardOf, toHex } from './fingerprint.ts';
 export { Int32List } from './int32-list.ts';
-export { type Label } from './label.ts';
+export { compareText, type Label } from './label.ts';
 export {
   anchored,
   compileAnchored,
@@ -11,12 +10,10 @@ export {
   MATCH_TYPES,
   type Matcher,
   type MatchType,
+  patternSizeProblem,
 } from './matcher.ts';
-export { failure, success, type Outcome } from './outcome.ts';
-export { type SampleList } from './sample-list.ts';
-export { MAX_SHARDS, shardOf } from './shard.ts';
-export { SeriesTable, type SampleOrder, type SeriesTableOptions } from './series-table.ts';
-export { isStaleMarker, STALE_MARKER_HIGH, STALE_MARKER_LOW } from './stale-marker.ts';
-export { readQuoted, type QuotedText } from './quoted-text.ts';
-export { patternSizeProblem } from './pattern-size.ts';
+export { failure, type Outcome, success } from './outcome.ts';
+export { readQuoted } from './quoted-text.ts';
 export { SampleSet } from './sample-set.ts';
+export { type SampleList, type SampleOrder, SeriesTable } from './series-table.ts';
+export { isStaleMarker, STALE_MARKER_HIGH, STALE_MARKER_LOW } from './stale-marker.ts';

@@ -1,11 +1,11 @@
 const INITIAL = 128;
 /** Lists share this buffer until their first push, since many stay empty. */
-const NOTHING = new Int32Array(0);
+const EMPTY = new Int32Array(0);
 
 /** A list of 32-bit integers that can be cleared and refilled without allocating. */
 export class Int32List {
   length = 0;
-  #items = NOTHING;
+  #items = EMPTY;
 
   /** The index must be below `length`. */
   at(index: number): number {

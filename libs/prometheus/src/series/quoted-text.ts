@@ -29,7 +29,7 @@ export function readQuoted(source: string, from: number): QuotedText {
   const parts: Buffer[] = [];
   for (let at = from + 1; at < source.length;) {
     const character = source.charAt(at);
-    if (character === quote) return inUtf8(parts, { from, end: at + 1 });
+    if (character === quote) return decodeUtf8(parts, from, at + 1);
     if (character === '\n') break;
     const piece = character === '\\' ? readEscape(source, at, quote) : readPlain(source, at, quote);
     if (piece === undefined) return { ok: false, problem: 'there is no such escape', at };
@@ -45,7 +45,7 @@ function readRaw(source: string, from: number): QuotedText {
   return { ok: true, text: source.slice(from + 1, end), end: end + 1 };
 }
 
-function inUtf8(parts: readonly Buffer[], { from, end }: { readonly from: number; readonly end: number }): QuotedText {
+function decodeUtf8(parts: readonly Buffer[], from: number, end: number): QuotedText {
   try {
     return { ok: true, text: utf8.decode(Buffer.concat(parts)), end };
   } catch {

@@ -21,7 +21,7 @@ export class SampleSet {
   /** @returns whether the sample was not in the set before */
   add(high: number, low: number, timestampMs: number): boolean {
     if (this.#size >= (this.#words.length / WORDS) * MAX_LOAD) this.#grow();
-    const isNew = enter(this.#words, high | 0, low | 0, timestampMs - this.#fromMs + 1);
+    const isNew = insertSlot(this.#words, high | 0, low | 0, timestampMs - this.#fromMs + 1);
     if (isNew) this.#size++;
     return isNew;
   }
@@ -30,12 +30,12 @@ export class SampleSet {
     const old = this.#words;
     this.#words = new Int32Array(2 * old.length);
     for (let at = 0; at < old.length; at += WORDS) {
-      if (old[at + 2] !== 0) enter(this.#words, old[at] ?? 0, old[at + 1] ?? 0, old[at + 2] ?? 0);
+      if (old[at + 2] !== 0) insertSlot(this.#words, old[at] ?? 0, old[at + 1] ?? 0, old[at + 2] ?? 0);
     }
   }
 }
 
-function enter(words: Int32Array, high: number, low: number, time: number): boolean {
+function insertSlot(words: Int32Array, high: number, low: number, time: number): boolean {
   const mask = words.length / WORDS - 1;
   for (let slot = (low ^ (Math.imul(time, 0x9e3779b1) >>> 7)) & mask; ; slot = (slot + 1) & mask) {
     const at = slot * WORDS;

@@ -1,5 +1,3 @@
-import { type SampleList } from './sample-list.ts';
-
 /**
  * Classifies a sample within its series. It is `newer` than all accepted samples, a `repeat` of one (or too old to
  * check), or else `out-of-order`.
@@ -14,7 +12,7 @@ export interface SeriesTableOptions {
 /** Samples are looked up in blocks that fit the L1 cache. */
 const BLOCK = 64;
 /** If a block has more prediction misses than this, the next block is prefetched. */
-const MANY_ASTRAY = BLOCK / 4;
+const PREFETCH_THRESHOLD = BLOCK / 4;
 const MIN_SERIES = 4;
 const MIN_SLOTS = 8;
 const MAX_LOAD = 0.7;
@@ -29,7 +27,7 @@ const LAST_DISTANCE = 6;
 /**
  * This word holds the newest sample's epoch shifted left by one. Bit 0 marks an epoch boundary at the oldest sample.
  */
-const MARK = 7;
+const EPOCH_WORD = 7;
 /** Gaps longer than this (49 days) are not stored. */
 const MAX_DISTANCE_MS = 0xffffffff;
 
@@ -60,14 +58,14 @@ export class SeriesTable {
   #size = 0;
   /** The predicted next row, and the number of wrong predictions. */
   #next = 0;
-  #astray = 0;
+  #misses = 0;
   #epoch = 0;
   /** Stores the result of prefetching so that the compiler cannot remove the reads. */
-  readonly #ahead = new Int32Array(1);
+  readonly #prefetchSink = new Int32Array(1);
 
   constructor(options: SeriesTableOptions = {}) {
     const capacity = Math.max(MIN_SERIES, options.capacity ?? 1000);
-    [this.#words, this.#times] = roomFor(capacity);
+    [this.#words, this.#times] = allocateRows(capacity);
     this.#slots = new Int32Array(slotsFor(capacity));
   }
 
@@ -81,8 +79,8 @@ export class SeriesTable {
 
   /** Returns the newest timestamp of a series, or `undefined` for an unknown series. */
   get(high: number, low: number): number | undefined {
-    const place = this.#find(high | 0, low | 0);
-    return place < 0 ? undefined : this.#times[place * DOUBLES + 1];
+    const row = this.#find(high | 0, low | 0);
+    return row < 0 ? undefined : this.#times[row * DOUBLES + 1];
   }
 
   /**
@@ -99,17 +97,17 @@ export class SeriesTable {
    * @throws RangeError if there is no memory to grow the table, which then stays unchanged
    */
   judge(high: number, low: number, timestampMs: number): SampleOrder {
-    const place = this.#find(high | 0, low | 0);
-    if (place < 0) {
+    const row = this.#find(high | 0, low | 0);
+    if (row < 0) {
       this.#insert(high | 0, low | 0, timestampMs);
       return 'newer';
     }
-    const distanceMs = timestampMs - (this.#times[place * DOUBLES + 1] ?? 0);
+    const distanceMs = timestampMs - (this.#times[row * DOUBLES + 1] ?? 0);
     if (distanceMs > 0) {
-      this.#advance(place, timestampMs, distanceMs);
+      this.#advance(row, timestampMs, distanceMs);
       return 'newer';
     }
-    return this.#isRepeat(place, -distanceMs) ? 'repeat' : 'out-of-order';
+    return this.#isRepeat(row, -distanceMs) ? 'repeat' : 'out-of-order';
   }
 
   /**
@@ -123,8 +121,8 @@ export class SeriesTable {
     const { words, doubles, from, length } = samples;
     for (let block = 0; block < length; block += BLOCK) {
       const stop = Math.min(length, block + BLOCK);
-      if (this.#astray > MANY_ASTRAY) this.#lookAhead(samples, block, stop);
-      this.#astray = 0;
+      if (this.#misses > PREFETCH_THRESHOLD) this.#prefetch(samples, block, stop);
+      this.#misses = 0;
       for (let i = block; i < stop; i++) {
         const at = (from + i) * 4;
         const order = this.judge(words[at] ?? 0, words[at + 1] ?? 0, doubles[(from + i) * 2 + 1] ?? 0);
@@ -155,8 +153,8 @@ export class SeriesTable {
   /** Records an accepted sample, even if it is out of order. */
   note(high: number, low: number, timestampMs: number): void {
     if (this.judge(high, low, timestampMs) !== 'out-of-order') return;
-    const place = this.#find(high | 0, low | 0);
-    this.#slip(place, (this.#times[place * DOUBLES + 1] ?? 0) - timestampMs);
+    const row = this.#find(high | 0, low | 0);
+    this.#insertOutOfOrder(row, (this.#times[row * DOUBLES + 1] ?? 0) - timestampMs);
   }
 
   /**
@@ -164,10 +162,10 @@ export class SeriesTable {
    * undetectable.
    */
   isTooOldToTell(high: number, low: number, timestampMs: number): boolean {
-    const place = this.#find(high | 0, low | 0);
-    const from = place * WORDS;
-    if (place < 0 || (this.#words[from + MARK] ?? 0) >>> 1 !== this.#epoch) return false;
-    let oldestMs = this.#times[place * DOUBLES + 1] ?? 0;
+    const row = this.#find(high | 0, low | 0);
+    const from = row * WORDS;
+    if (row < 0 || (this.#words[from + EPOCH_WORD] ?? 0) >>> 1 !== this.#epoch) return false;
+    let oldestMs = this.#times[row * DOUBLES + 1] ?? 0;
     for (let at = from + FIRST_DISTANCE; at <= from + LAST_DISTANCE; at++) oldestMs -= (this.#words[at] ?? 0) >>> 0;
     return this.#words[from + LAST_DISTANCE] !== 0 && timestampMs < oldestMs;
   }
@@ -179,15 +177,15 @@ export class SeriesTable {
       if (timestampMs >= beforeMs) kept++;
     });
     const removed = this.#size - kept;
-    if (removed > 0) this.#keep(kept, beforeMs);
+    if (removed > 0) this.#rebuild(kept, beforeMs);
     return removed;
   }
 
   /** Visits every series with its newest timestamp, in no particular order. The visitor must not modify the table. */
   forEach(visit: (high: number, low: number, timestampMs: number) => void): void {
-    for (let place = 0; place < this.#size; place++) {
-      const at = place * WORDS;
-      visit(this.#words[at] ?? 0, this.#words[at + 1] ?? 0, this.#times[place * DOUBLES + 1] ?? 0);
+    for (let row = 0; row < this.#size; row++) {
+      const at = row * WORDS;
+      visit(this.#words[at] ?? 0, this.#words[at + 1] ?? 0, this.#times[row * DOUBLES + 1] ?? 0);
     }
   }
 
@@ -211,11 +209,11 @@ export class SeriesTable {
   }
 
   clear(): void {
-    this.#keep(0, Infinity);
+    this.#rebuild(0, Infinity);
   }
 
   /** Touches the index slots and rows of a block to load them into the cache. */
-  #lookAhead({ words, from }: SampleList, block: number, stop: number): void {
+  #prefetch({ words, from }: SampleList, block: number, stop: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;
     let seen = 0;
@@ -224,16 +222,16 @@ export class SeriesTable {
       const number = slots[firstSlot(words[at] ?? 0, words[at + 1] ?? 0) & mask] ?? 0;
       if (number !== 0) seen ^= this.#words[(number - 1) * WORDS] ?? 0;
     }
-    this.#ahead[0] = seen;
+    this.#prefetchSink[0] = seen;
   }
 
   /** Stores a new newest timestamp and shifts the gaps. */
-  #advance(place: number, timestampMs: number, distanceMs: number): void {
+  #advance(row: number, timestampMs: number, distanceMs: number): void {
     const words = this.#words;
-    const at = place * WORDS;
-    this.#times[place * DOUBLES + 1] = timestampMs;
+    const at = row * WORDS;
+    this.#times[row * DOUBLES + 1] = timestampMs;
     const isNear = distanceMs <= MAX_DISTANCE_MS;
-    const isSame = (words[at + MARK] ?? 0) >>> 1 === this.#epoch;
+    const isSame = (words[at + EPOCH_WORD] ?? 0) >>> 1 === this.#epoch;
     if (isNear && isSame) {
       words[at + 6] = words[at + 5] ?? 0;
       words[at + 5] = words[at + 4] ?? 0;
@@ -243,14 +241,14 @@ export class SeriesTable {
     words[at + 4] = isNear ? distanceMs : 0;
     words[at + 5] = 0;
     words[at + 6] = 0;
-    words[at + MARK] = (this.#epoch << 1) | (isNear ? 1 : 0);
+    words[at + EPOCH_WORD] = (this.#epoch << 1) | (isNear ? 1 : 0);
   }
 
   /** Checks whether a sample `behindMs` older than the newest was already accepted or is too old to check. */
-  #isRepeat(place: number, behindMs: number): boolean {
+  #isRepeat(row: number, behindMs: number): boolean {
     const words = this.#words;
-    const from = place * WORDS;
-    const mark = words[from + MARK] ?? 0;
+    const from = row * WORDS;
+    const mark = words[from + EPOCH_WORD] ?? 0;
     if (mark >>> 1 !== this.#epoch) return true;
     let leftMs = behindMs;
     for (let at = from + FIRST_DISTANCE; at <= from + LAST_DISTANCE; at++) {
@@ -264,9 +262,9 @@ export class SeriesTable {
   }
 
   /** Inserts a timestamp among the newest four and drops the oldest. */
-  #slip(place: number, behindMs: number): void {
+  #insertOutOfOrder(row: number, behindMs: number): void {
     const words = this.#words;
-    const from = place * WORDS;
+    const from = row * WORDS;
     let at = from + FIRST_DISTANCE;
     let leftMs = behindMs;
     for (let distanceMs = (words[at] ?? 0) >>> 0; distanceMs !== 0 && leftMs > distanceMs; at++) {
@@ -287,7 +285,7 @@ export class SeriesTable {
       this.#next = next + 1;
       return next;
     }
-    this.#astray++;
+    this.#misses++;
     const slots = this.#slots;
     const mask = slots.length - 1;
     for (let slot = firstSlot(high, low) & mask; ; slot = (slot + 1) & mask) {
@@ -301,50 +299,50 @@ export class SeriesTable {
   }
 
   #insert(high: number, low: number, timestampMs: number): void {
-    const place = this.#size;
-    if (place >= this.#slots.length * MAX_LOAD) this.#slots = this.#indexOf(this.#slots.length * 2);
-    if ((place + 1) * WORDS > this.#words.length) this.#grow();
-    const at = place * WORDS;
+    const row = this.#size;
+    if (row >= this.#slots.length * MAX_LOAD) this.#slots = this.#buildIndex(this.#slots.length * 2);
+    if ((row + 1) * WORDS > this.#words.length) this.#grow();
+    const at = row * WORDS;
     this.#words[at] = high;
     this.#words[at + 1] = low;
-    this.#words[at + MARK] = this.#epoch << 1;
-    this.#times[place * DOUBLES + 1] = timestampMs;
+    this.#words[at + EPOCH_WORD] = this.#epoch << 1;
+    this.#times[row * DOUBLES + 1] = timestampMs;
     this.#size++;
-    enter(this.#slots, high, low, this.#size);
+    insertSlot(this.#slots, high, low, this.#size);
   }
 
   #grow(): void {
-    const [words, times] = roomFor(Math.ceil(this.#size * GROWTH) + MIN_SERIES);
+    const [words, times] = allocateRows(Math.ceil(this.#size * GROWTH) + MIN_SERIES);
     words.set(this.#words);
     [this.#words, this.#times] = [words, times];
   }
 
-  #indexOf(length: number): Int32Array {
+  #buildIndex(length: number): Int32Array {
     const slots = new Int32Array(length);
-    for (let place = 0; place < this.#size; place++) {
-      enter(slots, this.#words[place * WORDS] ?? 0, this.#words[place * WORDS + 1] ?? 0, place + 1);
+    for (let row = 0; row < this.#size; row++) {
+      insertSlot(slots, this.#words[row * WORDS] ?? 0, this.#words[row * WORDS + 1] ?? 0, row + 1);
     }
     return slots;
   }
 
   /** Rebuilds the table with the `count` series that have a sample at or after `sinceMs`. */
-  #keep(count: number, sinceMs: number): void {
-    const [words, times] = roomFor(Math.max(MIN_SERIES, count));
+  #rebuild(count: number, sinceMs: number): void {
+    const [words, times] = allocateRows(Math.max(MIN_SERIES, count));
     let kept = 0;
-    for (let place = 0; place < this.#size; place++) {
-      if ((this.#times[place * DOUBLES + 1] ?? 0) < sinceMs) continue;
-      words.set(this.#words.subarray(place * WORDS, (place + 1) * WORDS), kept * WORDS);
+    for (let row = 0; row < this.#size; row++) {
+      if ((this.#times[row * DOUBLES + 1] ?? 0) < sinceMs) continue;
+      words.set(this.#words.subarray(row * WORDS, (row + 1) * WORDS), kept * WORDS);
       kept++;
     }
     [this.#words, this.#times] = [words, times];
     this.#size = kept;
     this.#next = 0;
-    this.#slots = this.#indexOf(slotsFor(kept));
+    this.#slots = this.#buildIndex(slotsFor(kept));
   }
 }
 
 /** Puts a 1-based row number into the fingerprint's first free slot. */
-function enter(slots: Int32Array, high: number, low: number, number: number): void {
+function insertSlot(slots: Int32Array, high: number, low: number, number: number): void {
   const mask = slots.length - 1;
   let slot = firstSlot(high, low) & mask;
   while (slots[slot] !== 0) slot = (slot + 1) & mask;
@@ -355,7 +353,7 @@ function enter(slots: Int32Array, high: number, low: number, number: number): vo
  * Linux allocators start large buffers 16 bytes into a page. Another 16 bytes of padding keep rows from straddling two
  * cache lines, which would double the misses.
  */
-function roomFor(series: number): readonly [Int32Array, Float64Array] {
+function allocateRows(series: number): readonly [Int32Array, Float64Array] {
   const buffer = new ArrayBuffer(series * WORDS * 4 + PADDING);
   return [new Int32Array(buffer, PADDING), new Float64Array(buffer, PADDING)];
 }
@@ -363,4 +361,17 @@ function roomFor(series: number): readonly [Int32Array, Float64Array] {
 /** Returns the first slot to probe, before masking to the index size. */
 function firstSlot(high: number, low: number): number {
   return low ^ (high >>> 7);
+}
+
+/**
+ * A packed batch of samples. Each takes 16 bytes: the two signed halves of its series fingerprint, then its timestamp
+ * as a double in Unix ms.
+ */
+export interface SampleList {
+  /** Two views of the same buffer. */
+  readonly words: Int32Array;
+  readonly doubles: Float64Array;
+  /** The start and length of the batch, both counted in samples. */
+  readonly from: number;
+  readonly length: number;
 }

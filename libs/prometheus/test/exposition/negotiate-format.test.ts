@@ -1,13 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-
-import { negotiateFormat } from '../../src/exposition/index.ts';
+import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
 
 const PROTOBUF = 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited';
 const text = (escaping: string): string => `text/plain; version=0.0.4; charset=utf-8; escaping=${escaping}`;
 const protobuf = (escaping: string): string =>
   `application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited; escaping=${escaping}`;
 
-describe("the response format", () => {
+describe('the response format', () => {
   test.each([
     [undefined, text('underscores')],
     ['', text('underscores')],

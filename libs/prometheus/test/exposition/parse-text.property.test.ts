@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseText } from '../../src/exposition/index.ts';
 import fc from 'fast-check';
+import { parseText } from '../../src/exposition/parse-text.ts';
 
 const name = fc.stringMatching(/^[a-zA-Z_][a-zA-Z0-9_]{0,12}$/).filter((text) => text !== '__name__');
 const sample = fc.record({
@@ -28,7 +28,7 @@ function lineOf({
 }
 
 describe('parsing', () => {
-  it("round-trips generated samples", () => {
+  it('round-trips generated samples', () => {
     fc.assert(
       fc.property(fc.array(sample, { maxLength: 8 }), (samples) => {
         const result = parseText(samples.map(lineOf).join('\n'));
@@ -45,7 +45,7 @@ describe('parsing', () => {
     );
   });
 
-  it("never throws, and reports a valid line number", () => {
+  it('never throws, and reports a valid line number', () => {
     const piece = fc.constantFrom(
       'm',
       '{',

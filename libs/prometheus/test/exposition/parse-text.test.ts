@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseText, type ExpositionSample } from '../../src/exposition/index.ts';
+import { type ExpositionSample, parseText } from '../../src/exposition/parse-text.ts';
 
 function samplesOf(text: string): readonly ExpositionSample[] {
   const result = parseText(text);
@@ -54,7 +54,7 @@ describe('the text format', () => {
     expect(only(`m ${text}`)?.value).toBe(value);
   });
 
-  it("accepts whitespace, trailing commas, empty braces and comments", () => {
+  it('accepts whitespace, trailing commas, empty braces and comments', () => {
     const text = ['  # a comment', '#', ' m { a = "1" , } 2 ', '\tn{} 3', 'o\t4\t-5'];
     expect(samplesOf(text.join('\n'))).toEqual([
       {
@@ -69,7 +69,7 @@ describe('the text format', () => {
     ]);
   });
 
-  it("reads quoted names", () => {
+  it('reads quoted names', () => {
     const labels = [
       { name: '__name__', value: 'a.b' },
       { name: 'c d', value: 'e' },
@@ -78,7 +78,7 @@ describe('the text format', () => {
     expect(parseText('# TYPE "a.b" gauge')).toMatchObject({ families: [{ name: 'a.b', type: 'gauge' }] });
   });
 
-  it("drops empty labels", () => {
+  it('drops empty labels', () => {
     expect(only('m{a="",b="1"} 1')?.labels).toEqual([
       { name: '__name__', value: 'm' },
       { name: 'b', value: '1' },
@@ -91,16 +91,16 @@ describe('the text format', () => {
     ['m 0x', '"0x" is not a number'],
     ['m 1 1.5', '"1.5" is not a timestamp in ms'],
     ['m 1 2 3', '"3" after the timestamp'],
-    ['m{a="1} 2', 'a text in quotes has no end'],
+    ['m{a="1} 2', 'unterminated quoted string'],
     ['m{a="1" b="2"} 2', 'expected "}", found "b="2"} 2"'],
     ['m{a=1} 2', String.raw`expected """, found "1} 2"`],
     ['m{a} 2', 'expected "=", found "} 2"'],
-    ['m{a="1",a="2"} 2', 'label "a" is there twice'],
-    ['{a="1"} 2', 'a sample without a metric name'],
+    ['m{a="1",a="2"} 2', 'label "a" is duplicated'],
+    ['{a="1"} 2', 'the sample has no metric name'],
     ['1m 2', 'expected a metric name, found "1m 2"'],
     ['# TYPE m thing', 'unknown metric type "thing"'],
     ['m{a="1"', 'expected "}", found the end of the line'],
-  ])("rejects %s and reports the line", (line, message) => {
+  ])('rejects %s and reports the line', (line, message) => {
     expect(parseText(`ok 1\n\n${line}\nalso_ok 1`)).toEqual({ ok: false, line: 3, message });
   });
 });

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-
 import { describe, expect, test } from '@jest/globals';
 import protobuf from 'protobufjs';
-
-import { type ExpositionWriter, negotiateFormat } from '../../src/exposition/index.ts';
+import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
+import { type ExpositionWriter } from '../../src/exposition/writer.ts';
 import { CUSTOM, EXPONENTIAL } from './histograms.ts';
 
 const schema = new protobuf.Root().loadSync(join(import.meta.dirname, '../../../../proto/metric_family.proto'));
@@ -30,7 +29,7 @@ const labels = [
 const sample = { labels, timestampMs: 1_700_000_000_000 };
 
 describe('the delimited protobuf format', () => {
-  test("writes each value in the field for its family type", () => {
+  test('writes each value in the field for its family type', () => {
     const families = written((writer) => {
       writer.family({ name: 'a.b', type: 'counter', help: 'sum(x_total)' });
       writer.sample({ ...sample, value: 1.5 });
@@ -56,7 +55,7 @@ describe('the delimited protobuf format', () => {
     ]);
   });
 
-  test("writes native histograms in float form", () => {
+  test('writes native histograms in float form', () => {
     const [family] = written((writer) => {
       writer.family({ name: 'h', type: 'gaugehistogram' });
       writer.sample({ ...sample, value: EXPONENTIAL });
@@ -84,7 +83,7 @@ describe('the delimited protobuf format', () => {
     });
   });
 
-  test("keeps an empty histogram recognisable as native", () => {
+  test('keeps an empty histogram recognisable as native', () => {
     const empty = { ...EXPONENTIAL, zeroCount: 0, count: 0, sum: 0, positive: { indexes: [3], counts: [0] } };
     const [family] = written((writer) => {
       writer.family({ name: 'h', type: 'histogram' });
@@ -94,7 +93,7 @@ describe('the delimited protobuf format', () => {
     expect(family).not.toHaveProperty('metric.0.histogram.positiveCount');
   });
 
-  test("writes custom buckets as a classic histogram", () => {
+  test('writes custom buckets as a classic histogram', () => {
     const [family] = written((writer) => {
       writer.family({ name: 'h', type: 'histogram' });
       writer.sample({ ...sample, value: CUSTOM });
@@ -107,7 +106,7 @@ describe('the delimited protobuf format', () => {
     expect(family).toHaveProperty('metric.0.histogram', { sampleCountFloat: 10, sampleSum: 12.75, bucket });
   });
 
-  test("applies the requested name escaping", () => {
+  test('applies the requested name escaping', () => {
     const [family] = written((writer) => {
       writer.family({ name: 'a.b', type: 'gauge' });
       writer.sample({ ...sample, value: 1 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-
-import { negotiateFormat, parseText } from '../../src/exposition/index.ts';
+import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
+import { parseText } from '../../src/exposition/parse-text.ts';
 
 const name = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 12 }).filter((text) => text !== '__name__');
 const sample = fc.record({
@@ -19,8 +19,8 @@ const family = fc.record({
   samples: fc.array(sample, { minLength: 1, maxLength: 4 }),
 });
 
-describe("text output", () => {
-  test("round-trips any names, labels and numbers", () => {
+describe('text output', () => {
+  test('round-trips any names, labels and numbers', () => {
     fc.assert(
       fc.property(fc.uniqueArray(family, { maxLength: 4, selector: ({ name: of }) => of }), (families) => {
         const writer = negotiateFormat('text/plain;escaping=allow-utf-8').createWriter();

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-
-import { type FamilyHead, negotiateFormat, type WrittenSample } from '../../src/exposition/index.ts';
+import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
+import { type FamilyHead, type WrittenSample } from '../../src/exposition/writer.ts';
 import { CUSTOM } from './histograms.ts';
 
 type Family = Partial<FamilyHead> & { readonly samples?: readonly Partial<WrittenSample>[] };
@@ -17,7 +17,7 @@ function linesOf(families: readonly Family[], escaping = 'underscores'): readonl
 }
 
 describe('the text format', () => {
-  test("writes a family’s metadata before its timestamped samples", () => {
+  test('writes a family’s metadata before its timestamped samples', () => {
     const requests = { name: 'requests', type: 'counter', help: 'of all\njobs \\ "all"' } as const;
     expect(linesOf([requests, { name: 'up', type: 'gauge', samples: [{ value: 0 }, { value: 1 }] }])).toEqual([
       String.raw`# HELP requests of all\njobs \\ "all"`,
@@ -29,7 +29,7 @@ describe('the text format', () => {
     ]);
   });
 
-  test("keeps label order and empty labels", () => {
+  test('keeps label order and empty labels', () => {
     const labels = [
       { name: 'b', value: 'a "b"\n\\' },
       { name: 'a', value: '' },
@@ -54,7 +54,7 @@ describe('the text format', () => {
     expect(linesOf([{ samples: [{ value }] }])[1]).toBe(`m ${text} 5`);
   });
 
-  test("writes custom buckets as a classic histogram", () => {
+  test('writes custom buckets as a classic histogram', () => {
     const samples = [{ labels: [{ name: 'job', value: 'a' }], value: CUSTOM }];
     expect(linesOf([{ type: 'histogram', samples }])).toEqual([
       '# TYPE m histogram',

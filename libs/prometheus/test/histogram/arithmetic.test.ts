@@ -1,13 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  add,
-  compact,
-  divide,
-  type FloatHistogram,
-  multiply,
-  reduceSchema,
-  subtract,
-} from '../../src/histogram/index.ts';
+import { add, compact, divide, multiply, subtract } from '../../src/histogram/arithmetic.ts';
+import { type FloatHistogram } from '../../src/histogram/float-histogram.ts';
+import { reduceSchema } from '../../src/histogram/layout.ts';
 import { buckets, custom, exponential } from './histograms.ts';
 
 function compacted(result: FloatHistogram | 'incompatible'): FloatHistogram | 'incompatible' {
@@ -28,7 +22,7 @@ describe('histograms are added', () => {
     expect(add(fine, exponential({ positive: buckets(1, 16) }))).toEqual(exponential({ positive: buckets(0, 3, 28) }));
   });
 
-  test("with the wider zero bucket, extended so that it splits no populated bucket", () => {
+  test('with the wider zero bucket, extended so that it splits no populated bucket', () => {
     const narrow = exponential({ zeroThreshold: 0.1, zeroCount: 1, positive: buckets(-1, 2, 4, 8) });
     const wide = exponential({ zeroThreshold: 0.7, zeroCount: 16, negative: buckets(2, 32) });
     const expected = exponential({
@@ -49,12 +43,12 @@ describe('histograms are added', () => {
     expect(sum).toMatchObject({ count: 5, zeroCount: 3, positive: { indexes: [-1, 1], counts: [1, 1] } });
   });
 
-  test("using their shared custom bounds", () => {
+  test('using their shared custom bounds', () => {
     expect(add(custom([1, 2, 3], 1, 2, 3), custom([1, 3, 4], 1, 2, 3, 4))).toEqual(custom([1, 3], 2, 7, 7));
     expect(add(custom([1], 1, 2), custom([2], 3, 4))).toEqual(custom([], 10));
   });
 
-  test("unless they mix custom and exponential buckets", () => {
+  test('unless they mix custom and exponential buckets', () => {
     expect(add(custom([1], 1), exponential({}))).toBe('incompatible');
     expect(subtract(exponential({}), custom([1], 1))).toBe('incompatible');
   });

@@ -1,20 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import {
-  add,
-  averageHistograms,
-  compact,
-  detectReset,
-  emptyLike,
-  type FloatHistogram,
-  fromMessage,
-  histogramFraction,
-  histogramQuantile,
-  type Incompatible,
-  subtract,
-  sumHistograms,
-  toMessage,
-} from '../../src/histogram/index.ts';
+import { add, averageHistograms, compact, subtract, sumHistograms } from '../../src/histogram/arithmetic.ts';
+import { emptyLike, type FloatHistogram, type Incompatible } from '../../src/histogram/float-histogram.ts';
+import { detectReset } from '../../src/histogram/increase.ts';
+import { fromMessage, toMessage } from '../../src/histogram/remote-write.ts';
+import { histogramFraction, histogramQuantile } from '../../src/histogram/statistics.ts';
 import { buckets, custom, exponential } from './histograms.ts';
 
 const counts = fc.array(fc.nat(1000), { maxLength: 12 });
@@ -40,7 +30,7 @@ const customs = fc
       ...all.slice(0, bounds.length + 1),
     ),
   );
-const alike = (size: number) => {
+const compatible = (size: number) => {
   const length = { minLength: size, maxLength: size };
   return fc.oneof(fc.array(exponentials, length), fc.array(customs, length));
 };
@@ -52,10 +42,10 @@ function known<T>(result: T | Incompatible | undefined): T {
 
 const plus = (a: FloatHistogram, b: FloatHistogram): FloatHistogram => compact(known(add(a, b)));
 
-describe("arbitrary histograms", () => {
-  test("have the same sum in any order", () => {
+describe('arbitrary histograms', () => {
+  test('have the same sum in any order', () => {
     fc.assert(
-      fc.property(alike(3), ([a, b, c]) => {
+      fc.property(compatible(3), ([a, b, c]) => {
         const [first, second, third] = [known(a), known(b), known(c)];
         expect(plus(first, second)).toEqual(plus(second, first));
         const sum = plus(plus(first, second), third);
@@ -68,7 +58,7 @@ describe("arbitrary histograms", () => {
 
   test('keep every observation in a bucket', () => {
     fc.assert(
-      fc.property(alike(2), ([a, b]) => {
+      fc.property(compatible(2), ([a, b]) => {
         const { count, zeroCount, positive, negative } = plus(known(a), known(b));
         const all = [zeroCount, ...positive.counts, ...negative.counts];
         expect(all.reduce((sum, each) => sum + each, 0)).toBe(count);
@@ -76,9 +66,9 @@ describe("arbitrary histograms", () => {
     );
   });
 
-  test("are unchanged, apart from layout, by adding and subtracting another", () => {
+  test('are unchanged, apart from layout, by adding and subtracting another', () => {
     fc.assert(
-      fc.property(alike(2), ([a, b]) => {
+      fc.property(compatible(2), ([a, b]) => {
         const [first, second] = [known(a), known(b)];
         const left = compact(known(subtract(plus(first, second), second)));
         const nothing = { ...emptyLike(left), zeroThreshold: left.zeroThreshold };
@@ -87,9 +77,9 @@ describe("arbitrary histograms", () => {
     );
   });
 
-  test("show no reset when observations were only added", () => {
+  test('show no reset when observations were only added', () => {
     fc.assert(
-      fc.property(alike(2), ([a, b]) => {
+      fc.property(compatible(2), ([a, b]) => {
         const sum = plus(known(a), known(b));
         expect(detectReset(sum, known(a))).toBe(false);
       }),
@@ -98,14 +88,14 @@ describe("arbitrary histograms", () => {
 
   test('average to themselves', () => {
     fc.assert(
-      fc.property(alike(1), ([a]) => {
+      fc.property(compatible(1), ([a]) => {
         const histogram = compact(known(a));
         expect(known(averageHistograms([histogram, histogram, histogram, histogram]))).toEqual(histogram);
       }),
     );
   });
 
-  test("have monotonic quantiles that histogramFraction inverts", () => {
+  test('have monotonic quantiles that histogramFraction inverts', () => {
     const phi = fc.double({ min: 0.001, max: 0.999, noNaN: true });
     fc.assert(
       fc.property(exponentials, phi, phi, (histogram, one, other) => {
@@ -118,9 +108,9 @@ describe("arbitrary histograms", () => {
     );
   });
 
-  test("round-trip through a remote write message", () => {
+  test('round-trip through a remote write message', () => {
     fc.assert(
-      fc.property(alike(1), ([histogram]) => {
+      fc.property(compatible(1), ([histogram]) => {
         expect(fromMessage(toMessage(known(histogram)))).toEqual({ ok: true, value: histogram });
       }),
     );
@@ -134,7 +124,7 @@ test('a sum loses nothing to rounding', () => {
   expect(sumHistograms([exponential({}), custom([1], 1)])).toBe('incompatible');
 });
 
-test("an average does not overflow when the sum does", () => {
+test('an average does not overflow when the sum does', () => {
   const huge = exponential({ sum: 1.5e308, positive: buckets(0, 1) });
   expect(known(averageHistograms([huge, huge, huge])).sum / 1.5e308).toBeCloseTo(1, 12);
 });

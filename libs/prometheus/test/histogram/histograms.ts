@@ -1,8 +1,8 @@
-import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram } from '../../src/histogram/index.ts';
+import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram } from '../../src/histogram/float-histogram.ts';
 
 /** Builds consecutive buckets, starting at index `first`. */
 export function buckets(first: number, ...counts: readonly number[]): Buckets {
-  return { indexes: counts.map((_, place) => first + place), counts };
+  return { indexes: counts.map((_, position) => first + position), counts };
 }
 
 const total = ({ counts }: Buckets): number => counts.reduce((sum, count) => sum + count, 0);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { detectReset, histogramIncrease } from '../../src/histogram/index.ts';
+import { detectReset, histogramIncrease } from '../../src/histogram/increase.ts';
 import { buckets, custom, exponential } from './histograms.ts';
 
 const before = exponential({ zeroThreshold: 0.1, zeroCount: 2, positive: buckets(0, 3, 4), negative: buckets(0, 5) });
@@ -14,8 +14,8 @@ describe('a counter was reset', () => {
     ['the zero bucket became narrower', { ...before, zeroThreshold: 0.01, count: 99 }],
     ['the zero bucket now ends within a bucket that was populated', { ...before, zeroThreshold: 0.7, count: 99 }],
     ['it has custom buckets now', { ...custom([1], 99), count: 99 }],
-    ['it says so', { ...before, resetHint: 'reset' as const }],
-  ])("when %s", (_, current) => {
+    ['its hint says so', { ...before, resetHint: 'reset' as const }],
+  ])('when %s', (_, current) => {
     expect(detectReset(current, before)).toBe(true);
   });
 });
@@ -25,16 +25,16 @@ describe('a counter was not reset', () => {
     ['nothing happened', before],
     ['only its sum fell', { ...before, sum: -5 }],
     [
-      'the zero bucket took in whole buckets',
+      'the zero bucket absorbed whole buckets',
       { ...before, zeroThreshold: 1, zeroCount: 10, positive: buckets(1, 4), negative: buckets(0) },
     ],
     ['the buckets became coarser', { ...before, schema: -1, positive: buckets(0, 3, 4) }],
-    ['it says so', { ...before, count: 0, resetHint: 'not-reset' as const }],
-  ])("when %s", (_, current) => {
+    ['its hint says so', { ...before, count: 0, resetHint: 'not-reset' as const }],
+  ])('when %s', (_, current) => {
     expect(detectReset(current, before)).toBe(false);
   });
 
-  test("when the custom bounds changed but no shared bucket decreased", () => {
+  test('when the custom bounds changed but no shared bucket decreased', () => {
     expect(detectReset(custom([1, 3, 4], 1, 5, 3, 1), custom([1, 2, 3], 1, 2, 3))).toBe(false);
     expect(detectReset(custom([1, 3, 4], 1, 4, 3, 1), custom([1, 2, 3], 1, 2, 3))).toBe(true);
   });
@@ -43,7 +43,7 @@ describe('a counter was not reset', () => {
 describe('the increase', () => {
   const at = (...counts: readonly number[]) => exponential({ positive: buckets(0, ...counts) });
 
-  test("of a counter includes its value before each reset", () => {
+  test('of a counter includes its value before each reset', () => {
     const increase = histogramIncrease([at(1, 2), at(2, 2), at(1, 1), at(4, 1)], true);
     expect(increase).toEqual(exponential({ positive: buckets(0, 5, 1), resetHint: 'gauge' }));
   });
@@ -53,7 +53,7 @@ describe('the increase', () => {
     expect(increase).toEqual(exponential({ positive: buckets(0, -1, 2), resetHint: 'gauge' }));
   });
 
-  test("ignores an incompatible first histogram that is followed by a reset", () => {
+  test('ignores an incompatible first histogram that is followed by a reset', () => {
     expect(histogramIncrease([at(1), custom([1], 2), custom([1], 5)], true)).toMatchObject({ count: 5 });
     expect(histogramIncrease([at(1), at(2), custom([1], 5)], true)).toBe('incompatible');
     expect(histogramIncrease([at(1), custom([1], 2)], false)).toBe('incompatible');

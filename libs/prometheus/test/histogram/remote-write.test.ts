@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { CUSTOM_BUCKETS, fromMessage, type HistogramMessage, toMessage } from '../../src/histogram/index.ts';
+import { CUSTOM_BUCKETS } from '../../src/histogram/float-histogram.ts';
+import { fromMessage, type HistogramMessage, toMessage } from '../../src/histogram/remote-write.ts';
 import { buckets, custom, exponential } from './histograms.ts';
 
 /** The buckets hold 1 in (0.5, 1], 3 in (1, 2], 2 in (8, 16] and 4 in [−2, −1). */
@@ -41,7 +42,7 @@ const expected = exponential({
   negative: buckets(1, 4),
 });
 
-describe("a message is decoded", () => {
+describe('a message is decoded', () => {
   test('with integer counts, which are sent as deltas', () => {
     expect(fromMessage(integer)).toEqual({ ok: true, value: expected });
   });
@@ -57,14 +58,14 @@ describe("a message is decoded", () => {
     expect(fromMessage(customBuckets)).toEqual({ ok: true, value });
   });
 
-  test("with a reserved schema, which is reduced", () => {
+  test('with a reserved schema, which is reduced', () => {
     const spans = [{ offset: 2 ** 30, length: 1 }];
     const message = { ...integer, schema: 40, countInt: 7, positiveSpans: spans, positiveDeltas: [1] };
     const index = 2 ** (30 - 32);
     expect(fromMessage(message)).toMatchObject({ value: { schema: 8, positive: { indexes: [Math.ceil(index)] } } });
   });
 
-  test("with NaN observations, which are in no bucket", () => {
+  test('with NaN observations, which are in no bucket', () => {
     expect(fromMessage({ ...integer, countInt: 13, sum: NaN })).toMatchObject({ ok: true, value: { count: 13 } });
   });
 
@@ -73,28 +74,31 @@ describe("a message is decoded", () => {
     [1, 'reset'],
     [2, 'unknown'],
     [3, 'gauge'],
-  ])("with reset hint %i as %s, since \"not reset\" is unreliable after a failover", (resetHint, hint) => {
+  ])('with reset hint %i as %s, since "not reset" is unreliable after a failover', (resetHint, hint) => {
     expect(fromMessage({ ...integer, resetHint })).toMatchObject({ value: { resetHint: hint } });
   });
 });
 
-describe("a message is rejected", () => {
+describe('a message is rejected', () => {
   test.each<[string, HistogramMessage]>([
-    ['its spans do not fit its buckets', { ...integer, positiveDeltas: [1, 2] }],
-    ['its spans do not fit its buckets', { ...integer, positiveSpans: [{ offset: 0, length: 4_000_000_000 }] }],
+    ['its spans do not match its buckets', { ...integer, positiveDeltas: [1, 2] }],
+    ['its spans do not match its buckets', { ...integer, positiveSpans: [{ offset: 0, length: 4_000_000_000 }] }],
     [
-      'its spans do not fit its buckets',
+      'its spans do not match its buckets',
       { ...integer, positiveSpans: [...integer.positiveSpans.slice(0, 1), { offset: -1, length: 1 }] },
     ],
     ['it has a negative count', { ...integer, positiveDeltas: [1, 2, -4] }],
-    ['it has 13 observations, and 12 in its buckets', { ...integer, countInt: 13 }],
+    ['it has 13 observations but 12 in its buckets', { ...integer, countInt: 13 }],
     ['its schema -5 is not known', { ...integer, schema: -5 }],
     ['its zero threshold is not a positive number', { ...integer, zeroThreshold: NaN }],
     ['it has exponential buckets and custom bounds', { ...integer, customValues: [1] }],
     ['it has more buckets than custom bounds', { ...customBuckets, customValues: [1, 2, 3] }],
     ['its custom bounds are not finite and ascending', { ...customBuckets, customValues: [1, 2, 2, 3] }],
     ['its custom bounds are not finite and ascending', { ...customBuckets, customValues: [1, 2, 3, Infinity] }],
-    ['it has custom buckets, and a zero bucket or negative ones', { ...customBuckets, zeroCountInt: 1, countInt: 7 }],
+    [
+      'it combines custom buckets with a zero bucket or negative buckets',
+      { ...customBuckets, zeroCountInt: 1, countInt: 7 },
+    ],
   ])('because %s', (error, message) => {
     expect(fromMessage(message)).toEqual({ ok: false, error });
   });

@@ -1,13 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-
-import {
-  formatProblem,
-  metricOf,
-  parseExpression,
-  parseSelector,
-  typeOf,
-  type Expression,
-} from '../../src/promql/index.ts';
+import { typeOf } from '../../src/promql/check-types.ts';
+import { type Expression, metricOf } from '../../src/promql/expression.ts';
+import { parseExpression, parseSelector } from '../../src/promql/parse-expression.ts';
+import { formatProblem } from '../../src/promql/problem.ts';
 
 function parsed(text: string): Expression {
   const result = parseExpression(text);
@@ -34,7 +29,7 @@ function nested(expression: Expression): string {
   return isWhole ? shapeOf(expression) : `(${shapeOf(expression)})`;
 }
 
-describe("parsing expressions", () => {
+describe('parsing expressions', () => {
   test.each([
     ['1.5e3', 1500],
     ['0x1F', 31],
@@ -59,14 +54,14 @@ describe("parsing expressions", () => {
     });
   });
 
-  test("an aggregation with a leading or trailing clause", () => {
+  test('an aggregation with a leading or trailing clause', () => {
     const before = parsed('sum by (job) (rate(x[1m]))');
     expect(before).toMatchObject({ kind: 'aggregation', operator: 'sum', grouping: { mode: 'by', labels: ['job'] } });
     expect(parsed('sum(rate(x[1m])) by (job)')).toMatchObject({ operator: 'sum', grouping: { labels: ['job'] } });
     expect(parsed('topk(3, x)')).toMatchObject({ operator: 'topk', parameter: { value: 3 } });
   });
 
-  test("vector matching and group modifiers", () => {
+  test('vector matching and group modifiers', () => {
     expect(parsed('a * on (x) group_left (y) b')).toMatchObject({
       operator: '*',
       matching: { mode: 'on', labels: ['x'], group: { many: 'left', include: ['y'] } },
@@ -74,7 +69,7 @@ describe("parsing expressions", () => {
     expect(parsed('a / b')).toMatchObject({ matching: { mode: 'ignoring', labels: [] } });
   });
 
-  test("^ binds tighter than a sign and is right-associative", () => {
+  test('^ binds tighter than a sign and is right-associative', () => {
     expect(parsed('-1 ^ 2')).toMatchObject({ kind: 'negation', body: { operator: '^', left: { value: 1 } } });
     expect(parsed('2 ^ 3 ^ 2')).toMatchObject({ left: { value: 2 }, right: { operator: '^' } });
   });
@@ -88,7 +83,7 @@ describe("parsing expressions", () => {
     ['a or b and c > d + e % f', 'aor(band(c>(d+(e%f))))'],
     ['a - b - c offset 1m', '(a-b)-c[1m]'],
     ['a - (b - c) @ 5 offset 1m', 'refused'],
-  ])("%s is %s, with modifiers bound to the nearest selector", (text, shape) => {
+  ])('%s is %s, with modifiers bound to the nearest selector', (text, shape) => {
     const result = parseExpression(text);
     expect(result.ok ? shapeOf(result.value) : 'refused').toBe(shape);
   });
@@ -104,12 +99,12 @@ describe("parsing expressions", () => {
     expect(typeOf(parsed(text))).toBe(type);
   });
 
-  test("comments are ignored", () => {
+  test('comments are ignored', () => {
     expect(parsed('sum(x # all of them\n) # done')).toMatchObject({ kind: 'aggregation' });
   });
 });
 
-describe("expressions that Prometheus rejects fail with a position", () => {
+describe('expressions that Prometheus rejects fail with a position', () => {
   test.each([
     ['', 'unknown position: parse error: no expression found in input'],
     [' ', '1:1: parse error: no expression found in input'],
@@ -140,7 +135,7 @@ describe("expressions that Prometheus rejects fail with a position", () => {
     expect(problemOf(text)).toBe(problem);
   });
 
-  test("an invalid regular expression", () => {
+  test('an invalid regular expression', () => {
     expect(problemOf('x{a=~"("}')).toBe('1:3: parse error: error parsing regexp: missing closing ): `(`');
   });
 });
@@ -166,12 +161,12 @@ describe('a selector for federation', () => {
     ['5', '1:1: parse error: unexpected number "5"'],
     ['"x"', String.raw`1:1: parse error: unexpected string "\"x\""`],
     ['{a="b"', '1:7: parse error: unexpected end of input'],
-  ])("must be a single instant selector: %p", (text, problem) => {
+  ])('must be a single instant selector: %p', (text, problem) => {
     const result = parseSelector(text);
     expect(result.ok ? 'accepted' : formatProblem(text, result.problem)).toBe(problem);
   });
 
-  test("anchors regular expressions and lets a dot match newlines", () => {
+  test('anchors regular expressions and lets a dot match newlines', () => {
     const result = parseSelector('{path=~"a.b|c"}');
     const [matcher] = result.ok ? result.value.matchers : [];
     expect(matcher?.value).toBe('a.b|c');
@@ -184,13 +179,13 @@ describe('a selector for federation', () => {
   });
 });
 
-describe("unusual input", () => {
+describe('unusual input', () => {
   const chain = (operators: number): string => Array.from({ length: operators + 1 }, () => 'up{job="a"}').join(' + ');
 
   test.each([
     ['600 operators', chain(600)],
     ['a non-breaking space in a string and in a comment', 'up{a="\u00a0"} # \u00a0'],
-  ])("accepts %s", (_what, text) => {
+  ])('accepts %s', (_what, text) => {
     expect(parseExpression(text).ok).toBe(true);
   });
 
@@ -198,7 +193,7 @@ describe("unusual input", () => {
     ['2000 operators', chain(2000), 'the limit is 1000 levels'],
     ['5000 parentheses', `${'('.repeat(5000)}up${')'.repeat(5000)}`, 'the limit is 1000 levels'],
     ['a non-breaking space', 'sum\u00a0(up)', "unexpected character: '\\u00a0'"],
-  ])("rejects %s", (_what, text, message) => {
+  ])('rejects %s', (_what, text, message) => {
     expect(parseExpression(text)).toMatchObject({ problem: { message: expect.stringContaining(message) } });
   });
 });

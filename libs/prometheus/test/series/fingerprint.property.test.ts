@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { fingerprintOf, LabelHasher, SeriesTable, toHex, type Fingerprint } from '../../src/series/index.ts';
+import { type Fingerprint, fingerprintOf, LabelHasher, toHex } from '../../src/series/fingerprint.ts';
+import { SeriesTable } from '../../src/series/series-table.ts';
 
 const label = fc.record({ name: fc.string({ minLength: 1 }), value: fc.string({ minLength: 1 }) });
 const labels = fc.uniqueArray(label, { selector: ({ name }) => name, maxLength: 15 });
@@ -9,7 +10,7 @@ const shuffled = labels.chain((list) =>
 );
 
 describe('the fingerprint of a series', () => {
-  it("does not depend on label order", () => {
+  it('does not depend on label order', () => {
     fc.assert(
       fc.property(shuffled, ([list, other]) => {
         expect(fingerprintOf(other)).toEqual(fingerprintOf(list));
@@ -17,7 +18,7 @@ describe('the fingerprint of a series', () => {
     );
   });
 
-  it("ignores the replica label and empty labels", () => {
+  it('ignores the replica label and empty labels', () => {
     fc.assert(
       fc.property(labels, fc.string(), fc.string(), (list, replica, empty) => {
         const others = list.filter(({ name }) => name !== '__replica__' && name !== empty);
@@ -43,7 +44,7 @@ describe('the fingerprint of a series', () => {
     );
   });
 
-  it("changes when two labels swap values", () => {
+  it('changes when two labels swap values', () => {
     const [a, b] = [
       { name: 'src', value: 'x' },
       { name: 'dst', value: 'y' },
@@ -56,7 +57,7 @@ describe('the fingerprint of a series', () => {
     );
   });
 
-  it("never changes, because partitioning depends on it", () => {
+  it('never changes, because partitioning depends on it', () => {
     const series = [
       { name: '__name__', value: 'http_requests_total' },
       { name: 'job', value: 'api' },
@@ -66,13 +67,13 @@ describe('the fingerprint of a series', () => {
   });
 });
 
-describe("fingerprint collisions", () => {
+describe('fingerprint collisions', () => {
   /** Returns each label value's contribution to the fingerprint. */
   const hashesOf = (name: string, values: readonly string[]): readonly Fingerprint[] =>
     values.map((value) => fingerprintOf([{ name, value }]));
   const range = (prefix: string): string[] => Array.from({ length: 100 }, (_, i) => `${prefix}${i}`);
 
-  it("do not occur in a million series, and each half collides at chance level", () => {
+  it('do not occur in a million series, and each half collides at chance level', () => {
     const names = hashesOf('__name__', range('container_cpu_usage_seconds_total_'));
     const pods = hashesOf('pod', range('api-7c9d8b6f5-'));
     const instances = hashesOf(
@@ -97,7 +98,7 @@ describe("fingerprint collisions", () => {
     expectNoMoreThanChance(halves);
   });
 
-  it("stay at chance level for 300,000 labels that differ only in a number", () => {
+  it('stay at chance level for 300,000 labels that differ only in a number', () => {
     const bytes = Buffer.alloc(64);
     const hasher = new LabelHasher(new DataView(bytes.buffer, bytes.byteOffset));
     const halves = [new Int32Array(300_000), new Int32Array(300_000)] as const;

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-
-import { SeriesTable, type SampleOrder } from '../../src/series/index.ts';
+import { type SampleOrder, SeriesTable } from '../../src/series/series-table.ts';
 
 const MAX_DISTANCE_MS = 0xffffffff;
 
@@ -52,8 +51,8 @@ function run(samples: readonly Passed[], isPassed: (n: number) => boolean) {
   return { verdicts, passed };
 }
 
-describe("sample order", () => {
-  test("O1, O2: samples are classified like in the reference model", () => {
+describe('sample order', () => {
+  test('O1, O2: samples are classified like in the reference model', () => {
     fc.assert(
       fc.property(arrivals(near), fc.boolean(), (samples, allowed) => {
         const { verdicts } = run(samples, () => allowed);
@@ -63,7 +62,7 @@ describe("sample order", () => {
     );
   });
 
-  test("O1: no sample is accepted twice", () => {
+  test('O1: no sample is accepted twice', () => {
     fc.assert(
       fc.property(arrivals(near), (samples) => {
         const { passed } = run(samples, () => true);
@@ -72,7 +71,7 @@ describe("sample order", () => {
     );
   });
 
-  test("O3: a table rebuilt from a suffix of the history agrees on samples newer than the omitted prefix", () => {
+  test('O3: a table rebuilt from a suffix of the history agrees on samples newer than the omitted prefix', () => {
     const probes = Array.from({ length: 41 }, (_, i) => i - 20);
     fc.assert(
       fc.property(arrivals(near), fc.array(fc.boolean()), fc.nat({ max: 40 }), (samples, allowed, cut) => {
@@ -102,7 +101,7 @@ describe("sample order", () => {
     );
   });
 
-  test("a sample more than 49 days back never counts as out of order", () => {
+  test('a sample more than 49 days back never counts as out of order', () => {
     const table = new SeriesTable();
     table.advance(1, 2, 0);
     table.advance(1, 2, MAX_DISTANCE_MS);
@@ -118,7 +117,7 @@ describe("sample order", () => {
     expect(table.judge(1, 2, MAX_DISTANCE_MS + 2)).toBe('out-of-order');
   });
 
-  test("timestamps survive when the table grows", () => {
+  test('timestamps survive when the table grows', () => {
     const table = new SeriesTable({ capacity: 0 });
     table.begin(3);
     for (let i = 0; i < 1000; i++) for (const at of [10, 40, 30]) table.note(i, i, at);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { SeriesTable } from '../../src/series/index.ts';
+import { SeriesTable } from '../../src/series/series-table.ts';
 
 const half = fc.oneof(fc.integer({ min: -3, max: 3 }), fc.integer());
 const advance = fc.record({ high: half, low: half, timestampMs: fc.integer({ min: -20, max: 20 }) });
@@ -33,7 +33,7 @@ class Model {
 }
 
 describe('a series table', () => {
-  it("behaves like a Map through growth and pruning", () => {
+  it('behaves like a Map through growth and pruning', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
         const table = new SeriesTable({ capacity: 1 });
@@ -53,7 +53,7 @@ describe('a series table', () => {
     );
   });
 
-  it("classifies and records a batch like individual samples", () => {
+  it('classifies and records a batch like individual samples', () => {
     const samples = fc.array(fc.record({ high: half, low: half, timestampMs: fc.integer({ min: -20, max: 20 }) }), {
       maxLength: 300,
     });
@@ -72,9 +72,9 @@ describe('a series table', () => {
         }
         const [one, other, noted, notedToo] = Array.from({ length: 4 }, () => new SeriesTable({ capacity: 1 }));
         const orders = all.map(({ high, low, timestampMs }) => one?.judge(high, low, timestampMs));
-        const told = new Map<number, string>();
-        other?.judgeAll(list, (index, order) => told.set(index, order));
-        expect(all.map((_, i) => told.get(i) ?? 'newer')).toEqual(orders);
+        const reported = new Map<number, string>();
+        other?.judgeAll(list, (index, order) => reported.set(index, order));
+        expect(all.map((_, i) => reported.get(i) ?? 'newer')).toEqual(orders);
         for (const { high, low, timestampMs } of all) noted?.note(high, low, timestampMs);
         notedToo?.noteAll(list);
         for (const { high, low, timestampMs } of all) {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { SeriesTable } from '../../src/series/index.ts';
+import { SeriesTable } from '../../src/series/series-table.ts';
 
 describe('the series table', () => {
-  it("accepts only samples newer than the rest of their series", () => {
+  it('accepts only samples newer than the rest of their series', () => {
     const table = new SeriesTable();
     expect(table.advance(1, 2, 1000)).toBe(true);
     expect(table.advance(1, 2, 1000)).toBe(false);
@@ -12,20 +12,20 @@ describe('the series table', () => {
     expect(table.size).toBe(1);
   });
 
-  it("returns undefined for an unknown series", () => {
+  it('returns undefined for an unknown series', () => {
     const table = new SeriesTable();
     table.advance(1, 2, 1000);
     expect(table.get(2, 1)).toBeUndefined();
   });
 
-  it("accepts negative and zero timestamps", () => {
+  it('accepts negative and zero timestamps', () => {
     const table = new SeriesTable();
     expect(table.advance(7, 7, -5)).toBe(true);
     expect(table.advance(7, 7, 0)).toBe(true);
     expect(table.get(7, 7)).toBe(0);
   });
 
-  it("distinguishes swapped halves, and accepts them signed or unsigned", () => {
+  it('distinguishes swapped halves, and accepts them signed or unsigned', () => {
     const table = new SeriesTable();
     table.advance(-1, 5, 10);
     table.advance(5, -1, 20);
@@ -34,7 +34,7 @@ describe('the series table', () => {
     expect(table.size).toBe(2);
   });
 
-  it("stores the all-zero fingerprint", () => {
+  it('stores the all-zero fingerprint', () => {
     const table = new SeriesTable();
     expect(table.get(0, 0)).toBeUndefined();
     expect(table.advance(0, 0, 10)).toBe(true);
@@ -42,7 +42,7 @@ describe('the series table', () => {
     expect(table.get(0, 0)).toBe(10);
   });
 
-  it("prunes inactive series and frees their memory", () => {
+  it('prunes inactive series and frees their memory', () => {
     const table = new SeriesTable();
     for (let i = 0; i < 10_000; i++) table.advance(i, i * 7, i);
     const before = table.memoryBytes;
@@ -53,7 +53,7 @@ describe('the series table', () => {
     expect(table.memoryBytes).toBeLessThan(before);
   });
 
-  it("keeps its capacity when there is nothing to prune", () => {
+  it('keeps its capacity when there is nothing to prune', () => {
     const table = new SeriesTable({ capacity: 10_000 });
     const { memoryBytes } = table;
     table.advance(1, 1, 5);

@@ -1,4 +1,4 @@
-import { failure, success, type Outcome } from '../../outcome.ts';
+import { failure, type Outcome, success } from '@tandem/prometheus/series';
 
 const NANOSECONDS: ReadonlyMap<string, number> = new Map([
   ['ns', 1],
@@ -19,23 +19,23 @@ const MAX_NANOSECONDS = 2 ** 63;
 export function parseGoDuration(text: string): Outcome<number> {
   const unsigned = text.replace(/^[-+]/u, '');
   if (unsigned === '0') return success(0);
-  const shown = JSON.stringify(text);
+  const quoted = JSON.stringify(text);
   let nanoseconds = unsigned === '' ? MAX_NANOSECONDS : 0;
   for (PART.lastIndex = 0; PART.lastIndex < unsigned.length;) {
-    const part = parsePart(PART.exec(unsigned) ?? [], shown);
+    const part = parsePart(PART.exec(unsigned) ?? [], quoted);
     if (!part.ok) return part;
     nanoseconds += part.value;
   }
-  if (nanoseconds >= MAX_NANOSECONDS) return failure(`time: invalid duration ${shown}`);
+  if (nanoseconds >= MAX_NANOSECONDS) return failure(`time: invalid duration ${quoted}`);
   const whole = Math.trunc(nanoseconds);
   return success(text.startsWith('-') ? -whole : whole);
 }
 
-function parsePart([, whole = '', fraction = '', unit = '']: readonly string[], shown: string): Outcome<number> {
-  if (whole === '' && fraction.length < 2) return failure(`time: invalid duration ${shown}`);
-  if (unit === '') return failure(`time: missing unit in duration ${shown}`);
+function parsePart([, whole = '', fraction = '', unit = '']: readonly string[], quoted: string): Outcome<number> {
+  if (whole === '' && fraction.length < 2) return failure(`time: invalid duration ${quoted}`);
+  if (unit === '') return failure(`time: missing unit in duration ${quoted}`);
   const size = NANOSECONDS.get(unit);
-  if (size === undefined) return failure(`time: unknown unit ${JSON.stringify(unit)} in duration ${shown}`);
+  if (size === undefined) return failure(`time: unknown unit ${JSON.stringify(unit)} in duration ${quoted}`);
   return success(Number(`${whole || '0'}${fraction}`) * size);
 }
 

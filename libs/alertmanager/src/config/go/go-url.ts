@@ -1,6 +1,5 @@
 import { Buffer } from 'node:buffer';
-
-import { failure, success, type Outcome } from '../../outcome.ts';
+import { failure, type Outcome, success } from '@tandem/prometheus/series';
 
 /** A URL in the model of Go's `net/url`, which differs from the WHATWG URL of browsers. */
 export interface GoUrl {
@@ -25,10 +24,10 @@ export interface GoUserinfo {
 }
 
 /** Each URL component has its own escaping rules. */
-type Piece = 'path' | 'user' | 'host' | 'fragment';
+type Component = 'path' | 'user' | 'host' | 'fragment';
 
 /** Characters that need no escaping, in addition to letters, digits and `-_.~`. */
-const UNESCAPED: Readonly<Record<Piece, string>> = {
+const UNESCAPED: Readonly<Record<Component, string>> = {
   path: '$&+,/:;=@',
   user: '$&+,;=',
   host: `!$&'()*+,;=:[]<>"`,
@@ -39,17 +38,17 @@ const UNESCAPED: Readonly<Record<Piece, string>> = {
 export function parseGoUrl(text: string): Outcome<GoUrl> {
   if (/[\u0000-\u001f\u007f]/u.test(text)) return failure('net/url: invalid control character in URL');
   const [beforeFragment = '', ...fragments] = text.split('#');
-  const fragment = unescapePiece(fragments.join('#'), 'fragment');
+  const fragment = unescapeComponent(fragments.join('#'), 'fragment');
   if (!fragment.ok) return fragment;
   const scheme = schemeOf(beforeFragment);
   if (!scheme.ok) return scheme;
-  const behind = scheme.value === '' ? beforeFragment : beforeFragment.slice(scheme.value.length + 1);
-  const mark = behind.indexOf('?');
-  const query = mark === -1 ? undefined : behind.slice(mark + 1);
-  const rest = mark === -1 ? behind : behind.slice(0, mark);
-  const located = locate(scheme.value, rest);
-  if (!located.ok) return located;
-  return success({ ...located.value, scheme: scheme.value.toLowerCase(), query, fragment: fragment.value });
+  const afterScheme = scheme.value === '' ? beforeFragment : beforeFragment.slice(scheme.value.length + 1);
+  const mark = afterScheme.indexOf('?');
+  const query = mark === -1 ? undefined : afterScheme.slice(mark + 1);
+  const rest = mark === -1 ? afterScheme : afterScheme.slice(0, mark);
+  const location = parseLocation(scheme.value, rest);
+  if (!location.ok) return location;
+  return success({ ...location.value, scheme: scheme.value.toLowerCase(), query, fragment: fragment.value });
 }
 
 function schemeOf(text: string): Outcome<string> {
@@ -57,17 +56,17 @@ function schemeOf(text: string): Outcome<string> {
   return success(/^([A-Za-z][\w.+-]*):/.exec(text)?.[1]?.replace(/^.*_.*$/u, '') ?? '');
 }
 
-type Located = Pick<GoUrl, 'opaque' | 'user' | 'host' | 'path' | 'rawPath'>;
+type UrlLocation = Pick<GoUrl, 'opaque' | 'user' | 'host' | 'path' | 'rawPath'>;
 
-function locate(scheme: string, rest: string): Outcome<Located> {
-  const nothing: Located = { opaque: '', user: undefined, host: '', path: '', rawPath: '' };
-  if (!rest.startsWith('/') && scheme !== '') return success({ ...nothing, opaque: rest });
+function parseLocation(scheme: string, rest: string): Outcome<UrlLocation> {
+  const empty: UrlLocation = { opaque: '', user: undefined, host: '', path: '', rawPath: '' };
+  if (!rest.startsWith('/') && scheme !== '') return success({ ...empty, opaque: rest });
   if (/^[^/]*:/u.test(rest)) return failure('first path segment in URL cannot contain colon');
-  if (!rest.startsWith('//') || (scheme === '' && rest.startsWith('///'))) return withPath(nothing, rest);
-  return withAuthority(nothing, rest);
+  if (!rest.startsWith('//') || (scheme === '' && rest.startsWith('///'))) return withPath(empty, rest);
+  return withAuthority(empty, rest);
 }
 
-function withAuthority(nothing: Located, rest: string): Outcome<Located> {
+function withAuthority(empty: UrlLocation, rest: string): Outcome<UrlLocation> {
   const slash = rest.indexOf('/', 2);
   const authority = slash === -1 ? rest.slice(2) : rest.slice(2, slash);
   const at = authority.lastIndexOf('@');
@@ -75,22 +74,22 @@ function withAuthority(nothing: Located, rest: string): Outcome<Located> {
   if (!host.ok) return host;
   const user = at === -1 ? success(undefined) : userOf(authority.slice(0, at));
   if (!user.ok) return user;
-  return withPath({ ...nothing, host: host.value, user: user.value }, slash === -1 ? '' : rest.slice(slash));
+  return withPath({ ...empty, host: host.value, user: user.value }, slash === -1 ? '' : rest.slice(slash));
 }
 
-function withPath(located: Located, raw: string): Outcome<Located> {
-  const path = unescapePiece(raw, 'path');
+function withPath(location: UrlLocation, raw: string): Outcome<UrlLocation> {
+  const path = unescapeComponent(raw, 'path');
   if (!path.ok) return path;
-  return success({ ...located, path: path.value, rawPath: escapePiece(path.value, 'path') === raw ? '' : raw });
+  return success({ ...location, path: path.value, rawPath: escapeComponent(path.value, 'path') === raw ? '' : raw });
 }
 
 function userOf(text: string): Outcome<GoUserinfo> {
   if (!/^[\w\-.:~!$&'()*+,;=%@]*$/.test(text)) return failure('net/url: invalid userinfo');
   const colon = text.indexOf(':');
-  const name = unescapePiece(colon === -1 ? text : text.slice(0, colon), 'user');
+  const name = unescapeComponent(colon === -1 ? text : text.slice(0, colon), 'user');
   if (!name.ok) return name;
   if (colon === -1) return success({ name: name.value, password: undefined });
-  const password = unescapePiece(text.slice(colon + 1), 'user');
+  const password = unescapeComponent(text.slice(colon + 1), 'user');
   return password.ok ? success({ name: name.value, password: password.value }) : password;
 }
 
@@ -99,13 +98,13 @@ function hostOf(text: string): Outcome<string> {
   if (text.startsWith('[') && bracket === -1) return failure("missing ']' in host");
   const port = text.startsWith('[') ? text.slice(bracket + 1) : (/:[^:]*$/u.exec(text)?.[0] ?? '');
   if (port !== '' && !/^:\d*$/u.test(port)) return failure(`invalid port "${port}" after host`);
-  return unescapePiece(text, 'host');
+  return unescapeComponent(text, 'host');
 }
 
-function unescapePiece(text: string, piece: Piece): Outcome<string> {
-  const wrong = /%(?![\da-fA-F]{2}).{0,2}/u.exec(text);
-  if (wrong !== null) return failure(`invalid URL escape "${wrong[0]}"`);
-  if (piece === 'host') {
+function unescapeComponent(text: string, component: Component): Outcome<string> {
+  const malformed = /%(?![\da-fA-F]{2}).{0,2}/u.exec(text);
+  if (malformed !== null) return failure(`invalid URL escape "${malformed[0]}"`);
+  if (component === 'host') {
     // The only ASCII character that a host may escape is the `%` before an IPv6 zone.
     const escaped = /%(?!25)[0-7][\da-fA-F]/u.exec(text);
     if (escaped !== null) return failure(`invalid URL escape "${escaped[0]}"`);
@@ -118,10 +117,10 @@ function unescapePiece(text: string, piece: Piece): Outcome<string> {
   return success(Buffer.concat(bytes).toString('utf8'));
 }
 
-function escapePiece(text: string, piece: Piece): string {
+function escapeComponent(text: string, component: Component): string {
   let escaped = '';
   for (const character of text) {
-    const plain = /^[\w\-.~]$/.test(character) || UNESCAPED[piece].includes(character);
+    const plain = /^[\w\-.~]$/.test(character) || UNESCAPED[component].includes(character);
     escaped += plain ? character : percent(character);
   }
   return escaped;
@@ -137,27 +136,27 @@ function percent(character: string): string {
 export function formatGoUrl(url: GoUrl): string {
   const scheme = url.scheme === '' ? '' : `${url.scheme}:`;
   const authority =
-    url.host !== '' || url.user !== undefined ? `//${userinfo(url.user)}${escapePiece(url.host, 'host')}` : '';
+    url.host !== '' || url.user !== undefined ? `//${userinfo(url.user)}${escapeComponent(url.host, 'host')}` : '';
   const path = url.opaque === '' ? pathOf(url) : url.opaque;
   const slash = authority !== '' && path !== '' && !path.startsWith('/') ? '/' : '';
   const query = url.query === undefined ? '' : `?${url.query}`;
-  const fragment = url.fragment === '' ? '' : `#${escapePiece(url.fragment, 'fragment')}`;
+  const fragment = url.fragment === '' ? '' : `#${escapeComponent(url.fragment, 'fragment')}`;
   return `${scheme}${authority}${slash}${path}${query}${fragment}`;
 }
 
 /** Keeps the original spelling if it is a valid encoding of the path. */
 function pathOf({ path, rawPath }: GoUrl): string {
   if (rawPath !== '' && /^(?:[\w\-.~!$&'()*+,;=:@/[\]]|%[\da-fA-F]{2})*$/.test(rawPath)) {
-    const unescaped = unescapePiece(rawPath, 'path');
+    const unescaped = unescapeComponent(rawPath, 'path');
     if (unescaped.ok && unescaped.value === path) return rawPath;
   }
-  return path === '*' ? '*' : escapePiece(path, 'path');
+  return path === '*' ? '*' : escapeComponent(path, 'path');
 }
 
 function userinfo(user: GoUserinfo | undefined): string {
   if (user === undefined) return '';
-  const password = user.password === undefined ? '' : `:${escapePiece(user.password, 'user')}`;
-  return `${escapePiece(user.name, 'user')}${password}@`;
+  const password = user.password === undefined ? '' : `:${escapeComponent(user.password, 'user')}`;
+  return `${escapeComponent(user.name, 'user')}${password}@`;
 }
 
 /** Parses an integration's URL, which must be http or https and have a host. */

@@ -1,4 +1,4 @@
-import { failure, success, type Outcome } from '../../outcome.ts';
+import { failure, type Outcome, success } from '@tandem/prometheus/series';
 
 /** Both fields are empty if no address is set. */
 export interface HostPort {

@@ -1,5 +1,3 @@
-import { templateActions, TemplateSyntaxError, type TemplateAction, type TemplateToken } from './template-lexer.ts';
-
 /** Functions every Go template has. */
 const BUILT_IN = 'and or not len index slice print printf println html js urlquery call eq ne lt le gt ge'.split(' ');
 
@@ -25,7 +23,7 @@ export function templateProblem(text: string, functions: ReadonlySet<string>): s
   }
 }
 
-type Ending = 'end' | 'else' | 'eof';
+type Terminator = 'end' | 'else' | 'eof';
 
 class TemplateChecker {
   readonly #actions: Iterator<TemplateAction>;
@@ -42,11 +40,11 @@ class TemplateChecker {
   }
 
   check(): void {
-    const ending = this.#list();
-    if (ending !== 'eof') throw new TemplateSyntaxError(`unexpected {{${ending}}}`);
+    const terminator = this.#list();
+    if (terminator !== 'eof') throw new TemplateSyntaxError(`unexpected {{${terminator}}}`);
   }
 
-  #list(): Ending {
+  #list(): Terminator {
     for (;;) {
       const next = this.#actions.next();
       if (next.done === true) return 'eof';
@@ -72,7 +70,7 @@ class TemplateChecker {
     }
     this.#at = 1;
     if (branch) this.#branch(keyword);
-    else if (keyword === 'break' || keyword === 'continue') this.#leave(keyword);
+    else if (keyword === 'break' || keyword === 'continue') this.#loopControl(keyword);
     else this.#named(keyword);
   }
 
@@ -81,13 +79,13 @@ class TemplateChecker {
     this.#pipeline(keyword);
     this.#close(keyword);
     if (keyword === 'range') this.#ranges++;
-    const ending = this.#body(keyword);
+    const terminator = this.#body(keyword);
     if (keyword === 'range') this.#ranges--;
-    if (ending === 'else') this.#otherwise(keyword);
+    if (terminator === 'else') this.#elseBranch(keyword);
     this.#variables.length = outer;
   }
 
-  #otherwise(keyword: string): void {
+  #elseBranch(keyword: string): void {
     const next = this.#tokens[this.#at];
     if (next?.kind === 'identifier' && next.text === keyword && keyword !== 'range') {
       this.#at++;
@@ -98,15 +96,15 @@ class TemplateChecker {
     if (this.#body('else') === 'else') throw new TemplateSyntaxError('expected end; found {{else}}');
   }
 
-  #body(keyword: string): Ending {
+  #body(keyword: string): Terminator {
     this.#depth++;
-    const ending = this.#list();
+    const terminator = this.#list();
     this.#depth--;
-    if (ending === 'eof') throw new TemplateSyntaxError(`unexpected EOF: {{${keyword}}} has no {{end}}`);
-    return ending;
+    if (terminator === 'eof') throw new TemplateSyntaxError(`unexpected EOF: {{${keyword}}} has no {{end}}`);
+    return terminator;
   }
 
-  #leave(keyword: string): void {
+  #loopControl(keyword: string): void {
     if (this.#ranges === 0) throw new TemplateSyntaxError(`{{${keyword}}} outside {{range}}`);
     this.#close(keyword);
   }
@@ -114,7 +112,8 @@ class TemplateChecker {
   /** Checks `define`, `block` and `template`, which all start with a name. */
   #named(keyword: string): void {
     const name = this.#take();
-    if (name?.kind !== 'string') throw new TemplateSyntaxError(`unexpected ${shown(name)} in ${keyword} clause`);
+    if (name?.kind !== 'string')
+      throw new TemplateSyntaxError(`unexpected ${describeToken(name)} in ${keyword} clause`);
     if (keyword === 'define' && this.#depth > 0) throw new TemplateSyntaxError('unexpected {{define}}');
     if (keyword === 'block' || (keyword === 'template' && this.#at < this.#tokens.length)) this.#pipeline(keyword);
     this.#close(keyword);
@@ -138,25 +137,25 @@ class TemplateChecker {
 
   /** Checks `$x :=` and `$x =`, and in a range also `$i, $x :=`. */
   #declaration(context: string): void {
-    const [first, second, third, sign] = this.#tokens.slice(this.#at, this.#at + 4);
+    const [first, second, third, operator] = this.#tokens.slice(this.#at, this.#at + 4);
     if (first?.kind !== 'variable') return;
     if (isAssignment(second)) {
       this.#assign([first], second);
     } else if (context === 'range' && second?.kind === ',' && third?.kind === 'variable') {
-      if (!isAssignment(sign)) throw new TemplateSyntaxError('range can only initialize variables');
-      this.#assign([first, third], sign);
+      if (!isAssignment(operator)) throw new TemplateSyntaxError('range can only initialize variables');
+      this.#assign([first, third], operator);
     }
   }
 
-  #assign(variables: readonly TemplateToken[], sign: TemplateToken | undefined): void {
+  #assign(variables: readonly TemplateToken[], operator: TemplateToken | undefined): void {
     this.#at += variables.length * 2;
     for (const variable of variables) {
-      if (sign?.kind === ':=') this.#variables.push(variable.text);
-      else this.#known(variable);
+      if (operator?.kind === ':=') this.#variables.push(variable.text);
+      else this.#checkDeclared(variable);
     }
   }
 
-  #known(variable: TemplateToken): void {
+  #checkDeclared(variable: TemplateToken): void {
     if (!this.#variables.includes(variable.text))
       throw new TemplateSyntaxError(`undefined variable "${variable.text}"`);
   }
@@ -171,19 +170,19 @@ class TemplateChecker {
     }
     this.#operand();
     for (let next = this.#tokens[this.#at]; startsOperand(next); next = this.#tokens[this.#at]) {
-      if (next?.spaced === false) throw new TemplateSyntaxError(`unexpected ${shown(next)} in operand`);
+      if (next?.spaced === false) throw new TemplateSyntaxError(`unexpected ${describeToken(next)} in operand`);
       this.#operand();
     }
   }
 
   #operand(): void {
     const token = this.#take();
-    if (token?.kind === 'variable') this.#known(token);
+    if (token?.kind === 'variable') this.#checkDeclared(token);
     else if (token?.kind === 'identifier') this.#identifier(token);
     else if (token?.kind === '(') this.#parenthesised();
     for (let next = this.#tokens[this.#at]; isChained(next); next = this.#tokens[this.#at]) {
       if (token !== undefined && UNCHAINED.has(token.kind)) {
-        throw new TemplateSyntaxError(`unexpected . after term ${shown(token)}`);
+        throw new TemplateSyntaxError(`unexpected . after term ${describeToken(token)}`);
       }
       this.#at++;
     }
@@ -205,7 +204,7 @@ class TemplateChecker {
 
   #close(context: string): void {
     const rest = this.#tokens[this.#at];
-    if (rest !== undefined) throw new TemplateSyntaxError(`unexpected ${shown(rest)} in ${context}`);
+    if (rest !== undefined) throw new TemplateSyntaxError(`unexpected ${describeToken(rest)} in ${context}`);
   }
 }
 
@@ -229,6 +228,112 @@ function isExecutable({ kind, text }: TemplateToken): boolean {
   return kind === 'field' || kind === 'variable' || kind === '(';
 }
 
-function shown(token: TemplateToken | undefined): string {
+function describeToken(token: TemplateToken | undefined): string {
   return token === undefined ? 'end of action' : `<${token.text}>`;
+}
+
+/** A token inside a Go template action. */
+interface TemplateToken {
+  readonly kind:
+    | 'identifier'
+    | 'field'
+    | 'variable'
+    | 'dot'
+    | 'number'
+    | 'string'
+    | 'character'
+    | '('
+    | ')'
+    | '|'
+    | ','
+    | ':='
+    | '=';
+  readonly text: string;
+  /** Whether whitespace precedes the token. Operands must be separated by whitespace. */
+  readonly spaced: boolean;
+}
+
+/** The tokens of one `{{ … }}` action. */
+type TemplateAction = readonly TemplateToken[];
+
+class TemplateSyntaxError extends Error {}
+
+const TOKEN_PATTERNS: readonly (readonly [TemplateToken['kind'], RegExp])[] = [
+  ['string', /"(?:\\.|[^"\\\n])*"|`[^`]*`/uy],
+  ['character', /'(?:\\.|[^'\\\n])+'/uy],
+  [
+    'number',
+    /[-+]?(?:0[xX][\da-fA-F_]+|0[bB][01_]+|0[oO][0-7_]+|(?:\d[\d_]*)?\.?\d[\d_]*\.?(?:[eE][-+]?\d+)?)i?(?![\w.])/uy,
+  ],
+  ['variable', /\$[\p{L}\p{Nd}_]*/uy],
+  ['field', /\.[\p{L}_][\p{L}\p{Nd}_]*/uy],
+  ['dot', /\./uy],
+  ['identifier', /[\p{L}_][\p{L}\p{Nd}_]*/uy],
+  [':=', /:=/uy],
+  ['=', /=/uy],
+  ['(', /\(/uy],
+  [')', /\)/uy],
+  ['|', /\|/uy],
+  [',', /,/uy],
+];
+
+const SPACE = /[ \t\r\n]*/uy;
+/** The end of an action, with its trim marker. */
+const CLOSE = /(?:[ \t\r\n]-)?\}\}/uy;
+const COMMENT = /\{\{(?:-[ \t\r\n])?\/\*/uy;
+const COMMENT_END = /\*\/(?:[ \t\r\n]-)?\}\}/uy;
+
+/** Yields a template's actions in order and skips comments. */
+function* templateActions(text: string): Generator<TemplateAction> {
+  let at = text.indexOf('{{');
+  while (at !== -1) {
+    COMMENT.lastIndex = at;
+    if (COMMENT.test(text)) {
+      at = endOfComment(text, COMMENT.lastIndex);
+    } else {
+      const action = readAction(text, at + 2);
+      yield action.tokens;
+      at = action.end;
+    }
+    at = text.indexOf('{{', at);
+  }
+}
+
+function endOfComment(text: string, from: number): number {
+  const end = text.indexOf('*/', from);
+  if (end === -1) throw new TemplateSyntaxError('unclosed comment');
+  COMMENT_END.lastIndex = end;
+  if (!COMMENT_END.test(text)) throw new TemplateSyntaxError('comment ends before closing delimiter');
+  return COMMENT_END.lastIndex;
+}
+
+function readAction(text: string, from: number): { readonly tokens: TemplateAction; readonly end: number } {
+  const tokens: TemplateToken[] = [];
+  let at = /^-[ \t\r\n]/u.test(text.slice(from, from + 2)) ? from + 1 : from;
+  for (;;) {
+    CLOSE.lastIndex = at;
+    if (CLOSE.test(text)) return { tokens, end: CLOSE.lastIndex };
+    SPACE.lastIndex = at;
+    SPACE.test(text);
+    const start = SPACE.lastIndex;
+    CLOSE.lastIndex = start;
+    if (CLOSE.test(text)) return { tokens, end: CLOSE.lastIndex };
+    if (start >= text.length) throw new TemplateSyntaxError('unclosed action');
+    const token = readToken(text, start, start > at);
+    tokens.push(token);
+    at = start + token.text.length;
+  }
+}
+
+function readToken(text: string, at: number, spaced: boolean): TemplateToken {
+  for (const [kind, pattern] of TOKEN_PATTERNS) {
+    pattern.lastIndex = at;
+    const found = pattern.exec(text)?.[0];
+    if (found !== undefined && found !== '') return { kind, text: found, spaced };
+  }
+  const character = text.charAt(at);
+  if (character === '"') throw new TemplateSyntaxError('unterminated quoted string');
+  if (character === '`') throw new TemplateSyntaxError('unterminated raw quoted string');
+  if (/[\d+-]/u.test(character)) throw new TemplateSyntaxError(`bad number syntax: "${text.slice(at, at + 4)}"`);
+  throw new TemplateSyntaxError(`unexpected "${character}" in command`);
 }

@@ -1,25 +1,24 @@
-import { always, given, type Refuse } from '../../go-yaml/struct.ts';
-import { flag } from '../../go-yaml/scalars.ts';
 import { optionalStruct } from '../../go-yaml/collections.ts';
-
-import { countGiven } from '../schema/given.ts';
-import { httpConfig } from '../schema/http.ts';
+import { flag } from '../../go-yaml/scalars.ts';
+import { always, given, type Refuse } from '../../go-yaml/struct.ts';
+import { httpConfig } from '../schema/http-config.ts';
+import { countSet } from '../schema/secret.ts';
 
 /** The field that all integrations share. */
 export const sendResolved = { send_resolved: always(flag) };
 
 /** The fields that all HTTP integrations share. */
-export const overHttp = { ...sendResolved, http_config: given(optionalStruct(httpConfig)) };
+export const httpIntegrationFields = { ...sendResolved, http_config: given(optionalStruct(httpConfig)) };
 
 /** Rejects a setting that is given both inline and as a file. */
 export function atMostOne(value: object, keys: readonly [string, string], refuse: Refuse): void {
   const [inline, file] = keys.map((key): unknown => Reflect.get(value, key));
-  if (countGiven(inline, file) > 1) refuse(`at most one of ${keys[0]} & ${keys[1]} must be configured`, keys[1]);
+  if (countSet(inline, file) > 1) refuse(`at most one of ${keys[0]} & ${keys[1]} must be configured`, keys[1]);
 }
 
 /** Requires a setting either inline or as a file, but not both. */
 export function oneOf(value: object, keys: readonly [string, string], refuse: Refuse): void {
-  if (countGiven(...keys.map((key): unknown => Reflect.get(value, key))) === 0) {
+  if (countSet(...keys.map((key): unknown => Reflect.get(value, key))) === 0) {
     refuse(`one of ${keys[0]} or ${keys[1]} must be configured`);
   }
   atMostOne(value, keys, refuse);

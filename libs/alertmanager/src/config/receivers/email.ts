@@ -1,8 +1,7 @@
+import { optional, optionalStruct, textMap } from '../../go-yaml/collections.ts';
 import { flag, text } from '../../go-yaml/scalars.ts';
 import { given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
-import { optional, optionalStruct, textMap } from '../../go-yaml/collections.ts';
-
-import { canonicalHeader } from '../schema/headers.ts';
+import { canonicalHeader } from '../schema/http-config.ts';
 import { tlsConfig } from '../schema/tls.ts';
 import { hostPort, secret } from '../schema/values.ts';
 import { sendResolved } from './common.ts';

@@ -1,3 +1,5 @@
+import { listOf, textMap } from '../../go-yaml/collections.ts';
+import { text } from '../../go-yaml/scalars.ts';
 import {
   always,
   type Field,
@@ -7,26 +9,12 @@ import {
   type StructOf,
   type StructType,
 } from '../../go-yaml/struct.ts';
-import { listOf, textMap } from '../../go-yaml/collections.ts';
-import { text } from '../../go-yaml/scalars.ts';
-
-import { discord } from './discord.ts';
+import { discord, mattermost, msteams, msteamsV2, rocketchat, telegram, webex, wechat } from './chat.ts';
 import { email } from './email.ts';
-import { incidentio } from './incidentio.ts';
-import { jira } from './jira.ts';
-import { mattermost } from './mattermost.ts';
-import { msteams, msteamsV2 } from './msteams.ts';
-import { opsgenie } from './opsgenie.ts';
-import { pagerduty } from './pagerduty.ts';
-import { pushover } from './pushover.ts';
-import { rocketchat } from './rocketchat.ts';
+import { incidentio, jira, opsgenie, pagerduty, victorops } from './incident.ts';
+import { pushover, sns } from './push.ts';
 import { slack } from './slack.ts';
-import { sns } from './sns.ts';
-import { telegram } from './telegram.ts';
-import { victorops } from './victorops.ts';
-import { webex } from './webex.ts';
 import { webhook } from './webhook.ts';
-import { wechat } from './wechat.ts';
 
 function integrations<F extends Fields>(type: StructType<F>, name: string): Field<readonly StructOf<F>[]> {
   return given(listOf<StructOf<F>>(type, `missing ${name} config`));

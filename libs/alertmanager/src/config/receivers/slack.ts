@@ -1,10 +1,9 @@
-import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
-import { flag, text } from '../../go-yaml/scalars.ts';
 import { listOf, optional, optionalStruct, texts } from '../../go-yaml/collections.ts';
-
-import { countGiven } from '../schema/given.ts';
+import { flag, text } from '../../go-yaml/scalars.ts';
+import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { countSet } from '../schema/secret.ts';
 import { secret, secretUrl, timeout, url } from '../schema/values.ts';
-import { atMostOne, overHttp } from './common.ts';
+import { atMostOne, httpIntegrationFields } from './common.ts';
 
 const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
 
@@ -53,7 +52,7 @@ const field = struct({
 export const slack = struct({
   name: 'slack_configs',
   fields: {
-    ...overHttp,
+    ...httpIntegrationFields,
     api_url: given(secretUrl),
     api_url_file: given(text),
     app_token: given(secret),
@@ -99,7 +98,7 @@ export const slack = struct({
     atMostOne(value, ['api_url', 'api_url_file'], refuse);
     atMostOne(value, ['app_token', 'app_token_file'], refuse);
     const { api_url: api, api_url_file: file, app_token: token, app_token_file: tokenFile } = value;
-    if ((api !== undefined || file !== '') && countGiven(token, tokenFile) > 0) {
+    if ((api !== undefined || file !== '') && countSet(token, tokenFile) > 0) {
       refuse('at most one of api_url/api_url_file & app_token/app_token_file must be configured', 'app_token');
     }
     if (value.update_message && api?.reveal() !== POST_MESSAGE) {

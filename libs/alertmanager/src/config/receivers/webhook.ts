@@ -1,13 +1,12 @@
-import { failure, success } from '../../outcome.ts';
-import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
-import { anyValue } from '../../go-yaml/any-value.ts';
+import { failure, success } from '@tandem/prometheus/series';
+import { anyValue } from '../../go-yaml/collections.ts';
 import { count, parsed, text } from '../../go-yaml/scalars.ts';
-
+import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { parseHttpUrl } from '../go/go-url.ts';
-import { MASK, SecretText } from '../secret.ts';
 import { templateProblem } from '../go/template-syntax.ts';
+import { MASK, SecretText } from '../schema/secret.ts';
 import { timeout } from '../schema/values.ts';
-import { oneOf, overHttp } from './common.ts';
+import { httpIntegrationFields, oneOf } from './common.ts';
 
 /** A secret URL that may be a template. It is validated as a URL only if it is not a template. */
 const templateUrl = parsed({
@@ -29,7 +28,7 @@ const templateUrl = parsed({
 export const webhook = struct({
   name: 'webhook_configs',
   fields: {
-    ...overHttp,
+    ...httpIntegrationFields,
     url: given(templateUrl),
     url_file: always(text),
     max_alerts: always(count),

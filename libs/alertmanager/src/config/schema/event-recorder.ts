@@ -1,8 +1,7 @@
-import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
-import { flag, integer, text } from '../../go-yaml/scalars.ts';
 import { list, optionalStruct, texts } from '../../go-yaml/collections.ts';
-
-import { httpConfig } from './http.ts';
+import { flag, integer, text } from '../../go-yaml/scalars.ts';
+import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { httpConfig } from './http-config.ts';
 import { tlsConfig } from './tls.ts';
 import { duration, secretUrl } from './values.ts';
 

@@ -1,10 +1,11 @@
-import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
-import { flag, text } from '../../go-yaml/scalars.ts';
 import { optional, optionalStruct } from '../../go-yaml/collections.ts';
-
-import { httpConfig } from './http.ts';
+import { flag, text } from '../../go-yaml/scalars.ts';
+import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { formatGoUrl } from '../go/go-url.ts';
+import { httpConfig } from './http-config.ts';
+import { countSet } from './secret.ts';
 import { tlsConfig } from './tls.ts';
-import { duration, hostPort, knownUrl, secret, secretUrl, url } from './values.ts';
+import { duration, hostPort, mustParseUrl, secret, secretUrl, url } from './values.ts';
 
 const DEFAULT_RESOLVE_TIMEOUT_MS = 300_000;
 
@@ -65,13 +66,47 @@ export const globalConfig = struct({
     smtp_hello: 'localhost',
     smtp_require_tls: true,
     smtp_tls_config: tlsConfig.zero(),
-    slack_app_url: knownUrl('https://slack.com/api/chat.postMessage'),
-    pagerduty_url: knownUrl('https://events.pagerduty.com/v2/enqueue'),
-    opsgenie_api_url: knownUrl('https://api.opsgenie.com/'),
-    wechat_api_url: knownUrl('https://qyapi.weixin.qq.com/cgi-bin/'),
-    victorops_api_url: knownUrl('https://alert.victorops.com/integrations/generic/20131114/alert/'),
-    telegram_api_url: knownUrl('https://api.telegram.org'),
-    webex_api_url: knownUrl('https://webexapis.com/v1/messages'),
-    rocketchat_api_url: knownUrl('https://open.rocket.chat/'),
+    slack_app_url: mustParseUrl('https://slack.com/api/chat.postMessage'),
+    pagerduty_url: mustParseUrl('https://events.pagerduty.com/v2/enqueue'),
+    opsgenie_api_url: mustParseUrl('https://api.opsgenie.com/'),
+    wechat_api_url: mustParseUrl('https://qyapi.weixin.qq.com/cgi-bin/'),
+    victorops_api_url: mustParseUrl('https://alert.victorops.com/integrations/generic/20131114/alert/'),
+    telegram_api_url: mustParseUrl('https://api.telegram.org'),
+    webex_api_url: mustParseUrl('https://webexapis.com/v1/messages'),
+    rocketchat_api_url: mustParseUrl('https://open.rocket.chat/'),
   },
 });
+
+/** Pairs of an inline setting and its file, in the order in which Alertmanager checks them. */
+const ALTERNATIVES = [
+  ['slack_app_token', 'slack_app_token_file'],
+  ['slack_api_url', 'slack_api_url_file'],
+  ['opsgenie_api_key', 'opsgenie_api_key_file'],
+  ['victorops_api_key', 'victorops_api_key_file'],
+  ['telegram_bot_token', 'telegram_bot_token_file'],
+  ['smtp_auth_password', 'smtp_auth_password_file'],
+  ['rocketchat_token', 'rocketchat_token_file'],
+  ['rocketchat_token_id', 'rocketchat_token_id_file'],
+  ['smtp_auth_secret', 'smtp_auth_secret_file'],
+  ['wechat_api_secret', 'wechat_api_secret_file'],
+  ['mattermost_webhook_url', 'mattermost_webhook_url_file'],
+] as const satisfies readonly (readonly [keyof GlobalConfig, keyof GlobalConfig])[];
+
+/** Rejects mutually exclusive settings in `global`. */
+export function checkGlobal(global: GlobalConfig, refuse: Refuse): void {
+  for (const [inline, file] of ALTERNATIVES) {
+    if (countSet(global[inline], global[file]) > 1) {
+      refuse(`at most one of ${inline} & ${file} must be configured`, file);
+    }
+  }
+  const byApp = countSet(global.slack_app_token, global.slack_app_token_file) > 0;
+  const byWebhook = global.slack_api_url !== undefined || global.slack_api_url_file !== '';
+  // Both are allowed if the URLs are equal, which is an older way to give each receiver its own token.
+  const appUrl = global.slack_app_url === undefined ? undefined : formatGoUrl(global.slack_app_url);
+  if (byApp && byWebhook && global.slack_api_url?.reveal() !== appUrl) {
+    refuse(
+      'at most one of slack_app_token/slack_app_token_file & slack_api_url/slack_api_url_file must be configured',
+      'slack_app_token',
+    );
+  }
+}

@@ -1,3 +1,8 @@
+import { type Outcome } from '@tandem/prometheus/series';
+import { list, optionalList } from '../../go-yaml/collections.ts';
+import { FAILED, type Type } from '../../go-yaml/decoding.ts';
+import { parsed, text } from '../../go-yaml/scalars.ts';
+import { always, given, inline, struct, type StructOf } from '../../go-yaml/struct.ts';
 import {
   formatMinute,
   formatRange,
@@ -7,14 +12,8 @@ import {
   parseTimeRange,
   parseWeekdays,
   parseYears,
-} from '../../times/parse-time-interval.ts';
-import { type InclusiveRange, type TimeRange } from '../../times/time-interval.ts';
-import { type Outcome } from '../../outcome.ts';
-import { always, given, inline, struct, type StructOf } from '../../go-yaml/struct.ts';
-import { FAILED, type Type } from '../../go-yaml/type.ts';
-import { list, optionalList } from '../../go-yaml/collections.ts';
-import { parsed, text } from '../../go-yaml/scalars.ts';
-
+} from '../../routing/parse-time-interval.ts';
+import { type InclusiveRange, type TimeRange } from '../../routing/time-intervals.ts';
 import { location } from './values.ts';
 
 const EMPTY_RANGE: InclusiveRange = { begin: 0, end: 0 };

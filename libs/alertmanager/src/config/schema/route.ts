@@ -1,11 +1,17 @@
-import { isClassicLabelName, isLabelName } from '../../labels/label-name.ts';
-import { type Matcher } from '../../matchers/matcher.ts';
-import { always, type Field, given, type Refuse, struct, type StructType } from '../../go-yaml/struct.ts';
-import { type Decoding } from '../../go-yaml/decoding.ts';
-import { flag, text } from '../../go-yaml/scalars.ts';
+import { type Matcher } from '@tandem/prometheus/series';
 import { listOf, optional, optionalList, texts } from '../../go-yaml/collections.ts';
-import { type Type } from '../../go-yaml/type.ts';
-
+import { type Decoding, type Type } from '../../go-yaml/decoding.ts';
+import { flag, text } from '../../go-yaml/scalars.ts';
+import {
+  always,
+  type Field,
+  given,
+  type Refuse,
+  struct,
+  type StructOf,
+  type StructType,
+} from '../../go-yaml/struct.ts';
+import { isClassicLabelName, isLabelName } from '../../labels/label-set.ts';
 import { duration, labelSet, matchers, matchExpressions, matchValues } from './values.ts';
 
 /** The `group_by` wildcard. */
@@ -80,3 +86,32 @@ function checkGroupBy(names: readonly string[], refuse: Refuse, { mode }: Decodi
     if (labels.indexOf(name) < index) refuse(`duplicated label "${name}" in group_by`, 'group_by');
   }
 }
+
+const inhibitFields = {
+  name: given(text),
+  source_match: given(matchValues),
+  source_match_re: given(matchExpressions),
+  source_matchers: given(matchers),
+  target_match: given(matchValues),
+  target_match_re: given(matchExpressions),
+  target_matchers: given(matchers),
+  equal: given(texts),
+};
+
+export type InhibitRuleConfig = StructOf<typeof inhibitFields>;
+
+export const inhibitRule = struct({
+  name: 'inhibit_rules',
+  fields: inhibitFields,
+  finish: (value, refuse, { mode }) => {
+    for (const key of ['source_match', 'target_match'] as const) {
+      for (const name of value[key].keys()) {
+        if (!isClassicLabelName(name)) refuse(`invalid label name "${name}"`, key);
+      }
+    }
+    for (const name of value.equal) {
+      if (!isLabelName(name, mode)) refuse(`invalid label name "${name}" in equal list`, 'equal');
+    }
+    return value;
+  },
+});

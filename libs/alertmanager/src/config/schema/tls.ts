@@ -1,8 +1,7 @@
-import { failure, success } from '../../outcome.ts';
-import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { failure, success } from '@tandem/prometheus/series';
 import { flag, parsed, text } from '../../go-yaml/scalars.ts';
-
-import { countGiven } from './given.ts';
+import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { countSet } from './secret.ts';
 import { secret } from './values.ts';
 
 const VERSIONS: ReadonlySet<string> = new Set(['TLS10', 'TLS11', 'TLS12', 'TLS13']);
@@ -43,9 +42,9 @@ export const tlsConfig = struct({
 });
 
 function checkTls(value: TlsConfig, refuse: Refuse): void {
-  const certs = countGiven(value.cert, value.cert_file, value.cert_ref);
-  const keys = countGiven(value.key, value.key_file, value.key_ref);
-  if (countGiven(value.ca, value.ca_file, value.ca_ref) > 1) {
+  const certs = countSet(value.cert, value.cert_file, value.cert_ref);
+  const keys = countSet(value.key, value.key_file, value.key_ref);
+  if (countSet(value.ca, value.ca_file, value.ca_ref) > 1) {
     refuse('at most one of ca, ca_file & ca_ref must be configured', 'ca');
   }
   if (certs > 1) refuse('at most one of cert, cert_file & cert_ref must be configured', 'cert');

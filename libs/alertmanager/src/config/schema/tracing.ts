@@ -1,9 +1,8 @@
-import { failure, success } from '../../outcome.ts';
+import { failure, success } from '@tandem/prometheus/series';
+import { optionalStruct } from '../../go-yaml/collections.ts';
 import { flag, fraction, parsed, text } from '../../go-yaml/scalars.ts';
 import { given, struct, type StructOf } from '../../go-yaml/struct.ts';
-import { optionalStruct } from '../../go-yaml/collections.ts';
-
-import { headers } from './headers.ts';
+import { headers } from './http-config.ts';
 import { tlsConfig } from './tls.ts';
 import { duration } from './values.ts';
 

@@ -1,18 +1,23 @@
-import { compareMatchers, compileAnchored, formatMatcher, type Matcher } from '../../matchers/matcher.ts';
-import { failure, success } from '../../outcome.ts';
-import { isClassicLabelName, isLabelName } from '../../labels/label-name.ts';
-import { parseMatchers } from '../../matchers/parse-matchers.ts';
-import { TimeZone } from '../../times/time-zone.ts';
-import { emitText } from '../../go-yaml/emitted.ts';
-import { FAILED, type Type } from '../../go-yaml/type.ts';
+import {
+  compileAnchored,
+  failure,
+  formatPrometheusDuration,
+  type Matcher,
+  parsePrometheusDuration,
+  success,
+} from '@tandem/prometheus/series';
 import { list, mapOf, optional, textMap } from '../../go-yaml/collections.ts';
-import { meaningOf, parsed, text, textOf } from '../../go-yaml/scalars.ts';
-
+import { FAILED, type Type } from '../../go-yaml/decoding.ts';
+import { emitText } from '../../go-yaml/emit.ts';
+import { parsed, resolveNode, text, textOf } from '../../go-yaml/scalars.ts';
+import { isClassicLabelName, isLabelName } from '../../labels/label-set.ts';
+import { compareMatchers, formatMatcher } from '../../matchers/matcher.ts';
+import { parseMatchers } from '../../matchers/parse-matchers.ts';
+import { TimeZone } from '../../routing/time-zone.ts';
 import { formatGoDuration, parseGoDuration } from '../go/go-duration.ts';
-import { formatGoUrl, parseGoUrl, parseHttpUrl, type GoUrl } from '../go/go-url.ts';
-import { formatHostPort, NO_HOST, parseHostPort, type HostPort } from '../go/host-port.ts';
-import { formatPrometheusDuration, parsePrometheusDuration } from '@tandem/prometheus/series';
-import { MASK, SecretText } from '../secret.ts';
+import { formatGoUrl, type GoUrl, parseGoUrl, parseHttpUrl } from '../go/go-url.ts';
+import { formatHostPort, type HostPort, NO_HOST, parseHostPort } from '../go/host-port.ts';
+import { MASK, SecretText } from './secret.ts';
 
 const NO_SECRET = new SecretText('');
 
@@ -41,9 +46,9 @@ export const timeout: Type<number> = {
   zero: () => 0,
   isZero: (ms) => ms === 0,
   decode: (node, decoding) => {
-    const meaning = node.kind === 'scalar' ? meaningOf(node) : undefined;
-    if (meaning?.tag === '!!int' || meaning?.tag === '!!float') return Number(meaning.value) / NANOSECONDS_PER_MS;
-    const written = meaning?.tag === '!!str' ? textOf(node, decoding, 'a duration') : FAILED;
+    const resolved = node.kind === 'scalar' ? resolveNode(node) : undefined;
+    if (resolved?.tag === '!!int' || resolved?.tag === '!!float') return Number(resolved.value) / NANOSECONDS_PER_MS;
+    const written = resolved?.tag === '!!str' ? textOf(node, decoding, 'a duration') : FAILED;
     const nanoseconds = written === FAILED ? failure('') : parseGoDuration(written);
     return nanoseconds.ok ? nanoseconds.value / NANOSECONDS_PER_MS : decoding.mismatch(node, 'a duration such as 10s');
   },
@@ -109,7 +114,7 @@ export const proxyUrl: Type<GoUrl | undefined> = optional(
 );
 
 /** Parses a constant URL, and throws if it is invalid. */
-export function knownUrl(written: string): GoUrl {
+export function mustParseUrl(written: string): GoUrl {
   const outcome = parseHttpUrl(written);
   if (!outcome.ok) throw new Error(`cannot read the URL "${written}": ${outcome.error}`);
   return outcome.value;

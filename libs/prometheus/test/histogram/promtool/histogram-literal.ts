@@ -1,5 +1,5 @@
-import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram } from '../../../src/histogram/float-histogram.ts';
 import { compact } from '../../../src/histogram/arithmetic.ts';
+import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram } from '../../../src/histogram/float-histogram.ts';
 
 /** Formats a histogram for `promtool test rules`: `{{schema:0 sum:5 count:4 buckets:[1 2 1]}}`. */
 export function formatHistogram(histogram: FloatHistogram): string {
@@ -21,7 +21,7 @@ export function parseHistogram(text: string): FloatHistogram {
   const number = (name: string): number => parseNumber(fields.get(name) ?? '0');
   const numbers = (name: string): number[] => (fields.get(name) ?? '').split(' ').filter(Boolean).map(parseNumber);
   const side = (counts: readonly number[], offset: number): Buckets => ({
-    indexes: counts.map((_, place) => offset + place),
+    indexes: counts.map((_, position) => offset + position),
     counts,
   });
   return compact({
@@ -46,6 +46,6 @@ export function parseNumber(text: string): number {
 function formatSide({ indexes, counts }: Buckets, name: string, offsetName: string): string[] {
   const [first, last] = [indexes[0], indexes.at(-1)];
   if (first === undefined || last === undefined) return [];
-  const all = Array.from({ length: last - first + 1 }, (_, place) => counts[indexes.indexOf(first + place)] ?? 0);
+  const all = Array.from({ length: last - first + 1 }, (_, position) => counts[indexes.indexOf(first + position)] ?? 0);
   return [`${offsetName}:${first}`, `${name}:[${all.join(' ')}]`];
 }

@@ -1,19 +1,26 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import { add, compact, divide, multiply, subtract } from '../../../src/histogram/arithmetic.ts';
-import { averageHistograms, sumHistograms } from '../../../src/histogram/sum.ts';
+import { askPromtool, promtool3 } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+import fc from 'fast-check';
+import {
+  add,
+  averageHistograms,
+  compact,
+  divide,
+  multiply,
+  subtract,
+  sumHistograms,
+} from '../../../src/histogram/arithmetic.ts';
 import { bucketFraction, bucketQuantile } from '../../../src/histogram/classic-buckets.ts';
 import { type FloatHistogram, type Incompatible } from '../../../src/histogram/float-histogram.ts';
+import { histogramIncrease } from '../../../src/histogram/increase.ts';
 import {
   histogramAverage,
   histogramDeviation,
   histogramFraction,
+  histogramQuantile,
   histogramVariance,
 } from '../../../src/histogram/statistics.ts';
-import { histogramIncrease } from '../../../src/histogram/increase.ts';
-import { histogramQuantile } from '../../../src/histogram/quantile.ts';
-import { askPromtool, promtool3 } from '@tandem/testing';
-import { requires } from '@tandem/testing/suites';
-import fc from 'fast-check';
 import { formatHistogram, parseHistogram, parseNumber } from './histogram-literal.ts';
 import { randomSeries } from './random-histograms.ts';
 
@@ -37,7 +44,7 @@ function counterOf(observed: Series): FloatHistogram[] {
 }
 
 /** Extrapolates to a range that starts a minute before the first sample. A counter is not extrapolated below 0. */
-function stretched(series: Series, isCounter: boolean): Result {
+function extrapolated(series: Series, isCounter: boolean): Result {
   const grown = histogramIncrease(series, isCounter);
   if (grown === undefined || grown === 'incompatible') return grown;
   const seenS = (series.length - 1) * 60;
@@ -75,10 +82,10 @@ const EXPRESSIONS: Readonly<Record<string, (gauge: Series, counter: Series) => R
   'c - g': (gauge, counter) => subtract(last(counter), last(gauge)),
   'sum_over_time(g[6m])': (gauge) => sumHistograms(gauge),
   'avg_over_time(g[6m])': (gauge) => averageHistograms(gauge),
-  'delta(g[6m])': (gauge) => stretched(gauge, false),
+  'delta(g[6m])': (gauge) => extrapolated(gauge, false),
   'idelta(g[6m])': (gauge) => histogramIncrease(gauge.slice(-2), false),
-  'increase(c[6m])': (_, counter) => stretched(counter, true),
-  'rate(c[6m])': (_, counter) => perSecond(stretched(counter, true), 360),
+  'increase(c[6m])': (_, counter) => extrapolated(counter, true),
+  'rate(c[6m])': (_, counter) => perSecond(extrapolated(counter, true), 360),
   'irate(c[6m])': (_, counter) => perSecond(histogramIncrease(counter.slice(-2), true), 60),
 };
 
@@ -99,15 +106,15 @@ function numbersOf(result: Result): number[] {
   return [schema, zeroThreshold, zeroCount, count, sum, Number(resetHint === 'gauge'), ...customBounds, ...sides];
 }
 
-function areAlike(ours: Result, theirs: Result): boolean {
+function areClose(ours: Result, theirs: Result): boolean {
   const [left, right] = [numbersOf(ours), numbersOf(theirs)];
   const isClose = (a: number, b = NaN): boolean => Object.is(a, b) || a === b || Math.abs(a - b) <= 1e-12 * Math.abs(b);
-  return left.length === right.length && left.every((value, place) => isClose(value, right[place]));
+  return left.length === right.length && left.every((value, position) => isClose(value, right[position]));
 }
 
 const describeWith = await requires(promtool3);
 
-describeWith("native histograms match promtool", () => {
+describeWith('native histograms match promtool', () => {
   const gauges = fc.sample(randomSeries(MINUTES), { numRuns: CASES, seed: SEED });
   const counters = gauges.map(counterOf);
   let answers: ReadonlyMap<string, string>;
@@ -128,19 +135,19 @@ describeWith("native histograms match promtool", () => {
     const different = gauges.flatMap((gauge, name) => {
       const marked = gauge.map((histogram) => ({ ...histogram, resetHint: 'gauge' as const }));
       const ours = evaluate(marked, counters[name] ?? []);
-      return areAlike(ours, theirs.get(name)) ? [] : [{ name, ours, theirs: theirs.get(name) }];
+      return areClose(ours, theirs.get(name)) ? [] : [{ name, ours, theirs: theirs.get(name) }];
     });
     expect(theirs.size).toBe(CASES);
     expect(different.slice(0, 3)).toEqual([]);
   });
 });
 
-describeWith("classic buckets match promtool", () => {
+describeWith('classic buckets match promtool', () => {
   const counts = fc.array(fc.nat(9), { minLength: 5, maxLength: 5 });
   const bounds = fc.constantFrom([-1, 0, 1, 2.5, Infinity], [0.1, 1, 2, 8, Infinity], [-3, -2, -1, 0, Infinity]);
   const cases = fc.sample(fc.tuple(bounds, counts), { numRuns: CASES, seed: SEED }).map(([uppers, observed]) => {
     // Some counts decrease, as happens when buckets are not scraped together.
-    return uppers.map((upperBound, place) => ({ upperBound, count: place * 4 + (observed[place] ?? 0) }));
+    return uppers.map((upperBound, position) => ({ upperBound, count: position * 4 + (observed[position] ?? 0) }));
   });
 
   test('quantiles and fractions', async () => {
@@ -157,8 +164,8 @@ describeWith("classic buckets match promtool", () => {
     const [quantiles, fractions] = [readCases(answers.get(quantile) ?? ''), readCases(answers.get(fraction) ?? '')];
     const different = cases.filter(
       (buckets, name) =>
-        !areAlike(bucketQuantile(0.7, buckets), quantiles.get(name)) ||
-        !areAlike(bucketFraction(-0.5, 1.5, buckets), fractions.get(name)),
+        !areClose(bucketQuantile(0.7, buckets), quantiles.get(name)) ||
+        !areClose(bucketFraction(-0.5, 1.5, buckets), fractions.get(name)),
     );
     expect([quantiles.size, fractions.size]).toEqual([CASES, CASES]);
     expect(different).toEqual([]);

@@ -1,10 +1,10 @@
+import fc from 'fast-check';
 import {
   type Buckets,
   CUSTOM_BUCKETS,
   type FloatHistogram,
   type Layout,
 } from '../../../src/histogram/float-histogram.ts';
-import fc from 'fast-check';
 
 const NO_BUCKETS: Buckets = { indexes: [], counts: [] };
 const counts = fc.array(fc.nat(20), { maxLength: 7 });
@@ -21,7 +21,7 @@ const customBounds = fc
   .map((bounds) => bounds.sort((a, b) => a - b));
 
 function side(from: number, gap: number, observed: readonly number[]): Buckets {
-  return { indexes: observed.map((_, place) => from + gap + place), counts: observed };
+  return { indexes: observed.map((_, position) => from + gap + position), counts: observed };
 }
 
 function total({ counts: all }: Buckets): number {

@@ -1,0 +1,105 @@
+import { type Matcher } from '@tandem/prometheus/series';
+import { type LabelSet } from '../labels/label-set.ts';
+import { matchesAll } from '../matchers/matcher.ts';
+import { type Alert, isResolved } from './alert.ts';
+
+/** Source alerts inhibit target alerts that have the same values for the `equal` labels. */
+export interface InhibitRule {
+  /** The name shown in metrics and explanations, or "". */
+  readonly name: string;
+  readonly source: readonly Matcher[];
+  readonly target: readonly Matcher[];
+  readonly equal: readonly string[];
+}
+
+export interface InhibitedBy {
+  /** The source alert's fingerprint. */
+  readonly source: string;
+  readonly rule: InhibitRule;
+}
+
+/** Tracks source alerts and decides which alerts they inhibit. */
+export class Inhibitor {
+  readonly #rules: readonly RuleSources[];
+
+  constructor(rules: readonly InhibitRule[]) {
+    this.#rules = rules.map((rule) => new RuleSources(rule));
+  }
+
+  /** Adds or updates an alert. */
+  put(fingerprint: string, alert: Alert): void {
+    for (const rule of this.#rules) rule.put(fingerprint, alert);
+  }
+
+  delete(fingerprint: string, labels: LabelSet): void {
+    for (const rule of this.#rules) rule.delete(fingerprint, labels);
+  }
+
+  /** Returns the first rule that inhibits an alert, with its source alert. */
+  inhibitedBy(labels: LabelSet, nowMs: number): InhibitedBy | undefined {
+    for (const rule of this.#rules) {
+      const source = rule.inhibits(labels, nowMs);
+      if (source !== undefined) return { source, rule: rule.rule };
+    }
+    return undefined;
+  }
+}
+
+/** Source alerts that share the values of the `equal` labels, by fingerprint. */
+interface Sources {
+  /** Alerts that match only the source side. */
+  readonly sourceOnly: Map<string, Alert>;
+  /** Alerts that match both sides. */
+  readonly bothSides: Map<string, Alert>;
+}
+
+/**
+ * Indexes a rule's sources by their `equal` values. It keeps them all, so that another takes over when one resolves.
+ */
+class RuleSources {
+  readonly rule: InhibitRule;
+  readonly #byValues = new Map<string, Sources>();
+
+  constructor(rule: InhibitRule) {
+    this.rule = rule;
+  }
+
+  put(fingerprint: string, alert: Alert): void {
+    if (!matchesAll(this.rule.source, alert.labels)) return;
+    const values = this.#values(alert.labels);
+    const sources = this.#byValues.get(values) ?? {
+      sourceOnly: new Map<string, Alert>(),
+      bothSides: new Map<string, Alert>(),
+    };
+    const side = matchesAll(this.rule.target, alert.labels) ? sources.bothSides : sources.sourceOnly;
+    side.set(fingerprint, alert);
+    this.#byValues.set(values, sources);
+  }
+
+  delete(fingerprint: string, labels: LabelSet): void {
+    const values = this.#values(labels);
+    const { sourceOnly, bothSides } = this.#byValues.get(values) ?? {};
+    if (sourceOnly === undefined || bothSides === undefined) return;
+    sourceOnly.delete(fingerprint);
+    bothSides.delete(fingerprint);
+    if (sourceOnly.size + bothSides.size === 0) this.#byValues.delete(values);
+  }
+
+  inhibits(labels: LabelSet, nowMs: number): string | undefined {
+    if (!matchesAll(this.rule.target, labels)) return undefined;
+    const sources = this.#byValues.get(this.#values(labels));
+    if (sources === undefined) return undefined;
+    // Two alerts that match both sides would inhibit each other, and neither would be sent.
+    const isSource = matchesAll(this.rule.source, labels);
+    return firstFiring(sources.sourceOnly, nowMs) ?? (isSource ? undefined : firstFiring(sources.bothSides, nowMs));
+  }
+
+  #values(labels: LabelSet): string {
+    return JSON.stringify(this.rule.equal.map((name) => labels.get(name) ?? ''));
+  }
+}
+
+function firstFiring(sources: ReadonlyMap<string, Alert>, nowMs: number): string | undefined {
+  for (const [fingerprint, source] of sources) if (!isResolved(source, nowMs)) return fingerprint;
+  return undefined;
+}

@@ -1,0 +1,247 @@
+// This file holds the schemas of the integrations for paging services and issue trackers. Durations are in ms.
+import { anyValue, type AnyValue, list, mapOf, optional, textMap, texts } from '../../go-yaml/collections.ts';
+import { type Type } from '../../go-yaml/decoding.ts';
+import { count, flag, text } from '../../go-yaml/scalars.ts';
+import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { templateProblem } from '../go/template-syntax.ts';
+import { countSet } from '../schema/secret.ts';
+import { duration, secret, timeout, url } from '../schema/values.ts';
+import { atMostOne, httpIntegrationFields, oneOf } from './common.ts';
+
+export const incidentio = struct({
+  name: 'incidentio_configs',
+  fields: {
+    ...httpIntegrationFields,
+    url: always(url),
+    url_file: always(text),
+    alert_source_token: given(secret),
+    alert_source_token_file: given(text),
+    max_alerts: always(count),
+    timeout: always(timeout),
+  },
+  defaults: { send_resolved: true },
+  finish: (value, refuse) => {
+    oneOf(value, ['url', 'url_file'], refuse);
+    atMostOne(value, ['alert_source_token', 'alert_source_token_file'], refuse);
+    const tokens = countSet(value.alert_source_token, value.alert_source_token_file);
+    const http = value.http_config;
+    if (http?.authorization !== undefined && tokens > 0) {
+      refuse(
+        'cannot specify alert_source_token or alert_source_token_file when using http_config.authorization',
+        'http_config',
+      );
+    }
+    if (http !== undefined && http.authorization === undefined && tokens === 0) {
+      refuse(
+        'at least one of alert_source_token, alert_source_token_file or http_config.authorization must be configured',
+      );
+    }
+    return value;
+  },
+});
+
+const JIRA_API_TYPES: ReadonlySet<string> = new Set(['auto', 'cloud', 'datacenter']);
+
+const fieldStruct = struct({
+  name: 'a string or a Jira field',
+  fields: { template: given(text), enable_update: given(optional(flag)) },
+});
+
+type JiraField = StructOf<(typeof fieldStruct)['fields']>;
+
+/** Accepts a template string, or a mapping that also says whether to rewrite the field when the issue is updated. */
+const field: Type<JiraField> = {
+  name: fieldStruct.name,
+  zero: () => fieldStruct.zero(),
+  isZero: (value) => fieldStruct.isZero(value),
+  decode: (node, decoding, current) =>
+    node.kind === 'scalar' ? { ...current, template: node.text } : fieldStruct.decode(node, decoding, current),
+  encode: (value) => fieldStruct.encode(value),
+};
+
+export const jira = struct({
+  name: 'jira_configs',
+  fields: {
+    ...httpIntegrationFields,
+    api_url: given(url),
+    api_type: given(text),
+    project: given(text),
+    summary: given(field),
+    description: given(field),
+    labels: given(texts),
+    priority: given(text),
+    issue_type: given(text),
+    reopen_transition: given(text),
+    resolve_transition: given(text),
+    wont_fix_resolution: given(text),
+    reopen_duration: given(duration),
+    fields: given(mapOf(anyValue)),
+  },
+  defaults: {
+    send_resolved: true,
+    api_type: 'auto',
+    summary: { template: '{{ template "jira.default.summary" . }}', enable_update: undefined },
+    description: { template: '{{ template "jira.default.description" . }}', enable_update: undefined },
+    priority: '{{ template "jira.default.priority" . }}',
+  },
+  finish: (value, refuse) => {
+    if (value.project === '') refuse('missing project in jira_config');
+    if (value.issue_type === '') refuse('missing issue_type in jira_config');
+    if (!JIRA_API_TYPES.has(value.api_type)) {
+      refuse('unknown api_type on jira_config, must be auto, cloud or datacenter', 'api_type');
+    }
+    return value;
+  },
+});
+
+const RESPONDER_TYPES = '^(team|teams|user|escalation|schedule)$';
+
+const responderFields = { id: given(text), name: given(text), username: given(text), type: given(text) };
+
+const responder = struct({ name: 'responders', fields: responderFields });
+
+export const opsgenie = struct({
+  name: 'opsgenie_configs',
+  fields: {
+    ...httpIntegrationFields,
+    api_key: given(secret),
+    api_key_file: given(text),
+    api_url: given(url),
+    message: given(text),
+    description: given(text),
+    source: given(text),
+    details: given(textMap),
+    entity: given(text),
+    responders: given(list(responder)),
+    actions: given(text),
+    tags: given(text),
+    note: given(text),
+    priority: given(text),
+    update_alerts: given(flag),
+  },
+  defaults: {
+    send_resolved: true,
+    message: '{{ template "opsgenie.default.message" . }}',
+    description: '{{ template "opsgenie.default.description" . }}',
+    source: '{{ template "opsgenie.default.source" . }}',
+  },
+  finish: (value, refuse) => {
+    atMostOne(value, ['api_key', 'api_key_file'], refuse);
+    for (const one of value.responders) checkResponder(one, refuse);
+    return value;
+  },
+});
+
+function checkResponder(value: StructOf<typeof responderFields>, refuse: Refuse): void {
+  const { id, name, username, type } = value;
+  const shown = `opsGenieConfig responder {${id} ${name} ${username} ${type}}`;
+  if (id === '' && name === '' && username === '') {
+    refuse(`${shown} has to have at least one of id, username or name specified`, 'responders');
+  }
+  if (type.includes('{{')) {
+    const problem = templateProblem(type, new Set());
+    if (problem !== undefined) refuse(`${shown} type contains invalid template syntax: ${problem}`, 'responders');
+  } else if (!new RegExp(RESPONDER_TYPES).test(type.toLowerCase())) {
+    const lower = `opsGenieConfig responder {${id} ${name} ${username} ${type.toLowerCase()}}`;
+    refuse(`${lower} type does not match valid options ${RESPONDER_TYPES}`, 'responders');
+  }
+}
+
+export type OpsgenieConfig = StructOf<(typeof opsgenie)['fields']>;
+
+const PAGERDUTY_DEFAULT_DETAILS: ReadonlyMap<string, AnyValue> = new Map([
+  ['firing', '{{ .Alerts.Firing | toJson }}'],
+  ['resolved', '{{ .Alerts.Resolved | toJson }}'],
+  ['num_firing', '{{ .Alerts.Firing | len }}'],
+  ['num_resolved', '{{ .Alerts.Resolved | len }}'],
+]);
+
+const image = struct({ name: 'images', fields: { src: given(text), alt: given(text), href: given(text) } });
+const link = struct({ name: 'links', fields: { href: given(text), text: given(text) } });
+
+export const pagerduty = struct({
+  name: 'pagerduty_configs',
+  fields: {
+    ...httpIntegrationFields,
+    service_key: given(secret),
+    service_key_file: given(text),
+    routing_key: given(secret),
+    routing_key_file: given(text),
+    url: given(url),
+    client: given(text),
+    client_url: given(text),
+    description: given(text),
+    details: given(mapOf(anyValue)),
+    images: given(list(image)),
+    links: given(list(link)),
+    source: given(text),
+    severity: given(text),
+    class: given(text),
+    component: given(text),
+    group: given(text),
+    timeout: always(timeout),
+  },
+  defaults: {
+    send_resolved: true,
+    description: '{{ template "pagerduty.default.description" .}}',
+    client: '{{ template "pagerduty.default.client" . }}',
+    client_url: '{{ template "pagerduty.default.clientURL" . }}',
+  },
+  finish: (value, refuse) => {
+    const { routing_key: routing, service_key: service } = value;
+    if (countSet(routing, service, value.routing_key_file, value.service_key_file) === 0) {
+      refuse('missing service or routing key in PagerDuty config');
+    }
+    atMostOne(value, ['routing_key', 'routing_key_file'], refuse);
+    atMostOne(value, ['service_key', 'service_key_file'], refuse);
+    const source = value.source === '' ? value.client : value.source;
+    return { ...value, source, details: new Map([...PAGERDUTY_DEFAULT_DETAILS, ...value.details]) };
+  },
+});
+
+/** Fields that are always sent. */
+const VICTOROPS_RESERVED_FIELDS = [
+  'routing_key',
+  'message_type',
+  'state_message',
+  'entity_display_name',
+  'monitoring_tool',
+  'entity_id',
+  'entity_state',
+];
+
+export const victorops = struct({
+  name: 'victorops_configs',
+  fields: {
+    ...httpIntegrationFields,
+    api_key: given(secret),
+    api_key_file: given(text),
+    api_url: always(url),
+    routing_key: always(text),
+    message_type: always(text),
+    state_message: always(text),
+    entity_display_name: always(text),
+    monitoring_tool: always(text),
+    custom_fields: given(textMap),
+  },
+  defaults: {
+    send_resolved: true,
+    message_type: 'CRITICAL',
+    state_message: '{{ template "victorops.default.state_message" . }}',
+    entity_display_name: '{{ template "victorops.default.entity_display_name" . }}',
+    monitoring_tool: '{{ template "victorops.default.monitoring_tool" . }}',
+  },
+  finish: (value, refuse) => {
+    if (value.routing_key === '') refuse('missing Routing key in VictorOps config');
+    atMostOne(value, ['api_key', 'api_key_file'], refuse);
+    for (const name of VICTOROPS_RESERVED_FIELDS.filter((reserved) => value.custom_fields.has(reserved))) {
+      refuse(
+        `victorOps config contains custom field ${name} which cannot be used as it conflicts with the fixed/static fields`,
+        'custom_fields',
+      );
+    }
+    return value;
+  },
+});
+
+export type VictoropsConfig = StructOf<(typeof victorops)['fields']>;

@@ -1,1 +1,0 @@
-export { failure, success, type Outcome } from '@tandem/prometheus/series';

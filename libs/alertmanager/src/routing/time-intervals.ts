@@ -1,0 +1,105 @@
+import { TimeZone, type WallTime } from './time-zone.ts';
+
+/** The reason a route is muted. */
+export type MutedBy =
+  /** The time is inside these mute intervals. */
+  | { readonly reason: 'mute-time'; readonly names: readonly string[] }
+  /** The time is outside all of the route's active intervals. */
+  | { readonly reason: 'not-active-time'; readonly names: readonly string[] };
+
+export interface RouteTimes {
+  readonly muteTimeIntervals: readonly string[];
+  readonly activeTimeIntervals: readonly string[];
+}
+
+/** The time intervals of a configuration, by name. */
+export class TimeIntervals {
+  readonly #byName: ReadonlyMap<string, readonly TimeInterval[]>;
+  readonly #utc: TimeZone;
+
+  constructor(named: readonly NamedTimeIntervals[]) {
+    this.#byName = new Map(named.map(({ name, intervals }) => [name, intervals]));
+    const utc = TimeZone.of('UTC');
+    if (utc === undefined) throw new Error('cannot find the time zone UTC');
+    this.#utc = utc;
+  }
+
+  /** Returns why a route is muted at a time (Unix ms), if it is. Active intervals are checked first. */
+  mutedBy({ muteTimeIntervals, activeTimeIntervals }: RouteTimes, timeMs: number): MutedBy | undefined {
+    if (activeTimeIntervals.length > 0 && !activeTimeIntervals.some((name) => this.contains(name, timeMs))) {
+      return { reason: 'not-active-time', names: activeTimeIntervals };
+    }
+    const names = muteTimeIntervals.filter((name) => this.contains(name, timeMs));
+    return names.length > 0 ? { reason: 'mute-time', names } : undefined;
+  }
+
+  /** Checks whether a time (Unix ms) is inside a named interval. An unknown name never matches. */
+  contains(name: string, timeMs: number): boolean {
+    return this.#byName.get(name)?.some((interval) => containsTime(interval, timeMs, this.#utc)) ?? false;
+  }
+}
+
+export interface InclusiveRange {
+  readonly begin: number;
+  readonly end: number;
+}
+
+/** Minutes since midnight. The end is exclusive, and 1440 is 24:00. */
+export interface TimeRange {
+  readonly startMinute: number;
+  readonly endMinute: number;
+}
+
+/**
+ * A wall-clock time matches if it is inside at least one range of every field that is set. An empty list never
+ * matches.
+ */
+export interface TimeInterval {
+  readonly times?: readonly TimeRange[] | undefined;
+  /** 0 is Sunday. */
+  readonly weekdays?: readonly InclusiveRange[] | undefined;
+  /** Days start at 1. Negative days count from the end of the month, so -1 is the last day. */
+  readonly daysOfMonth?: readonly InclusiveRange[] | undefined;
+  readonly months?: readonly InclusiveRange[] | undefined;
+  readonly years?: readonly InclusiveRange[] | undefined;
+  /** The default is UTC. */
+  readonly location?: TimeZone | undefined;
+}
+
+/** A named union of intervals that routes can refer to. */
+export interface NamedTimeIntervals {
+  readonly name: string;
+  readonly intervals: readonly TimeInterval[];
+}
+
+/** Checks whether an interval contains a time (Unix ms). `utc` is used if it has no location. */
+function containsTime(interval: TimeInterval, timeMs: number, utc: TimeZone): boolean {
+  const wall = (interval.location ?? utc).wallTime(timeMs);
+  return (
+    holds(interval.times, (range) => wall.minute >= range.startMinute && wall.minute < range.endMinute) &&
+    holds(interval.daysOfMonth, (range) => containsDay(range, wall)) &&
+    holds(interval.months, (range) => within(range, wall.month)) &&
+    holds(interval.weekdays, (range) => within(range, wall.weekday)) &&
+    holds(interval.years, (range) => within(range, wall.year))
+  );
+}
+
+function holds<Range>(ranges: readonly Range[] | undefined, contains: (range: Range) => boolean): boolean {
+  return ranges === undefined || ranges.some(contains);
+}
+
+function within({ begin, end }: InclusiveRange, value: number): boolean {
+  return value >= begin && value <= end;
+}
+
+/** A range that starts after the month's last day is empty. An end after the last day is clamped. */
+function containsDay(range: InclusiveRange, { year, month, day }: WallTime): boolean {
+  const days = daysInMonth(year, month);
+  const begin = range.begin < 0 ? days + range.begin + 1 : range.begin;
+  const end = range.end < 0 ? days + range.end + 1 : range.end;
+  return begin <= days && day >= begin && day <= end;
+}
+
+function daysInMonth(year: number, month: number): number {
+  return new Date(Date.UTC(year, month, 0)).getUTCDate();
+}
