@@ -42,11 +42,13 @@ function* changed(before: unknown, after: unknown, path: string): Generator<stri
 }
 
 function isSection(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Secret);
+  if (Array.isArray(value) || value instanceof Secret || value instanceof URL) return false;
+  return typeof value === 'object' && value !== null;
 }
 
 function isSame(a: unknown, b: unknown): boolean {
   if (a instanceof Secret && b instanceof Secret) return a.reveal() === b.reveal();
+  if (a instanceof URL && b instanceof URL) return a.href === b.href;
   if (Array.isArray(a) && Array.isArray(b)) {
     const others: readonly unknown[] = b;
     return (

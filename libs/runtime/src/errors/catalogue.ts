@@ -118,15 +118,3 @@ export type ErrorCode = keyof typeof ERROR_CATALOGUE;
 export function isErrorCode(value: unknown): value is ErrorCode {
   return typeof value === 'string' && Object.hasOwn(ERROR_CATALOGUE, value);
 }
-
-/** Renders the catalogue as a Markdown table. */
-export function renderErrorReference(): string {
-  const rows = Object.entries(ERROR_CATALOGUE)
-    .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(([code, { meaning, remedy, category, retryable }]) =>
-      [`\`${code}\``, category, retryable ? 'yes' : 'no', meaning, remedy].join(' | '),
-    );
-  return ['code | category | retryable | what it means | what to do', '--- | --- | --- | --- | ---', ...rows]
-    .map((row) => `| ${row} |\n`)
-    .join('');
-}

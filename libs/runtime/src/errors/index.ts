@@ -1,11 +1,4 @@
-export {
-  type CatalogueEntry,
-  ERROR_CATALOGUE,
-  type ErrorCategory,
-  type ErrorCode,
-  isErrorCode,
-  renderErrorReference,
-} from './catalogue.ts';
+export { type CatalogueEntry, ERROR_CATALOGUE, type ErrorCategory, type ErrorCode, isErrorCode } from './catalogue.ts';
 export { classify, ERROR_CLASSES, type ErrorClass } from './classify.ts';
 export { describeError } from './describe-error.ts';
 export { TandemError, type ErrorContext, type TandemErrorOptions } from './tandem-error.ts';

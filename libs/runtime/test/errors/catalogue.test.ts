@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { describe, expect, test } from '@jest/globals';
 
-import { ERROR_CATALOGUE, isErrorCode, renderErrorReference, TandemError } from '../../src/errors/index.ts';
+import { ERROR_CATALOGUE, isErrorCode, TandemError } from '../../src/errors/index.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const CATALOGUE = join(ROOT, 'libs/runtime/src/errors/catalogue.ts');
@@ -39,20 +39,14 @@ describe('the catalogue', () => {
     expect([...raisedCodes()].toSorted()).toEqual(Object.keys(ERROR_CATALOGUE).toSorted());
   });
 
-  test("gives the meaning and remedy of each code in full sentences", () => {
+  test('gives the meaning and remedy of each code in full sentences', () => {
     for (const { meaning, remedy } of Object.values(ERROR_CATALOGUE)) {
       expect(meaning).toMatch(/^[A-Z].*\.$/u);
       expect(remedy).toMatch(/^[A-Z].*\.$/u);
     }
   });
 
-  test('is rendered as a table with a row for each code', () => {
-    const rows = renderErrorReference().trimEnd().split('\n');
-    expect(rows).toHaveLength(2 + Object.keys(ERROR_CATALOGUE).length);
-    expect(rows.every((row) => row.split(' | ').length === 5)).toBe(true);
-  });
-
-  test("recognises only its own codes", () => {
+  test('recognises only its own codes', () => {
     expect(isErrorCode('TANDEM_LOG_FULL')).toBe(true);
     expect([undefined, 'toString', '__proto__', 3].some(isErrorCode)).toBe(false);
   });

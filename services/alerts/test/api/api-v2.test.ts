@@ -67,6 +67,10 @@ const WANTED = {
 };
 
 describe('posted alerts', () => {
+  test.each(['__proto__', 'constructor'])('may have an unknown field named %s', async (name) => {
+    expect(await new Api().post([{ labels: { alertname: 'A' }, [name]: 1 }])).toMatchObject({ status: 200 });
+  });
+
   test('are all rejected if one is null, and the error gives its index', async () => {
     const api = new Api();
     expect(await api.post([{ labels: { alertname: 'A' } }, null])).toMatchObject({

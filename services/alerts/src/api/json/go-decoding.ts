@@ -34,7 +34,10 @@ export class GoDecoder {
 
   /** Decodes the known fields in document order. */
   members(object: JsonObject, members: Members): void {
-    for (const [name, value] of Object.entries(object)) members[name.toLowerCase()]?.(value);
+    for (const [name, value] of Object.entries(object)) {
+      const key = name.toLowerCase();
+      if (Object.hasOwn(members, key)) members[key]?.(value);
+    }
   }
 
   array(value: unknown, type: string): readonly unknown[] | undefined {
