@@ -13,7 +13,7 @@ import {
   type SeriesTracker,
 } from '@tandem/remote-write';
 
-/** One body to go on, and what it holds. */
+/** A body that is ready to be written to `deduped`. */
 export interface Part {
   /** Snappy block. */
   readonly value: Uint8Array;
@@ -25,7 +25,7 @@ export interface Part {
 /** A body without its repeats and its replica label. */
 export interface Reworked {
   readonly ok: true;
-  /** Nothing where nothing is left; more than one where it had to be split. */
+  /** The list is empty if nothing is left, and has several parts if the body had to be split. */
   readonly parts: readonly Part[];
   readonly keptSamples: number;
   readonly droppedSamples: number;
@@ -36,29 +36,28 @@ export interface Reworked {
 export interface Unreadable {
   readonly ok: false;
   readonly problem: Problem;
-  /** Whether the tracker has seen samples of it, which nobody will get. */
+  /** True if the tracker has already seen samples of the body, which will now never be emitted. */
   readonly tainted: boolean;
 }
 
-/** What is to be done to a body. */
 export interface Rework {
   readonly protocol: BodyProtocol;
   /** Snappy block. */
   readonly value: Uint8Array;
-  /** `null`: no label is removed. */
+  /** The label to remove, or `null` for none. */
   readonly replicaLabel: string | null;
   readonly series: SeriesTracker;
-  /** Series of which no sample is let through go, with their exemplars. */
+  /** If set, series without any kept sample are removed together with their exemplars. */
   readonly onlyKept?: boolean;
 }
 
-/** Bounds on bodies, bytes. */
+/** Size limits for bodies, in bytes. */
 export interface BodyLimits {
   readonly maxDecodedBytes: number;
   readonly maxRecordBytes: number;
 }
 
-/** Takes out of bodies what does not go on, one after the other. */
+/** Removes dropped samples and the replica label from request bodies. */
 export class BodyReworker {
   readonly #limits: BodyLimits;
 
@@ -67,7 +66,7 @@ export class BodyReworker {
   }
 
   /**
-   * Reworks one body. What nothing was taken out of is passed on as the bytes it came in.
+   * Rewrites one body. An unchanged body keeps its original bytes.
    *
    * @throws {NoMemoryError}
    */
@@ -79,7 +78,7 @@ export class BodyReworker {
 
   #rework({ protocol, value, replicaLabel, series, onlyKept = false }: Rework): Reworked | Unreadable {
     const wire: Protocol = protocol === '1.0' ? 'v1' : 'v2';
-    // Everything happens while the inflated bytes are lent: what goes on is deflated, and thereby copied.
+    // The decompressed bytes are only valid inside the callback. Compressing the result copies it.
     const inflated = inflate(value, this.#limits.maxDecodedBytes, (data) => {
       const rewritten = rewrite(wire, data, { replicaLabel, series, onlyKept, mayBlank: !onlyKept });
       return rewritten.ok ? this.#deflate(wire, rewritten, value) : { ...rewritten, tainted: true };
@@ -117,13 +116,13 @@ export class BodyReworker {
   }
 }
 
-/** The block of what goes on, made of the one it came in where little or nothing was changed. */
+/** Compresses a rewritten body, reusing the original snappy block if little or nothing changed. */
 function deflate({ body, changed, blanked }: Rewritten, value: Uint8Array): Uint8Array {
   if (!changed) return value;
   return blanked === undefined ? compress(body) : patchBlock(value, body, blanked);
 }
 
-/** Labels that no series has: a part is scanned for its counts and times, not for whose it is. */
+/** No series has these labels. A part is scanned only for its sample counts and timestamps. */
 const NO_LABELS = { clusterLabel: '\u0000', replicaLabel: '\u0000' };
 
 function appendPart(protocol: Protocol, body: Uint8Array, value: Uint8Array, into: Part[]): Problem | undefined {

@@ -6,26 +6,24 @@ import { type Logger } from '@tandem/runtime/telemetry';
 import { readCluster } from './cluster-records.ts';
 import { outlast } from './outlast.ts';
 
-/** What is in `clusters` beside clusters, settings apart. */
+/** The record kinds in `clusters` other than clusters and settings. */
 const OTHERS = [shardRecord, senderRecord, forgottenRecord];
 
-/** What the clusters of all partitions are counted with. */
 export interface CensusOptions {
   readonly reader: RecordReader;
   readonly topic: string;
   readonly intervalMs: number;
-  /** Called with each reservation of a place, in the order of the log. */
+  /** Receives each slot reservation in log order. */
   readonly onReservation: (cluster: string, timestampMs: number) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** One partition as counted so far. */
 interface Counted {
   next: number;
   /** The elected clusters, by record key. */
   readonly elected: Map<string, ElectedCluster>;
-  /** Elected clusters by tenant, by the topic they are elected from. */
+  /** The number of elected clusters by source topic and tenant. */
   readonly counts: Readonly<Record<ElectedFrom, Map<string, number>>>;
 }
 
@@ -38,8 +36,8 @@ interface ElectedCluster {
 }
 
 /**
- * Counts the clusters of each tenant over all partitions, for the limit: clusters of one tenant are spread over them.
- * It follows `clusters` in steps, so the clusters of other partitions are known some seconds late.
+ * Counts each tenant's clusters across all partitions for `max_clusters`. It polls the `clusters` topic, so it learns
+ * about other partitions a few seconds late.
  */
 export class ClusterCensus {
   readonly #options: CensusOptions;
@@ -54,7 +52,7 @@ export class ClusterCensus {
     this.#options = options;
   }
 
-  /** Counts everything once, waiting until the log can be reached, then goes on in the background. */
+  /** Counts once, waiting for the log if necessary, then keeps counting in the background. */
   async start(signal: AbortSignal): Promise<void> {
     const stopping = AbortSignal.any([signal, this.#stopped.signal]);
     await outlast(() => this.#count(stopping), { ...this.#options, signal: stopping });
@@ -68,12 +66,12 @@ export class ClusterCensus {
     await this.#counting;
   }
 
-  /** Elected clusters of a tenant. */
+  /** Returns the number of a tenant's elected clusters. */
   total(tenant: string): number {
     return this.#counts.get(tenant) ?? 0;
   }
 
-  /** Those of them that are elected from one partition of one topic. */
+  /** Counts a tenant's clusters that are elected from one partition of one topic. */
   within(tenant: string, partition: number, from: ElectedFrom): number {
     return this.#partitions.get(partition)?.counts[from].get(tenant) ?? 0;
   }
@@ -82,7 +80,7 @@ export class ClusterCensus {
     return [...this.#partitions.values()].some(({ elected }) => elected.has(cluster));
   }
 
-  /** Reads one partition to the barrier, after the readings that are under way. */
+  /** Reads one partition to its end, after any reads that are in progress. */
   catchUp(partition: number, signal: AbortSignal): Promise<void> {
     const reading = (this.#reading.get(partition) ?? Promise.resolve()).then(() =>
       this.#countPartition(partition, signal),
@@ -94,7 +92,7 @@ export class ClusterCensus {
     return reading;
   }
 
-  /** How many partitions have been counted: all, once it has started. */
+  /** The number of partitions counted. After `start` that is all of them. */
   get partitions(): number {
     return this.#partitions.size;
   }
@@ -130,7 +128,7 @@ export class ClusterCensus {
       if (reserved === undefined) this.#set(counted, key, electedOf(record));
       else this.#options.onReservation(reserved, record.timestampMs);
     });
-    // What was broken off is read again.
+    // An aborted read is repeated next time.
     if (!signal.aborted) counted.next = next;
   }
 

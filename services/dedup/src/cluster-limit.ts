@@ -3,29 +3,28 @@ import { type Logger } from '@tandem/runtime/telemetry';
 
 import { type ClusterName } from './cluster-records.ts';
 
-/** A tenant counts as over the limit for so long after a cluster of its was refused, ms. */
+/** A tenant is shown as over the limit for this long after one of its clusters was rejected. */
 const SHOWN_MS = 60_000;
-/** Most tenants that are named. */
+/** The status names at most this many tenants. */
 const SHOWN_TENANTS = 10;
 
-/** What refused clusters are told with. */
 export interface ClusterLimitOptions {
   readonly clock: Clock;
-  /** Throttled: told of every record. */
+  /** The logger must be throttled, because every rejected record is logged. */
   readonly logger: Logger;
 }
 
-/** Remembers for a while which tenants have more clusters than they may: their samples go no further. */
+/** Remembers which tenants recently exceeded `max_clusters`, for the status. */
 export class ClusterLimit {
   readonly #options: ClusterLimitOptions;
-  /** The newest refusal of each tenant, oldest first. */
+  /** The latest rejection of each tenant, oldest first. */
   readonly #refused = new Map<string, { readonly cluster: string; readonly atMs: number }>();
 
   constructor(options: ClusterLimitOptions) {
     this.#options = options;
   }
 
-  /** A record of one cluster too many was dropped. */
+  /** Notes that a record was dropped because its tenant has too many clusters. */
   refused({ tenant, cluster }: ClusterName): void {
     const { clock, logger } = this.#options;
     logger.warn({ tenant, cluster }, 'tenant has too many clusters, samples of this one are dropped');
@@ -37,7 +36,7 @@ export class ClusterLimit {
     }
   }
 
-  /** The tenants over the limit now, in a few words each. */
+  /** One status message for each tenant that is over the limit. */
   get degraded(): readonly string[] {
     const { clock } = this.#options;
     const sinceMs = clock.now() - SHOWN_MS;

@@ -18,15 +18,15 @@ export interface ClusterPlacesOptions extends Omit<CensusOptions, 'onReservation
   readonly electsSpread: () => boolean;
 }
 
-/** A reservation counts for so many rounds of the census, by when its cluster is counted itself, and a minute at least. */
+/** A reservation lasts this many census rounds, by which time the census counts the cluster itself. */
 const RESERVED_ROUNDS = 4;
 const LEAST_RESERVED_MS = 60_000;
 
 /**
- * Holds `max_clusters` for a tenant as a whole, whose clusters lie in many partitions. This instance's partitions are
- * counted as they stand. Other instances' elections are known only seconds later, so a new cluster first queues in one
- * partition of `clusters`, whose order all instances see. A reservation is a tombstone: other readers pass over it, and
- * compaction removes it.
+ * Enforces `max_clusters` for a tenant whose clusters lie in many partitions. This instance's partitions are counted
+ * directly. Other instances' elections are known only seconds later, so a new cluster first reserves a slot in one
+ * partition of `clusters`, whose order all instances agree on. A reservation is a tombstone, so other readers skip it
+ * and compaction removes it.
  */
 export class ClusterPlaces {
   readonly census: ClusterCensus;
@@ -41,7 +41,7 @@ export class ClusterPlaces {
     this.census = new ClusterCensus({ ...options, onReservation: (cluster, atMs) => this.#enqueue(cluster, atMs) });
   }
 
-  /** Counts the places that are taken outside a partition, and those reserved before a cluster of it. */
+  /** Counts the slots taken in other partitions and the reservations ahead of this cluster. */
   takenElsewhere(
     { tenant, cluster }: Pick<JudgedRecord, 'tenant' | 'cluster'>,
     own: Omit<HeldElections, 'elections'>,
@@ -59,7 +59,7 @@ export class ClusterPlaces {
     return taken + this.#queuedBefore(tenant, cluster).filter((id) => !isCounted(id)).length;
   }
 
-  /** Queues the cluster of a record, if judging it would take a place. A promise is only given where the log is asked. */
+  /** Reserves a slot if the record's cluster needs one. Returns a promise only if it has to write to the log. */
   reserve(elections: ElectionTable, record: JudgedRecord, signal: AbortSignal): Promise<void> | undefined {
     if (!elections.wouldTakePlace(record) || this.#queue.has(record.cluster)) return undefined;
     const { held, electsSpread } = this.#options;

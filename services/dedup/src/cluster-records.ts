@@ -9,38 +9,36 @@ import { type StoredFills } from './fill/cluster-fills.ts';
 import { fillsOf } from './fill/stored-fills.ts';
 import { type OpenSeam } from './seam/open-seam.ts';
 
-/** A cluster by its names. */
 export interface ClusterName {
   readonly tenant: string;
   readonly cluster: string;
 }
 
-/** A place in `samples`. */
 export interface SourcePosition {
   readonly partition: number;
   readonly offset: number;
 }
 
-/** A cluster as it was written down. */
+/** A cluster as read from the `clusters` topic. */
 export interface StoredCluster extends ClusterName, StoredFills {
   readonly state: ClusterState;
-  /** Shards it is spread over; 1: it is not. */
+  /** The number of shards, which is 1 for an ordinary cluster. */
   readonly shards: number;
   /** Seams that are open, oldest first. */
   readonly seams: readonly OpenSeam[];
-  /** Offset of the samples record it was written for. */
+  /** The offset of the input record at which this state was stored. */
   readonly sourceOffset: number;
 }
 
-/** A cluster as it is to be written down. */
+/** A cluster as written to the `clusters` topic. */
 export interface WrittenCluster extends Omit<StoredCluster, 'sourceOffset'> {
-  /** How long the elected replica may be silent now, ms; `null` when vacant. For people: it is not read back. */
+  /** The current failover timeout, or `null` when vacant. It is informational and is not read back. */
   readonly failoverTimeoutMs: number | null;
-  /** What is said of its senders. For people, as well. */
+  /** The verdicts on its senders, which are also informational. */
   readonly verdicts: readonly SenderReport[];
 }
 
-/** The record of `elections` for an election. */
+/** Encodes an election for the `elections` topic. */
 export function electionOutput(
   topic: string,
   name: ClusterName,
@@ -69,7 +67,7 @@ export function electionOutput(
   };
 }
 
-/** The record of `clusters` for a state. */
+/** Encodes a cluster's state for the `clusters` topic. */
 export function clusterOutput(
   topic: string,
   { tenant, cluster, state, seams, fills, watch, shards, failoverTimeoutMs, verdicts }: WrittenCluster,
@@ -115,7 +113,7 @@ function standingOf(state: ElectedState) {
   return { replica, electedAtMs, receivedAtMs, silentMs, pinned, activeMs, handedOverAtMs, replicas };
 }
 
-/** Reads a record of `clusters`; a problem comes back as text. */
+/** Decodes a cluster's state, or returns an error message. */
 export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): StoredCluster | string {
   const decoded = clusterRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
@@ -149,7 +147,6 @@ function sightOf({ highTimestampMs, ...sight }: Cluster['replicas'][number]): Re
   return highTimestampMs === null ? sight : { ...sight, highTimestampMs };
 }
 
-/** The lease of an elected cluster. */
 export function leaseOf(
   name: ClusterName,
   state: Extract<ClusterState, { kind: 'elected' }>,

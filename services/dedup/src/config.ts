@@ -8,7 +8,7 @@ import { fillChoices, fillKeys } from './fill/fill-config.ts';
 import { labelKeys, labelProblems } from './label-config.ts';
 import { type DedupSettings } from './settings.ts';
 
-/** The keys of the section `dedup`; names and defaults are the HA tracker's where it has them. */
+/** The `dedup` section. Names and defaults follow the HA tracker where it has the same setting. */
 export const dedupSection = section({
   ...labelKeys,
   ...electionKeys,
@@ -44,22 +44,20 @@ export const dedupSection = section({
   }
 });
 
-/** The section, compiled: durations in ms, sizes in bytes. */
+/** The parsed section, with durations in ms and sizes in bytes. */
 export type DedupConfig = ConfigOf<typeof dedupSection>;
 
-/** What the settings need beside the section. */
 export interface DedupEnvironment {
   /** Prefix of topics and groups, `tandem.` by default. */
   readonly prefix: string;
   /** Clusters whose series are spread over partitions. */
   readonly spread: readonly SpreadCluster[];
-  /** Largest body ingest takes once inflated, bytes. */
+  /** The largest decompressed body that ingest accepts. */
   readonly maxDecodedBytes: number;
-  /** Largest value of a record, bytes: the topics' limit less room for key and headers. */
+  /** The largest record value, which is the topic limit minus room for the key and headers. */
   readonly maxRecordBytes: number;
 }
 
-/** The settings of a configuration. */
 export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupEnvironment): DedupSettings {
   const elections = electionSettings(config);
   return {

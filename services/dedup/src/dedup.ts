@@ -20,13 +20,12 @@ import { unpairedStatuses } from './senders/unpaired-watch.ts';
 import { ElectorWorker } from './spread/elector-worker.ts';
 import { clusterStatuses, shardStatuses, silentPins, type DedupStatus } from './status.ts';
 
-/** What dedup is made with. */
 export interface DedupOptions {
   readonly log: Log;
   readonly leases: LeaseStore;
   readonly topics: DedupTopics;
   readonly settings: DedupSettings;
-  /** Name of this instance, unique among all: the owner of its leases. */
+  /** The unique name of this instance, which is also the owner of its leases. */
   readonly instance: string;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -39,17 +38,16 @@ export interface DedupOptions {
 export interface DedupService extends Component {
   readonly name: 'dedup';
   /**
-   * Goes by another configuration, as far as it decides: it is put into the log, and in force from there on. The rest of
-   * the settings stays as it was when the service was made.
+   * Publishes new decision settings to the log, where they apply from their offset on. All other settings keep their
+   * initial values.
    */
   reload(settings: DecisionSettings): void;
-  /** What this instance does now. */
   status(): DedupStatus;
-  /** Why it does not work yet, or `undefined`; a degraded instance is ready. */
+  /** Returns the reason why the service is not ready, if any. A degraded instance is ready. */
   readiness(): string | undefined;
 }
 
-/** Elects a replica per cluster and writes what it sends, once, to `deduped`. */
+/** Creates the service that elects one replica per cluster and writes its samples to `deduped` exactly once. */
 export function createDedup(options: DedupOptions): DedupService {
   return new Dedup(options);
 }
@@ -121,7 +119,7 @@ class Dedup implements DedupService {
       const heartbeats = await outlast(() => this.#joinHeartbeats(), { clock, logger, signal });
       this.#memberships = [samples, heartbeats];
     }
-    // Whoever stopped it meanwhile found nothing to leave.
+    // A `stop` call during startup found no groups to leave.
     if (this.#phase === 'stopped') await this.#leave();
     else this.#phase = 'running';
   }
@@ -209,7 +207,7 @@ class Dedup implements DedupService {
     };
   }
 
-  /** The partitions that are judged by another configuration, in a few words. */
+  /** Describes the partitions whose active settings differ from this instance's configuration. */
   #foreignSettings(): readonly string[] {
     const { samples, heartbeats } = this.#foreignPartitions();
     const note = 'are judged by other settings than configured here';
@@ -267,7 +265,7 @@ class Dedup implements DedupService {
   }
 }
 
-/** Runs a worker, which is known as long as it runs. */
+/** Runs a worker and keeps it in the set until it ends. */
 async function held<W extends { run(): Promise<void> }>(workers: Set<W>, worker: W): Promise<void> {
   workers.add(worker);
   try {

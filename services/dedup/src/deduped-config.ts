@@ -7,7 +7,6 @@ import { type OutOfOrderRule, type OutOfOrderSettings } from './out-of-order.ts'
 
 const rule = (): z.ZodEnum<{ drop: 'drop'; pass: 'pass' }> => z.enum(['drop', 'pass']);
 
-/** The keys of the section `dedup` that are about samples out of order, and about watermarks. */
 export const dedupedKeys = {
   out_of_order: rule()
     .default('drop')
@@ -26,7 +25,6 @@ export const dedupedKeys = {
     ),
 };
 
-/** The keys of an override that are about samples out of order. */
 export const outOfOrderOverrideKeys = {
   out_of_order: rule().optional().describe('In place of dedup.out_of_order.'),
 };
@@ -42,7 +40,6 @@ interface DedupedConfig {
   }[];
 }
 
-/** What a configuration says about them. */
 export function dedupedChoices(config: DedupedConfig): {
   readonly outOfOrder: OutOfOrderSettings;
   readonly watermark: WatermarkSettings;

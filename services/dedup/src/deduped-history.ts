@@ -15,7 +15,6 @@ import {
 import { keyText } from './bytes.ts';
 import { SeriesIndex } from './series-index.ts';
 
-/** What the history of a partition is read with. */
 export interface HistoryOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>;
   /** The partition of `deduped`. */
@@ -23,29 +22,28 @@ export interface HistoryOptions {
   readonly replayWindowMs: number;
   readonly watermark: WatermarkSettings;
   readonly maxDecodedBytes: number;
-  /** Told of a record of `deduped` that cannot be read: it stands for nothing. */
+  /** Receives each unreadable record of `deduped`. The record is then skipped. */
   readonly onUnreadable: (offset: number, problem: string) => void;
 }
 
-/** What a partition of `deduped` says about what was let through. */
+/** The state rebuilt from a partition of `deduped`. */
 export interface Replayed {
   readonly index: SeriesIndex;
   /** Newest sample of the whole partition, Unix ms; `-Infinity` when it is empty. */
   readonly highTimestampMs: number;
-  /** It goes on from the newest one written, however long ago that was. */
+  /** The watermark resumes from the last one written, however old that is. */
   readonly watermark: Watermark;
 }
 
-/** Where to read from, and the newest sample of everything before it. */
+/** An offset to read from, and the newest sample timestamp before it. */
 interface Start {
   readonly from: number;
   readonly floorMs: number;
 }
 
-/** A record of `deduped`, in the log or on its way there. */
+/** A record of `deduped`, committed or not. */
 export type HistoryRecord = Pick<LogRecord, 'headers' | 'value'>;
 
-/** Which records are wanted. */
 export interface HistoryStretch {
   /** Text of the record key. */
   readonly key: string;
@@ -55,24 +53,24 @@ export interface HistoryStretch {
   readonly unwritten: readonly OutgoingRecord[];
 }
 
-/** Is shown records, until it has seen enough. */
+/** Visits records until it returns `enough`. */
 export type HistoryVisitor = (record: HistoryRecord, headers: DedupedHeaders) => 'enough' | undefined;
 
 /**
- * Reads back what was let through. Each record of `deduped` says in a header what the newest sample before it was, so a
- * place to begin is found from which on everything that matters is seen: a sample later than that is no repeat of what
- * lies before. Retention is the end of memory.
+ * Reads emitted samples back from `deduped`. Each record has a header with the newest sample timestamp before it,
+ * called the floor. A sample later than the floor cannot repeat anything before that record, which tells the reader
+ * how far back to start. The history ends where retention does.
  */
 export class DedupedHistory {
   readonly #options: HistoryOptions;
-  /** Append time of the last record when the partition was last looked at, Unix ms: windows are counted back from it. */
+  /** The append time of the last known record, Unix ms. Windows are measured back from it. */
   #lastMs = 0;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
   }
 
-  /** The index of the replay window before the last record, however long ago that was. */
+  /** Rebuilds the series index from the replay window before the last record, however old that record is. */
   async replay(): Promise<Replayed> {
     const { reader, source, replayWindowMs } = this.#options;
     const { end } = await reader.bounds(source.topic, source.partition);
@@ -99,7 +97,7 @@ export class DedupedHistory {
     return { index, highTimestampMs, watermark };
   }
 
-  /** Completes what the index knows of a key, for samples from `sinceMs` on. */
+  /** Rebuilds the index of one key so that it covers samples from `sinceMs` on. */
   async lookBack(stretch: HistoryStretch, index: SeriesIndex): Promise<void> {
     const { key } = stretch;
     const table = new SeriesTable({ capacity: 0 });
@@ -111,9 +109,9 @@ export class DedupedHistory {
   }
 
   /**
-   * Shows what was let through of a key, from at least `sinceMs` on.
+   * Feeds a key's emitted samples to trackers, starting no later than `sinceMs`.
    *
-   * @param trackerOf who is shown a record's samples; nobody where it is `undefined`
+   * @param trackerOf returns the tracker for a record, or `undefined` to skip it
    */
   async show(
     stretch: HistoryStretch,
@@ -125,7 +123,7 @@ export class DedupedHistory {
     });
   }
 
-  /** Visits the records of a key in order, all those with samples from `sinceMs` on among them; resolves to the floor. */
+  /** Visits a key's records in order, including all with samples from `sinceMs` on. Returns the floor. */
   async each({ key, sinceMs, unwritten }: HistoryStretch, visit: HistoryVisitor): Promise<number> {
     const { reader, source } = this.#options;
     const { end } = await reader.bounds(source.topic, source.partition);
@@ -142,7 +140,7 @@ export class DedupedHistory {
     return floorMs;
   }
 
-  /** Goes back until nothing before is as new as `sinceMs`, or nothing is kept before. */
+  /** Widens the window until the floor is below `sinceMs` or the partition's start is reached. */
   async #startBefore(sinceMs: number, end: number): Promise<Start> {
     const last = await lastRecordBefore(this.#options.reader, this.#options.source, end);
     this.#lastMs = last?.timestampMs ?? this.#lastMs;
@@ -167,7 +165,7 @@ export class DedupedHistory {
     return { from: start, floorMs: -Infinity };
   }
 
-  /** Visits the records of a stretch of offsets; whether it was broken off. */
+  /** Visits the records in an offset range. Returns true if the visitor stopped early. */
   async #each(
     from: number,
     end: number,
@@ -186,7 +184,7 @@ export class DedupedHistory {
     return false;
   }
 
-  /** Makes the index remember the samples of a record that were stamped far ahead. @returns how many there were */
+  /** Adds a record's far-ahead samples to the index and returns their number. */
   noteAhead(
     record: HistoryRecord,
     headers: DedupedHeaders,
@@ -204,7 +202,7 @@ export class DedupedHistory {
     return count;
   }
 
-  /** Makes a table remember what a record has let through, under its epoch. */
+  /** Adds a record's samples to a table under the record's epoch. */
   #recall(record: HistoryRecord, headers: DedupedHeaders, table: SeriesTable): void {
     table.begin(headers.epoch ?? 0);
     const advance = (high: number, low: number, timestampMs: number): boolean => {
@@ -217,7 +215,7 @@ export class DedupedHistory {
     this.observe(record, headers, { advance, advanceAll });
   }
 
-  /** Shows a tracker the samples of one record. */
+  /** Feeds one record's samples to a tracker. */
   observe(record: HistoryRecord, headers: DedupedHeaders, series: SeriesTracker): void {
     if (record.value === null || headers.samples === 0) return;
     const protocol = headers.protocol === '1.0' ? 'v1' : 'v2';

@@ -8,21 +8,19 @@ import { type PartitionState } from './partition-state.ts';
 import { type DedupTopics } from './settings.ts';
 import { type Transaction } from './transaction.ts';
 
-/** What goes on of a record. */
+/** The part of an input record that is emitted. */
 interface Passed {
   readonly headers: SamplesHeaders;
   readonly epoch: number | undefined;
   readonly part: Part;
-  /** Offset at which the term of the fill began that it is of. */
+  /** The offset at which the fill's term began, if a fill emits the part. */
   readonly fill?: number | undefined;
   /** Whether the samples of the part are older than their series' last one. */
   readonly outOfOrder?: boolean;
 }
 
-/** The record of `samples` it is of. */
 type Source = Pick<LogRecord, 'offset' | 'key'>;
 
-/** Where it goes. */
 interface OutputOptions {
   readonly topics: DedupTopics;
   readonly partition: number;
@@ -30,7 +28,7 @@ interface OutputOptions {
   readonly observer: DedupObserver;
 }
 
-/** Writes what was let through of a record of `samples` to `deduped`: same partition, same key. */
+/** Writes a part to `deduped` with the same partition and key as its input record. */
 export function writeDeduped(options: OutputOptions, transaction: Transaction, source: Source, passed: Passed): void {
   const { state, observer, topics, partition } = options;
   const { epoch = 0, part, outOfOrder } = passed;
@@ -55,7 +53,7 @@ export function writeDeduped(options: OutputOptions, transaction: Transaction, s
   state.watermark.passed(key, { epoch, timestampMs }, state.elections.nowMs);
 }
 
-/** Writes a watermark to `deduped`, behind everything that was let through before it. */
+/** Writes a watermark to `deduped`, after everything emitted so far. */
 export function writeWatermark(
   { topics, partition, observer }: Omit<OutputOptions, 'state'>,
   transaction: Transaction,

@@ -22,7 +22,7 @@ export const KEY_OF: Readonly<Record<keyof ElectionSettings, string>> = {
   handover: 'handover_margin',
 };
 
-/** What is not for a cluster: it is known, or counted, by them. */
+/** These keys identify or count clusters, so they cannot be set for a single cluster. */
 const OF_TENANTS = ['cluster_label', 'replica_label', 'max_clusters'] as const;
 
 const override = z
@@ -44,7 +44,7 @@ const override = z
     }
   });
 
-/** Of two entries for the same only one would count. */
+/** Duplicate entries are rejected because only one of them would apply. */
 const overrideList = z.array(override).superRefine((list, context) => {
   const seen = new Set<string>();
   for (const [index, { tenant, cluster }] of list.entries()) {
@@ -55,7 +55,6 @@ const overrideList = z.array(override).superRefine((list, context) => {
   }
 });
 
-/** The keys about elections; names and defaults are the HA tracker's where it has them. */
 export const electionKeys = {
   update_timeout: duration({ min: '1s' })
     .prefault('15s')
@@ -105,7 +104,6 @@ export const electionKeys = {
     .describe('Settings of some tenants and clusters; those of a cluster go before those of its tenant.'),
 };
 
-/** The keys about elections, compiled. */
 export interface ElectionConfig {
   readonly update_timeout: number;
   readonly update_timeout_jitter: number;
@@ -124,7 +122,6 @@ export interface ElectionConfig {
   readonly overrides: readonly z.output<typeof override>[];
 }
 
-/** The general settings. */
 export function electionSettings(config: ElectionConfig): ElectionSettings {
   return {
     updateTimeoutMs: config.update_timeout,
@@ -139,7 +136,6 @@ export function electionSettings(config: ElectionConfig): ElectionSettings {
   };
 }
 
-/** Those of some tenants and clusters. */
 export function electionOverrides(config: ElectionConfig): readonly ElectionOverride[] {
   return config.overrides.map(({ tenant, cluster, failover_timeout, failover_sample_timeout, handover, ...own }) => ({
     tenant,

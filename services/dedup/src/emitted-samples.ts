@@ -3,14 +3,14 @@ import { type DedupedHeaders } from '@tandem/records';
 import { SampleSet } from '@tandem/prometheus/series';
 import { type DedupedHistory, type HistoryRecord, type HistoryStretch } from './deduped-history.ts';
 
-/** A sample that the table of newest samples cannot tell from a repeat. */
+/** A sample that the series index cannot distinguish from a repeat. */
 export interface DoubtfulSample {
   readonly high: number;
   readonly low: number;
   readonly timestampMs: number;
-  /** Its place among the samples of its body. */
+  /** Its index among the samples of its body. */
   readonly place: number;
-  /** It is stamped right, and lies behind a stamp of its series that was far ahead. Earlier epochs do not hold it back. */
+  /** Its timestamp is correct but older than a far-ahead one in its series. Earlier epochs do not block it. */
   readonly isBehindWrongClock: boolean;
 }
 
@@ -25,12 +25,12 @@ interface Minute {
 
 const MINUTE_MS = 60_000;
 const KEPT_MS = 120_000;
-/** Beyond this a partition keeps only what the record at hand needs. */
+/** Above this size, the cache keeps only the minutes that the current record needs. */
 const MAX_BYTES = 64 * 1_048_576;
 
 /**
- * Tells exactly whether a sample has been emitted. It reads the minutes in question from `deduped` and keeps them up to
- * date while they are asked for, so senders that keep their order cost nothing, and forgetting changes no answer.
+ * Determines exactly whether a sample has been emitted. It loads minutes from `deduped` on demand and keeps them
+ * current while they are in use. In-order senders therefore cost nothing, and eviction never changes an answer.
  */
 export class EmittedSamples {
   readonly #history: DedupedHistory;
@@ -41,20 +41,20 @@ export class EmittedSamples {
     this.#history = history;
   }
 
-  /** Moves the clock, and forgets minutes that nobody asks for any more. */
+  /** Moves the clock and evicts unused minutes. */
   advance(nowMs: number): void {
     const isNewMinute = minuteOf(nowMs) > minuteOf(this.#nowMs);
     this.#nowMs = nowMs;
     if (isNewMinute) this.#forget(({ usedAtMs }) => usedAtMs < nowMs - KEPT_MS);
   }
 
-  /** Takes note of a record that is written to `deduped`. */
+  /** Adds a record that is being written to `deduped`. */
   written(key: string, record: HistoryRecord, headers: DedupedHeaders): void {
     const minutes = this.#byKey.get(key);
     if (minutes !== undefined) this.#enter(minutes, record, headers);
   }
 
-  /** Picks those that were never emitted, and do not lie in another epoch's time. They count as emitted from now on. */
+  /** Returns the samples that were never emitted and lie outside other epochs, and marks them as emitted. */
   async takeNew(
     doubtful: readonly DoubtfulSample[],
     { epoch, ...stretch }: Omit<HistoryStretch, 'sinceMs'> & { readonly epoch: number },

@@ -5,7 +5,7 @@ import { type ClusterName } from './cluster-records.ts';
 import { type SettingsPlace } from './in-force/settings-records.ts';
 import { type DedupTopics } from './settings.ts';
 
-/** The record of `clusters` that takes a cluster out of it: nothing is known of it any more. */
+/** Returns the tombstone that deletes a cluster from `clusters`. */
 export function tombstoneOutput(
   { clusters }: Pick<DedupTopics, 'clusters'>,
   { tenant, cluster }: ClusterName,
@@ -14,7 +14,7 @@ export function tombstoneOutput(
   return { topic: clusters, partition, key: clusterKey(tenant, cluster), value: null };
 }
 
-/** The record of `clusters` that says what is left of those a partition has forgotten: their highest epoch. */
+/** Encodes the highest epoch among a partition's forgotten clusters. */
 export function forgottenOutput(
   { clusters }: Pick<DedupTopics, 'clusters'>,
   epoch: number,

@@ -4,9 +4,9 @@ import { clusterId, type SamplesHeaders } from '@tandem/records';
 import { type LogRecord } from '@tandem/log';
 
 /**
- * A record as elections look at it: what its headers say, and its size. `undefined`: it is of no pair.
+ * Converts a record's headers and size into an election input. Returns `undefined` for a non-HA record.
  *
- * @param timestampMs the partition's clock at it, Unix ms
+ * @param timestampMs the partition's clock at the record, Unix ms
  */
 export function judgedRecord(
   { value }: Pick<LogRecord, 'value'>,

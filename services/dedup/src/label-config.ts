@@ -3,7 +3,6 @@ import { z } from 'zod';
 
 const label = (): z.ZodString => z.string().min(1);
 
-/** The keys of the section `dedup` that name the labels of a pair. */
 export const labelKeys = {
   cluster_label: label().default('cluster').describe('Label that names the cluster of a series.'),
   replica_label: label()
@@ -11,7 +10,6 @@ export const labelKeys = {
     .describe('Label that names the replica a series comes from; removed from what goes on.'),
 };
 
-/** The keys of an override that name them. */
 export const labelOverrideKeys = {
   cluster_label: label().optional().describe('In place of dedup.cluster_label; of a tenant alone.'),
   replica_label: label()
@@ -21,7 +19,6 @@ export const labelOverrideKeys = {
     ),
 };
 
-/** What a configuration says about these labels. */
 export interface LabelConfig {
   readonly cluster_label: string;
   readonly replica_label: string;
@@ -33,10 +30,9 @@ export interface LabelConfig {
   }[];
 }
 
-/** The labels of a tenant; without one, those of every tenant that has none of its own. */
+/** Returns a tenant's label names, or the general names if no tenant is given. */
 export type LabelsOf = (tenant?: string) => TenantLabels;
 
-/** The labels of each tenant. */
 export function labelsOfTenants(config: LabelConfig): LabelsOf {
   const general: IdentityLabels = { clusterLabel: config.cluster_label, replicaLabel: config.replica_label };
   const tenants = new Map<string | undefined, TenantLabels>(
@@ -45,7 +41,7 @@ export function labelsOfTenants(config: LabelConfig): LabelsOf {
   return (tenant) => tenants.get(tenant) ?? general;
 }
 
-/** The labels of the tenants that call the replica otherwise than everybody. */
+/** Returns the label names of the tenants that use their own replica label. */
 export function replicaLabelsOfTenants(config: LabelConfig): readonly IdentityLabels[] {
   return ownLabels(config).filter(({ replicaLabel }) => replicaLabel !== config.replica_label);
 }
@@ -60,14 +56,12 @@ function ownLabels(config: LabelConfig): readonly (IdentityLabels & { readonly t
     }));
 }
 
-/** A name of a label that cannot be. */
 export interface LabelProblem {
-  /** Of the section `dedup`. */
+  /** The path within the `dedup` section. */
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
 
-/** What is wrong with the names of labels. */
 export function labelProblems(config: LabelConfig): readonly LabelProblem[] {
   const message = 'must not be the cluster label: one label cannot name both';
   if (config.cluster_label === config.replica_label) return [{ path: ['replica_label'], message }];

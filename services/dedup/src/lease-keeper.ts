@@ -13,44 +13,41 @@ import { type DedupMetrics } from './metrics.ts';
 
 /** The holder of a partition, on whose behalf leases are kept. */
 export interface LeaseHolder {
-  /** A lease that was held is another owner's now: somebody else holds the partition. */
+  /** Reports that another instance now owns a lease, and therefore the partition. */
   lost(current: Lease): void;
 }
 
-/** What leases are kept with. */
 export interface LeaseKeeperOptions {
   readonly store: Pick<LeaseStore, 'acquire' | 'renew' | 'handOver'>;
   readonly owner: string;
   readonly ttlMs: number;
-  /** A lease not written for this time is written again, ms. */
+  /** A lease is renewed if it has not been written for this long. */
   readonly renewAfterMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: DedupMetrics;
 }
 
-/** The lease of one cluster. */
 interface Entry {
   readonly holder: LeaseHolder;
   claim: LeaseClaim;
-  /** What the store has granted on the holder's behalf. */
+  /** The last claim that the store granted. */
   granted: LeaseClaim | undefined;
-  /** When the store was asked last, ms on the monotonic clock. */
+  /** The time of the last request to the store, on the monotonic clock. */
   askedAtMs: number;
   asking: boolean;
 }
 
-/** Questions to the store at a time. */
+/** The limit on concurrent requests to the store. */
 const CONCURRENCY = 8;
-/** Clusters that may wait. */
+/** The limit on queued clusters. */
 const CAPACITY = 10_000;
 const FIRST_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 5_000;
 
 /**
- * Keeps the leases of this instance's clusters written, beside the stream and never in its way: changes wait in a
- * bounded queue, one place per cluster, the newest state winning. A store that is away is tried again and again, and
- * shown as degraded meanwhile.
+ * Writes this instance's leases in the background without ever blocking the stream. Changes wait in a bounded queue
+ * that keeps the latest state of each cluster. An unavailable store is retried and reported as degraded.
  */
 export class LeaseKeeper {
   readonly #options: LeaseKeeperOptions;
@@ -71,7 +68,7 @@ export class LeaseKeeper {
     this.#scheduleRenewal();
   }
 
-  /** What is wrong with the leases now, in a few words each. */
+  /** One status message for each current problem. */
   get degraded(): readonly string[] {
     const found: string[] = [];
     if (this.#backoffMs > 0) found.push('the lease store cannot be reached');
@@ -79,14 +76,13 @@ export class LeaseKeeper {
     return found;
   }
 
-  /** Clusters whose lease is held, and those whose lease waits to be written. */
   get counts(): { readonly held: number; readonly queued: number } {
     let held = 0;
     for (const { granted } of this.#entries.values()) if (granted !== undefined) held++;
     return { held, queued: this.#queue.size };
   }
 
-  /** Has the lease of a cluster written as it is now. */
+  /** Queues a cluster's lease for writing. */
   announce(claim: LeaseClaim, holder: LeaseHolder): void {
     const entry = this.#entries.get(claim.cluster);
     if (entry?.holder === holder) entry.claim = claim;
@@ -102,12 +98,12 @@ export class LeaseKeeper {
     this.#conflicts.delete(cluster);
   }
 
-  /** Keeps nothing more on behalf of a holder. */
+  /** Withdraws all leases of a holder. */
   release(holder: LeaseHolder): void {
     for (const cluster of [...this.#entries.keys()]) this.withdraw(cluster, holder);
   }
 
-  /** Writes nothing more; resolves when no question is under way. */
+  /** Stops writing and waits for requests in flight. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#queue.clear();
@@ -131,7 +127,7 @@ export class LeaseKeeper {
     for (const cluster of this.#queue) {
       if (this.#stopped || this.#cancelBackoff !== undefined || this.#asking.size >= limit) return;
       const entry = this.#entries.get(cluster);
-      // One question at a time about a cluster: it stays in the queue until the answer is there.
+      // Each cluster has one request in flight at most, and stays queued until it completes.
       if (entry?.asking === true) continue;
       this.#queue.delete(cluster);
       if (entry !== undefined) this.#begin(entry);
@@ -193,7 +189,7 @@ export class LeaseKeeper {
       entry.holder.lost(current);
       return;
     }
-    // Never held: the store remembers another history (of a log that was replaced, say). It informs, it does not decide.
+    // The store has a different history, perhaps of a replaced log. Leases are informational, so processing continues.
     this.#conflicts.add(cluster);
     logger.warn(
       { cluster, epoch, storedEpoch: current?.epoch, storedOwner: current?.owner },
@@ -221,7 +217,7 @@ export class LeaseKeeper {
     }, this.#backoffMs);
   }
 
-  /** Renews what the stream has not made news of for a while: silent clusters, and those refused before. */
+  /** Renews the leases that were not written recently, which belong to silent clusters or were refused. */
   #scheduleRenewal(): void {
     const { clock, renewAfterMs } = this.#options;
     this.#cancelRenewal = clock.schedule(() => {
@@ -232,7 +228,7 @@ export class LeaseKeeper {
   }
 }
 
-/** Whether the store has nothing newer than what it granted: it lost it, or let it expire. */
+/** Checks whether the store lost the granted lease or let it expire. */
 function isBehind(refusal: LeaseRefusal, granted: LeaseClaim): boolean {
   return refusal.reason === 'expired' || refusal.current === undefined || refusal.current.epoch < granted.epoch;
 }

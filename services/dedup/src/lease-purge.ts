@@ -2,10 +2,9 @@ import { type LeaseStore } from '@tandem/leases';
 import { type Clock } from '@tandem/runtime/lifecycle';
 import { type Logger } from '@tandem/runtime/telemetry';
 
-/** What leases are removed with. */
 export interface LeasePurgeOptions {
   readonly store: Pick<LeaseStore, 'purge'>;
-  /** How long ago a lease must have expired, ms; 0: none is removed. */
+  /** Returns how long ago a lease must have expired to be removed. 0 disables purging. */
   readonly afterMs: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -14,10 +13,7 @@ export interface LeasePurgeOptions {
 const FIRST_AFTER_MS = 60_000;
 const INTERVAL_MS = 3_600_000;
 
-/**
- * Removes, now and then, the leases of clusters that are forgotten: those that expired long ago, whoever left them behind.
- * Leases tell and do not decide, so this is no matter of the log.
- */
+/** Periodically removes long-expired leases of any owner. Leases are informational, so this bypasses the log. */
 export class LeasePurge {
   readonly #options: LeasePurgeOptions;
   #cancel: () => void = () => undefined;
@@ -29,7 +25,7 @@ export class LeasePurge {
     this.#schedule(FIRST_AFTER_MS);
   }
 
-  /** Removes nothing more; resolves when no question is under way. */
+  /** Stops purging and waits for a request in flight. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#cancel();

@@ -2,7 +2,7 @@ import { counter, gauge, histogram, type Instruments } from '@tandem/runtime/tel
 
 const CLUSTER = ['user', 'cluster'] as const;
 
-/** Metrics of dedup. Those named `ha_tracker`, and the first two, mean what the HA tracker's of the same name mean. */
+/** The first two metrics and the `ha_tracker` metrics mean the same as their namesakes in the HA tracker. */
 export const DEDUP_METRICS = {
   dedupedSamples: counter({
     name: 'tandem_dedup_deduped_samples_total',
@@ -219,5 +219,4 @@ export const DEDUP_METRICS = {
   leaseStoreUp: gauge({ name: 'tandem_dedup_lease_store_up', help: '1 while the lease store answers.' }),
 };
 
-/** The instruments of dedup. */
 export type DedupMetrics = Instruments<typeof DEDUP_METRICS>;

@@ -9,23 +9,25 @@ import { commandOutput, readCommand } from './operator-commands.ts';
 import { type ProcessorOptions } from './processor-options.ts';
 import { type Transaction } from './transaction.ts';
 
-/** What a command has changed. */
 export interface CommandedChange {
-  /** Name of the cluster, tenant included. */
+  /** The cluster id, which includes the tenant. */
   readonly cluster: string;
   readonly name: ClusterName;
   readonly state: ElectedState;
   readonly effect: ElectionEffect;
 }
 
-/** What operators are obeyed with. */
 export interface ObeyOptions extends Pick<ProcessorOptions, 'partition' | 'topics' | 'observer'> {
   readonly elections: ElectionTable;
   /** Writes down what a command has changed, before what came of it is noted. */
   readonly onChange: (change: CommandedChange) => void;
 }
 
-/** Does what an operator wants, and writes down what came of it. A problem of a record that cannot be read comes as text. */
+/**
+ * Applies a command record and writes its outcome. Returns an error message if the record is unreadable.
+ *
+ * @param onChange stores the changed state before the outcome is written
+ */
 export function obey(
   { partition, topics, observer, elections, onChange }: ObeyOptions,
   record: LogRecord,

@@ -17,15 +17,14 @@ import { type OpenSeam } from './seam/open-seam.ts';
 
 const FORGET_TENANT_MS = 3_600_000;
 
-/** Of the reasons, those by which samples are lost to a limit. */
+/** The drop reasons that are caused by a limit. */
 export type LimitReason = 'too-many-clusters' | 'too-many-replicas';
 
-/** Whether samples were dropped because of a limit. */
 export function isLimit(reason: string): reason is LimitReason {
   return reason === 'too-many-clusters' || reason === 'too-many-replicas';
 }
 
-/** What is wrong with a sender, and where to look. */
+/** The warning logged for each verdict. */
 const ADVICE: Readonly<Record<Exclude<SenderVerdict, 'ok'>, string>> = {
   alone: 'no other replica of the cluster is heard: nobody would take over',
   shared: 'two senders seem to have this replica name: its samples come twice, or at uneven distances',
@@ -34,22 +33,20 @@ const ADVICE: Readonly<Record<Exclude<SenderVerdict, 'ok'>, string>> = {
   'clock-ahead': 'the samples of this replica are stamped ahead: look at its clock',
 };
 
-/** What records are observed with. */
 export interface ObserverOptions {
   readonly metrics: DedupMetrics;
   readonly logger: Logger;
   readonly limit: ClusterLimit;
 }
 
-/** Turns what happened to records into metrics and log lines. Only told of what is committed. */
+/** Reports committed counts and elections as metrics and log lines. */
 export class DedupObserver {
   readonly #metrics: DedupMetrics;
   readonly #logger: Logger;
   readonly #limit: ClusterLimit;
-  /** Tenants with counters of their own, by when they were last counted (monotonic ms). */
+  /** The monotonic time at which each tenant with its own counters was last counted. */
   readonly #countedAtMs = new Map<string, number>();
   #sweptAtMs = 0;
-  /** What happens to fills. */
   readonly fills: FillObserver;
 
   constructor({ metrics, logger, limit }: ObserverOptions) {
@@ -59,7 +56,7 @@ export class DedupObserver {
     this.#limit = limit;
   }
 
-  /** What a transaction has counted: samples received, emitted and dropped, by whose they are. */
+  /** Adds a transaction's counts to the metrics. */
   counted(rows: readonly TallyRow[]): void {
     const nowMs = performance.now();
     if (nowMs - this.#sweptAtMs > FORGET_TENANT_MS) this.#forgetSilentTenants(nowMs);
@@ -115,7 +112,6 @@ export class DedupObserver {
     );
   }
 
-  /** A watermark was written. */
   watermark(partition: number, watermarkMs: number): void {
     this.#metrics.watermark.set({ partition: String(partition) }, watermarkMs / 1000);
   }
@@ -125,7 +121,6 @@ export class DedupObserver {
     this.#metrics.late.inc();
   }
 
-  /** A record went no further because its tenant has too many clusters, or its cluster too many replicas. */
   refusedByLimit(name: ClusterName, reason: LimitReason): void {
     if (reason === 'too-many-clusters') this.#limit.refused(name);
     else {
@@ -172,7 +167,6 @@ export class DedupObserver {
     this.#metrics.electedStatus.remove({ ...labels, replica: previous.replica });
   }
 
-  /** An operator's command took its place in the log. */
   obeyed({ tenant, cluster, command, replica, by, why }: Command, outcome: CommandOutcome): void {
     this.#metrics.commands.inc({ command, outcome });
     this.#logger.info({ tenant, cluster, command, replica: replica ?? '', by, why, outcome }, 'operator command');
@@ -184,7 +178,7 @@ export class DedupObserver {
     this.#logger.info({ ...place, instance, hash, outcome }, 'settings met in the log');
   }
 
-  /** Something else is to be said of a sender than before. */
+  /** Logs a change in a sender's verdict. */
   judgedSender({ tenant, cluster }: ClusterName, { replica, verdict, aheadMs }: SenderReport): void {
     const fields = { tenant, cluster, replica, verdict };
     if (verdict === 'ok') this.#logger.info(fields, 'sender is in order again');
@@ -197,7 +191,7 @@ export class DedupObserver {
     this.#logger.warn({ tenant }, 'too many senders lack the cluster or the replica label, some are not told of');
   }
 
-  /** The elected replica as it stands. */
+  /** Updates the gauges of a cluster's elected replica. */
   standing({ tenant, cluster }: ClusterName, state: ElectedState): void {
     const labels = { user: tenant, cluster };
     this.#metrics.electedStatus.set({ ...labels, replica: state.replica }, 1);
@@ -205,7 +199,7 @@ export class DedupObserver {
     this.#metrics.lastElection.set(labels, state.electedAtMs / 1000);
   }
 
-  /** A cluster is no longer held here: another instance tells how it stands. */
+  /** Removes the gauges of a cluster that this instance no longer holds. */
   gone({ tenant, cluster }: ClusterName, replica: string): void {
     const labels = { user: tenant, cluster };
     this.#metrics.electedStatus.remove({ ...labels, replica });
@@ -213,7 +207,7 @@ export class DedupObserver {
     this.#metrics.lastElection.remove(labels);
   }
 
-  /** A cluster is vacant: nothing is kept of it, so that clusters that come and go leave no series behind. */
+  /** Removes all series of a vacant cluster, so that short-lived clusters do not leak metrics. */
   vacated(name: ClusterName, replica: string): void {
     const labels = { user: name.tenant, cluster: name.cluster };
     this.gone(name, replica);
@@ -223,7 +217,6 @@ export class DedupObserver {
       this.#metrics.elections.remove({ ...labels, reason });
   }
 
-  /** A cluster was vacant for so long that it is known no more. */
   forgotten({ tenant, cluster }: ClusterName, epoch: number): void {
     this.#metrics.clustersForgotten.inc();
     this.#logger.info({ tenant, cluster, epoch }, 'silent cluster forgotten');

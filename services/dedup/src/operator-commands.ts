@@ -4,13 +4,13 @@ import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 import { type SourcePosition } from './cluster-records.ts';
 
-/** A command as it stands in the log, and what it wants. */
+/** A command in its stored and its parsed form. */
 export interface ReceivedCommand {
   readonly stored: Command;
   readonly command: OperatorCommand;
 }
 
-/** Reads a command out of a record; a problem comes back as text. */
+/** Decodes a command, or returns an error message. */
 export function readCommand(record: Pick<LogRecord, 'value' | 'headers'>): ReceivedCommand | string {
   const decoded = commandRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
@@ -22,7 +22,7 @@ export function readCommand(record: Pick<LogRecord, 'value' | 'headers'>): Recei
   return { stored, command: { kind, replica } };
 }
 
-/** The record of `commands` that says what came of a command. */
+/** Encodes a command's outcome for the `commands` topic. */
 export function commandOutput(
   topic: string,
   stored: Command,

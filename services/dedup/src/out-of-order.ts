@@ -4,27 +4,25 @@ import { type ItemView, type SeriesTracker } from '@tandem/remote-write';
 import { type SampleList, type SampleOrder, type SeriesTable } from '@tandem/prometheus/series';
 import { type DoubtfulSample } from './emitted-samples.ts';
 
-/** What becomes of a sample that is older than its series' last one, and was not let through before. */
+/** The treatment of a sample that is older than the last one in its series but is not a repeat. */
 export type OutOfOrderRule = 'drop' | 'pass';
 
-/** Under `pass`, a sample goes on if it is no more than this behind the newest of its series. */
+/** Under `pass`, a sample may be at most this much older than the newest in its series. */
 const OUT_OF_ORDER_WINDOW_MS = 3_600_000;
 
-/** The rule, and that of some tenants and clusters. */
 export interface OutOfOrderSettings {
   readonly rule: OutOfOrderRule;
   readonly overrides: readonly OutOfOrderOverride[];
 }
 
-/** The rule of a tenant, or of one of its clusters. */
 export interface OutOfOrderOverride {
   readonly tenant: string;
-  /** Name of the cluster, tenant included; absent: all of the tenant's, and its series of no pair. */
+  /** The cluster id. Without it the override applies to the whole tenant, including its non-HA series. */
   readonly cluster?: string;
   readonly rule: OutOfOrderRule;
 }
 
-/** Finds the rule of a cluster: its own, else its tenant's, else the general one. */
+/** Resolves the out-of-order rule. Cluster overrides win over tenant overrides and the general rule. */
 export class OutOfOrderRules {
   readonly #tenants = new Map<string, OutOfOrderRule>();
   readonly #clusters = new Map<string, OutOfOrderRule>();
@@ -38,43 +36,42 @@ export class OutOfOrderRules {
     }
   }
 
-  /** @param cluster name, tenant included; absent: of series of no pair */
+  /** @param cluster the cluster id, which is absent for non-HA series */
   of(tenant: string, cluster?: string): OutOfOrderRule {
     return this.#clusters.get(cluster ?? '') ?? this.#tenants.get(tenant) ?? this.settings.rule;
   }
 }
 
-/** Says whether a sample goes on, as far as a seam or a fill is concerned; wants them in their order. */
+/** Lets a seam or a fill decide whether a sample is emitted. Samples must be given in order. */
 export interface SampleJudge {
   admits(high: number, low: number, timestampMs: number, item: ItemView): boolean;
-  /** What was found since this was asked last; of seams alone. */
+  /** Returns a seam's findings since the last call. */
   takeFindings?(): SeamFindings;
 }
 
-/** What the samples of a record are judged by. */
 export interface OrderTrackerOptions {
   readonly table: SeriesTable;
-  /** Asked first: what it holds back must not count as let through. */
+  /** The judge runs first, so that samples it holds back are not recorded as emitted. */
   readonly judge: SampleJudge | undefined;
-  /** The stamps of the key that were far ahead, and when the record at hand arrived. */
+  /** The key's far-ahead timestamps. */
   readonly ahead: SeriesTable | undefined;
   readonly receivedAtMs: number;
   readonly rule: OutOfOrderRule;
 }
 
-/** Lets the samples of one record through that are newer than their series' last one, and tells of the others. */
+/** Keeps the samples of one record that are newer than the last in their series, and classifies the rest. */
 export class OrderTracker implements SeriesTracker {
   readonly #options: OrderTrackerOptions;
   #asked = 0;
-  /** Samples the judge did not let through. */
+  /** The number of samples that the judge rejected. */
   refused = 0;
-  /** Samples out of order, whatever becomes of them. */
+  /** The number of out-of-order samples, emitted or not. */
   outOfOrder = 0;
-  /** The samples that are out of order and go on. */
+  /** The out-of-order samples to emit. */
   readonly passed: PlacedSample[] = [];
-  /** Samples that go on if the log shows that they are no repeats. */
+  /** The samples to emit if the log shows that they are not repeats. */
   readonly doubtful: DoubtfulSample[] = [];
-  /** A judge wants to see the items. */
+  /** The batch path is disabled if there is a judge, which needs to see each item. */
   readonly advanceAll: SeriesTracker['advanceAll'];
 
   constructor(options: OrderTrackerOptions) {
@@ -128,14 +125,14 @@ export class OrderTracker implements SeriesTracker {
     );
   }
 
-  /** Lets a sample go on out of order. */
+  /** Marks a sample to be emitted out of order. */
   pass(sample: PlacedSample): void {
     this.outOfOrder++;
     this.#options.table.note(sample.high, sample.low, sample.timestampMs);
     this.passed.push(sample);
   }
 
-  /** The doubtful samples, without those that the same body has let go on already. */
+  /** Returns the possible repeats, except samples that this body already emits. */
   undecided(): readonly DoubtfulSample[] {
     const nameOf = ({ high, low, timestampMs }: PlacedSample): string => `${high} ${low} ${timestampMs}`;
     const passed = new Set(this.passed.map(nameOf));

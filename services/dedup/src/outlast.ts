@@ -5,18 +5,17 @@ import { type Logger } from '@tandem/runtime/telemetry';
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 5000;
 
-/** What an outage is waited out with. */
 export interface OutlastOptions {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Ends the waiting: then the call rejects with the signal's reason. */
+  /** Aborting makes the call reject with the signal's reason. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Makes a call of the log again and again, with pauses that grow to 5 s, while the log cannot be reached.
+ * Retries a call while the log is unavailable, backing off up to 5 s.
  *
- * @throws whatever waiting does not cure, and the signal's reason
+ * @throws any other error, or the signal's reason
  */
 export async function outlast<T>(call: () => Promise<T>, { clock, logger, signal }: OutlastOptions): Promise<T> {
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {

@@ -34,7 +34,7 @@ import { UnpairedWatch } from './senders/unpaired-watch.ts';
 import { ShardFollowers } from './spread/shard-followers.ts';
 import { type Transaction } from './transaction.ts';
 
-/** Judges the records of one partition in their order and writes what comes of them into transactions. */
+/** Processes the records of one `samples` partition in order and writes the results into transactions. */
 export class PartitionProcessor {
   readonly #options: ProcessorOptions;
   readonly #filter: RecordFilter;
@@ -43,9 +43,7 @@ export class PartitionProcessor {
   readonly #unpaired: UnpairedWatch;
   readonly #targets: StandbyTargets;
   readonly #choose: LaneChooser;
-  /** Clusters with an open seam. */
   readonly lanes: ClusterLanes;
-  /** Shards of spread clusters. */
   readonly shards: ShardFollowers;
 
   constructor(options: ProcessorOptions) {
@@ -71,7 +69,7 @@ export class PartitionProcessor {
     }
   }
 
-  /** Processes the next record. A promise is only given where the log had to be asked. */
+  /** Processes the next record. Returns a promise only if it has to access the log. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     this.#settings.begin(transaction);
     this.#advance(record, transaction);
@@ -112,7 +110,7 @@ export class PartitionProcessor {
     return passed && this.#filter.pass(record, transaction, { headers, epoch: passed.epoch });
   }
 
-  /** Writes what a transaction counted, before it is committed. */
+  /** Adds a transaction's counts to it just before the commit. */
   settle(transaction: Transaction): void {
     const { nowMs } = this.#options.state.elections;
     for (const output of this.#ledger.settle(transaction.tally, { next: transaction.next, nowMs })) {
@@ -120,7 +118,7 @@ export class PartitionProcessor {
     }
   }
 
-  /** Takes what is in band among the bodies; whether it is of a kind that is known. */
+  /** Handles a control record. Returns false for any other record. */
   #control(record: LogRecord, transaction: Transaction): boolean {
     if (isSettings(record.headers)) {
       if (this.#settings.take(record, transaction)) this.#configure(record, transaction);
@@ -131,10 +129,7 @@ export class PartitionProcessor {
     return true;
   }
 
-  /**
-   * Moves the log clock, and the watermark with it; clusters that have been silent for long give their places up, and later
-   * they and keys are forgotten.
-   */
+  /** Advances log time and the watermark, and expires idle clusters and keys. */
   #advance(record: LogRecord, transaction: Transaction): void {
     const { state } = this.#options;
     state.index.sweep(record.timestampMs, state.inForce.current.elections.idleTimeoutMs);
@@ -172,7 +167,7 @@ export class PartitionProcessor {
     transaction.afterwards(() => observer.forgotten(name, epoch));
   }
 
-  /** Takes a cluster that is not known any more out of `clusters`, once there is nothing left to be read of it. */
+  /** Deletes a forgotten cluster from `clusters` once its catch-ups have finished. */
   #erase(
     at: Pick<LogRecord, 'offset'>,
     transaction: Transaction,
@@ -187,10 +182,7 @@ export class PartitionProcessor {
     }
   }
 
-  /**
-   * Judges by other settings from the next record on. All clusters are written down, so that what was heard before was
-   * heard under the settings of then when the partition is taken over.
-   */
+  /** Applies new settings and stores all clusters, so that a takeover never replays older records under them. */
   #configure(record: LogRecord, transaction: Transaction): void {
     const { elections, names, inForce } = this.#options.state;
     elections.configure(inForce.current.elections, inForce.current.overrides);
@@ -209,14 +201,14 @@ export class PartitionProcessor {
     writeReject(this.#options, { record, transaction, cause: { reason: 'bad-command', detail, samples: 0 } });
   }
 
-  /** The epoch that lets a record of a pair through, or `undefined` when it goes no further. */
+  /** Runs a record through its cluster's election. Returns `undefined` if the record is dropped. */
   #judge(judged: JudgedRecord, { record, headers }: ReplicaRecord, transaction: Transaction): LetThrough | undefined {
     const { state } = this.#options;
     const name = { tenant: headers.tenant, cluster: headers.pair?.cluster ?? '' };
     const { cluster: id } = judged;
     const heardBeforeMs = heardMsOf(state.elections.get(id));
     const decision = state.elections.judge(judged);
-    // Of a cluster without a place nothing is kept: there may be any number of them.
+    // Clusters without a slot are not tracked, because their number is unbounded.
     if (decision.state?.kind === 'elected') this.#watch(id, name, { record, headers }, transaction);
     if (decision.effect !== undefined && decision.state?.kind === 'elected') {
       state.names.set(id, name);
@@ -235,7 +227,7 @@ export class PartitionProcessor {
     if (isLimit(reason)) transaction.afterwards(() => this.#options.observer.refusedByLimit(name, reason));
   }
 
-  /** Takes note of how a sender does, and which targets are down for it. */
+  /** Tracks the sender's behavior and its down targets. */
   #watch(cluster: string, name: ClusterName, { record, headers }: ReplicaRecord, transaction: Transaction): void {
     this.#options.watches.heard(cluster, name, record, headers);
     this.#choose.heard({ name, cluster }, headers, transaction);
@@ -253,7 +245,7 @@ export class PartitionProcessor {
       this.#options.state.fills.ended(cluster);
       transaction.write(electionOutput(topics.elections, name, election, { partition, offset: record.offset }));
       transaction.afterwards(() => observer.elected(name, election));
-      // Without a forerunner there is no seam; but what a lane still reads comes first.
+      // A first election has no seam, but it still has to queue after a running catch-up.
       if (election.previous !== undefined || this.lanes.get(cluster) !== undefined) {
         this.lanes.open(cluster, seamOf(election, record.offset));
       }
@@ -279,7 +271,7 @@ export class PartitionProcessor {
     );
   }
 
-  /** The lanes of a vacant cluster have come to where it turned vacant: nobody has to read that again. */
+  /** Stores a vacant stream without its finished catch-ups, so that no later owner repeats them. */
   #lanesEnded(cluster: string, transaction: Transaction): void {
     const { elections, names } = this.#options.state;
     const at = { offset: transaction.next - 1 };
@@ -301,15 +293,14 @@ export class PartitionProcessor {
   }
 }
 
-/** Of a cluster that is not known any more, while there is something left to be read of it. */
+/** The stored state of a forgotten cluster whose catch-ups are still running. */
 const FORGOTTEN: ClusterState = { kind: 'vacant', epoch: 0, fromTimestampMs: null, heardAtMs: 0 };
 
-/** Log time of the elected replica's newest record, Unix ms; `-Infinity`: nobody is elected. */
+/** Returns the log time of the elected replica's newest record, Unix ms, or `-Infinity`. */
 function heardMsOf(state: ClusterState | undefined): number {
   return state?.kind === 'elected' ? state.receivedAtMs : -Infinity;
 }
 
-/** A state of a cluster that is to be written down. */
 interface ClusterChange<State extends ClusterState = ClusterState> {
   readonly cluster: string;
   readonly name: ClusterName;

@@ -15,43 +15,39 @@ import { type ClusterLanes } from './seam/cluster-lanes.ts';
 import { type DedupSettings } from './settings.ts';
 import { Transaction } from './transaction.ts';
 
-/** What one partition is run with. */
 export interface RunnerOptions {
   readonly reader: Pick<RecordReader, 'read'>;
   readonly claim: Claim;
   readonly settings: Pick<DedupSettings, 'commitIntervalMs' | 'commitBytes'>;
   readonly clock: Clock;
-  /** Called before each commit, in their order: the last chance to write something. */
+  /** Runs before each commit and may still write to the transaction. */
   readonly onCommit: (transaction: Transaction) => void;
-  /** Called after each commit, in their order. */
+  /** Runs after each commit, in commit order. */
   readonly onCommitted: (transaction: Transaction, durationMs: number) => void;
-  /** Told of what retention removed before it was read, once that is passed over for good. */
+  /** Reports offsets that retention removed before they were read, once the skip is committed. */
   readonly onLost: (lost: LostRange) => void;
 }
 
-/** What the records of a partition are shown to, in their order. */
+/** Receives a partition's records in order. */
 export interface RecordProcessor {
-  /** Processes the next record. A promise is only given where the log had to be asked. */
+  /** Processes the next record. Returns a promise only if it has to access the log. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined;
-  /** What is read again beside the partition's own records. */
+  /** The catch-ups that take turns with the live records. */
   readonly lanes: Pick<ClusterLanes, 'ready' | 'step'>;
 }
 
 type Batch = IteratorResult<RecordBatch, unknown>;
 
-/**
- * Most that is read at a time: there is a batch in work and one read ahead for each partition, and a transaction is made of
- * as many as it takes.
- */
+/** The size limit of a read. Each partition has one batch in progress and one read ahead. */
 const READ_BYTES = 262_144;
 
-/** Longest time records are processed before others get their turn of the event loop, ms. */
+/** The longest time to process records before yielding to the event loop. */
 const TURN_MS = 10;
 
 /**
- * Reads a partition from the claim's position and commits what its processor makes of it: about a commit interval of
- * input in one transaction, one transaction under way while the next one fills. It ends with the claim, or rejects when
- * a commit fails; then nothing that was not committed survives, because whoever takes the claim next begins with the log.
+ * Reads a partition from the claim's position and commits its processor's output about once per commit interval. One
+ * transaction commits while the next one fills. The run ends with the claim, or rejects when a commit fails. The
+ * partition's next owner repeats any uncommitted work.
  */
 export class PartitionRunner {
   readonly #options: RunnerOptions;
@@ -118,16 +114,16 @@ export class PartitionRunner {
       }
       if (turn.done === true) break;
       reading = batches.next();
-      // It is awaited in the next turn; until then a failure must not count as unhandled.
+      // The read is awaited in the next turn and must not count as an unhandled rejection until then.
       reading.catch(() => undefined);
       await this.#process(turn.value, processor, signal);
-      // Where batches are always there already, as in a backlog, lanes would never win the race for a turn.
+      // During a backlog a batch is always ready, so catch-ups would never win the race.
       if (processor.lanes.ready() !== undefined) await this.#catchUp(processor);
     }
     this.#throwIfFailed();
   }
 
-  /** The next batch; `lane` when a lane can go on; `due` when the open transaction has waited long enough. */
+  /** Waits for the next batch, a catch-up that is ready, or the commit deadline. */
   async #nextTurn(reading: Promise<Batch>, lanes: Promise<unknown> | undefined): Promise<'due' | 'lane' | Batch> {
     const { clock, settings } = this.#options;
     const turns: Promise<'due' | 'lane' | Batch>[] = [reading];
@@ -148,7 +144,7 @@ export class PartitionRunner {
     }
   }
 
-  /** A slice of what a lane reads again, beside the live records. */
+  /** Runs one step of a catch-up. */
   async #catchUp(processor: RecordProcessor): Promise<void> {
     if (this.#filling.isEmpty) this.#open();
     await processor.lanes.step(this.#filling, this.#filling.next);
@@ -192,7 +188,7 @@ export class PartitionRunner {
     this.#turnBeganMs = this.#options.clock.now();
   }
 
-  /** Commits what was gathered, after the commit before it; resolves when it is under way. */
+  /** Waits for the previous commit and starts the next one without waiting for it. */
   async #startCommit(): Promise<void> {
     await this.#commit;
     this.#throwIfFailed();

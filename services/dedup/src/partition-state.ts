@@ -25,7 +25,6 @@ export interface PartitionState {
   readonly shards: Map<string, FollowedShard>;
   /** Seams that were open when the partition was taken over, by cluster or shard. */
   readonly seams: ReadonlyMap<string, readonly OpenSeam[]>;
-  /** What is filled in which cluster. */
   readonly fills: ClusterFills;
   /** Steps of fills that were open when the partition was taken over, by cluster. */
   readonly fillSteps: ReadonlyMap<string, readonly FillStep[]>;

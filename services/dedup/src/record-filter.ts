@@ -19,26 +19,26 @@ import { type ProcessorOptions } from './processor-options.ts';
 import { writeReject } from './reject.ts';
 import { type Transaction } from './transaction.ts';
 
-/** Who let a record through, and what for. */
+/** Describes why and how a record reaches the filter. */
 export interface Passage {
   readonly headers: SamplesHeaders;
-  /** Absent: it is of no pair. */
+  /** This is absent for non-HA records. */
   readonly epoch?: number;
-  /** The seam or the fill it is judged by, where one is open. */
+  /** The judge of the open seam or fill, if any. */
   readonly seam?: SampleJudge | undefined;
-  /** It was dropped as a standby's when it came first, and is read again. */
+  /** The record was first dropped as a standby's and is now being re-read. */
   readonly readAgain?: boolean;
-  /** It is a standby's, of a fill, or waited for one: offset at which the fill's term began. */
+  /** The offset at which the fill's term began, if the record supplies a fill or waited for one. */
   readonly fill?: number;
-  /** It is not a standby's, but the elected replica's that waited for the fill. */
+  /** The record is from the elected replica and waited for the fill. */
   readonly hasWaited?: boolean;
-  /** What its samples are counted as that go no further: `seam` where there is nothing else. */
+  /** The drop reason for samples that the judge rejects. Default: `seam`. */
   readonly drop?: 'seam' | 'fill';
-  /** What is dropped of it was counted already, by an instance before. */
+  /** A previous owner has already counted the record's drops. */
   readonly counted?: boolean;
 }
 
-/** Lets records through the filter of repeats, and writes what is left of them to `deduped`. */
+/** Removes repeated samples from records and writes the rest to `deduped`. */
 export class RecordFilter {
   readonly #options: ProcessorOptions;
   readonly #bodies: BodyReworker;
@@ -50,8 +50,8 @@ export class RecordFilter {
   }
 
   /**
-   * Lets a record through; first makes sure that the filter remembers far enough back. A promise is only given where the
-   * log had to be asked.
+   * Filters and emits a record, first extending the series index if the record reaches back beyond it. Returns a
+   * promise only if it has to read the log.
    */
   pass(record: LogRecord, transaction: Transaction, passage: Passage): Promise<void> | undefined {
     const { index } = this.#options.state;
@@ -97,7 +97,7 @@ export class RecordFilter {
       protocol,
       value: record.value,
       replicaLabel: epoch === undefined ? null : (headers.replicaLabel ?? replicaLabel),
-      // What else came with a standby's samples is the elected replica's to send.
+      // Everything else in a standby's body is left for the elected replica to send.
       onlyKept: fill !== undefined,
     };
     const inOrder = this.#bodies.rework({ series: order, ...body });
@@ -110,7 +110,7 @@ export class RecordFilter {
     return undefined;
   }
 
-  /** Walks a body a second time, for the samples that go on in a record of their own. */
+  /** Rewrites a body a second time to emit its out-of-order samples in a separate record. */
   async #passOutOfOrder(
     record: LogRecord,
     transaction: Transaction,
@@ -141,14 +141,14 @@ export class RecordFilter {
   ): Promise<void> | undefined {
     this.#reject(record, transaction, passage, { reason: problem.code, detail: problem.message });
     if (!tainted) return undefined;
-    // The table has seen samples that nobody will get: make it anew from what was let through.
+    // The table has seen samples that will never be emitted, so it is rebuilt from `deduped`.
     const { index, emitted } = this.#options.state;
     const key = keyText(record.key);
     emitted.invalidate(key);
     return this.#lookBack(key, index.floorMs(key) + 1);
   }
 
-  /** Rejects a record, unless an instance before has; what is read again was counted as what it was when it came. */
+  /** Rejects a record unless a previous owner did. A re-read record's samples were already counted on arrival. */
   #reject(
     record: LogRecord,
     transaction: Transaction,
@@ -160,7 +160,7 @@ export class RecordFilter {
     writeReject(this.#options, { record, transaction, cause: { ...cause, samples } });
   }
 
-  /** What becomes of samples out of order, by the settings of the record's place. A standby's are nobody's order. */
+  /** Returns the out-of-order rule for a record. A standby's samples are never emitted out of order. */
   #ruleOf(settings: OutOfOrderSettings, passage: Passage): OutOfOrderRule {
     const { headers, epoch, fill, hasWaited = false } = passage;
     const { tenant, pair } = headers;
@@ -183,7 +183,7 @@ export class RecordFilter {
     if (passed > 0) transaction.afterwards(() => this.#options.observer.passedOutOfOrder(passed));
   }
 
-  /** Takes note of how the samples of a sender follow one another. */
+  /** Reports repeats and sample spacing for the sender verdicts. */
   #watch({ key, timestampMs }: LogRecord, { tenant, pair }: SamplesHeaders, repeated: number): void {
     if (pair === undefined) return;
     const { watches, state } = this.#options;
@@ -193,20 +193,19 @@ export class RecordFilter {
   }
 }
 
-/** What became of a body, and of its samples by their order. */
+/** The result of filtering one body. */
 interface Counted {
   readonly inOrder: Reworked;
-  /** Absent where nothing of it is out of order and goes on. */
+  /** This is absent if no samples are emitted out of order. */
   readonly outOfOrder?: Reworked;
   readonly order: OrderTracker;
 }
 
-/** Samples of a record that went on, by why they did. */
 function emittedOf(emitted: number, { readAgain = false, fill }: Passage): TallyCount {
   return { emitted, filled: fill === undefined ? 0 : emitted, caughtUp: readAgain ? emitted : 0 };
 }
 
-/** What of a record went no further and was not counted when it came, or by an instance before. */
+/** Returns a record's drops, unless they were counted on arrival or by a previous owner. */
 function dropsOf(
   { inOrder, outOfOrder, order }: Counted,
   { readAgain = false, counted = false, fill, drop = 'seam' }: Passage,
@@ -219,7 +218,7 @@ function dropsOf(
   ];
 }
 
-/** What the seam has shown by the record, unless an instance before has counted it. */
+/** Takes the seam's findings, and discards them if a previous owner counted them. */
 function findingsOf({ seam, counted = false }: Passage): Partial<SeamFindings> {
   const findings = seam?.takeFindings?.();
   return counted || findings === undefined ? {} : findings;

@@ -5,14 +5,12 @@ import { placeOf } from './ledger/place-of.ts';
 import { type ProcessorOptions } from './processor-options.ts';
 import { type Transaction } from './transaction.ts';
 
-/** A record that cannot be processed. */
 interface Rejection {
   readonly record: LogRecord;
   readonly transaction: Transaction;
   readonly cause: { readonly reason: string; readonly detail: string; readonly samples: number };
 }
 
-/** What a record is rejected with. */
 export interface RejectOptions extends Pick<
   ProcessorOptions,
   'topics' | 'partition' | 'settings' | 'observer' | 'onReject'
@@ -21,7 +19,7 @@ export interface RejectOptions extends Pick<
   readonly sourceTopic?: string;
 }
 
-/** Writes a record that cannot be processed to `rejects`, with the reason; the stream goes on. */
+/** Writes a record that cannot be processed to `rejects`. Processing continues with the next record. */
 export function writeReject(options: RejectOptions, { record, transaction, cause }: Rejection): void {
   const { topics, partition, settings, observer, onReject, sourceTopic = options.topics.samples } = options;
   const { reason, detail, samples } = cause;

@@ -1,20 +1,20 @@
 import { SeriesTable } from '@tandem/prometheus/series';
 
-/** A table is pruned when it has doubled since, and only from this size on. */
+/** A table of at least this size is pruned each time it doubles. */
 const PRUNE_FROM = 20_000;
 /** Series silent for this long before the newest sample of their key may be forgotten, ms. */
 const KEEP_MS = 3_600_000;
-/** Silent keys are looked for whenever the log clock passes a multiple of this, ms. */
+/** Idle keys are swept whenever log time passes a multiple of this. */
 const SWEEP_INTERVAL_MS = 60_000;
 
 /** The series of one record key. */
 interface KeyEntry {
   table: SeriesTable;
-  /** The samples that were stamped far ahead, where there were any. */
+  /** The far-ahead timestamps, if there were any. */
   ahead?: SeriesTable;
-  /** A sample of an unknown series is new when it is later than this, Unix ms; otherwise the log must be asked. */
+  /** A sample of an unknown series is new if it is later than this, Unix ms. Otherwise the log has to be checked. */
   floorMs: number;
-  /** Newest sample let through, Unix ms. */
+  /** The newest emitted sample, Unix ms. */
   highMs: number;
   /** Log time of its newest record, Unix ms. */
   heardMs: number;
@@ -22,45 +22,45 @@ interface KeyEntry {
 }
 
 /**
- * The newest sample of every series, by record key: what tells a repeat. It may have forgotten series; then it knows up
- * to which time (the floor), so that whoever asks about an older sample looks it up in the log first.
+ * Holds the newest sample of every series by record key, to detect repeats. Evicting series raises a floor, and
+ * callers must check the log for samples at or below it.
  */
 export class SeriesIndex {
   readonly #entries = new Map<string, KeyEntry>();
   #floorMs: number;
   #sweptMark = -Infinity;
 
-  /** @param floorMs newest sample of all that the index will not be told about, Unix ms; `-Infinity`: of nothing */
+  /** @param floorMs the newest emitted sample that the index will not be given, Unix ms, or `-Infinity` */
   constructor(floorMs: number) {
     this.#floorMs = floorMs;
   }
 
-  /** The table of a key, to be asked about samples later than its floor. */
+  /** Returns a key's table, which is valid for samples later than its floor. */
   table(key: string): SeriesTable {
     return this.#entry(key).table;
   }
 
-  /** The newest stamp of each series of a key that was far ahead of its arrival; `undefined` if there was none. */
+  /** Returns the newest far-ahead timestamp of each series of a key, if there are any. */
   ahead(key: string): SeriesTable | undefined {
     return this.#entries.get(key)?.ahead;
   }
 
-  /** The same table, to be written to. */
+  /** Returns the table of far-ahead timestamps, creating it if necessary. */
   openAhead(key: string): SeriesTable {
     return (this.#entry(key).ahead ??= new SeriesTable({ capacity: 0 }));
   }
 
-  /** The newest sample that was let through for a key, Unix ms. */
+  /** Returns a key's newest emitted sample, Unix ms. */
   highMs(key: string): number {
     return this.#entries.get(key)?.highMs ?? -Infinity;
   }
 
-  /** Samples of a key up to this time, Unix ms, may repeat what the index does not remember. */
+  /** Returns the time, Unix ms, up to which a key's samples may be repeats that the index does not know. */
   floorMs(key: string): number {
     return this.#entries.get(key)?.floorMs ?? this.#floorMs;
   }
 
-  /** Puts a complete table in place of what is known of a key. */
+  /** Replaces a key's table with a rebuilt one. */
   replace(key: string, table: SeriesTable, floorMs: number): void {
     const entry = this.#entry(key);
     entry.table = table;
@@ -68,7 +68,7 @@ export class SeriesIndex {
     entry.pruneAt = Math.max(PRUNE_FROM, table.size * 2);
   }
 
-  /** Takes note of the newest sample let through for a key; forgets old series when there have become many. */
+  /** Notes a key's newest emitted sample, and prunes old series if the table has grown. */
   advanced(key: string, maxTimestampMs: number): void {
     const entry = this.#entry(key);
     entry.highMs = Math.max(entry.highMs, maxTimestampMs);
@@ -79,13 +79,13 @@ export class SeriesIndex {
     entry.pruneAt = Math.max(PRUNE_FROM, entry.table.size * 2);
   }
 
-  /** Takes note of a record of a key, at its log time. */
+  /** Marks a key as active at a log time. */
   heard(key: string, timestampMs: number): void {
     const entry = this.#entry(key);
     entry.heardMs = Math.max(entry.heardMs, timestampMs);
   }
 
-  /** Forgets, once a minute of log time, the keys silent for `idleMs`. */
+  /** Evicts the keys that have been silent for `idleMs`, once per minute of log time. */
   sweep(nowMs: number, idleMs: number): void {
     const mark = Math.floor(nowMs / SWEEP_INTERVAL_MS);
     if (mark <= this.#sweptMark) return;
@@ -97,14 +97,12 @@ export class SeriesIndex {
     }
   }
 
-  /** Series known. */
   get size(): number {
     let size = 0;
     for (const { table } of this.#entries.values()) size += table.size;
     return size;
   }
 
-  /** Bytes held. */
   get memoryBytes(): number {
     let bytes = 0;
     for (const { table } of this.#entries.values()) bytes += table.memoryBytes;
@@ -114,7 +112,7 @@ export class SeriesIndex {
   #entry(key: string): KeyEntry {
     let entry = this.#entries.get(key);
     if (entry === undefined) {
-      // Most keys have few series: a table that begins small costs 256 bytes.
+      // Most keys have few series, and the smallest table takes only 256 bytes.
       const table = new SeriesTable({ capacity: 0 });
       entry = { table, floorMs: this.#floorMs, highMs: -Infinity, heardMs: -Infinity, pruneAt: PRUNE_FROM };
       this.#entries.set(key, entry);

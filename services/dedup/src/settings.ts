@@ -19,7 +19,6 @@ export interface DedupTopics {
   readonly rejects: string;
 }
 
-/** The topics under a prefix. */
 export function dedupTopics(prefix: string): DedupTopics {
   return {
     samples: topicName(prefix, 'samples'),
@@ -35,45 +34,41 @@ export function dedupTopics(prefix: string): DedupTopics {
 }
 
 /**
- * What decides what comes out. An instance does not simply go by its own: they are records of the log, and in force from
- * their place on (SPEC of @tandem/dedup/election, "Settings"). What is added here is to be added to `in-force/decision-settings.ts`.
+ * The settings that affect the output. They travel through the log and apply from their offset on (SPEC.md,
+ * "Settings"). A new field must also be added to `settings-document.ts`.
  */
 export interface DecisionSettings extends FillChoices {
   readonly elections: ElectionSettings;
-  /** Those of some tenants and clusters. */
   readonly overrides?: readonly ElectionOverride[];
   readonly outOfOrder: OutOfOrderSettings;
-  /** Removed from every series of a pair, unless its record names another one. */
+  /** The label removed from every HA series, unless its record names another. */
   readonly replicaLabel: string;
-  /** How far before the last record of a replica that fell silent the log is read again, ms; and how long a seam is open. */
+  /** The time re-read before the previous replica's last record, and also the time a seam stays open. */
   readonly seamWindowMs: number;
 }
 
-/** How an instance does its work; what comes out is the same. */
+/** The settings that are local to an instance and do not affect the output. */
 export interface WorkSettings {
   /** Consumer group on `samples`. */
   readonly group: string;
   /** Clusters whose series are spread over partitions: they are elected from heartbeats. Default: none. */
   readonly spread?: readonly SpreadCluster[];
-  /** How much of `deduped` is read when a partition is taken over, ms of log time before its last record. */
+  /** The log time before the last record of `deduped` that is read at a takeover. */
   readonly replayWindowMs: number;
   readonly watermark: WatermarkSettings;
-  /** Input is committed after this time, ms, */
+  /** Input is committed after this time or after `commitBytes`, whichever comes first. */
   readonly commitIntervalMs: number;
-  /** or after so many bytes of it, whichever is first. */
   readonly commitBytes: number;
-  /** Largest body once inflated, bytes. */
+  /** The size limit of a decompressed body. */
   readonly maxDecodedBytes: number;
   /** Largest value of a record of `deduped` or `rejects`, bytes; a larger body is split by series. */
   readonly maxRecordBytes: number;
-  /** How long a lease stands without being renewed, ms. */
   readonly leaseTtlMs: number;
 }
 
-/** What dedup is told about its work, resolved from the configuration. */
 export interface DedupSettings extends DecisionSettings, WorkSettings {}
 
-/** The consumer group on `heartbeats`, beside the one on `samples`. */
+/** Returns the name of the consumer group on `heartbeats`. */
 export function electorGroup({ group }: Pick<WorkSettings, 'group'>): string {
   return `${group}-elect`;
 }

@@ -10,25 +10,25 @@ import { type ShardName } from './spread/shard-records.ts';
 
 /** A cluster as this instance sees it. */
 export interface ClusterStatus extends ClusterName {
-  /** Of `samples`; of `heartbeats` where it is spread. */
+  /** The input partition that holds the cluster's election. */
   readonly partition: number;
   /** Shards that follow its elections; absent: it is not spread. */
   readonly shards?: number;
   readonly epoch: number;
-  /** The elected replica; absent: the cluster is vacant. */
+  /** The elected replica, unless the cluster is vacant. */
   readonly elected?: {
     readonly replica: string;
     /** Log times, Unix ms. */
     readonly sinceMs: number;
     readonly receivedAtMs: number;
-    /** By an operator: nobody else is elected until it is released. */
+    /** Whether an operator has pinned the replica. */
     readonly pinned: boolean;
-    /** How long it may be silent, ms: as configured, or as learned from it. */
+    /** The configured or learned failover timeout. */
     readonly failoverTimeoutMs: number;
   };
-  /** What is filled; absent: nothing is, or the cluster is spread ({@link ShardStatus}). */
+  /** The cluster's open fill, if any. */
   readonly fill?: FillStatus;
-  /** Replicas heard by this instance since it holds the partition, and shortly before. */
+  /** The replicas seen since shortly before this instance took the partition over. */
   readonly replicas: readonly ReplicaStatus[];
 }
 
@@ -42,16 +42,16 @@ export interface FillStatus {
 
 /** A shard of a spread cluster, in a partition this instance holds. */
 export interface ShardStatus extends ShardName {
-  /** Of `samples`. */
+  /** The partition of `samples`. */
   readonly partition: number;
-  /** Epoch of the newest election that has reached it; 0: none has. */
+  /** The epoch of the latest election that has reached the shard, or 0. */
   readonly epoch: number;
-  /** Whom it follows; absent: what comes waits for an election. */
+  /** The elected replica. Without one, records wait for an election. */
   readonly elected?: string;
   readonly fill?: FillStatus;
 }
 
-/** A replica: what was heard of it, how well it does, and what is said of it once it was watched for a while. */
+/** A replica's latest activity and score, and its verdict once it has one. */
 export type ReplicaStatus = Omit<ReplicaSight, 'health'> &
   ReplicaScore &
   Partial<Pick<SenderReport, 'verdict' | 'aheadMs'>>;
@@ -64,37 +64,33 @@ export interface PartitionStatus {
   /** Committed position, and the end of the partition when it was last read. */
   readonly position: number;
   readonly end: number;
-  /** Clusters whose seam is being read again after a failover. */
+  /** The number of clusters that are catching up. */
   readonly catchingUp: number;
 }
 
-/** A partition of heartbeats this instance holds: it elects in the spread clusters of it. */
+/** A `heartbeats` partition that this instance holds. */
 export type ElectorStatus = Omit<PartitionStatus, 'catchingUp'>;
 
-/** What this instance does now. */
 export interface DedupStatus {
   readonly instance: string;
   readonly partitions: readonly PartitionStatus[];
-  /** Of heartbeats; none where no cluster is spread. */
+  /** The list is empty if no cluster is spread. */
   readonly electors: readonly ElectorStatus[];
   readonly clusters: readonly ClusterStatus[];
-  /** Shards of spread clusters; those of one cluster may be held by several instances. */
+  /** The shards held here. Other instances may hold other shards of the same cluster. */
   readonly shards: readonly ShardStatus[];
-  /** Senders whose series are not deduplicated, because they lack the cluster or the replica label. Times are log time, Unix ms. */
+  /** The senders that lack the cluster or the replica label. Times are log times, Unix ms. */
   readonly senders: readonly UnpairedStatus[];
-  /** What does not work though the stream goes on, in a few words each. */
+  /** One message for each problem that does not stop processing. */
   readonly degraded: readonly string[];
 }
 
-/** Elections that are held here. */
 interface ElectedHere extends Pick<PartitionState, 'elections' | 'names'> {
-  /** What is filled; absent: nothing ever is. */
   readonly fills?: PartitionState['fills'];
   /** Of spread clusters. */
   readonly shards?: ReadonlyMap<string, number>;
 }
 
-/** The clusters of a partition. */
 export function clusterStatuses(
   partition: number,
   { elections, names, fills, shards }: ElectedHere,
@@ -114,7 +110,7 @@ export function clusterStatuses(
   return statuses;
 }
 
-/** The clusters whose elected replica is silent while others are heard, and pinned, so that nobody takes over; in words. */
+/** Describes the clusters that cannot fail over because their silent replica is pinned. */
 export function silentPins(clusters: readonly ClusterStatus[]): readonly string[] {
   return clusters.flatMap(({ tenant, cluster, elected, replicas }) => {
     if (elected?.pinned !== true) return [];
@@ -125,7 +121,6 @@ export function silentPins(clusters: readonly ClusterStatus[]): readonly string[
   });
 }
 
-/** The shards of a partition. */
 export function shardStatuses(
   partition: number,
   { shards, fills }: Pick<PartitionState, 'shards' | 'fills'>,
@@ -139,7 +134,6 @@ export function shardStatuses(
   }));
 }
 
-/** What is filled in a cluster, or in a shard. */
 function fillStatus(fills: PartitionState['fills'] | undefined, id: string): { readonly fill?: FillStatus } {
   const open = fills?.open(id);
   if (open === undefined) return {};

@@ -19,24 +19,22 @@ import { type DecisionSettings, type DedupTopics, type WorkSettings } from './se
 import { type FollowedShard } from './spread/shard-followers.ts';
 import { electedFrom, readClusters, type StoredClusters } from './spread/stored-clusters.ts';
 
-/** What a partition is taken over with. */
 export interface TakeOverOptions {
   readonly reader: RecordReader;
   readonly claim: Claim;
   readonly topics: DedupTopics;
   readonly settings: WorkSettings;
-  /** What a partition without settings begins with. */
+  /** The initial settings for a partition that has none. */
   readonly configured: OfferedSettings;
-  /** Clusters a tenant has in other partitions. */
+  /** Counts a tenant's clusters in other partitions. */
   readonly clustersElsewhere: (tenant: string, cluster: string) => number;
-  /** Told of a record of ours that cannot be read: it stands for nothing. */
+  /** Receives each unreadable record, which is then skipped. */
   readonly onUnreadable: (topic: string, offset: number, problem: string) => void;
 }
 
 /**
- * Rebuilds the state of a partition as of its committed position: the elections from `clusters` and what was heard
- * since they were written from the headers of `samples`; what was let through from `deduped`. Taking the claim has
- * fenced whoever wrote these before, so reading to the barrier reads everything.
+ * Rebuilds a partition's state as of its committed position. Elections come from `clusters` and the later headers in
+ * `samples`, and the series index comes from `deduped`. The claim has fenced the previous owner, so nothing is missed.
  */
 export async function takeOver(options: TakeOverOptions): Promise<PartitionState> {
   const { reader, claim, topics, settings, onUnreadable } = options;
@@ -56,10 +54,10 @@ export async function takeOver(options: TakeOverOptions): Promise<PartitionState
   const fillSteps = new Map<string, readonly FillStep[]>();
   for (const [id, { tenant, cluster, state, seams: open, ...watched }] of stored) {
     names.set(id, { tenant, cluster });
-    // One that is forgotten is only read to its end.
+    // A forgotten cluster only has its catch-ups left to finish.
     if (state.epoch > 0) elections.restore({ tenant, cluster: id, state });
     if (open.length > 0) seams.set(id, open);
-    // What was open for an epoch that is over is only read to its end.
+    // Fill steps of past epochs are still caught up, but they are not part of the plan.
     const current = watched.fills.filter(({ epoch }) => epoch === state.epoch);
     if (state.kind === 'elected') fills.restore(id, { ...watched, fills: current });
     if (watched.fills.length > 0) fillSteps.set(id, watched.fills);
@@ -128,18 +126,18 @@ function expectKeys(
   }
 }
 
-/** A stretch of `samples` in which a cluster may have been heard since it was written down. */
+/** A range of the input that may hold records newer than a stream's stored state. */
 interface Stretch {
   readonly cluster: string;
-  /** Behind the record for which the cluster was written. */
+  /** The offset after the record at which the state was stored. */
   readonly from: number;
   /** The clock at that record, Unix ms. */
   readonly clockMs: number;
-  /** A record of the cluster from this time on would have been announced (E18) or elected another, Unix ms. */
+  /** Any record of the stream from this time on would have stored its state again, Unix ms. */
   readonly untilMs: number;
 }
 
-/** What is recalled with: behind a change of settings every cluster was written down, so all of it is under the newest. */
+/** A settings change stores every stream, so the whole replay runs under the latest settings. */
 export interface RecollectionOptions extends Pick<TakeOverOptions, 'reader' | 'claim'> {
   readonly decisions: DecisionSettings;
   readonly elections: Pick<ElectionTable, 'recallTime'>;
@@ -147,10 +145,10 @@ export interface RecollectionOptions extends Pick<TakeOverOptions, 'reader' | 'c
 }
 
 /**
- * Shows a record that was judged before to whoever has to remember it.
+ * Applies an already processed record to the restored state.
  *
- * @param clockMs the clock as it stood at the record, Unix ms
- * @param isOpen whether something may have been heard of a cluster since it was written down
+ * @param clockMs the partition's clock at the record, Unix ms
+ * @param isOpen checks whether the record is newer than a stream's stored state
  */
 export type Recaller = (record: LogRecord, clockMs: number, isOpen: (cluster: string) => boolean) => void;
 
@@ -175,11 +173,11 @@ function samplesRecaller({
   };
 }
 
-/** Shows the elections what was heard between the last announcement of each cluster and the committed position. */
+/** Replays the records between each stream's checkpoint and the committed position. */
 export class Recollection {
   readonly #options: RecollectionOptions;
   readonly #stretches: readonly Stretch[];
-  /** Clusters whose stretch has begun. */
+  /** The streams whose range has begun. */
   readonly #open = new Set<string>();
   readonly #isOpen = (cluster: string): boolean => this.#open.has(cluster);
   #at = 0;
@@ -202,7 +200,7 @@ export class Recollection {
     if (last !== undefined) this.#options.elections.recallTime(last.timestampMs);
   }
 
-  /** Reads from an offset on until every stretch that began on the way is over. */
+  /** Reads from an offset until every range that began along the way has ended. */
   async #read(from: number): Promise<void> {
     const { reader, claim } = this.#options;
     const { topic, partition, signal, position } = claim;
@@ -228,15 +226,15 @@ export class Recollection {
   }
 }
 
-/** When a cluster was written down, or a shard: what it was heard of since has to be found again. */
+/** The point at which a stream's state was last stored. */
 export interface LastHeard {
   readonly cluster: string;
-  /** Offset of the record it was written for, and the clock at it, Unix ms. */
+  /** The offset of the record at which it was stored. `atMs` is that record's log time. */
   readonly sourceOffset: number;
   readonly atMs: number;
 }
 
-/** The clusters that somebody is elected in. */
+/** Returns the checkpoints of the clusters that have an elected replica. */
 export function heardOf(stored: ReadonlyMap<string, StoredCluster>): readonly LastHeard[] {
   return Array.from(stored).flatMap(([cluster, { state, sourceOffset }]) =>
     state.kind === 'elected' ? [{ cluster, sourceOffset, atMs: state.heardAtMs }] : [],
@@ -252,7 +250,7 @@ function heardOfShards(stored: StoredClusters['shards']): readonly LastHeard[] {
 function stretchesOf(heard: readonly LastHeard[], { elections, overrides = [] }: DecisionSettings): readonly Stretch[] {
   const { updateTimeoutMs, updateTimeoutJitterMs, failoverTimeoutMs } = elections;
   const timeoutsMs = overrides.map(({ settings }) => settings.failoverTimeoutMs ?? 0);
-  // Under the settings of before, announcements may have been further apart than they are now.
+  // Earlier settings may have spaced announcements further apart.
   const stretchMs = Math.max(updateTimeoutMs + updateTimeoutJitterMs, failoverTimeoutMs, ...timeoutsMs);
   const stretches = heard.map(({ cluster, sourceOffset, atMs }): Stretch => {
     return { cluster, from: sourceOffset + 1, clockMs: atMs, untilMs: atMs + stretchMs };

@@ -4,21 +4,18 @@ import { type OutgoingRecord } from '@tandem/log';
 import { keyText } from './bytes.ts';
 import { Tally } from './ledger/tally.ts';
 
-/** What is committed together: outputs, records of elections, the position; and what is told once it is committed. */
+/** Collects the outputs, cluster states and position that are committed together, and callbacks for afterwards. */
 export class Transaction {
   readonly #outputs: OutgoingRecord[] = [];
   readonly #clusters = new Map<string, OutgoingRecord>();
   readonly #leases = new Map<string, LeaseClaim>();
   readonly #withdrawn = new Set<string>();
   readonly #afterwards: (() => void)[] = [];
-  /** What is counted of its records. */
   readonly tally = new Tally();
-  /** When its first record was taken in, ms on the monotonic clock. */
+  /** The time of its first record on the monotonic clock. */
   readonly openedAtMs: number;
-  /** Records and bytes taken in. */
   inputRecords = 0;
   inputBytes = 0;
-  /** Bytes of the outputs. */
   outputBytes = 0;
   /** Offset of the first record not yet processed. */
   next: number;
@@ -37,22 +34,22 @@ export class Transaction {
     return this.#outputs;
   }
 
-  /** Everything to be written: of each cluster only its last state. */
+  /** All records to write, with only the last state of each cluster. */
   get records(): readonly OutgoingRecord[] {
     return [...this.#outputs, ...this.#clusters.values()];
   }
 
-  /** The leases that have changed, the last of each cluster. */
+  /** The latest changed lease of each cluster. */
   get leases(): Iterable<LeaseClaim> {
     return this.#leases.values();
   }
 
-  /** The clusters whose leases are kept no longer. */
+  /** The clusters whose leases are no longer renewed. */
   get withdrawn(): Iterable<string> {
     return this.#withdrawn;
   }
 
-  /** Whether nothing was taken in or counted, nothing is to be written and nothing to be told. */
+  /** Whether it has no input, output, counts or callbacks. */
   get isEmpty(): boolean {
     const isSilent = this.#outputs.length === 0 && this.#afterwards.length === 0;
     return this.inputRecords === 0 && isSilent && this.tally.isEmpty;
@@ -63,7 +60,7 @@ export class Transaction {
     this.outputBytes += record.value?.length ?? 0;
   }
 
-  /** Writes the state of a cluster, in place of an earlier one of this transaction. */
+  /** Writes a cluster's state, replacing any earlier state in this transaction. */
   writeCluster(record: OutgoingRecord): void {
     this.#clusters.set(keyText(record.key), record);
   }
@@ -73,13 +70,13 @@ export class Transaction {
     this.#leases.set(lease.cluster, lease);
   }
 
-  /** Nobody is elected in a cluster any more: its lease is left to expire. */
+  /** Lets the lease of a vacant cluster expire. */
   withdraw(cluster: string): void {
     this.#leases.delete(cluster);
     this.#withdrawn.add(cluster);
   }
 
-  /** Is called when the transaction is committed, and never otherwise. */
+  /** Registers a callback that runs only if the transaction commits. */
   afterwards(tell: () => void): void {
     this.#afterwards.push(tell);
   }

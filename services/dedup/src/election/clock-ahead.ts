@@ -3,21 +3,20 @@ import { failoverTimeoutMs } from './failover-timeout.ts';
 import { scoresOf } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
 
-/** A stamp that lies more than this after its arrival is far ahead: the clock that made it is wrong. */
+/** A timestamp more than this after its arrival is "far ahead", which means that its clock is wrong. */
 export const FAR_AHEAD_MS = 30_000;
-/** Stamps no further ahead than this come from a clock that is right. The gap to the other bound avoids flapping. */
+/** A clock that is at most this far ahead is correct. The gap between the two bounds avoids flapping. */
 export const ON_TIME_MS = 10_000;
 const MOST_LAG_MS = 30_000;
 
-/** Whether a stamp lies far ahead of the time at which it arrived. */
 export function isFarAhead(timestampMs: number | undefined, arrivedAtMs: number): boolean {
   return timestampMs !== undefined && timestampMs > arrivedAtMs + FAR_AHEAD_MS;
 }
 
 /**
- * Finds the standby that takes over at a record of the elected replica that is stamped far ahead. The record must not go
- * on: a store that has it refuses everything older. Where all replicas are ahead, the log's clock or a target's may be
- * the wrong one, and nobody takes over.
+ * Finds the standby that takes over when the elected replica sends timestamps far ahead. That record must not be
+ * emitted, because a store that has it rejects everything older. If all replicas are ahead, the log's or a target's
+ * clock may be at fault, so no standby takes over.
  */
 export function standbyWithRightClock(
   state: ElectedState,

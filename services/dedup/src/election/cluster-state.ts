@@ -10,7 +10,6 @@ import {
 import { COMPARED_WITHIN_MS, scoresOf } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
 
-/** What is remembered of a replica of a cluster. */
 export interface ReplicaSight {
   readonly replica: string;
   /** Log time of its newest record, Unix ms. */
@@ -23,7 +22,7 @@ export interface ReplicaSight {
 /** A cluster with an elected replica. */
 export interface ElectedState {
   readonly kind: 'elected';
-  /** Number of the election: 1 for the first, one more with each. */
+  /** The election number, which starts at 1 and grows with each election. */
   readonly epoch: number;
   readonly replica: string;
   /** Log time of the election, Unix ms. */
@@ -32,45 +31,45 @@ export interface ElectedState {
   readonly receivedAtMs: number;
   /** Log time of the newest record of any of its replicas, Unix ms. */
   readonly heardAtMs: number;
-  /** How long the elected replica has been silent while others were heard, ms: see SPEC.md, "Silence". */
+  /** The time the elected replica has been silent while others were sending (SPEC.md, "Silence"). */
   readonly silentMs: number;
-  /** Time in which somebody was heard, ms: of a pause of all no more than {@link LONGEST_ACTIVE_PAUSE_MS} counts. */
+  /** The time during which any replica was sending. A pause counts for {@link LONGEST_ACTIVE_PAUSE_MS} at most. */
   readonly activeMs: number;
-  /** Log time of the newest election by score or by an operator, Unix ms; `null`: there was none. */
+  /** Log time of the last handover by score or by an operator, Unix ms, or `null` if there was none. */
   readonly handedOverAtMs: number | null;
-  /** An operator has pinned the replica: nobody else is elected until it is released. */
+  /** An operator has pinned the replica, so no other is elected until it is released. */
   readonly pinned: boolean;
-  /** When the state was last announced, Unix ms: at most update timeout and jitter behind what was heard. */
+  /** Log time of the last announcement, Unix ms. It lags by at most the update timeout plus jitter. */
   readonly announcedAtMs: number;
-  /** Where its interval begins in sample time, Unix ms; `null`: at the beginning of time (epoch 1). */
+  /** The start of the epoch in sample time, Unix ms. It is `null` for the first epoch, which has no lower bound. */
   readonly fromTimestampMs: number | null;
-  /** Replicas heard, in no order that means anything. */
+  /** The known replicas, in no particular order. */
   readonly replicas: readonly ReplicaSight[];
 }
 
-/** A cluster that fell silent and gave its place up. Its epoch is kept, so that none is ever used twice. */
+/** A cluster that went idle and released its slot. Its epoch is kept so that no epoch is reused. */
 export interface VacantState {
   readonly kind: 'vacant';
   readonly epoch: number;
-  /** Log time of the newest record of any of its replicas while somebody was elected, Unix ms; 0: so long ago that nobody knows. */
+  /** Log time of the last record before the cluster became vacant, Unix ms, or 0 if unknown. */
   readonly heardAtMs: number;
   readonly fromTimestampMs: number | null;
 }
 
-/** What is known of a cluster; `undefined` stands for a cluster never heard of. */
+/** Functions that take a state use `undefined` for an unknown cluster. */
 export type ClusterState = ElectedState | VacantState;
 
-/** A record of a replica, as far as it is remembered. */
+/** The fields of a record that update its replica's state. */
 export interface Sighting extends HealthRecord {
   readonly replica: string;
 }
 
-/** Of a pause in which no replica was heard, no more than this counts as a gap between the records of one, ms. */
+/** A pause of all replicas counts for at most this much of a gap between one replica's records. */
 export const LONGEST_ACTIVE_PAUSE_MS = 15_000;
 
 /**
- * An elected state after a record was heard, as far as nothing is decided by it; `undefined` where the cluster has no
- * place for its replica. A function of the state stored and of the records since (E8): nothing else is looked at.
+ * Updates the state with a record without deciding anything. Returns `undefined` if the cluster has no slot for the
+ * replica. The result depends only on the stored state and the records since, so a new owner can rebuild it.
  */
 export function heard(state: ElectedState, record: Sighting, settings: ElectionSettings): ElectedState | undefined {
   const { timestampMs, replica } = record;
@@ -98,12 +97,10 @@ export function heard(state: ElectedState, record: Sighting, settings: ElectionS
   };
 }
 
-/** The sight of a replica after its first record. */
 export function firstSight(record: Sighting, activeMs: number): ReplicaSight {
   return merge(undefined, { activeMs, ...record });
 }
 
-/** The sight of a replica of a cluster. */
 export function sightOf({ replicas }: Pick<ElectedState, 'replicas'>, replica: string): ReplicaSight | undefined {
   return replicas.find((sight) => sight.replica === replica);
 }
@@ -112,7 +109,7 @@ function pauseBefore({ heardAtMs }: ElectedState, timestampMs: number): number {
   return Math.max(0, timestampMs - heardAtMs);
 }
 
-/** Closes the windows of all replicas, and counts who does better than the elected one. */
+/** Closes every replica's window and counts for how long each has outscored the elected replica. */
 function evaluate(state: ElectedState, { handover }: ElectionSettings): readonly ReplicaSight[] {
   const replicas = state.replicas.map((sight) => ({
     ...sight,
@@ -131,9 +128,9 @@ function evaluate(state: ElectedState, { handover }: ElectionSettings): readonly
 type ActiveSighting = Sighting & { readonly activeMs: number };
 
 /**
- * The replicas after a record; `undefined` where there is no place for another one. Whoever was silent for the longest
- * time gives its own up, if that was the failover timeout; to an elected one that was never heard, because an operator named it,
- * whatever it was.
+ * Returns the replicas after a record, or `undefined` if there is no slot for a new replica. The longest-silent
+ * standby loses its slot once it has been silent for the failover timeout. It loses it at once to an unseen replica
+ * that an operator has elected.
  */
 function sighted(
   state: ElectedState,
@@ -144,7 +141,7 @@ function sighted(
   const index = replicas.findIndex(({ replica }) => replica === record.replica);
   if (index >= 0) return replicas.with(index, merge(replicas[index], record));
   const sight = merge(undefined, record);
-  // The elected replica keeps its place, unless there is only one: it could never be succeeded then.
+  // The elected replica keeps its slot unless that is the only one, in which case it could never be replaced.
   const standbys = replicas.filter(({ replica }) => replica !== elected || settings.maxReplicas === 1);
   const excess = replicas.length + 1 - settings.maxReplicas;
   if (excess <= 0) return [...replicas, sight];

@@ -14,76 +14,73 @@ import { type ScoreDetail } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
 import { newestSampleMs, successionOf } from './succession.ts';
 
-/** A record of a pair, as far as elections look at it. */
+/** The fields of a record that an election uses. */
 export interface RecordInput extends Sighting {
   readonly kind: 'record';
-  /** Name of the cluster, tenant included; spreads jitter and nothing else. */
+  /** The cluster id, which includes the tenant. It only seeds the jitter. */
   readonly cluster: string;
-  /** Counts the clusters its tenant has now, this one left out. Only asked when it would be one more. */
+  /** Counts the tenant's other clusters. It is called only when this cluster needs a slot. */
   readonly tenantClusters: () => number;
-  /** The highest epoch of the clusters its partition has forgotten: this one may be of them. 0: none was forgotten. */
+  /** The highest epoch among the partition's forgotten clusters, which may include this one, or 0. */
   readonly forgottenEpoch: number;
 }
 
-/** The log clock passed a mark at which silent clusters are looked for. */
+/** A periodic check for idle clusters, driven by log time. */
 export interface SweepInput {
   readonly kind: 'sweep';
   readonly timestampMs: number;
 }
 
-/** What an operator may want of a cluster. */
 export type OperatorCommand =
-  /** Another replica is to be elected now. */
+  /** Elects the replica now. */
   | { readonly kind: 'failover'; readonly replica: string }
-  /** A replica is to be elected and to stay so, whatever happens. */
+  /** Elects the replica and keeps it elected regardless of its health. */
   | { readonly kind: 'pin'; readonly replica: string }
-  /** The rules decide again. */
+  /** Removes the pin. */
   | { readonly kind: 'release' };
 
-/** What can happen to a cluster. */
 export type ElectionInput = RecordInput | SweepInput;
 
-/** Why a record goes on or does not; the same words in metrics, logs and the elections topic. */
+/** Metrics, logs and the `elections` topic use these reasons verbatim. */
 export type AcceptReason = 'elected' | 'first-seen' | 'failover' | 'score';
 export type DropReason = 'standby' | 'too-many-clusters' | 'too-many-replicas' | 'no-samples';
-/** What came of an operator's command; the same words in the commands topic. */
+/** The `commands` topic stores these outcomes verbatim. */
 export type CommandOutcome =
   | 'elected'
   | 'pinned'
   | 'released'
-  /** It is as was wanted already. */
+  /** The cluster was already in the requested state. */
   | 'unchanged'
-  /** Refused: the cluster has nobody elected. */
+  /** The command was rejected because the cluster has no elected replica. */
   | 'no-cluster'
-  /** Refused: another replica is pinned, and has to be released first. */
+  /** The command was rejected because another replica is pinned. */
   | 'other-pinned';
 
-/** An election: opens the interval of its epoch in sample time and thereby ends the one before. */
+/** An election starts a new epoch's interval in sample time and ends the previous one. */
 export interface Election {
   readonly epoch: number;
   readonly replica: string;
   readonly reason: Exclude<AcceptReason, 'elected'> | 'lost-scrapes' | 'operator';
-  /** What the replica before is worse in, where the reason is `score`. */
+  /** The previous replica's main weakness, if the reason is `score`. */
   readonly detail?: ScoreDetail;
   /** Log time, Unix ms. */
   readonly electedAtMs: number;
   /** See {@link ElectedState.fromTimestampMs}. */
   readonly fromTimestampMs: number | null;
-  /** Who was elected until now, when it was last heard (log time) and its newest sample, Unix ms; absent: it sent none. */
+  /** The previous replica, the log time of its last record and its newest sample if any, Unix ms. */
   readonly previous?: { readonly replica: string; readonly receivedAtMs: number; readonly highTimestampMs?: number };
 }
 
-/** What is to be written down because of a decision. */
+/** The change that the caller must store after a decision. */
 export type ElectionEffect =
   | { readonly kind: 'elect'; readonly election: Election }
   /** The state is due for another announcement. */
   | { readonly kind: 'announce' }
-  /** The cluster's place is free. */
+  /** The cluster has released its slot. */
   | { readonly kind: 'vacate' }
-  /** Nothing is to be known of the cluster any more. */
+  /** The cluster's state must be deleted. */
   | { readonly kind: 'forget' };
 
-/** What came of an input. */
 export type Decision =
   | {
       readonly verdict: 'accept';
@@ -95,7 +92,7 @@ export type Decision =
       readonly verdict: 'drop';
       readonly reason: DropReason;
       readonly state: ClusterState | undefined;
-      /** An election too: of the standby that has what the elected replica has lost. */
+      /** A dropped record can also cause an election, when it shows that the elected replica is faulty. */
       readonly effect?: ElectionEffect;
     }
   | {
@@ -105,7 +102,7 @@ export type Decision =
       readonly effect?: ElectionEffect;
     };
 
-/** The rules of SPEC.md: a function of its arguments, of nothing else. */
+/** Applies the election rules of SPEC.md to one input. The function is pure. */
 export function decide(state: ClusterState | undefined, input: ElectionInput, settings: ElectionSettings): Decision {
   if (input.kind === 'sweep') return sweep(state, input.timestampMs, settings);
   if (state?.kind !== 'elected') return firstSeen(state, input, settings);
@@ -116,7 +113,7 @@ export function decide(state: ClusterState | undefined, input: ElectionInput, se
     : ofStandby({ state, next }, input, settings);
 }
 
-/** A state before a record was heard, and after. */
+/** The state before and after a record. */
 interface Hearing {
   readonly state: ElectedState;
   readonly next: ElectedState;
@@ -137,7 +134,7 @@ function ofStandby({ state, next }: Hearing, input: RecordInput, settings: Elect
     : { verdict: 'accept', reason: succession.reason, ...elect(next, input, succession) };
 }
 
-/** The state after a record that elects nobody, announced where that is due. */
+/** Returns the state after a record that causes no election, with an announcement if one is due. */
 function announced(
   { state, next }: Hearing,
   input: RecordInput,
@@ -147,7 +144,6 @@ function announced(
   return { state: { ...next, announcedAtMs: input.timestampMs }, effect: { kind: 'announce' } };
 }
 
-/** What came of an operator's command. */
 export interface Obedience {
   readonly outcome: CommandOutcome;
   readonly state: ClusterState | undefined;
@@ -155,8 +151,8 @@ export interface Obedience {
 }
 
 /**
- * Does what an operator wants, where the cluster has somebody elected: times nobody out, asks for no samples, and looks at
- * nothing but its arguments, as {@link decide}.
+ * Applies an operator's command to a cluster that has an elected replica. It ignores timeouts, needs no samples and is
+ * pure like {@link decide}.
  *
  * @param timestampMs log time of the command, Unix ms
  */
@@ -206,11 +202,10 @@ function isDue(state: ElectedState, input: RecordInput, settings: ElectionSettin
   return input.timestampMs - state.announcedAtMs >= dueMs;
 }
 
-/** Who is to be elected, from when on. */
 type Candidate = Pick<RecordInput, 'replica' | 'timestampMs' | 'minTimestampMs' | 'maxTimestampMs'> &
   Partial<Pick<RecordInput, 'forgottenEpoch'>>;
 
-/** @param state as it is with the candidate heard */
+/** @param state the state that already includes the candidate's record */
 function elect(
   state: ClusterState | undefined,
   input: Candidate,
@@ -241,7 +236,7 @@ function elect(
   return { state: next, effect: { kind: 'elect', election } };
 }
 
-/** Elects a standby at a record of the elected replica. That record, which shows what is wrong, goes no further. */
+/** Elects a standby because of a record of the elected replica, and drops that record. */
 function handOver(
   { state, next }: Hearing,
   { replica }: ReplicaSight,
@@ -258,14 +253,14 @@ function handOver(
   return { verdict: 'drop', reason: 'standby', state: { ...after, ...continuing(next), handedOverAtMs }, effect };
 }
 
-/** What an election carries on. */
+/** The fields that survive an election. */
 type Carried = Pick<ElectedState, 'activeMs' | 'handedOverAtMs' | 'replicas'>;
 
 function beginning(input: Candidate): Carried {
   return { activeMs: 0, handedOverAtMs: null, replicas: [firstSight(input, 0)] };
 }
 
-/** Whoever did better than the one before has yet to do better than the new one. */
+/** Resets the score streaks, because standbys now have to outscore the new replica. */
 function continuing({ activeMs, handedOverAtMs, replicas }: ElectedState): Carried {
   return { activeMs, handedOverAtMs, replicas: replicas.map(uncompared) };
 }
@@ -280,7 +275,7 @@ function uncompared(sight: ReplicaSight): ReplicaSight {
   return sight.health.better === 0 ? sight : { ...sight, health: { ...sight.health, better: 0 } };
 }
 
-/** Intervals tile: the first begins with time itself, each later one at its first sample, never before its forerunner. */
+/** The first interval has no lower bound. Each later one starts at its first sample, but never before the previous. */
 function intervalStart(state: ClusterState | undefined, input: Candidate): number | null {
   if (state === undefined || input.minTimestampMs === undefined) return null;
   return Math.max(state.fromTimestampMs ?? -Infinity, input.minTimestampMs);

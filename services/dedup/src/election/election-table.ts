@@ -3,48 +3,45 @@ import { decide, obey, type Decision, type Obedience, type OperatorCommand, type
 import { failoverTimeoutMs } from './failover-timeout.ts';
 import { settingsResolver, type ElectionOverride, type ElectionSettings } from './settings.ts';
 
-/** Silent clusters are looked for whenever the log clock passes a multiple of this, ms. */
+/** Idle clusters are swept whenever log time passes a multiple of this. */
 export const SWEEP_INTERVAL_MS = 60_000;
 
-/** A record as the table judges it: see {@link RecordInput}. */
+/** The input of {@link ElectionTable.judge}. */
 export type JudgedRecord = Omit<RecordInput, 'kind' | 'tenantClusters' | 'forgottenEpoch'> & {
   readonly tenant: string;
 };
 
-/** A cluster and what is known of it. */
 export interface ClusterEntry {
   readonly tenant: string;
-  /** Name of the cluster, tenant included. */
+  /** The cluster id, which includes the tenant. */
   readonly cluster: string;
   readonly state: ClusterState;
 }
 
-/** A cluster that gave its place up, and the replica that was elected in it. */
+/** A cluster that released its slot, with its last elected replica. */
 export interface VacatedCluster extends ClusterEntry {
   readonly kind: 'vacated';
   readonly state: VacantState;
   readonly replica: string;
 }
 
-/** A cluster that was vacant for so long that it is known no more. */
+/** A cluster that was deleted after being vacant for too long. */
 export interface ForgottenCluster extends Pick<ClusterEntry, 'tenant' | 'cluster'> {
   readonly kind: 'forgotten';
   readonly epoch: number;
 }
 
-/** What the table is given beside the settings. */
 export interface ElectionTableOptions {
-  /** Clusters a tenant has in other partitions, or that are ahead of this one in the queue for a place. Default: none. */
+  /** Counts the tenant's clusters in other partitions and the reservations ahead of this one. Default: 0. */
   readonly clustersElsewhere?: (tenant: string, cluster: string) => number;
-  /** Settings of some clusters in place of the general ones. Default: none. */
   readonly overrides?: readonly ElectionOverride[];
-  /** The highest epoch of the clusters that were forgotten before. Default: none was. */
+  /** The highest epoch among previously forgotten clusters. Default: 0. */
   readonly forgottenEpoch?: number;
 }
 
 /**
- * The elections of one partition: its clock, its clusters, their number per tenant. It changes with the records it is
- * shown, in their order, and with nothing else.
+ * Holds one partition's clock, its clusters and their number per tenant. Its state depends only on the records it is
+ * given and their order.
  */
 export class ElectionTable {
   #settings: ElectionSettings;
@@ -62,7 +59,7 @@ export class ElectionTable {
     this.#forgottenEpoch = options.forgottenEpoch ?? 0;
   }
 
-  /** Judges by other settings from the next record on; what is known of clusters stays. */
+  /** Applies new settings from the next record on, keeping the clusters' state. */
   configure(settings: ElectionSettings, overrides: readonly ElectionOverride[] = []): void {
     this.#settings = settings;
     this.#settingsOf = settingsResolver(settings, overrides);
@@ -73,17 +70,16 @@ export class ElectionTable {
     return this.#nowMs;
   }
 
-  /** The highest epoch of the clusters that were forgotten; 0: none was. Whoever comes is elected with a later one (E30). */
+  /** The highest epoch among forgotten clusters, or 0. New clusters start above it, so no epoch is reused. */
   get forgottenEpoch(): number {
     return this.#forgottenEpoch;
   }
 
-  /** What is known of a cluster. */
   get(cluster: string): ClusterState | undefined {
     return this.#entries.get(cluster)?.state;
   }
 
-  /** How long the elected replica of a cluster may be silent now, ms (see {@link failoverTimeoutMs}); `null` where nobody is. */
+  /** Returns the cluster's current failover timeout, or `null` if it is vacant. */
   failoverTimeoutMs({ tenant, cluster, state }: ClusterEntry): number | null {
     return state.kind === 'elected' ? failoverTimeoutMs(state, this.#settingsOf(tenant, cluster)) : null;
   }
@@ -93,12 +89,12 @@ export class ElectionTable {
     return this.#entries.values();
   }
 
-  /** Clusters of a tenant that take a place here. */
+  /** Counts the slots that a tenant's clusters take in this partition. */
   occupied(tenant: string): number {
     return this.#occupied.get(tenant) ?? 0;
   }
 
-  /** Puts a cluster in as it was written down. */
+  /** Adds a cluster from its stored state. */
   restore(entry: ClusterEntry): void {
     this.#put(entry);
     if (entry.state.kind === 'elected') this.#nowMs = Math.max(this.#nowMs, entry.state.heardAtMs);
@@ -109,10 +105,7 @@ export class ElectionTable {
     this.#nowMs = Math.max(this.#nowMs, timestampMs);
   }
 
-  /**
-   * Shows a record that was judged before, with the clock as it stood at it: what was heard is remembered, nothing is
-   * decided.
-   */
+  /** Replays an already processed record at its original log time. It updates the state but decides nothing. */
   recall(record: JudgedRecord): void {
     this.recallTime(record.timestampMs);
     const entry = this.#entries.get(record.cluster);
@@ -121,7 +114,7 @@ export class ElectionTable {
     if (state !== undefined) this.#put({ ...entry, state });
   }
 
-  /** Moves the clock to the append time of the next record; the clusters that gave their place up by it, or are forgotten. */
+  /** Moves the clock to the next record's append time. Returns the clusters that became vacant or were forgotten. */
   advance(timestampMs: number): readonly (VacatedCluster | ForgottenCluster)[] {
     const beforeMs = this.#nowMs;
     this.#nowMs = Math.max(beforeMs, timestampMs);
@@ -129,7 +122,7 @@ export class ElectionTable {
     return beforeMs !== -Infinity && mark(this.#nowMs) > mark(beforeMs) ? this.#sweep() : [];
   }
 
-  /** Judges a record of a pair at the clock, to which `advance` has moved it. */
+  /** Accepts or drops a replica's record. Call `advance` first. */
   judge(record: JudgedRecord): Decision {
     const entry = this.#entries.get(record.cluster);
     const decision = decide(entry?.state, this.#inputOf(record), this.#settingsOf(record.tenant, record.cluster));
@@ -139,7 +132,7 @@ export class ElectionTable {
     return decision;
   }
 
-  /** Whether judging this record now would take one of a limited number of places. */
+  /** Checks whether judging this record would take one of a limited number of slots. */
   wouldTakePlace(record: JudgedRecord): boolean {
     if (this.get(record.cluster)?.kind === 'elected' || record.minTimestampMs === undefined) return false;
     const { maxClusters } = this.#settingsOf(record.tenant, record.cluster);
@@ -168,7 +161,7 @@ export class ElectionTable {
     };
   }
 
-  /** Obeys an operator's command at the clock, to which `advance` has moved it. */
+  /** Applies an operator's command. Call `advance` first. */
   obey(name: { readonly tenant: string; readonly cluster: string }, command: OperatorCommand): Obedience {
     const obedience = obey(this.#entries.get(name.cluster)?.state, command, this.#nowMs);
     if (obedience.state !== undefined) this.#put({ ...name, state: obedience.state });
@@ -212,7 +205,6 @@ export class ElectionTable {
   }
 }
 
-/** The times of its samples, as far as there are any. */
 function spanOf({
   minTimestampMs,
   maxTimestampMs,

@@ -2,12 +2,12 @@ import { type ElectedState } from './cluster-state.ts';
 import { cadenceOf } from './replica-health.ts';
 import { type ElectionSettings } from './settings.ts';
 
-/** A replica may be silent for so many of its longest usual gaps. */
+/** The learned timeout is this multiple of the replica's longest usual gap. */
 const GAPS = 2;
 
 /**
- * How long the elected replica may be silent before another one is elected, ms: as it was chosen, or, where it is to be
- * learned, twice the longest usual gap between its records, within the bounds; as chosen until enough was seen.
+ * Returns how long the elected replica may be silent. A learned timeout is twice the longest usual gap between its
+ * records, within the bounds. The configured value applies until enough gaps were seen.
  */
 export function failoverTimeoutMs(
   { replicas, replica: elected }: Pick<ElectedState, 'replica' | 'replicas'>,
@@ -20,7 +20,7 @@ export function failoverTimeoutMs(
   return Math.min(Math.max(wantedMs, learned.leastMs), learned.mostMs);
 }
 
-/** Of a pause in which no replica of a cluster was heard, no more than this counts as silence of the elected one, ms. */
+/** Returns how much of a pause of all replicas counts as silence of the elected replica. */
 export function longestPauseMs(state: Pick<ElectedState, 'replica' | 'replicas'>, settings: ElectionSettings): number {
   return Math.floor(failoverTimeoutMs(state, settings) / 2);
 }

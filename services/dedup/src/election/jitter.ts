@@ -1,7 +1,4 @@
-/**
- * What is added to the update timeout of a cluster in an epoch, ms in [-max, max]: spread over clusters by a hash
- * (FNV-1a), the same at every replay.
- */
+/** Returns the jitter for a cluster's update timeout, in [-max, max]. It is an FNV-1a hash, so replays agree. */
 export function jitterMs(cluster: string, epoch: number, maxMs: number): number {
   let hash = 0x811c9dc5 ^ epoch;
   for (let i = 0; i < cluster.length; i++) hash = Math.imul(hash ^ cluster.charCodeAt(i), 0x01000193);

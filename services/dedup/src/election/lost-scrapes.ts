@@ -3,17 +3,17 @@ import { lagOf, newestStepOf, NO_HEALTH, stepTo, usualStepOf } from './replica-h
 import { scoresOf } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
 
-/** A step of the elected replica's samples is a hole from so many of its widest usual ones on, */
+/** A step between samples is a hole if it is at least this multiple of the widest usual step. */
 const USUAL_STEPS = 1.5;
-/** and from so much on, ms: below it nothing but a beat that is off can be meant. */
+/** Shorter steps are only scrape jitter. */
 const LEAST_HOLE_MS = 1500;
 
 /**
- * Who is to succeed an elected replica that was away for less than the failover timeout and has lost scrapes meanwhile (it
- * was restarted, say): a standby that has samples of that time and does not do worse, the one whose samples are closest to
- * the log where there are several; `undefined`: nothing is lost, or nobody has it (SPEC.md, "Lost scrapes").
+ * Finds a successor for an elected replica that lost scrapes in an outage shorter than the failover timeout, such as a
+ * restart. The standby must have samples for that time and must not score worse. Among several, the one with the least
+ * lag wins (SPEC.md, "Lost scrapes").
  *
- * @param state as it is before this record of the elected replica is heard, and `next` after
+ * @param state the state before the elected replica's record, with `next` the state after it
  */
 export function coveringStandby(
   { state, next }: { readonly state: ElectedState; readonly next: ElectedState },
@@ -23,7 +23,7 @@ export function coveringStandby(
   const highMs = sightOf(state, state.replica)?.highTimestampMs;
   if (!handover.enabled || state.pinned || highMs === undefined) return undefined;
   const holeMs = stepTo(record, highMs);
-  // Nearly all records: what is usual need not be found out for them.
+  // Nearly all records return here, which avoids computing the usual step.
   if (holeMs < LEAST_HOLE_MS) return undefined;
   const usualMs = usualStepOf(sightOf(next, state.replica)?.health ?? NO_HEALTH);
   if (usualMs === undefined || holeMs < leastHoleMs(usualMs)) return undefined;
@@ -33,7 +33,7 @@ export function coveringStandby(
     .reduce<ReplicaSight | undefined>(closer, undefined);
 }
 
-/** The standbys heard since the elected replica that do not do worse than it by the margin. */
+/** Returns the standbys seen since the elected replica's last record that do not trail its score by the margin. */
 function healthyStandbys(state: ElectedState, margin: number): readonly ReplicaSight[] {
   const scores = scoresOf(state.replicas, state.heardAtMs);
   const scoreOf = (replica: string): number => scores.get(replica)?.score ?? 0;
@@ -43,14 +43,14 @@ function healthyStandbys(state: ElectedState, margin: number): readonly ReplicaS
     .filter(({ replica }) => scoreOf(replica) > leastScore);
 }
 
-/** From which step on there is a hole, ms. */
+/** Returns the smallest step that counts as a hole. */
 export function leastHoleMs(usualMs: number): number {
   return Math.max(LEAST_HOLE_MS, USUAL_STEPS * usualMs);
 }
 
 /**
- * Whether a standby has samples in a hole: by its stamps, less what its clock is ahead. One with a hole of its own, or whose
- * samples have become as far apart, has no more of them: the scrape interval of both was widened.
+ * Checks whether a standby has samples in a hole, after correcting for its clock. It has none if it has a hole itself,
+ * or if its steps grew equally because the scrape interval was raised on both replicas.
  */
 function covers(
   { highTimestampMs = -Infinity, health }: ReplicaSight,
@@ -62,7 +62,7 @@ function covers(
   return isRegular && highTimestampMs - aheadMs >= fromMs;
 }
 
-/** The one whose samples are closest to the log, either way; of the same the first by name. */
+/** Picks the replica with the smaller absolute lag. Ties go by name. */
 function closer(best: ReplicaSight | undefined, next: ReplicaSight): ReplicaSight {
   if (best === undefined) return next;
   const nearer = distanceOf(best) - distanceOf(next);

@@ -1,4 +1,4 @@
-/** What a request that is sent again has in common with the first one. */
+/** The fields that a retried request shares with the original. */
 export interface DigestedRecord {
   readonly minTimestampMs?: number;
   readonly maxTimestampMs?: number;
@@ -6,22 +6,21 @@ export interface DigestedRecord {
   readonly sizeBytes?: number;
 }
 
-/** Digests remembered per replica: a shard sends again before it sends on, and a queue has 50 shards at most by default. */
+/** A remote-write sender retries before it continues, and by default has at most 50 requests in flight. */
 const MAX_DIGESTS = 64;
 
-/** Whether a record is one of the remembered ones again. */
 export function isRepeat(digests: readonly number[], record: DigestedRecord): boolean {
   return digests.includes(digestOf(record));
 }
 
-/** The digests with that of a record, the oldest forgotten. */
+/** Appends a record's digest and evicts the oldest. */
 export function remembered(digests: readonly number[], record: DigestedRecord): readonly number[] {
   const kept = digests.slice(Math.max(0, digests.length - MAX_DIGESTS + 1));
   kept.push(digestOf(record));
   return kept;
 }
 
-/** 32 bits of span, samples and size (FNV-1a over their words). */
+/** Hashes the time span, sample count and size to 32 bits with FNV-1a. */
 export function digestOf({
   minTimestampMs = 0,
   maxTimestampMs = 0,

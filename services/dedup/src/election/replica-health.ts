@@ -1,76 +1,75 @@
 import { isRepeat, remembered } from './record-digest.ts';
 
-/** What a record says about how its sender does. All of it is in its headers, its size and its append time. */
+/** The health signals of a record. They all come from its headers, size and append time. */
 export interface HealthRecord {
   /** Log append time, Unix ms. */
   readonly timestampMs: number;
   /** Its oldest and newest sample, Unix ms; both absent when it has none. */
   readonly minTimestampMs?: number;
   readonly maxTimestampMs?: number;
-  /** Samples in the body. Default: 0, which says nothing of completeness. */
+  /** The number of samples. The default of 0 does not affect completeness. */
   readonly samples?: number;
-  /** Size of the body, bytes: tells a request that is sent again from another one with as many samples. Default: 0. */
+  /** The body size, which distinguishes a retry from another request with as many samples. Default: 0. */
   readonly sizeBytes?: number;
-  /** Samples of `up` in the body, and those of them that are 0. Default: 0, which says nothing of targets. */
+  /** The number of `up` samples, and how many of them are 0. The default of 0 does not affect the score. */
   readonly upSamples?: number;
   readonly downSamples?: number;
 }
 
 /**
- * How well a replica does, as far as its records tell: folded record by record in log time, closed window by window
- * (SPEC.md, "Health and score"). It is stored as it stands; times are ms.
+ * A replica's health statistics, updated per record and closed per window of log time (SPEC.md, "Health and score").
+ * The object is stored as is.
  */
 export interface ReplicaHealth {
-  /** Least distance from a newest sample to its append time in the window closed last; negative: stamped ahead. */
+  /** The least delay from newest sample to append time in the last closed window. It is negative for a fast clock. */
   readonly lagMs: number | null;
-  /** The same of the window that is open. */
+  /** The same delay in the open window. */
   readonly openLagMs: number | null;
-  /** Samples, and how far the newest of them advanced meanwhile, both decayed. */
+  /** The decayed sample count and the decayed sample time that it covers. */
   readonly weighedSamples: number;
   readonly weighedSpanMs: number;
-  /** Newest sample when samples were weighed last, Unix ms, and samples since. */
+  /** The newest sample at the last weighing, Unix ms, and the number of samples since. */
   readonly weighedToMs: number | null;
   readonly openSamples: number;
-  /** Samples of `up`, and those of them that were 0, decayed. */
+  /** The decayed counts of all `up` samples and of the ones that were 0. */
   readonly upSamples: number;
   readonly downSamples: number;
   /** The longest gap between its records in each of the last windows in which one ended, newest last. */
   readonly gapsMs: readonly number[];
-  /** The same of the window that is open; 0: none has ended. */
+  /** The longest gap in the open window, or 0. */
   readonly openGapMs: number;
   /** The widest step from its newest sample to a later record's oldest in each of the last windows with one, newest last. */
   readonly stepsMs: readonly number[];
-  /** The same of the window that is open; 0: there was none. */
+  /** The widest step in the open window, or 0. */
   readonly openStepMs: number;
-  /** How active the cluster had been when it was heard last, ms: see `ElectedState.activeMs`. */
+  /** The value of `ElectedState.activeMs` at the replica's last record. */
   readonly heardActiveMs: number;
-  /** Digests of its newest records: a request that is sent again says nothing new. */
+  /** Digests of its latest records, which identify retries. */
   readonly digests: readonly number[];
-  /** Evaluations in a row in which it did better than the elected replica by the margin. */
+  /** The number of consecutive evaluations in which it outscored the elected replica by the margin. */
   readonly better: number;
 }
 
-/** Windows are closed at multiples of this of log time, by the first record of the cluster past it, ms. */
+/** A cluster's first record after each multiple of this log time closes a window. */
 export const EVALUATION_INTERVAL_MS = 15_000;
-/** Samples are counted over about so much sample time: far longer than any scrape interval. */
+/** Samples are averaged over about this much sample time, which is far longer than any scrape interval. */
 const WEIGHED_SPAN_MS = 600_000;
-/** A longer advance is a hole: it was away, and nothing is known of the samples in between. */
+/** A longer advance is an outage and is left out of the average. */
 const HOLE_MS = 300_000;
-/** Below this nothing is said of how many samples there are. */
+/** The sample rate is unknown until it covers this much time. */
 const ENOUGH_SPAN_MS = 360_000;
-/** What is left of the count of targets after each window in which there were any. */
+/** The decay factor for the `up` counts, applied after each window with samples. */
 const TARGETS_KEPT = 0.9;
-/** Windows whose longest gaps and steps are remembered, */
+/** The number of windows whose longest gap and step are kept. */
 export const MAX_WINDOWS = 20;
-/** and how many of them say something. */
+/** The number of windows needed to estimate the usual gap or step. */
 const ENOUGH_GAPS = 8;
 
-/** The window a log time is in, Unix ms. */
 export function windowOf(timestampMs: number): number {
   return Math.floor(timestampMs / EVALUATION_INTERVAL_MS);
 }
 
-/** Of a replica nothing was heard of. */
+/** The health of a replica that has not been seen yet. */
 export const NO_HEALTH: ReplicaHealth = {
   lagMs: null,
   openLagMs: null,
@@ -89,7 +88,6 @@ export const NO_HEALTH: ReplicaHealth = {
   better: 0,
 };
 
-/** What is known beside a record and the health before it. */
 interface Circumstances {
   readonly activeMs: number;
   readonly isFirst: boolean;
@@ -97,11 +95,11 @@ interface Circumstances {
 }
 
 /**
- * The health of a replica after a record of it.
+ * Returns a replica's health after one of its records.
  *
- * @param activeMs how active its cluster has been up to the record
- * @param isFirst whether it is the first record of the replica: no gap ends with it
- * @param highTimestampMs its newest sample before, Unix ms, if it sent any
+ * @param activeMs the cluster's active time at the record
+ * @param isFirst whether this is the replica's first record, which ends no gap
+ * @param highTimestampMs its newest sample before the record, Unix ms
  */
 export function healthAfter(
   health: ReplicaHealth,
@@ -114,12 +112,12 @@ export function healthAfter(
   heard.openGapMs = Math.max(health.openGapMs, gapMs);
   const { timestampMs, maxTimestampMs, samples = 0, upSamples = 0, downSamples = 0 } = record;
   if (maxTimestampMs === undefined) return heard;
-  // A sender that does nothing but send one request again and again falls behind.
+  // Retries count here, so a sender that is stuck on one request shows a growing lag.
   heard.openLagMs = Math.min(health.openLagMs ?? Infinity, timestampMs - maxTimestampMs);
   if (isRepeat(health.digests, record)) return heard;
   heard.digests = remembered(health.digests, record);
   heard.openStepMs = Math.max(health.openStepMs, stepTo(record, highTimestampMs));
-  // What came with the first samples belongs to a time before them.
+  // The first record's samples belong to the time before the measurement starts.
   heard.weighedToMs = health.weighedToMs ?? Math.min(maxTimestampMs, timestampMs);
   heard.openSamples += health.weighedToMs === null ? 0 : samples;
   heard.upSamples += upSamples;
@@ -127,7 +125,7 @@ export function healthAfter(
   return heard;
 }
 
-/** Field by field: there is one for each record, and an object made of another one and changed costs many times as much. */
+/** Copies field by field, because this runs for every record and object spread is many times slower. */
 function copyOf(health: ReplicaHealth): { -readonly [Field in keyof ReplicaHealth]: ReplicaHealth[Field] } {
   return {
     lagMs: health.lagMs,
@@ -160,7 +158,7 @@ export function healthAtMark(
 ): ReplicaHealth {
   const { openLagMs, openGapMs, openStepMs } = health;
   return {
-    // A sample far ahead of the log is no advance: samples would not be weighed until the log has come to it.
+    // Capping at log time keeps a far-ahead sample from suspending the average until the log reaches it.
     ...weighed(health, Math.min(highTimestampMs, lastRecordMs)),
     ...(openLagMs === null
       ? {}
@@ -175,7 +173,7 @@ export function healthAtMark(
   };
 }
 
-/** Weighs the samples since the last advance. Only sums, products and quotients: the same to the bit everywhere. */
+/** Folds the new samples into the average. Basic arithmetic keeps the result bit-identical on every machine. */
 function weighed(health: ReplicaHealth, reachedMs: number): ReplicaHealth {
   const { weighedToMs, weighedSamples, weighedSpanMs, openSamples } = health;
   const spanMs = weighedToMs === null ? 0 : reachedMs - weighedToMs;
@@ -191,7 +189,7 @@ function weighed(health: ReplicaHealth, reachedMs: number): ReplicaHealth {
   };
 }
 
-/** Newest known distance from a newest sample to its append time, ms; `undefined`: it sent no samples. */
+/** Returns the latest delay from newest sample to append time in ms, or `undefined` without samples. */
 export function lagOf({ openLagMs, lagMs }: ReplicaHealth): number | undefined {
   return openLagMs ?? lagMs ?? undefined;
 }
@@ -201,36 +199,36 @@ export function densityOf({ weighedSamples, weighedSpanMs }: ReplicaHealth): num
   return weighedSpanMs < ENOUGH_SPAN_MS || weighedSamples === 0 ? undefined : weighedSamples / weighedSpanMs;
 }
 
-/** Averages fade: with less than this, what was once told of targets says nothing any more. */
+/** A count that has decayed below this is treated as unknown. */
 const LEAST_UP_SAMPLES = 0.001;
 
-/** Share of its targets that are up, 0 to 1; `undefined`: it has told of none. */
+/** Returns the share of targets that are up, from 0 to 1, or `undefined` if none were reported. */
 export function targetsUpOf({ upSamples, downSamples }: ReplicaHealth): number | undefined {
   return upSamples < LEAST_UP_SAMPLES ? undefined : Math.max(0, 1 - downSamples / upSamples);
 }
 
 /**
- * The longest usual gap between its records, ms: the second longest of the last windows, so that a single one is not
- * usual; `undefined` while too few were seen.
+ * Returns the longest usual gap between records in ms, or `undefined` with too few windows. It takes the second
+ * longest to ignore a single outlier.
  */
 export function cadenceOf({ gapsMs }: ReplicaHealth): number | undefined {
   return usual(gapsMs);
 }
 
-/** From a replica's newest sample to a record's oldest, ms; 0 where that is not later. */
+/** Returns the distance in ms from a replica's newest sample to a record's oldest, but at least 0. */
 export function stepTo({ minTimestampMs = -Infinity }: HealthRecord, highTimestampMs = Infinity): number {
   return Math.max(0, minTimestampMs - highTimestampMs);
 }
 
 /**
- * The widest usual step of its samples from record to record, ms, as {@link cadenceOf}: unlike a gap in the log it does
- * not grow where records are late, but where there are no samples.
+ * Returns the widest usual step in sample time between records, in ms. Unlike {@link cadenceOf}, it grows when samples
+ * are missing and not when records are late.
  */
 export function usualStepOf({ stepsMs }: Pick<ReplicaHealth, 'stepsMs'>): number | undefined {
   return usual(stepsMs);
 }
 
-/** The widest step of its samples in the newest windows, ms; 0: there was none. */
+/** Returns the widest step in the open and the last closed window in ms, or 0. */
 export function newestStepOf({ openStepMs, stepsMs }: ReplicaHealth): number {
   return Math.max(openStepMs, stepsMs.at(-1) ?? 0);
 }

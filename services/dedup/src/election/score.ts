@@ -1,35 +1,34 @@
 import { type ReplicaSight } from './cluster-state.ts';
 import { densityOf, lagOf, targetsUpOf } from './replica-health.ts';
 
-/** How well a replica does beside the others of its cluster; each from 0 to 1. */
+/** A replica's score relative to the others in its cluster. The score and its factors range from 0 to 1. */
 export interface ReplicaScore {
   /** The product of the factors. */
   readonly score: number;
-  /** How close the stamps of its samples are to the time they reach the log. */
+  /** The closeness of its sample timestamps to their append time. */
   readonly freshness: number;
-  /** Samples per sample time, as a share of those of whoever sends the most. */
+  /** Its sample rate as a share of the highest rate in the cluster. */
   readonly completeness: number;
   /** Share of its targets that are up. */
   readonly targetsUp: number;
-  /** Distance from its newest sample to the log, ms; negative: stamped ahead. `null`: it sent no samples. */
+  /** The delay from its newest sample to the log. It is negative for a fast clock and `null` without samples. */
   readonly lagMs: number | null;
 }
 
-/** Why one replica does better than another: what makes the greatest difference. */
+/** The factor that contributes most to a difference in score. */
 export type ScoreDetail = 'lagging' | 'clock-ahead' | 'partial' | 'targets-down';
 
-/** Stamps may be so far from the log, either way, and count as fresh, ms; */
+/** Timestamps within this distance of log time are fully fresh. */
 const FRESH_MS = 30_000;
-/** and from here on they count for nothing. */
+/** Freshness reaches 0 at this distance. */
 const STALE_MS = 150_000;
-/** A replica not heard for so long before the cluster's newest record is no measure for the others, ms. */
+/** A replica silent for this long before the cluster's newest record is left out of comparisons. */
 export const COMPARED_WITHIN_MS = 120_000;
 
 /**
- * The scores of a cluster's replicas, by name. One that never sent a sample has 0; of what is not known of a replica the
- * best is thought.
+ * Scores a cluster's replicas by name. A replica without samples scores 0, and other unknown factors count as 1.
  *
- * @param heardAtMs log time of the newest record of any of them, Unix ms
+ * @param heardAtMs log time of the cluster's newest record, Unix ms
  */
 export function scoresOf(replicas: readonly ReplicaSight[], heardAtMs: number): ReadonlyMap<string, ReplicaScore> {
   let densest = 0;
@@ -53,7 +52,7 @@ function freshnessOf(lagMs: number): number {
   return Math.max(0, Math.min(1, 1 - beyondMs / (STALE_MS - FRESH_MS)));
 }
 
-/** What is worst in one replica beside another. */
+/** Returns the factor in which the worse replica trails most. */
 export function detailOf(worse: ReplicaScore, better: ReplicaScore): ScoreDetail {
   const differences: readonly (readonly [ScoreDetail, number])[] = [
     [(worse.lagMs ?? 0) < 0 ? 'clock-ahead' : 'lagging', better.freshness - worse.freshness],

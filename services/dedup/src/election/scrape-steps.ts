@@ -1,22 +1,21 @@
 import { leastHoleMs } from './lost-scrapes.ts';
 import { MAX_WINDOWS, stepTo, usualStepOf, windowOf } from './replica-health.ts';
 
-/** Replicas remembered per shard; beyond it the one heard longest ago is forgotten. */
+/** Beyond this many replicas per shard, the least recently seen is evicted. */
 const MAX_REPLICAS = 16;
 
-/** What is known of the steps of a replica's samples: see `ReplicaHealth`. Times are ms. */
+/** The steps between a replica's samples, as in `ReplicaHealth`. */
 export interface ReplicaSteps {
   readonly replica: string;
   /** Log time of its newest record, Unix ms. */
   readonly heardAtMs: number;
-  /** Its newest sample, Unix ms; `null`: it sent none. */
+  /** Its newest sample, Unix ms, or `null` if it sent none. */
   readonly highTimestampMs: number | null;
-  /** The widest step in each of the last windows with one, newest last; and that of the window that is open, 0: none. */
+  /** The widest step in each recent window that had one, newest last, and in the open window (or 0). */
   readonly stepsMs: readonly number[];
   readonly openStepMs: number;
 }
 
-/** A record as steps look at it. */
 export interface SteppingRecord {
   readonly replica: string;
   /** Log time, Unix ms. */
@@ -27,14 +26,14 @@ export interface SteppingRecord {
 }
 
 /**
- * Knows how far apart the samples of a shard's replicas come, and so where some are missing (SPEC.md, "Lost scrapes"): what
- * `ReplicaHealth` knows of a cluster, of one shard and of nothing but steps.
+ * Detects lost scrapes in one shard by tracking the steps between each replica's samples, as `ReplicaHealth` does for
+ * a whole cluster (SPEC.md, "Lost scrapes").
  */
 export class ScrapeSteps {
   readonly #replicas = new Map<string, ReplicaSteps>();
   #heardAtMs = -Infinity;
 
-  /** Takes note of a record; whether it lies behind a hole in its replica's samples. */
+  /** Observes a record and returns whether it follows a hole in its replica's samples. */
   heard(record: SteppingRecord): boolean {
     const { replica, timestampMs, maxTimestampMs } = record;
     if (windowOf(timestampMs) > windowOf(this.#heardAtMs)) this.#closeWindows();
@@ -53,22 +52,21 @@ export class ScrapeSteps {
     return usualMs !== undefined && stepMs >= leastHoleMs(usualMs);
   }
 
-  /** Log time of a replica's newest record, Unix ms; `-Infinity`: it was not heard. */
+  /** Returns the log time of a replica's newest record, Unix ms, or `-Infinity`. */
   heardAtMs(replica: string): number {
     return this.#replicas.get(replica)?.heardAtMs ?? -Infinity;
   }
 
-  /** Whether another replica was heard since a log time, Unix ms. */
+  /** Checks whether another replica was seen since a log time, Unix ms. */
   isAnotherHeard(replica: string, sinceMs: number): boolean {
     return [...this.#replicas.values()].some((each) => each.replica !== replica && each.heardAtMs >= sinceMs);
   }
 
-  /** All that is known; {@link ScrapeSteps.restore} takes it. */
+  /** Returns the state for {@link ScrapeSteps.restore}. */
   snapshot(): readonly ReplicaSteps[] {
     return [...this.#replicas.values()];
   }
 
-  /** Steps that know what others knew. */
   static restore(replicas: readonly ReplicaSteps[]): ScrapeSteps {
     const steps = new ScrapeSteps();
     for (const each of replicas) {

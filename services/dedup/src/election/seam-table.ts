@@ -1,4 +1,4 @@
-/** What a seam looks at in a sample beside its time. */
+/** The fields of a sample that a seam needs besides its timestamp. */
 export interface SeamSample {
   /** A float's value, a native histogram's count; NaN for a stale marker. */
   readonly value: number;
@@ -7,7 +7,7 @@ export interface SeamSample {
   readonly monotonic: boolean;
 }
 
-/** A series that only the replica before has sent, and where its end is to be marked. */
+/** A series that no replica continues, and that therefore needs a stale marker. */
 export interface Orphan {
   readonly high: number;
   readonly low: number;
@@ -15,32 +15,36 @@ export interface Orphan {
   readonly timestampMs: number;
 }
 
-/** What a seam has shown of the two replicas. */
 export interface SeamFindings {
-  /** Samples held back because a counter was below its value before. */
+  /** The number of samples held back because a counter was below its previous value. */
   readonly held: number;
-  /** Widest distance between the last sample of a series before the seam and its first behind it, ms; 0: none. */
+  /** The widest gap in any series across the seam, or 0. */
   readonly widestSeamMs: number;
 }
 
-/** How far apart the samples of one scrape may reach the log: twice a sender's batch deadline of 5 s. */
+/** The samples of one scrape may reach the log this far apart, which is twice a sender's 5 s batch deadline. */
 export const SEND_SKEW_MS = 10_000;
-/** How far past its next sample the successor must be until a series counts as one it does not have: shards may be late. */
+/**
+ * The successor must be this far past an expected sample before it counts as lacking the series. Its queues may lag.
+ */
 const PATIENCE_MS = 30_000;
 /**
- * The longest interval a series is taken to have. A seam window may hold only two samples of one that is scraped once a minute: where
- * they are further apart, a scrape was missed or filled between them.
+ * The longest interval that is assumed. A seam window may hold only two samples of a series scraped once a minute. If
+ * they are further apart, a scrape between them was missed or filled.
  */
 export const MAX_INTERVAL_MS = 60_000;
-/** A counter that seems to fall is held back for so many samples, and for so long; after that it has fallen. */
+/** A counter that seems to fall is held back for this many samples and this long. After that the fall is real. */
 const MAX_HELD = 2;
 const HOLD_MS = 30_000;
 
 const MIN_SLOTS = 16;
 const MAX_LOAD = 0.7;
-/** Last time, last value, interval; the successor's newest value, and its newest time: once taken, where it was taken. */
+/**
+ * The float fields per slot are the last emitted time and value, the interval, and the successor's newest value and
+ * time. That time stops advancing once the successor has taken the series over.
+ */
 const NUMBERS = 5;
-/** High, low, flags; the source of the last sample, and its distance from the one before. */
+/** The integer fields are the fingerprint halves, the flags, and the last sample's source and distance. */
 const WORDS = 5;
 const KNOWN = 1;
 const TAKEN = 2;
@@ -48,7 +52,7 @@ const STALE = 4;
 const HELD_SHIFT = 3;
 const HELD_MASK = 3;
 const HELD = HELD_MASK << HELD_SHIFT;
-/** The successor's own counter has fallen since the forerunner's end. */
+/** The successor's own counter has fallen since the previous replica stopped. */
 const FELL = 32;
 /** The interval was seen twice in a row. */
 const STEADY = 64;
@@ -56,8 +60,8 @@ const STEADY = 64;
 const JITTER = 0.02;
 
 /**
- * A seam: what the replica before has let through of each series, and from where on the successor continues it (SPEC.md,
- * "Seams"). Open addressing in flat buffers, 60 bytes a slot, no object per series; it lives as long as the seam is open.
+ * Records where the previous replica left each series and decides where the successor continues it (SPEC.md, "Seams").
+ * It is an open-addressing table of flat buffers, at 60 bytes per slot, and lasts while the seam is open.
  */
 export class SeamTable {
   #words = new Int32Array(MIN_SLOTS * WORDS);
@@ -74,12 +78,12 @@ export class SeamTable {
   #outlived = false;
   #source = 0;
 
-  /** Series met, of either replica. */
+  /** The number of series seen from either replica. */
   get size(): number {
     return this.#size;
   }
 
-  /** Newest sample of the replica before, Unix ms; `-Infinity`: none. */
+  /** The previous replica's newest sample, Unix ms, or `-Infinity`. */
   get highMs(): number {
     return this.#highMs;
   }
@@ -89,17 +93,17 @@ export class SeamTable {
     return this.#successorHighMs;
   }
 
-  /** No series is still to be marked as ended before this time, Unix ms; `Infinity`: none at all. */
+  /** The earliest time that a future stale marker can have, Unix ms, or `Infinity` if none is pending. */
   get orphansFromMs(): number {
     return this.#dueMs === -Infinity ? -Infinity : this.#endsFromMs;
   }
 
-  /** Says whose samples are noted next. The distance between two sources is an earlier seam, not an interval. */
+  /** Sets the source of the next samples. The distance between two sources is an earlier seam, not an interval. */
   begin(epoch: number, isFilled = false): void {
     this.#source = 2 * epoch + Number(isFilled);
   }
 
-  /** Takes note of a sample the replica before has let through; of each series in order. */
+  /** Records an emitted sample of the previous replica. Each series must be given in order. */
   note(high: number, low: number, timestampMs: number, sample: SeamSample): void {
     let slot = this.#slotOf(high, low);
     if (this.#flags(slot) === 0) slot = this.#insert(slot, high, low);
@@ -132,38 +136,38 @@ export class SeamTable {
   }
 
   /**
-   * The forerunner is gone: a counter of the successor that falls from here on has begun anew, whatever the clocks say. Before
-   * that the fall may be one that the forerunner has shown as well.
+   * Notes that the previous replica has stopped, so a fall in the successor's counter is now a real reset. An earlier
+   * fall may be a reset that the previous replica has already shown.
    */
   outlive(): void {
     this.#outlived = true;
   }
 
   /**
-   * Whether the successor's sample may go on, as far as the seam is concerned; whether it is newer than its series' last
-   * one is not asked here. Wants the successor's samples in their order, also those from before the switch.
+   * Decides whether the seam admits a sample of the successor. Repeats are left to the filter. Samples must be given
+   * in order, including the ones from before the election.
    */
   admits(high: number, low: number, timestampMs: number, sample: SeamSample): boolean {
     this.#successorHighMs = Math.max(this.#successorHighMs, timestampMs);
     const slot = this.#slotOf(high, low);
     const flags = this.#flags(slot);
     if (flags === 0) {
-      // A series the forerunner did not have begins where that ended, and not with its own end.
+      // A new series starts where the previous replica stopped, and never with a stale marker.
       if (sample.stale || timestampMs <= this.#floorMs()) return false;
-      // In this order: inserting may put another table in place of this one.
+      // The insert must come first because it may replace the buffers.
       const inserted = this.#insert(slot, high, low);
       this.#words[inserted * WORDS + 2] = TAKEN;
       this.#numbers[inserted * NUMBERS + 4] = timestampMs;
       return true;
     }
-    // What was held back before its series was taken is held back when it is sent again, too.
+    // A sample that was held back before the takeover is also held back on a retry.
     if ((flags & TAKEN) !== 0) {
       return !(timestampMs < (this.#numbers[slot * NUMBERS + 4] ?? NaN)) && !this.#endsAgain(slot, timestampMs, sample);
     }
     return this.#continues(slot, timestampMs, sample);
   }
 
-  /** Whether a sample is a second end of a series: the seam has written the first one, and nothing has come since. */
+  /** Checks whether a sample is a second stale marker directly after the one that the seam wrote. */
   #endsAgain(slot: number, timestampMs: number, { stale }: SeamSample): boolean {
     const flags = this.#flags(slot);
     if ((flags & STALE) === 0 || stale) return (flags & STALE) !== 0;
@@ -174,7 +178,7 @@ export class SeamTable {
   #continues(slot: number, timestampMs: number, sample: SeamSample): boolean {
     const at = slot * NUMBERS;
     const numbers = this.#numbers;
-    // A request that is sent again, or comes late, must not count a second time.
+    // A retried or late request must not count twice.
     const ownStepMs = timestampMs - (numbers[at + 4] ?? NaN);
     if (ownStepMs <= 0) return false;
     const fallsNow = this.#noteOwn(slot, timestampMs, sample);
@@ -187,7 +191,7 @@ export class SeamTable {
     return true;
   }
 
-  /** Takes note of the successor's newest sample; whether its value is below the one before. */
+  /** Records the successor's newest sample and returns whether its value fell. */
   #noteOwn(slot: number, timestampMs: number, { value, monotonic }: SeamSample): boolean {
     const at = slot * NUMBERS;
     const falls = (this.#numbers[at + 3] ?? NaN) > value;
@@ -197,7 +201,7 @@ export class SeamTable {
     return falls;
   }
 
-  /** What was found since this was asked last. */
+  /** Returns the findings since the last call. */
   takeFindings(): SeamFindings {
     const findings = { held: this.#held, widestSeamMs: this.#widestMs };
     this.#held = 0;
@@ -206,10 +210,10 @@ export class SeamTable {
   }
 
   /**
-   * The series that the successor does not have: it is well past where it would have sent them. Each is given once, with
-   * the place of its stale marker: one interval behind its last sample.
+   * Returns the series that the successor should have sent by now and has not. Each is returned once, with a stale
+   * marker one interval after its last sample.
    *
-   * @param isLast nothing more is judged: what it would have sent by now, it does not have
+   * @param isLast whether the seam is closing, in which case there is no grace period
    */
   takeOrphans(isLast = false): readonly Orphan[] {
     if (this.#dueMs === Infinity || (!isLast && this.#successorHighMs < this.#dueMs)) return [];
@@ -218,7 +222,7 @@ export class SeamTable {
     let endsFromMs = Infinity;
     for (let slot = 0; slot <= this.#mask; slot++) {
       const flags = this.#flags(slot);
-      // Passed over: a free slot, and a series that has ended or been continued, or that the successor has but for a fall.
+      // Skip free slots and series that have ended, were continued, or are only held back by a falling counter.
       if ((flags & (KNOWN | TAKEN | STALE | HELD)) !== KNOWN) continue;
       const lastMs = this.#numbers[slot * NUMBERS] ?? 0;
       const intervalMs = this.#intervalMs(slot);
@@ -242,12 +246,12 @@ export class SeamTable {
     return { high: this.#words[at] ?? 0, low: this.#words[at + 1] ?? 0, timestampMs };
   }
 
-  /** Series the replica before did not have begin here: with what it could not send any more. */
+  /** Returns the time from which new series start, which is the earliest the previous replica may have left unsent. */
   #floorMs(): number {
     return this.#highMs - SEND_SKEW_MS - this.#longestMs;
   }
 
-  /** Half an interval behind the last sample; right behind it where the series had ended or neither replica shows an interval. */
+  /** A series continues half an interval after its last sample, or at once if it ended or has no known interval. */
   #continuesAtMs(slot: number, ownStepMs: number): number {
     const lastMs = this.#numbers[slot * NUMBERS] ?? 0;
     const intervalMs = this.#hasInterval(slot) ? this.#intervalMs(slot) : Math.min(ownStepMs, MAX_INTERVAL_MS);
@@ -255,7 +259,7 @@ export class SeamTable {
     return ended || Number.isNaN(intervalMs) ? lastMs + 1 : lastMs + intervalMs / 2;
   }
 
-  /** A counter below the last value though the successor's own did not fall: its clock is ahead, its value is older. */
+  /** Detects a counter that only seems to fall because the successor's clock is ahead and its value is older. */
   #seemsToFall(slot: number, timestampMs: number, sample: SeamSample): boolean {
     if (!sample.monotonic || sample.stale || (this.#flags(slot) & (STALE | FELL)) !== 0) return false;
     const lastValue = this.#numbers[slot * NUMBERS + 1] ?? NaN;
@@ -273,8 +277,8 @@ export class SeamTable {
   }
 
   /**
-   * How far the successor has come at the last record when it would have sent the first sample that may go on. A series with one
-   * sample may be a slow one, and there is no record later than the last to find out.
+   * Returns how far past a series the successor must be when the seam closes for it to be an orphan. A series with a
+   * single sample is assumed to be slow, because no later record can tell.
    */
   #lastDistanceMs(slot: number): number {
     return 1.5 * (this.#hasInterval(slot) ? this.#intervalMs(slot) : MAX_INTERVAL_MS);
@@ -293,7 +297,7 @@ export class SeamTable {
     return this.#words[slot * WORDS + 2] ?? 0;
   }
 
-  /** The slot of a fingerprint, or the free one where it would go. */
+  /** Returns the slot of a fingerprint, or the free slot that it would take. */
   #slotOf(high: number, low: number): number {
     const words = this.#words;
     for (let slot = (low ^ (high >>> 7)) & this.#mask; ; slot = (slot + 1) & this.#mask) {
@@ -330,7 +334,7 @@ export class SeamTable {
   }
 }
 
-/** How far past a series' last sample the successor is when it does not have the series, ms. */
+/** Returns how far past a series' last sample the successor must be for the series to be an orphan. */
 function patientDistanceMs(intervalMs: number): number {
   return 2 * intervalMs + PATIENCE_MS;
 }

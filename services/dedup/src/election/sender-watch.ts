@@ -1,27 +1,25 @@
 import { digestOf } from './record-digest.ts';
 import { isShared, SharedTally } from './shared-sender.ts';
 
-/** What can be said of a sender. */
 export type SenderVerdict =
   | 'ok'
-  /** No other replica of its cluster was heard for a while: nobody would take over. */
+  /** No other replica of the cluster was seen recently, so none could take over. */
   | 'alone'
-  /** Two senders have one replica name: see `shared-sender.ts`. */
+  /** Two senders use the same replica name (see {@link SharedTally}). */
   | 'shared'
   /** It is a standby and scrapes targets that the elected replica does not have, so their samples go nowhere. */
   | 'other-targets'
-  /** Its samples are stamped later than another replica's, or than the time they are received. */
+  /** Its timestamps are ahead of another replica's or of the time of receipt. */
   | 'clock-ahead';
 
-/** A sender, and what is to be said of it. */
 export interface SenderReport {
   readonly replica: string;
   readonly verdict: SenderVerdict;
-  /** By how much its clock is ahead of the slowest of the cluster, or of the log, ms; 0 where it is not. */
+  /** Its clock's lead over the slowest replica or the log, or 0. */
   readonly aheadMs: number;
 }
 
-/** A record of a replica, as far as it is watched. All times Unix ms. */
+/** The fields of a record that verdicts use. All times are Unix ms. */
 export interface WatchedRecord {
   readonly replica: string;
   /** Log time. */
@@ -32,20 +30,20 @@ export interface WatchedRecord {
   readonly minTimestampMs?: number;
   readonly maxTimestampMs?: number;
   readonly samples: number;
-  /** Size of the body, bytes: tells a request that is sent again from another one. */
+  /** The body size, which helps to identify retries. */
   readonly sizeBytes?: number;
 }
 
-/** What is said rests on at least this much log time, and on at most twice as much, ms. */
+/** A verdict is based on one to two windows of this much log time. */
 export const WATCH_WINDOW_MS = 300_000;
-/** Clocks may differ by so much before anybody is told, ms. */
+/** Smaller clock differences are not reported. */
 const CLOCK_TOLERANCE_MS = 5_000;
-/** Replicas watched per cluster; beyond it the one heard longest ago is forgotten. */
+/** Beyond this many replicas per cluster, the least recently seen is evicted. */
 const MAX_WATCHED = 16;
 
-/** What was seen of a replica in one window. */
+/** A replica's statistics for one window. */
 interface Tally {
-  /** Least time between a record's newest sample and its reception, ms: the way here, less the clock's advance. */
+  /** The least delay from a record's newest sample to its receipt, which is the latency minus the clock's lead. */
   floorMs: number;
   readonly shared: SharedTally;
   heard: boolean;
@@ -55,26 +53,23 @@ interface Tally {
 interface Sender {
   current: Tally;
   before: Tally | undefined;
-  /** Digests of its newest records, in a ring; and whether the newest of all is one of them again. */
+  /** A ring of the latest records' digests, which identifies retries. */
   readonly digests: Int32Array;
   turn: number;
   heardAtMs: number;
   isRetry: boolean;
 }
 
-/** Digests remembered per sender: a shard of its queue sends again before it sends on. */
+/** A sender retries before it continues, so a few digests are enough. */
 const MAX_DIGESTS = 64;
 
-/**
- * Watches the senders of one cluster for what operators get wrong, window by window of log time. What it finds is for
- * people: it decides nothing.
- */
+/** Checks one cluster's senders for misconfiguration in windows of log time. Verdicts never affect the output. */
 export class SenderWatch {
   readonly #senders = new Map<string, Sender>();
   #windowFromMs: number | undefined;
   #windows = 0;
 
-  /** Takes note of a record, elected or not; whether it began another window. */
+  /** Observes a record of any replica and returns whether it started a new window. */
   heard(record: WatchedRecord): boolean {
     const { replica, timestampMs, receivedAtMs, maxTimestampMs, samples } = record;
     const turned = this.#turn(timestampMs);
@@ -88,33 +83,33 @@ export class SenderWatch {
     return turned;
   }
 
-  /** Takes note of samples of the record heard last that were not newer than what was let through; of a retry they say nothing. */
+  /** Counts the repeated samples of the last observed record, unless it was a retry. */
   repeated(replica: string, samples: number): void {
     const sender = this.#senders.get(replica);
     if (sender !== undefined && !sender.isRetry) sender.current.shared.repeats += samples;
   }
 
-  /** Whether the distances of a replica's samples are to be looked at again, at a log time, Unix ms. */
+  /** Checks whether a replica's sample spacing is due for a check at this log time, Unix ms. */
   isLookDue(replica: string, timestampMs: number): boolean {
     return this.#senders.get(replica)?.current.shared.isLookDue(timestampMs) === true;
   }
 
   /**
-   * Takes note of the distances between the newest samples of some series of a replica.
+   * Records the sample spacing of some of a replica's series.
    *
-   * @param distancesMs of each series the three newest ones, the newest first
+   * @param distancesMs the last three distances of each series, newest first
    */
   looked(replica: string, timestampMs: number, distancesMs: readonly (readonly [number, number, number])[]): void {
     this.#senders.get(replica)?.current.shared.look(timestampMs, distancesMs);
   }
 
-  /** Takes note that a standby has targets which the elected replica lacks. */
+  /** Notes that a standby has targets that the elected replica lacks. */
   foundOtherTargets(replica: string): void {
     const sender = this.#senders.get(replica);
     if (sender !== undefined) sender.current.hasOtherTargets = true;
   }
 
-  /** What is to be said of each replica; nothing before the first window is over. */
+  /** Returns a verdict for each replica once the first window has ended. */
   reports(): readonly SenderReport[] {
     if (this.#windows === 0) return [];
     const seen = [...this.#senders].map(([replica, { before, current }]) => ({ replica, ...merge(before, current) }));
@@ -129,7 +124,7 @@ export class SenderWatch {
   #turn(timestampMs: number): boolean {
     this.#windowFromMs ??= timestampMs;
     if (timestampMs < this.#windowFromMs + WATCH_WINDOW_MS) return false;
-    // After a long silence what was seen before it says nothing of now.
+    // Statistics from before a long silence are out of date.
     const stale = timestampMs >= this.#windowFromMs + 2 * WATCH_WINDOW_MS;
     this.#windowFromMs = timestampMs;
     this.#windows = stale ? 0 : this.#windows + 1;
@@ -175,7 +170,7 @@ function merge(before: Tally | undefined, current: Tally): Tally {
   };
 }
 
-/** Ahead of the slowest replica, or of the time of reception, by more than is tolerated; 0 otherwise. */
+/** Returns the lead over the slowest replica or the time of receipt, or 0 if it is within the tolerance. */
 function aheadBy(floorMs: number, slowestMs: number): number {
   const aheadMs = slowestMs - floorMs;
   return aheadMs > CLOCK_TOLERANCE_MS ? aheadMs : 0;

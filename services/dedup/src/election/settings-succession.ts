@@ -1,22 +1,22 @@
-/** What tells which of two settings go before the other. */
+/** The fields that decide which of two sets of settings wins. */
 export interface SettingsStamp {
-  /** When their configuration was read, Unix ms; of settings in the log never later than they were appended. */
+  /** The time the configuration was read, Unix ms. For settings in the log it is capped at the append time. */
   readonly readAtMs: number;
-  /** Of the settings, so that the same ones have the same. */
+  /** Equal settings have equal hashes. */
   readonly hash: string;
 }
 
-/** What comes of settings that are offered; the same words in the commands topic. */
+/** The `commands` topic stores these outcomes verbatim. */
 export type SettingsOutcome =
   | 'applied'
-  /** They are in force already, and were read again since: what was read in between goes before them from now on. */
+  /** The settings are already active but were read again, so they now outrank anything read in between. */
   | 'renewed'
-  /** They are in force already. */
+  /** The settings are already active. */
   | 'unchanged'
-  /** The ones in force were read later: what is newest stays, however often an instance of before comes back. */
+  /** The active settings were read later. They stay, however often an outdated instance comes back. */
   | 'older';
 
-/** What comes of settings offered to a partition (SPEC.md, "Settings"); of two read in one millisecond the hash decides. */
+/** Decides whether offered settings replace the active ones (SPEC.md, "Settings"). The hash breaks ties. */
 export function settingsOutcome(inForce: SettingsStamp, offered: SettingsStamp): SettingsOutcome {
   if (offered.hash === inForce.hash) return offered.readAtMs > inForce.readAtMs ? 'renewed' : 'unchanged';
   const later =

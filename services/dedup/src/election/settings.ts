@@ -1,47 +1,46 @@
-/** Bounds of a failover timeout that is learned, ms. */
+/** The bounds of a learned failover timeout. */
 export interface LearnedTimeout {
   readonly leastMs: number;
   readonly mostMs: number;
 }
 
-/** The bounds where none are chosen. */
 export const DEFAULT_LEARNED_TIMEOUT: LearnedTimeout = { leastMs: 10_000, mostMs: 300_000 };
 
-/** When a living elected replica is succeeded by one that does better (SPEC.md, "Health and score"). */
+/** Controls when a better standby replaces a live elected replica (SPEC.md, "Health and score"). */
 export interface HandoverSettings {
   readonly enabled: boolean;
-  /** By how much the other one's score must be better, above 0 and up to 1. */
+  /** The lead in score that the standby needs, above 0 and at most 1. */
   readonly margin: number;
-  /** For how many evaluations in a row. */
+  /** The number of consecutive evaluations for which it needs that lead. */
   readonly evaluations: number;
-  /** How long after such a handover, or one by hand, the next may be, ms. */
+  /** The minimum time since the last handover, whether automatic or manual. */
   readonly coolDownMs: number;
 }
 
-/** What an operator chooses about elections; the names and meanings are those of the HA tracker. All times in ms. */
+/** Election settings. Names and meanings follow the HA tracker. */
 export interface ElectionSettings {
-  /** How old the announced `receivedAtMs` may grow before it is announced again (`clusters`, the lease). Decides nothing. */
+  /** The interval for announcing the state to `clusters` and the lease store. It does not affect elections. */
   readonly updateTimeoutMs: number;
-  /** Most that is added to or taken from the update timeout, to spread announcements. Decides nothing. */
+  /** The maximum jitter on the update timeout, in either direction. It does not affect elections. */
   readonly updateTimeoutJitterMs: number;
-  /** How long the elected replica may be silent, while others are heard, before another one is elected. */
+  /** The time the elected replica may be silent, while others are sending, before a failover. */
   readonly failoverTimeoutMs: number;
-  /** Unless `null`, the failover timeout is learned from the elected replica; the one above holds until enough was seen. */
+  /** If set, the failover timeout is learned. `failoverTimeoutMs` applies until there is enough data. */
   readonly learned: LearnedTimeout | null;
-  /** How far the other replica's samples must lie past the elected one's last record. 0 switches the rule off. */
+  /** The distance that a standby's samples must lie past the elected replica's last record. 0 disables the check. */
   readonly failoverSampleTimeoutMs: number;
-  /** Clusters a tenant may have at a time. 0 means any number. */
+  /** The limit on clusters per tenant. 0 means unlimited. */
   readonly maxClusters: number;
-  /** Replicas a cluster may have at a time, from 1 on. */
+  /** The limit on replicas per cluster, at least 1. */
   readonly maxReplicas: number;
-  /** After how long a silent cluster gives its place up, and a silent replica its. */
+  /** The time after which a silent cluster releases its slot. */
   readonly idleTimeoutMs: number;
-  /** After how long without a record a vacant cluster is forgotten. 0 means never. */
+  /** The time without records after which a vacant cluster is forgotten. 0 means never. */
   readonly forgetAfterMs: number;
   readonly handover: HandoverSettings;
 }
 
-/** The HA tracker's defaults (Mimir's, where it and Cortex differ), and those of what it does not have. */
+/** The defaults follow the HA tracker where it has the setting, and Mimir where it differs from Cortex. */
 export const DEFAULT_ELECTION_SETTINGS: ElectionSettings = {
   updateTimeoutMs: 15_000,
   updateTimeoutJitterMs: 5_000,
@@ -55,16 +54,16 @@ export const DEFAULT_ELECTION_SETTINGS: ElectionSettings = {
   handover: { enabled: true, margin: 0.25, evaluations: 4, coolDownMs: 600_000 },
 };
 
-/** What the announced `receivedAtMs` may lag behind, and a second: a failover timeout below it would act on old news. */
+/** The failover timeout must exceed the longest announcement interval by this much. */
 const MARGIN_MS = 1_000;
 
-/** A combination of settings that cannot work, or `undefined`. `setting` is the one to change. */
+/** An invalid combination of settings. `setting` is the one to change. */
 export interface SettingsProblem {
   readonly setting: keyof ElectionSettings;
   readonly problem: string;
 }
 
-/** Checks what holds between settings; the first problem, or `undefined`. */
+/** Validates the settings and returns the first problem, if any. */
 export function checkElectionSettings(settings: ElectionSettings): SettingsProblem | undefined {
   for (const [setting, value] of Object.entries(settings) as [keyof ElectionSettings, unknown][]) {
     if (typeof value === 'number' && !(value >= 0)) return { setting, problem: 'it must not be negative' };
@@ -78,7 +77,7 @@ export function checkElectionSettings(settings: ElectionSettings): SettingsProbl
 function checkTimeouts(settings: ElectionSettings): SettingsProblem | undefined {
   const { learned, failoverTimeoutMs } = settings;
   const least = settings.updateTimeoutMs + settings.updateTimeoutJitterMs + MARGIN_MS;
-  // One that is learned has bounds of its own: announcements decide nothing here (E10), the tracker's rule is a habit.
+  // This rule only mirrors the HA tracker, since announcements do not affect elections. Learned timeouts are exempt.
   if (learned === null && failoverTimeoutMs < least) {
     return {
       setting: 'failoverTimeoutMs',
@@ -94,17 +93,17 @@ function checkTimeouts(settings: ElectionSettings): SettingsProblem | undefined 
   return undefined;
 }
 
-/** Settings of one tenant, or of one of its clusters, in place of the general ones. */
+/** Overrides the settings for a tenant or one of its clusters. */
 export interface ElectionOverride {
   readonly tenant: string;
-  /** Name of the cluster, tenant included; absent: all of the tenant's. */
+  /** The cluster id, which includes the tenant. Without it the override applies to the whole tenant. */
   readonly cluster?: string;
   readonly settings: Partial<
     Pick<ElectionSettings, 'failoverTimeoutMs' | 'failoverSampleTimeoutMs' | 'learned' | 'handover' | 'maxClusters'>
   >;
 }
 
-/** Gives the settings of a cluster: its own over its tenant's over the general ones. Clusters by name, tenant included. */
+/** Returns a lookup by tenant and cluster id. Cluster overrides win over tenant overrides and general settings. */
 export function settingsResolver(
   settings: ElectionSettings,
   overrides: readonly ElectionOverride[],

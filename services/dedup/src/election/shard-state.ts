@@ -1,9 +1,9 @@
-/** A shard of a spread cluster between elections: what its replicas send waits in the log for the next barrier. */
+/** A shard without an elected replica. Its records wait in the log for the next barrier. */
 export interface WaitingShard {
   readonly kind: 'waiting';
-  /** Epoch of the newest barrier; 0: there was none. */
+  /** The epoch of the latest barrier, or 0. */
   readonly epoch: number;
-  /** Offset of the first record that waits; absent: none does. */
+  /** The offset of the first waiting record, if any. */
   readonly fromOffset?: number;
 }
 
@@ -12,42 +12,40 @@ export interface FollowingShard {
   readonly kind: 'following';
   readonly epoch: number;
   readonly replica: string;
-  /** The replica has lost scrapes: what it sends waits, because another one may be elected for it. */
+  /** This is set when the replica has lost scrapes. Its records wait because another replica may be elected. */
   readonly doubt?: ShardDoubt;
 }
 
-/** What waits for an election that may not come. */
+/** A wait for an election that may not happen. */
 export interface ShardDoubt {
   /** Offset of the first record that waits. */
   readonly fromOffset: number;
-  /** Log time from which on it waits no longer, Unix ms. */
+  /** The log time at which the wait ends, Unix ms. */
   readonly untilMs: number;
 }
 
-/** How long a shard waits for the word of the elector, ms: heartbeats come every second, and may be late. */
+/** The time a shard waits for the elector. Heartbeats are sent every second and may be late. */
 export const DOUBT_MS = 5000;
 
-/** Which election a shard of a spread cluster follows. */
 export type ShardState = WaitingShard | FollowingShard;
 
-/** A shard nothing was heard of yet. */
+/** The initial state of a shard. */
 export const UNHEARD_SHARD: WaitingShard = { kind: 'waiting', epoch: 0 };
 
 /** An election, or its end, as it reaches a shard. Times are log times, Unix ms. */
 export interface BarrierInput {
   readonly kind: 'barrier';
   readonly epoch: number;
-  /** Absent: the cluster is vacant. */
+  /** This is absent if the cluster is vacant. */
   readonly replica?: string;
-  /** When it was decided, on the clock of the heartbeats. */
+  /** The time of the election on the clock of the `heartbeats` partition. */
   readonly electedAtMs: number;
-  /** When the forerunner was heard last, on that clock; absent: there is none. */
+  /** The time of the previous replica's last heartbeat on that clock, if there was a previous replica. */
   readonly previousReceivedAtMs?: number;
-  /** Its newest sample, Unix ms; absent: not known. */
+  /** The previous replica's newest sample, if known. */
   readonly previousHighTimestampMs?: number;
 }
 
-/** What can happen to a shard. */
 export type ShardInput =
   /** A record of one of its replicas. */
   | {
@@ -56,48 +54,43 @@ export type ShardInput =
       readonly offset: number;
       /** Log time, Unix ms. */
       readonly timestampMs: number;
-      /** It shows that its replica has lost scrapes that another one may have. */
+      /** Whether the replica has lost scrapes that another replica may have. */
       readonly isBehindHole: boolean;
     }
   | BarrierInput
-  /** The elector knows the cluster no more, and so do its shards; the epoch is the last one. */
+  /** The elector has forgotten the cluster after this epoch. */
   | { readonly kind: 'forget'; readonly epoch: number };
 
-/** Why a record of a shard goes no further for now; the same words in metrics. */
+/** Metrics use these reasons verbatim. */
 export type ShardDropReason = 'standby' | 'unelected';
 
-/** What came of an input. */
 export type ShardDecision =
   | { readonly verdict: 'accept'; readonly state: FollowingShard }
   | { readonly verdict: 'drop'; readonly reason: ShardDropReason; readonly state: ShardState }
   /** The shard has passed this barrier's epoch already. */
   | { readonly verdict: 'void'; readonly state: ShardState }
-  /** Nothing is to be known of the shard any more. */
+  /** The shard's state must be deleted. */
   | { readonly verdict: 'forget'; readonly state: WaitingShard }
-  /** Nobody is elected until the next barrier. */
+  /** No replica is elected until the next barrier. */
   | { readonly verdict: 'wait'; readonly state: WaitingShard }
   /** Another epoch begins at this barrier. */
   | {
       readonly verdict: 'follow';
       readonly state: FollowingShard;
-      /** When the forerunner was heard last, and its newest sample, Unix ms: its series are continued. */
+      /** The previous replica's last record and newest sample, Unix ms. Its series are continued. */
       readonly forerunner?: { readonly heardAtMs: number; readonly highMs: number | null };
-      /** From where records have waited for this barrier. */
+      /** The offset of the first record that waited for this barrier. */
       readonly fromOffset?: number;
     };
 
-/** The rules of SPEC.md, "Spread clusters", for one shard: a function of its arguments, of nothing else. */
+/** Applies the rules of SPEC.md, "Spread clusters", to one shard. The function is pure. */
 export function decideShard(state: ShardState, input: ShardInput): ShardDecision {
   if (input.kind === 'record') return judge(state, input);
   if (input.kind === 'forget') return forget(state, input.epoch);
   return input.replica === undefined ? end(state, input.epoch) : begin(state, input, input.replica);
 }
 
-/**
- * A shard whose doubt is over at a log time, Unix ms: nobody else was elected, so what waits goes on.
- *
- * @returns the state without the doubt; `undefined`: it is in no doubt, or still is
- */
+/** Clears a doubt that has expired without an election. Returns `undefined` if there is no expired doubt. */
 export function withoutDoubt(state: ShardState, nowMs: number): FollowingShard | undefined {
   if (state.kind === 'waiting' || state.doubt === undefined || nowMs < state.doubt.untilMs) return undefined;
   const { kind, epoch, replica } = state;
@@ -122,7 +115,7 @@ function begin(state: ShardState, input: BarrierInput, replica: string): ShardDe
   if (epoch <= state.epoch) return { verdict: 'void', state };
   const next: FollowingShard = { kind: 'following', epoch, replica };
   if (state.kind === 'following') {
-    // A shard that missed the end of the epoch before continues its series all the same.
+    // A shard that missed the end of the previous epoch still continues its series.
     const forerunner = { heardAtMs: previousReceivedAtMs ?? electedAtMs, highMs: previousHighTimestampMs ?? null };
     return { verdict: 'follow', state: next, forerunner };
   }
@@ -137,13 +130,13 @@ function end(state: ShardState, epoch: number): ShardDecision {
   return { verdict: 'wait', state: { ...waiting, epoch } };
 }
 
-/** What waits is still to be read at the next barrier: it is not forgotten. */
+/** A shard with waiting records is kept, because the next barrier has to read them. */
 function forget(state: ShardState, epoch: number): ShardDecision {
   const isOver = state.kind === 'waiting' && state.fromOffset === undefined && state.epoch <= epoch;
   return isOver ? { verdict: 'forget', state: UNHEARD_SHARD } : { verdict: 'void', state };
 }
 
-/** What waits in a doubt goes on waiting. */
+/** Records that were waiting because of a doubt keep waiting. */
 function waitingOf({ doubt }: FollowingShard): WaitingShard {
   return doubt === undefined ? UNHEARD_SHARD : { ...UNHEARD_SHARD, fromOffset: doubt.fromOffset };
 }

@@ -1,41 +1,40 @@
-/** Of so many samples a share of repeats says something. */
+/** The share of repeats is meaningful from this many samples on. */
 const ENOUGH_SAMPLES = 100;
 const REPEATED_SHARE = 0.1;
-/** The distances of samples are looked at once in this time, ms, */
+/** Sample spacing is checked this often. */
 const LOOK_INTERVAL_MS = 60_000;
-/** of so many series a look needs at least, */
+/** A check needs at least this many series. */
 const ENOUGH_SERIES = 4;
-/** with this share of them uneven, */
+/** A check is positive if this share of the series is unevenly spaced. */
 const UNEVEN_SHARE = 1 / 3;
-/** and says something with so many others, of which it needs so many like it. */
+/** A verdict needs this many checks, with the following share of them positive. */
 const ENOUGH_LOOKS = 3;
 const UNEVEN_LOOKS = 0.75;
-/** The same distance may differ by so much: of it, and at least so many ms. Scrapes are stamped within 2 ms of their beat. */
+/** The relative and absolute tolerance for equal distances. Prometheus aligns scrape timestamps within 2 ms. */
 const TOLERANCE = 0.01;
 const LEAST_TOLERANCE_MS = 10;
-/** Two distances differ when the greater is so many times the other, */
+/** Two distances differ if their ratio is at least this. */
 const LEAST_RATIO = 1.1;
-/** and that is so far from a whole number: a scrape that was missed makes one distance twice the other. */
+/** The ratio must also be this far from a whole number, because a missed scrape doubles a distance. */
 const LEAST_FRACTION = 0.05;
 
 /** The three newest distances between the samples of a series, ms, the newest first. */
 export type Distances = readonly [number, number, number];
 
 /**
- * What tells two senders that have one replica name from one. Where they scrape at the same moments, or one of them lags, much
- * of what they send is not newer than what was let through (and is no request sent again). Where each has a beat of its
- * own, as Prometheus does, the samples of a series come at uneven distances, short and long by turns. A sender with many
- * shards does neither: each series has its place in one shard.
+ * Collects evidence that two senders share a replica name. If they scrape at the same moments or one lags, many
+ * samples are repeats without being retries. If they scrape at different offsets, as Prometheus does, short and long
+ * distances alternate. A single sender with parallel queues shows neither, because each series stays in one queue.
  */
 export class SharedTally {
-  /** Samples received, without requests sent again; and those of them that were not newer. */
+  /** The number of samples received, excluding retries, and of repeats among them. */
   samples = 0;
   repeats = 0;
   #looks = 0;
   #unevenLooks = 0;
   #lookedAtMs = -Infinity;
 
-  /** Looks that found enough series; and those that found them uneven. */
+  /** The number of checks that had enough series, and of positive checks among them. */
   get looks(): { readonly all: number; readonly uneven: number } {
     return { all: this.#looks, uneven: this.#unevenLooks };
   }
@@ -51,7 +50,6 @@ export class SharedTally {
     if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) this.#unevenLooks++;
   }
 
-  /** Both together. */
   plus(later: SharedTally): SharedTally {
     const sum = new SharedTally();
     sum.samples = this.samples + later.samples;
@@ -62,13 +60,12 @@ export class SharedTally {
   }
 }
 
-/** Whether two senders have the name. */
 export function isShared({ samples, repeats, looks }: SharedTally): boolean {
   if (samples >= ENOUGH_SAMPLES && repeats / samples >= REPEATED_SHARE) return true;
   return looks.all >= ENOUGH_LOOKS && looks.uneven >= UNEVEN_LOOKS * looks.all;
 }
 
-/** Whether samples come at two distances by turns, which are not those of a beat with scrapes missing. */
+/** Checks whether two distances alternate in a way that missed scrapes cannot explain. */
 function isUneven([newest, middle, oldest]: Distances): boolean {
   const toleranceMs = Math.max(LEAST_TOLERANCE_MS, TOLERANCE * (newest + middle));
   if (Math.abs(newest - oldest) > toleranceMs) return false;

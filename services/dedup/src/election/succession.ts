@@ -4,7 +4,7 @@ import { failoverTimeoutMs, longestPauseMs } from './failover-timeout.ts';
 import { detailOf, scoresOf, type ReplicaScore, type ScoreDetail } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
 
-/** A record of a standby that asks to be elected. */
+/** A standby's record, which may get it elected. */
 export interface Candidate {
   readonly replica: string;
   /** Log time, Unix ms. */
@@ -16,16 +16,16 @@ export interface Candidate {
 /** Why a standby is elected. */
 export type Succession =
   | { readonly reason: 'failover' }
-  /** The elected one lives, and does worse. */
+  /** The elected replica is alive but scores worse. */
   | { readonly reason: 'score'; readonly detail: ScoreDetail };
 
-/** With silence of so many failover timeouts whoever comes is elected, better ones or not. */
+/** After this many failover timeouts, any standby is elected even if a better one exists. */
 const PATIENCE = 2;
 
 /**
- * Whether a standby's record elects it, and why; `undefined`: it does not.
+ * Returns the reason why a standby's record gets it elected, or `undefined` if it does not.
  *
- * @param state as it is with this record heard
+ * @param state the state that already includes the record
  */
 export function successionOf(
   state: ElectedState,
@@ -57,12 +57,12 @@ function handoverTo(state: ElectedState, candidate: Candidate, settings: Electio
   const better = scores.get(candidate.replica);
   if (worse === undefined || better === undefined || isOutdone(state, candidate, { scores, settings }))
     return undefined;
-  // What was counted window by window must hold at this record too.
+  // The lead from the past windows must still hold at this record.
   if (better.score < worse.score + settings.handover.margin) return undefined;
   return { reason: 'score', detail: detailOf(worse, better) };
 }
 
-/** Whether another standby, heard lately, does better than the candidate by the margin: its own record is waited for. */
+/** Checks whether another live standby outscores the candidate by the margin and is worth waiting for. */
 function isOutdone(
   state: ElectedState,
   { replica: asking, timestampMs }: Candidate,
@@ -80,8 +80,8 @@ function isOutdone(
 }
 
 /**
- * Newest sample of the elected replica as its newest windows know it, Unix ms; `undefined`: it sent none. A single stray
- * stamp of long ago does not count.
+ * Returns the elected replica's newest sample, Unix ms, if it sent any. The result is capped by its recent lag, so an
+ * old stray timestamp does not count.
  */
 export function newestSampleMs(state: ElectedState): number | undefined {
   const sight = sightOf(state, state.replica);

@@ -1,47 +1,46 @@
-/** How far the watermark of a partition stays behind, and how long it waits. */
 export interface WatermarkSettings {
-  /** How far behind the newest sample of a key, ms: late shards, and at a seam an interval of a series. */
+  /** The distance behind a key's newest sample. It covers late requests and one scrape interval at a seam. */
   readonly delayMs: number;
-  /** How long a key is waited for that has fallen silent, ms of time in which the partition was heard. */
+  /** The time to wait for a silent key, counted only while the partition receives records. */
   readonly patienceMs: number;
 }
 
-/** Samples of a key that have been let through. */
+/** Emitted samples of one key. */
 export interface PassedSamples {
-  /** Epoch that let them through; 0: of no pair. */
+  /** Their epoch, or 0 for non-HA samples. */
   readonly epoch: number;
   /** The newest of them, Unix ms. */
   readonly timestampMs: number;
 }
 
-/** What is still to come of a key whatever was let through of it. */
+/** Pending output of a key that holds the watermark back. */
 export type WatermarkHold =
-  /** A seam is being read again: what comes goes on from where the epochs before this one have ended. */
+  /** A catch-up is running. Its output starts where the epochs before this one ended. */
   | { readonly kind: 'reading'; readonly key: string; readonly epoch: number }
-  /** Series are still to be ended, none before this time, Unix ms. */
+  /** Stale markers are pending, none earlier than `fromMs`. */
   | { readonly kind: 'ending'; readonly key: string; readonly fromMs: number };
 
-/** Watermarks are no closer to each other than this, ms of log time. */
+/** The minimum log time between two watermarks. */
 const INTERVAL_MS = 1000;
-/** Between two records of a partition no more than this counts as silence of its keys, ms. */
+/** A pause of the whole partition counts for at most this much silence of its keys. */
 const LONGEST_PAUSE_MS = 10_000;
-/** A key that is further behind the log than this is not waited for, ms. */
+/** A lagging key holds the watermark back by at most this much. */
 const MAX_LAG_MS = 600_000;
 
-/** A key that is waited for. */
+/** The progress of a key that the watermark waits for. */
 interface Frontier {
-  /** Newest sample, no later than the log was when it was let through; `-Infinity`: not known yet. */
+  /** Its newest sample, capped at the log time of emission, or `-Infinity` if unknown. */
   newestMs: number;
   epoch: number;
-  /** That of the epochs before. */
+  /** The newest sample of earlier epochs. */
   forerunnerMs: number;
-  /** The partition's patience clock when it was last let through. */
+  /** The partition's active time when the key last emitted. */
   passedAtMs: number;
 }
 
 /**
- * The watermark of one partition (SPEC.md, "Watermarks"): up to which time all samples in order have come. It is no
- * function of the log alone, since it follows how far seams have been read; what it promises holds whatever that is.
+ * Tracks the time up to which a partition has emitted all in-order samples (SPEC.md, "Watermarks"). The value depends
+ * on the progress of catch-ups as well as on the log, but its guarantee holds regardless.
  */
 export class Watermark {
   readonly #settings: WatermarkSettings;
@@ -51,28 +50,28 @@ export class Watermark {
   #heardMs = 0;
   #lookedAtMs = -Infinity;
 
-  /** @param currentMs the newest one that was written, Unix ms; `-Infinity`: none */
+  /** @param currentMs the last watermark written, Unix ms, or `-Infinity` */
   constructor(settings: WatermarkSettings, currentMs: number) {
     this.#settings = settings;
     this.#currentMs = currentMs;
   }
 
-  /** The newest watermark, Unix ms; `-Infinity`: none. */
+  /** The latest watermark, Unix ms, or `-Infinity`. */
   get currentMs(): number {
     return this.#currentMs;
   }
 
-  /** Keys that are waited for. */
+  /** The number of keys that the watermark waits for. */
   get size(): number {
     return this.#frontiers.size;
   }
 
-  /** Waits for a key of which it is not known how far it has come. */
+  /** Starts waiting for a key whose progress is unknown. */
   expect(key: string, epoch: number): void {
     if (!this.#frontiers.has(key)) this.#open(key, epoch);
   }
 
-  /** Takes note of samples in order that were let through at the log time `nowMs`. */
+  /** Notes in-order samples that were emitted at log time `nowMs`. */
   passed(key: string, { epoch, timestampMs }: PassedSamples, nowMs: number): void {
     const frontier = this.#frontiers.get(key) ?? this.#open(key, epoch);
     if (epoch > frontier.epoch) {
@@ -83,7 +82,7 @@ export class Watermark {
     frontier.passedAtMs = this.#heardMs;
   }
 
-  /** Moves on to the log time of the next record; the new watermark, if there is one to be written before it. */
+  /** Moves to the next record's log time. Returns the watermark to write before that record, if it has advanced. */
   advance(nowMs: number, holds: () => Iterable<WatermarkHold>): number | undefined {
     if (nowMs > this.#nowMs) {
       this.#heardMs += this.#nowMs === -Infinity ? 0 : Math.min(nowMs - this.#nowMs, LONGEST_PAUSE_MS);
@@ -103,7 +102,7 @@ export class Watermark {
     return frontier;
   }
 
-  /** Up to where everything has come. */
+  /** Returns the time up to which all keys are complete. */
   #reached(holds: readonly WatermarkHold[]): number {
     const { delayMs, patienceMs } = this.#settings;
     const reading = new Set(holds.flatMap(({ kind, key }) => (kind === 'reading' ? [key] : [])));
@@ -117,18 +116,18 @@ export class Watermark {
     return Math.min(newestMs - delayMs, ...holds.map((hold) => this.#heldAt(hold)));
   }
 
-  /** The latest a watermark may be while it is held back. Series of a key that is not waited for may end when they will. */
+  /** Returns the latest watermark that a hold allows. Pending markers of a timed-out key do not count. */
   #heldAt(hold: WatermarkHold): number {
     if (hold.kind === 'reading') return this.#forerunnerMs(hold.key, hold.epoch) - this.#settings.delayMs;
     return this.#frontiers.has(hold.key) ? hold.fromMs - 1 : Infinity;
   }
 
-  /** What is known of a key holds the watermark back, but not without end. */
+  /** Limits how far a lagging key holds the watermark back. */
   #nearest(newestMs: number): number {
     return newestMs === -Infinity ? newestMs : Math.max(newestMs, this.#nowMs - MAX_LAG_MS);
   }
 
-  /** Where the epochs before one have ended. */
+  /** Returns the newest sample of the epochs before the given one. */
   #forerunnerMs(key: string, epoch: number): number {
     const frontier = this.#frontiers.get(key);
     if (frontier === undefined) return -Infinity;

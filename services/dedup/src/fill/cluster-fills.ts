@@ -5,18 +5,17 @@ import { clusterId } from '@tandem/records';
 import { type ClusterName } from '../cluster-records.ts';
 import { fillSettingsResolver, type FillChoices, type FillSettingsOf } from './fill-overrides.ts';
 
-/** A cluster as it was written down, as far as fills are concerned. */
 export interface StoredFills {
-  /** Steps of what is open, oldest first. */
+  /** The steps of the open fill, oldest first. */
   readonly fills: readonly FillStep[];
-  /** `null`: nobody watched. */
+  /** This is `null` if the cluster's targets were not tracked. */
   readonly watch: FillPlanState | null;
 }
 
-/** A record of the elected replica, at which something may be decided. */
+/** A record of the elected replica, at which the fill may change. */
 export interface FillRecord {
   readonly name: ClusterName;
-  /** Name of the cluster, tenant included, or of the shard. */
+  /** The stream id. */
   readonly cluster: string;
   readonly offset: number;
   /** Log time, Unix ms. */
@@ -28,25 +27,24 @@ export interface FillRecord {
   readonly seamIsOver: boolean;
 }
 
-/** What is filled in the clusters of a partition, and in shards of spread ones: their plans, where fills are wanted. */
+/** Holds the fill plan of each stream in a partition that has fills enabled. */
 export class ClusterFills {
   readonly #plans = new Map<string, FillPlan>();
   readonly #choices: () => FillChoices;
   #resolved: { readonly choices: FillChoices; readonly settingsOf: FillSettingsOf } | undefined;
 
-  /** @param choices those in force where the partition is read */
+  /** @param choices returns the settings that are active at the live position */
   constructor(choices: () => FillChoices) {
     this.#choices = choices;
   }
 
-  /** Clusters and shards in which something is filled. */
+  /** The number of open fills. */
   get openCount(): number {
     let count = 0;
     for (const plan of this.#plans.values()) if (plan.open !== undefined) count++;
     return count;
   }
 
-  /** What is filled in a cluster. */
   open(cluster: string): FillPlan['open'] {
     return this.#plans.get(cluster)?.open;
   }
@@ -55,7 +53,7 @@ export class ClusterFills {
     if (watch !== null || fills.length > 0) this.#plans.set(cluster, new FillPlan(watch ?? undefined, fills));
   }
 
-  /** Takes note of a record of any replica; says how many of its reports found no room. */
+  /** Observes a record of any replica. Returns the number of down reports that exceeded the limit. */
   heard(name: ClusterName, cluster: string, record: TargetRecord): number {
     let plan = this.#plans.get(cluster);
     if (plan === undefined) {
@@ -66,24 +64,24 @@ export class ClusterFills {
     return plan.heard(record);
   }
 
-  /** What changes with a record of the elected replica. */
+  /** Returns the change that a record of the elected replica causes. */
   decide({ name, cluster, seamIsOver, ...occasion }: FillRecord): FillStep | undefined {
     const plan = this.#plans.get(cluster);
     if (plan === undefined) return undefined;
     return plan.decide({ mayFill: seamIsOver && this.#isWanted(name), ...occasion });
   }
 
-  /** Another replica was elected. */
+  /** Ends the fill because another replica was elected. */
   ended(cluster: string): void {
     this.#plans.get(cluster)?.ended();
   }
 
-  /** A cluster is vacant. */
+  /** Drops the plan of a vacant cluster. */
   forget(cluster: string): void {
     this.#plans.delete(cluster);
   }
 
-  /** What has to be written down of a cluster, beside the steps of what is open. */
+  /** Returns the state to store along with the steps of the open fill. */
   snapshot(cluster: string): FillPlanState | null {
     return this.#plans.get(cluster)?.snapshot() ?? null;
   }

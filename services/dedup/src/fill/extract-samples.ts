@@ -4,7 +4,7 @@ import { type LaneOptions } from '../seam/cluster-lane.ts';
 import { type ReplicaRecord } from '../seam/seam-reader.ts';
 
 /**
- * Makes a record with nothing but the samples that are wanted; `undefined`: there are none.
+ * Copies a record with only the selected samples. Returns `undefined` if there are none.
  *
  * @throws {NoMemoryError}
  */
@@ -22,6 +22,6 @@ export function extractSamples(
     return rewritten.ok && rewritten.keptSamples > 0 ? compress(rewritten.body) : undefined;
   });
   if (!value.ok) throwIfNoMemory(value.problem);
-  // A body that cannot be read is needed by nobody: it was counted when it came.
+  // An unreadable body can be skipped, because it was counted on arrival.
   return value.ok && value.value !== undefined ? { headers, record: { ...record, value: value.value } } : undefined;
 }

@@ -6,7 +6,6 @@ import { type FillChoices } from './fill-overrides.ts';
 
 const up = (): z.ZodEnum<{ leader: 'leader'; any: 'any' }> => z.enum(['leader', 'any']);
 
-/** The keys of the section `dedup` that are about fills. */
 export const fillKeys = {
   fill: z
     .boolean()
@@ -19,7 +18,6 @@ export const fillKeys = {
     ),
 };
 
-/** The keys of an override that are about fills. */
 export const fillOverrideKeys = {
   fill: z.boolean().optional().describe('In place of dedup.fill.'),
   fill_up: up().optional().describe('In place of dedup.fill_up.'),
@@ -36,7 +34,6 @@ interface FillConfig {
   }[];
 }
 
-/** What a configuration says about fills. */
 export function fillChoices({ fill, fill_up, overrides }: FillConfig): Required<FillChoices> {
   return {
     fill: { enabled: fill, up: fill_up },

@@ -26,28 +26,28 @@ import { PendingBodies } from './pending-bodies.ts';
 import { lookBackFromMs, surveyFill, tableOf } from './survey-fill.ts';
 
 /**
- * The lane of a cluster while targets that its elected replica cannot scrape are filled from a standby (SPEC "Fills").
- * The elected replica's records go through as ever, but for what the fill holds; of the standby's, what the fill needs.
+ * Processes a cluster while a standby fills in targets that the elected replica cannot scrape (SPEC.md, "Fills"). It
+ * emits the elected replica's samples except the ones that the fill holds back, and the standby's for those targets.
  */
 export class FillLane implements Lane {
   readonly #options: LaneOptions;
   readonly #plan: FillStep[] = [];
   readonly #orphans: OrphanMarker;
-  /** The standby's. */
+  /** The standby's undecided samples. */
   readonly #pending = new PendingBodies();
-  /** The elected replica's, behind a gap that the standby may still fill. */
+  /** The elected replica's samples after a gap that the standby may still fill. */
   readonly #waiting = new PendingBodies();
   readonly #steps = new LaneSteps<FillLaneStep>(() => this.#read());
-  /** The step of the plan that is done, and the term it is of. */
+  /** The index of the current step in the plan. */
   #at = -1;
   #term: FillStep | undefined;
-  /** How far back the term looks, ms: a seam window and more, where the elected replica is behind. */
+  /** The term's look-back, which is one seam window plus the elected replica's lag. */
   #reachMs = 0;
   #table = new FillTable('leader');
   #ends = new EndGrid(0);
-  /** What had ended when the fill closed, while it may be ended a second time. */
+  /** The series that had ended when the fill closed, kept while a second marker may arrive. */
   #ended: FillEnds | undefined;
-  /** The record that was judged last, without its body: the lane may stay open for hours. */
+  /** The last record judged. Its body is not kept, because the catch-up may stay open for hours. */
   #last: Marking['cause'] | undefined;
   #endOffset: number | undefined;
   /** Offset everything below which was judged, when the live position is near. */
@@ -62,9 +62,9 @@ export class FillLane implements Lane {
     for (const step of steps) this.add(step);
   }
 
-  /** What would have to be done again by whoever took the partition over now, oldest first. */
+  /** The steps that a new owner of the partition would have to repeat, oldest first. */
   get plan(): readonly FillStep[] {
-    // Closed but not joined, it has not read everything up to the live position.
+    // A closed fill keeps its steps until it has reached the live position.
     if (this.#finished || this.isOver()) return [];
     const open = this.#plan.slice(0, this.#at + 1).findLastIndex(({ kind }) => kind === 'open');
     return this.#plan.slice(Math.max(0, open));
@@ -94,7 +94,6 @@ export class FillLane implements Lane {
     return !this.#waiting.isEmpty;
   }
 
-  /** What is filled changes. */
   add(step: FillStep): void {
     this.#plan.push(step);
     if (!this.#joined || step.kind === 'close') return;
@@ -104,7 +103,7 @@ export class FillLane implements Lane {
   endAt(offset: number): void {
     this.#endOffset = offset;
     if (!this.#joined) return;
-    // What waits goes on with the last step, as that of a lane that has not joined.
+    // Waiting samples are emitted by the final step, so the reading loop has to run once more.
     if (this.owes) this.#leave();
     else this.#finished = true;
   }
@@ -121,7 +120,7 @@ export class FillLane implements Lane {
   }
 
   hold(): WatermarkHold | undefined {
-    // No epoch ends: it goes on from where it has come.
+    // No epoch ends here, so the output continues from the key's newest sample.
     return this.#joined ? undefined : { kind: 'reading', key: keyText(this.#options.key), epoch: Infinity };
   }
 
@@ -232,7 +231,7 @@ export class FillLane implements Lane {
     this.#table.add(step.targets, sinceMs);
   }
 
-  /** Everything up to its end was judged: another lane goes on from there, so what waits goes on now or never. */
+  /** Emits the waiting samples, because the next catch-up starts after them. */
   async #finish(transaction: Transaction): Promise<void> {
     await this.#endWaits(transaction);
     this.#finished = true;
@@ -301,7 +300,7 @@ export class FillLane implements Lane {
     await this.#decideWaiting(term, transaction);
   }
 
-  /** Keeps what waits of a record of the elected replica. */
+  /** Buffers the waiting samples of a record of the elected replica. */
   async #keepWaiting(entry: ReplicaRecord, term: FillStep, transaction: Transaction): Promise<void> {
     if (this.#table.waits.takeAdded() === 0) return;
     const needed = this.#waitingOf(entry);
@@ -310,7 +309,7 @@ export class FillLane implements Lane {
       this.#waiting.add(needed);
       return;
     }
-    // Nothing of it is forgotten: it is the elected replica's.
+    // The buffer is full. The elected replica's samples must not be lost, so all waits end early.
     await this.#endWaits(transaction);
     await this.#letReturn(needed, term, transaction);
   }
@@ -320,13 +319,13 @@ export class FillLane implements Lane {
     return extractSamples(entry, this.#options, (high, low, timestampMs) => waits.has(high, low, timestampMs));
   }
 
-  /** Lets go on what waits no longer. */
+  /** Emits the samples whose wait has ended. */
   async #decideWaiting(term: FillStep, transaction: Transaction): Promise<void> {
     if (!this.#table.waits.takeOver()) return;
     await this.#waiting.decide((entry) => this.#letReturn(entry, term, transaction));
   }
 
-  /** Lets through what waits no longer of a body; the rest of it waits on, and nothing is judged twice. */
+  /** Emits a body's samples whose wait has ended and returns the rest, so that none is judged twice. */
   async #letReturn(entry: ReplicaRecord, term: FillStep, transaction: Transaction): Promise<ReplicaRecord | undefined> {
     const { record, headers } = entry;
     const { waits, returned: seam } = this.#table;
@@ -348,21 +347,21 @@ export class FillLane implements Lane {
     if (forgotten > 0) transaction.afterwards(() => observer.fills.forgotten(forgotten));
   }
 
-  /** Decides what could not be decided before, where something new is known. */
+  /** Judges the standby's pending samples again if anything has changed. */
   async #decidePending(now: LogRecord, term: FillStep, transaction: Transaction): Promise<void> {
     this.#pending.forgetBefore(now.timestampMs - this.#reachMs);
     if (!this.#table.takeTurned()) return;
     await this.#pending.decide(async (entry) => ((await this.#fill(entry, term, transaction)) ? undefined : entry));
   }
 
-  /** Lets through what is needed of a standby's body; whether nothing of it is undecided. */
+  /** Emits the needed samples of a standby's body. Returns true if none is left undecided. */
   async #fill(entry: ReplicaRecord, { epoch, offset: fill }: FillStep, transaction: Transaction): Promise<boolean> {
     const { record, headers } = entry;
     await this.#options.filter.pass(record, transaction, { headers, epoch, seam: this.#table.standby, fill });
     return this.#table.takeUndecided() === 0;
   }
 
-  /** Nothing is filled any more: what is held goes out, and what only the standby had ends. */
+  /** Closes the fill, releasing held markers and ending the series that only the standby had. */
   async #close(close: FillStep, entry: ReplicaRecord, transaction: Transaction): Promise<void> {
     await this.#endWaits(transaction);
     const ends = [...this.#table.markers.takeHeld(), ...this.#table.markers.takeAbandoned()];

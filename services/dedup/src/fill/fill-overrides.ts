@@ -1,24 +1,23 @@
 import { DEFAULT_FILL_SETTINGS, type FillSettings } from '../election/fill/fill-settings.ts';
 
-/** Settings of fills of one tenant, or of one of its clusters, in place of the general ones. */
 export interface FillOverride {
   readonly tenant: string;
-  /** Name of the cluster, tenant included; absent: all of the tenant's. */
+  /** The cluster id, which includes the tenant. Without it the override applies to the whole tenant. */
   readonly cluster?: string;
   readonly settings: Partial<FillSettings>;
 }
 
-/** What is said about fills in general, and of some tenants and clusters. */
+/** The general fill settings and their overrides. */
 export interface FillChoices {
-  /** Default: they are on. */
+  /** Fills are enabled by default. */
   readonly fill?: FillSettings;
   readonly fillOverrides?: readonly FillOverride[];
 }
 
-/** Settings of a cluster, by its tenant and by its name, tenant included. */
+/** Looks settings up by tenant and cluster id. */
 export type FillSettingsOf = (tenant: string, cluster: string) => FillSettings;
 
-/** Gives the settings of a cluster: its own over its tenant's over the general ones. Clusters by name, tenant included. */
+/** Resolves fill settings. Cluster overrides win over tenant overrides and general settings. */
 export function fillSettingsResolver({
   fill = DEFAULT_FILL_SETTINGS,
   fillOverrides = [],

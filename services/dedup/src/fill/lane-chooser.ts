@@ -8,22 +8,22 @@ import { type ReplicaRecord } from '../seam/seam-reader.ts';
 import { type Transaction } from '../transaction.ts';
 import { targetRecordOf } from './target-record.ts';
 
-/** A record that an election lets through. */
+/** A record of the elected replica. */
 export interface LetThrough {
   readonly name: ClusterName;
-  /** Name of the cluster, tenant included, or of the shard. */
+  /** The stream id. */
   readonly cluster: string;
   readonly epoch: number;
   readonly elected: string;
-  /** Its replica was elected before. */
+  /** Whether the replica was already elected before this record. */
   readonly isElected: boolean;
-  /** Log time of the record of the elected replica before it, Unix ms. */
+  /** Log time of the elected replica's previous record, Unix ms. */
   readonly heardBeforeMs: number;
-  /** Writes down what is open. */
+  /** Stores the stream's state with its open seams and fills. */
   readonly write: () => void;
 }
 
-/** Decides which lane a record takes, and with it what is filled: of a cluster, and of a shard of a spread one. */
+/** Sends each record to its stream's catch-up or straight to the filter, and opens and closes fills on the way. */
 export class LaneChooser {
   readonly #options: Pick<ProcessorOptions, 'state' | 'observer'>;
   readonly #lanes: ClusterLanes;
@@ -50,7 +50,7 @@ export class LaneChooser {
     return lane?.reads(replica) === true ? lane : undefined;
   }
 
-  /** Takes note of which targets are down for a replica. */
+  /** Notes which targets are down for a replica. */
   heard(
     { name, cluster }: Pick<LetThrough, 'name' | 'cluster'>,
     headers: SamplesHeaders,
@@ -61,12 +61,12 @@ export class LaneChooser {
     if (overlooked > 0) transaction.afterwards(() => observer.fills.overlooked(overlooked));
   }
 
-  /** Whether something else is filled in a cluster from this record of its elected replica on. */
+  /** Updates the fill plan at a record of the elected replica and returns whether it changed. */
   #decideFill(passed: LetThrough, { record, headers }: ReplicaRecord, transaction: Transaction): boolean {
     const { state, observer } = this.#options;
     const { name, cluster, epoch, elected, heardBeforeMs } = passed;
     const { offset, timestampMs } = record;
-    // The first record behind the window is the last one that its seam judges.
+    // The seam still judges the first record after its window.
     const seamIsOver = this.#lanes.seamIsOver(cluster, heardBeforeMs);
     const reportsDown = headers.downTargets.length > 0;
     const at = { offset, timestampMs, epoch, elected, reportsDown, seamIsOver };

@@ -1,9 +1,9 @@
 import { type ReplicaRecord } from '../seam/seam-reader.ts';
 
-/** The most that is kept of a cluster, bytes of snappy blocks. */
+/** The size limit of one buffer, in compressed bytes. */
 const MAX_PENDING_BYTES = 16_777_216;
 
-/** Samples of a replica, of filled targets alone, of which it is not known yet whether they go on. In their order. */
+/** Buffers a replica's undecided samples of filled targets, in order. */
 export class PendingBodies {
   #entries: ReplicaRecord[] = [];
   #bytes = 0;
@@ -12,12 +12,11 @@ export class PendingBodies {
     return this.#entries.length === 0;
   }
 
-  /** Whether there is room for a body beside all that is kept. */
   fits(entry: ReplicaRecord): boolean {
     return this.#bytes + sizeOf(entry) <= MAX_PENDING_BYTES;
   }
 
-  /** Keeps a body; says how many older ones had to go for it. */
+  /** Adds a body and returns the number of older bodies evicted for it. */
   add(entry: ReplicaRecord): number {
     this.#entries.push(entry);
     this.#bytes += sizeOf(entry);
@@ -29,14 +28,14 @@ export class PendingBodies {
     return gone;
   }
 
-  /** Forgets what came to the log before a time, Unix ms. */
+  /** Evicts the bodies appended before this time, Unix ms. */
   forgetBefore(timestampMs: number): void {
     const kept = this.#entries.findIndex(({ record }) => record.timestampMs >= timestampMs);
     if (kept === 0) return;
     this.#set(kept < 0 ? [] : this.#entries.slice(kept));
   }
 
-  /** Shows all bodies, oldest first, and keeps what is left of them. */
+  /** Visits all bodies, oldest first, and keeps the remainders that the callback returns. */
   async decide(leftOf: (entry: ReplicaRecord) => Promise<ReplicaRecord | undefined>): Promise<void> {
     const open: ReplicaRecord[] = [];
     for (const entry of this.#entries) {

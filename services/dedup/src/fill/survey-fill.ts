@@ -10,7 +10,6 @@ import { type LaneOptions } from '../seam/cluster-lane.ts';
 import { samplesEndMs } from '../seam/open-seam.ts';
 import { fillSettingsResolver } from './fill-overrides.ts';
 
-/** What a fill looks back at. */
 export interface FillStretch {
   readonly step: FillStep;
   /** Offset at which its term began. */
@@ -19,16 +18,16 @@ export interface FillStretch {
   readonly sinceMs: number;
 }
 
-/** The table of a term, by the settings at its place: those that came later must not matter. */
+/** Creates a term's table with the settings active at its offset, so that later changes do not affect it. */
 export function tableOf({ state, name }: Pick<LaneOptions, 'state' | 'name'>, { offset }: FillStep): FillTable {
   const settingsOf = fillSettingsResolver(state.inForce.at(offset));
   return new FillTable(settingsOf(name.tenant, clusterId(name.tenant, name.cluster)).up);
 }
 
 /**
- * From when on a step looks back, Unix ms: from a seam window before the oldest sample of its record. That may be older than the
- * record, where the elected replica is behind or nothing could be written for a while; but no more than a window is what its
- * samples are apart: one that is far out of order costs no long way back.
+ * Returns the start of a step's look-back, Unix ms, which is one seam window before its record's oldest sample. That
+ * sample may be old if the replica lags or could not write for a while. The record's span counts for one window at
+ * most, so a sample far out of order does not cause a long read.
  */
 export async function lookBackFromMs(options: LaneOptions, { offset, atMs }: FillStep): Promise<number> {
   const { reader, topics, partition, signal, state } = options;
@@ -41,7 +40,11 @@ export async function lookBackFromMs(options: LaneOptions, { offset, atMs }: Fil
   return Math.max(Math.min(endMs, span?.minTimestampMs ?? endMs), endMs - windowMs) - windowMs;
 }
 
-/** Shows a table what went on, before a step, of the targets that it adds. */
+/**
+ * Loads the samples emitted before a step into the table, for the targets that the step adds.
+ *
+ * @param term the offset at which the step's term began
+ */
 export async function surveyFill(
   { state, unwritten, key }: Pick<LaneOptions, 'state' | 'unwritten' | 'key'>,
   table: FillTable,
@@ -54,7 +57,7 @@ export async function surveyFill(
         if (timestampMs < sinceMs) return true;
         note(high, low, timestampMs, item);
         if (table.wants(item)) return true;
-        // Of ends that no fill has let through there may be any number, and no second one comes.
+        // Only a fill's markers are tracked. Other markers are unbounded in number and are never duplicated.
         if (!item.stale) table.ends.admits(high, low, timestampMs, item);
         else if (isOfFill) table.ends.add(high, low, timestampMs);
         return true;
@@ -63,7 +66,7 @@ export async function surveyFill(
   };
   const sourceOf = (replica: string | undefined): FillSource =>
     replica === elected ? 'elected' : replica === standby ? 'standby' : 'other';
-  // Done a second time, after a crash, there is more than there was then.
+  // After a crash, `deduped` also holds later output, which has to be ignored.
   const wasThere = ({ sourceOffset, fill = -1 }: DedupedHeaders): boolean => sourceOffset < offset && fill < term;
   const outputs = unwritten().flatMap((transaction) => transaction.outputs);
   await state.history.show({ key: keyText(key), sinceMs, unwritten: outputs }, (headers) =>

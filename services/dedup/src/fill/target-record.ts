@@ -2,9 +2,9 @@ import { type TargetRecord } from '../election/fill/target-watch.ts';
 import { type SamplesHeaders } from '@tandem/records';
 
 /**
- * A record of a pair as fills look at it.
+ * Converts a record's headers into the input of a fill plan.
  *
- * @param clockMs the partition's clock at it, Unix ms
+ * @param clockMs the partition's clock at the record, Unix ms
  */
 export function targetRecordOf(
   { pair, span, downTargets }: Pick<SamplesHeaders, 'pair' | 'span' | 'downTargets'>,

@@ -6,7 +6,7 @@ import { z } from 'zod';
 
 import { type DecisionSettings } from '../settings.ts';
 
-/** Settings as they go into the log. */
+/** The serialized form of the decision settings. */
 export interface SettingsDocument {
   readonly json: string;
   readonly hash: string;
@@ -69,8 +69,8 @@ const outOfOrderShape = z.strictObject({
 });
 
 /**
- * What a document may say. A key that is not known is refused: it stands for a decision this version cannot take. A key that
- * came later has as default what was done before it.
+ * The schema rejects unknown keys, because this version could not honor them. Keys added later default to the behavior
+ * from before they existed.
  */
 const documentShape = z.strictObject({
   elections: z.strictObject(electionShape),
@@ -82,7 +82,7 @@ const documentShape = z.strictObject({
   outOfOrder: outOfOrderShape.default({ rule: 'drop', overrides: [] }),
 } satisfies Record<keyof DecisionSettings, z.ZodType>);
 
-/** The part of settings that decides, as a document: the same settings give the same bytes. */
+/** Serializes the decision settings. Equal settings give identical bytes. */
 export function settingsDocument(settings: DecisionSettings): SettingsDocument {
   const { elections, overrides = [], replicaLabel, seamWindowMs, fill = DEFAULT_FILL_SETTINGS } = settings;
   const { fillOverrides = [], outOfOrder } = settings;
@@ -92,7 +92,7 @@ export function settingsDocument(settings: DecisionSettings): SettingsDocument {
   return { json, hash: createHash('sha256').update(json).digest('hex').slice(0, 16) };
 }
 
-/** Reads a document; a problem comes back as text. */
+/** Parses a settings document, or returns an error message. */
 export function readSettings(json: string): DecisionSettings | string {
   let raw: unknown;
   try {
@@ -107,7 +107,7 @@ export function readSettings(json: string): DecisionSettings | string {
   return `the settings cannot be applied: ${where}${issue?.message ?? 'not understood'}`;
 }
 
-/** With the keys of objects in order. */
+/** Sorts object keys recursively. */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (typeof value !== 'object' || value === null) return value;

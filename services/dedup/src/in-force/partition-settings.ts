@@ -2,38 +2,38 @@ import { settingsOutcome, type SettingsOutcome, type SettingsStamp } from '../el
 
 import { type DecisionSettings } from '../settings.ts';
 
-/** Settings, and from where on a partition is judged by them. */
+/** Settings and the offset from which they apply. */
 export interface SettingsChange extends SettingsStamp {
-  /** The first offset of `samples` that is judged by them. */
+  /** The first input offset that they apply to. */
   readonly fromOffset: number;
-  /** Whose configuration they are. */
+  /** The instance whose configuration they came from. */
   readonly instance: string;
   readonly json: string;
-  /** What is judged by: those of the document, or, where this version cannot read it, those before it. */
+  /** The parsed document, or the previous settings if this version cannot read it. */
   readonly settings: DecisionSettings;
-  /** Why this version cannot judge by the document; absent: it does. */
+  /** The reason why this version cannot read the document, if any. */
   readonly problem?: string;
 }
 
-/** Settings that a partition is offered: the configuration of an instance. */
+/** An instance's configuration as offered to a partition. */
 export type OfferedSettings = Omit<SettingsChange, 'fromOffset' | 'problem'>;
 
 /** The configuration of this instance. */
 export interface ConfiguredSettings extends OfferedSettings {
-  /** It was read again because somebody wanted it to be, not because the instance was started. */
+  /** True if it was read by a reload, and false at startup. */
   readonly isReload: boolean;
 }
 
-/** Settings as they were written down; a document that this version cannot read comes as the problem with it. */
+/** Stored settings. If this version cannot read the document, `settings` holds the error message. */
 export type StoredSettings = Omit<SettingsChange, 'settings' | 'problem'> & {
   readonly settings: DecisionSettings | string;
 };
 
 /**
- * What a partition goes by, as it was written down. A document that a later version wrote and this one cannot read is
- * kept as it is, and the settings before it are judged by; `begun`, where there are none.
+ * Restores the stored changes. An unreadable document from a later version is kept as is, and the previous settings
+ * apply instead.
  *
- * @param begun what a partition without settings would begin with
+ * @param begun the fallback if there are no previous settings
  */
 function settingsFrom(
   stored: readonly StoredSettings[],
@@ -49,52 +49,51 @@ function settingsFrom(
   return oldest === undefined ? [{ ...begun, problem: 'what is in force cannot be read' }] : [oldest, ...later];
 }
 
-/** So many changes are remembered: records of a seam that is open are judged by the settings of their place. */
+/** This many changes are kept, because a catch-up judges each record by the settings at its offset. */
 const REMEMBERED = 8;
 
-/** The settings of a partition, by place: a function of its records, as everything else. */
+/** Holds a partition's settings by offset. Like all other state, they are derived from its records. */
 export class PartitionSettings {
   /** The oldest first; never empty. */
   #changes: readonly [SettingsChange, ...SettingsChange[]];
 
-  /** @param changes as they were written down, the oldest first; or the one that a partition without any begins with */
+  /** @param changes the stored changes, oldest first, or the initial settings */
   constructor(changes: readonly [SettingsChange, ...SettingsChange[]]) {
     this.#changes = changes;
   }
 
   /**
-   * The settings of a partition that is taken over.
+   * Restores the settings when a partition is taken over.
    *
-   * @param stored as they were written down, the oldest first; absent: none were
-   * @param begun what a partition without settings begins with
+   * @param stored the stored changes, oldest first, if any
+   * @param begun the initial settings for a partition that has none
    */
   static takenOver(stored: readonly StoredSettings[] | undefined, begun: SettingsChange): PartitionSettings {
     return new PartitionSettings(stored === undefined ? [begun] : settingsFrom(stored, begun));
   }
 
-  /** What is remembered, the oldest first. */
+  /** The retained changes, oldest first. */
   get changes(): readonly SettingsChange[] {
     return this.#changes;
   }
 
-  /** The newest: those by which the next record is judged. */
+  /** The change that applies to the next record. */
   get newest(): SettingsChange {
     return this.#changes.at(-1) ?? this.#changes[0];
   }
 
-  /** The newest settings. */
   get current(): DecisionSettings {
     return this.newest.settings;
   }
 
-  /** The settings by which the record at an offset is judged, whenever that happens; the oldest known for one before them. */
+  /** Returns the settings active at an offset, or the oldest known settings for an earlier offset. */
   at(offset: number): DecisionSettings {
     const { newest } = this;
     if (offset >= newest.fromOffset) return newest.settings;
     return (this.#changes.findLast(({ fromOffset }) => fromOffset <= offset) ?? this.#changes[0]).settings;
   }
 
-  /** Takes settings from the log; they are in force from the next record on where they are `applied`. */
+  /** Handles settings from the log. If they are `applied`, they are active from the next record on. */
   offer(change: SettingsChange): SettingsOutcome {
     const outcome = settingsOutcome(this.newest, change);
     if (outcome === 'renewed') this.#renew(change);
@@ -104,7 +103,7 @@ export class PartitionSettings {
     return outcome;
   }
 
-  /** The newest ones stay in force from where they are, as settings that were read later. */
+  /** Updates the read time of the active settings and keeps their offset. */
   #renew({ readAtMs, instance }: SettingsChange): void {
     const [oldest, ...others] = this.#changes;
     const newest = others.pop() ?? oldest;

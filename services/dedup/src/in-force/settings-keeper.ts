@@ -7,7 +7,6 @@ import { writeReject } from '../reject.ts';
 import { type Transaction } from '../transaction.ts';
 import { inForceOutput, readOffer, settingsNote } from './settings-records.ts';
 
-/** What settings are kept with. */
 export interface KeeperOptions extends Pick<
   ProcessorOptions,
   'partition' | 'topics' | 'settings' | 'observer' | 'onReject'
@@ -16,10 +15,10 @@ export interface KeeperOptions extends Pick<
   readonly of: SettingsScope;
 }
 
-/** Takes settings out of a partition's records, and writes down which are in force. */
+/** Applies the settings records of a partition and stores the active settings. */
 export class SettingsKeeper {
   readonly #options: KeeperOptions;
-  /** Whether what is in force stands in `clusters`. */
+  /** Whether the active settings are stored in `clusters`. */
   #written: boolean;
 
   constructor(options: KeeperOptions) {
@@ -27,7 +26,7 @@ export class SettingsKeeper {
     this.#written = options.state.settingsAreWritten;
   }
 
-  /** Writes down what a partition without settings was begun with, together with what they decide first. */
+  /** Stores a new partition's initial settings in the same transaction as its first decisions. */
   begin(transaction: Transaction): void {
     if (this.#written) return;
     this.#written = true;
@@ -36,7 +35,7 @@ export class SettingsKeeper {
     this.#write(transaction);
   }
 
-  /** Takes the settings of a record; whether they are in force behind it. */
+  /** Handles a settings record and returns whether the active settings changed. */
   take(record: LogRecord, transaction: Transaction): boolean {
     const { topics, partition, of, state, observer } = this.#options;
     const offer = readOffer(record);

@@ -9,22 +9,20 @@ import { type DedupTopics } from '../settings.ts';
 import { type ConfiguredSettings, type SettingsChange } from './partition-settings.ts';
 import { settingsOffer, type SettingsPlace } from './settings-records.ts';
 
-/** What settings are offered with. */
 export interface OffererOptions {
   readonly appender: RecordAppender;
   readonly topics: Pick<DedupTopics, SettingsScope>;
   readonly place: SettingsPlace;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Ends the offering: another instance holds the partition. */
+  /** The signal is aborted when the claim ends. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Puts the configuration of this instance into the log where the partition goes by another one that was read earlier: once
- * for each time it is read. Where the other one was read later it stays, so that two instances do not put each other's away.
- * One that was read again because somebody wanted it goes into the log even where it is in force: another one may be on its
- * way there, and is older.
+ * Publishes this instance's configuration to a partition whose active settings were read earlier, once per read.
+ * Settings that were read later stay, so two instances never keep replacing each other's. A reload is published even
+ * if it is already active, because an older configuration may still be on its way to the log.
  */
 export class SettingsOfferer {
   readonly #options: OffererOptions;
@@ -34,7 +32,7 @@ export class SettingsOfferer {
     this.#options = options;
   }
 
-  /** Offers what is configured, if it is to be. Resolves when it is in the log. */
+  /** Publishes the configuration if necessary, and resolves when it is in the log. */
   async offer(configured: ConfiguredSettings, inForce: SettingsChange): Promise<void> {
     if (this.#offered === configured) return;
     const outcome = settingsOutcome(inForce, configured);
@@ -65,7 +63,7 @@ export class SettingsOfferer {
     try {
       await outlast(() => appender.append([settingsOffer(topics, place, configured)]), this.#options);
     } catch (error) {
-      // It is not in the log: the next time it is asked about it has to be offered again.
+      // The append failed, so the next call has to try again.
       this.#offered = undefined;
       throw error;
     }

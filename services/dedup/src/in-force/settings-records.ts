@@ -5,13 +5,13 @@ import { type DedupTopics } from '../settings.ts';
 import { readSettings } from './decision-settings.ts';
 import { type OfferedSettings, type SettingsChange, type StoredSettings } from './partition-settings.ts';
 
-/** What is judged by settings: a partition of `samples`, or one of `heartbeats`. */
+/** An input partition, which has its own settings. */
 export interface SettingsPlace {
   readonly of: SettingsScope;
   readonly partition: number;
 }
 
-/** Settings on their way: the record that puts them into a partition. */
+/** Encodes the record that offers settings to a partition. */
 export function settingsOffer(
   topics: Pick<DedupTopics, SettingsScope>,
   { of, partition }: SettingsPlace,
@@ -22,19 +22,19 @@ export function settingsOffer(
   return { topic: topics[of], partition, key: settingsKey(of), ...record };
 }
 
-/** Reads settings out of a record: in force, if they are to be, from behind it on. A problem comes as text. */
+/** Decodes offered settings, which would apply from the next offset, or returns an error message. */
 export function readOffer(record: LogRecord): SettingsChange | string {
   const decoded = settingsRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
   const { instance, readAtMs, hash, json } = decoded.value;
   const settings = readSettings(json);
   if (typeof settings === 'string') return settings;
-  // A clock that is ahead must not keep the settings of everybody else away until that time has come.
+  // An instance with a fast clock must not lock out everyone else's settings.
   const notAheadMs = Math.min(readAtMs, record.timestampMs);
   return { instance, hash, json, settings, readAtMs: notAheadMs, fromOffset: record.offset + 1 };
 }
 
-/** The record of `commands` that says what came of settings. `first`: the partition had none. */
+/** Encodes the outcome of an offer for the `commands` topic. `first` means that the partition had no settings. */
 export function settingsNote(
   topics: Pick<DedupTopics, 'commands'>,
   { instance, readAtMs, hash, json, fromOffset }: SettingsChange,
@@ -46,7 +46,7 @@ export function settingsNote(
   return { topic: topics.commands, partition, key: settingsKey(of), ...record };
 }
 
-/** The record of `clusters` that says what is in force. */
+/** Encodes the active settings for the `clusters` topic. */
 export function inForceOutput(
   topics: Pick<DedupTopics, 'clusters'>,
   changes: readonly SettingsChange[],
@@ -64,9 +64,9 @@ export function inForceOutput(
 }
 
 /**
- * Reads what is in force out of a record of `clusters`, the oldest first; nothing where the record itself cannot be read.
+ * Decodes the stored settings, oldest first. An unreadable record gives an empty list.
  *
- * @param onProblem told of that, and of each document that cannot be applied, as a later version wrote it
+ * @param onProblem called for an unreadable record and for each document that this version cannot apply
  */
 export function readInForce(
   record: Pick<LogRecord, 'value' | 'headers'>,

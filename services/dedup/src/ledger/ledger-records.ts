@@ -8,13 +8,13 @@ import { type LaneProgress, type TallyRow } from './tally.ts';
 export interface StoredTally {
   /** Everything below this offset of `samples` is in the ledger. */
   readonly generation: number;
-  /** How many there are before it of this generation. */
+  /** The record's index within its generation. */
   readonly index: number;
   readonly rows: readonly TallyRow[];
   readonly lanes: readonly LaneProgress[];
 }
 
-/** The record of `ledger` for a row; everything below `throughOffset` of the partition is in the rows up to it. */
+/** Encodes a row for `ledger`. The rows up to this one cover all input below `throughOffset`. */
 export function ledgerOutput(
   topics: Pick<DedupTopics, 'ledger'>,
   row: TallyRow,
@@ -25,7 +25,7 @@ export function ledgerOutput(
   return { topic: topics.ledger, partition, key: clusterKey(row.tenant, row.cluster ?? ''), ...record };
 }
 
-/** The record of `tallies` for what a transaction counted. */
+/** Encodes a transaction's counts for `tallies`. */
 export function tallyOutput(
   topics: Pick<DedupTopics, 'tallies'>,
   partition: number,
@@ -34,7 +34,7 @@ export function tallyOutput(
   return { topic: topics.tallies, partition, key: null, ...tallyRecord.encode(tally) };
 }
 
-/** Reads a record of `tallies`; a problem comes back as text. */
+/** Decodes a record of `tallies`, or returns an error message. */
 export function readTally(record: Pick<LogRecord, 'value' | 'headers'>): StoredTally | string {
   const decoded = tallyRecord.decode(record);
   return decoded.ok ? decoded.value : decoded.problem;

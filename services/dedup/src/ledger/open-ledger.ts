@@ -4,15 +4,14 @@ import { readTally, type StoredTally } from './ledger-records.ts';
 import { type OpenLedger } from './partition-ledger.ts';
 import { Tally } from './tally.ts';
 
-/** How many offsets are looked at first; a transaction leaves a hole behind its records. */
+/** The number of offsets read at first. Each transaction leaves an offset gap after its records. */
 const FIRST_SPAN = 64;
 
 /**
- * What was counted in a partition since the ledger was last written: the newest generation of `tallies`, read backwards
- * until its first record.
+ * Reads the counts that are not in the ledger yet by going back to the start of the newest generation of `tallies`.
  *
- * @param emptyGeneration of a partition without tallies: the offset of `samples` from which it is counted
- * @param onUnreadable told of a record that cannot be read: it stands for nothing
+ * @param emptyGeneration the `samples` offset at which counting starts if there are no tallies
+ * @param onUnreadable called for each unreadable record, which is then skipped
  */
 export async function readOpenLedger(
   reader: Pick<RecordReader, 'read' | 'bounds'>,

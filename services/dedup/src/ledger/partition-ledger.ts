@@ -4,25 +4,23 @@ import { type DedupTopics } from '../settings.ts';
 import { ledgerOutput, tallyOutput } from './ledger-records.ts';
 import { Tally } from './tally.ts';
 
-/** What was counted in a partition and is not in the ledger yet. */
+/** A partition's counts that are not in the ledger yet. */
 export interface OpenLedger {
   readonly tally: Tally;
   /** Everything below this offset of `samples` is in the ledger. */
   readonly generation: number;
-  /** How many records of `tallies` this generation has. */
+  /** The number of `tallies` records in this generation. */
   readonly index: number;
 }
 
-/** What a ledger is kept with. */
 export interface PartitionLedgerOptions {
   readonly topics: Pick<DedupTopics, 'ledger' | 'tallies'>;
   readonly partition: number;
   readonly open: OpenLedger;
-  /** Whether a seam of the cluster is open: how far it was counted is kept until then. */
+  /** Checks whether a stream has a catch-up, whose counting progress must be kept. */
   readonly isLaneOpen: (cluster: string) => boolean;
 }
 
-/** Where a transaction ends. */
 export interface LedgerMark {
   /** Offset of the first record of `samples` behind it. */
   readonly next: number;
@@ -30,13 +28,13 @@ export interface LedgerMark {
   readonly nowMs: number;
 }
 
-/** With more rows than this the ledger is written before the minute is over: it is a sum of parts. */
+/** With more rows than this, the ledger is written early. Readers add up the parts of a minute. */
 const MAX_ROWS = 5000;
 const MINUTE_MS = 60_000;
 
 /**
- * The ledger of a partition. What a transaction counts goes to `tallies` with it; when the log's clock has passed a minute
- * everything since the last time goes to `ledger`, in the same transaction. So whatever is committed is counted, once.
+ * Keeps a partition's ledger. Each transaction writes its counts to `tallies`, and the first one in each minute of log
+ * time moves the totals to `ledger`. Every committed sample is therefore counted exactly once.
  */
 export class PartitionLedger {
   readonly #options: PartitionLedgerOptions;
@@ -55,12 +53,12 @@ export class PartitionLedger {
     this.#minute = minutes.length === 0 ? undefined : Math.max(...minutes);
   }
 
-  /** How far the seam of an election was counted before: an offset of `samples`. */
+  /** Returns the `samples` offset below which an epoch's catch-up has already been counted. */
   laneThrough(cluster: string, epoch: number): number {
     return this.#tally.laneThrough(cluster, epoch);
   }
 
-  /** What is to be written with a transaction that counted this. */
+  /** Returns the records to commit with a transaction that ends before offset `next`, at log time `nowMs`. */
   settle(counted: Tally, { next, nowMs }: LedgerMark): readonly OutgoingRecord[] {
     this.#tally.add(counted);
     const minute = Math.floor(nowMs / MINUTE_MS);
@@ -83,7 +81,7 @@ export class PartitionLedger {
     return [...rows, ...this.#notes({ rows: [], lanes: this.#tally.lanes })];
   }
 
-  /** As many records as it takes, one at least: names are of any length, a record is not. */
+  /** Splits the counts into one or more records, because names can be long and records have a size limit. */
   #notes({ rows, lanes }: Pick<Tally, 'rows' | 'lanes'>): readonly OutgoingRecord[] {
     const { topics, partition } = this.#options;
     const ofRows = chunked(
@@ -101,12 +99,12 @@ export class PartitionLedger {
   }
 }
 
-/** Characters of the names in one record of `tallies`: far below the size of a record, whatever bytes they have. */
+/** The character budget per `tallies` record. It is far below the record size limit in any encoding. */
 const NAMES_AT_ONCE = 65_536;
-/** What an entry takes beside its names. */
+/** The size of an entry without its names. */
 const ENTRY_SIZE = 256;
 
-/** Cuts a list so that no part has more names than go into one record. */
+/** Splits a list into parts that each fit into one record. */
 function chunked<T>(items: readonly T[], sizeOf: (item: T) => number): readonly (readonly T[])[] {
   const parts: T[][] = [];
   let room = 0;

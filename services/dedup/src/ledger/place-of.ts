@@ -4,9 +4,9 @@ import { type SamplesHeaders } from '@tandem/records';
 import { type TallyPlace } from './tally.ts';
 
 /**
- * Where a record is counted.
+ * Returns the key under which a record is counted.
  *
- * @param epoch the election at whose seam it is read again; absent: it is as it came
+ * @param epoch the epoch whose catch-up re-reads the record, if any
  */
 export function placeOf(
   { timestampMs }: { readonly timestampMs: number },

@@ -2,24 +2,23 @@ import { type DropReason } from '../election/decide.ts';
 import { type ShardDropReason } from '../election/shard-state.ts';
 import { type LedgerRow } from '@tandem/records';
 
-/** Why samples went no further. */
+/** The reasons for dropping samples. */
 export type SampleDrop = DropReason | ShardDropReason | 'repeat' | 'out-of-order' | 'seam' | 'fill' | 'reject';
 
-/** What is counted of one cluster, minute, replica and epoch. */
+/** The counts for one cluster, minute, replica and epoch. */
 export type TallyRow = Omit<LedgerRow, 'sourcePartition' | 'throughOffset'>;
 
-/** Whose records are counted, and when they came. */
+/** Identifies the row that a record is counted in. */
 export interface TallyPlace {
   readonly tenant: string;
-  /** Absent: of no pair. */
+  /** This is absent for non-HA samples. */
   readonly pair?: { readonly cluster: string; readonly replica: string } | undefined;
   /** Append time of the record in `samples`, Unix ms. */
   readonly timestampMs: number;
-  /** The election at whose seam it is read again; absent: it is as it came. */
+  /** The epoch whose catch-up re-reads the record, if any. */
   readonly epoch?: number | undefined;
 }
 
-/** Something to be added. */
 export interface TallyCount {
   readonly emitted?: number;
   readonly caughtUp?: number;
@@ -29,25 +28,25 @@ export interface TallyCount {
   readonly widestSeamMs?: number;
 }
 
-/** How far a seam was counted. */
+/** The counting progress of a catch-up. The stored format calls these entries `lanes`. */
 export interface LaneProgress {
-  /** Name of the cluster, tenant included. */
+  /** The stream id. */
   readonly cluster: string;
   readonly epoch: number;
-  /** What lies below this offset of `samples` was counted. */
+  /** Records below this `samples` offset have been counted. */
   readonly through: number;
 }
 
 const MINUTE_MS = 60_000;
 
-/** Counts by cluster, minute, replica and epoch, that can be added up; and how far seams were counted. */
+/** Accumulates counts by cluster, minute, replica and epoch, and the counting progress of catch-ups. */
 export class Tally {
-  /** By tenant, cluster and replica: a few of each, for the minutes and elections at hand. */
+  /** Rows by tenant, cluster and replica. Each list has a few entries for the current minutes and epochs. */
   readonly #rows = new Map<string, Map<string | null, Map<string | null, OpenRow[]>>>();
   readonly #lanes = new Map<string, LaneProgress>();
   #size = 0;
 
-  /** Rows, in no order that means anything. */
+  /** The rows in no particular order. */
   get rows(): readonly TallyRow[] {
     const rows: OpenRow[] = [];
     for (const clusters of this.#rows.values()) {
@@ -60,7 +59,6 @@ export class Tally {
     return [...this.#lanes.values()];
   }
 
-  /** Rows there are. */
   get size(): number {
     return this.#size;
   }
@@ -69,44 +67,42 @@ export class Tally {
     return this.#size === 0 && this.#lanes.size === 0;
   }
 
-  /** A record came, with so many samples. */
+  /** Counts an incoming record and its samples. */
   received(place: TallyPlace, samples: number): void {
     const row = this.#rowAt(place);
     row.records++;
     row.samples += samples;
   }
 
-  /** Samples went no further. */
   dropped(place: TallyPlace, reason: SampleDrop, samples: number): void {
     if (samples <= 0) return;
     const { dropped } = this.#rowAt(place);
     dropped[reason] = (dropped[reason] ?? 0) + samples;
   }
 
-  /** Samples went on, or were looked at again; where all is 0, there is no row for it. */
+  /** Adds counts. It creates no row if all of them are 0. */
   count(place: TallyPlace, count: TallyCount): void {
     if (Object.values(count).some((value) => value > 0)) addTo(this.#rowAt(place), count);
   }
 
-  /** A seam was counted up to an offset. */
+  /** Advances the counting progress of a catch-up. */
   countedLane(progress: LaneProgress): void {
     const key = `${progress.epoch} ${progress.cluster}`;
     const before = this.#lanes.get(key);
     if (before === undefined || before.through < progress.through) this.#lanes.set(key, progress);
   }
 
-  /** How far the seam of an election was counted: an offset of `samples`. */
+  /** Returns the `samples` offset below which an epoch's catch-up has been counted. */
   laneThrough(cluster: string, epoch: number): number {
     return this.#lanes.get(`${epoch} ${cluster}`)?.through ?? 0;
   }
 
-  /** Adds everything of another tally. */
   add({ rows, lanes }: Pick<Tally, 'rows' | 'lanes'>): void {
     for (const row of rows) this.addRow(row);
     for (const lane of lanes) this.countedLane(lane);
   }
 
-  /** Adds a row, which stays the caller's. */
+  /** Adds a row's counts without keeping a reference to it. */
   addRow(row: TallyRow): void {
     const known = this.#rowOf(row);
     known.records += row.records;
@@ -136,7 +132,7 @@ export class Tally {
   }
 }
 
-/** What a map has for a key, made where it has nothing. */
+/** Returns a map's value for a key, creating it if necessary. */
 function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
   let value = map.get(key);
   if (value === undefined) map.set(key, (value = make()));
@@ -147,7 +143,7 @@ const NO_PAIR = { cluster: null, replica: null };
 
 type RowPlace = Pick<TallyRow, 'tenant' | 'cluster' | 'replica' | 'minuteMs' | 'epoch'>;
 
-/** A row that is added to in place: an object for each record would be most of what counting costs. */
+/** Rows are mutated in place, because an allocation per record would dominate the cost of counting. */
 type OpenRow = { -readonly [Column in keyof Omit<TallyRow, 'dropped'>]: TallyRow[Column] } & {
   readonly dropped: Record<string, number>;
 };

@@ -44,36 +44,33 @@ type Step =
   /** Everything below {@link ClusterLane.#reached} was given. */
   | { readonly kind: 'reached' };
 
-/** The watermark waits for so long for the last record of a seam, and the ends that come with it, ms: a slow scrape. */
+/** The watermark waits this long, one slow scrape, for a seam's last record and its stale markers. */
 const LAST_RECORD_MS = 70_000;
 
 /**
- * The records of one cluster while a seam of it is open. They take a lane of their own: from before the switch on they
- * are read again, slice by slice beside the live records of the other clusters, until the lane has come to where the
- * partition is read; from then on it is handed its records one by one, until the seam closes. One cluster, one order:
- * what comes out depends on the log alone.
+ * Processes a cluster while a seam is open. It loads where the previous replica left each series, re-reads the
+ * successor's records from before the election, and continues each series from there (SPEC.md, "Seams").
  */
 export class ClusterLane implements Lane {
   readonly #options: LaneOptions;
   readonly #seams: OpenSeam[];
   readonly #orphans: OrphanMarker;
-  /** The seam that is judged by now, and its index. */
+  /** The table of the current seam. */
   #table = new SeamTable();
   #leadMs = 0;
   #ends = new EndGrid(0);
   #current = -1;
   #joined = false;
   #caughtUp = false;
-  /** The last record that is judged by the seam has come. */
+  /** Whether the seam has judged its last record. */
   #isJudged = false;
   /** Offset everything below which was judged, when the live position is near. */
   #reached = 0;
-  /** The partition's clock behind all that was read since the election, Unix ms. */
+  /** The partition's clock after everything read since the election, Unix ms. */
   #clockMs = 0;
   #endOffset: number | undefined;
   #finished = false;
   readonly #steps = new LaneSteps<Step>(() => this.#read());
-  /** What it is handed it judges at once. */
   readonly owes = false;
 
   constructor(options: LaneOptions, seams: readonly OpenSeam[]) {
@@ -82,13 +79,13 @@ export class ClusterLane implements Lane {
     this.#orphans = new OrphanMarker(options);
   }
 
-  /** What would have to be read again by whoever took the partition over now: seams that are not complete, oldest first. */
+  /** The seams that a new owner of the partition would have to repeat, oldest first. */
   get seams(): readonly OpenSeam[] {
     if (this.isAtEnd) return [];
     return this.#seams.slice(Math.max(0, this.#current));
   }
 
-  /** Whether it has come to where its cluster turned vacant. */
+  /** Whether it has reached the offset at which the cluster became vacant. */
   get isAtEnd(): boolean {
     const last = this.#seams.at(-1);
     return this.#joined && last !== undefined && isEndOfReading(last);
@@ -102,7 +99,6 @@ export class ClusterLane implements Lane {
     return this.#caughtUp;
   }
 
-  /** What is still to come of the cluster whatever was let through of it. */
   hold(nowMs: number): WatermarkHold | undefined {
     const key = keyText(this.#options.key);
     if (!this.#joined) return { kind: 'reading', key, epoch: this.seams[0]?.epoch ?? 0 };
@@ -112,11 +108,11 @@ export class ClusterLane implements Lane {
     return fromMs === Infinity ? undefined : { kind: 'ending', key, fromMs };
   }
 
-  /** Another replica was elected while this seam is open: it is dealt with after it. */
+  /** Queues the seam of another election after the open one. */
   add(seam: OpenSeam): void {
     this.#seams.push(seam);
     if (!this.#joined) return;
-    // The ones before are complete: what came of them is in the same transaction, or an earlier one.
+    // The earlier seams are complete, and their output is in this transaction or an earlier one.
     this.#seams.splice(0, this.#seams.length - 1);
     this.#current = -1;
     this.#joined = false;
@@ -124,7 +120,6 @@ export class ClusterLane implements Lane {
     this.#steps.restart();
   }
 
-  /** From this offset on the cluster takes another lane. */
   endAt(offset: number): void {
     this.#endOffset = offset;
     this.#finished = this.#joined;
@@ -142,7 +137,7 @@ export class ClusterLane implements Lane {
     return this.#joined && this.#isJudged;
   }
 
-  /** Whether no seam is open at a log time, Unix ms, though the lane may not have come so far. */
+  /** Checks whether all seams are closed at a log time, Unix ms, however far the catch-up has read. */
   isPast(timestampMs: number): boolean {
     const last = this.#seams.at(-1);
     if (last === undefined) return true;
@@ -169,7 +164,6 @@ export class ClusterLane implements Lane {
     else await this.#meet(transaction, nextOffset);
   }
 
-  /** Takes a record of the elected replica as it comes, once the lane has joined. */
   async process(entry: ReplicaRecord, transaction: Transaction): Promise<void> {
     const { elections } = this.#options.state;
     await this.#judge({ clockMs: Math.max(this.#clockMs, elections.nowMs), ...entry }, transaction);
@@ -196,7 +190,7 @@ export class ClusterLane implements Lane {
       isCovered: sinceEndMs < 0,
     });
     await filter.pass(record, transaction, { headers, epoch, seam: judge, readAgain, counted });
-    // What is read again is not in the order in which shards will go on: who is late there need not be gone.
+    // Orphans are not marked while re-reading, because a series that is late there may still continue.
     this.#isJudged = this.#isClosed(seam, clockMs);
     const isTime = !readAgain && (this.#ends.passes(record.timestampMs) || this.#isJudged);
     const orphans = isTime ? this.#table.takeOrphans(this.#isJudged) : [];
@@ -283,7 +277,7 @@ export class ClusterLane implements Lane {
     });
   }
 
-  /** What the epochs before have let through, of the window before the forerunner's last record. */
+  /** Loads the samples that earlier epochs emitted in the window before the previous replica's last record. */
   async #survey(seam: OpenSeam): Promise<SeamTable> {
     const { state, unwritten, key } = this.#options;
     const table = new SeamTable();
@@ -307,7 +301,7 @@ export class ClusterLane implements Lane {
     return table;
   }
 
-  /** By the clock at a record alone, as for fills: when the lane comes to it must not matter. */
+  /** This depends only on the record's log time, so the speed of the catch-up cannot affect it. */
   #isClosed(seam: OpenSeam, clockMs: number): boolean {
     return clockMs >= seam.electedAtMs + this.#windowMs(seam);
   }
@@ -316,7 +310,7 @@ export class ClusterLane implements Lane {
     return forerunnerEndMs(seam) - this.#windowMs(seam);
   }
 
-  /** By the settings at its place: those that came later must not matter. */
+  /** Uses the settings at the seam's offset, so that later changes do not affect it. */
   #windowMs({ offset }: OpenSeam): number {
     return this.#options.state.inForce.at(offset).seamWindowMs;
   }

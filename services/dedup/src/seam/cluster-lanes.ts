@@ -7,18 +7,18 @@ import { ClusterLane, type LaneOptions } from './cluster-lane.ts';
 import { type Lane } from './lane.ts';
 import { endOfReading, type OpenSeam } from './open-seam.ts';
 
-/** Lanes that read at the same time; the others wait, so that the fall of a whole site does not take all memory. */
+/** The limit on concurrent catch-ups, which bounds memory when a whole site fails over. */
 const READING_AT_ONCE = 4;
 
-/** What of a cluster's lanes has to be done again by whoever takes the partition over. */
+/** The work that a new owner of the partition would have to repeat. */
 export interface OpenLanes {
   readonly seams: readonly OpenSeam[];
   readonly fills: readonly FillStep[];
 }
 
 /**
- * The lanes of a partition, by cluster, and the order in which they get their turns. Of a cluster the first one is read;
- * the others begin where the one before ends; the last one is where its records belong.
+ * Queues each stream's catch-ups and gives them turns. Only the first in a queue reads, each later one starts where
+ * the previous one ends, and live records belong to the last.
  */
 export class ClusterLanes {
   readonly #lanes = new Map<string, (ClusterLane | FillLane)[]>();
@@ -27,8 +27,8 @@ export class ClusterLanes {
   readonly #onEnded: (cluster: string, transaction: Transaction) => void;
 
   /**
-   * @param optionsOf what a cluster's lane is made with; `undefined` for one that is not known
-   * @param onEnded told of a vacant cluster whose lanes have come to their end: it is to be written down without them
+   * @param optionsOf returns the options for a stream's catch-up, or `undefined` for an unknown stream
+   * @param onEnded called when a vacant stream's catch-ups have finished, so that it can be stored without them
    */
   constructor(
     optionsOf: (cluster: string) => LaneOptions | undefined,
@@ -38,19 +38,19 @@ export class ClusterLanes {
     this.#onEnded = onEnded;
   }
 
-  /** The lane the records of a cluster belong to now. */
+  /** Returns the catch-up that a stream's live records belong to. */
   get(cluster: string): Lane | undefined {
     return this.#lanes.get(cluster)?.at(-1);
   }
 
-  /** Clusters whose lanes have not met the live position, or not committed what came of it. */
+  /** The number of streams that have not yet reached the live position and committed. */
   get catchingUp(): number {
     let count = 0;
     for (const lanes of this.#lanes.values()) if (lanes.some(({ caughtUp }) => !caughtUp)) count++;
     return count;
   }
 
-  /** Seams and fills of a cluster that are not complete, oldest first. */
+  /** Returns a stream's incomplete seams and fills, oldest first. */
   openOf(cluster: string): OpenLanes {
     const lanes = this.#lanes.get(cluster) ?? [];
     return {
@@ -59,19 +59,19 @@ export class ClusterLanes {
     };
   }
 
-  /** Whether no seam of a cluster is open at a log time, Unix ms; by the window at the place of its election. */
+  /** Checks whether all of a stream's seams are closed at a log time, Unix ms. */
   seamIsOver(cluster: string, timestampMs: number): boolean {
     const last = this.#lanes.get(cluster)?.findLast((lane) => lane instanceof ClusterLane);
     return last === undefined || last.isPast(timestampMs);
   }
 
-  /** What the lanes hold the watermark of the partition back by. */
+  /** Returns the holds that the catch-ups place on the watermark. */
   holds(nowMs: number): readonly WatermarkHold[] {
     const lanes = [...this.#lanes.values()].flat();
     return lanes.map((lane) => lane.hold(nowMs)).filter((hold) => hold !== undefined);
   }
 
-  /** Opens again what was open when the partition was taken over. */
+  /** Reopens the stored seams and fills after a takeover. */
   restore(cluster: string, { seams, fills }: OpenLanes): void {
     const opened = [
       ...seams.map((seam) => ({ offset: seam.offset, open: () => this.open(cluster, seam) })),
@@ -80,14 +80,14 @@ export class ClusterLanes {
     for (const { open } of opened.sort((a, b) => a.offset - b.offset)) open();
   }
 
-  /** Opens a seam of a cluster, in the lane it has or a new one. */
+  /** Opens a seam in the stream's current failover catch-up, or in a new one. */
   open(cluster: string, seam: OpenSeam): void {
     const lane = this.#lanes.get(cluster)?.at(-1);
     if (lane instanceof ClusterLane) lane.add(seam);
     else this.#append(cluster, seam.offset, (options) => new ClusterLane(options, [seam]));
   }
 
-  /** Changes what is filled in a cluster. */
+  /** Adds a step to the stream's current fill catch-up, or to a new one. */
   fill(cluster: string, step: FillStep): void {
     const lane = this.#lanes.get(cluster)?.at(-1);
     if (lane instanceof FillLane) lane.add(step);
@@ -98,7 +98,7 @@ export class ClusterLanes {
     this.#lanes.delete(cluster);
   }
 
-  /** A cluster is vacant from a record on: its lanes read up to there what they have not read yet, and let go on what waits. */
+  /** Ends a stream at an offset. Its catch-ups still read up to there and emit any waiting samples. */
   vacate(cluster: string, at: Pick<OpenSeam, 'offset' | 'electedAtMs' | 'epoch'>): void {
     const lane = this.get(cluster);
     if (lane === undefined) return;
@@ -106,13 +106,13 @@ export class ClusterLanes {
     else this.open(cluster, endOfReading(at));
   }
 
-  /** Resolves when a lane has something to do; `undefined` when none is catching up. */
+  /** Resolves when a catch-up has a step ready. Returns `undefined` if none is reading. */
   ready(): Promise<unknown> | undefined {
     const waiting = this.#reading().map((lane) => lane.ready());
     return waiting.length === 0 ? undefined : Promise.race(waiting);
   }
 
-  /** One step of a lane that is ready; the others come first next time. */
+  /** Runs one step of a ready catch-up, in round-robin order. */
   async step(transaction: Transaction, nextOffset: number): Promise<void> {
     const reading = this.#reading();
     const next =
@@ -126,7 +126,7 @@ export class ClusterLanes {
     }
   }
 
-  /** A lane has come to where its cluster turned vacant. It stays until that is committed, or the cluster is heard again. */
+  /** Closes a vacant stream's finished catch-up after the commit, unless the stream has resumed by then. */
   #end(cluster: string, lane: Lane, transaction: Transaction): void {
     this.#onEnded(cluster, transaction);
     transaction.afterwards(() => {
@@ -144,13 +144,13 @@ export class ClusterLanes {
     this.#leave(cluster, lanes);
   }
 
-  /** Leaves the lanes that have come to where they end. */
+  /** Removes finished catch-ups from the front of a queue. */
   #leave(cluster: string, lanes: (ClusterLane | FillLane)[]): void {
     while (lanes[0]?.isFinished === true) lanes.shift();
     if (lanes.length === 0) this.#lanes.delete(cluster);
   }
 
-  /** The lanes that have begun to read go on first. */
+  /** Returns the catch-ups that may read, preferring the ones that have started. */
   #reading(): readonly Lane[] {
     const behind: Lane[] = [];
     for (const [lane] of this.#lanes.values()) if (lane !== undefined && !lane.joined) behind.push(lane);
@@ -159,7 +159,6 @@ export class ClusterLanes {
   }
 }
 
-/** Whether a lane was to read up to where its cluster turned vacant, and has. */
 function isAtEnd(lane: Lane): boolean {
   return lane instanceof ClusterLane && lane.isAtEnd;
 }

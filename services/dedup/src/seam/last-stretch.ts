@@ -1,15 +1,14 @@
 import { type ReadRecord, type ReplicaSlice } from './seam-reader.ts';
 
-/** With no more offsets than this to go, the rest is read in one step, so that a lane meets the live position; */
+/** Within this many offsets of the live position, the rest is read in one step so that the catch-up can join. */
 export const LAST_STRETCH = 2000;
-/** but no more than this of it at a time, bytes: the partition waits meanwhile. */
+/** The byte limit of that step, during which the partition waits. */
 const LAST_BYTES = 4_194_304;
 
 /**
- * Judges the last stretch before the live position, or as much of it as may be read in one step.
+ * Judges the last records before the live offset `until`, or as many as one step allows.
  *
- * @param until where it ends, an offset
- * @returns the offset everything below which was judged
+ * @returns the first offset that was not judged
  */
 export async function judgeLastStretch(
   slices: AsyncIterable<ReplicaSlice>,

@@ -1,6 +1,6 @@
 import { type Election } from '../election/decide.ts';
 
-/** A failover whose seam is open: what has to be known to read it again, and nothing more. */
+/** The stored form of an open seam, which is enough to repeat its catch-up. Field names follow the Avro schema. */
 export interface OpenSeam {
   readonly epoch: number;
   /** The successor. */
@@ -9,31 +9,27 @@ export interface OpenSeam {
   readonly offset: number;
   /** Log time of the election, Unix ms. */
   readonly electedAtMs: number;
-  /** Log time of the forerunner's last record, Unix ms; `null`: it had none, and there is nothing to be read again. */
+  /** Log time of the previous replica's last record, Unix ms, or `null` if there is no previous replica. */
   readonly forerunnerHeardAtMs: number | null;
-  /** The forerunner's newest sample, Unix ms; `null`: not known. */
+  /** The previous replica's newest sample, Unix ms, or `null` if unknown. */
   readonly forerunnerHighMs: number | null;
-  /** From which offset the successor's records have waited for the election, in a shard of a spread cluster. */
+  /** The offset to re-read from if there is no previous replica but records have waited for the election. */
   readonly fromOffset?: number | null;
 }
 
-/** A replica's samples may end so long before its last record; of what ended earlier nothing is read again, ms. */
+/** A replica's lag counts up to this limit, which bounds how much is re-read. */
 const LONGEST_LAG_MS = 3_600_000;
 
-/**
- * Where the samples of the forerunner end, Unix ms: with its last record, or before it where it lagged. From a seam window
- * before that the seam looks at the log.
- */
+/** Returns the time at which the previous replica's samples end, Unix ms. The seam reads from one window earlier. */
 export function forerunnerEndMs({ forerunnerHeardAtMs, forerunnerHighMs, electedAtMs }: OpenSeam): number {
   return samplesEndMs(forerunnerHeardAtMs ?? electedAtMs, forerunnerHighMs);
 }
 
-/** Where a replica's samples have come at a record, Unix ms: to its log time, or less far, by {@link LONGEST_LAG_MS} at most. */
+/** Returns a replica's newest sample, Unix ms, clamped to the {@link LONGEST_LAG_MS} before its record's log time. */
 export function samplesEndMs(heardAtMs: number, highMs: number | null): number {
   return Math.max(heardAtMs - LONGEST_LAG_MS, Math.min(heardAtMs, highMs ?? heardAtMs));
 }
 
-/** The seam an election opens. */
 export function seamOf({ epoch, replica, electedAtMs, previous }: Election, offset: number): OpenSeam {
   return {
     epoch,
@@ -45,16 +41,15 @@ export function seamOf({ epoch, replica, electedAtMs, previous }: Election, offs
   };
 }
 
-/** A replica that no record is of: names are never empty. */
+/** This name matches no record, because replica names are never empty. */
 const NOBODY = '';
 
-/** What a vacant cluster has in place of a seam: what is still read ends here. */
+/** Returns a placeholder seam that ends a vacant cluster's catch-up. */
 export function endOfReading(at: Pick<OpenSeam, 'offset' | 'electedAtMs' | 'epoch'>): OpenSeam {
   const { offset, electedAtMs, epoch } = at;
   return { offset, electedAtMs, epoch, replica: NOBODY, forerunnerHeardAtMs: null, forerunnerHighMs: null };
 }
 
-/** Whether a seam is such an end. */
 export function isEndOfReading({ replica }: OpenSeam): boolean {
   return replica === NOBODY;
 }

@@ -15,9 +15,9 @@ import { type Transaction } from '../transaction.ts';
 export interface Marking {
   readonly orphans: readonly Orphan[];
   readonly epoch: number;
-  /** What earlier epochs than this have let through of them is looked at for their labels. */
+  /** Labels are looked up in the output of epochs below this one. */
   readonly beforeEpoch: number;
-  /** The fill they are of, if they are of one. */
+  /** The offset at which the fill's term began, if a fill ends the series. */
   readonly fill?: number;
   /** Their last samples are not older than this, Unix ms. */
   readonly sinceMs: number;
@@ -28,10 +28,7 @@ export interface Marking {
   };
 }
 
-/**
- * Ends the series that the successor does not have: a Prometheus that died could not. Their labels are taken from what
- * was let through of them.
- */
+/** Writes the stale markers that a dead Prometheus could not write, taking the labels from earlier output. */
 export class OrphanMarker {
   readonly #options: LaneOptions;
 
@@ -70,7 +67,7 @@ export class OrphanMarker {
     else observer.fills.released(markers);
   }
 
-  /** A body with the markers of those series of a record that wait for one. */
+  /** Builds a body with stale markers for the waiting series that occur in a record. */
   #markersOf(record: HistoryRecord, headers: DedupedHeaders, waiting: Map<string, number>): Part | undefined {
     const { state, settings, key } = this.#options;
     if (record.value === null) return undefined;
@@ -83,7 +80,7 @@ export class OrphanMarker {
         const timestampMs = waiting.get(name);
         if (timestampMs === undefined) return undefined;
         waiting.delete(name);
-        // Judged a second time, after a crash, it is there already.
+        // After a crash, the marker may already have been written.
         return table.advance(high, low, timestampMs) ? timestampMs : undefined;
       },
     };

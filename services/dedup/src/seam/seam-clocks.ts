@@ -4,8 +4,8 @@ import { type SampleJudge } from '../out-of-order.ts';
 import { type ReplicaSlice } from './seam-reader.ts';
 
 /**
- * How far a replica's clock is ahead, if it is in every one of these records, or else 0. The oldest stamp of a record
- * counts, because single targets may bring stamps of their own. It usually ends at the first record.
+ * Returns the lead of a replica's clock if it is ahead in all these records, or else 0. It uses each record's oldest
+ * timestamp, because single targets may set their own. It usually returns at the first record.
  */
 export async function steadyLeadMs(slices: AsyncIterable<ReplicaSlice>): Promise<number> {
   let mostMs = 0;
@@ -30,8 +30,11 @@ export interface SeamClocks {
 }
 
 /**
- * Keeps stamps of a clock that has jumped away from the seam, where they would hold back all that follows. They go on,
- * unless the replica before has covered that time.
+ * Keeps timestamps from a clock jump out of the seam table, where they would block all later samples. They are emitted
+ * unless the previous replica covered that time.
+ *
+ * @param leadMs the steady lead of the successor's clock, which does not count as a jump
+ * @param isCovered whether the previous replica was still sending when the record arrived
  */
 export function judgeOf(table: SeamTable, { leadMs, receivedAtMs, isCovered }: SeamClocks): SampleJudge {
   return {

@@ -4,7 +4,7 @@ import { type LogRecord, type RecordReader } from '@tandem/log';
 
 import { type ClusterName } from '../cluster-records.ts';
 
-/** A record of a cluster's replica, its headers read. */
+/** A record of `samples` with its decoded headers. */
 export interface ReplicaRecord {
   readonly record: LogRecord;
   readonly headers: SamplesHeaders;
@@ -12,26 +12,23 @@ export interface ReplicaRecord {
 
 /** A record that was read again. */
 export interface ReadRecord extends ReplicaRecord {
-  /** The clock at it, Unix ms: see {@link OffsetRange.clockMs}. */
+  /** The partition's clock at the record, Unix ms. */
   readonly clockMs: number;
 }
 
-/** What was read at a time. */
 export interface ReplicaSlice {
-  /** The wanted ones. */
   readonly records: readonly ReadRecord[];
-  /** The clock behind all that was read, Unix ms. */
+  /** The partition's clock after the slice, Unix ms. */
   readonly clockMs: number;
   /** Everything below this offset was read. */
   readonly next: number;
-  /** Size of all that was read, bytes. */
+  /** The size of all records read, including other streams'. */
   readonly bytes: number;
 }
 
-/** What is read and judged at a time: other clusters wait for no longer than that. */
+/** The size of one slice, which limits how long other clusters wait. */
 const SLICE_BYTES = 262_144;
 
-/** Whose records are wanted. */
 export interface ReplicaSource {
   readonly reader: Pick<RecordReader, 'read'>;
   readonly topic: string;
@@ -42,15 +39,15 @@ export interface ReplicaSource {
   readonly shard: number | undefined;
 }
 
-/** Where from (inclusive) and to (exclusive), offsets. */
+/** `from` is inclusive and `until` is exclusive. */
 export interface OffsetRange {
   readonly from: number;
   readonly until: number;
-  /** What the clock of the partition, which never runs backwards (E9), says before it, Unix ms; absent: nobody asks. */
+  /** The partition's clock before the range, Unix ms, if the caller needs it. The clock never runs backwards. */
   readonly clockMs?: number;
 }
 
-/** Reads the records of some replicas again, batch by batch, in their order; bodies are not touched. */
+/** Re-reads the records of some replicas of a stream in order, without decoding their bodies. */
 export async function* readReplicas(
   source: ReplicaSource,
   replicas: readonly string[],
@@ -81,7 +78,7 @@ export async function* readReplicas(
   signal.throwIfAborted();
 }
 
-/** The headers of a record, if it is of one of these replicas. */
+/** Returns a record's headers if it comes from one of the replicas. */
 function headersIf(
   record: LogRecord,
   { name, shard }: ReplicaSource,

@@ -5,13 +5,12 @@ import { type LogRecord } from '@tandem/log';
 
 import { type ClusterName } from '../cluster-records.ts';
 
-/** Told of a sender of which something else is to be said than before. */
+/** Receives each change of a sender's verdict. */
 export type OnVerdict = (name: ClusterName, report: SenderReport) => void;
 
-/** What is watched of a record, or of a heartbeat. */
 export type WatchedHeaders = Pick<SamplesHeaders, 'receivedAtMs' | 'samples' | 'span' | 'pair'>;
 
-/** Series of which the distances of samples are looked at, once a minute of log time and replica. */
+/** The number of series whose spacing is checked, once per replica and minute of log time. */
 const LOOKED_AT_SERIES = 64;
 
 interface Watched {
@@ -19,7 +18,7 @@ interface Watched {
   readonly verdicts: Map<string, SenderVerdict>;
 }
 
-/** Watches the senders of a partition's clusters. For people: it decides nothing and is not kept over a take-over. */
+/** Watches the senders of a partition's clusters. Its state is informational and does not survive a takeover. */
 export class SenderWatches {
   readonly #watched = new Map<string, Watched>();
   readonly #onVerdict: OnVerdict;
@@ -28,7 +27,7 @@ export class SenderWatches {
     this.#onVerdict = onVerdict;
   }
 
-  /** @param cluster name of the cluster, tenant included */
+  /** @param cluster the cluster id, which includes the tenant */
   heard(cluster: string, name: ClusterName, record: LogRecord, headers: WatchedHeaders): void {
     const watched = this.#of(cluster);
     const { receivedAtMs, samples, span, pair } = headers;
@@ -47,7 +46,7 @@ export class SenderWatches {
     this.#watched.get(cluster)?.watch.repeated(replica, samples);
   }
 
-  /** Takes note of a record that was let through in order, and of how far apart the samples of its series are. */
+  /** Checks the sample spacing after an emitted record, if a check is due. */
   passed(cluster: string, replica: string, timestampMs: number, table: Pick<SeriesTable, 'distances'>): void {
     const watch = this.#watched.get(cluster)?.watch;
     if (watch?.isLookDue(replica, timestampMs) !== true) return;

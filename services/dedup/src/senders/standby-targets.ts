@@ -5,7 +5,7 @@ import { keyText } from '../bytes.ts';
 import { type ProcessorOptions } from '../processor-options.ts';
 import { type ReplicaRecord } from '../seam/seam-reader.ts';
 
-/** A series `up` of a standby that the elected replica has not sent lately. */
+/** An `up` series of a standby that the elected replica has not sent recently. */
 interface Suspect {
   readonly high: number;
   readonly low: number;
@@ -16,26 +16,26 @@ interface Suspect {
 interface Standby {
   periodFromMs: number;
   samplesLeft: number;
-  /** The samples of `up` that were looked at in this period, and those of them that are suspect. */
+  /** The number of `up` samples checked in this period, and of suspects among them. */
   ups: number;
   suspectUps: number;
   readonly suspects: Map<number, Suspect>;
 }
 
-/** A standby's bodies are opened until so many samples were seen in a period of log time, whatever its size. */
+/** A standby's bodies are decoded only up to a fixed number of samples per period of log time. */
 const PERIOD_MS = 15_000;
 const SAMPLES_PER_PERIOD = 2000;
 const MAX_SUSPECTS = 64;
-/** The elected replica lacks a target if it sent nothing of it this long before and after: two slow scrapes. */
+/** The elected replica lacks a target if it sent nothing for two slow scrapes before and after. */
 const PATIENCE_MS = 130_000;
-/** A pod that lived for one scrape is no finding. A target must be seen for this long, or be one of many. */
+/** A target must last this long or be one of many, so that a short-lived pod is not reported. */
 const LASTING_MS = 60_000;
 const MANY = 0.1;
 
-/** Takes spot checks of the targets of standbys. It finds shards that share a cluster label, and decides nothing. */
+/** Spot-checks standbys' targets to find unrelated servers that share a cluster label. It never affects the output. */
 export class StandbyTargets {
   readonly #options: Pick<ProcessorOptions, 'state' | 'settings' | 'watches'>;
-  /** The one whose period began longest ago comes first. */
+  /** The entries are ordered by the start of their period. */
   readonly #standbys = new Map<string, Standby>();
 
   constructor(options: Pick<ProcessorOptions, 'state' | 'settings' | 'watches'>) {
@@ -74,7 +74,7 @@ export class StandbyTargets {
     );
   }
 
-  /** Judges the suspects that the elected replica's samples are well past: until then it may only be late. */
+  /** Settles the suspects that the elected replica is well past. Before that it may just be late. */
   #confirm({ suspects, ups, suspectUps }: Standby, key: string): boolean {
     const { index } = this.#options.state;
     let isConfirmed = false;

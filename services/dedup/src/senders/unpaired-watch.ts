@@ -6,10 +6,10 @@ import { type ProcessorOptions } from '../processor-options.ts';
 import { writeReject } from '../reject.ts';
 import { type Transaction } from '../transaction.ts';
 
-/** Silent senders are looked for whenever the log clock passes a multiple of this, ms. */
+/** Silent senders are swept whenever log time passes a multiple of this. */
 const SWEEP_INTERVAL_MS = 60_000;
 
-/** Takes what ingest says of senders of no pair out of a partition's records, and writes down which there are. */
+/** Consumes ingest's reports about unpaired senders and stores the senders in `clusters`. */
 export class UnpairedWatch {
   readonly #options: ProcessorOptions;
   readonly #senders: UnpairedSenders;
@@ -20,7 +20,7 @@ export class UnpairedWatch {
     this.#senders = options.state.senders;
   }
 
-  /** Takes note of a record that says that a sender was heard. */
+  /** Handles one report. */
   take(record: LogRecord, transaction: Transaction): void {
     const { observer, state } = this.#options;
     const decoded = senderRecord.decode(record);
@@ -38,7 +38,7 @@ export class UnpairedWatch {
     if (step === 'write' && sender !== undefined) this.#write(sender, senderRecord.encode(sender), transaction);
   }
 
-  /** Forgets those that have been silent for long, once a minute of log time. */
+  /** Deletes long-silent senders, once per minute of log time. */
   advance(nowMs: number, transaction: Transaction): void {
     const mark = Math.floor(nowMs / SWEEP_INTERVAL_MS);
     if (mark <= this.#sweptMark) return;
@@ -55,13 +55,12 @@ export class UnpairedWatch {
   }
 }
 
-/** A sender of no pair in `/api/v1/ha/clusters`. */
+/** An unpaired sender in `/api/v1/ha/clusters`. */
 export interface UnpairedStatus extends UnpairedSender {
   readonly partition: number;
   readonly verdict: ReturnType<typeof unpairedVerdict>;
 }
 
-/** The senders of no pair that a partition knows. */
 export function unpairedStatuses(partition: number, { senders }: UnpairedSenders): readonly UnpairedStatus[] {
   return senders.map((sender) => ({ partition, ...sender, verdict: unpairedVerdict(sender) }));
 }

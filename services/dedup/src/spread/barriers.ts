@@ -5,13 +5,13 @@ import { partitionOf, type OutgoingRecord } from '@tandem/log';
 
 import { type ClusterName, type SourcePosition } from '../cluster-records.ts';
 
-/** Reason of the barrier that says that a cluster is known no more. */
+/** The reason in the barrier of a forgotten cluster. */
 export const FORGOTTEN_REASON = 'forgotten';
 
-/** What takes effect in the shards of a cluster, as its barriers say it. */
+/** The election or vacancy that barriers announce to a cluster's shards. */
 export interface Turn {
   readonly epoch: number;
-  /** `null`: the cluster is vacant. */
+  /** This is `null` if the cluster is vacant. */
   readonly replica: string | null;
   readonly reason: string;
   /** Log time, Unix ms. */
@@ -19,7 +19,6 @@ export interface Turn {
   readonly previous?: Election['previous'];
 }
 
-/** Where barriers go. */
 export interface ShardPlaces {
   /** Full name of the topic `samples`. */
   readonly topic: string;
@@ -28,12 +27,12 @@ export interface ShardPlaces {
   readonly shards: number;
 }
 
-/** An election that stands, for shards that are new. */
+/** Repeats the current election for newly added shards. */
 export function standingTurn({ epoch, replica, electedAtMs }: ElectedState): Turn {
   return { epoch, replica, reason: 'shards', electedAtMs };
 }
 
-/** One barrier per shard, each into the partition of its shard. */
+/** Encodes one barrier for each shard, addressed to the shard's partition. */
 export function barrierOutputs(
   { tenant, cluster }: ClusterName,
   turn: Turn,

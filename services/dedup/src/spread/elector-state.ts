@@ -9,12 +9,12 @@ import { type PartitionState } from '../partition-state.ts';
 import { heardOf, Recollection, type Recaller, type TakeOverOptions } from '../take-over.ts';
 import { electedFrom, readClusters } from './stored-clusters.ts';
 
-/** What is remembered of a partition of heartbeats: a function of the log up to the committed position. */
+/** The state of a `heartbeats` partition, derived from the log up to the committed position. */
 export interface ElectorState extends Pick<PartitionState, 'inForce' | 'settingsAreWritten'> {
   readonly elections: ElectionTable;
   /** The names of the clusters in `elections`, by their id. */
   readonly names: Map<string, ClusterName>;
-  /** How many shards of each cluster follow its elections. */
+  /** The number of shards of each cluster. */
   readonly shards: Map<string, number>;
 }
 
@@ -57,9 +57,9 @@ function heartbeatRecaller(elections: ElectionTable): Recaller {
 }
 
 /**
- * A heartbeat as elections look at it: as the records it sums up.
+ * Converts a heartbeat into the election input for the records that it summarizes.
  *
- * @param timestampMs the partition's clock at it, Unix ms
+ * @param timestampMs the partition's clock at the heartbeat, Unix ms
  */
 export function judgedHeartbeat(
   { value }: Pick<LogRecord, 'value'>,
@@ -72,7 +72,7 @@ export function judgedHeartbeat(
   return { tenant, cluster, replica, timestampMs, ...spanOf(heartbeat), samples, sizeBytes, upSamples, downSamples };
 }
 
-/** The oldest and the newest sample of a heartbeat; nothing where it has none. */
+/** Returns a heartbeat's oldest and newest sample, if it has any. */
 export function spanOf(heartbeat: {
   readonly minTimestampMs: number | null;
   readonly maxTimestampMs: number | null;

@@ -25,7 +25,6 @@ import { type Transaction } from '../transaction.ts';
 import { barrierOutputs, FORGOTTEN_REASON, standingTurn, type Turn } from './barriers.ts';
 import { judgedHeartbeat, spanOf, type ElectorState } from './elector-state.ts';
 
-/** What a partition of heartbeats is processed with. */
 export interface ElectorOptions extends Pick<
   ProcessorOptions,
   'partition' | 'topics' | 'settings' | 'instance' | 'observer' | 'watches' | 'onReject' | 'places' | 'signal'
@@ -35,12 +34,12 @@ export interface ElectorOptions extends Pick<
   readonly samplesPartitions: number;
 }
 
-/** Nothing is read again here. */
+/** The elector never re-reads records. */
 const NO_LANES: RecordProcessor['lanes'] = { ready: () => undefined, step: () => Promise.resolve() };
 
 /**
- * Decides the elections of spread clusters: a heartbeat is judged as a record is, and what is decided goes in one
- * transaction to `elections`, to `clusters`, and as a barrier into the partition of every shard.
+ * Runs the elections of spread clusters from their heartbeats. One transaction writes each result to `elections`, to
+ * `clusters`, and as a barrier to every shard's partition.
  */
 export class Elector implements RecordProcessor {
   readonly lanes = NO_LANES;
@@ -80,7 +79,7 @@ export class Elector implements RecordProcessor {
     return reserving?.then(() => this.#judge(record, transaction, decoded.value));
   }
 
-  /** Moves the log clock: clusters that have been silent for long give their places up. */
+  /** Advances log time and expires idle clusters. */
   #advance(record: LogRecord, transaction: Transaction): void {
     const { state } = this.#options;
     for (const silent of state.elections.advance(record.timestampMs)) {
@@ -131,7 +130,7 @@ export class Elector implements RecordProcessor {
     if (decision.verdict === 'drop' && decision.reason === 'too-many-clusters') {
       transaction.afterwards(() => observer.refusedByLimit(name, 'too-many-clusters'));
     }
-    // Of a cluster without a place nothing is kept: there may be any number of them.
+    // Clusters without a slot are not tracked, because their number is unbounded.
     if (decision.state === undefined) state.shards.delete(id);
     if (decision.state?.kind !== 'elected') return;
     this.#watch(record, heartbeat);
@@ -142,8 +141,8 @@ export class Elector implements RecordProcessor {
   }
 
   /**
-   * Takes note of how many shards the senders' samples go to. Shards that are new are told who is elected; none is left
-   * alone while somebody is elected, since instances of ingest may still differ.
+   * Tracks the shard count and announces the current election to new shards. The count never shrinks while a replica
+   * is elected, because ingest instances may still disagree on it.
    */
   #grow(
     record: LogRecord,
@@ -167,7 +166,7 @@ export class Elector implements RecordProcessor {
     if (detail !== undefined) this.#reject(record, transaction, { reason: 'bad-command', detail });
   }
 
-  /** Judges by other settings from the next heartbeat on; all clusters are written down, as the partitions of samples do. */
+  /** Applies new settings and stores all clusters, so that a takeover never replays older heartbeats under them. */
   #configure(record: LogRecord, transaction: Transaction): void {
     const { elections, names, inForce } = this.#options.state;
     elections.configure(inForce.current.elections, inForce.current.overrides);

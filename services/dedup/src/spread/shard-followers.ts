@@ -24,16 +24,14 @@ import { type ReplicaRecord } from '../seam/seam-reader.ts';
 import { type Transaction } from '../transaction.ts';
 import { readBarrier, shardOutput, type ShardName } from './shard-records.ts';
 
-/** Records that have waited for so long for an election are told of, ms: heartbeats come every second. */
+/** A longer wait for an election is reported as degraded. Heartbeats are sent every second. */
 const LONG_WAIT_MS = 30_000;
 
-/** A shard of this partition, and what it follows. */
 export interface FollowedShard {
   readonly name: ShardName;
   state: ShardState;
-  /** How far apart the samples of its replicas come. */
   steps: ScrapeSteps;
-  /** The partition's clock when it was last written down, Unix ms; `-Infinity`: it was not, or not what is known of targets. */
+  /** The log time at which it was last stored with its fill state, Unix ms, or `-Infinity`. */
   writtenAtMs: number;
 }
 
@@ -45,21 +43,20 @@ export interface ShardVerdict {
   readonly lane?: Lane | undefined;
 }
 
-/** What shards follow with. */
 export interface ShardMeans {
   readonly lanes: ClusterLanes;
   readonly choose: LaneChooser;
 }
 
 /**
- * The shards of spread clusters in one partition. Nobody is elected here: each follows the barriers that the owner of the
- * cluster's heartbeats has put into the partition, and at each a lane continues the series (SPEC, "Spread clusters").
+ * Processes the shards of spread clusters in one partition. Shards hold no elections. They follow the elector's
+ * barriers, and a catch-up continues their series at each barrier (SPEC.md, "Spread clusters").
  */
 export class ShardFollowers {
   readonly #options: ProcessorOptions;
   readonly #lanes: ClusterLanes;
   readonly #choose: LaneChooser;
-  /** Log time at which records of a shard began to wait, as far as seen here, Unix ms. */
+  /** The log time at which this owner first saw each shard waiting, Unix ms. */
   readonly #waitingSinceMs = new Map<string, number>();
   #nowMs = 0;
 
@@ -69,19 +66,18 @@ export class ShardFollowers {
     this.#choose = choose;
   }
 
-  /** Shards whose records wait for an election. */
+  /** The number of shards that are waiting for an election. */
   get waiting(): number {
     return this.#waitingSinceMs.size;
   }
 
-  /** Those that have waited for longer than an election takes. */
+  /** The number of shards that have waited longer than an election should take. */
   get waitingLong(): number {
     let count = 0;
     for (const sinceMs of this.#waitingSinceMs.values()) if (this.#nowMs - sinceMs >= LONG_WAIT_MS) count++;
     return count;
   }
 
-  /** What the lane of a shard is made with; `undefined` where the name is not a shard's. */
   laneOf(id: string): Pick<LaneOptions, 'name' | 'cluster' | 'shard' | 'key'> | undefined {
     const followed = this.#options.state.shards.get(id);
     if (followed === undefined) return undefined;
@@ -89,7 +85,6 @@ export class ShardFollowers {
     return { name: { tenant, cluster }, cluster: id, shard, key: shardKey(tenant, cluster, shard) };
   }
 
-  /** Judges a record of a shard, and says which way it goes. */
   judge({ record, headers }: ReplicaRecord, transaction: Transaction): ShardVerdict {
     const { tenant, pair, shard = 0 } = headers;
     const { cluster = '', replica = '' } = pair ?? {};
@@ -104,7 +99,7 @@ export class ShardFollowers {
     const decision = decideShard(before, heard);
     followed.state = decision.state;
     this.#nowMs = record.timestampMs;
-    // From here on records wait: whoever takes the partition over has to know from where.
+    // Records wait from here on, and the partition's next owner has to know this offset.
     if (decision.state !== before) this.#wait(id, record, before);
     const write = (): void => this.write(id, record, transaction);
     if (decision.state !== before || this.#isDue(followed)) write();
@@ -128,34 +123,34 @@ export class ShardFollowers {
     if (reason === 'unelected' && !this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, record.timestampMs);
   }
 
-  /** Whether what is known of its replicas has to be written down again, so that what was heard since is found (P13). */
+  /** A shard is stored every update timeout, which bounds how much a takeover has to replay. */
   #isDue({ writtenAtMs }: FollowedShard): boolean {
     const { elections, inForce } = this.#options.state;
     return elections.nowMs - writtenAtMs >= inForce.current.elections.updateTimeoutMs;
   }
 
-  /** Takes note of a record's samples; whether its replica has lost some that another one may have (P15). */
+  /** Observes a record and returns whether its replica lost scrapes that another replica may have. */
   #isBehindHole(id: string, { name, steps }: FollowedShard, { pair, span }: SamplesHeaders): boolean {
     const { fills, inForce, elections } = this.#options.state;
     const { replica = '' } = pair ?? {};
     const heardBeforeMs = steps.heardAtMs(replica);
     const isBehind = steps.heard({ replica, timestampMs: elections.nowMs, ...span });
     if (!isBehind || !steps.isAnotherHeard(replica, heardBeforeMs)) return false;
-    // What a seam or a fill judges it has to judge to its end.
+    // An open seam or fill must not be interrupted.
     if (fills.open(id) !== undefined || !this.#lanes.seamIsOver(id, heardBeforeMs)) return false;
     const { elections: settings, overrides = [] } = inForce.current;
     return settingsResolver(settings, overrides)(name.tenant, clusterId(name.tenant, name.cluster)).handover.enabled;
   }
 
-  /** From a record on the records of a shard, or of its replica, wait. */
+  /** Makes a shard's records wait, starting with this one. */
   #wait(id: string, { key, offset }: LogRecord, { kind, epoch }: ShardState): void {
     const { watermark, elections } = this.#options.state;
     watermark.expect(keyText(key), epoch);
-    // A lane that is still on its way to here must not go on behind it.
+    // A running catch-up must stop at this offset.
     if (kind === 'following') this.#lanes.vacate(id, { offset, electedAtMs: elections.nowMs, epoch });
   }
 
-  /** Nobody else was elected in time: what waits is read again, and goes on under the epoch it is of. */
+  /** Ends a doubt that expired without an election. The waiting records are re-read under their own epoch. */
   #endDoubt(id: string, record: LogRecord, transaction: Transaction): void {
     const followed = this.#options.state.shards.get(id);
     if (followed?.state.kind !== 'following') return;
@@ -175,7 +170,7 @@ export class ShardFollowers {
     this.write(id, record, transaction);
   }
 
-  /** Takes a barrier: from it on another epoch counts. */
+  /** Applies a barrier, which starts or ends an epoch. */
   turn(record: LogRecord, transaction: Transaction): void {
     const barrier = readBarrier(record);
     if (typeof barrier === 'string') {
@@ -189,26 +184,25 @@ export class ShardFollowers {
     followed.state = decision.state;
     if (decision.verdict === 'void') return;
     this.#waitingSinceMs.delete(id);
-    // What comes now waits, also where a lane is still on its way to here.
+    // Later records wait, even if a catch-up has not reached this offset yet.
     if (decision.verdict === 'wait') {
       this.#options.state.fills.forget(id);
       this.#lanes.vacate(id, { ...this.#placeOf(record), epoch: decision.state.epoch });
     }
-    // Whether a lane still reads of it, and keeps its record, must not matter.
+    // The steps are reset here so that it does not matter whether a catch-up keeps the shard stored.
     if (decision.verdict === 'forget') followed.steps = new ScrapeSteps();
     if (decision.verdict === 'follow') {
       this.#options.state.fills.ended(id);
       const { state, forerunner, fromOffset = null } = decision;
       const { epoch, replica } = state;
       const seam: OpenSeam = { ...this.#placeOf(record), epoch, replica, ...endOf(forerunner), fromOffset };
-      // Where nothing comes before, nothing has to be read again; but what a lane still reads comes first.
+      // There may be nothing to re-read, but the epoch still has to queue after a running catch-up.
       const isPlain = forerunner === undefined && fromOffset === null;
       if (!isPlain || this.#lanes.get(id) !== undefined) this.#lanes.open(id, seam);
     }
     this.write(id, record, transaction);
   }
 
-  /** Writes down what a shard follows, and the seams that are open. Nothing for a name that is not a shard's. */
   write(id: string, { offset }: Pick<LogRecord, 'offset'>, transaction: Transaction): void {
     const { state, topics, partition } = this.#options;
     const followed = state.shards.get(id);
@@ -225,17 +219,16 @@ export class ShardFollowers {
     transaction.writeCluster(shardOutput(topics.clusters, stored, { partition, offset }));
   }
 
-  /** Writes all shards down: what was heard before is then never recalled under settings that come later. */
   writeAll(record: Pick<LogRecord, 'offset'>, transaction: Transaction): void {
     for (const id of this.#options.state.shards.keys()) this.write(id, record, transaction);
   }
 
-  /** Where a barrier is; its time by the clock of the partition (E9). */
+  /** Returns a record's offset and its time on the partition's clock, which never runs backwards. */
   #placeOf({ offset }: LogRecord): Pick<OpenSeam, 'offset' | 'electedAtMs'> {
     return { offset, electedAtMs: this.#options.state.elections.nowMs };
   }
 
-  /** Takes a shard that nothing is known of any more out of `clusters`. */
+  /** Deletes a forgotten shard from `clusters`. */
   #erase(id: string, { name }: FollowedShard, transaction: Transaction): void {
     const { state, topics, partition } = this.#options;
     state.shards.delete(id);

@@ -9,32 +9,29 @@ import { fillsOf } from '../fill/stored-fills.ts';
 import { type OpenSeam } from '../seam/open-seam.ts';
 import { FORGOTTEN_REASON } from './barriers.ts';
 
-/** A shard of a spread cluster by its names. */
 export interface ShardName extends ClusterName {
   readonly shard: number;
 }
 
-/** A shard as it was written down. */
+/** A shard as stored in the `clusters` topic. */
 export interface StoredShard extends ShardName, StoredFills {
   readonly state: ShardState;
   /** Seams that are open, oldest first. */
   readonly seams: readonly OpenSeam[];
-  /** How far apart the samples of its replicas come. */
   readonly steps: readonly ReplicaSteps[];
-  /** The partition's clock when it was written, Unix ms; `-Infinity`: by a version that knew of no fills. */
+  /** The log time at which it was stored, Unix ms, or `-Infinity` if a version without fills stored it. */
   readonly atMs: number;
-  /** Offset of the samples record it was written for. */
+  /** The `samples` offset at which it was stored. */
   readonly sourceOffset: number;
 }
 
 type ForgetInput = ShardInput & { readonly kind: 'forget' };
 
-/** A barrier as it stands in the log. */
 export interface ReceivedBarrier extends ShardName {
   readonly input: BarrierInput | ForgetInput;
 }
 
-/** The record of `clusters` for a shard. */
+/** Encodes a shard's state for the `clusters` topic. */
 export function shardOutput(
   topic: string,
   { tenant, cluster, shard, state, seams, fills, watch, steps, atMs }: Omit<StoredShard, 'sourceOffset'>,
@@ -70,7 +67,7 @@ function followedOf(
   return { ...nobody, replica, doubtFromOffset: doubt.fromOffset, doubtUntilMs: doubt.untilMs };
 }
 
-/** Reads a record of `clusters` that is of a shard; a problem comes back as text. */
+/** Decodes a shard's state, or returns an error message. */
 export function readShard(record: Pick<LogRecord, 'value' | 'headers'>): StoredShard | string {
   const decoded = shardRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
@@ -89,7 +86,7 @@ function stateOf({ epoch, replica, waitingFromOffset, doubtFromOffset, doubtUnti
   return { kind: 'following', epoch, replica, ...doubt };
 }
 
-/** Reads a barrier; a problem comes back as text. */
+/** Decodes a barrier, or returns an error message. */
 export function readBarrier(record: Pick<LogRecord, 'value' | 'headers'>): ReceivedBarrier | string {
   const decoded = barrierRecord.decode(record);
   if (!decoded.ok) return decoded.problem;

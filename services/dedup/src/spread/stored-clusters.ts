@@ -22,26 +22,25 @@ import { readInForce } from '../in-force/settings-records.ts';
 import { type WorkSettings } from '../settings.ts';
 import { readShard, type StoredShard } from './shard-records.ts';
 
-/** What a partition of `clusters` says. */
 export interface StoredClusters {
-  /** By their id. */
+  /** The clusters by id. */
   readonly clusters: ReadonlyMap<string, StoredCluster>;
   readonly shards: ReadonlyMap<string, StoredShard>;
-  /** Senders of no pair. */
   readonly senders: UnpairedSenders;
-  /**
-   * The settings in force, the oldest first, of the partition of `samples` and of that of `heartbeats`; absent: there are none.
-   * None at all: what is written down cannot be read.
-   */
+  /** The stored settings of each input topic, oldest first. An empty list means that they are unreadable. */
   readonly changes: Readonly<Partial<Record<SettingsScope, readonly StoredSettings[]>>>;
-  /** The highest epoch of the clusters that were forgotten, by the topic they were elected from; 0: none was. */
+  /** The highest epoch among the forgotten clusters of each input topic, or 0. */
   readonly forgotten: Readonly<Record<SettingsScope, number>>;
 }
 
-/** Told of a record of `clusters` that cannot be read: it stands for nothing. */
+/** Receives each unreadable record, which is then skipped. */
 export type OnUnreadable = (topic: string, offset: number, problem: string) => void;
 
-/** Reads a partition of `clusters` to the barrier. */
+/**
+ * Reads a partition of `clusters` to its end.
+ *
+ * @param intercept sees each state record first, and returns true if it has consumed the record
+ */
 export async function readClusters(
   reader: RecordReader,
   source: PartitionSource,
@@ -87,7 +86,7 @@ export async function readClusters(
   };
 }
 
-/** A record of `clusters` that is no settings; a problem comes back as text. */
+/** Decodes a cluster or a sender, or returns an error message. */
 function readStored(record: LogRecord): StoredCluster | StoredShard | UnpairedSender | string {
   if (shardRecord.is(record.headers)) return readShard(record);
   if (!senderRecord.is(record.headers)) return readCluster(record);
@@ -102,8 +101,8 @@ function unpairedOf(stored: Iterable<UnpairedSender>): UnpairedSenders {
 }
 
 /**
- * The clusters that are elected from one topic. Which one that is the configuration says; what was written down for the
- * other one tells nothing but the epochs that are used up.
+ * Selects the clusters that the configuration elects from one topic. A cluster that was stored for the other topic
+ * becomes vacant and keeps only its epoch.
  */
 export function electedFrom(
   topic: 'samples' | 'heartbeats',

@@ -1,19 +1,22 @@
 import { type FillSample } from './fill-sample.ts';
 import { FALLS_SHIFT, INTERVAL_MS, LAST_MS, LAST_VALUE, STALE, type FillSeries } from './fill-series.ts';
 
-/** A counter that seems to fall is held back for so many samples, and for so long; after that it has fallen. */
+/** A counter that seems to fall is held back for this many samples and this long. After that the fall is real. */
 const MAX_FALLS = 2;
 const HOLD_MS = 30_000;
 
-/** A sample by which a replica would continue what another one has sent. */
 export interface Continuation {
   readonly slot: number;
   readonly timestampMs: number;
-  /** Value of the replica's sample before it; NaN: there is none. */
   readonly beforeValue: number;
 }
 
-/** The rule of seams: half an interval behind what the other replica has sent, and no counter that falls for its clock. */
+/**
+ * Applies the seam rule when a series switches replicas. The sample must be half an interval after the last emitted
+ * one, and a counter must not fall merely because the clocks differ.
+ *
+ * @param beforeValue the value of the same replica's previous sample, or NaN
+ */
 export function continues(
   series: FillSeries,
   { slot, timestampMs, beforeValue }: Continuation,

@@ -2,15 +2,15 @@ import { type FillJudge, type FillSample } from './fill-sample.ts';
 import { FillSeries, KNOWN, LAST_MS, STALE } from './fill-series.ts';
 
 /**
- * Series that a fill has ended, or left ended, and that are not filled any more. The elected replica may have had them for
- * longer than the standby: its own end of them, which may reach the log late, would be a second one (SPEC.md, "Fills", D5).
+ * Tracks series that a fill has ended and no longer fills. The elected replica may have had them for longer than the
+ * standby, and its late stale marker must not end them a second time (SPEC.md, "Fills").
  */
 export class FillEnds implements FillJudge {
   readonly #series = new FillSeries();
   #ended = 0;
   #untilMs = Infinity;
 
-  /** Takes note of the end of a series, Unix ms. */
+  /** Records that a series ended at this time, Unix ms. */
   add(high: number, low: number, timestampMs: number): void {
     const series = this.#series;
     let slot = series.slotOf(high, low);
@@ -21,7 +21,7 @@ export class FillEnds implements FillJudge {
     series.setNumber(slot, LAST_MS, timestampMs);
   }
 
-  /** Nothing is filled any more: takes note of what has ended of a fill, and up to which log time that matters, Unix ms. */
+  /** Takes over the ended series of a closing fill and guards them until the given log time, Unix ms. */
   close(filled: FillSeries, untilMs: number): this {
     this.#untilMs = untilMs;
     for (let slot = 0; slot < filled.slots; slot++) {
@@ -29,18 +29,18 @@ export class FillEnds implements FillJudge {
       if (flags === 0) continue;
       const [high, low, lastMs] = [filled.high(slot), filled.low(slot), filled.number(slot, LAST_MS)];
       if ((flags & STALE) !== 0) this.add(high, low, lastMs);
-      // Its target may have joined the fill after a series had ended in the one before.
+      // The series may have ended in an earlier fill, before its target joined this one.
       else this.admits(high, low, lastMs, { stale: false });
     }
     return this;
   }
 
-  /** Whether nothing is left to be held back behind a record of this log time, Unix ms. */
+  /** Checks whether nothing needs guarding after this log time, Unix ms. */
   isOver(nowMs: number): boolean {
     return this.#ended === 0 || nowMs >= this.#untilMs;
   }
 
-  /** Whether a sample of the elected replica is no second end; one that is newer than the end begins its series again. */
+  /** Rejects a second stale marker from the elected replica. A newer regular sample restarts the series. */
   admits(high: number, low: number, timestampMs: number, { stale }: Pick<FillSample, 'stale'>): boolean {
     if (this.#ended === 0) return true;
     const series = this.#series;

@@ -2,12 +2,12 @@ import { SEND_SKEW_MS, type Orphan } from '../seam-table.ts';
 import { ABSENT, BY_STANDBY, HELD_MS, LAST_MS, STALE, type FillSeries } from './fill-series.ts';
 import { type FillTargets } from './fill-targets.ts';
 
-/** How far past a held marker the standby must be until a series counts as one it does not have: shards may be late. */
+/** The standby must be this far past a held marker before it counts as lacking the series. Its queues may lag. */
 const PATIENCE_MS = 30_000;
 
 /**
- * How the series of a fill end: the elected replica's stale markers are held until it is known whether the standby goes on,
- * and where only the standby went on, an end is made when nobody does any more (SPEC.md, "Fills").
+ * Decides how filled series end. The elected replica's stale markers are held until it is clear whether the standby
+ * continues the series. Series that only the standby had get a marker when the fill stops (SPEC.md, "Fills").
  */
 export class FillMarkers {
   readonly #series: FillSeries;
@@ -25,12 +25,12 @@ export class FillMarkers {
     this.#targets = targets;
   }
 
-  /** A record of the elected replica, and the newest sample in it, Unix ms. */
+  /** Notes the newest sample in a record of the elected replica, Unix ms. */
   leaderReached(timestampMs: number): void {
     this.#leaderHighMs = Math.max(this.#leaderHighMs, timestampMs);
   }
 
-  /** A record of the standby, and the newest sample in it, Unix ms. */
+  /** Notes the newest sample in a record of the standby, Unix ms. */
   standbyReached(timestampMs: number): void {
     this.#standbyHighMs = Math.max(this.#standbyHighMs, timestampMs);
   }
@@ -42,7 +42,7 @@ export class FillMarkers {
     this.#held++;
   }
 
-  /** A sample of a series goes on, or its replica has it again: a marker that is held has come to nothing. */
+  /** Discards a held marker because the series continues. */
   drop(slot: number): void {
     if (Number.isNaN(this.#series.number(slot, HELD_MS))) return;
     this.#series.setNumber(slot, HELD_MS, NaN);
@@ -54,19 +54,19 @@ export class FillMarkers {
     this.#suppressed++;
   }
 
-  /** The standby has ended a series, too, and not later: what is held is its end. */
+  /** Releases a held marker because the standby ended the series no later. */
   release(slot: number): void {
     this.#ended.push(this.#end(slot, this.#series.number(slot, HELD_MS)));
   }
 
-  /** Markers held since it was asked last, and those that came to nothing: the standby continues their series. */
+  /** Returns the number of markers held and suppressed since the last call. */
   takeCounts(): { readonly held: number; readonly suppressed: number } {
     const counts = { held: this.#held, suppressed: this.#suppressed };
     this.#held = this.#suppressed = 0;
     return counts;
   }
 
-  /** Held markers of series that the standby has ended, or does not have: it is well past them. */
+  /** Returns the held markers of series that the standby has ended or evidently lacks. */
   takeOrphans(): readonly Orphan[] {
     const ended = this.#takeEnded();
     if (this.#standbyHighMs < this.#dueMs) return ended;
@@ -79,16 +79,16 @@ export class FillMarkers {
     return [...ended, ...passed];
   }
 
-  /** All markers that are held: the term is over. */
+  /** Returns all held markers at the end of a term. */
   takeHeld(): readonly Orphan[] {
     return [...this.#takeEnded(), ...this.#endWhere(() => true)];
   }
 
   /**
-   * Ends of the series that only the standby had: nobody fills them any more. One interval behind their last sample, and
-   * no later than the skew before the elected replica's newest one: it may have scraped them since.
+   * Ends the series that only the standby had. Each marker lies one interval after the last sample, but at least the
+   * send skew before the elected replica's newest sample, because that replica may have scraped the series since.
    *
-   * @param kept targets that are filled on
+   * @param kept the targets that are still filled
    */
   takeAbandoned(kept: readonly string[] = []): readonly Orphan[] {
     const series = this.#series;
@@ -104,7 +104,7 @@ export class FillMarkers {
     return orphans;
   }
 
-  /** Until when the standby may still go on behind a marker. */
+  /** Returns the sample time until which the standby may still continue the series. */
   #dueOf(slot: number, heldMs: number): number {
     return heldMs + this.#series.intervalMs(slot) + PATIENCE_MS;
   }

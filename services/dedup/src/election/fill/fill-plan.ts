@@ -1,25 +1,22 @@
 import { TargetWatch, type TargetRecord, type WatchedTargets } from './target-watch.ts';
 
-/** A change of what is filled in a cluster; it holds from its record on. */
+/** A change to a cluster's fill, which applies from its record on. */
 export interface FillStep {
-  /**
-   * `open`: a term begins, and ends the one before; `extend`: more targets in the term that is open; `close`: nothing is
-   * filled any more.
-   */
+  /** `open` starts a new term, `extend` adds targets to the current term, and `close` ends the fill. */
   readonly kind: 'open' | 'extend' | 'close';
   /** Offset of the record of the elected replica at which it was decided. */
   readonly offset: number;
-  /** Log time of that, Unix ms. */
+  /** Log time of that record, Unix ms. */
   readonly atMs: number;
   readonly epoch: number;
   readonly elected: string;
-  /** Who the targets are filled from. */
+  /** The replica that supplies the samples. */
   readonly standby: string;
   /** Hashes of the targets it adds. */
   readonly targets: readonly string[];
 }
 
-/** A record of the elected replica: where something may be decided. */
+/** A record of the elected replica, at which the fill may change. */
 export interface FillOccasion {
   readonly offset: number;
   /** Log time, Unix ms. */
@@ -28,22 +25,22 @@ export interface FillOccasion {
   readonly elected: string;
   /** Whether it reports a target down. */
   readonly reportsDown: boolean;
-  /** Whether fills are wanted, and no seam is open. */
+  /** Whether fills are enabled and no seam is open. */
   readonly mayFill: boolean;
 }
 
-/** What {@link FillPlan} has to know after a restart. */
+/** The stored state of a {@link FillPlan}. */
 export interface FillPlanState {
   readonly replicas: readonly WatchedTargets[];
-  /** Log time up to which the budget of looking back is spent, Unix ms; `null`: nothing of it is. */
+  /** Log time up to which the look-back budget is spent, Unix ms, or `null` if it is unused. */
   readonly spentUntilMs: number | null;
 }
 
-/** A term ends after so long, ms of log time, and begins anew: so far back a restart has to read. */
+/** A fill starts a new term after this much log time, which limits how far back a restart has to read. */
 export const FILL_TERM_MS = 300_000;
-/** One look back is affordable in so much log time, ms, */
+/** The budget allows one look-back per this much log time. */
 const LOOK_BACK_MS = 30_000;
-/** and so many at once after a calm. */
+/** The budget allows a burst of this many look-backs. */
 const LOOK_BACKS_AT_ONCE = 4;
 
 interface OpenFill {
@@ -52,7 +49,7 @@ interface OpenFill {
   readonly targets: Set<string>;
 }
 
-/** Decides, from the headers of the records of one cluster, what is filled from whom (SPEC.md, "Fills"). */
+/** Decides from record headers which targets of a cluster are filled from which standby (SPEC.md, "Fills"). */
 export class FillPlan {
   readonly #watch: TargetWatch;
   #spentUntilMs = -Infinity;
@@ -64,23 +61,22 @@ export class FillPlan {
     for (const step of steps) this.#apply(step);
   }
 
-  /** What is filled, and from whom; `undefined`: nothing. */
   get open():
     { readonly standby: string; readonly openedAtMs: number; readonly targets: ReadonlySet<string> } | undefined {
     return this.#open;
   }
 
-  /** Takes note of a record of any replica; says how many of its reports found no room. */
+  /** Observes a record of any replica. Returns the number of down reports that exceeded the limit. */
   heard(record: TargetRecord): number {
     return this.#watch.heard(record);
   }
 
-  /** Another replica was elected: what was filled for the one before is over. */
+  /** Ends the fill because another replica was elected. */
   ended(): void {
     this.#open = undefined;
   }
 
-  /** What changes with a record of the elected replica, after it was heard. */
+  /** Returns the change that a record of the elected replica causes. Call `observe` first. */
   decide(occasion: FillOccasion): FillStep | undefined {
     const kind = this.#open === undefined ? this.#opening(occasion) : this.#change(this.#open, occasion);
     if (kind === undefined) return undefined;
@@ -90,7 +86,7 @@ export class FillPlan {
     return step;
   }
 
-  /** What has to be written down, beside the steps of the fill that is open. */
+  /** Returns the state to store along with the steps of the open fill. */
   snapshot(): FillPlanState {
     const spentUntilMs = this.#spentUntilMs === -Infinity ? null : this.#spentUntilMs;
     return { replicas: this.#watch.snapshot(), spentUntilMs };
@@ -109,7 +105,7 @@ export class FillPlan {
   #change({ standby, targets, openedAtMs }: OpenFill, occasion: FillOccasion): StepKind | undefined {
     const { elected, timestampMs, reportsDown, mayFill } = occasion;
     if (!mayFill || !this.#isNeeded(standby, targets, occasion)) {
-      // The record that shows that these are up again may report others.
+      // The record that shows these targets up again may report other targets down.
       return this.#opening(occasion) ?? { kind: 'close', standby, targets: [] };
     }
     if (timestampMs >= openedAtMs + FILL_TERM_MS) {
@@ -128,7 +124,7 @@ export class FillPlan {
     return false;
   }
 
-  /** Looking back costs reading: so much of it is allowed, by log time. */
+  /** Takes one look-back from the budget, which limits how much of the log is re-read. */
   #afford(nowMs: number): boolean {
     if (this.#spentUntilMs - nowMs > (LOOK_BACKS_AT_ONCE - 1) * LOOK_BACK_MS) return false;
     this.#spentUntilMs = Math.max(this.#spentUntilMs, nowMs) + LOOK_BACK_MS;

@@ -1,26 +1,25 @@
 import { type SeamSample } from '../seam-table.ts';
 
-/** What a fill looks at in a sample beside its time. */
+/** The fields of a sample that a fill needs besides its timestamp. */
 export interface FillSample extends SeamSample {
   /** Halves of the hash of its job and instance. */
   readonly targetHigh: number;
   readonly targetLow: number;
-  /** Whether it is a series that a scrape writes about itself: `up`, or one of `scrape_duration_seconds` and its like. */
+  /** This is set for a scrape's own series, which are `up` and the `scrape_*` series. */
   readonly report: 'up' | 'scrape' | undefined;
 }
 
-/** Says whether a sample goes on. */
+/** Decides whether a sample is emitted. */
 export interface FillJudge {
   admits(high: number, low: number, timestampMs: number, sample: FillSample): boolean;
 }
 
-/** Is shown samples. */
 export type FillVisitor = (high: number, low: number, timestampMs: number, sample: FillSample) => void;
 
-/** Who has let a sample through that a fill finds: `other` is neither the elected replica nor the standby of now. */
+/** The replica that an emitted sample came from. `other` is neither the elected replica nor the current standby. */
 export type FillSource = 'elected' | 'standby' | 'other';
 
-/** Whether a replica says by a sample that it does not have the series. */
+/** Checks whether a sample says that its replica has lost the series. */
 export function isAway({ stale, report, value }: FillSample): boolean {
   return stale || (report === 'up' && value === 0);
 }

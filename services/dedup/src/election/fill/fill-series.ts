@@ -1,17 +1,14 @@
 import { MAX_INTERVAL_MS } from '../seam-table.ts';
 import { type FillSample } from './fill-sample.ts';
 
-/**
- * Last time and value that went on, interval; the elected replica's newest time and value; the standby's; held marker; what
- * waits, and until when.
- */
+/** The number of float fields per slot, which are listed below. */
 const NUMBERS = 10;
-/** High, low, flags, target. */
+/** The integer fields per slot are the two fingerprint halves, the flags and the target index. */
 const WORDS = 4;
 const MIN_SLOTS = 16;
 const MAX_LOAD = 0.7;
 
-/** Fields of a series in {@link FillSeries.numbers}. */
+/** The float fields. `LAST` is the last emitted sample, and `LEADER` is the elected replica's newest one. */
 export const LAST_MS = 0;
 export const LAST_VALUE = 1;
 export const INTERVAL_MS = 2;
@@ -21,30 +18,29 @@ export const STANDBY_MS = 5;
 export const STANDBY_VALUE = 6;
 /** Time of the elected replica's stale marker that is held. */
 export const HELD_MS = 7;
-/** Time of the first of the elected replica's samples that wait; NaN: none does. */
+/** The timestamp of the elected replica's first waiting sample, or NaN. */
 export const WAITING_MS = 8;
-/** Log time until which they do. */
+/** The log time at which the wait ends. */
 export const UNTIL_MS = 9;
 
 /** The series is known. */
 export const KNOWN = 1;
-/** What went on last is a stale marker. */
+/** The last emitted sample is a stale marker. */
 export const STALE = 2;
-/** What went on last is the standby's. */
+/** The last emitted sample came from the standby. */
 export const BY_STANDBY = 4;
-/** The elected replica has said that it does not have it. */
+/** The elected replica has reported the series missing. */
 export const ABSENT = 8;
 /** The elected replica's newest sample is a stale marker. */
 const LEADER_ENDED = 16;
-/** The standby's is. */
+/** The standby's newest sample is a stale marker. */
 const STANDBY_ENDED = 32;
-/** From this bit on: samples held back because a counter seems to fall. */
+/** The bits from here up count the samples held back because a counter seems to fall. */
 export const FALLS_SHIFT = 6;
 
-/** What a series says of a time. */
 type FillValue = Pick<FillSample, 'value' | 'stale'>;
 
-/** The series of filled targets: open addressing in flat buffers, 96 bytes a slot, no object per series. */
+/** Stores the series of filled targets in an open-addressing table of flat buffers, at 96 bytes per slot. */
 export class FillSeries {
   #words = new Int32Array(MIN_SLOTS * WORDS);
   #numbers = new Float64Array(MIN_SLOTS * NUMBERS);
@@ -61,12 +57,12 @@ export class FillSeries {
     return this.#longestMs;
   }
 
-  /** How many slots there are, used or not. */
+  /** The capacity, including free slots. */
   get slots(): number {
     return this.#mask + 1;
   }
 
-  /** The slot of a series, or the free one where it would go: its flags are 0. */
+  /** Returns the slot of a series, or the free slot (with flags 0) that it would take. */
   slotOf(high: number, low: number): number {
     const words = this.#words;
     for (let slot = (low ^ (high >>> 7)) & this.#mask; ; slot = (slot + 1) & this.#mask) {
@@ -75,7 +71,7 @@ export class FillSeries {
     }
   }
 
-  /** Takes a series in; its numbers are NaN. All slots found before may have moved. */
+  /** Adds a series with all float fields NaN. This invalidates earlier slot numbers. */
   insert(high: number, low: number, target: number): number {
     if (this.#size >= this.slots * MAX_LOAD) this.#grow();
     const slot = this.slotOf(high, low);
@@ -94,9 +90,8 @@ export class FillSeries {
   }
 
   /**
-   * Takes note of what a replica has sent of a series. The interval is the shortest time between two of one replica, so
-   * that a scrape that was missed does not count; nor does the time from a stale marker on, which may have been written for it.
-   * Nothing is taken to be slower than a minute.
+   * Records a replica's sample and learns the interval, which is capped at a minute. It uses the shortest distance, so
+   * missed scrapes do not count. It ignores the distance after a stale marker, which dedup may have written itself.
    */
   sent(slot: number, field: typeof LEADER_MS | typeof STANDBY_MS, timestampMs: number, sample: FillValue): void {
     const distanceMs = Math.min(timestampMs - this.number(slot, field), MAX_INTERVAL_MS);
@@ -106,16 +101,16 @@ export class FillSeries {
     this.#longestMs = Math.max(this.#longestMs, distanceMs);
   }
 
-  /** How far apart the samples of a series are, ms; as long as it is not known, as far as those of any other. */
+  /** Returns the series' interval. If that is unknown, it uses the longest interval of any series. */
   intervalMs(slot: number): number {
     const known = this.number(slot, INTERVAL_MS);
     return Number.isNaN(known) ? this.#longestMs || MAX_INTERVAL_MS : known;
   }
 
   /**
-   * Takes note of what went on of a replica, and learns nothing of when it scrapes: time and value are side by side.
+   * Records a replica's sample without learning the interval. Each value field follows its time field.
    *
-   * @returns whether it had ended before
+   * @returns whether the replica's previous sample was a stale marker
    */
   took(slot: number, field: typeof LEADER_MS | typeof STANDBY_MS, timestampMs: number, sample: FillValue): boolean {
     this.setNumber(slot, field, timestampMs);

@@ -1,16 +1,14 @@
-/** Whose `up` goes on for a target that is filled. */
+/** Selects which `up` series is emitted for a filled target. */
 export type FillUp =
-  /** The elected replica's, which says 0. */
+  /** The elected replica's `up` is emitted, which is 0. */
   | 'leader'
-  /** 1 while any of the two reaches it: the standby's in place of a 0. */
+  /** The standby's `up` replaces a 0, so it is 1 while either replica reaches the target. */
   | 'any';
 
-/** What an operator chooses about fills. */
 export interface FillSettings {
   /** Whether targets that only the elected replica cannot scrape are filled from a standby. */
   readonly enabled: boolean;
   readonly up: FillUp;
 }
 
-/** Fills are on. */
 export const DEFAULT_FILL_SETTINGS: FillSettings = { enabled: true, up: 'leader' };

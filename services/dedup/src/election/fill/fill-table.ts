@@ -22,8 +22,8 @@ import { FillTargets } from './fill-targets.ts';
 import { FillWaits } from './fill-waits.ts';
 
 /**
- * A fill: of each series of the targets the elected replica cannot scrape, what went on, what either replica says, and
- * by that whose samples go on (SPEC.md, "Fills"). It lives as long as the fill's term.
+ * Decides for each series of the filled targets which replica's samples are emitted (SPEC.md, "Fills"). A table lasts
+ * for one term of a fill.
  */
 export class FillTable {
   readonly #series = new FillSeries();
@@ -34,56 +34,56 @@ export class FillTable {
   /** Targets from this index on were added last. */
   #firstAdded = 0;
   #sinceMs = -Infinity;
-  /** Judges the elected replica's samples, of all targets. */
+  /** Judges the elected replica's samples for all targets. */
   readonly elected: FillJudge = { admits: (...sample) => this.#admitsElected(...sample) };
-  /** Judges what waited of the elected replica's samples once more, in its order. */
+  /** Judges the elected replica's waiting samples again, in their original order. */
   readonly returned: FillJudge = { admits: (...sample) => this.#admitsReturned(...sample) };
-  /** Judges the standby's samples, of the filled targets alone. */
+  /** Judges the standby's samples, and admits only filled targets. */
   readonly standby: FillJudge = { admits: (...sample) => this.#admitsStandby(...sample) };
-  /** What fills before have ended, of targets that are not filled now. */
+  /** The series that earlier fills ended and that are not filled now. */
   readonly ends = new FillEnds();
   #highMs = -Infinity;
   #turned = false;
   #undecided = 0;
-  /** Of the sample at hand: the value of its replica's sample before it. */
+  /** The value that precedes the current sample in the same replica. */
   #beforeValue = NaN;
 
   constructor(up: FillUp) {
     this.#up = up;
   }
 
-  /** Series of the filled targets met so far. */
+  /** The number of series seen in the filled targets. */
   get size(): number {
     return this.#series.size;
   }
 
   /**
-   * Fills more targets, by their hashes.
+   * Adds targets by their hashes.
    *
-   * @param sinceMs from when on note is taken of what went on, Unix ms: an older sample may have gone on, or been ended
+   * @param sinceMs the start of the loaded history, Unix ms. Older samples may already have been emitted or ended.
    */
   add(targets: readonly string[], sinceMs: number): void {
     this.#firstAdded = this.#targets.size;
     this.#sinceMs = sinceMs;
     for (const target of targets) this.#targets.add(target);
-    // What is known of their series by what went on may decide what the standby had sent before.
+    // The history of the new targets may settle pending samples of the standby.
     this.#turned = true;
   }
 
-  /** Whether a sample is of a target that is filled. */
+  /** Checks whether a sample belongs to a filled target. */
   wants(sample: FillSample): boolean {
     return this.#indexOf(sample) >= 0;
   }
 
-  /** Whether a sample is of a target that was added last. */
+  /** Checks whether a sample belongs to one of the most recently added targets. */
   wantsAdded(sample: FillSample): boolean {
     return this.#indexOf(sample) >= this.#firstAdded;
   }
 
   /**
-   * Takes note of what went on before: of each series in order, of the targets added last alone.
+   * Returns a visitor that loads the emitted samples of the most recently added targets, each series in order.
    *
-   * @param by who had sent it
+   * @param by the replica that sent them
    */
   noting(by: FillSource): FillVisitor {
     return (high, low, timestampMs, sample) => {
@@ -96,7 +96,7 @@ export class FillTable {
     const series = this.#series;
     if (timestampMs <= series.number(slot, LAST_MS)) return;
     const field = by === 'standby' ? STANDBY_MS : LEADER_MS;
-    // A marker that went on may have been written for the replica, and not at the time of a scrape.
+    // Dedup may have written this marker itself, so its timestamp need not be a scrape time.
     if (by !== 'other' && sample.stale) series.took(slot, field, timestampMs, sample);
     else if (by !== 'other') series.sent(slot, field, timestampMs, sample);
     this.#goesOn(slot, timestampMs, sample, by === 'standby');
@@ -105,13 +105,13 @@ export class FillTable {
     series.setFlags(slot, isAbsent ? flags | ABSENT : flags & ~ABSENT);
   }
 
-  /** The slot of a series, which is taken in where it is not known. */
+  /** Returns the slot of a series, adding the series if necessary. */
   #slotFor(high: number, low: number, target: number): number {
     const slot = this.#series.slotOf(high, low);
     return this.#series.flags(slot) === 0 ? this.#series.insert(high, low, target) : slot;
   }
 
-  /** A record of the elected replica: what it reports down, and the clock. */
+  /** Notes the targets that a record of the elected replica reports down. */
   down(hashes: readonly string[], downMs: number, nowMs: number): void {
     this.#targets.down(hashes, downMs, nowMs);
   }
@@ -122,31 +122,32 @@ export class FillTable {
     this.#waits.advance(nowMs);
   }
 
-  /** Samples of the elected replica that wait for what a standby may still send before them. */
+  /** The elected replica's samples that wait for earlier samples from the standby. */
   get waits(): Pick<FillWaits, 'has' | 'takeAdded' | 'takeOver' | 'endAll'> {
     return this.#waits;
   }
 
-  /** How its series end. */
   get markers(): Omit<FillMarkers, 'hold' | 'drop' | 'suppress' | 'release'> {
     return this.#markers;
   }
 
-  /** Whether samples of the standby that were undecided may be decided by now; asks once. */
+  /** Reports whether anything happened since the last call that may settle the standby's pending samples. */
   takeTurned(): boolean {
     const turned = this.#turned;
     this.#turned = false;
     return turned;
   }
 
-  /** Samples of the standby that could not be decided since it was asked last: the elected replica may still have them. */
+  /**
+   * Counts the standby's samples left undecided since the last call because the elected replica may still send them.
+   */
   takeUndecided(): number {
     const undecided = this.#undecided;
     this.#undecided = 0;
     return undecided;
   }
 
-  /** All that has ended, when nothing is filled any more; it matters until a log time, Unix ms. */
+  /** Closes the fill and returns its ended series, which are guarded until the given log time, Unix ms. */
   close(untilMs: number): FillEnds {
     return this.ends.close(this.#series, untilMs);
   }
@@ -167,10 +168,10 @@ export class FillTable {
 
   #judgeElected(slot: number, timestampMs: number, sample: FillSample): boolean {
     const series = this.#series;
-    // A request that is sent again, or comes late, says nothing new.
+    // A retried or late request adds no information.
     if (timestampMs <= series.number(slot, LEADER_MS)) {
       const isFilled = (series.flags(slot) & BY_STANDBY) !== 0;
-      // An end that is newer than what went on was held back when it came first.
+      // A marker newer than the last emitted sample was already held back when it first arrived.
       if (isFilled || (isAway(sample) && timestampMs > series.number(slot, LAST_MS))) return false;
       this.#goesOn(slot, timestampMs, sample, false);
       return true;
@@ -180,18 +181,18 @@ export class FillTable {
     return isAway(sample) ? this.#leaves(slot, timestampMs, sample) : this.#returns(slot, timestampMs, sample);
   }
 
-  /** The elected replica says that it does not have a series any more. */
+  /** Handles a sample by which the elected replica reports a series missing. */
   #leaves(slot: number, timestampMs: number, sample: FillSample): boolean {
     const series = this.#series;
     const flags = series.flags(slot);
     series.setFlags(slot, flags | ABSENT);
     this.#turned = true;
-    // An end is written once; an `up` of 0, too: with more of them the standby would never be half an interval behind.
+    // A marker is emitted only once. So is an `up` of 0, or the standby would never be half an interval after it.
     if ((flags & BY_STANDBY) !== 0 || (flags & (sample.stale ? STALE : ABSENT)) !== 0) {
       this.#markers.suppress();
       return false;
     }
-    // What was never there has nothing to be held; and an `up` of 0 comes again.
+    // There is nothing to hold for a series that was never emitted, and an `up` of 0 will be sent again.
     if (sample.stale && timestampMs > series.number(slot, LAST_MS)) {
       this.#markers.hold(slot, timestampMs);
       return false;
@@ -200,7 +201,7 @@ export class FillTable {
     return true;
   }
 
-  /** The elected replica has a series, still or again. */
+  /** Handles a regular sample of the elected replica. */
   #returns(slot: number, timestampMs: number, sample: FillSample): boolean {
     const series = this.#series;
     const flags = series.flags(slot);
@@ -225,7 +226,7 @@ export class FillTable {
       return false;
     }
     this.#beforeValue = series.number(slot, STANDBY_VALUE);
-    // What does not go on, too, says how far apart its samples are.
+    // Dropped samples also reveal the interval.
     series.sent(slot, STANDBY_MS, timestampMs, sample);
     const goesOn = !isLate && this.#fills(slot, timestampMs, sample);
     if (goesOn) {
@@ -237,7 +238,7 @@ export class FillTable {
     return goesOn;
   }
 
-  /** Whether a sample of the standby is behind its series: one that nobody has let through lately begins where the fill does. */
+  /** Checks whether a standby's sample is too old. A series with no recent output starts where the fill starts. */
   #isLate(slot: number, timestampMs: number): boolean {
     const lastMs = this.#series.number(slot, LAST_MS);
     if (!Number.isNaN(lastMs)) return timestampMs <= lastMs;
@@ -246,10 +247,10 @@ export class FillTable {
 
   #fills(slot: number, timestampMs: number, sample: FillSample): boolean {
     const flags = this.#series.flags(slot);
-    // It has ended already, or would begin with its end.
+    // The series has already ended, or would start with a stale marker.
     if (sample.stale && ((flags & STALE) !== 0 || Number.isNaN(this.#series.number(slot, LAST_MS)))) return false;
     const heldMs = this.#series.number(slot, HELD_MS);
-    // Of two ends the later one: the other would be newer than the end when it is sent again, behind the fill.
+    // The later of two markers is emitted. Otherwise a retry after the fill would emit it as a second marker.
     if (sample.stale && timestampMs <= heldMs) {
       this.#markers.release(slot);
       return false;
@@ -260,7 +261,7 @@ export class FillTable {
     );
   }
 
-  /** Whether the elected replica does not have a series, for all that can still come. */
+  /** Checks whether the elected replica lacks a series, allowing for records still in flight. */
   #isAbsent(slot: number): boolean {
     const series = this.#series;
     if ((series.flags(slot) & ABSENT) !== 0) return true;

@@ -1,18 +1,18 @@
 import { SEND_SKEW_MS } from '../seam-table.ts';
 
-/** A report that a target is down, until all shards must have sent what is older. */
+/** A down report that waits until all of the sender's queues must have delivered their older samples. */
 interface Unsettled {
   readonly downMs: number;
   readonly settlesMs: number;
 }
 
 interface FilledTarget {
-  /** The elected replica does not have samples after this, unless they have come, Unix ms. */
+  /** No more samples from before this time are expected from the elected replica, Unix ms. */
   settledMs: number;
   unsettled: Unsettled[];
 }
 
-/** The targets of a fill, and since when the elected replica cannot scrape them. */
+/** Tracks the targets of a fill and since when the elected replica has been unable to scrape them. */
 export class FillTargets {
   readonly #targets: FilledTarget[] = [];
   /** Indices of targets by the high half of their hash, and the low halves by index. */
@@ -21,7 +21,6 @@ export class FillTargets {
   readonly #byHash = new Map<string, number>();
   #nextMs = Infinity;
 
-  /** How many there are; the next one gets this index. */
   get size(): number {
     return this.#targets.length;
   }
@@ -37,12 +36,12 @@ export class FillTargets {
     this.#byHigh.set(high, [...(this.#byHigh.get(high) ?? []), index]);
   }
 
-  /** Index of a target by its hash; -1: it is not filled. */
+  /** Returns the index of a target, or -1 if it is not filled. */
   indexOfHash(hash: string): number {
     return this.#byHash.get(hash) ?? -1;
   }
 
-  /** Index of a target by the halves of its hash; -1: it is not filled. */
+  /** Looks a target up by the halves of its hash. Returns -1 if it is not filled. */
   indexOf(high: number, low: number): number {
     const indices = this.#byHigh.get(high | 0);
     if (indices === undefined) return -1;
@@ -50,7 +49,7 @@ export class FillTargets {
     return -1;
   }
 
-  /** Takes note of targets that a record of the elected replica, whose oldest sample is `downMs`, reports down. */
+  /** Notes the targets that the elected replica reports down in a record whose oldest sample is at `downMs`. */
   down(hashes: readonly string[], downMs: number, nowMs: number): void {
     const settlesMs = nowMs + SEND_SKEW_MS;
     for (const hash of hashes) {
@@ -61,7 +60,7 @@ export class FillTargets {
     }
   }
 
-  /** Moves the clock; whether a report has settled by it. */
+  /** Moves the clock and returns whether any report has settled. */
   settle(nowMs: number): boolean {
     if (nowMs < this.#nextMs) return false;
     this.#nextMs = Infinity;
@@ -76,7 +75,7 @@ export class FillTargets {
     return true;
   }
 
-  /** Whether the elected replica was without a target after a time, for all that can still come, Unix ms. */
+  /** Checks whether a settled report shows the target down after this time, Unix ms. */
   isDownAfter(index: number, timestampMs: number): boolean {
     return (this.#targets[index]?.settledMs ?? -Infinity) > timestampMs;
   }

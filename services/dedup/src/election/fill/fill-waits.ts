@@ -12,12 +12,12 @@ import {
   type FillSeries,
 } from './fill-series.ts';
 
-/** In place of the time of what waits: it is to be judged. */
+/** This value of `WAITING_MS` means that the wait has ended and the samples must be judged. */
 const OVER = -Infinity;
 
 /**
- * Which samples of the elected replica wait when it can scrape a target again: those behind a gap in which the standby may
- * have a sample that has not reached the log yet (SPEC.md, "Fills"). A series can wait for no longer than the skew.
+ * Delays the elected replica's samples when a target recovers after a gap, because the standby's sample for that gap
+ * may not have reached the log yet (SPEC.md, "Fills"). A series waits for the send skew at most.
  */
 export class FillWaits {
   readonly #series: FillSeries;
@@ -30,26 +30,26 @@ export class FillWaits {
     this.#series = series;
   }
 
-  /** Whether a sample waits: what is older than the first of its series does not. */
+  /** Checks whether a sample is waiting. Samples older than the first waiting one are not. */
   has(high: number, low: number, timestampMs: number): boolean {
     const slot = this.#series.slotOf(high, low);
     return this.#series.flags(slot) !== 0 && this.#isBehind(slot, timestampMs);
   }
 
-  /** Counts a sample that waits; it does not go on. */
+  /** Counts a waiting sample. Returns false because the sample is not emitted yet. */
   add(): false {
     this.#added++;
     return false;
   }
 
-  /** Samples that were told to wait since it was asked last. */
+  /** Returns the number of samples delayed since the last call. */
   takeAdded(): number {
     const added = this.#added;
     this.#added = 0;
     return added;
   }
 
-  /** Whether a series waits no longer that did when it was asked last. */
+  /** Reports whether any wait has ended since the last call. */
   takeOver(): boolean {
     if (!this.#isOver) return false;
     this.#isOver = false;
@@ -60,20 +60,20 @@ export class FillWaits {
     return true;
   }
 
-  /** Whether what waited of a series is to be judged next: the standby's samples come behind it. */
+  /** Checks whether a series' wait has ended. Its delayed samples are judged before any more of the standby's. */
   isOver(slot: number): boolean {
     return this.#series.number(slot, WAITING_MS) === OVER;
   }
 
-  /** Whether a sample of the elected replica has to wait, or stay behind one that does. */
+  /** Checks whether a sample of the elected replica starts a wait or has to join one. */
   mustWait(slot: number, timestampMs: number, sample: FillSample): boolean {
     const series = this.#series;
-    // What is older than the first that waits cannot come behind it: it is judged as if nothing waited.
+    // A sample older than the first waiting one cannot follow it, so it is judged at once.
     if (this.#isWaiting(slot)) return this.#isBehind(slot, timestampMs) && !this.add();
     const flags = series.flags(slot);
     if (isAway(sample) || (flags & (ABSENT | BY_STANDBY)) === 0 || (flags & STALE) !== 0) return false;
     const leastMs = timestampMs - 1.5 * series.number(slot, INTERVAL_MS);
-    // Not known how far apart its samples are, nothing missing, or the standby has none in between.
+    // There is no wait if the interval is unknown, nothing is missing, or the standby is already past the gap.
     if (!(series.number(slot, LAST_MS) < leastMs) || series.number(slot, STANDBY_MS) > leastMs) return false;
     series.setNumber(slot, WAITING_MS, timestampMs);
     series.setNumber(slot, UNTIL_MS, this.#nowMs + SEND_SKEW_MS);
@@ -81,12 +81,12 @@ export class FillWaits {
     return !this.add();
   }
 
-  /** A sample of the standby is next: what waits and is older is to be judged before it. */
+  /** Ends the wait if the standby's next sample is not older than the first waiting one. */
   reaches(slot: number, timestampMs: number): void {
     if (this.#isBehind(slot, timestampMs)) this.#end(slot);
   }
 
-  /** A sample of the standby was judged: where no other can come before what waits, that waits no longer. */
+  /** Ends the wait if no further sample of the standby fits before the first waiting one. */
   reached(slot: number, timestampMs: number): void {
     const series = this.#series;
     if (this.#isWaiting(slot) && timestampMs > series.number(slot, WAITING_MS) - 1.5 * series.number(slot, INTERVAL_MS))
@@ -104,7 +104,7 @@ export class FillWaits {
     });
   }
 
-  /** Nothing waits any longer: the term is over. */
+  /** Ends all waits at the end of a term. */
   endAll(): void {
     this.#nextMs = Infinity;
     this.#endWhere(() => true);
@@ -122,7 +122,7 @@ export class FillWaits {
     this.#isOver = true;
   }
 
-  /** Whether a sample is the first one that waits of its series, or newer. */
+  /** Checks whether a sample is at or after the first waiting sample of its series. */
   #isBehind(slot: number, timestampMs: number): boolean {
     return this.#isWaiting(slot) && timestampMs >= this.#series.number(slot, WAITING_MS);
   }

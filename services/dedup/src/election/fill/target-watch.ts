@@ -1,31 +1,29 @@
 import { isFarAhead } from '../clock-ahead.ts';
 import { SEND_SKEW_MS } from '../seam-table.ts';
 
-/** Replicas watched per cluster; beyond it the one heard longest ago is forgotten. */
+/** Beyond this many replicas per cluster, the least recently seen is evicted. */
 const MAX_REPLICAS = 16;
 
 /** A target a replica could not scrape. */
 export interface DownReport {
-  /** Hash of its job and instance, as the header `down-targets` has it. */
+  /** The hash of its job and instance, as in the `down-targets` header. */
   readonly target: string;
   /** Newest sample of the newest record that reported it, Unix ms. */
   readonly atMs: number;
-  /** Shortest time between two reports, ms; `null`: there was one only. */
+  /** The shortest time between two reports, or `null` after a single report. */
   readonly intervalMs: number | null;
 }
 
-/** A replica as it is watched. */
 export interface WatchedTargets {
   readonly replica: string;
   /** Log time of its newest record, Unix ms. */
   readonly heardAtMs: number;
-  /** Its newest sample, Unix ms; `null`: it sent none. */
+  /** Its newest sample, Unix ms, or `null` if it sent none. */
   readonly highTimestampMs: number | null;
-  /** Targets that are down for it. */
   readonly down: readonly DownReport[];
 }
 
-/** A record of a replica, as far as its headers tell. */
+/** The header fields of a record that fills use. */
 export interface TargetRecord {
   readonly replica: string;
   /** Log time, Unix ms. */
@@ -35,35 +33,35 @@ export interface TargetRecord {
   readonly downTargets: readonly string[];
 }
 
-/** The longest interval a target is taken to be scraped at, ms. */
+/** The longest scrape interval that is assumed. */
 const MAX_INTERVAL_MS = 60_000;
-/** A replica that was not heard for so long is not counted on, ms: two of the longest intervals, and the skew. */
+/** A replica that has been silent for this long cannot supply a fill. */
 export const SILENT_AFTER_MS = 2 * MAX_INTERVAL_MS + SEND_SKEW_MS;
-/** Targets that may be down in a cluster, all replicas together; what is reported beyond is passed over. */
+/** The limit on down reports per cluster, across all replicas. Further reports are ignored. */
 export const MAX_REPORTS = 512;
 
 interface Watched {
   heardAtMs: number;
   highMs: number;
-  /** The first time at which one of the reports is forgotten, Unix ms of samples. */
+  /** The sample time at which the first report expires, Unix ms. */
   dueMs: number;
   readonly reports: Map<string, { atMs: number; intervalMs: number | null }>;
 }
 
 /**
- * Knows which targets are down for which replica of a cluster, by the headers of their records alone. A target is down
- * from the record that reports it until the replica's newest sample is two intervals and the skew past the last report.
+ * Tracks from record headers which targets are down for each replica of a cluster. A target is down from the record
+ * that reports it until the replica's newest sample is two intervals plus the send skew past the last report.
  */
 export class TargetWatch {
   readonly #replicas = new Map<string, Watched>();
   #reports = 0;
 
-  /** Targets that are down, all replicas together. */
+  /** The number of down reports across all replicas. */
   get size(): number {
     return this.#reports;
   }
 
-  /** Takes note of a record; says how many of its reports found no room. */
+  /** Observes a record. Returns the number of down reports that exceeded the limit. */
   heard({ replica, timestampMs, maxTimestampMs, downTargets }: TargetRecord): number {
     const watched = this.#of(replica);
     watched.heardAtMs = Math.max(watched.heardAtMs, timestampMs);
@@ -75,36 +73,37 @@ export class TargetWatch {
     return refused;
   }
 
-  /** Whether a target is down for a replica. */
   isDown(replica: string, target: string): boolean {
     return this.#replicas.get(replica)?.reports.has(target) === true;
   }
 
-  /** The targets that are down for one replica and not for the other, in the order in which they fell. */
+  /** Returns the targets that are down for one replica but not the other, in the order they went down. */
   downOnlyFor(replica: string, other: string): readonly string[] {
     return [...(this.#replicas.get(replica)?.reports.keys() ?? [])].filter((target) => !this.isDown(other, target));
   }
 
-  /** The other replicas that can be counted on, by their names: the same in all shards of a cluster, whoever came first. */
+  /** Returns the usable standbys sorted by name, so that the choice does not depend on arrival order. */
   standbys(elected: string, nowMs: number): readonly string[] {
     return [...this.#replicas.keys()]
       .filter((replica) => replica !== elected && this.canFill(replica, elected, nowMs))
       .sort();
   }
 
-  /** Whether a standby is heard, and its clock is not far ahead: its samples would hold back the elected replica's. */
+  /**
+   * Checks that a standby is alive and its clock is not far ahead, which would block the elected replica's samples.
+   */
   canFill(standby: string, elected: string, nowMs: number): boolean {
     const rightMs = Math.max(nowMs, this.#replicas.get(elected)?.highMs ?? nowMs);
     return this.isHeard(standby, nowMs) && !isFarAhead(this.#replicas.get(standby)?.highMs, rightMs);
   }
 
-  /** Whether a replica was heard lately, and has sent samples. */
+  /** Checks whether a replica was seen recently and has sent samples. */
   isHeard(replica: string, nowMs: number): boolean {
     const watched = this.#replicas.get(replica);
     return watched !== undefined && watched.highMs !== -Infinity && nowMs - watched.heardAtMs < SILENT_AFTER_MS;
   }
 
-  /** All that is known; {@link TargetWatch.restore} takes it. */
+  /** Returns the state for {@link TargetWatch.restore}. */
   snapshot(): readonly WatchedTargets[] {
     return Array.from(this.#replicas, ([replica, { heardAtMs, highMs, reports }]) => ({
       replica,
@@ -114,7 +113,6 @@ export class TargetWatch {
     }));
   }
 
-  /** A watch that knows what another one knew. */
   static restore(replicas: readonly WatchedTargets[]): TargetWatch {
     const watch = new TargetWatch();
     for (const { replica, heardAtMs, highTimestampMs, down } of replicas) {
@@ -138,7 +136,7 @@ export class TargetWatch {
     } else if (atMs > report.atMs) {
       report.intervalMs = Math.min(report.intervalMs ?? Infinity, atMs - report.atMs);
       report.atMs = atMs;
-      // The next one may be due earlier than the last one would have been.
+      // A shorter interval can move the expiry forward.
       watched.dueMs = Math.min(watched.dueMs, forgottenAtMs(report));
     }
     return true;
@@ -173,7 +171,7 @@ export class TargetWatch {
   }
 }
 
-/** Up to this sample time a report stands without another one. */
+/** Returns the sample time at which a report expires unless it is repeated. */
 function forgottenAtMs({ atMs, intervalMs }: { readonly atMs: number; readonly intervalMs: number | null }): number {
   return atMs + 2 * Math.min(intervalMs ?? MAX_INTERVAL_MS, MAX_INTERVAL_MS) + SEND_SKEW_MS;
 }
