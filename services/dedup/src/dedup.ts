@@ -4,21 +4,21 @@ import { type Clock, type Component } from '@tandem/runtime/lifecycle';
 import { type SettingsScope } from '@tandem/records';
 import { type Claim, type Log, type Membership } from '@tandem/log';
 import { throttleLogger, type Logger, type Metrics } from '@tandem/runtime/telemetry';
-
-import { ClusterLimit } from './cluster-limit.ts';
-import { ClusterPlaces } from './cluster-places.ts';
-import { settingsDocument } from './in-force/decision-settings.ts';
-import { type ConfiguredSettings, type PartitionSettings } from './in-force/partition-settings.ts';
-import { LeaseKeeper } from './lease-keeper.ts';
-import { LeasePurge } from './lease-purge.ts';
-import { DEDUP_METRICS } from './metrics.ts';
-import { outlast } from './outlast.ts';
-import { type PartitionState } from './partition-state.ts';
-import { PartitionWorker, type WorkerContext } from './partition-worker.ts';
-import { electorGroup, type DecisionSettings, type DedupSettings, type DedupTopics } from './settings.ts';
-import { unpairedStatuses } from './senders/unpaired-watch.ts';
+import { type ClaimStatus, type ClaimWorker, type WorkerContext } from './claim/claim-worker.ts';
+import { type ClusterStatus, silentPins } from './claim/cluster-status.ts';
+import { type ClaimState } from './claim/restore-elections.ts';
+import { ClusterLimit, ClusterSlots } from './clusters/cluster-limit.ts';
+import { DEDUP_METRICS } from './core/metrics.ts';
+import { retryWhileUnavailable } from './core/retry.ts';
+import { LeaseKeeper } from './leases/lease-keeper.ts';
+import { LeasePurge } from './leases/lease-purge.ts';
+import { type PartitionStatus, PartitionWorker } from './partition/partition-worker.ts';
+import { type UnpairedStatus, unpairedStatuses } from './senders/unpaired-watch.ts';
+import { type ConfiguredSettings, type PartitionSettings } from './settings/partition-settings.ts';
+import { settingsDocument } from './settings/settings-document.ts';
+import { type DecisionSettings, type DedupSettings, type DedupTopics, electorGroup } from './settings/settings.ts';
 import { ElectorWorker } from './spread/elector-worker.ts';
-import { clusterStatuses, shardStatuses, silentPins, type DedupStatus } from './status.ts';
+import { PartitionShards, type ShardStatus } from './spread/partition-shards.ts';
 
 export interface DedupOptions {
   readonly log: Log;
@@ -47,6 +47,20 @@ export interface DedupService extends Component {
   readiness(): string | undefined;
 }
 
+export interface DedupStatus {
+  readonly instance: string;
+  readonly partitions: readonly PartitionStatus[];
+  /** The `heartbeats` partitions held here, if any cluster is spread. */
+  readonly electors: readonly ClaimStatus[];
+  readonly clusters: readonly ClusterStatus[];
+  /** The shards held here. Other instances may hold other shards of the same cluster. */
+  readonly shards: readonly ShardStatus[];
+  /** The senders that lack the cluster or the replica label. Times are log times, Unix ms. */
+  readonly senders: readonly UnpairedStatus[];
+  /** One message for each problem that does not stop processing. */
+  readonly degraded: readonly string[];
+}
+
 /** Creates the service that elects one replica per cluster and writes its samples to `deduped` exactly once. */
 export function createDedup(options: DedupOptions): DedupService {
   return new Dedup(options);
@@ -57,7 +71,7 @@ class Dedup implements DedupService {
   readonly #options: DedupOptions;
   readonly #context: WorkerContext;
   readonly #leasePurge: LeasePurge;
-  readonly #workers = new Set<PartitionWorker>();
+  readonly #workers = new Set<PartitionWorker<PartitionShards>>();
   #configured: ConfiguredSettings;
   readonly #electors = new Set<ElectorWorker>();
   #memberships: readonly Membership[] = [];
@@ -70,7 +84,7 @@ class Dedup implements DedupService {
     const logger = throttleLogger(options.logger, { now: options.now });
     const metrics = options.metrics.instruments(DEDUP_METRICS);
     const { updateTimeoutMs, updateTimeoutJitterMs } = settings.elections;
-    const places = new ClusterPlaces({
+    const slots = new ClusterSlots({
       reader: log,
       appender: log,
       held: () => [...this.#workers, ...this.#electors].map((worker) => worker.held),
@@ -104,7 +118,7 @@ class Dedup implements DedupService {
       limit: new ClusterLimit({ clock, logger }),
       logger,
       metrics,
-      places,
+      slots,
     };
     options.metrics.beforeRender(() => this.#collect());
   }
@@ -112,11 +126,11 @@ class Dedup implements DedupService {
   async start(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const { logger } = this.#context;
-    await this.#context.places.census.start(signal);
-    const samples = await outlast(() => this.#joinSamples(), { clock, logger, signal });
+    await this.#context.slots.census.start(signal);
+    const samples = await retryWhileUnavailable(() => this.#joinSamples(), { clock, logger, signal });
     this.#memberships = [samples];
     if (this.#electsSpread) {
-      const heartbeats = await outlast(() => this.#joinHeartbeats(), { clock, logger, signal });
+      const heartbeats = await retryWhileUnavailable(() => this.#joinHeartbeats(), { clock, logger, signal });
       this.#memberships = [samples, heartbeats];
     }
     // A `stop` call during startup found no groups to leave.
@@ -131,14 +145,14 @@ class Dedup implements DedupService {
   #joinSamples(): Promise<Membership> {
     const { topics, settings } = this.#options;
     return this.#join(settings.group, topics.samples, (claim) =>
-      held(this.#workers, new PartitionWorker(this.#context, claim)),
+      runTracked(this.#workers, new PartitionWorker(this.#context, claim, new PartitionShards())),
     );
   }
 
   #joinHeartbeats(): Promise<Membership> {
     const { topics, settings } = this.#options;
     return this.#join(electorGroup(settings), topics.heartbeats, (claim) =>
-      held(this.#electors, new ElectorWorker(this.#context, claim)),
+      runTracked(this.#electors, new ElectorWorker(this.#context, claim)),
     );
   }
 
@@ -159,7 +173,7 @@ class Dedup implements DedupService {
     await this.#leave();
     await this.#context.leases.stop();
     await this.#leasePurge.stop();
-    await this.#context.places.census.stop();
+    await this.#context.slots.census.stop();
   }
 
   reload(settings: DecisionSettings): void {
@@ -180,19 +194,14 @@ class Dedup implements DedupService {
 
   status(): DedupStatus {
     const workers = [...this.#workers].sort((a, b) => a.status.partition - b.status.partition);
-    const clusters = [
-      ...workers.flatMap(({ state, status, watches }) =>
-        state === undefined ? [] : clusterStatuses(status.partition, electedIn(state), watches),
-      ),
-      ...Array.from(this.#electors, (elector) => elector.clusters).flat(),
-    ];
+    const clusters = [...workers, ...this.#electors].flatMap((worker) => worker.clusters);
     return {
       instance: this.#options.instance,
       partitions: workers.map(({ status }) => status),
       electors: Array.from(this.#electors, ({ status }) => status).sort((a, b) => a.partition - b.partition),
       clusters,
-      shards: workers.flatMap(({ state, status }) =>
-        state === undefined ? [] : shardStatuses(status.partition, state),
+      shards: workers.flatMap(({ state, status, external }) =>
+        state === undefined ? [] : external.statuses(status.partition, state.fills),
       ),
       senders: workers.flatMap(({ state, status }) =>
         state === undefined ? [] : unpairedStatuses(status.partition, state.senders),
@@ -202,7 +211,7 @@ class Dedup implements DedupService {
         ...this.#context.limit.degraded,
         ...silentPins(clusters),
         ...this.#foreignSettings(),
-        ...waitingNote(workers.reduce((sum, worker) => sum + worker.shardsWaitingLong, 0)),
+        ...waitingNote(workers.reduce((sum, worker) => sum + worker.external.waitingLong, 0)),
       ],
     };
   }
@@ -210,7 +219,7 @@ class Dedup implements DedupService {
   /** Describes the partitions whose active settings differ from this instance's configuration. */
   #foreignSettings(): readonly string[] {
     const { samples, heartbeats } = this.#foreignPartitions();
-    const note = 'are judged by other settings than configured here';
+    const note = "use settings that differ from this instance's configuration";
     return [
       ...(samples.length === 0 ? [] : [`partitions ${samples.join(', ')} ${note}`]),
       ...(heartbeats.length === 0 ? [] : [`partitions ${heartbeats.join(', ')} of heartbeats ${note}`]),
@@ -219,11 +228,11 @@ class Dedup implements DedupService {
 
   #foreignPartitions(): Readonly<Record<SettingsScope, readonly number[]>> {
     const { hash } = this.#configured;
-    const isForeign = (inForce: PartitionSettings | undefined): boolean =>
-      inForce !== undefined && inForce.newest.hash !== hash;
-    const samples = [...this.#workers].filter(({ state }) => isForeign(state?.inForce));
-    const heartbeats = [...this.#electors].filter(({ inForce }) => isForeign(inForce));
-    const partitionOf = ({ status }: PartitionWorker | ElectorWorker): number => status.partition;
+    const isForeign = (activeSettings: PartitionSettings | undefined): boolean =>
+      activeSettings !== undefined && activeSettings.newest.hash !== hash;
+    const samples = [...this.#workers].filter(({ state }) => isForeign(state?.activeSettings));
+    const heartbeats = [...this.#electors].filter(({ state }) => isForeign(state?.activeSettings));
+    const partitionOf = ({ status }: ClaimWorker<ClaimState>): number => status.partition;
     return { samples: samples.map(partitionOf), heartbeats: heartbeats.map(partitionOf) };
   }
 
@@ -240,10 +249,10 @@ class Dedup implements DedupService {
     metrics.settingsForeign.set(foreign.samples.length + foreign.heartbeats.length);
     metrics.series.set(indexes.reduce((sum, index) => sum + (index?.size ?? 0), 0));
     metrics.seriesBytes.set(indexes.reduce((sum, index) => sum + (index?.memoryBytes ?? 0), 0));
-    metrics.seamsOpen.set(Array.from(this.#workers).reduce((sum, worker) => sum + worker.seamsCatchingUp, 0));
+    metrics.seamsOpen.set(Array.from(this.#workers).reduce((sum, worker) => sum + worker.status.catchingUp, 0));
     metrics.fillsOpen.set(Array.from(this.#workers).reduce((sum, { state }) => sum + (state?.fills.openCount ?? 0), 0));
     this.#collectClusters();
-    metrics.waitingShards.set(Array.from(this.#workers).reduce((sum, worker) => sum + worker.shardsWaiting, 0));
+    metrics.waitingShards.set(Array.from(this.#workers).reduce((sum, worker) => sum + worker.external.waiting, 0));
     metrics.leasesHeld.set(leases.counts.held);
     metrics.leaseQueue.set(leases.counts.queued);
   }
@@ -266,7 +275,7 @@ class Dedup implements DedupService {
 }
 
 /** Runs a worker and keeps it in the set until it ends. */
-async function held<W extends { run(): Promise<void> }>(workers: Set<W>, worker: W): Promise<void> {
+async function runTracked<W extends { run(): Promise<void> }>(workers: Set<W>, worker: W): Promise<void> {
   workers.add(worker);
   try {
     await worker.run();
@@ -278,10 +287,6 @@ async function held<W extends { run(): Promise<void> }>(workers: Set<W>, worker:
 function waitingNote(shards: number): readonly string[] {
   if (shards === 0) return [];
   return [
-    `samples of ${shards} shards of spread clusters wait for an election: are there heartbeats of their replicas?`,
+    `samples of ${shards} shards of spread clusters wait for an election: check that their replicas have heartbeats`,
   ];
-}
-
-function electedIn({ elections, names, fills }: PartitionState): Pick<PartitionState, 'elections' | 'names' | 'fills'> {
-  return { elections, names, fills };
 }

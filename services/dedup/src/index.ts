@@ -1,18 +1,22 @@
-export { type ClusterName } from './cluster-records.ts';
-export { dedupSection, dedupSettings, type DedupConfig, type DedupEnvironment } from './config.ts';
-export { createDedup, type DedupOptions, type DedupService } from './dedup.ts';
-export { fillSettingsResolver } from './fill/fill-overrides.ts';
-export { readSettings } from './in-force/decision-settings.ts';
-export { type StoredSettings } from './in-force/partition-settings.ts';
-export { readInForce, readOffer } from './in-force/settings-records.ts';
-export { labelProblems, labelsOfTenants, replicaLabelsOfTenants, type LabelsOf } from './label-config.ts';
-export { readOpenLedger } from './ledger/open-ledger.ts';
-export { type OpenLedger } from './ledger/partition-ledger.ts';
+export { type ClusterStatus } from './claim/cluster-status.ts';
+export { readCommand, type ReceivedCommand } from './claim/operator-commands.ts';
+export { labelProblems, labelsOfTenants, replicaLabelsOfTenants, type LabelsOf } from './config/label-keys.ts';
+export { dedupSection, dedupSettings, type DedupConfig, type DedupEnvironment } from './config/section.ts';
+export { DEDUP_METRICS } from './core/metrics.ts';
+export { type ClusterName, judgedRecord } from './core/records.ts';
+export { createDedup, type DedupOptions, type DedupService, type DedupStatus } from './dedup.ts';
+export { readOpenLedger, type OpenLedger } from './ledger/ledger-records.ts';
 export { Tally, type TallyRow } from './ledger/tally.ts';
-export { DEDUP_METRICS } from './metrics.ts';
-export { readCommand, type ReceivedCommand } from './operator-commands.ts';
-export { OutOfOrderRules } from './out-of-order.ts';
-export { dedupTopics, electorGroup, type DecisionSettings, type DedupSettings, type DedupTopics } from './settings.ts';
+export { type PartitionStatus } from './partition/partition-worker.ts';
+export { fillSettingsResolver, OutOfOrderRules } from './settings/output-settings.ts';
+export { type StoredSettings } from './settings/partition-settings.ts';
+export { readSettings } from './settings/settings-document.ts';
+export { readInForce, readOffer } from './settings/settings-records.ts';
+export {
+  dedupTopics,
+  electorGroup,
+  type DecisionSettings,
+  type DedupSettings,
+  type DedupTopics,
+} from './settings/settings.ts';
 export { judgedHeartbeat } from './spread/elector-state.ts';
-export { type ClusterStatus, type DedupStatus, type PartitionStatus } from './status.ts';
-export { judgedRecord } from './judged-record.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { ClusterLimit } from '../src/cluster-limit.ts';
+import { ClusterLimit } from '../src/clusters/cluster-limit.ts';
 
 function limit() {
   const lines: LogFields[] = [];
@@ -17,7 +17,7 @@ describe('clusters over the limit', () => {
     clusters.refused({ tenant: 't', cluster: 'c' });
     expect(lines).toEqual([{ tenant: 't', cluster: 'c' }]);
     expect(clusters.degraded).toEqual([
-      'samples of cluster "c" are dropped: tenant "t" has as many clusters as it may (dedup.max_clusters)',
+      'samples of cluster "c" are dropped: tenant "t" has reached its cluster limit (dedup.max_clusters)',
     ]);
     at.nowMs += 59_999;
     expect(clusters.degraded).toHaveLength(1);

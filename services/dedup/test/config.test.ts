@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { settingsDocument } from '../src/in-force/decision-settings.ts';
+import { settingsDocument } from '../src/settings/settings-document.ts';
 import { dedupSection, dedupSettings, labelsOfTenants, replicaLabelsOfTenants } from '../src/index.ts';
 
 const ENVIRONMENT = { prefix: 'tandem.', spread: [], maxDecodedBytes: 1000, maxRecordBytes: 2000 };
@@ -27,7 +27,7 @@ describe('configuration', () => {
       fill: { enabled: true, up: 'leader' },
       fillOverrides: [],
       outOfOrder: { rule: 'drop', overrides: [] },
-      watermark: { delayMs: 70_000, patienceMs: 120_000 },
+      watermark: { delayMs: 70_000, timeoutMs: 120_000 },
       replicaLabel: '__replica__',
       replayWindowMs: 120_000,
       seamWindowMs: 120_000,
@@ -54,7 +54,7 @@ describe('configuration', () => {
     [{ overrides: [{ cluster: 'c', max_clusters: 5 }] }, 'overrides.0.max_clusters', 'for a tenant'],
     [{ idle_timeout: '29s' }, 'idle_timeout', 'not be below the failover timeout'],
     [{ failover_timeout: 'auto', idle_timeout: '4m' }, 'idle_timeout', 'not be below the failover timeout'],
-    [{ failover_timeout: 'auto', failover_timeout_max: '9s' }, 'failover_timeout_min', 'must not be above the most'],
+    [{ failover_timeout: 'auto', failover_timeout_max: '9s' }, 'failover_timeout_min', 'must not be above the maximum'],
     [{ failover_timeout: 'automatic' }, 'failover_timeout', 'auto or a duration'],
     [{ max_replicas: 0 }, 'max_replicas', 'at least 1'],
     [{ handover_margin: 0 }, 'handover_margin', 'above 0'],

@@ -238,7 +238,7 @@ describe('a tenant over its limit of clusters', () => {
     await service.start(new AbortController().signal);
     await waitFor(() => storage.drained(TOPICS.samples) && lines.length > 0, 'everything to be committed');
     expect(service.status().degraded).toEqual([
-      'samples of cluster "d" are dropped: tenant "t" has as many clusters as it may (dedup.max_clusters)',
+      'samples of cluster "d" are dropped: tenant "t" has reached its cluster limit (dedup.max_clusters)',
     ]);
     expect(lines).toEqual([{ tenant: 't', cluster: 'd' }]);
     await service.stop();

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { type DedupSettings } from '../src/index.ts';
 import { type TallyRow } from '../src/ledger/tally.ts';
-import { readSettings } from '../src/in-force/decision-settings.ts';
+import { readSettings } from '../src/settings/settings-document.ts';
 
 import { ledgerOf } from './ledger.ts';
 import {

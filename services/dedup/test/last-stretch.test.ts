@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
-import { judgeLastStretch } from '../src/seam/last-stretch.ts';
-import { type ReplicaSlice } from '../src/seam/seam-reader.ts';
+import { judgeRemainder } from '../src/catch-up/catch-up.ts';
+import { type ReplicaSlice } from '../src/catch-up/replica-reader.ts';
 
 /** Slices of a MB, with none of the wanted records. */
 async function* slices(count: number, read: () => void): AsyncGenerator<ReplicaSlice> {
@@ -17,6 +17,6 @@ test.each([
 ])('of a last stretch of %d MB a step reads %d, and comes to offset %d', async (count, expected, reached) => {
   let reads = 0;
   const rest = slices(count, () => reads++);
-  expect(await judgeLastStretch(rest, 100, () => Promise.resolve())).toBe(reached);
+  expect(await judgeRemainder(rest, 100, () => Promise.resolve())).toBe(reached);
   expect(reads).toBe(expected);
 });

@@ -4,8 +4,8 @@ import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
 import { VirtualClock } from '@tandem/testing';
 
-import { LeaseKeeper, type LeaseHolder } from '../src/lease-keeper.ts';
-import { DEDUP_METRICS } from '../src/metrics.ts';
+import { DEDUP_METRICS } from '../src/core/metrics.ts';
+import { LeaseKeeper, type LeaseHolder } from '../src/leases/lease-keeper.ts';
 import { waitFor } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 

@@ -3,7 +3,7 @@ import { MemoryLeaseStore } from '@tandem/leases/memory';
 import { VirtualClock } from '@tandem/testing';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { LeasePurge } from '../src/lease-purge.ts';
+import { LeasePurge } from '../src/leases/lease-purge.ts';
 import { waitFor } from './pipeline.ts';
 
 const HOUR = 3_600_000;

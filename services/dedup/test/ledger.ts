@@ -1,6 +1,6 @@
 import { clusterId, ledgerRowRecord } from '@tandem/records';
 
-import { readOpenLedger } from '../src/ledger/open-ledger.ts';
+import { readOpenLedger } from '../src/ledger/ledger-records.ts';
 import { Tally, type TallyRow } from '../src/ledger/tally.ts';
 import { TOPICS } from './pipeline.ts';
 import { SimulatedLog, type SimulatedStorage } from './simulated-log.ts';

@@ -83,7 +83,7 @@ describe('commands of an operator', () => {
     await service.start(new AbortController().signal);
     expect(await degradedAfter(of('a', 0), command(1, 'pin', 'a'), of('b', 29))).toEqual([]);
     expect(await degradedAfter(of('b', 31))).toEqual([
-      'nothing comes out of cluster "c" of tenant "t": "a" is silent, and pinned (tandem ha release)',
+      'no samples are emitted for cluster "c" of tenant "t": "a" is silent but pinned (tandem ha release)',
     ]);
     expect(await degradedAfter(of('a', 32))).toEqual([]);
     await service.stop();

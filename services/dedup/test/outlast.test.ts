@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { LogError } from '@tandem/log';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { outlast } from '../src/outlast.ts';
+import { retryWhileUnavailable } from '../src/core/retry.ts';
 
 function failing(error: Error, times: number) {
   let left = times;
@@ -27,21 +27,21 @@ describe('an outage of the log', () => {
 
   test('is waited out, with pauses that grow up to 5 s', async () => {
     const { pauses, ...more } = options();
-    await expect(outlast(failing(away, 8), more)).resolves.toBe('done');
+    await expect(retryWhileUnavailable(failing(away, 8), more)).resolves.toBe('done');
     expect(pauses).toEqual([100, 200, 400, 800, 1600, 3200, 5000, 5000]);
   });
 
   test('is waited for until the signal', async () => {
     const stop = new AbortController();
     const clock = { now: () => 0, schedule: () => () => undefined };
-    const waiting = outlast(failing(away, Infinity), { ...options(), clock, signal: stop.signal });
+    const waiting = retryWhileUnavailable(failing(away, Infinity), { ...options(), clock, signal: stop.signal });
     stop.abort(new Error('not wanted any more'));
     await expect(waiting).rejects.toThrow('not wanted any more');
   });
 
   test('is something else than what waiting does not cure', async () => {
     const { pauses, ...more } = options();
-    await expect(outlast(failing(new LogError('misconfigured', 'no'), 1), more)).rejects.toThrow('no');
+    await expect(retryWhileUnavailable(failing(new LogError('misconfigured', 'no'), 1), more)).rejects.toThrow('no');
     expect(pauses).toEqual([]);
   });
 });

@@ -34,7 +34,7 @@ export const SETTINGS: DedupSettings = {
     handover: { enabled: true, margin: 0.25, evaluations: 4, coolDownMs: 600_000 },
   },
   outOfOrder: { rule: 'drop', overrides: [] },
-  watermark: { delayMs: 70_000, patienceMs: 120_000 },
+  watermark: { delayMs: 70_000, timeoutMs: 120_000 },
   replicaLabel: '__replica__',
   replayWindowMs: 60_000,
   seamWindowMs: 120_000,

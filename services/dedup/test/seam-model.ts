@@ -1,6 +1,6 @@
+import { MarkerSchedule } from '../src/catch-up/orphans.ts';
 import { ElectionTable } from '../src/election/election-table.ts';
-import { EndGrid } from '../src/election/end-grid.ts';
-import { SeamTable } from '../src/election/seam-table.ts';
+import { SeamTable } from '../src/failover/seam-table.ts';
 import { clusterId } from '@tandem/records';
 
 import { SETTINGS, T0, valueOf, type Sent } from './pipeline.ts';
@@ -18,7 +18,7 @@ interface Out {
 
 interface OpenSeam {
   readonly table: SeamTable;
-  readonly ends: EndGrid;
+  readonly ends: MarkerSchedule;
   readonly epoch: number;
   readonly sinceMs: number;
   readonly untilMs: number;
@@ -42,7 +42,7 @@ class ClusterModel {
       table.begin(of);
       if (timestampMs >= sinceMs) table.note(...nameOf(series), timestampMs, sampleOf(value));
     }
-    const ends = new EndGrid(times.nowMs);
+    const ends = new MarkerSchedule(times.nowMs);
     this.#seam = { table, ends, epoch, sinceMs, untilMs: times.nowMs + SETTINGS.seamWindowMs };
     for (const { sent, nowMs } of this.#records.slice(0, -1)) {
       if (sent.replica === successor && nowMs >= sinceMs) this.accept(sent, epoch, nowMs, true);

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { clusterRecord, HEADER, isSettings, settingsKey, settingsRecord } from '@tandem/records';
 
 import { type DedupSettings } from '../src/index.ts';
-import { settingsDocument } from '../src/in-force/decision-settings.ts';
+import { settingsDocument } from '../src/settings/settings-document.ts';
 import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, T0, TOPICS, type Sent } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type Appended, type ClientOptions } from './simulated-log.ts';

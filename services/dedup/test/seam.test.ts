@@ -184,7 +184,7 @@ describe('a seam', () => {
     await outcomeOf(pair('c', 50, 120), {}, logger);
     expect(lines).toContainEqual([
       expect.objectContaining({ cluster: 'c', replica: 'b', epoch: 2 }),
-      'caught up with what the standby had sent',
+      'caught up with the newly elected replica',
     ]);
   });
 });

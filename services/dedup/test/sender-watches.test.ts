@@ -81,7 +81,7 @@ describe('what is said of senders', () => {
     expect(warnings).toEqual([
       [
         { tenant: 't', cluster: 'c', replica: 'a', verdict: 'alone' },
-        'no other replica of the cluster is heard: nobody would take over',
+        'no other replica of the cluster is sending, so none could take over',
       ],
     ]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 
-import { SeriesIndex } from '../src/series-index.ts';
+import { SeriesIndex } from '../src/filter/series-index.ts';
 
 const HOUR = 3_600_000;
 
@@ -28,11 +28,11 @@ describe('the index of series', () => {
       ['gone', 10 * HOUR],
       ['kept', 10 * HOUR + 1],
     ] as const) {
-      index.heard(key, heardMs);
+      index.touch(key, heardMs);
       index.table(key).advance(1, 2, 5000);
       index.advanced(key, 5000);
     }
-    index.heard('metadata', 10 * HOUR);
+    index.touch('metadata', 10 * HOUR);
     const bytes = index.memoryBytes;
     index.sweep(11 * HOUR, HOUR);
     expect([index.floorMs('gone'), index.floorMs('kept'), index.size]).toEqual([5000, -Infinity, 1]);

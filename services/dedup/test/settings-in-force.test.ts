@@ -11,7 +11,7 @@ import { type LogRecord } from '@tandem/log';
 import { type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { type DedupService, type DedupSettings } from '../src/index.ts';
-import { settingsDocument } from '../src/in-force/decision-settings.ts';
+import { settingsDocument } from '../src/settings/settings-document.ts';
 import { emitted, instanceOf, recordOf, runToEnd, SETTINGS, T0, TOPICS, waitFor, type Sent } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { type Appended, SimulatedLog, SimulatedStorage } from './simulated-log.ts';

@@ -50,7 +50,7 @@ describe('settings of spread clusters', () => {
     hear(stage, 2, 25);
     await stage.settle();
     expect(stage.elections.map(({ epoch }) => epoch)).toEqual([1]);
-    const note = `partitions ${HOME} of heartbeats are judged by other settings than configured here`;
+    const note = `partitions ${HOME} of heartbeats use settings that differ from this instance's configuration`;
     expect(stage.service.status().degraded).toContain(note);
     hear(stage, 25, 40);
     await stage.settle();

@@ -1,10 +1,9 @@
-import { type ElectedState, type ReplicaSight, type Sighting } from './cluster-state.ts';
-import { failoverTimeoutMs } from './failover-timeout.ts';
+import { type ElectedState, failoverTimeoutMs, type ReplicaState, type ObservedRecord } from './cluster-state.ts';
 import { scoresOf } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
 
 /** A timestamp more than this after its arrival is "far ahead", which means that its clock is wrong. */
-export const FAR_AHEAD_MS = 30_000;
+const FAR_AHEAD_MS = 30_000;
 /** A clock that is at most this far ahead is correct. The gap between the two bounds avoids flapping. */
 export const ON_TIME_MS = 10_000;
 const MOST_LAG_MS = 30_000;
@@ -20,17 +19,17 @@ export function isFarAhead(timestampMs: number | undefined, arrivedAtMs: number)
  */
 export function standbyWithRightClock(
   state: ElectedState,
-  { timestampMs: nowMs, maxTimestampMs }: Sighting,
+  { timestampMs: nowMs, maxTimestampMs }: ObservedRecord,
   settings: ElectionSettings,
-): ReplicaSight | undefined {
+): ReplicaState | undefined {
   const { enabled, coolDownMs } = settings.handover;
   if (!isFarAhead(maxTimestampMs, nowMs) || !enabled || state.pinned) return undefined;
   if (nowMs - (state.handedOverAtMs ?? -Infinity) < coolDownMs) return undefined;
-  const heardSinceMs = nowMs - failoverTimeoutMs(state, settings);
+  const seenSinceMs = nowMs - failoverTimeoutMs(state, settings);
   const scores = scoresOf(state.replicas, state.heardAtMs);
-  const scoreOf = ({ replica }: ReplicaSight): number => scores.get(replica)?.score ?? 0;
+  const scoreOf = ({ replica }: ReplicaState): number => scores.get(replica)?.score ?? 0;
   return state.replicas
-    .filter(({ replica, lastRecordMs }) => replica !== state.replica && lastRecordMs >= heardSinceMs)
+    .filter(({ replica, lastRecordMs }) => replica !== state.replica && lastRecordMs >= seenSinceMs)
     .filter(
       ({ highTimestampMs = -Infinity, lastRecordMs }) =>
         highTimestampMs <= lastRecordMs + ON_TIME_MS && highTimestampMs >= lastRecordMs - MOST_LAG_MS,

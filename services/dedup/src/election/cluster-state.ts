@@ -1,16 +1,8 @@
-import { failoverTimeoutMs, longestPauseMs } from './failover-timeout.ts';
-import {
-  healthAfter,
-  healthAtMark,
-  NO_HEALTH,
-  windowOf,
-  type HealthRecord,
-  type ReplicaHealth,
-} from './replica-health.ts';
-import { COMPARED_WITHIN_MS, scoresOf } from './score.ts';
+import { Buffer } from 'node:buffer';
+import { cadenceOf, type HealthRecord, type ReplicaHealth } from './replica-health.ts';
 import { type ElectionSettings } from './settings.ts';
 
-export interface ReplicaSight {
+export interface ReplicaState {
   readonly replica: string;
   /** Log time of its newest record, Unix ms. */
   readonly lastRecordMs: number;
@@ -33,7 +25,7 @@ export interface ElectedState {
   readonly heardAtMs: number;
   /** The time the elected replica has been silent while others were sending (SPEC.md, "Silence"). */
   readonly silentMs: number;
-  /** The time during which any replica was sending. A pause counts for {@link LONGEST_ACTIVE_PAUSE_MS} at most. */
+  /** The time during which any replica was sending. A pause counts for 15 s at most. */
   readonly activeMs: number;
   /** Log time of the last handover by score or by an operator, Unix ms, or `null` if there was none. */
   readonly handedOverAtMs: number | null;
@@ -44,7 +36,7 @@ export interface ElectedState {
   /** The start of the epoch in sample time, Unix ms. It is `null` for the first epoch, which has no lower bound. */
   readonly fromTimestampMs: number | null;
   /** The known replicas, in no particular order. */
-  readonly replicas: readonly ReplicaSight[];
+  readonly replicas: readonly ReplicaState[];
 }
 
 /** A cluster that went idle and released its slot. Its epoch is kept so that no epoch is reused. */
@@ -60,106 +52,44 @@ export interface VacantState {
 export type ClusterState = ElectedState | VacantState;
 
 /** The fields of a record that update its replica's state. */
-export interface Sighting extends HealthRecord {
+export interface ObservedRecord extends HealthRecord {
   readonly replica: string;
 }
 
-/** A pause of all replicas counts for at most this much of a gap between one replica's records. */
-export const LONGEST_ACTIVE_PAUSE_MS = 15_000;
+export function replicaStateOf(
+  { replicas }: Pick<ElectedState, 'replicas'>,
+  replica: string,
+): ReplicaState | undefined {
+  return replicas.find((member) => member.replica === replica);
+}
+
+/** The learned timeout is this multiple of the replica's longest usual gap. */
+const GAPS = 2;
 
 /**
- * Updates the state with a record without deciding anything. Returns `undefined` if the cluster has no slot for the
- * replica. The result depends only on the stored state and the records since, so a new owner can rebuild it.
+ * Returns how long the elected replica may be silent. A learned timeout is twice the longest usual gap between its
+ * records, within the bounds. The configured value applies until enough gaps were seen.
  */
-export function heard(state: ElectedState, record: Sighting, settings: ElectionSettings): ElectedState | undefined {
-  const { timestampMs, replica } = record;
-  const isPast = windowOf(timestampMs) > windowOf(state.heardAtMs);
-  const evaluated = isPast ? { ...state, replicas: evaluate(state, settings) } : state;
-  const activeMs = state.activeMs + Math.min(pauseBefore(state, timestampMs), LONGEST_ACTIVE_PAUSE_MS);
-  const replicas = sighted(evaluated, { activeMs, ...record }, settings);
-  if (replicas === undefined) return undefined;
-  const ofElected = replica === state.replica;
-  const countedMs = Math.min(pauseBefore(state, timestampMs), longestPauseMs(evaluated, settings));
-  return {
-    kind: 'elected',
-    epoch: state.epoch,
-    replica: state.replica,
-    electedAtMs: state.electedAtMs,
-    receivedAtMs: ofElected ? Math.max(state.receivedAtMs, timestampMs) : state.receivedAtMs,
-    heardAtMs: Math.max(state.heardAtMs, timestampMs),
-    silentMs: ofElected ? 0 : state.silentMs + countedMs,
-    activeMs,
-    handedOverAtMs: state.handedOverAtMs,
-    pinned: state.pinned,
-    announcedAtMs: state.announcedAtMs,
-    fromTimestampMs: state.fromTimestampMs,
-    replicas,
-  };
+export function failoverTimeoutMs(
+  { replicas, replica: elected }: Pick<ElectedState, 'replica' | 'replicas'>,
+  { failoverTimeoutMs: chosenMs, learned }: ElectionSettings,
+): number {
+  if (learned === null) return chosenMs;
+  const member = replicas.find(({ replica }) => replica === elected);
+  const cadenceMs = member === undefined ? undefined : cadenceOf(member.health);
+  const wantedMs = cadenceMs === undefined ? chosenMs : GAPS * cadenceMs;
+  return Math.min(Math.max(wantedMs, learned.leastMs), learned.mostMs);
 }
 
-export function firstSight(record: Sighting, activeMs: number): ReplicaSight {
-  return merge(undefined, { activeMs, ...record });
+/** Returns how much of a pause of all replicas counts as silence of the elected replica. */
+export function longestPauseMs(state: Pick<ElectedState, 'replica' | 'replicas'>, settings: ElectionSettings): number {
+  return Math.floor(failoverTimeoutMs(state, settings) / 2);
 }
 
-export function sightOf({ replicas }: Pick<ElectedState, 'replicas'>, replica: string): ReplicaSight | undefined {
-  return replicas.find((sight) => sight.replica === replica);
-}
+/** Longest replica name that is deduplicated, bytes of UTF-8 (the HA tracker's default for label values). */
+const MAX_REPLICA_BYTES = 2048;
 
-function pauseBefore({ heardAtMs }: ElectedState, timestampMs: number): number {
-  return Math.max(0, timestampMs - heardAtMs);
-}
-
-/** Closes every replica's window and counts for how long each has outscored the elected replica. */
-function evaluate(state: ElectedState, { handover }: ElectionSettings): readonly ReplicaSight[] {
-  const replicas = state.replicas.map((sight) => ({
-    ...sight,
-    health: healthAtMark(sight.health, sight),
-  }));
-  const scores = scoresOf(replicas, state.heardAtMs);
-  const most = (scores.get(state.replica)?.score ?? 0) + handover.margin;
-  return replicas.map((sight) => {
-    const isHeard = state.heardAtMs - sight.lastRecordMs <= COMPARED_WITHIN_MS;
-    const isBetter = isHeard && (scores.get(sight.replica)?.score ?? 0) >= most;
-    const better = isBetter ? Math.min(sight.health.better + 1, handover.evaluations) : 0;
-    return { ...sight, health: { ...sight.health, better } };
-  });
-}
-
-type ActiveSighting = Sighting & { readonly activeMs: number };
-
-/**
- * Returns the replicas after a record, or `undefined` if there is no slot for a new replica. The longest-silent
- * standby loses its slot once it has been silent for the failover timeout. It loses it at once to an unseen replica
- * that an operator has elected.
- */
-function sighted(
-  state: ElectedState,
-  record: ActiveSighting,
-  settings: ElectionSettings,
-): readonly ReplicaSight[] | undefined {
-  const { replicas, replica: elected } = state;
-  const index = replicas.findIndex(({ replica }) => replica === record.replica);
-  if (index >= 0) return replicas.with(index, merge(replicas[index], record));
-  const sight = merge(undefined, record);
-  // The elected replica keeps its slot unless that is the only one, in which case it could never be replaced.
-  const standbys = replicas.filter(({ replica }) => replica !== elected || settings.maxReplicas === 1);
-  const excess = replicas.length + 1 - settings.maxReplicas;
-  if (excess <= 0) return [...replicas, sight];
-  const leaving = standbys.toSorted((a, b) => a.lastRecordMs - b.lastRecordMs).slice(0, excess);
-  const untilMs = record.timestampMs - failoverTimeoutMs(state, settings);
-  const isFree = leaving.length === excess && leaving.every(({ lastRecordMs }) => lastRecordMs <= untilMs);
-  if (!isFree && record.replica !== elected) return undefined;
-  return [...replicas.filter((each) => !leaving.includes(each)), sight];
-}
-
-function merge(known: ReplicaSight | undefined, record: ActiveSighting): ReplicaSight {
-  const { activeMs, replica, timestampMs, maxTimestampMs = -Infinity } = record;
-  const high = Math.max(known?.highTimestampMs ?? -Infinity, maxTimestampMs);
-  const before = { activeMs, isFirst: known === undefined, highTimestampMs: known?.highTimestampMs };
-  return {
-    replica,
-    lastRecordMs: timestampMs,
-    health: healthAfter(known?.health ?? NO_HEALTH, record, before),
-    ...(high === -Infinity ? {} : { highTimestampMs: high }),
-  };
+/** Checks whether a replica's name is short enough. Records with a longer name pass through unchanged. */
+export function isElectable(replica: string): boolean {
+  return replica.length * 3 <= MAX_REPLICA_BYTES || Buffer.byteLength(replica) <= MAX_REPLICA_BYTES;
 }

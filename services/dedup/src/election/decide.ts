@@ -1,21 +1,18 @@
 import { standbyWithRightClock } from './clock-ahead.ts';
 import {
-  firstSight,
-  heard,
   type ClusterState,
   type ElectedState,
-  type ReplicaSight,
-  type Sighting,
+  type ReplicaState,
+  type ObservedRecord,
   type VacantState,
 } from './cluster-state.ts';
-import { jitterMs } from './jitter.ts';
-import { coveringStandby } from './lost-scrapes.ts';
+import { newReplicaState, observeRecord } from './observe-record.ts';
 import { type ScoreDetail } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
-import { newestSampleMs, successionOf } from './succession.ts';
+import { coveringStandby, newestSampleMs, successionOf } from './succession.ts';
 
 /** The fields of a record that an election uses. */
-export interface RecordInput extends Sighting {
+export interface RecordInput extends ObservedRecord {
   readonly kind: 'record';
   /** The cluster id, which includes the tenant. It only seeds the jitter. */
   readonly cluster: string;
@@ -26,7 +23,7 @@ export interface RecordInput extends Sighting {
 }
 
 /** A periodic check for idle clusters, driven by log time. */
-export interface SweepInput {
+interface SweepInput {
   readonly kind: 'sweep';
   readonly timestampMs: number;
 }
@@ -39,10 +36,10 @@ export type OperatorCommand =
   /** Removes the pin. */
   | { readonly kind: 'release' };
 
-export type ElectionInput = RecordInput | SweepInput;
+type ElectionInput = RecordInput | SweepInput;
 
 /** Metrics, logs and the `elections` topic use these reasons verbatim. */
-export type AcceptReason = 'elected' | 'first-seen' | 'failover' | 'score';
+type AcceptReason = 'elected' | 'first-seen' | 'failover' | 'score';
 export type DropReason = 'standby' | 'too-many-clusters' | 'too-many-replicas' | 'no-samples';
 /** The `commands` topic stores these outcomes verbatim. */
 export type CommandOutcome =
@@ -106,37 +103,42 @@ export type Decision =
 export function decide(state: ClusterState | undefined, input: ElectionInput, settings: ElectionSettings): Decision {
   if (input.kind === 'sweep') return sweep(state, input.timestampMs, settings);
   if (state?.kind !== 'elected') return firstSeen(state, input, settings);
-  const next = heard(state, input, settings);
+  const next = observeRecord(state, input, settings);
   if (next === undefined) return { verdict: 'drop', reason: 'too-many-replicas', state };
   return input.replica === state.replica
-    ? ofElected({ state, next }, input, settings)
-    : ofStandby({ state, next }, input, settings);
+    ? fromElected(state, next, input, settings)
+    : fromStandby(state, next, input, settings);
 }
 
-/** The state before and after a record. */
-interface Hearing {
-  readonly state: ElectedState;
-  readonly next: ElectedState;
-}
-
-function ofElected({ state, next }: Hearing, input: RecordInput, settings: ElectionSettings): Decision {
+function fromElected(
+  state: ElectedState,
+  next: ElectedState,
+  input: RecordInput,
+  settings: ElectionSettings,
+): Decision {
   const onTime = standbyWithRightClock(state, input, settings);
-  if (onTime !== undefined) return handOver({ state, next }, onTime, { reason: 'score', detail: 'clock-ahead' });
-  const covering = coveringStandby({ state, next }, input, settings);
-  if (covering !== undefined) return handOver({ state, next }, covering, { reason: 'lost-scrapes' });
-  return { verdict: 'accept', reason: 'elected', ...announced({ state, next }, input, settings) };
+  if (onTime !== undefined) return handOver(state, next, onTime, { reason: 'score', detail: 'clock-ahead' });
+  const covering = coveringStandby(state, next, input, settings);
+  if (covering !== undefined) return handOver(state, next, covering, { reason: 'lost-scrapes' });
+  return { verdict: 'accept', reason: 'elected', ...announced(state, next, input, settings) };
 }
 
-function ofStandby({ state, next }: Hearing, input: RecordInput, settings: ElectionSettings): Decision {
+function fromStandby(
+  state: ElectedState,
+  next: ElectedState,
+  input: RecordInput,
+  settings: ElectionSettings,
+): Decision {
   const succession = successionOf(next, input, settings);
   return succession === undefined
-    ? { verdict: 'drop', reason: 'standby', ...announced({ state, next }, input, settings) }
+    ? { verdict: 'drop', reason: 'standby', ...announced(state, next, input, settings) }
     : { verdict: 'accept', reason: succession.reason, ...elect(next, input, succession) };
 }
 
 /** Returns the state after a record that causes no election, with an announcement if one is due. */
 function announced(
-  { state, next }: Hearing,
+  state: ElectedState,
+  next: ElectedState,
   input: RecordInput,
   settings: ElectionSettings,
 ): { readonly state: ElectedState; readonly effect?: ElectionEffect } {
@@ -144,7 +146,7 @@ function announced(
   return { state: { ...next, announcedAtMs: input.timestampMs }, effect: { kind: 'announce' } };
 }
 
-export interface Obedience {
+export interface CommandResult {
   readonly outcome: CommandOutcome;
   readonly state: ClusterState | undefined;
   readonly effect?: ElectionEffect;
@@ -156,7 +158,11 @@ export interface Obedience {
  *
  * @param timestampMs log time of the command, Unix ms
  */
-export function obey(state: ClusterState | undefined, command: OperatorCommand, timestampMs: number): Obedience {
+export function applyOperatorCommand(
+  state: ClusterState | undefined,
+  command: OperatorCommand,
+  timestampMs: number,
+): CommandResult {
   if (state?.kind !== 'elected') return { outcome: 'no-cluster', state };
   if (command.kind === 'release') {
     if (!state.pinned) return { outcome: 'unchanged', state };
@@ -238,8 +244,9 @@ function elect(
 
 /** Elects a standby because of a record of the elected replica, and drops that record. */
 function handOver(
-  { state, next }: Hearing,
-  { replica }: ReplicaSight,
+  state: ElectedState,
+  next: ElectedState,
+  { replica }: ReplicaState,
   why: Pick<Election, 'reason' | 'detail'>,
 ): Decision {
   const minTimestampMs = newestSampleMs(state);
@@ -257,12 +264,12 @@ function handOver(
 type Carried = Pick<ElectedState, 'activeMs' | 'handedOverAtMs' | 'replicas'>;
 
 function beginning(input: Candidate): Carried {
-  return { activeMs: 0, handedOverAtMs: null, replicas: [firstSight(input, 0)] };
+  return { activeMs: 0, handedOverAtMs: null, replicas: [newReplicaState(input, 0)] };
 }
 
 /** Resets the score streaks, because standbys now have to outscore the new replica. */
 function continuing({ activeMs, handedOverAtMs, replicas }: ElectedState): Carried {
-  return { activeMs, handedOverAtMs, replicas: replicas.map(uncompared) };
+  return { activeMs, handedOverAtMs, replicas: replicas.map(withoutStreak) };
 }
 
 function previousOf(state: ElectedState): NonNullable<Election['previous']> {
@@ -271,12 +278,21 @@ function previousOf(state: ElectedState): NonNullable<Election['previous']> {
   return { replica, receivedAtMs, ...(highTimestampMs === undefined ? {} : { highTimestampMs }) };
 }
 
-function uncompared(sight: ReplicaSight): ReplicaSight {
-  return sight.health.better === 0 ? sight : { ...sight, health: { ...sight.health, better: 0 } };
+function withoutStreak(member: ReplicaState): ReplicaState {
+  return member.health.better === 0 ? member : { ...member, health: { ...member.health, better: 0 } };
 }
 
 /** The first interval has no lower bound. Each later one starts at its first sample, but never before the previous. */
 function intervalStart(state: ClusterState | undefined, input: Candidate): number | null {
   if (state === undefined || input.minTimestampMs === undefined) return null;
   return Math.max(state.fromTimestampMs ?? -Infinity, input.minTimestampMs);
+}
+
+/** Returns the jitter for a cluster's update timeout, in [-max, max]. It is an FNV-1a hash, so replays agree. */
+export function jitterMs(cluster: string, epoch: number, maxMs: number): number {
+  let hash = 0x811c9dc5 ^ epoch;
+  for (let i = 0; i < cluster.length; i++) hash = Math.imul(hash ^ cluster.charCodeAt(i), 0x01000193);
+  hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
+  const unit = ((hash ^ (hash >>> 13)) >>> 0) / 0xffff_ffff;
+  return Math.round((2 * unit - 1) * maxMs);
 }

@@ -1,17 +1,24 @@
-import { heard, type ClusterState, type VacantState } from './cluster-state.ts';
-import { decide, obey, type Decision, type Obedience, type OperatorCommand, type RecordInput } from './decide.ts';
-import { failoverTimeoutMs } from './failover-timeout.ts';
-import { settingsResolver, type ElectionOverride, type ElectionSettings } from './settings.ts';
+import { type ClusterState, failoverTimeoutMs, type VacantState } from './cluster-state.ts';
+import {
+  decide,
+  type Decision,
+  type CommandResult,
+  applyOperatorCommand,
+  type OperatorCommand,
+  type RecordInput,
+} from './decide.ts';
+import { observeRecord } from './observe-record.ts';
+import { type ElectionOverride, type ElectionSettings, settingsResolver } from './settings.ts';
 
 /** Idle clusters are swept whenever log time passes a multiple of this. */
-export const SWEEP_INTERVAL_MS = 60_000;
+const SWEEP_INTERVAL_MS = 60_000;
 
 /** The input of {@link ElectionTable.judge}. */
 export type JudgedRecord = Omit<RecordInput, 'kind' | 'tenantClusters' | 'forgottenEpoch'> & {
   readonly tenant: string;
 };
 
-export interface ClusterEntry {
+interface ClusterEntry {
   readonly tenant: string;
   /** The cluster id, which includes the tenant. */
   readonly cluster: string;
@@ -31,7 +38,7 @@ export interface ForgottenCluster extends Pick<ClusterEntry, 'tenant' | 'cluster
   readonly epoch: number;
 }
 
-export interface ElectionTableOptions {
+interface ElectionTableOptions {
   /** Counts the tenant's clusters in other partitions and the reservations ahead of this one. Default: 0. */
   readonly clustersElsewhere?: (tenant: string, cluster: string) => number;
   readonly overrides?: readonly ElectionOverride[];
@@ -110,7 +117,7 @@ export class ElectionTable {
     this.recallTime(record.timestampMs);
     const entry = this.#entries.get(record.cluster);
     if (entry?.state.kind !== 'elected') return;
-    const state = heard(entry.state, record, this.#settingsOf(entry.tenant, entry.cluster));
+    const state = observeRecord(entry.state, record, this.#settingsOf(entry.tenant, entry.cluster));
     if (state !== undefined) this.#put({ ...entry, state });
   }
 
@@ -133,13 +140,13 @@ export class ElectionTable {
   }
 
   /** Checks whether judging this record would take one of a limited number of slots. */
-  wouldTakePlace(record: JudgedRecord): boolean {
+  wouldTakeSlot(record: JudgedRecord): boolean {
     if (this.get(record.cluster)?.kind === 'elected' || record.minTimestampMs === undefined) return false;
     const { maxClusters } = this.#settingsOf(record.tenant, record.cluster);
-    return maxClusters > 0 && this.#placesTaken(record) < maxClusters;
+    return maxClusters > 0 && this.#slotsTaken(record) < maxClusters;
   }
 
-  #placesTaken({ tenant, cluster }: JudgedRecord): number {
+  #slotsTaken({ tenant, cluster }: JudgedRecord): number {
     return this.occupied(tenant) + this.#clustersElsewhere(tenant, cluster);
   }
 
@@ -156,16 +163,16 @@ export class ElectionTable {
       upSamples,
       downSamples,
       forgottenEpoch: this.#forgottenEpoch,
-      tenantClusters: () => this.#placesTaken(record),
+      tenantClusters: () => this.#slotsTaken(record),
       ...spanOf(record),
     };
   }
 
   /** Applies an operator's command. Call `advance` first. */
-  obey(name: { readonly tenant: string; readonly cluster: string }, command: OperatorCommand): Obedience {
-    const obedience = obey(this.#entries.get(name.cluster)?.state, command, this.#nowMs);
-    if (obedience.state !== undefined) this.#put({ ...name, state: obedience.state });
-    return obedience;
+  obey(name: { readonly tenant: string; readonly cluster: string }, command: OperatorCommand): CommandResult {
+    const result = applyOperatorCommand(this.#entries.get(name.cluster)?.state, command, this.#nowMs);
+    if (result.state !== undefined) this.#put({ ...name, state: result.state });
+    return result;
   }
 
   #sweep(): readonly (VacatedCluster | ForgottenCluster)[] {

@@ -1,5 +1,3 @@
-import { isRepeat, remembered } from './record-digest.ts';
-
 /** The health signals of a record. They all come from its headers, size and append time. */
 export interface HealthRecord {
   /** Log append time, Unix ms. */
@@ -88,12 +86,6 @@ export const NO_HEALTH: ReplicaHealth = {
   better: 0,
 };
 
-interface Circumstances {
-  readonly activeMs: number;
-  readonly isFirst: boolean;
-  readonly highTimestampMs: number | undefined;
-}
-
 /**
  * Returns a replica's health after one of its records.
  *
@@ -104,25 +96,27 @@ interface Circumstances {
 export function healthAfter(
   health: ReplicaHealth,
   record: HealthRecord,
-  { activeMs, isFirst, highTimestampMs }: Circumstances,
+  activeMs: number,
+  isFirst: boolean,
+  highTimestampMs: number | undefined,
 ): ReplicaHealth {
   const gapMs = isFirst ? 0 : activeMs - health.heardActiveMs;
-  const heard = copyOf(health);
-  heard.heardActiveMs = activeMs;
-  heard.openGapMs = Math.max(health.openGapMs, gapMs);
+  const next = copyOf(health);
+  next.heardActiveMs = activeMs;
+  next.openGapMs = Math.max(health.openGapMs, gapMs);
   const { timestampMs, maxTimestampMs, samples = 0, upSamples = 0, downSamples = 0 } = record;
-  if (maxTimestampMs === undefined) return heard;
+  if (maxTimestampMs === undefined) return next;
   // Retries count here, so a sender that is stuck on one request shows a growing lag.
-  heard.openLagMs = Math.min(health.openLagMs ?? Infinity, timestampMs - maxTimestampMs);
-  if (isRepeat(health.digests, record)) return heard;
-  heard.digests = remembered(health.digests, record);
-  heard.openStepMs = Math.max(health.openStepMs, stepTo(record, highTimestampMs));
+  next.openLagMs = Math.min(health.openLagMs ?? Infinity, timestampMs - maxTimestampMs);
+  if (isRepeat(health.digests, record)) return next;
+  next.digests = withDigest(health.digests, record);
+  next.openStepMs = Math.max(health.openStepMs, stepTo(record, highTimestampMs));
   // The first record's samples belong to the time before the measurement starts.
-  heard.weighedToMs = health.weighedToMs ?? Math.min(maxTimestampMs, timestampMs);
-  heard.openSamples += health.weighedToMs === null ? 0 : samples;
-  heard.upSamples += upSamples;
-  heard.downSamples += downSamples;
-  return heard;
+  next.weighedToMs = health.weighedToMs ?? Math.min(maxTimestampMs, timestampMs);
+  next.openSamples += health.weighedToMs === null ? 0 : samples;
+  next.upSamples += upSamples;
+  next.downSamples += downSamples;
+  return next;
 }
 
 /** Copies field by field, because this runs for every record and object spread is many times slower. */
@@ -235,4 +229,41 @@ export function newestStepOf({ openStepMs, stepsMs }: ReplicaHealth): number {
 
 function usual(widest: readonly number[]): number | undefined {
   return widest.length < ENOUGH_GAPS ? undefined : widest.toSorted((a, b) => b - a)[1];
+}
+
+/** The fields that a retried request shares with the original. */
+interface DigestedRecord {
+  readonly minTimestampMs?: number;
+  readonly maxTimestampMs?: number;
+  readonly samples?: number;
+  readonly sizeBytes?: number;
+}
+
+/** A remote-write sender retries before it continues, and by default has at most 50 requests in flight. */
+const MAX_DIGESTS = 64;
+
+function isRepeat(digests: readonly number[], record: DigestedRecord): boolean {
+  return digests.includes(digestOf(record));
+}
+
+/** Appends a record's digest and evicts the oldest. */
+function withDigest(digests: readonly number[], record: DigestedRecord): readonly number[] {
+  const kept = digests.slice(Math.max(0, digests.length - MAX_DIGESTS + 1));
+  kept.push(digestOf(record));
+  return kept;
+}
+
+/** Hashes the time span, sample count and size to 32 bits with FNV-1a. */
+export function digestOf({
+  minTimestampMs = 0,
+  maxTimestampMs = 0,
+  samples = 0,
+  sizeBytes = 0,
+}: DigestedRecord): number {
+  let digest = 0x811c9dc5;
+  for (const word of [minTimestampMs, minTimestampMs / 2 ** 32, maxTimestampMs, samples, sizeBytes]) {
+    digest = Math.imul(digest ^ word, 0x01000193);
+    digest ^= digest >>> 15;
+  }
+  return digest;
 }

@@ -1,4 +1,4 @@
-import { type ReplicaSight } from './cluster-state.ts';
+import { type ReplicaState } from './cluster-state.ts';
 import { densityOf, lagOf, targetsUpOf } from './replica-health.ts';
 
 /** A replica's score relative to the others in its cluster. The score and its factors range from 0 to 1. */
@@ -30,15 +30,15 @@ export const COMPARED_WITHIN_MS = 120_000;
  *
  * @param heardAtMs log time of the cluster's newest record, Unix ms
  */
-export function scoresOf(replicas: readonly ReplicaSight[], heardAtMs: number): ReadonlyMap<string, ReplicaScore> {
+export function scoresOf(replicas: readonly ReplicaState[], heardAtMs: number): ReadonlyMap<string, ReplicaScore> {
   let densest = 0;
   for (const { health, lastRecordMs } of replicas) {
     if (heardAtMs - lastRecordMs <= COMPARED_WITHIN_MS) densest = Math.max(densest, densityOf(health) ?? 0);
   }
-  return new Map(replicas.map((sight) => [sight.replica, scoreOf(sight, densest)]));
+  return new Map(replicas.map((member) => [member.replica, scoreOf(member, densest)]));
 }
 
-function scoreOf({ health }: ReplicaSight, densest: number): ReplicaScore {
+function scoreOf({ health }: ReplicaState, densest: number): ReplicaScore {
   const lagMs = lagOf(health) ?? null;
   const density = densityOf(health);
   const freshness = lagMs === null ? 0 : freshnessOf(lagMs);

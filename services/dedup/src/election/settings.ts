@@ -1,5 +1,5 @@
 /** The bounds of a learned failover timeout. */
-export interface LearnedTimeout {
+interface LearnedTimeout {
   readonly leastMs: number;
   readonly mostMs: number;
 }
@@ -7,7 +7,7 @@ export interface LearnedTimeout {
 export const DEFAULT_LEARNED_TIMEOUT: LearnedTimeout = { leastMs: 10_000, mostMs: 300_000 };
 
 /** Controls when a better standby replaces a live elected replica (SPEC.md, "Health and score"). */
-export interface HandoverSettings {
+interface HandoverSettings {
   readonly enabled: boolean;
   /** The lead in score that the standby needs, above 0 and at most 1. */
   readonly margin: number;
@@ -58,7 +58,7 @@ export const DEFAULT_ELECTION_SETTINGS: ElectionSettings = {
 const MARGIN_MS = 1_000;
 
 /** An invalid combination of settings. `setting` is the one to change. */
-export interface SettingsProblem {
+interface SettingsProblem {
   readonly setting: keyof ElectionSettings;
   readonly problem: string;
 }
@@ -85,7 +85,7 @@ function checkTimeouts(settings: ElectionSettings): SettingsProblem | undefined 
     };
   }
   if (learned !== null && learned.leastMs > learned.mostMs) {
-    return { setting: 'learned', problem: 'the least failover timeout must not be above the most' };
+    return { setting: 'learned', problem: 'the minimum failover timeout must not be above the maximum' };
   }
   if (settings.idleTimeoutMs < (learned?.mostMs ?? failoverTimeoutMs)) {
     return { setting: 'idleTimeoutMs', problem: 'it must not be below the failover timeout' };

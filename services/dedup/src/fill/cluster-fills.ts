@@ -1,9 +1,8 @@
-import { FillPlan, type FillPlanState, type FillStep } from '../election/fill/fill-plan.ts';
-import { type TargetRecord } from '../election/fill/target-watch.ts';
-import { clusterId } from '@tandem/records';
-
-import { type ClusterName } from '../cluster-records.ts';
-import { fillSettingsResolver, type FillChoices, type FillSettingsOf } from './fill-overrides.ts';
+import { clusterId, type SamplesHeaders } from '@tandem/records';
+import { type ClusterName } from '../core/records.ts';
+import { type FillChoices, type FillSettingsOf, fillSettingsResolver } from '../settings/output-settings.ts';
+import { FillPlan, type FillPlanState, type FillStep } from './fill-plan.ts';
+import { type TargetRecord } from './target-watch.ts';
 
 export interface StoredFills {
   /** The steps of the open fill, oldest first. */
@@ -13,7 +12,7 @@ export interface StoredFills {
 }
 
 /** A record of the elected replica, at which the fill may change. */
-export interface FillRecord {
+interface FillRecord {
   readonly name: ClusterName;
   /** The stream id. */
   readonly cluster: string;
@@ -54,21 +53,21 @@ export class ClusterFills {
   }
 
   /** Observes a record of any replica. Returns the number of down reports that exceeded the limit. */
-  heard(name: ClusterName, cluster: string, record: TargetRecord): number {
+  observe(name: ClusterName, cluster: string, record: TargetRecord): number {
     let plan = this.#plans.get(cluster);
     if (plan === undefined) {
       if (!this.#isWanted(name)) return 0;
       plan = new FillPlan();
       this.#plans.set(cluster, plan);
     }
-    return plan.heard(record);
+    return plan.observe(record);
   }
 
   /** Returns the change that a record of the elected replica causes. */
-  decide({ name, cluster, seamIsOver, ...occasion }: FillRecord): FillStep | undefined {
+  decide({ name, cluster, seamIsOver, ...input }: FillRecord): FillStep | undefined {
     const plan = this.#plans.get(cluster);
     if (plan === undefined) return undefined;
-    return plan.decide({ mayFill: seamIsOver && this.#isWanted(name), ...occasion });
+    return plan.decide({ mayFill: seamIsOver && this.#isWanted(name), ...input });
   }
 
   /** Ends the fill because another replica was elected. */
@@ -91,4 +90,16 @@ export class ClusterFills {
     if (this.#resolved?.choices !== choices) this.#resolved = { choices, settingsOf: fillSettingsResolver(choices) };
     return this.#resolved.settingsOf(tenant, clusterId(tenant, cluster)).enabled;
   }
+}
+
+/**
+ * Converts a record's headers into the input of a fill plan.
+ *
+ * @param clockMs the partition's clock at the record, Unix ms
+ */
+export function targetRecordOf(
+  { pair, span, downTargets }: Pick<SamplesHeaders, 'pair' | 'span' | 'downTargets'>,
+  clockMs: number,
+): TargetRecord {
+  return { replica: pair?.replica ?? '', timestampMs: clockMs, downTargets, ...span };
 }

@@ -1,4 +1,6 @@
-import { type ReplicaRecord } from '../seam/seam-reader.ts';
+import { compress, inflate, rewrite, throwIfNoMemory, type SeriesTracker } from '@tandem/remote-write';
+import { type CatchUpOptions } from '../catch-up/catch-up.ts';
+import { type ReplicaRecord } from '../core/records.ts';
 
 /** The size limit of one buffer, in compressed bytes. */
 const MAX_PENDING_BYTES = 16_777_216;
@@ -57,4 +59,27 @@ export class PendingBodies {
 
 function sizeOf(entry: ReplicaRecord | undefined): number {
   return entry?.record.value?.length ?? 0;
+}
+
+/**
+ * Copies a record with only the selected samples. Returns `undefined` if there are none.
+ *
+ * @throws {NoMemoryError}
+ */
+export function extractSamples(
+  { record, headers }: ReplicaRecord,
+  { state, settings }: Pick<CatchUpOptions, 'state' | 'settings'>,
+  advance: SeriesTracker['advance'],
+): ReplicaRecord | undefined {
+  if (record.value === null || headers.samples === 0) return undefined;
+  const replicaLabel = headers.replicaLabel ?? state.activeSettings.at(record.offset).replicaLabel;
+  const protocol = headers.protocol === '1.0' ? 'v1' : 'v2';
+  const value = inflate(record.value, settings.maxDecodedBytes, (data) => {
+    const rewritten = rewrite(protocol, data, { replicaLabel, series: { advance }, onlyKept: true });
+    if (!rewritten.ok) throwIfNoMemory(rewritten.problem);
+    return rewritten.ok && rewritten.keptSamples > 0 ? compress(rewritten.body) : undefined;
+  });
+  if (!value.ok) throwIfNoMemory(value.problem);
+  // An unreadable body can be skipped, because it was counted on arrival.
+  return value.ok && value.value !== undefined ? { headers, record: { ...record, value: value.value } } : undefined;
 }

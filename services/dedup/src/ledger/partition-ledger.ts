@@ -1,31 +1,14 @@
 import { type OutgoingRecord } from '@tandem/log';
-
-import { type DedupTopics } from '../settings.ts';
-import { ledgerOutput, tallyOutput } from './ledger-records.ts';
+import { type DedupTopics } from '../settings/settings.ts';
+import { ledgerOutput, type OpenLedger, tallyOutput } from './ledger-records.ts';
 import { Tally } from './tally.ts';
 
-/** A partition's counts that are not in the ledger yet. */
-export interface OpenLedger {
-  readonly tally: Tally;
-  /** Everything below this offset of `samples` is in the ledger. */
-  readonly generation: number;
-  /** The number of `tallies` records in this generation. */
-  readonly index: number;
-}
-
-export interface PartitionLedgerOptions {
+interface PartitionLedgerOptions {
   readonly topics: Pick<DedupTopics, 'ledger' | 'tallies'>;
   readonly partition: number;
   readonly open: OpenLedger;
   /** Checks whether a stream has a catch-up, whose counting progress must be kept. */
-  readonly isLaneOpen: (cluster: string) => boolean;
-}
-
-export interface LedgerMark {
-  /** Offset of the first record of `samples` behind it. */
-  readonly next: number;
-  /** Log time, Unix ms. */
-  readonly nowMs: number;
+  readonly hasCatchUp: (cluster: string) => boolean;
 }
 
 /** With more rows than this, the ledger is written early. Readers add up the parts of a minute. */
@@ -54,12 +37,12 @@ export class PartitionLedger {
   }
 
   /** Returns the `samples` offset below which an epoch's catch-up has already been counted. */
-  laneThrough(cluster: string, epoch: number): number {
-    return this.#tally.laneThrough(cluster, epoch);
+  countedThrough(cluster: string, epoch: number): number {
+    return this.#tally.countedThrough(cluster, epoch);
   }
 
   /** Returns the records to commit with a transaction that ends before offset `next`, at log time `nowMs`. */
-  settle(counted: Tally, { next, nowMs }: LedgerMark): readonly OutgoingRecord[] {
+  settle(counted: Tally, next: number, nowMs: number): readonly OutgoingRecord[] {
     this.#tally.add(counted);
     const minute = Math.floor(nowMs / MINUTE_MS);
     this.#minute ??= minute;
@@ -70,30 +53,32 @@ export class PartitionLedger {
   }
 
   #write(next: number, minute: number): readonly OutgoingRecord[] {
-    const { topics, partition, isLaneOpen } = this.#options;
+    const { topics, partition, hasCatchUp } = this.#options;
     const before = this.#tally;
     this.#tally = new Tally();
-    for (const lane of before.lanes) if (isLaneOpen(lane.cluster)) this.#tally.countedLane(lane);
+    for (const lane of before.lanes) if (hasCatchUp(lane.cluster)) this.#tally.markCounted(lane);
     this.#generation = next;
     this.#index = 0;
     this.#minute = minute;
-    const rows = before.rows.map((row) => ledgerOutput(topics, row, { partition, throughOffset: next }));
+    const rows = before.rows.map((row) => ledgerOutput(topics, row, partition, next));
     return [...rows, ...this.#notes({ rows: [], lanes: this.#tally.lanes })];
   }
 
   /** Splits the counts into one or more records, because names can be long and records have a size limit. */
   #notes({ rows, lanes }: Pick<Tally, 'rows' | 'lanes'>): readonly OutgoingRecord[] {
     const { topics, partition } = this.#options;
-    const ofRows = chunked(
+    const rowParts = chunked(
       rows,
       ({ tenant, cluster, replica }) => tenant.length + (cluster ?? '').length + (replica ?? '').length,
     );
-    const ofLanes = chunked(lanes, ({ cluster }) => cluster.length);
-    const count = Math.max(1, ofRows.length, ofLanes.length);
+    const progressParts = chunked(lanes, ({ cluster }) => cluster.length);
+    const count = Math.max(1, rowParts.length, progressParts.length);
     return Array.from({ length: count }, (_, part) =>
       tallyOutput(topics, partition, {
-        ...{ generation: this.#generation, index: this.#index++ },
-        ...{ rows: ofRows[part] ?? [], lanes: ofLanes[part] ?? [] },
+        generation: this.#generation,
+        index: this.#index++,
+        rows: rowParts[part] ?? [],
+        lanes: progressParts[part] ?? [],
       }),
     );
   }

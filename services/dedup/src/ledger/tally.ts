@@ -1,15 +1,15 @@
+import { type LedgerRow, type SamplesHeaders } from '@tandem/records';
+import { isElectable } from '../election/cluster-state.ts';
 import { type DropReason } from '../election/decide.ts';
-import { type ShardDropReason } from '../election/shard-state.ts';
-import { type LedgerRow } from '@tandem/records';
 
 /** The reasons for dropping samples. */
-export type SampleDrop = DropReason | ShardDropReason | 'repeat' | 'out-of-order' | 'seam' | 'fill' | 'reject';
+export type SampleDrop = DropReason | 'unelected' | 'repeat' | 'out-of-order' | 'seam' | 'fill' | 'reject';
 
 /** The counts for one cluster, minute, replica and epoch. */
 export type TallyRow = Omit<LedgerRow, 'sourcePartition' | 'throughOffset'>;
 
 /** Identifies the row that a record is counted in. */
-export interface TallyPlace {
+interface TallyKey {
   readonly tenant: string;
   /** This is absent for non-HA samples. */
   readonly pair?: { readonly cluster: string; readonly replica: string } | undefined;
@@ -29,7 +29,7 @@ export interface TallyCount {
 }
 
 /** The counting progress of a catch-up. The stored format calls these entries `lanes`. */
-export interface LaneProgress {
+export interface CatchUpProgress {
   /** The stream id. */
   readonly cluster: string;
   readonly epoch: number;
@@ -43,7 +43,7 @@ const MINUTE_MS = 60_000;
 export class Tally {
   /** Rows by tenant, cluster and replica. Each list has a few entries for the current minutes and epochs. */
   readonly #rows = new Map<string, Map<string | null, Map<string | null, OpenRow[]>>>();
-  readonly #lanes = new Map<string, LaneProgress>();
+  readonly #lanes = new Map<string, CatchUpProgress>();
   #size = 0;
 
   /** The rows in no particular order. */
@@ -55,7 +55,7 @@ export class Tally {
     return rows;
   }
 
-  get lanes(): readonly LaneProgress[] {
+  get lanes(): readonly CatchUpProgress[] {
     return [...this.#lanes.values()];
   }
 
@@ -68,38 +68,38 @@ export class Tally {
   }
 
   /** Counts an incoming record and its samples. */
-  received(place: TallyPlace, samples: number): void {
-    const row = this.#rowAt(place);
+  received(tallyKey: TallyKey, samples: number): void {
+    const row = this.#rowAt(tallyKey);
     row.records++;
     row.samples += samples;
   }
 
-  dropped(place: TallyPlace, reason: SampleDrop, samples: number): void {
+  dropped(tallyKey: TallyKey, reason: SampleDrop, samples: number): void {
     if (samples <= 0) return;
-    const { dropped } = this.#rowAt(place);
+    const { dropped } = this.#rowAt(tallyKey);
     dropped[reason] = (dropped[reason] ?? 0) + samples;
   }
 
   /** Adds counts. It creates no row if all of them are 0. */
-  count(place: TallyPlace, count: TallyCount): void {
-    if (Object.values(count).some((value) => value > 0)) addTo(this.#rowAt(place), count);
+  count(tallyKey: TallyKey, count: TallyCount): void {
+    if (Object.values(count).some((value) => value > 0)) addTo(this.#rowAt(tallyKey), count);
   }
 
   /** Advances the counting progress of a catch-up. */
-  countedLane(progress: LaneProgress): void {
+  markCounted(progress: CatchUpProgress): void {
     const key = `${progress.epoch} ${progress.cluster}`;
     const before = this.#lanes.get(key);
     if (before === undefined || before.through < progress.through) this.#lanes.set(key, progress);
   }
 
   /** Returns the `samples` offset below which an epoch's catch-up has been counted. */
-  laneThrough(cluster: string, epoch: number): number {
+  countedThrough(cluster: string, epoch: number): number {
     return this.#lanes.get(`${epoch} ${cluster}`)?.through ?? 0;
   }
 
   add({ rows, lanes }: Pick<Tally, 'rows' | 'lanes'>): void {
     for (const row of rows) this.addRow(row);
-    for (const lane of lanes) this.countedLane(lane);
+    for (const progress of lanes) this.markCounted(progress);
   }
 
   /** Adds a row's counts without keeping a reference to it. */
@@ -113,13 +113,13 @@ export class Tally {
     }
   }
 
-  #rowAt({ tenant, pair, timestampMs, epoch }: TallyPlace): OpenRow {
+  #rowAt({ tenant, pair, timestampMs, epoch }: TallyKey): OpenRow {
     const { cluster, replica } = pair ?? NO_PAIR;
     const minuteMs = Math.floor(timestampMs / MINUTE_MS) * MINUTE_MS;
     return this.#rowOf({ tenant, cluster, replica, minuteMs, epoch: epoch ?? null });
   }
 
-  #rowOf({ tenant, cluster, replica, minuteMs, epoch }: RowPlace): OpenRow {
+  #rowOf({ tenant, cluster, replica, minuteMs, epoch }: RowKey): OpenRow {
     const clusters = entryOf(this.#rows, tenant, () => new Map<string | null, Map<string | null, OpenRow[]>>());
     const replicas = entryOf(clusters, cluster, () => new Map<string | null, OpenRow[]>());
     const rows = entryOf(replicas, replica, () => []);
@@ -141,7 +141,7 @@ function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value):
 
 const NO_PAIR = { cluster: null, replica: null };
 
-type RowPlace = Pick<TallyRow, 'tenant' | 'cluster' | 'replica' | 'minuteMs' | 'epoch'>;
+type RowKey = Pick<TallyRow, 'tenant' | 'cluster' | 'replica' | 'minuteMs' | 'epoch'>;
 
 /** Rows are mutated in place, because an allocation per record would dominate the cost of counting. */
 type OpenRow = { -readonly [Column in keyof Omit<TallyRow, 'dropped'>]: TallyRow[Column] } & {
@@ -155,4 +155,17 @@ function addTo(row: OpenRow, count: TallyCount): void {
   row.markers += count.markers ?? 0;
   row.held += count.held ?? 0;
   row.widestSeamMs = Math.max(row.widestSeamMs, count.widestSeamMs ?? 0);
+}
+
+/**
+ * Returns the key under which a record is counted.
+ *
+ * @param epoch the epoch whose catch-up re-reads the record, if any
+ */
+export function tallyKeyOf(
+  { timestampMs }: { readonly timestampMs: number },
+  { tenant, pair }: Pick<SamplesHeaders, 'tenant' | 'pair'>,
+  epoch?: number,
+): TallyKey {
+  return { tenant, pair: pair !== undefined && isElectable(pair.replica) ? pair : undefined, timestampMs, epoch };
 }

@@ -1,14 +1,13 @@
-import { SenderWatch, type SenderReport, type SenderVerdict } from '../election/sender-watch.ts';
 import { type SamplesHeaders } from '@tandem/records';
 import { type SeriesTable } from '@tandem/prometheus/series';
 import { type LogRecord } from '@tandem/log';
-
-import { type ClusterName } from '../cluster-records.ts';
+import { type ClusterName } from '../core/records.ts';
+import { type SenderReport, type SenderVerdict, SenderWatch } from './sender-watch.ts';
 
 /** Receives each change of a sender's verdict. */
-export type OnVerdict = (name: ClusterName, report: SenderReport) => void;
+type OnVerdict = (name: ClusterName, report: SenderReport) => void;
 
-export type WatchedHeaders = Pick<SamplesHeaders, 'receivedAtMs' | 'samples' | 'span' | 'pair'>;
+type WatchedHeaders = Pick<SamplesHeaders, 'receivedAtMs' | 'samples' | 'span' | 'pair'>;
 
 /** The number of series whose spacing is checked, once per replica and minute of log time. */
 const LOOKED_AT_SERIES = 64;
@@ -28,10 +27,10 @@ export class SenderWatches {
   }
 
   /** @param cluster the cluster id, which includes the tenant */
-  heard(cluster: string, name: ClusterName, record: LogRecord, headers: WatchedHeaders): void {
+  observe(cluster: string, name: ClusterName, record: LogRecord, headers: WatchedHeaders): void {
     const watched = this.#of(cluster);
     const { receivedAtMs, samples, span, pair } = headers;
-    const turned = watched.watch.heard({
+    const turned = watched.watch.observe({
       replica: pair?.replica ?? '',
       timestampMs: record.timestampMs,
       receivedAtMs,
@@ -39,7 +38,7 @@ export class SenderWatches {
       sizeBytes: record.value?.length ?? 0,
       ...span,
     });
-    if (turned) this.#tell(name, watched);
+    if (turned) this.#reportChanges(name, watched);
   }
 
   repeated(cluster: string, replica: string, samples: number): void {
@@ -47,10 +46,10 @@ export class SenderWatches {
   }
 
   /** Checks the sample spacing after an emitted record, if a check is due. */
-  passed(cluster: string, replica: string, timestampMs: number, table: Pick<SeriesTable, 'distances'>): void {
+  checkSpacing(cluster: string, replica: string, timestampMs: number, table: Pick<SeriesTable, 'distances'>): void {
     const watch = this.#watched.get(cluster)?.watch;
-    if (watch?.isLookDue(replica, timestampMs) !== true) return;
-    watch.looked(replica, timestampMs, table.distances(LOOKED_AT_SERIES));
+    if (watch?.isCheckDue(replica, timestampMs) !== true) return;
+    watch.recordSpacing(replica, timestampMs, table.distances(LOOKED_AT_SERIES));
   }
 
   foundOtherTargets(cluster: string, replica: string): void {
@@ -65,7 +64,7 @@ export class SenderWatches {
     return this.#watched.get(cluster)?.watch.reports() ?? [];
   }
 
-  #tell(name: ClusterName, { watch, verdicts }: Watched): void {
+  #reportChanges(name: ClusterName, { watch, verdicts }: Watched): void {
     for (const report of watch.reports()) {
       const { replica, verdict } = report;
       if ((verdicts.get(replica) ?? 'ok') !== verdict) this.#onVerdict(name, report);

@@ -1,9 +1,9 @@
 import { clusterId } from '@tandem/records';
 import { inflate, observe, type SeriesTracker } from '@tandem/remote-write';
 import { type SeriesTable } from '@tandem/prometheus/series';
-import { keyText } from '../bytes.ts';
-import { type ProcessorOptions } from '../processor-options.ts';
-import { type ReplicaRecord } from '../seam/seam-reader.ts';
+import { keyText, type ReplicaRecord } from '../core/records.ts';
+import { type OutputOptions } from '../filter/deduped-output.ts';
+import { type SenderWatches } from './sender-watches.ts';
 
 /** An `up` series of a standby that the elected replica has not sent recently. */
 interface Suspect {
@@ -27,22 +27,22 @@ const PERIOD_MS = 15_000;
 const SAMPLES_PER_PERIOD = 2000;
 const MAX_SUSPECTS = 64;
 /** The elected replica lacks a target if it sent nothing for two slow scrapes before and after. */
-const PATIENCE_MS = 130_000;
+const GRACE_MS = 130_000;
 /** A target must last this long or be one of many, so that a short-lived pod is not reported. */
 const LASTING_MS = 60_000;
 const MANY = 0.1;
 
 /** Spot-checks standbys' targets to find unrelated servers that share a cluster label. It never affects the output. */
 export class StandbyTargets {
-  readonly #options: Pick<ProcessorOptions, 'state' | 'settings' | 'watches'>;
+  readonly #options: OutputOptions & { readonly watches: SenderWatches };
   /** The entries are ordered by the start of their period. */
   readonly #standbys = new Map<string, Standby>();
 
-  constructor(options: Pick<ProcessorOptions, 'state' | 'settings' | 'watches'>) {
+  constructor(options: OutputOptions & { readonly watches: SenderWatches }) {
     this.#options = options;
   }
 
-  look({ record, headers }: ReplicaRecord): void {
+  check({ record, headers }: ReplicaRecord): void {
     const { pair, tenant, upSamples = 0 } = headers;
     if (upSamples === 0 || pair === undefined) return;
     const key = keyText(record.key);
@@ -68,7 +68,7 @@ export class StandbyTargets {
         standby.suspects.set(low, { high, low, firstMs: timestampMs, lastMs: timestampMs });
       return true;
     };
-    const replicaLabel = headers.replicaLabel ?? state.inForce.current.replicaLabel;
+    const replicaLabel = headers.replicaLabel ?? state.activeSettings.current.replicaLabel;
     inflate(record.value ?? new Uint8Array(), settings.maxDecodedBytes, (data) =>
       observe(headers.protocol === '1.0' ? 'v1' : 'v2', data, { replicaLabel, series: { advance } }),
     );
@@ -79,7 +79,7 @@ export class StandbyTargets {
     const { index } = this.#options.state;
     let isConfirmed = false;
     for (const suspect of suspects.values()) {
-      if (index.highMs(key) < suspect.firstMs + PATIENCE_MS) continue;
+      if (index.highMs(key) < suspect.firstMs + GRACE_MS) continue;
       suspects.delete(suspect.low);
       const matters = suspect.lastMs - suspect.firstMs >= LASTING_MS || suspectUps > MANY * ups;
       isConfirmed ||= matters && !isSent(index.table(key), suspect);
@@ -91,7 +91,7 @@ export class StandbyTargets {
     const known = this.#standbys.get(id);
     if (known !== undefined && nowMs < known.periodFromMs + PERIOD_MS) return known;
     for (const [other, { periodFromMs }] of this.#standbys) {
-      if (periodFromMs > nowMs - PATIENCE_MS) break;
+      if (periodFromMs > nowMs - GRACE_MS) break;
       this.#standbys.delete(other);
     }
     const suspects = known?.suspects ?? new Map<number, Suspect>();
@@ -103,5 +103,5 @@ export class StandbyTargets {
 }
 
 function isSent(table: SeriesTable, { high, low, firstMs }: Omit<Suspect, 'lastMs'>): boolean {
-  return (table.get(high, low) ?? -Infinity) >= firstMs - PATIENCE_MS;
+  return (table.get(high, low) ?? -Infinity) >= firstMs - GRACE_MS;
 }

@@ -1,39 +1,42 @@
-import { unpairedVerdict, type UnpairedSender, type UnpairedSenders } from '../election/unpaired-senders.ts';
 import { senderId, senderKey, senderRecord } from '@tandem/records';
 import { type LogRecord, type OutgoingRecord } from '@tandem/log';
-
-import { type ProcessorOptions } from '../processor-options.ts';
-import { writeReject } from '../reject.ts';
-import { type Transaction } from '../transaction.ts';
+import { writeReject } from '../core/partition-context.ts';
+import { type Transaction } from '../core/transaction.ts';
+import { type OutputOptions } from '../filter/deduped-output.ts';
+import { type UnpairedSender, type UnpairedSenders, unpairedVerdict } from './unpaired-senders.ts';
 
 /** Silent senders are swept whenever log time passes a multiple of this. */
 const SWEEP_INTERVAL_MS = 60_000;
 
 /** Consumes ingest's reports about unpaired senders and stores the senders in `clusters`. */
 export class UnpairedWatch {
-  readonly #options: ProcessorOptions;
+  readonly #options: OutputOptions;
   readonly #senders: UnpairedSenders;
   #sweptMark = -Infinity;
 
-  constructor(options: ProcessorOptions) {
+  constructor(options: OutputOptions, senders: UnpairedSenders) {
     this.#options = options;
-    this.#senders = options.state.senders;
+    this.#senders = senders;
   }
 
   /** Handles one report. */
   take(record: LogRecord, transaction: Transaction): void {
-    const { observer, state } = this.#options;
+    const { metrics, logger, state } = this.#options;
     const decoded = senderRecord.decode(record);
     const problem = decoded.ok ? problemOf(decoded.value) : decoded.problem;
     if (!decoded.ok || problem !== undefined) {
-      const cause = { reason: 'bad-sender', detail: problem ?? '', samples: 0 };
-      writeReject(this.#options, { record, transaction, cause });
+      writeReject(this.#options, record, transaction, 'bad-sender', problem ?? '');
       return;
     }
     const { tenant, cluster, replica } = decoded.value;
     const id = senderId(tenant, cluster, replica);
-    const step = this.#senders.heard(id, decoded.value, state.elections.nowMs);
-    if (step === 'overlooked') transaction.afterwards(() => observer.senderOverlooked(tenant));
+    const step = this.#senders.observe(id, decoded.value, state.elections.nowMs);
+    if (step === 'overlooked') {
+      transaction.afterCommit(() => {
+        metrics.sendersOverlooked.inc();
+        logger.warn({ tenant }, 'too many senders lack the cluster or the replica label, some are not reported');
+      });
+    }
     const sender = this.#senders.get(id);
     if (step === 'write' && sender !== undefined) this.#write(sender, senderRecord.encode(sender), transaction);
   }
@@ -66,5 +69,5 @@ export function unpairedStatuses(partition: number, { senders }: UnpairedSenders
 }
 
 function problemOf({ cluster, replica }: Pick<UnpairedSender, 'cluster' | 'replica'>): string | undefined {
-  return (cluster === null) === (replica === null) ? 'a sender of no pair lacks one label, no more' : undefined;
+  return (cluster === null) === (replica === null) ? 'an unpaired sender must lack exactly one label' : undefined;
 }

@@ -1,52 +1,48 @@
-import { ElectionTable, type JudgedRecord } from '../election/election-table.ts';
-import { isElectable } from '../election/pair.ts';
 import { clusterId, heartbeatRecord, isCommand, isSettings, type Heartbeat } from '@tandem/records';
 import { type LogRecord } from '@tandem/log';
-
-import { type ClusterName } from '../cluster-records.ts';
-import { PartitionSettings } from '../in-force/partition-settings.ts';
-import { type PartitionState } from '../partition-state.ts';
-import { heardOf, Recollection, type Recaller, type TakeOverOptions } from '../take-over.ts';
-import { electedFrom, readClusters } from './stored-clusters.ts';
+import {
+  type ClaimState,
+  createClaimState,
+  checkpointsOf,
+  type RecordReplayer,
+  HeaderReplay,
+  type TakeOverOptions,
+} from '../claim/restore-elections.ts';
+import { electedFrom, readClusters } from '../clusters/stored-clusters.ts';
+import { isElectable } from '../election/cluster-state.ts';
+import { type ElectionTable, type JudgedRecord } from '../election/election-table.ts';
+import { PartitionShards } from './partition-shards.ts';
 
 /** The state of a `heartbeats` partition, derived from the log up to the committed position. */
-export interface ElectorState extends Pick<PartitionState, 'inForce' | 'settingsAreWritten'> {
-  readonly elections: ElectionTable;
-  /** The names of the clusters in `elections`, by their id. */
-  readonly names: Map<string, ClusterName>;
+export interface ElectorState extends ClaimState {
   /** The number of shards of each cluster. */
   readonly shards: Map<string, number>;
 }
 
 /** Rebuilds the elections of a partition of heartbeats as of its committed position, as `takeOver` does for samples. */
-export async function takeElectorOver(options: TakeOverOptions): Promise<ElectorState> {
+export async function takeOverHeartbeats(options: TakeOverOptions): Promise<ElectorState> {
   const { reader, claim, topics, settings } = options;
   const source = { topic: topics.clusters, partition: claim.partition, signal: claim.signal };
-  const read = await readClusters(reader, source, options.onUnreadable);
+  // The stored shards belong to the `samples` partition, so they are discarded here.
+  const read = await readClusters(reader, source, options.onUnreadable, new PartitionShards());
   const stored = electedFrom('heartbeats', read.clusters, settings);
-  const { heartbeats: changes } = read.changes;
-  const inForce = PartitionSettings.takenOver(changes, { ...options.configured, fromOffset: claim.position });
-  const decisions = inForce.current;
-  const elections = new ElectionTable(decisions.elections, {
-    clustersElsewhere: options.clustersElsewhere,
-    overrides: decisions.overrides ?? [],
-    forgottenEpoch: read.forgotten.heartbeats,
-  });
-  const names = new Map<string, ClusterName>();
+  const claimState = createClaimState(options, read, 'heartbeats');
+  const { elections, names } = claimState;
+  const decisions = claimState.activeSettings.current;
   const shards = new Map<string, number>();
   for (const [id, { tenant, cluster, state, shards: count }] of stored) {
     names.set(id, { tenant, cluster });
     shards.set(id, count);
     elections.restore({ tenant, cluster: id, state });
   }
-  await new Recollection(
-    { reader, claim, decisions, elections, recall: heartbeatRecaller(elections) },
-    heardOf(stored),
+  await new HeaderReplay(
+    { reader, claim, decisions, elections, recall: heartbeatReplayer(elections) },
+    checkpointsOf(stored),
   ).run();
-  return { inForce, settingsAreWritten: changes !== undefined, elections, names, shards };
+  return { ...claimState, shards };
 }
 
-function heartbeatRecaller(elections: ElectionTable): Recaller {
+function heartbeatReplayer(elections: ElectionTable): RecordReplayer {
   return (record, timestampMs, isOpen) => {
     const decoded =
       isCommand(record.headers) || isSettings(record.headers) ? undefined : heartbeatRecord.decode(record);

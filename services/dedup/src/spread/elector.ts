@@ -1,7 +1,3 @@
-import { isElectable } from '../election/pair.ts';
-import { type ClusterState, type ElectedState } from '../election/cluster-state.ts';
-import { type ElectionEffect } from '../election/decide.ts';
-import { type ForgottenCluster, type VacatedCluster } from '../election/election-table.ts';
 import {
   clusterId,
   heartbeatRecord,
@@ -13,36 +9,41 @@ import {
 } from '@tandem/records';
 import { MAX_SHARDS } from '@tandem/prometheus/series';
 import { type LogRecord } from '@tandem/log';
+import { type ClaimContext } from '../claim/claim-worker.ts';
+import { handleCommand } from '../claim/operator-commands.ts';
+import { type RecordProcessor } from '../claim/partition-runner.ts';
+import { SettingsKeeper } from '../claim/settings-sync.ts';
+import {
+  clusterOutput,
+  electionOutput,
+  forgottenOutput,
+  leaseOf,
+  tombstoneOutput,
+} from '../clusters/cluster-records.ts';
+import { writeReject } from '../core/partition-context.ts';
+import { type ClusterName } from '../core/records.ts';
+import { type Transaction } from '../core/transaction.ts';
+import { type ClusterState, type ElectedState, isElectable } from '../election/cluster-state.ts';
+import { type ElectionEffect } from '../election/decide.ts';
+import { type ForgottenCluster, type VacatedCluster } from '../election/election-table.ts';
+import { type ElectorState, judgedHeartbeat, spanOf } from './elector-state.ts';
+import { barrierOutputs, FORGOTTEN_REASON, currentElection, type BarrierContent } from './shard-records.ts';
 
-import { clusterOutput, electionOutput, leaseOf, type ClusterName } from '../cluster-records.ts';
-import { forgottenOutput, tombstoneOutput } from '../forgotten-clusters.ts';
-import { SettingsKeeper } from '../in-force/settings-keeper.ts';
-import { obey, type CommandedChange } from '../obey.ts';
-import { type RecordProcessor } from '../partition-runner.ts';
-import { type ProcessorOptions } from '../processor-options.ts';
-import { writeReject } from '../reject.ts';
-import { type Transaction } from '../transaction.ts';
-import { barrierOutputs, FORGOTTEN_REASON, standingTurn, type Turn } from './barriers.ts';
-import { judgedHeartbeat, spanOf, type ElectorState } from './elector-state.ts';
-
-export interface ElectorOptions extends Pick<
-  ProcessorOptions,
-  'partition' | 'topics' | 'settings' | 'instance' | 'observer' | 'watches' | 'onReject' | 'places' | 'signal'
-> {
+interface ElectorOptions extends ClaimContext {
   readonly state: ElectorState;
   /** Partitions of `samples`. */
   readonly samplesPartitions: number;
 }
 
 /** The elector never re-reads records. */
-const NO_LANES: RecordProcessor['lanes'] = { ready: () => undefined, step: () => Promise.resolve() };
+const NO_CATCH_UPS: RecordProcessor['catchUps'] = { ready: () => undefined, step: () => Promise.resolve() };
 
 /**
  * Runs the elections of spread clusters from their heartbeats. One transaction writes each result to `elections`, to
  * `clusters`, and as a barrier to every shard's partition.
  */
 export class Elector implements RecordProcessor {
-  readonly lanes = NO_LANES;
+  readonly catchUps = NO_CATCH_UPS;
   readonly #options: ElectorOptions;
   readonly #shardsOf: ShardsOf;
   readonly #settings: SettingsKeeper;
@@ -50,7 +51,7 @@ export class Elector implements RecordProcessor {
   constructor(options: ElectorOptions) {
     this.#options = options;
     this.#shardsOf = spreadTable(options.settings.spread ?? []);
-    this.#settings = new SettingsKeeper({ ...options, of: 'heartbeats' });
+    this.#settings = new SettingsKeeper(options, options.state, 'heartbeats');
   }
 
   /** Processes the next heartbeat, command or settings. */
@@ -59,18 +60,18 @@ export class Elector implements RecordProcessor {
     this.#advance(record, transaction);
     if (isSettings(record.headers)) {
       if (this.#settings.take(record, transaction)) this.#configure(record, transaction);
-    } else if (isCommand(record.headers)) this.#obey(record, transaction);
-    else return this.#hear(record, transaction);
+    } else if (isCommand(record.headers)) this.#handleCommand(record, transaction);
+    else return this.#handleHeartbeat(record, transaction);
     return undefined;
   }
 
-  #hear(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
+  #handleHeartbeat(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const decoded = heartbeatRecord.decode(record);
     const problem = decoded.ok ? problemOf(decoded.value) : decoded.problem;
-    if (problem !== undefined) this.#reject(record, transaction, { reason: 'bad-heartbeat', detail: problem });
+    if (problem !== undefined) writeReject(this.#options, record, transaction, 'bad-heartbeat', problem);
     if (problem !== undefined || !decoded.ok || !isElectable(decoded.value.replica)) return undefined;
-    const { places, state, signal } = this.#options;
-    const reserving = places.reserve(
+    const { slots, state, signal } = this.#options;
+    const reserving = slots.reserve(
       state.elections,
       judgedHeartbeat(record, decoded.value, record.timestampMs),
       signal,
@@ -94,11 +95,11 @@ export class Elector implements RecordProcessor {
     const { state, observer, watches } = this.#options;
     const { cluster, name, state: vacant, replica } = vacated;
     const electedAtMs = state.elections.nowMs;
-    this.#bar(record, transaction, { name, turn: { epoch: vacant.epoch, replica: null, reason: 'idle', electedAtMs } });
-    this.#writeCluster(record, transaction, { name, state: vacant });
+    this.#writeBarriers(record, transaction, name, { epoch: vacant.epoch, replica: null, reason: 'idle', electedAtMs });
+    this.#writeCluster(record, transaction, name, vacant);
     transaction.withdraw(cluster);
     watches.forget(cluster);
-    transaction.afterwards(() => observer.vacated(name, replica));
+    transaction.afterCommit(() => observer.vacated(name, replica));
   }
 
   #forget(
@@ -108,27 +109,30 @@ export class Elector implements RecordProcessor {
   ): void {
     const { state, topics, partition, observer } = this.#options;
     const { nowMs: electedAtMs, forgottenEpoch } = state.elections;
-    this.#bar(record, transaction, { name, turn: { epoch, replica: null, reason: FORGOTTEN_REASON, electedAtMs } });
+    this.#writeBarriers(record, transaction, name, { epoch, replica: null, reason: FORGOTTEN_REASON, electedAtMs });
     state.names.delete(cluster);
     state.shards.delete(cluster);
     transaction.writeCluster(tombstoneOutput(topics, name, partition));
     transaction.writeCluster(forgottenOutput(topics, forgottenEpoch, { of: 'heartbeats', partition }));
-    transaction.afterwards(() => observer.forgotten(name, epoch));
+    transaction.afterCommit(() => observer.forgotten(name, epoch));
   }
 
   #judge(record: LogRecord, transaction: Transaction, heartbeat: Heartbeat): void {
-    const { state, observer } = this.#options;
+    const { state, observer, metrics, logger } = this.#options;
     const { tenant, cluster } = heartbeat;
     if (this.#shardsOf(tenant, cluster) === 1) {
-      transaction.afterwards(() => observer.voidHeartbeat({ tenant, cluster }));
+      transaction.afterCommit(() => {
+        metrics.voidHeartbeats.inc();
+        logger.warn({ tenant, cluster }, 'cluster is spread by ingest, but not by stream.spread of this process');
+      });
       return;
     }
     const name = { tenant, cluster };
     const id = clusterId(tenant, cluster);
-    const hasGrown = this.#grow(record, transaction, { name, shards: heartbeat.shards });
+    const hasGrown = this.#grow(record, transaction, name, heartbeat.shards);
     const decision = state.elections.judge(judgedHeartbeat(record, heartbeat, record.timestampMs));
     if (decision.verdict === 'drop' && decision.reason === 'too-many-clusters') {
-      transaction.afterwards(() => observer.refusedByLimit(name, 'too-many-clusters'));
+      transaction.afterCommit(() => observer.refusedByLimit(name, 'too-many-clusters'));
     }
     // Clusters without a slot are not tracked, because their number is unbounded.
     if (decision.state === undefined) state.shards.delete(id);
@@ -136,47 +140,43 @@ export class Elector implements RecordProcessor {
     this.#watch(record, heartbeat);
     state.names.set(id, name);
     if (decision.effect !== undefined) {
-      this.#record(record, transaction, { name, state: decision.state, effect: decision.effect });
-    } else if (hasGrown) this.#writeCluster(record, transaction, { name, state: decision.state });
+      this.#applyEffect(record, transaction, { name, state: decision.state, effect: decision.effect });
+    } else if (hasGrown) this.#writeCluster(record, transaction, name, decision.state);
   }
 
   /**
    * Tracks the shard count and announces the current election to new shards. The count never shrinks while a replica
    * is elected, because ingest instances may still disagree on it.
    */
-  #grow(
-    record: LogRecord,
-    transaction: Transaction,
-    { name, shards }: { readonly name: ClusterName; readonly shards: number },
-  ): boolean {
+  #grow(record: LogRecord, transaction: Transaction, name: ClusterName, shards: number): boolean {
     const { state } = this.#options;
     const id = clusterId(name.tenant, name.cluster);
-    const standing = state.elections.get(id);
-    const known = standing?.kind === 'elected' ? (state.shards.get(id) ?? 1) : 0;
+    const current = state.elections.get(id);
+    const known = current?.kind === 'elected' ? (state.shards.get(id) ?? 1) : 0;
     if (shards <= known) return false;
     state.shards.set(id, shards);
-    if (standing?.kind === 'elected') this.#bar(record, transaction, { name, turn: standingTurn(standing) });
+    if (current?.kind === 'elected') this.#writeBarriers(record, transaction, name, currentElection(current));
     return true;
   }
 
-  #obey(record: LogRecord, transaction: Transaction): void {
-    const onChange = (change: CommandedChange): void => this.#record(record, transaction, change);
+  #handleCommand(record: LogRecord, transaction: Transaction): void {
     const { elections } = this.#options.state;
-    const detail = obey({ ...this.#options, elections, onChange }, record, transaction);
-    if (detail !== undefined) this.#reject(record, transaction, { reason: 'bad-command', detail });
+    handleCommand(this.#options, elections, record, transaction, (change) =>
+      this.#applyEffect(record, transaction, change),
+    );
   }
 
   /** Applies new settings and stores all clusters, so that a takeover never replays older heartbeats under them. */
   #configure(record: LogRecord, transaction: Transaction): void {
-    const { elections, names, inForce } = this.#options.state;
-    elections.configure(inForce.current.elections, inForce.current.overrides);
+    const { elections, names, activeSettings } = this.#options.state;
+    elections.configure(activeSettings.current.elections, activeSettings.current.overrides);
     for (const { cluster, state } of elections.entries()) {
       const name = names.get(cluster);
-      if (name !== undefined) this.#writeCluster(record, transaction, { name, state });
+      if (name !== undefined) this.#writeCluster(record, transaction, name, state);
     }
   }
 
-  #record(
+  #applyEffect(
     record: LogRecord,
     transaction: Transaction,
     change: { readonly name: ClusterName; readonly state: ElectedState; readonly effect: ElectionEffect },
@@ -186,31 +186,23 @@ export class Elector implements RecordProcessor {
     if (effect.kind === 'elect') {
       const { election } = effect;
       transaction.write(electionOutput(topics.elections, name, election, { partition, offset: record.offset }));
-      this.#bar(record, transaction, { name, turn: election });
-      transaction.afterwards(() => observer.elected(name, election));
+      this.#writeBarriers(record, transaction, name, election);
+      transaction.afterCommit(() => observer.elected(name, election));
     }
-    this.#writeCluster(record, transaction, change);
+    this.#writeCluster(record, transaction, name, state);
     transaction.announce(leaseOf(name, state, instance));
-    transaction.afterwards(() => observer.standing(name, state));
+    transaction.afterCommit(() => observer.updateElected(name, state));
   }
 
   /** Puts a barrier into the partition of every shard. */
-  #bar(
-    record: LogRecord,
-    transaction: Transaction,
-    { name, turn }: { readonly name: ClusterName; readonly turn: Turn },
-  ): void {
+  #writeBarriers(record: LogRecord, transaction: Transaction, name: ClusterName, content: BarrierContent): void {
     const { topics, partition, samplesPartitions } = this.#options;
-    const places = { topic: topics.samples, partitions: samplesPartitions, shards: this.#shardCount(name) };
+    const layout = { topic: topics.samples, partitions: samplesPartitions, shards: this.#shardCount(name) };
     const source = { partition, offset: record.offset };
-    for (const barrier of barrierOutputs(name, turn, places, source)) transaction.write(barrier);
+    for (const barrier of barrierOutputs(name, content, layout, source)) transaction.write(barrier);
   }
 
-  #writeCluster(
-    record: LogRecord,
-    transaction: Transaction,
-    { name, state }: { readonly name: ClusterName; readonly state: ClusterState },
-  ): void {
+  #writeCluster(record: LogRecord, transaction: Transaction, name: ClusterName, state: ClusterState): void {
     const { topics, partition, state: known, watches } = this.#options;
     const cluster = clusterId(name.tenant, name.cluster);
     const failoverTimeoutMs = known.elections.failoverTimeoutMs({ tenant: name.tenant, cluster, state });
@@ -236,17 +228,7 @@ export class Elector implements RecordProcessor {
     const { tenant, cluster, replica, samples, receivedUntilMs: receivedAtMs } = heartbeat;
     const span = spanOf(heartbeat);
     const seen = { receivedAtMs, samples, pair: { cluster, replica }, ...(span === undefined ? {} : { span }) };
-    this.#options.watches.heard(clusterId(tenant, cluster), { tenant, cluster }, record, seen);
-  }
-
-  #reject(
-    record: LogRecord,
-    transaction: Transaction,
-    cause: { readonly reason: string; readonly detail: string },
-  ): void {
-    const { topics } = this.#options;
-    const options = { ...this.#options, sourceTopic: topics.heartbeats };
-    writeReject(options, { record, transaction, cause: { ...cause, samples: 0 } });
+    this.#options.watches.observe(clusterId(tenant, cluster), { tenant, cluster }, record, seen);
   }
 }
 

@@ -1,13 +1,13 @@
-import { type BarrierInput, type ShardInput, type ShardState } from '../election/shard-state.ts';
-import { type ReplicaSteps } from '../election/scrape-steps.ts';
-import { barrierRecord, shardKey, shardRecord, type Barrier, type Shard } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/log';
-
-import { type ClusterName, type SourcePosition } from '../cluster-records.ts';
+import { type Barrier, barrierRecord, type Shard, shardKey, shardRecord } from '@tandem/records';
+import { type LogRecord, type OutgoingRecord, partitionOf } from '@tandem/log';
+import { fillsOf } from '../clusters/cluster-records.ts';
+import { type ClusterName, type SourcePosition } from '../core/records.ts';
+import { type ElectedState } from '../election/cluster-state.ts';
+import { type Election } from '../election/decide.ts';
+import { type OpenSeam } from '../failover/open-seam.ts';
 import { type StoredFills } from '../fill/cluster-fills.ts';
-import { fillsOf } from '../fill/stored-fills.ts';
-import { type OpenSeam } from '../seam/open-seam.ts';
-import { FORGOTTEN_REASON } from './barriers.ts';
+import { type ReplicaSteps } from './scrape-steps.ts';
+import { type BarrierInput, type ShardInput, type ShardState } from './shard-state.ts';
 
 export interface ShardName extends ClusterName {
   readonly shard: number;
@@ -27,7 +27,7 @@ export interface StoredShard extends ShardName, StoredFills {
 
 type ForgetInput = ShardInput & { readonly kind: 'forget' };
 
-export interface ReceivedBarrier extends ShardName {
+interface ReceivedBarrier extends ShardName {
   readonly input: BarrierInput | ForgetInput;
 }
 
@@ -104,4 +104,59 @@ export function readBarrier(record: Pick<LogRecord, 'value' | 'headers'>): Recei
     ...(previousHighTimestampMs === null ? {} : { previousHighTimestampMs }),
   };
   return { tenant, cluster, shard, input };
+}
+
+/** The reason in the barrier of a forgotten cluster. */
+export const FORGOTTEN_REASON = 'forgotten';
+
+/** The election or vacancy that barriers announce to a cluster's shards. */
+export interface BarrierContent {
+  readonly epoch: number;
+  /** This is `null` if the cluster is vacant. */
+  readonly replica: string | null;
+  readonly reason: string;
+  /** Log time, Unix ms. */
+  readonly electedAtMs: number;
+  readonly previous?: Election['previous'];
+}
+
+interface ShardLayout {
+  /** Full name of the topic `samples`. */
+  readonly topic: string;
+  /** Its number of partitions. */
+  readonly partitions: number;
+  readonly shards: number;
+}
+
+/** Repeats the current election for newly added shards. */
+export function currentElection({ epoch, replica, electedAtMs }: ElectedState): BarrierContent {
+  return { epoch, replica, reason: 'shards', electedAtMs };
+}
+
+/** Encodes one barrier for each shard, addressed to the shard's partition. */
+export function barrierOutputs(
+  { tenant, cluster }: ClusterName,
+  content: BarrierContent,
+  { topic, partitions, shards }: ShardLayout,
+  source: SourcePosition,
+): readonly OutgoingRecord[] {
+  const { epoch, replica, reason, electedAtMs, previous } = content;
+  return Array.from({ length: shards }, (_, shard) => {
+    const key = shardKey(tenant, cluster, shard);
+    const barrier = barrierRecord.encode({
+      tenant,
+      cluster,
+      shard,
+      epoch,
+      replica,
+      reason,
+      electedAtMs,
+      previousReplica: previous?.replica ?? null,
+      previousReceivedAtMs: previous?.receivedAtMs ?? null,
+      previousHighTimestampMs: previous?.highTimestampMs ?? null,
+      sourcePartition: source.partition,
+      sourceOffset: source.offset,
+    });
+    return { topic, partition: partitionOf(key, partitions), key, ...barrier };
+  });
 }

@@ -1,4 +1,5 @@
-import { DEFAULT_ELECTION_SETTINGS, ElectionTable, type ElectionSettings } from '../../src/election/index.ts';
+import { ElectionTable } from '../../src/election/election-table.ts';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 
 /** Short words for verdicts, as in the conformance table. */
 export type Word = 'ok' | 'dup' | 'many' | 'crowded' | 'empty';

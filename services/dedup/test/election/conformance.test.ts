@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { ElectionTable, jitterMs } from '../../src/election/index.ts';
+import { jitterMs } from '../../src/election/decide.ts';
+import { ElectionTable } from '../../src/election/election-table.ts';
 import { ClusterLog, settingsOf, type Word } from './cluster-log.ts';
 
 type Step = readonly [seconds: number, name: string, expected: Word, sampleTime?: number];

@@ -1,14 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 
-import {
-  decide,
-  DEFAULT_ELECTION_SETTINGS,
-  ElectionTable,
-  isElectable,
-  obey,
-  type ElectedState,
-  type RecordInput,
-} from '../../src/election/index.ts';
+import { isElectable, type ElectedState } from '../../src/election/cluster-state.ts';
+import { decide, applyOperatorCommand, type RecordInput } from '../../src/election/decide.ts';
+import { ElectionTable } from '../../src/election/election-table.ts';
+import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 
 const SETTINGS = DEFAULT_ELECTION_SETTINGS;
 
@@ -122,7 +117,7 @@ describe('decide', () => {
   test('E14: a replica an operator named has its place even in a full cluster', () => {
     let state: ReturnType<typeof decide>['state'] = elected('elected', 100);
     for (let i = 1; i < 16; i++) state = decide(state, record(`r${i}`, 100 + i), SETTINGS).state;
-    state = obey(state, { kind: 'failover', replica: 'named' }, 120_000).state;
+    state = applyOperatorCommand(state, { kind: 'failover', replica: 'named' }, 120_000).state;
     const { verdict, state: after } = decide(state, record('named', 121), SETTINGS);
     const names = after?.kind === 'elected' ? after.replicas.map(({ replica }) => replica) : [];
     expect([verdict, names.length, names.includes('named'), names.includes('elected')]).toEqual([

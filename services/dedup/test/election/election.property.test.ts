@@ -1,14 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import {
-  DEFAULT_ELECTION_SETTINGS,
-  ElectionTable,
-  jitterMs,
-  type Decision,
-  type ElectionSettings,
-  type JudgedRecord,
-} from '../../src/election/index.ts';
+import { jitterMs, type Decision } from '../../src/election/decide.ts';
+import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 
 const SETTINGS: ElectionSettings = { ...DEFAULT_ELECTION_SETTINGS, maxClusters: 2, idleTimeoutMs: 90_000 };
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { DEFAULT_ELECTION_SETTINGS, ElectionTable, type ElectionSettings } from '../../src/election/index.ts';
+import { ElectionTable } from '../../src/election/election-table.ts';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 import { elections, recordsOf, type Sender } from './senders.ts';
 
 const LEARNED: ElectionSettings = { ...DEFAULT_ELECTION_SETTINGS, learned: { leastMs: 10_000, mostMs: 120_000 } };

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { FILL_TERM_MS, FillPlan, TargetWatch, type FillOccasion, type FillStep } from '../../src/election/index.ts';
+import { FILL_TERM_MS, FillPlan, type FillInput, type FillStep } from '../../src/fill/fill-plan.ts';
+import { TargetWatch } from '../../src/fill/target-watch.ts';
 
 const T = 1_700_000_000_000;
 const X = '00000000000000aa';
@@ -11,10 +12,10 @@ const Y = '00000000000000bb';
 type Heard = readonly [at: number, replica: string, ...down: string[]];
 
 /** Shows a plan records one after the other; the steps it takes at those of the elected replica, a. */
-function stepsOf(plan: FillPlan, records: readonly Heard[], more: Partial<FillOccasion> = {}): readonly FillStep[] {
+function stepsOf(plan: FillPlan, records: readonly Heard[], more: Partial<FillInput> = {}): readonly FillStep[] {
   return records.flatMap(([at, replica, ...downTargets], offset) => {
     const timestampMs = T + at * 1000;
-    plan.heard({ replica, timestampMs, maxTimestampMs: timestampMs, downTargets });
+    plan.observe({ replica, timestampMs, maxTimestampMs: timestampMs, downTargets });
     if (replica !== 'a') return [];
     const reportsDown = downTargets.length > 0;
     const step = plan.decide({ offset, timestampMs, epoch: 1, elected: 'a', reportsDown, mayFill: true, ...more });
@@ -39,7 +40,7 @@ describe('the plan of a cluster', () => {
     ]);
   });
 
-  test.each<[string, readonly Heard[], Partial<FillOccasion>]>([
+  test.each<[string, readonly Heard[], Partial<FillInput>]>([
     ['fills are off, or a seam is open', LOSES_X, { mayFill: false }],
     ['nobody else was heard', [[1, 'a', X]], {}],
     ['the other one was not heard lately', [[0, 'b'], [130, 'a', X]], {}], // prettier-ignore
@@ -89,7 +90,7 @@ describe('the plan of a cluster', () => {
     expect(steps.map(({ kind, atMs }) => [kind, (atMs - T) / 1000])).toEqual([['open', 76]]);
   });
 
-  test.each<[string, readonly Heard[], Partial<FillOccasion>]>([
+  test.each<[string, readonly Heard[], Partial<FillInput>]>([
     ['the elected replica has it again', [[31, 'a', X], [46, 'b'], [72, 'a']], {}], // prettier-ignore
     ['the standby lost it too', [[31, 'b', X], [32, 'a', X]], {}], // prettier-ignore
     ['the standby is silent', [[135, 'a', X]], {}],
@@ -154,7 +155,7 @@ describe('the watch over targets', () => {
   test('D9: reports beyond the bound are passed over, and said', () => {
     const watch = new TargetWatch();
     const downTargets = Array.from({ length: 600 }, (_, i) => i.toString(16).padStart(16, '0'));
-    expect(watch.heard({ replica: 'a', timestampMs: T, maxTimestampMs: T, downTargets })).toBe(88);
+    expect(watch.observe({ replica: 'a', timestampMs: T, maxTimestampMs: T, downTargets })).toBe(88);
     expect(watch.size).toBe(512);
   });
 
@@ -162,7 +163,7 @@ describe('the watch over targets', () => {
     const watch = new TargetWatch();
     for (let i = 0; i <= 16; i++) {
       const timestampMs = T + i;
-      watch.heard({ replica: `r${i}`, timestampMs, maxTimestampMs: timestampMs, downTargets: [X] });
+      watch.observe({ replica: `r${i}`, timestampMs, maxTimestampMs: timestampMs, downTargets: [X] });
     }
     expect(watch.snapshot().map(({ replica }) => replica)).toEqual(Array.from({ length: 16 }, (_, i) => `r${i + 1}`));
     expect(watch.size).toBe(16);
@@ -170,7 +171,7 @@ describe('the watch over targets', () => {
 
   test('a record without samples says that its replica is there, and nothing of targets', () => {
     const watch = new TargetWatch();
-    watch.heard({ replica: 'b', timestampMs: T, downTargets: [] });
-    expect(watch.isHeard('b', T)).toBe(false);
+    watch.observe({ replica: 'b', timestampMs: T, downTargets: [] });
+    expect(watch.isAlive('b', T)).toBe(false);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type FillEnds } from '../../src/election/index.ts';
+import { type FillEnds } from '../../src/fill/fill-markers.ts';
 import { Fill, sampleOf, TARGET, type Value } from './fill.ts';
 
 /** Both scraped every 15 s; the elected replica's marker came at 45 s. */
@@ -41,7 +41,7 @@ describe('a series of a filled target', () => {
 
   test('D2: is known to be scraped once a minute by a sample, too, that was too old to begin with', () => {
     const fill = new Fill();
-    fill.table.noting('elected')(1, 2, 100_000, sampleOf(1));
+    fill.table.historyLoader('elected')(1, 2, 100_000, sampleOf(1));
     fill.down(101);
     expect([fill.standby(50), fill.standby(110)]).toEqual([false, true]);
     expect([fill.elected(139), fill.elected(199)]).toEqual([false, true]);
@@ -49,7 +49,7 @@ describe('a series of a filled target', () => {
 
   test('is not taken for faster because its end was written, by somebody else’s clock, shortly before it came back', () => {
     const fill = new Fill().before(0, 15, 30);
-    fill.table.noting('elected')(1, 1, 36_000, sampleOf('stale'));
+    fill.table.historyLoader('elected')(1, 1, 36_000, sampleOf('stale'));
     fill.before(45, 60);
     expect(fill.down(75).elected(75, 'stale')).toBe(false);
     expect(fill.standby(66)).toBe(false);
@@ -59,7 +59,7 @@ describe('a series of a filled target', () => {
   test('D4: scraped once a minute, is not taken for slower where a scrape was filled between the two that are known', () => {
     const backAt = (seconds: number): boolean => {
       const fill = new Fill().before(0);
-      fill.table.noting('standby')(1, 1, 75_000, sampleOf(75));
+      fill.table.historyLoader('standby')(1, 1, 75_000, sampleOf(75));
       return fill.elected(seconds);
     };
     expect([backAt(104), backAt(105), backAt(120)]).toEqual([false, true, true]);
@@ -218,7 +218,7 @@ describe('a series of a filled target', () => {
 
   test('D5: that has ended is not ended again by the elected replica, in the next term either', () => {
     const fill = new Fill();
-    fill.table.noting('standby')(1, 1, 36_000, sampleOf('stale'));
+    fill.table.historyLoader('standby')(1, 1, 36_000, sampleOf('stale'));
     expect(fill.elected(45, 'stale')).toBe(false);
     expect(fill.table.markers.takeHeld()).toEqual([]);
     expect([fill.elected(60), fill.elected(75, 'stale')]).toEqual([true, false]);
@@ -227,7 +227,7 @@ describe('a series of a filled target', () => {
 
   test('D5: a second end that was held back is held back again when it is sent again', () => {
     const fill = new Fill();
-    fill.table.noting('elected')(1, 1, 36_000, sampleOf('stale'));
+    fill.table.historyLoader('elected')(1, 1, 36_000, sampleOf('stale'));
     expect([fill.elected(60, 'stale'), fill.elected(60, 'stale')]).toEqual([false, false]);
   });
 
@@ -247,7 +247,7 @@ describe('a series of a filled target', () => {
     fill.table.advance(55_999);
     expect(fill.standby(51)).toBe('waits');
     fill.table.advance(56_000);
-    expect(fill.table.takeTurned()).toBe(true);
+    expect(fill.table.takeChanged()).toBe(true);
     expect(fill.standby(51)).toBe(true);
   });
 
@@ -306,7 +306,7 @@ describe('behind the close of a fill', () => {
   /** Series 1/1 ended at 51 s; 1/2 goes on. */
   const closed = (): FillEnds => {
     const fill = lost();
-    fill.table.noting('elected')(1, 2, 45_000, sampleOf(1));
+    fill.table.historyLoader('elected')(1, 2, 45_000, sampleOf(1));
     expect([fill.standby(46), fill.standby(51, 'stale')]).toEqual([true, true]);
     return fill.table.close(200_000);
   };

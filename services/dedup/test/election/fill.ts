@@ -1,4 +1,5 @@
-import { FillTable, type FillSample } from '../../src/election/index.ts';
+import { type FillSample } from '../../src/fill/fill-series.ts';
+import { FillTable } from '../../src/fill/fill-table.ts';
 
 /** Hash of the target that is filled. */
 export const TARGET = '0000000a0000000b';
@@ -25,7 +26,7 @@ export class Fill {
 
   /** What went on before, of the elected replica. */
   before(...times: readonly number[]): this {
-    const note = this.table.noting('elected');
+    const note = this.table.historyLoader('elected');
     for (const at of times) note(1, 1, at * 1000, sampleOf(at));
     return this;
   }

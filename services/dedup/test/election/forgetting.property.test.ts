@@ -1,12 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import {
-  DEFAULT_ELECTION_SETTINGS,
-  ElectionTable,
-  type ElectionSettings,
-  type JudgedRecord,
-} from '../../src/election/index.ts';
+import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 
 const SETTINGS: ElectionSettings = { ...DEFAULT_ELECTION_SETTINGS, idleTimeoutMs: 60_000, forgetAfterMs: 180_000 };
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { DEFAULT_ELECTION_SETTINGS, ElectionTable, type JudgedRecord } from '../../src/election/index.ts';
+import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
+import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 import { elections, recordsOf, type Sender } from './senders.ts';
 
 const LEARNED = { ...DEFAULT_ELECTION_SETTINGS, learned: { leastMs: 10_000, mostMs: 300_000 } };

@@ -1,11 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
-import {
-  DEFAULT_ELECTION_SETTINGS,
-  ElectionTable,
-  type ElectionSettings,
-  type JudgedRecord,
-} from '../../src/election/index.ts';
+import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
+import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 import { BEGIN_MS, elections, recordsOf, type Held, type Sender } from './senders.ts';
 
 const HOUR = 3600;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { ElectionTable, type OperatorCommand } from '../../src/election/index.ts';
+import { type OperatorCommand } from '../../src/election/decide.ts';
+import { ElectionTable } from '../../src/election/election-table.ts';
 import { ClusterLog, settingsOf } from './cluster-log.ts';
 
 const NAME = { tenant: 'user', cluster: 'user/c' };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { SeamTable, SEND_SKEW_MS, type SeamSample } from '../../src/election/index.ts';
+import { SeamTable, SEND_SKEW_MS, type SeamSample } from '../../src/failover/seam-table.ts';
 
 const gauge = (value: number): SeamSample => ({ value, stale: false, monotonic: false });
 const counter = (value: number): SeamSample => ({ value, stale: false, monotonic: true });
@@ -208,7 +208,7 @@ describe('a counter (S5)', () => {
     ] as const;
     // The successor's clock is behind: what it stamps 75 s was scraped after the forerunner's last one.
     const gone = seamOf(last);
-    gone.outlive();
+    gone.markPreviousStopped();
     expect(admitted(gone, behind)).toEqual([125]);
     // Without that the fall may be one the forerunner has shown as well, and the value an older one.
     expect(admitted(seamOf(last), behind)).toEqual([]);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { SenderWatch, WATCH_WINDOW_MS, type Distances } from '../../src/election/index.ts';
+import { SenderWatch, WATCH_WINDOW_MS, type Distances } from '../../src/senders/sender-watch.ts';
 
 interface Habit {
   readonly replica: string;
@@ -20,7 +20,7 @@ function watched(
     for (const { replica, delayMs = 500, repeats = 0 } of habits) {
       const timestampMs = at * 1000;
       const maxTimestampMs = timestampMs - delayMs;
-      watch.heard({ replica, timestampMs, receivedAtMs: timestampMs, maxTimestampMs, samples: 100, sizeBytes: at });
+      watch.observe({ replica, timestampMs, receivedAtMs: timestampMs, maxTimestampMs, samples: 100, sizeBytes: at });
       watch.repeated(replica, repeats);
     }
   }
@@ -62,8 +62,8 @@ describe('the watch of senders', () => {
     const watch = new SenderWatch();
     for (let at = 0; at < 400; at += 15) {
       const record = { replica: 'a', receivedAtMs: at * 1000, maxTimestampMs: at * 1000, samples: 100, sizeBytes: at };
-      watch.heard({ ...record, timestampMs: at * 1000 });
-      watch.heard({ ...record, timestampMs: at * 1000 + 5000 });
+      watch.observe({ ...record, timestampMs: at * 1000 });
+      watch.observe({ ...record, timestampMs: at * 1000 + 5000 });
       watch.repeated('a', 100);
     }
     expect(verdicts(watch)).toEqual({ a: 'alone' });
@@ -82,7 +82,7 @@ describe('the watch of senders', () => {
     const watch = new SenderWatch();
     for (let at = 0; at < 400; at += 15) {
       const timestampMs = at * 1000;
-      watch.heard({
+      watch.observe({
         replica: 'a',
         timestampMs,
         receivedAtMs: timestampMs,
@@ -90,8 +90,8 @@ describe('the watch of senders', () => {
         samples: 10,
         sizeBytes: at,
       });
-      if (watch.isLookDue('a', timestampMs))
-        watch.looked(
+      if (watch.isCheckDue('a', timestampMs))
+        watch.recordSpacing(
           'a',
           timestampMs,
           Array.from({ length: 10 }, () => distances),
@@ -106,7 +106,7 @@ describe('the watch of senders', () => {
     const even: Distances = [15_000, 15_000, 15_000];
     for (let at = 0; at < 400; at += 15) {
       const timestampMs = at * 1000;
-      watch.heard({
+      watch.observe({
         replica: 'a',
         timestampMs,
         receivedAtMs: timestampMs,
@@ -114,12 +114,12 @@ describe('the watch of senders', () => {
         samples: 10,
         sizeBytes: at,
       });
-      watch.looked(
+      watch.recordSpacing(
         'a',
         timestampMs,
         Array.from({ length: 10 }, () => (at === 60 ? uneven : even)),
       );
-      watch.looked('a', timestampMs, [uneven, uneven, uneven]);
+      watch.recordSpacing('a', timestampMs, [uneven, uneven, uneven]);
     }
     expect(verdicts(watch)).toEqual({ a: 'alone' });
   });

@@ -1,4 +1,5 @@
-import { type Decision, type ElectionTable, type JudgedRecord } from '../../src/election/index.ts';
+import { type Decision } from '../../src/election/decide.ts';
+import { type ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 
 /** A sender, in the words of a test; a value may be a function of the time, seconds. */
 export interface Sender {

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { settingsOutcome, type SettingsStamp } from '../../src/election/index.ts';
+import { settingsOutcome, type SettingsVersion } from '../../src/settings/precedence.ts';
 
 const stamp = fc.record({ readAtMs: fc.integer({ min: 0, max: 3 }), hash: fc.constantFrom('a', 'b', 'c') });
 
 describe('settings that are offered', () => {
-  test.each<[string, SettingsStamp, SettingsStamp, string]>([
+  test.each<[string, SettingsVersion, SettingsVersion, string]>([
     ['the same', { readAtMs: 1, hash: 'a' }, { readAtMs: 1, hash: 'a' }, 'unchanged'],
     ['the same, read earlier', { readAtMs: 2, hash: 'a' }, { readAtMs: 1, hash: 'a' }, 'unchanged'],
     ['the same, read again', { readAtMs: 1, hash: 'a' }, { readAtMs: 2, hash: 'a' }, 'renewed'],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { checkElectionSettings, DEFAULT_ELECTION_SETTINGS } from '../../src/election/index.ts';
+import { checkElectionSettings, DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 import { settingsOf } from './cluster-log.ts';
 
 describe('settings', () => {

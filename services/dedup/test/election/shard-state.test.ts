@@ -4,11 +4,11 @@ import fc from 'fast-check';
 import {
   decideShard,
   DOUBT_MS,
-  UNHEARD_SHARD,
+  NEW_SHARD,
   withoutDoubt,
   type ShardInput,
   type ShardState,
-} from '../../src/election/index.ts';
+} from '../../src/spread/shard-state.ts';
 
 const following = (epoch: number, replica: string): ShardState => ({ kind: 'following', epoch, replica });
 const waiting = (epoch: number, fromOffset?: number): ShardState => ({
@@ -16,12 +16,12 @@ const waiting = (epoch: number, fromOffset?: number): ShardState => ({
   epoch,
   ...(fromOffset === undefined ? {} : { fromOffset }),
 });
-const record = (replica: string, offset: number, isBehindHole = false): ShardInput => ({
+const record = (replica: string, offset: number, followsHole = false): ShardInput => ({
   kind: 'record',
   replica,
   offset,
   timestampMs: 2000,
-  isBehindHole,
+  followsHole,
 });
 const doubting = (epoch: number, replica: string, fromOffset: number): ShardState => ({
   kind: 'following',
@@ -42,7 +42,7 @@ describe('a shard', () => {
   test.each<[string, ShardState, ShardInput, object]>([
     [
       'waits for its first barrier, and knows from where',
-      UNHEARD_SHARD,
+      NEW_SHARD,
       record('a', 7),
       { verdict: 'drop', reason: 'unelected', state: waiting(0, 7) },
     ],
@@ -60,7 +60,7 @@ describe('a shard', () => {
     ],
     [
       'follows a barrier nothing has waited for',
-      UNHEARD_SHARD,
+      NEW_SHARD,
       barrier(3, 'a', 500),
       { verdict: 'follow', state: following(3, 'a') },
     ],
@@ -92,7 +92,7 @@ describe('a shard', () => {
       'follows whoever is elected in a doubt, and continues what was let through before it',
       doubting(1, 'a', 9),
       barrier(2, 'b', 500),
-      { verdict: 'follow', state: following(2, 'b'), forerunner: { heardAtMs: 500, highMs: null } },
+      { verdict: 'follow', state: following(2, 'b'), previous: { heardAtMs: 500, highMs: null } },
     ],
     [
       'keeps what waits in a doubt where its epoch ends',
@@ -110,13 +110,13 @@ describe('a shard', () => {
       'continues the forerunner at the next epoch',
       following(1, 'a'),
       barrier(2, 'b', 500),
-      { verdict: 'follow', state: following(2, 'b'), forerunner: { heardAtMs: 500, highMs: null } },
+      { verdict: 'follow', state: following(2, 'b'), previous: { heardAtMs: 500, highMs: null } },
     ],
     [
       'continues whom it followed also where it missed the end of that epoch',
       following(1, 'a'),
       barrier(3, 'b'),
-      { verdict: 'follow', state: following(3, 'b'), forerunner: { heardAtMs: 1000, highMs: null } },
+      { verdict: 'follow', state: following(3, 'b'), previous: { heardAtMs: 1000, highMs: null } },
     ],
     ['waits when its epoch ends', following(2, 'b'), end(2), { verdict: 'wait', state: waiting(2) }],
     [
@@ -161,7 +161,7 @@ describe('a shard', () => {
       replica: fc.constantFrom('a', 'b'),
       offset: fc.nat(50),
       timestampMs: fc.nat(20_000),
-      isBehindHole: fc.boolean(),
+      followsHole: fc.boolean(),
     }),
     fc.record(
       {
@@ -179,7 +179,7 @@ describe('a shard', () => {
       fc.property(fc.array(input), (inputs) => {
         const accepted = new Set<string>();
         const epochs: number[] = [];
-        let state: ShardState = UNHEARD_SHARD;
+        let state: ShardState = NEW_SHARD;
         for (const each of inputs) {
           const decision = decideShard(state, each);
           state = decision.state;
@@ -195,7 +195,7 @@ describe('a shard', () => {
   test('never forgets from where records wait until a barrier takes them up (P3)', () => {
     fc.assert(
       fc.property(fc.array(input), (inputs) => {
-        let state: ShardState = UNHEARD_SHARD;
+        let state: ShardState = NEW_SHARD;
         for (const each of inputs) {
           const before: ShardState = state;
           const decision = decideShard(state, each);

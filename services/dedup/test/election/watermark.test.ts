@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { Watermark, type WatermarkHold } from '../../src/election/index.ts';
+import { Watermark, type WatermarkHold } from '../../src/filter/watermark.ts';
 
-const SETTINGS = { delayMs: 70_000, patienceMs: 120_000 };
+const SETTINGS = { delayMs: 70_000, timeoutMs: 120_000 };
 const NO_HOLDS = (): readonly WatermarkHold[] => [];
 
 /** A watermark and the words of the tests; times are seconds. */

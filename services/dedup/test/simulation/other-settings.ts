@@ -1,5 +1,5 @@
-import { settingsDocument } from '../../src/in-force/decision-settings.ts';
-import { inForceOutput } from '../../src/in-force/settings-records.ts';
+import { settingsDocument } from '../../src/settings/settings-document.ts';
+import { activeSettingsOutput } from '../../src/settings/settings-records.ts';
 import { type DedupSettings } from '../../src/index.ts';
 import { TOPICS } from '../pipeline.ts';
 import { type SimulatedStorage } from '../simulated-log.ts';
@@ -25,7 +25,7 @@ export function begunWith(storage: SimulatedStorage, settings: DedupSettings): v
   const begun = { settings, ...settingsDocument(settings), instance: 'd', readAtMs: READ_MS, fromOffset: 0 };
   for (let partition = 0; partition < storage.partitions; partition++) {
     for (const scope of ['samples', 'heartbeats'] as const) {
-      const { key, value, headers = {} } = inForceOutput(TOPICS, [begun], { of: scope, partition });
+      const { key, value, headers = {} } = activeSettingsOutput(TOPICS, [begun], { of: scope, partition });
       storage.append(TOPICS.clusters, partition, [{ key, value, headers, timestampMs: 0 }]);
     }
   }

@@ -18,7 +18,7 @@ import { barriersOf, reignsOfShard, type PlacedBarrier } from './barriers.ts';
 import { type SpreadWorld } from './spread-world.ts';
 
 /** How long a key is waited for. */
-const PATIENCE_MS = SETTINGS.watermark.patienceMs;
+const PATIENCE_MS = SETTINGS.watermark.timeoutMs;
 
 /** A shard after a run. */
 export interface ShardRun {

@@ -1,0 +1,218 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { type Clock } from '@tandem/runtime/lifecycle';
+import {
+  lostBefore,
+  type Claim,
+  type LogRecord,
+  type LostRange,
+  type OutgoingRecord,
+  type RecordBatch,
+  type RecordReader,
+} from '@tandem/log';
+import { Transaction } from '../core/transaction.ts';
+import { type DedupSettings } from '../settings/settings.ts';
+
+interface RunnerOptions {
+  readonly reader: Pick<RecordReader, 'read'>;
+  readonly claim: Claim;
+  readonly settings: Pick<DedupSettings, 'commitIntervalMs' | 'commitBytes'>;
+  readonly clock: Clock;
+  /** Runs before each commit and may still write to the transaction. */
+  readonly onCommit: (transaction: Transaction) => void;
+  /** Runs after each commit, in commit order. */
+  readonly onCommitted: (transaction: Transaction, durationMs: number) => void;
+  /** Reports offsets that retention removed before they were read, once the skip is committed. */
+  readonly onLost: (lost: LostRange) => void;
+}
+
+/** Receives a partition's records in order. */
+export interface RecordProcessor {
+  /** Processes the next record. Returns a promise only if it has to access the log. */
+  process(record: LogRecord, transaction: Transaction): Promise<void> | undefined;
+  /** The catch-ups that take turns with the live records. */
+  readonly catchUps: {
+    ready(): Promise<unknown> | undefined;
+    step(transaction: Transaction, liveOffset: number): Promise<void>;
+  };
+}
+
+type Batch = IteratorResult<RecordBatch, unknown>;
+
+/** The size limit of a read. Each partition has one batch in progress and one read ahead. */
+const READ_BYTES = 262_144;
+
+/** The longest time to process records before yielding to the event loop. */
+const TURN_MS = 10;
+
+/**
+ * Reads a partition from the claim's position and commits its processor's output about once per commit interval. One
+ * transaction commits while the next one fills. The run ends with the claim, or rejects when a commit fails. The
+ * partition's next owner repeats any uncommitted work.
+ */
+export class PartitionRunner {
+  readonly #options: RunnerOptions;
+  readonly #failed = new AbortController();
+  readonly #signal: AbortSignal;
+  #filling: Transaction;
+  #committing: Transaction | undefined;
+  #commit: Promise<void> = Promise.resolve();
+  #turnBeganMs = 0;
+
+  constructor(options: RunnerOptions) {
+    this.#options = options;
+    this.#signal = AbortSignal.any([options.claim.signal, this.#failed.signal]);
+    this.#filling = new Transaction(options.claim.position, options.clock.now());
+  }
+
+  /** Transactions that are not known to be committed, oldest first. */
+  get unwritten(): readonly Transaction[] {
+    return this.#committing === undefined ? [this.#filling] : [this.#committing, this.#filling];
+  }
+
+  /** Aborted when the run ends, whatever ended it. */
+  get signal(): AbortSignal {
+    return this.#signal;
+  }
+
+  /** Ends the run with an error, as a failed commit does. */
+  fail(error: unknown): void {
+    this.#failed.abort(error);
+  }
+
+  async run(processor: RecordProcessor): Promise<void> {
+    const { reader, claim, settings } = this.#options;
+    const { topic, partition, position } = claim;
+    const signal = this.#signal;
+    const request = {
+      topic,
+      partition,
+      from: position,
+      maxBatchBytes: Math.min(READ_BYTES, settings.commitBytes),
+      signal,
+    };
+    const batches = reader.read(request)[Symbol.asyncIterator]();
+    try {
+      await this.#run(batches, processor, signal);
+    } finally {
+      this.#failed.abort();
+      await batches.return?.();
+      await this.#commit.catch(() => undefined);
+    }
+  }
+
+  async #run(batches: AsyncIterator<RecordBatch>, processor: RecordProcessor, signal: AbortSignal): Promise<void> {
+    let reading = batches.next();
+    while (!signal.aborted) {
+      const turn = await this.#nextTurn(reading, processor.catchUps.ready());
+      if (turn === 'due') {
+        await this.#startCommit();
+        continue;
+      }
+      if (turn === 'catch-up') {
+        await this.#catchUp(processor);
+        continue;
+      }
+      if (turn.done === true) break;
+      reading = batches.next();
+      // The read is awaited in the next turn and must not count as an unhandled rejection until then.
+      reading.catch(() => undefined);
+      await this.#process(turn.value, processor, signal);
+      // During a backlog a batch is always ready, so catch-ups would never win the race.
+      if (processor.catchUps.ready() !== undefined) await this.#catchUp(processor);
+    }
+    this.#throwIfFailed();
+  }
+
+  /** Waits for the next batch, a catch-up that is ready, or the commit deadline. */
+  async #nextTurn(
+    reading: Promise<Batch>,
+    catchUps: Promise<unknown> | undefined,
+  ): Promise<'due' | 'catch-up' | Batch> {
+    const { clock, settings } = this.#options;
+    const turns: Promise<'due' | 'catch-up' | Batch>[] = [reading];
+    if (catchUps !== undefined) turns.push(catchUps.then(() => 'catch-up'));
+    if (this.#filling.isEmpty) return Promise.race(turns);
+    const leftMs = this.#filling.openedAtMs + settings.commitIntervalMs - clock.now();
+    if (leftMs <= 0) return 'due';
+    let cancel: () => void = () => undefined;
+    turns.push(
+      new Promise<'due'>((resolve) => {
+        cancel = clock.schedule(() => resolve('due'), leftMs);
+      }),
+    );
+    try {
+      return await Promise.race(turns);
+    } finally {
+      cancel();
+    }
+  }
+
+  /** Runs one step of a catch-up. */
+  async #catchUp(processor: RecordProcessor): Promise<void> {
+    if (this.#filling.isEmpty) this.#open();
+    await processor.catchUps.step(this.#filling, this.#filling.next);
+    if (this.#filling.outputBytes >= this.#options.settings.commitBytes) await this.#startCommit();
+    await this.#yield();
+  }
+
+  async #process(batch: RecordBatch, processor: RecordProcessor, signal: AbortSignal): Promise<void> {
+    const { clock, settings } = this.#options;
+    this.#turnBeganMs = clock.now();
+    if (this.#filling.isEmpty) this.#open();
+    this.#noteLost(batch);
+    for (const record of batch.records) {
+      if (record.offset < this.#filling.next) continue;
+      const asked = processor.process(record, this.#filling);
+      if (asked !== undefined) await asked;
+      const filling = this.#filling;
+      filling.inputRecords++;
+      filling.inputBytes += record.value?.length ?? 0;
+      filling.timestampMs = record.timestampMs;
+      filling.next = record.offset + 1;
+      filling.end = batch.end;
+      if (filling.inputBytes >= settings.commitBytes) await this.#startCommit();
+      if (clock.now() - this.#turnBeganMs >= TURN_MS) await this.#yield();
+      if (signal.aborted) return;
+    }
+    this.#filling.next = batch.nextOffset;
+  }
+
+  #noteLost(batch: RecordBatch): void {
+    const lost = lostBefore(batch);
+    if (lost !== undefined) this.#filling.afterCommit(() => this.#options.onLost(lost));
+  }
+
+  #open(): void {
+    this.#filling = new Transaction(this.#filling.next, this.#options.clock.now());
+  }
+
+  async #yield(): Promise<void> {
+    await nextTurn();
+    this.#turnBeganMs = this.#options.clock.now();
+  }
+
+  /** Waits for the previous commit and starts the next one without waiting for it. */
+  async #startCommit(): Promise<void> {
+    await this.#commit;
+    this.#throwIfFailed();
+    const transaction = this.#filling;
+    this.#options.onCommit(transaction);
+    this.#committing = transaction;
+    this.#filling = new Transaction(transaction.next, this.#options.clock.now());
+    this.#commit = this.#commitNow(transaction, transaction.records);
+    this.#commit.catch((error: unknown) => this.#failed.abort(error));
+  }
+
+  async #commitNow(transaction: Transaction, records: readonly OutgoingRecord[]): Promise<void> {
+    const { claim, clock, onCommitted } = this.#options;
+    const beganMs = clock.now();
+    await claim.commit(transaction.next, records);
+    this.#committing = undefined;
+    onCommitted(transaction, clock.now() - beganMs);
+  }
+
+  #throwIfFailed(): void {
+    if (this.#failed.signal.aborted) throw this.#failed.signal.reason;
+  }
+}

@@ -1,0 +1,141 @@
+import { clusterId, reservationKey, tenantKey } from '@tandem/records';
+import { partitionOf, type RecordAppender } from '@tandem/log';
+import { type Clock } from '@tandem/runtime/lifecycle';
+import { type Logger } from '@tandem/runtime/telemetry';
+import { type ClusterName } from '../core/records.ts';
+import { type ElectionTable, type JudgedRecord } from '../election/election-table.ts';
+import { type CensusOptions, ClusterCensus, type ElectedFrom } from './cluster-census.ts';
+
+/** The elections of a partition that this instance holds. */
+export interface HeldElections {
+  readonly partition: number;
+  readonly from: ElectedFrom;
+  /** Absent while the partition is being taken over. */
+  readonly elections: ElectionTable | undefined;
+}
+
+interface ClusterSlotsOptions extends Omit<CensusOptions, 'onReservation'> {
+  readonly appender: RecordAppender;
+  readonly held: () => readonly HeldElections[];
+  /** Whether clusters are elected from `heartbeats` as well. */
+  readonly electsSpread: () => boolean;
+}
+
+/** A reservation lasts this many census rounds, by which time the census counts the cluster itself. */
+const RESERVED_ROUNDS = 4;
+const LEAST_RESERVED_MS = 60_000;
+
+/**
+ * Enforces `max_clusters` for a tenant whose clusters lie in many partitions. This instance's partitions are counted
+ * directly. Other instances' elections are known only seconds later, so a new cluster first reserves a slot in one
+ * partition of `clusters`, whose order all instances agree on. A reservation is a tombstone, so other readers skip it
+ * and compaction removes it.
+ */
+export class ClusterSlots {
+  readonly census: ClusterCensus;
+  readonly #options: ClusterSlotsOptions;
+  /** The log time of each reservation by cluster id, oldest first. */
+  readonly #queue = new Map<string, number>();
+  readonly #reservedMs: number;
+
+  constructor(options: ClusterSlotsOptions) {
+    this.#options = options;
+    this.#reservedMs = Math.max(LEAST_RESERVED_MS, RESERVED_ROUNDS * options.intervalMs);
+    this.census = new ClusterCensus({ ...options, onReservation: (cluster, atMs) => this.#enqueue(cluster, atMs) });
+  }
+
+  /** Counts the slots taken in other partitions and the reservations ahead of this cluster. */
+  takenElsewhere(
+    { tenant, cluster }: Pick<JudgedRecord, 'tenant' | 'cluster'>,
+    own: Omit<HeldElections, 'elections'>,
+  ): number {
+    const held = this.#options.held();
+    let taken = this.census.total(tenant);
+    for (const { partition, from, elections } of held) {
+      if (elections === undefined) continue;
+      const isOwn = partition === own.partition && from === own.from;
+      taken += (isOwn ? 0 : elections.occupied(tenant)) - this.census.within(tenant, partition, from);
+      if (isOwn) this.#expire(elections.nowMs);
+    }
+    const isCounted = (id: string): boolean =>
+      this.census.has(id) || held.some(({ elections }) => elections?.get(id)?.kind === 'elected');
+    return taken + this.#queuedBefore(tenant, cluster).filter((id) => !isCounted(id)).length;
+  }
+
+  /** Reserves a slot if the record's cluster needs one. Returns a promise only if it has to write to the log. */
+  reserve(elections: ElectionTable, record: JudgedRecord, signal: AbortSignal): Promise<void> | undefined {
+    if (!elections.wouldTakeSlot(record) || this.#queue.has(record.cluster)) return undefined;
+    const { held, electsSpread } = this.#options;
+    const holdsAll = held().length >= this.census.partitions * (electsSpread() ? 2 : 1);
+    return holdsAll ? undefined : this.#append(record, signal);
+  }
+
+  async #append({ tenant, cluster }: JudgedRecord, signal: AbortSignal): Promise<void> {
+    const { appender, topic } = this.#options;
+    const partition = partitionOf(tenantKey(tenant), this.census.partitions);
+    await appender.append([{ topic, partition, key: reservationKey(cluster), value: null }]);
+    await this.census.catchUp(partition, signal);
+    signal.throwIfAborted();
+  }
+
+  #queuedBefore(tenant: string, cluster: string): readonly string[] {
+    if (!this.#queue.has(cluster)) return [];
+    const [queued, prefix] = [[...this.#queue.keys()], clusterId(tenant, '')];
+    return queued.slice(0, queued.indexOf(cluster)).filter((id) => id.startsWith(prefix));
+  }
+
+  #enqueue(cluster: string, atMs: number): void {
+    this.#expire(atMs);
+    if (!this.#queue.has(cluster)) this.#queue.set(cluster, atMs);
+  }
+
+  #expire(nowMs: number): void {
+    for (const [cluster, atMs] of this.#queue) if (atMs < nowMs - this.#reservedMs) this.#queue.delete(cluster);
+  }
+}
+
+/** A tenant is shown as over the limit for this long after one of its clusters was rejected. */
+const SHOWN_MS = 60_000;
+/** The status names at most this many tenants. */
+const SHOWN_TENANTS = 10;
+
+interface ClusterLimitOptions {
+  readonly clock: Clock;
+  /** The logger must be throttled, because every rejected record is logged. */
+  readonly logger: Logger;
+}
+
+/** Remembers which tenants recently exceeded `max_clusters`, for the status. */
+export class ClusterLimit {
+  readonly #options: ClusterLimitOptions;
+  /** The latest rejection of each tenant, oldest first. */
+  readonly #refused = new Map<string, { readonly cluster: string; readonly atMs: number }>();
+
+  constructor(options: ClusterLimitOptions) {
+    this.#options = options;
+  }
+
+  /** Notes that a record was dropped because its tenant has too many clusters. */
+  refused({ tenant, cluster }: ClusterName): void {
+    const { clock, logger } = this.#options;
+    logger.warn({ tenant, cluster }, 'tenant has too many clusters, samples of this one are dropped');
+    this.#refused.delete(tenant);
+    this.#refused.set(tenant, { cluster, atMs: clock.now() });
+    for (const [oldest] of this.#refused) {
+      if (this.#refused.size <= SHOWN_TENANTS) break;
+      this.#refused.delete(oldest);
+    }
+  }
+
+  /** One status message for each tenant that is over the limit. */
+  get degraded(): readonly string[] {
+    const { clock } = this.#options;
+    const sinceMs = clock.now() - SHOWN_MS;
+    for (const [tenant, { atMs }] of this.#refused) if (atMs <= sinceMs) this.#refused.delete(tenant);
+    return Array.from(
+      this.#refused,
+      ([tenant, { cluster }]) =>
+        `samples of cluster "${cluster}" are dropped: tenant "${tenant}" has reached its cluster limit (dedup.max_clusters)`,
+    );
+  }
+}

@@ -1,0 +1,80 @@
+import { duration, section, size, type ConfigOf } from '@tandem/runtime/config';
+import { type SpreadCluster } from '@tandem/records';
+import { checkElectionSettings } from '../election/settings.ts';
+import { type DedupSettings } from '../settings/settings.ts';
+import { electionKeys, electionOverrides, electionSettings, KEY_OF } from './election-keys.ts';
+import { labelKeys, labelProblems } from './label-keys.ts';
+import { dedupedChoices, dedupedKeys, fillChoices, fillKeys } from './output-keys.ts';
+
+/** The `dedup` section. Names and defaults follow the HA tracker where it has the same setting. */
+export const dedupSection = section({
+  ...labelKeys,
+  ...electionKeys,
+  ...fillKeys,
+  replay_window: duration({ min: '1s' })
+    .prefault('2m')
+    .describe(
+      'The span of the deduped topic that is read when a partition is taken over. Older samples are looked up on demand.',
+    ),
+  seam_window: duration({ min: '10s', max: '1h' })
+    .prefault('2m')
+    .describe(
+      "The time before the previous replica's last record that a failover re-reads, and the time for which series are then continued where that replica stopped. Use two intervals of the slowest scrape.",
+    ),
+  ...dedupedKeys,
+  commit_interval: duration({ min: '1ms', max: '10s' })
+    .prefault('100ms')
+    .describe('The time for which input is collected into one transaction.'),
+  commit_bytes: size({ min: '64KiB', max: '64MiB' })
+    .prefault('4MiB')
+    .describe('The maximum input size of one transaction.'),
+}).superRefine((config, context) => {
+  const found = checkElectionSettings(electionSettings(config));
+  const refuse = (key: string, message: string): void => context.addIssue({ code: 'custom', path: [key], message });
+  if (found !== undefined) refuse(KEY_OF[found.setting], found.problem);
+  for (const [index, { settings }] of electionOverrides(config).entries()) {
+    const wrong = found === undefined ? checkElectionSettings({ ...electionSettings(config), ...settings }) : undefined;
+    if (wrong !== undefined) {
+      context.addIssue({ code: 'custom', path: ['overrides', index, KEY_OF[wrong.setting]], message: wrong.problem });
+    }
+  }
+  for (const { path, message } of labelProblems(config)) context.addIssue({ code: 'custom', path: [...path], message });
+  if (config.update_timeout_jitter > config.update_timeout) {
+    refuse('update_timeout_jitter', 'must not be above update_timeout');
+  }
+});
+
+/** The parsed section, with durations in ms and sizes in bytes. */
+export type DedupConfig = ConfigOf<typeof dedupSection>;
+
+export interface DedupEnvironment {
+  /** Prefix of topics and groups, `tandem.` by default. */
+  readonly prefix: string;
+  /** Clusters whose series are spread over partitions. */
+  readonly spread: readonly SpreadCluster[];
+  /** The largest decompressed body that ingest accepts. */
+  readonly maxDecodedBytes: number;
+  /** The largest record value, which is the topic limit minus room for the key and headers. */
+  readonly maxRecordBytes: number;
+}
+
+export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupEnvironment): DedupSettings {
+  const elections = electionSettings(config);
+  return {
+    group: `${environment.prefix}dedup`,
+    elections,
+    overrides: electionOverrides(config),
+    ...fillChoices(config),
+    ...dedupedChoices(config),
+    spread: environment.spread,
+    replicaLabel: config.replica_label,
+    replayWindowMs: config.replay_window,
+    seamWindowMs: config.seam_window,
+    commitIntervalMs: config.commit_interval,
+    commitBytes: config.commit_bytes,
+    maxDecodedBytes: environment.maxDecodedBytes,
+    maxRecordBytes: environment.maxRecordBytes,
+    // Two announcements may be missed before an owner is presumed gone.
+    leaseTtlMs: 3 * (elections.updateTimeoutMs + elections.updateTimeoutJitterMs),
+  };
+}

@@ -1,0 +1,222 @@
+import { counter, gauge, histogram, type Instruments } from '@tandem/runtime/telemetry';
+
+const CLUSTER = ['user', 'cluster'] as const;
+
+/** The first two metrics and the `ha_tracker` metrics mean the same as their namesakes in the HA tracker. */
+export const DEDUP_METRICS = {
+  dedupedSamples: counter({
+    name: 'tandem_dedup_deduped_samples_total',
+    help: 'Samples of standby replicas, by tenant and cluster.',
+    labels: CLUSTER,
+  }),
+  nonHaSamples: counter({
+    name: 'tandem_dedup_non_ha_samples_received_total',
+    help: 'Non-HA samples (a label is missing or the replica name is too long), by tenant.',
+    labels: ['user'],
+  }),
+  electedChanges: counter({
+    name: 'tandem_ha_tracker_elected_replica_changes_total',
+    help: 'Times another replica was elected in a cluster.',
+    labels: CLUSTER,
+  }),
+  electedTimestamp: gauge({
+    name: 'tandem_ha_tracker_elected_replica_timestamp_seconds',
+    help: 'Log time of the newest record of the elected replica.',
+    labels: CLUSTER,
+  }),
+  lastElection: gauge({
+    name: 'tandem_ha_tracker_last_election_timestamp_seconds',
+    help: 'Log time of the newest election of a cluster.',
+    labels: CLUSTER,
+  }),
+  electedStatus: gauge({
+    name: 'tandem_ha_tracker_elected_replica_status',
+    help: '1 for the elected replica of a cluster.',
+    labels: ['user', 'cluster', 'replica'],
+  }),
+  elections: counter({
+    name: 'tandem_dedup_elections_total',
+    help: 'Elections by cluster and reason: first-seen, failover, score, lost-scrapes, operator.',
+    labels: ['user', 'cluster', 'reason'],
+  }),
+  received: counter({
+    name: 'tandem_dedup_received_samples_total',
+    help: 'Samples and native histograms read from the samples topic.',
+  }),
+  emitted: counter({
+    name: 'tandem_dedup_emitted_samples_total',
+    help: 'Samples and native histograms written to the deduped topic.',
+  }),
+  dropped: counter({
+    name: 'tandem_dedup_dropped_samples_total',
+    help: "Dropped samples by reason: standby, too-many-clusters, too-many-replicas, no-samples, unelected (a spread cluster awaits an election, after which they are re-read), repeat (already emitted, or too old to check), out-of-order (older than the last in the series and not allowed), seam (held back so that the series continues where the previous replica stopped), fill (held stale markers of a filled target, and samples that are too close to the standby's or wait for it), reject.",
+    labels: ['reason'],
+  }),
+  overLimit: counter({
+    name: 'tandem_dedup_discarded_samples_total',
+    help: 'Samples that are lost because their tenant or cluster is over a limit, by tenant: too-many-clusters, too-many-replicas.',
+    labels: ['user', 'reason'],
+  }),
+  failoverTimeout: gauge({
+    name: 'tandem_dedup_failover_timeout_seconds',
+    help: 'Current failover timeout of a cluster, configured or learned.',
+    labels: CLUSTER,
+  }),
+  replicaScore: gauge({
+    name: 'tandem_dedup_replica_score',
+    help: 'Score of a replica from 0 to 1, the product of freshness, completeness and the share of targets up.',
+    labels: ['user', 'cluster', 'replica'],
+  }),
+  senderVerdict: gauge({
+    name: 'tandem_dedup_sender_verdict',
+    help: "1 for a sender's verdict over the last minutes: ok, alone (no other replica is sending), other-targets (a standby has targets that the elected replica lacks), shared (two senders use one replica name), clock-ahead, replica-label-missing or cluster-label-missing (its series are not deduplicated, and the missing label is empty here).",
+    labels: ['user', 'cluster', 'replica', 'verdict'],
+  }),
+  sendersOverlooked: counter({
+    name: 'tandem_dedup_senders_overlooked_total',
+    help: 'Times a sender without a cluster or replica label was not tracked because its partition has too many such senders.',
+  }),
+  commands: counter({
+    name: 'tandem_dedup_operator_commands_total',
+    help: 'Operator commands (failover, pin, release) by outcome.',
+    labels: ['command', 'outcome'],
+  }),
+  settings: counter({
+    name: 'tandem_dedup_settings_records_total',
+    help: 'Settings records read from the log, by outcome: applied, renewed (already active and reloaded), unchanged, older (than the active settings).',
+    labels: ['outcome'],
+  }),
+  settingsForeign: gauge({
+    name: 'tandem_dedup_settings_foreign_partitions',
+    help: "Claimed partitions whose active settings differ from this instance's configuration.",
+  }),
+  caughtUp: counter({
+    name: 'tandem_dedup_caught_up_samples_total',
+    help: 'Samples of a newly elected replica that a failover re-read and emitted. They were counted as standby on arrival.',
+  }),
+  orphans: counter({
+    name: 'tandem_dedup_orphan_stale_markers_total',
+    help: 'Stale markers written for series that only the previous replica had.',
+  }),
+  seams: counter({ name: 'tandem_dedup_seams_total', help: 'Failovers whose catch-up reached the live position.' }),
+  waitingShards: gauge({
+    name: 'tandem_dedup_waiting_shards',
+    help: 'Shards of spread clusters whose records wait in the log for an election.',
+  }),
+  electorLagSeconds: gauge({
+    name: 'tandem_dedup_elector_lag_seconds',
+    help: "Age of a partition's last committed heartbeat, or 0 if there is no backlog.",
+    labels: ['partition'],
+  }),
+  clustersForgotten: counter({
+    name: 'tandem_dedup_clusters_forgotten_total',
+    help: 'Clusters deleted after being silent for dedup.forget_after.',
+  }),
+  voidHeartbeats: counter({
+    name: 'tandem_dedup_void_heartbeats_total',
+    help: "Heartbeats ignored because dedup's configuration does not spread their cluster.",
+  }),
+  seamsOpen: gauge({
+    name: 'tandem_dedup_seams_catching_up',
+    help: 'Clusters that are catching up.',
+  }),
+  filledSamples: counter({
+    name: 'tandem_dedup_filled_samples_total',
+    help: 'Samples emitted by fills. They come from a standby (counted as standby on arrival), or from the elected replica after waiting for a gap to be filled (counted as fill on arrival).',
+  }),
+  fills: counter({
+    name: 'tandem_dedup_fill_steps_total',
+    help: 'Times a fill was opened (or renewed after five minutes), extended with more targets, or closed.',
+    labels: ['step'],
+  }),
+  fillsOpen: gauge({
+    name: 'tandem_dedup_fills_open',
+    help: 'Clusters and shards in which a standby fills in targets that the elected replica cannot scrape.',
+  }),
+  fillMarkers: counter({
+    name: 'tandem_dedup_fill_stale_markers_total',
+    help: 'Stale markers of filled targets: held, suppressed (either replica continued the series), released (written because the standby lacks the series or the fill ended).',
+    labels: ['verdict'],
+  }),
+  fillReportsOverlooked: counter({
+    name: 'tandem_dedup_fill_reports_overlooked_total',
+    help: 'Reports of down targets that were ignored because their cluster has too many.',
+  }),
+  fillForgotten: counter({
+    name: 'tandem_dedup_fill_bodies_forgotten_total',
+    help: 'Undecided request bodies of a standby that were evicted because the fill buffer was full.',
+  }),
+  farAhead: counter({
+    name: 'tandem_dedup_far_ahead_samples_total',
+    help: 'Emitted samples whose timestamp was more than 30 seconds after their arrival.',
+  }),
+  outOfOrder: counter({
+    name: 'tandem_dedup_out_of_order_samples_total',
+    help: 'Out-of-order samples emitted in separate records (dedup.out_of_order).',
+  }),
+  watermark: gauge({
+    name: 'tandem_dedup_watermark_seconds',
+    help: 'Latest watermark of a deduped partition, the Unix time up to which all in-order samples have been emitted.',
+    labels: ['partition'],
+  }),
+  late: counter({
+    name: 'tandem_dedup_late_records_total',
+    help: 'Records of the deduped topic with in-order samples at or before the preceding watermark.',
+  }),
+  rejects: counter({
+    name: 'tandem_dedup_rejected_records_total',
+    help: 'Records that could not be processed and went to the rejects topic, by reason.',
+    labels: ['reason'],
+  }),
+  lostToRetention: counter({
+    name: 'tandem_dedup_lost_to_retention_records_total',
+    help: 'Offsets of the samples topic that retention removed before they were read, an upper bound on lost records.',
+  }),
+  commitDuration: histogram({
+    name: 'tandem_dedup_commit_duration_seconds',
+    help: 'Time to commit one transaction.',
+    buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
+  }),
+  claims: gauge({ name: 'tandem_dedup_claimed_partitions', help: 'Partitions this instance holds.' }),
+  claimsEnded: counter({
+    name: 'tandem_dedup_claim_failures_total',
+    help: 'Claims that failed and are retried, by error class.',
+    labels: ['error'],
+  }),
+  takeOver: histogram({
+    name: 'tandem_dedup_take_over_duration_seconds',
+    help: 'Time to rebuild the state of a partition that was taken over.',
+    buckets: [0.01, 0.05, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 120],
+  }),
+  lookBacks: counter({
+    name: 'tandem_dedup_look_backs_total',
+    help: 'Times the deduped topic was re-read for samples older than the series index covers.',
+  }),
+  lagRecords: gauge({
+    name: 'tandem_dedup_lag_records',
+    help: 'Offsets between the committed position and the end of the partition.',
+    labels: ['partition'],
+  }),
+  lagSeconds: gauge({
+    name: 'tandem_dedup_lag_seconds',
+    help: "Age of a partition's last committed record, or 0 if there is no backlog.",
+    labels: ['partition'],
+  }),
+  series: gauge({ name: 'tandem_dedup_series', help: 'Series in the series index.' }),
+  seriesBytes: gauge({ name: 'tandem_dedup_series_bytes', help: 'Memory used by the series index.' }),
+  leaseOperations: counter({
+    name: 'tandem_dedup_lease_operations_total',
+    help: 'Requests to the lease store by outcome: granted, refused, error.',
+    labels: ['outcome'],
+  }),
+  leasesHeld: gauge({ name: 'tandem_dedup_leases_held', help: 'Clusters whose lease this instance holds.' }),
+  leaseQueue: gauge({ name: 'tandem_dedup_lease_queue_length', help: 'Clusters whose lease waits to be written.' }),
+  leaseQueueLimit: gauge({ name: 'tandem_dedup_lease_queue_capacity', help: 'Capacity of the lease queue.' }),
+  leaseDropped: counter({
+    name: 'tandem_dedup_lease_announcements_dropped_total',
+    help: 'Lease updates dropped because the queue was full. The next renewal writes them.',
+  }),
+  leaseStoreUp: gauge({ name: 'tandem_dedup_lease_store_up', help: '1 while the lease store answers.' }),
+};
+
+export type DedupMetrics = Instruments<typeof DEDUP_METRICS>;

@@ -1,0 +1,140 @@
+import { type BodyProtocol } from '@tandem/records';
+import {
+  compress,
+  inflate,
+  patchBlock,
+  rewrite,
+  scan,
+  splitBySize,
+  throwIfNoMemory,
+  type Problem,
+  type Protocol,
+  type Rewritten,
+  type SeriesTracker,
+} from '@tandem/remote-write';
+
+/** A body that is ready to be written to `deduped`. */
+export interface Part {
+  /** Snappy block. */
+  readonly value: Uint8Array;
+  readonly samples: number;
+  readonly minTimestampMs: number | undefined;
+  readonly maxTimestampMs: number | undefined;
+}
+
+/** A body without its repeats and its replica label. */
+export interface RewrittenBody {
+  readonly ok: true;
+  /** The list is empty if nothing is left, and has several parts if the body had to be split. */
+  readonly parts: readonly Part[];
+  readonly keptSamples: number;
+  readonly droppedSamples: number;
+  readonly maxTimestampMs: number | undefined;
+}
+
+/** A body that cannot be processed. */
+export interface Unreadable {
+  readonly ok: false;
+  readonly problem: Problem;
+  /** True if the tracker has already seen samples of the body, which will now never be emitted. */
+  readonly tainted: boolean;
+}
+
+export interface BodyRewrite {
+  readonly protocol: BodyProtocol;
+  /** Snappy block. */
+  readonly value: Uint8Array;
+  /** The label to remove, or `null` for none. */
+  readonly replicaLabel: string | null;
+  readonly series: SeriesTracker;
+  /** If set, series without any kept sample are removed together with their exemplars. */
+  readonly onlyKept?: boolean;
+}
+
+/** Size limits for bodies, in bytes. */
+interface BodyLimits {
+  readonly maxDecodedBytes: number;
+  readonly maxRecordBytes: number;
+}
+
+/** Removes dropped samples and the replica label from request bodies. */
+export class BodyRewriter {
+  readonly #limits: BodyLimits;
+
+  constructor(limits: BodyLimits) {
+    this.#limits = limits;
+  }
+
+  /**
+   * Rewrites one body. An unchanged body keeps its original bytes.
+   *
+   * @throws {NoMemoryError}
+   */
+  rewrite(rework: BodyRewrite): RewrittenBody | Unreadable {
+    const result = this.#rewrite(rework);
+    if (!result.ok) throwIfNoMemory(result.problem);
+    return result;
+  }
+
+  #rewrite({ protocol, value, replicaLabel, series, onlyKept = false }: BodyRewrite): RewrittenBody | Unreadable {
+    const wire: Protocol = protocol === '1.0' ? 'v1' : 'v2';
+    // The decompressed bytes are only valid inside the callback. Compressing the result copies it.
+    const inflated = inflate(value, this.#limits.maxDecodedBytes, (data) => {
+      const rewritten = rewrite(wire, data, { replicaLabel, series, onlyKept, mayBlank: !onlyKept });
+      return rewritten.ok ? this.#deflate(wire, rewritten, value) : { ...rewritten, tainted: true };
+    });
+    return inflated.ok ? inflated.value : { ...inflated, tainted: false };
+  }
+
+  #deflate(wire: Protocol, rewritten: Rewritten, value: Uint8Array): RewrittenBody | Unreadable {
+    if (rewritten.body.length === 0) return resultOf(rewritten, []);
+    const deflated = deflate(rewritten, value);
+    if (deflated.length <= this.#limits.maxRecordBytes) return resultOf(rewritten, [wholePart(rewritten, deflated)]);
+    const parts: Part[] = [];
+    const problem = this.#split(wire, rewritten.body, deflated.length / rewritten.body.length, parts);
+    return problem === undefined ? resultOf(rewritten, parts) : { ok: false, problem, tainted: true };
+  }
+
+  #split(protocol: Protocol, body: Uint8Array, ratio: number, into: Part[]): Problem | undefined {
+    const { maxRecordBytes } = this.#limits;
+    const aim = Math.min(body.length - 1, Math.floor((maxRecordBytes * 0.8) / ratio));
+    const split = splitBySize(protocol, body, aim);
+    if (!split.ok) return split.problem;
+    for (const part of split.bodies) {
+      const value = compress(part);
+      const problem =
+        value.length <= maxRecordBytes
+          ? appendPart(protocol, part, value, into)
+          : this.#split(protocol, part, value.length / part.length, into);
+      if (problem !== undefined) return problem;
+    }
+    return undefined;
+  }
+}
+
+/** Compresses a rewritten body, reusing the original snappy block if little or nothing changed. */
+function deflate({ body, changed, blanked }: Rewritten, value: Uint8Array): Uint8Array {
+  if (!changed) return value;
+  return blanked === undefined ? compress(body) : patchBlock(value, body, blanked);
+}
+
+/** No series has these labels. A part is scanned only for its sample counts and timestamps. */
+const NO_LABELS = { clusterLabel: '\u0000', replicaLabel: '\u0000' };
+
+function appendPart(protocol: Protocol, body: Uint8Array, value: Uint8Array, into: Part[]): Problem | undefined {
+  const scanned = scan(protocol, body, NO_LABELS);
+  if (!scanned.ok) return scanned.problem;
+  const { samples, histograms, minTimestampMs, maxTimestampMs } = scanned.summary;
+  into.push({ value, samples: samples + histograms, minTimestampMs, maxTimestampMs });
+  return undefined;
+}
+
+function wholePart(rewritten: Rewritten, value: Uint8Array): Part {
+  const { keptSamples, minTimestampMs, maxTimestampMs } = rewritten;
+  return { value, samples: keptSamples, minTimestampMs, maxTimestampMs };
+}
+
+function resultOf(rewritten: Rewritten, parts: readonly Part[]): RewrittenBody {
+  const { keptSamples, droppedSamples, maxTimestampMs } = rewritten;
+  return { ok: true, parts, keptSamples, droppedSamples, maxTimestampMs };
+}

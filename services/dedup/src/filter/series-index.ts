@@ -1,0 +1,122 @@
+import { SeriesTable } from '@tandem/prometheus/series';
+
+/** A table of at least this size is pruned each time it doubles. */
+const PRUNE_FROM = 20_000;
+/** Series silent for this long before the newest sample of their key may be forgotten, ms. */
+const KEEP_MS = 3_600_000;
+/** Idle keys are swept whenever log time passes a multiple of this. */
+const SWEEP_INTERVAL_MS = 60_000;
+
+/** The series of one record key. */
+interface KeyEntry {
+  table: SeriesTable;
+  /** The far-ahead timestamps, if there were any. */
+  ahead?: SeriesTable;
+  /** A sample of an unknown series is new if it is later than this, Unix ms. Otherwise the log has to be checked. */
+  floorMs: number;
+  /** The newest emitted sample, Unix ms. */
+  highMs: number;
+  /** Log time of its newest record, Unix ms. */
+  lastSeenMs: number;
+  pruneAt: number;
+}
+
+/**
+ * Holds the newest sample of every series by record key, to detect repeats. Evicting series raises a floor, and
+ * callers must check the log for samples at or below it.
+ */
+export class SeriesIndex {
+  readonly #entries = new Map<string, KeyEntry>();
+  #floorMs: number;
+  #sweptMark = -Infinity;
+
+  /** @param floorMs the newest emitted sample that the index will not be given, Unix ms, or `-Infinity` */
+  constructor(floorMs: number) {
+    this.#floorMs = floorMs;
+  }
+
+  /** Returns a key's table, which is valid for samples later than its floor. */
+  table(key: string): SeriesTable {
+    return this.#entry(key).table;
+  }
+
+  /** Returns the newest far-ahead timestamp of each series of a key, if there are any. */
+  ahead(key: string): SeriesTable | undefined {
+    return this.#entries.get(key)?.ahead;
+  }
+
+  /** Returns the table of far-ahead timestamps, creating it if necessary. */
+  openAhead(key: string): SeriesTable {
+    return (this.#entry(key).ahead ??= new SeriesTable({ capacity: 0 }));
+  }
+
+  /** Returns a key's newest emitted sample, Unix ms. */
+  highMs(key: string): number {
+    return this.#entries.get(key)?.highMs ?? -Infinity;
+  }
+
+  /** Returns the time, Unix ms, up to which a key's samples may be repeats that the index does not know. */
+  floorMs(key: string): number {
+    return this.#entries.get(key)?.floorMs ?? this.#floorMs;
+  }
+
+  /** Replaces a key's table with a rebuilt one. */
+  replace(key: string, table: SeriesTable, floorMs: number): void {
+    const entry = this.#entry(key);
+    entry.table = table;
+    entry.floorMs = floorMs;
+    entry.pruneAt = Math.max(PRUNE_FROM, table.size * 2);
+  }
+
+  /** Notes a key's newest emitted sample, and prunes old series if the table has grown. */
+  advanced(key: string, maxTimestampMs: number): void {
+    const entry = this.#entry(key);
+    entry.highMs = Math.max(entry.highMs, maxTimestampMs);
+    if (entry.table.size < entry.pruneAt) return;
+    const beforeMs = entry.highMs - KEEP_MS;
+    if (entry.table.prune(beforeMs) + (entry.ahead?.prune(beforeMs) ?? 0) > 0)
+      entry.floorMs = Math.max(entry.floorMs, beforeMs - 1);
+    entry.pruneAt = Math.max(PRUNE_FROM, entry.table.size * 2);
+  }
+
+  /** Marks a key as active at a log time. */
+  touch(key: string, timestampMs: number): void {
+    const entry = this.#entry(key);
+    entry.lastSeenMs = Math.max(entry.lastSeenMs, timestampMs);
+  }
+
+  /** Evicts the keys that have been silent for `idleMs`, once per minute of log time. */
+  sweep(nowMs: number, idleMs: number): void {
+    const mark = Math.floor(nowMs / SWEEP_INTERVAL_MS);
+    if (mark <= this.#sweptMark) return;
+    this.#sweptMark = mark;
+    for (const [key, { lastSeenMs, floorMs, highMs }] of this.#entries) {
+      if (nowMs - lastSeenMs < idleMs) continue;
+      this.#entries.delete(key);
+      this.#floorMs = Math.max(this.#floorMs, floorMs, highMs);
+    }
+  }
+
+  get size(): number {
+    let size = 0;
+    for (const { table } of this.#entries.values()) size += table.size;
+    return size;
+  }
+
+  get memoryBytes(): number {
+    let bytes = 0;
+    for (const { table } of this.#entries.values()) bytes += table.memoryBytes;
+    return bytes;
+  }
+
+  #entry(key: string): KeyEntry {
+    let entry = this.#entries.get(key);
+    if (entry === undefined) {
+      // Most keys have few series, and the smallest table takes only 256 bytes.
+      const table = new SeriesTable({ capacity: 0 });
+      entry = { table, floorMs: this.#floorMs, highMs: -Infinity, lastSeenMs: -Infinity, pruneAt: PRUNE_FROM };
+      this.#entries.set(key, entry);
+    }
+    return entry;
+  }
+}

@@ -1,0 +1,131 @@
+import { type WatermarkSettings } from '../settings/output-settings.ts';
+
+/** Emitted samples of one key. */
+interface PassedSamples {
+  /** Their epoch, or 0 for non-HA samples. */
+  readonly epoch: number;
+  /** The newest of them, Unix ms. */
+  readonly timestampMs: number;
+}
+
+/** Pending output of a key that holds the watermark back. */
+export type WatermarkHold =
+  /** A catch-up is running. Its output starts where the epochs before this one ended. */
+  | { readonly kind: 'reading'; readonly key: string; readonly epoch: number }
+  /** Stale markers are pending, none earlier than `fromMs`. */
+  | { readonly kind: 'ending'; readonly key: string; readonly fromMs: number };
+
+/** The minimum log time between two watermarks. */
+const INTERVAL_MS = 1000;
+/** A pause of the whole partition counts for at most this much silence of its keys. */
+const LONGEST_PAUSE_MS = 10_000;
+/** A lagging key holds the watermark back by at most this much. */
+const MAX_LAG_MS = 600_000;
+
+/** The progress of a key that the watermark waits for. */
+interface Frontier {
+  /** Its newest sample, capped at the log time of emission, or `-Infinity` if unknown. */
+  newestMs: number;
+  epoch: number;
+  /** The newest sample of earlier epochs. */
+  previousEpochMs: number;
+  /** The partition's active time when the key last emitted. */
+  passedAtMs: number;
+}
+
+/**
+ * Tracks the time up to which a partition has emitted all in-order samples (SPEC.md, "Watermarks"). The value depends
+ * on the progress of catch-ups as well as on the log, but its guarantee holds regardless.
+ */
+export class Watermark {
+  readonly #settings: WatermarkSettings;
+  readonly #frontiers = new Map<string, Frontier>();
+  #currentMs: number;
+  #nowMs = -Infinity;
+  #activeMs = 0;
+  #lookedAtMs = -Infinity;
+
+  /** @param currentMs the last watermark written, Unix ms, or `-Infinity` */
+  constructor(settings: WatermarkSettings, currentMs: number) {
+    this.#settings = settings;
+    this.#currentMs = currentMs;
+  }
+
+  /** The latest watermark, Unix ms, or `-Infinity`. */
+  get currentMs(): number {
+    return this.#currentMs;
+  }
+
+  /** The number of keys that the watermark waits for. */
+  get size(): number {
+    return this.#frontiers.size;
+  }
+
+  /** Starts waiting for a key whose progress is unknown. */
+  expect(key: string, epoch: number): void {
+    if (!this.#frontiers.has(key)) this.#open(key, epoch);
+  }
+
+  /** Notes in-order samples that were emitted at log time `nowMs`. */
+  passed(key: string, { epoch, timestampMs }: PassedSamples, nowMs: number): void {
+    const frontier = this.#frontiers.get(key) ?? this.#open(key, epoch);
+    if (epoch > frontier.epoch) {
+      frontier.epoch = epoch;
+      frontier.previousEpochMs = frontier.newestMs;
+    }
+    frontier.newestMs = Math.max(frontier.newestMs, Math.min(timestampMs, nowMs));
+    frontier.passedAtMs = this.#activeMs;
+  }
+
+  /** Moves to the next record's log time. Returns the watermark to write before that record, if it has advanced. */
+  advance(nowMs: number, holds: () => Iterable<WatermarkHold>): number | undefined {
+    if (nowMs > this.#nowMs) {
+      this.#activeMs += this.#nowMs === -Infinity ? 0 : Math.min(nowMs - this.#nowMs, LONGEST_PAUSE_MS);
+      this.#nowMs = nowMs;
+    }
+    if (this.#nowMs < this.#lookedAtMs + INTERVAL_MS || this.#frontiers.size === 0) return undefined;
+    this.#lookedAtMs = this.#nowMs;
+    const reachedMs = this.#reached([...holds()]);
+    if (reachedMs <= this.#currentMs) return undefined;
+    this.#currentMs = reachedMs;
+    return reachedMs;
+  }
+
+  #open(key: string, epoch: number): Frontier {
+    const frontier = { newestMs: -Infinity, epoch, previousEpochMs: -Infinity, passedAtMs: this.#activeMs };
+    this.#frontiers.set(key, frontier);
+    return frontier;
+  }
+
+  /** Returns the time up to which all keys are complete. */
+  #reached(holds: readonly WatermarkHold[]): number {
+    const { delayMs, timeoutMs } = this.#settings;
+    const reading = new Set(holds.flatMap(({ kind, key }) => (kind === 'reading' ? [key] : [])));
+    let newestMs = this.#nowMs;
+    for (const [key, frontier] of this.#frontiers) {
+      if (reading.has(key)) continue;
+      if (this.#activeMs - frontier.passedAtMs >= timeoutMs) this.#frontiers.delete(key);
+      else newestMs = Math.min(newestMs, this.#nearest(frontier.newestMs));
+    }
+    if (this.#frontiers.size === 0) return -Infinity;
+    return Math.min(newestMs - delayMs, ...holds.map((hold) => this.#heldAt(hold)));
+  }
+
+  /** Returns the latest watermark that a hold allows. Pending markers of a timed-out key do not count. */
+  #heldAt(hold: WatermarkHold): number {
+    if (hold.kind === 'reading') return this.#previousEpochMs(hold.key, hold.epoch) - this.#settings.delayMs;
+    return this.#frontiers.has(hold.key) ? hold.fromMs - 1 : Infinity;
+  }
+
+  /** Limits how far a lagging key holds the watermark back. */
+  #nearest(newestMs: number): number {
+    return newestMs === -Infinity ? newestMs : Math.max(newestMs, this.#nowMs - MAX_LAG_MS);
+  }
+
+  /** Returns the newest sample of the epochs before the given one. */
+  #previousEpochMs(key: string, epoch: number): number {
+    const frontier = this.#frontiers.get(key);
+    if (frontier === undefined) return -Infinity;
+    return frontier.epoch >= epoch ? frontier.previousEpochMs : frontier.newestMs;
+  }
+}

@@ -1,0 +1,85 @@
+import { type Lease } from '@tandem/leases';
+import { type Claim, LogError, type LostRange } from '@tandem/log';
+import { type ClaimContext, type ClaimStatus, ClaimWorker, type WorkerContext } from '../claim/claim-worker.ts';
+import { type TakeOverOptions } from '../claim/restore-elections.ts';
+import { type Transaction } from '../core/transaction.ts';
+import { type ExternalStreams } from './external-streams.ts';
+import { PartitionProcessor } from './partition-processor.ts';
+import { type PartitionState, type ProcessorOptions } from './partition-state.ts';
+import { takeOver } from './take-over.ts';
+
+export interface PartitionStatus extends ClaimStatus {
+  /** The number of clusters that are catching up. */
+  readonly catchingUp: number;
+}
+
+/** Owns one partition of `samples`. */
+export class PartitionWorker<External extends ExternalStreams> extends ClaimWorker<PartitionState> {
+  readonly external: External;
+  #processor: PartitionProcessor | undefined;
+
+  constructor(context: WorkerContext, claim: Claim, external: External) {
+    super(context, claim, 'samples');
+    this.external = external;
+  }
+
+  override get status(): PartitionStatus {
+    return { ...super.status, catchingUp: this.#processor?.catchUps.catchingUp ?? 0 };
+  }
+
+  lost({ cluster, owner }: Lease): void {
+    const { partition } = this.claim;
+    this.context.logger.warn({ partition, cluster, owner }, 'lease lost, releasing the partition');
+    this.runner.fail(new LogError('fenced', `cannot keep partition ${partition}: a lease went to "${owner}"`));
+  }
+
+  protected async takeOver(options: TakeOverOptions): Promise<PartitionState> {
+    const { clock, logger, metrics } = this.context;
+    const { partition, position } = this.claim;
+    const beganMs = clock.now();
+    const state = await takeOver(options, this.external);
+    const tookMs = clock.now() - beganMs;
+    metrics.takeOver.observe(tookMs / 1000);
+    const seconds = Math.round(tookMs) / 1000;
+    const clusters = state.names.size;
+    logger.info({ partition, position, clusters, series: state.index.size, seconds }, 'partition taken over');
+    return state;
+  }
+
+  protected process(state: PartitionState, context: WorkerContext & Omit<ClaimContext, 'onReject'>): Promise<void> {
+    const { logger, partition } = context;
+    const options: ProcessorOptions = {
+      ...context,
+      state,
+      unwritten: () => this.runner.unwritten,
+      onReject: ({ offset }, reason, detail) => logger.warn({ partition, offset, reason, detail }, 'record rejected'),
+    };
+    this.#processor = new PartitionProcessor(options, this.external);
+    return this.runner.run(this.#processor);
+  }
+
+  protected override beforeCommit(transaction: Transaction): void {
+    this.#processor?.settle(transaction);
+  }
+
+  protected override committed(transaction: Transaction, durationMs: number): void {
+    const { metrics } = this.context;
+    // Counting comes first, so that the callbacks can remove all metric series of a cluster that became vacant.
+    this.observer.counted(transaction.tally.rows);
+    super.committed(transaction, durationMs);
+    // The transaction may have applied settings that were still in flight at the last offer.
+    this.offerSettings();
+    metrics.lagRecords.set(this.metricLabels, Math.max(0, transaction.end - transaction.next));
+    metrics.lagSeconds.set(this.metricLabels, this.lagSeconds(transaction));
+  }
+
+  protected reportRetentionLoss({ topic, partition, from, to }: LostRange): void {
+    this.context.metrics.lostToRetention.inc(to - from);
+    this.context.logger.error({ topic, partition, from, to }, 'retention removed records before they were read');
+  }
+
+  protected removeMetrics(): void {
+    const { lagRecords, lagSeconds, watermark } = this.context.metrics;
+    for (const gauge of [lagRecords, lagSeconds, watermark]) gauge.remove(this.metricLabels);
+  }
+}

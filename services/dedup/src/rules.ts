@@ -1,0 +1,17 @@
+// The pure rules that other packages import as `@tandem/dedup/election`, without loading the service.
+export { isElectable } from './election/cluster-state.ts';
+export { type Election, type OperatorCommand } from './election/decide.ts';
+export { ElectionTable, type JudgedRecord } from './election/election-table.ts';
+export { EVALUATION_INTERVAL_MS, NO_HEALTH } from './election/replica-health.ts';
+export { scoresOf, type ReplicaScore } from './election/score.ts';
+export {
+  type ElectionSettings,
+  type ElectionOverride,
+  settingsResolver,
+  checkElectionSettings,
+  DEFAULT_ELECTION_SETTINGS,
+  DEFAULT_LEARNED_TIMEOUT,
+} from './election/settings.ts';
+export { SeamTable, type SeamSample } from './failover/seam-table.ts';
+export { UNPAIRED_SILENT_MS, unpairedVerdict, type UnpairedVerdict } from './senders/unpaired-senders.ts';
+export { settingsOutcome } from './settings/precedence.ts';

@@ -1,0 +1,27 @@
+/** The fields that decide which of two sets of settings wins. */
+export interface SettingsVersion {
+  /** The time the configuration was read, Unix ms. For settings in the log it is capped at the append time. */
+  readonly readAtMs: number;
+  /** Equal settings have equal hashes. */
+  readonly hash: string;
+}
+
+/** The `commands` topic stores these outcomes verbatim. */
+export type SettingsOutcome =
+  | 'applied'
+  /** The settings are already active but were read again, so they now outrank anything read in between. */
+  | 'renewed'
+  /** The settings are already active. */
+  | 'unchanged'
+  /** The active settings were read later. They stay, however often an outdated instance comes back. */
+  | 'older';
+
+/** Decides whether offered settings replace the active ones (SPEC.md, "Settings"). The hash breaks ties. */
+export function settingsOutcome(activeSettings: SettingsVersion, offered: SettingsVersion): SettingsOutcome {
+  if (offered.hash === activeSettings.hash) return offered.readAtMs > activeSettings.readAtMs ? 'renewed' : 'unchanged';
+  const later =
+    offered.readAtMs === activeSettings.readAtMs
+      ? offered.hash > activeSettings.hash
+      : offered.readAtMs > activeSettings.readAtMs;
+  return later ? 'applied' : 'older';
+}

@@ -1,0 +1,71 @@
+import { type SpreadCluster } from '@tandem/records';
+import { topicName } from '@tandem/log';
+import { type ElectionOverride, type ElectionSettings } from '../election/settings.ts';
+import { type FillChoices, type OutOfOrderSettings, type WatermarkSettings } from './output-settings.ts';
+
+/** Full names of the topics dedup reads and writes. */
+export interface DedupTopics {
+  readonly samples: string;
+  readonly deduped: string;
+  readonly elections: string;
+  readonly clusters: string;
+  readonly heartbeats: string;
+  readonly commands: string;
+  readonly ledger: string;
+  readonly tallies: string;
+  readonly rejects: string;
+}
+
+export function dedupTopics(prefix: string): DedupTopics {
+  return {
+    samples: topicName(prefix, 'samples'),
+    deduped: topicName(prefix, 'deduped'),
+    elections: topicName(prefix, 'elections'),
+    clusters: topicName(prefix, 'clusters'),
+    heartbeats: topicName(prefix, 'heartbeats'),
+    commands: topicName(prefix, 'commands'),
+    ledger: topicName(prefix, 'ledger'),
+    tallies: topicName(prefix, 'tallies'),
+    rejects: topicName(prefix, 'rejects'),
+  };
+}
+
+/**
+ * The settings that affect the output. They travel through the log and apply from their offset on (SPEC.md,
+ * "Settings"). A new field must also be added to `settings-document.ts`.
+ */
+export interface DecisionSettings extends FillChoices {
+  readonly elections: ElectionSettings;
+  readonly overrides?: readonly ElectionOverride[];
+  readonly outOfOrder: OutOfOrderSettings;
+  /** The label removed from every HA series, unless its record names another. */
+  readonly replicaLabel: string;
+  /** The time re-read before the previous replica's last record, and also the time a seam stays open. */
+  readonly seamWindowMs: number;
+}
+
+/** The settings that are local to an instance and do not affect the output. */
+export interface WorkSettings {
+  /** Consumer group on `samples`. */
+  readonly group: string;
+  /** Clusters whose series are spread over partitions: they are elected from heartbeats. Default: none. */
+  readonly spread?: readonly SpreadCluster[];
+  /** The log time before the last record of `deduped` that is read at a takeover. */
+  readonly replayWindowMs: number;
+  readonly watermark: WatermarkSettings;
+  /** Input is committed after this time or after `commitBytes`, whichever comes first. */
+  readonly commitIntervalMs: number;
+  readonly commitBytes: number;
+  /** The size limit of a decompressed body. */
+  readonly maxDecodedBytes: number;
+  /** Largest value of a record of `deduped` or `rejects`, bytes; a larger body is split by series. */
+  readonly maxRecordBytes: number;
+  readonly leaseTtlMs: number;
+}
+
+export interface DedupSettings extends DecisionSettings, WorkSettings {}
+
+/** Returns the name of the consumer group on `heartbeats`. */
+export function electorGroup({ group }: Pick<WorkSettings, 'group'>): string {
+  return `${group}-elect`;
+}
