@@ -14,6 +14,8 @@ import { ReadingStopped, TOO_DEEP } from './decoding.ts';
 import { type MapEntry, type Position, type Problem, type YamlNode } from './node.ts';
 
 const LONG_TAG = 'tag:yaml.org,2002:';
+/** Aliases of aliases grow exponentially. This bounds every walk over the tree, including merge keys and copies. */
+const MAX_ALIASED_NODES = 4_000_000;
 
 /** The first document (`undefined` if there is none), or the syntax error. */
 export type DocumentOutcome =
@@ -57,6 +59,7 @@ class DocumentReader {
   readonly #lines: LineCounter;
   readonly #converted = new Map<unknown, YamlNode>();
   readonly #open = new Set<unknown>();
+  #aliasedNodes = 0;
 
   constructor(document: Document.Parsed, lines: LineCounter) {
     this.#document = document;
@@ -119,7 +122,10 @@ class DocumentReader {
     const target = alias.resolve(this.#document);
     if (target === undefined) throw new ReadingStopped(at, `unknown anchor '${alias.source}' referenced`);
     if (this.#open.has(target)) throw new ReadingStopped(at, `anchor '${alias.source}' value contains itself`);
-    return { kind: 'alias', target: this.#node(target, at), at };
+    const converted = this.#node(target, at);
+    this.#aliasedNodes += expandedSize(converted);
+    if (this.#aliasedNodes > MAX_ALIASED_NODES) throw new ReadingStopped(at, 'document contains excessive aliasing');
+    return { kind: 'alias', target: converted, at };
   }
 
   #positionOf(node: { readonly range?: readonly number[] | null | undefined }, near: Position): Position {
@@ -131,6 +137,13 @@ class DocumentReader {
     const { line, col } = this.#lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
   }
+}
+
+function expandedSize(node: YamlNode): number {
+  if (node.kind === 'scalar') return 1;
+  if (node.kind === 'alias') return expandedSize(node.target);
+  if (node.kind === 'list') return node.items.reduce((sum, item) => sum + expandedSize(item), 1);
+  return node.entries.reduce((sum, { key, value }) => sum + expandedSize(key) + expandedSize(value), 1);
 }
 
 function shortTag(tag: string | undefined): string | undefined {

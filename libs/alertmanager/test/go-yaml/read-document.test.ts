@@ -33,4 +33,11 @@ describe('readDocument', () => {
       problem: { line, column, message: expect.stringContaining(message) },
     });
   });
+
+  it('rejects merge keys that multiply to millions of nodes', () => {
+    const levels = Array.from({ length: 12 }, (_, n) => `- &a${n + 1} { <<: [${`*a${n}, `.repeat(10)}] }`);
+    const { ok, ...rest } = readDocument(['- &a0 {}', ...levels].join('\n'));
+    expect(ok).toBe(false);
+    expect(rest).toMatchObject({ problem: { line: 8, message: 'yaml: document contains excessive aliasing' } });
+  });
 });
