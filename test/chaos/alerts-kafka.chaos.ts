@@ -60,16 +60,16 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
   test('an alert that is posted to one of them, or to all, is told; and so is its end', async () => {
     await postAlert(fleet.of('b'), 'PostedToOne');
     await Promise.all(fleet.instances.map((instance) => postAlert(instance, 'PostedToAll')));
-    await Promise.all([webhook.untilTold('PostedToOne', 1), webhook.untilTold('PostedToAll', 1)]);
+    await Promise.all([webhook.waitForDeliveries('PostedToOne', 1), webhook.waitForDeliveries('PostedToAll', 1)]);
     await postAlert(fleet.of('c'), 'PostedToOne', 'resolved');
-    await webhook.untilTold('PostedToOne', 2);
+    await webhook.waitForDeliveries('PostedToOne', 2);
     expect(statuses('PostedToOne')).toEqual(['firing', 'resolved']);
   });
 
   test('the one whose turn it is is killed before it sends: the next one tells', async () => {
     await postAlert(fleet.of('b'), 'KilledBefore');
     await fleet.of('a').process.kill();
-    const [first] = await webhook.untilTold('KilledBefore', 1);
+    const [first] = await webhook.waitForDeliveries('KilledBefore', 1);
     expect(first?.sender).not.toBe('a');
   });
 
@@ -78,9 +78,9 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     const thinking = new Promise<number>((resolve) => (release = () => resolve(200)));
     behave('KilledDuring', ({ sender }) => (sender === 'a' ? thinking : 200));
     await postAlert(fleet.of('b'), 'KilledDuring');
-    const [first] = await webhook.untilTold('KilledDuring', 1);
+    const [first] = await webhook.waitForDeliveries('KilledDuring', 1);
     await fleet.of(first?.sender ?? '').process.kill();
-    const [, second] = await webhook.untilTold('KilledDuring', 2, TAKEN_OVER_MS);
+    const [, second] = await webhook.waitForDeliveries('KilledDuring', 2, TAKEN_OVER_MS);
     release();
     expect(first?.sender).toBe('a');
     expect(second?.sender).not.toBe('a');
@@ -88,7 +88,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
 
   test('the one that has sent is killed at once: nobody else does before its deadline', async () => {
     await postAlert(fleet.of('b'), 'KilledAfter');
-    const [first] = await webhook.untilTold('KilledAfter', 1);
+    const [first] = await webhook.waitForDeliveries('KilledAfter', 1);
     await fleet.of(first?.sender ?? '').process.kill();
     await delay(2 * STEP_MS);
     expect(webhook.about('KilledAfter')).toHaveLength(1);
@@ -97,7 +97,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
   test('a webhook that takes longer than the steps of the others is told by one alone', async () => {
     behave('Slow', () => delay(3 * STEP_MS).then(() => 200));
     await postAlert(fleet.of('a'), 'Slow');
-    await webhook.untilTold('Slow', 1);
+    await webhook.waitForDeliveries('Slow', 1);
     await until(() => answered(webhook.about('Slow'), 200).length > 0, { what: 'its answer' });
     expect(webhook.about('Slow')).toHaveLength(1);
   });
@@ -113,7 +113,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
 
   test('all are killed and come back: nothing that was told is told again, and the end of it is', async () => {
     await postAlert(fleet.of('a'), 'Restarted');
-    await webhook.untilTold('Restarted', 1);
+    await webhook.waitForDeliveries('Restarted', 1);
     await delay(STEP_MS);
     await fleet.killAll();
     await fleet.startAll();
@@ -127,18 +127,18 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     // Once more where the one that had sent it died before it could say so.
     expect(webhook.about('KilledAfter').length).toBeLessThanOrEqual(2);
     await postAlert(fleet.of('b'), 'Restarted', 'resolved');
-    const [, end] = await webhook.untilTold('Restarted', 2);
+    const [, end] = await webhook.waitForDeliveries('Restarted', 2);
     expect(end?.status).toBe('resolved');
   });
 
   test('the broker is killed: alerts are taken and told, by each at most once; when it is back, what comes is told once', async () => {
     await kafka.kill();
     await postAlert(fleet.of('a'), 'WithoutBroker');
-    await webhook.untilTold('WithoutBroker', 1, 90_000);
+    await webhook.waitForDeliveries('WithoutBroker', 1, 90_000);
     await kafka.restart();
     await fleet.startAll();
     await postAlert(fleet.of('b'), 'WithBroker');
-    await webhook.untilTold('WithBroker', 1, 90_000);
+    await webhook.waitForDeliveries('WithBroker', 1, 90_000);
     await quiet();
     const senders = webhook.about('WithoutBroker').map(({ sender }) => sender);
     expect(senders).toEqual([...new Set(senders)]);

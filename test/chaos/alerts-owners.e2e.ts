@@ -42,7 +42,7 @@ describeWith('three instances that divide the groups', () => {
   const postAll = (round: string): Promise<unknown> =>
     Promise.all(namesOf(round).map((name) => postAlert(fleet.of('b'), name)));
   const untilAllTold = (round: string): Promise<unknown> =>
-    Promise.all(namesOf(round).map((name) => webhook.untilTold(name, 1)));
+    Promise.all(namesOf(round).map((name) => webhook.waitForDeliveries(name, 1)));
 
   test('each group is told of by its owner, and every instance owns some', async () => {
     await postAll('Divided');

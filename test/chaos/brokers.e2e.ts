@@ -41,7 +41,7 @@ describeWith('a cluster of three brokers', () => {
           offsets.push(...records.map(({ offset }) => offset));
         expect(offsets).toEqual([50, 51, 52]);
         expect(await bounds).toEqual({ start: 0, end: 60 });
-        await cluster.untilWhole();
+        await cluster.untilInSync();
       } finally {
         await Promise.all([writer.close(), reader.close()]);
       }

@@ -12,17 +12,17 @@ export {
 export { AlertTable } from './alerts/alert-table.ts';
 export {
   type Alert,
-  type DroppedBeside,
+  type ConditionalLabelDrop,
   type IntakeSettings,
   isResolved,
   type PostedAlert,
-  receiveAgain,
-  takeAlert,
+  mergeOrReplace,
+  acceptAlert,
 } from './alerts/alert.ts';
 export { Inhibitor } from './alerts/inhibitor.ts';
 export { type GroupOpening, GroupOpenings, isSameOpening } from './groups/group-openings.ts';
-export { type FlushedAlert, type Group, type GroupPlace, GroupTable, sortAlerts } from './groups/group-table.ts';
-export { flushTimeoutMs, type GroupBeat, tickAfter, tickBefore } from './groups/group-ticks.ts';
+export { type FlushedAlert, type Group, type GroupRef, GroupTable, sortAlerts } from './groups/group-table.ts';
+export { flushTimeoutMs, type GroupSchedule, tickAfter, tickBefore } from './groups/group-ticks.ts';
 export { alertHash } from './labels/alert-hash.ts';
 export {
   compareLabelSets,
@@ -53,7 +53,7 @@ export {
   type NotificationRecord,
   type NotificationTarget,
   type ReceiverData,
-  standingOf,
+  claimStatusOf,
   type TargetState,
 } from './notifications/notification-log.ts';
 export { suppress, type Suppression, type Suppressors } from './notifications/suppress.ts';
@@ -66,9 +66,9 @@ export {
   setSilence,
   type Silence,
   type SilenceChange,
-  silenceForgottenAtMs,
+  silenceRetainedUntilMs,
   silenceState,
   type SilenceState,
-  type WantedMatcher,
-  type WantedSilence,
+  type RequestedMatcher,
+  type RequestedSilence,
 } from './silences/silence.ts';

@@ -1,17 +1,21 @@
 export { partitionKey } from './assignment.ts';
-export { LaidOutLog, type LaidOutLogOptions, type PastView } from './repartition/repartitioned-log.ts';
-export { laidOutNames, LayoutMap } from './repartition/layout-map.ts';
 export {
-  LAID_OUT_TOPICS,
-  type LaidOutTopic,
+  RepartitionedLog,
+  type RepartitionedLogOptions,
+  type InheritanceFilter,
+} from './repartition/repartitioned-log.ts';
+export { repartitionedTopicsByName, LayoutMap } from './repartition/layout-map.ts';
+export {
+  REPARTITIONED_TOPICS,
+  type RepartitionedTopic,
   LAYOUT_PARTITION,
   layoutRecord,
   type LogLayout,
-  nameInLayout,
+  physicalTopicName,
   type PastLayout,
   readLayout,
-  type SpreadInLayout,
-  whyNotGrow,
+  type SpreadClusterLayout,
+  validateGrowth,
 } from './repartition/layout.ts';
 export { LogError, type LogErrorReason } from './log-error.ts';
 export {

@@ -119,6 +119,6 @@ const TENANT = /^[A-Za-z0-9!\-_.*'()]{1,150}$/;
 /** The same rule, for error messages. */
 export const TENANT_RULE = "letters, digits and !-_.*'() only, 150 at most";
 
-export function isTenant(name: string): boolean {
+export function isValidTenant(name: string): boolean {
   return TENANT.test(name) && name !== '.' && name !== '..';
 }

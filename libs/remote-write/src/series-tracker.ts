@@ -41,7 +41,7 @@ export interface ItemView {
 }
 
 /** Keeps either the samples at the given indexes or all the others. */
-export class PlaceTracker implements SeriesTracker {
+export class SampleIndexFilter implements SeriesTracker {
   readonly #keep: boolean;
   readonly #indexes: readonly number[];
   #seen = 0;

@@ -19,7 +19,7 @@ export { type Availability, availability, isMandatory, type Requirement } from '
 export { seenBy, smallFileSystem, withSmallFileSystem } from './launch/small-file-system.ts';
 export { TcpBalancer, type TcpBalancerOptions } from './launch/tcp-balancer.ts';
 export { tempDir, type TempDir } from './launch/temp-dir.ts';
-export { delay, PATIENCE_MS, settlesWithin, until, UntilError, type UntilOptions, untilPasses } from './until.ts';
+export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, UntilError, type UntilOptions, untilPasses } from './until.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { Random, testSeed } from './random.ts';
@@ -78,7 +78,7 @@ export {
   attemptsOf,
   postAlert,
   type ShownDecision,
-  shownDecisions,
+  fetchDecisions,
 } from './tandem/alerts-fleet.ts';
 export { type AlertsPeer, type AlertsPeerOptions, launchAlerts } from './tandem/launch-alerts.ts';
 export {
@@ -88,5 +88,5 @@ export {
   runTandem,
   type TandemOptions,
   type TandemPeer,
-  withoutOurs,
+  withoutTestVariables,
 } from './tandem/launch-tandem.ts';

@@ -1,5 +1,5 @@
 /** Only a failing test waits this long, so it can be generous to a busy machine. */
-export const PATIENCE_MS = 90_000;
+export const WAIT_TIMEOUT_MS = 90_000;
 
 export interface UntilOptions {
   /** Completes the message "gave up waiting for …", for example "the port to open". */
@@ -33,7 +33,7 @@ export function delay(ms: number): Promise<void> {
  * @throws {UntilError} on timeout
  */
 export async function until<T>(condition: () => T | Promise<T>, options: UntilOptions): Promise<Truthy<T>> {
-  const timeoutMs = options.timeoutMs ?? PATIENCE_MS;
+  const timeoutMs = options.timeoutMs ?? WAIT_TIMEOUT_MS;
   const deadline = performance.now() + timeoutMs;
   let cause: unknown;
   for (let pauseMs = 20; ; pauseMs = Math.min(pauseMs * 1.05, 200)) {

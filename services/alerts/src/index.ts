@@ -1,12 +1,12 @@
-export { isWanted, readFilter, type DecisionFilter } from './decisions/decision-filter.ts';
-export { decisionInWords, decisionJson } from './decisions/format-decision.ts';
+export { matchesDecision, parseDecisionFilter, type DecisionFilter } from './decisions/decision-filter.ts';
+export { summarizeDecision, decisionJson } from './decisions/format-decision.ts';
 export { DecisionLog } from './decisions/decision-log.ts';
 export { DecisionTopic, type FoundDecisions } from './decisions/decision-topic.ts';
 export { notificationRoutes } from './decisions/notification-routes.ts';
 export { type AlertsObserver } from './dispatch/observer.ts';
 export { NOTIFICATION_METRICS, NotificationMetrics } from './dispatch/notification-metrics.ts';
 export { type AlertsConfig } from './dispatch/routing.ts';
-export { snapshotImport, type SnapshotImport } from './import/snapshot-import.ts';
+export { prepareSnapshotImport, type SnapshotImport } from './import/snapshot-import.ts';
 export { type AlertsClock } from './time/clock.ts';
 export { DISPATCHER_METRICS, IMPORT_METRICS, INTAKE_METRICS, SILENCE_METRICS } from './metrics/alerts.ts';
 export { CLUSTER_METRICS, CONFIGURATION_METRICS, HTTP_METRICS } from './metrics/instance.ts';

@@ -11,7 +11,7 @@ export { type PartitionStatus } from './partition/partition-worker.ts';
 export { fillSettingsResolver, OutOfOrderRules } from './settings/output-settings.ts';
 export { type StoredSettings } from './settings/partition-settings.ts';
 export { readSettings } from './settings/settings-document.ts';
-export { readInForce, readOffer } from './settings/settings-records.ts';
+export { decodeActiveSettings, readOfferedSettings } from './settings/settings-records.ts';
 export {
   dedupTopics,
   electorGroup,

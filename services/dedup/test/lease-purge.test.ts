@@ -53,11 +53,11 @@ describe('leases that expired long ago', () => {
   test('are removed later where the store is away meanwhile', async () => {
     const { clock, store, purge, clusters } = purged(HOUR);
     await store.acquire(claim('t/c'), 1000);
-    store.server.away = true;
+    store.server.unavailable = true;
     clock.advance(2 * HOUR);
     await new Promise((resolve) => setImmediate(resolve));
     expect(clusters()).toEqual(['t/c']);
-    store.server.away = false;
+    store.server.unavailable = false;
     clock.advance(HOUR);
     await waitFor(() => clusters().length === 0, 'the lease to be removed');
     await purge.stop();

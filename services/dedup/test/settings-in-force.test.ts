@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import {
   rejectRecord,
   SETTINGS_KIND,
-  settingsInForceRecord,
+  activeSettingsRecord,
   settingsKey,
   settingsRecord,
   type SettingsInForce,
@@ -88,13 +88,13 @@ const isOfSettings = ({ headers }: LogRecord): boolean => headers['kind'] === SE
 
 /** A record of `clusters` that says what is in force. */
 function inForce(changes: SettingsInForce['changes']): Appended {
-  return { timestampMs: 0, key: settingsKey(), ...settingsInForceRecord.encode({ changes }) };
+  return { timestampMs: 0, key: settingsKey(), ...activeSettingsRecord.encode({ changes }) };
 }
 
 /** What is in force in partition 0, by the newest record of `clusters`. */
 function storedHashes(storage: SimulatedStorage): readonly string[] {
   const stored = storage.records(TOPICS.clusters).findLast(isOfSettings);
-  const decoded = settingsInForceRecord.decode(stored ?? { value: null, headers: {} });
+  const decoded = activeSettingsRecord.decode(stored ?? { value: null, headers: {} });
   return decoded.ok ? decoded.value.changes.map(({ hash }) => hash) : [decoded.problem];
 }
 
@@ -107,7 +107,7 @@ describe('settings in force', () => {
     expect(notes(storage)).toEqual([[hashOf(QUICK), 'first', 0]]);
     expect(settingsInSamples(storage)).toEqual([]);
     const stored = storage.records(TOPICS.clusters).find(({ headers }) => headers['kind'] === SETTINGS_KIND);
-    const decoded = settingsInForceRecord.decode(stored ?? { value: null, headers: {} });
+    const decoded = activeSettingsRecord.decode(stored ?? { value: null, headers: {} });
     expect(decoded).toMatchObject({ value: { changes: [{ fromOffset: 0, ...settingsDocument(QUICK) }] } });
   });
 
@@ -172,7 +172,7 @@ describe('settings in force', () => {
       [hashOf(QUICK), 'older', null],
     ]);
     const stored = storage.records(TOPICS.clusters).findLast(({ headers }) => headers['kind'] === SETTINGS_KIND);
-    expect(settingsInForceRecord.decode(stored ?? { value: null, headers: {} })).toMatchObject({
+    expect(activeSettingsRecord.decode(stored ?? { value: null, headers: {} })).toMatchObject({
       value: { changes: [{ hash: hashOf(QUICK) }, { hash: hashOf(SLOW), fromOffset: 2, readAtMs: T0 + 5000 }] },
     });
   });

@@ -1,5 +1,5 @@
 import { duration, filePath, section, size, type ConfigOf } from '@tandem/runtime/config';
-import { isTenant, TENANT_RULE } from '@tandem/records';
+import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { z } from 'zod';
 
 import { type LimitSettings, type TenantLimits } from './limits.ts';
@@ -15,7 +15,7 @@ const credential = z
       .describe('File with one bearer token per line. It is reloaded when it changes.'),
     tenant: z
       .string()
-      .refine(isTenant, `expected ${TENANT_RULE}`)
+      .refine(isValidTenant, `expected ${TENANT_RULE}`)
       .optional()
       .describe('Tenant of this credential. Requests whose header names another tenant get 403.'),
     any_tenant: z

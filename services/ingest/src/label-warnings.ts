@@ -1,4 +1,4 @@
-import { type Identity, type IdentityLabels, inflate, scan, type Summary } from '@tandem/remote-write';
+import { type Identity, type HaLabels, inflate, scan, type Summary } from '@tandem/remote-write';
 import { type Logger } from '@tandem/runtime/telemetry';
 import { type IngestMetrics } from './metrics.ts';
 import { type HaPair, senderId, senderRecord, tenantKey } from '@tandem/records';
@@ -20,7 +20,7 @@ export function missingLabel(identity: Identity): MissingLabel | undefined {
 export function reportMissingLabel(
   identity: Identity,
   tenant: string,
-  labels: IdentityLabels,
+  labels: HaLabels,
   metrics: IngestMetrics,
   throttledLogger: Logger,
 ): void {
@@ -100,7 +100,7 @@ export class DefaultLabelCheck {
   /** Rescans a request with the default labels if a check is due. */
   check(request: IncomingRequest, summary: Summary): void {
     const { tenant, receivedAtMs } = request;
-    const { general, clusterLabel, replicaLabel } = request.labels;
+    const { defaults: general, clusterLabel, replicaLabel } = request.labels;
     if (general === undefined || !hasNoHaLabels(summary) || !this.#isDue(tenant, receivedAtMs)) return;
     const pair = pairBy(general, request, this.#maxDecodedBytes);
     if (pair === undefined) return;
@@ -122,11 +122,7 @@ function hasNoHaLabels({ series, identity: { kind, cluster, replica } }: Summary
 }
 
 /** Returns the request's pair according to other labels, if it has exactly one. */
-function pairBy(
-  labels: IdentityLabels,
-  { protocol, body }: IncomingRequest,
-  maxDecodedBytes: number,
-): HaPair | undefined {
+function pairBy(labels: HaLabels, { protocol, body }: IncomingRequest, maxDecodedBytes: number): HaPair | undefined {
   const inflated = inflate(body, maxDecodedBytes, (data) => scan(protocol, data, labels));
   if (!inflated.ok || !inflated.value.ok) return undefined;
   const { kind, cluster, replica } = inflated.value.summary.identity;

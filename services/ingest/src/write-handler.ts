@@ -1,4 +1,4 @@
-import { isTenant, TENANT_RULE } from '@tandem/records';
+import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { checkEncoding, protocolOf, WRITTEN_HEADERS, type Protocol, type Summary } from '@tandem/remote-write';
 import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
@@ -218,6 +218,6 @@ function tenantOf(
   defaultTenant: string,
 ): { readonly ok: true; readonly tenant: string } | Refusal {
   if (header === undefined || header === '') return { ok: true, tenant: defaultTenant };
-  if (isTenant(header)) return { ok: true, tenant: header };
+  if (isValidTenant(header)) return { ok: true, tenant: header };
   return refuse(400, 'invalid-tenant', `the tenant may have ${TENANT_RULE}`);
 }

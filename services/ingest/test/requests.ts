@@ -1,9 +1,9 @@
 import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
-import { compress, encode, type IdentityLabels, type Protocol, type SeriesInput } from '@tandem/remote-write';
+import { compress, encode, type HaLabels, type Protocol, type SeriesInput } from '@tandem/remote-write';
 import { BY_CLUSTER } from '../src/plan/partitioner.ts';
 import { type Plan, type PlanSettings } from '../src/plan/records.ts';
 
-export const LABELS: IdentityLabels = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
+export const LABELS: HaLabels = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 
 /** A sender without query parameters. */
 export const SENDER = { tenant: 't', labels: LABELS, named: {} };

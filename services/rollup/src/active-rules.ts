@@ -11,7 +11,7 @@ export interface RollupRules {
  * An instance's active rules. When a reload changes a group, the old version keeps running alongside the new one until
  * every merge partition has recorded the new one (see "Reloading rules" in SPEC.md).
  */
-export class RulesInForce {
+export class ActiveRules {
   #rules: RollupRules;
   #replaced: readonly PlannedGroup[] = [];
   #groups: readonly PlannedGroup[];

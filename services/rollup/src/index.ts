@@ -2,4 +2,4 @@ export { createFederation, type Federation, type FederationOptions } from './fed
 export { type FederationSettings, type RollupSettings } from './settings.ts';
 export { ROLLUP_METRICS } from './metrics.ts';
 export { createRollup, type RollupOptions, type RollupService } from './rollup.ts';
-export { RulesInForce, type RollupRules } from './active-rules.ts';
+export { ActiveRules, type RollupRules } from './active-rules.ts';

@@ -4,7 +4,7 @@ import { type Instruments, type Logger, type Metrics } from '@tandem/runtime/tel
 import { type MergeObserver, MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { readCommonProgress } from './records/rollups.ts';
-import { type RulesInForce } from './active-rules.ts';
+import { type ActiveRules } from './active-rules.ts';
 import { type RollupSettings } from './settings.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
 import { type PlannedGroup } from './engine/plan/plan-groups.ts';
@@ -15,7 +15,7 @@ export interface RollupOptions {
   readonly groupPrefix: string;
   readonly settings: RollupSettings;
   /** The rules, which may be reloaded while the service runs. */
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRules;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Wall clock, Unix ms. */
@@ -68,7 +68,7 @@ export function createRollup(options: RollupOptions): RollupService {
   return {
     name: 'rollup',
     async start() {
-      const stopRetiring = every(settings.lookAroundMs, () => void retireReplaced(options, stopping.signal));
+      const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
       for (const stage of stagesOf(options, rebuilding)) memberships.push(await join(stage));
     },
@@ -103,7 +103,7 @@ function stagesOf({ log, groupPrefix, settings, rules, now }: RollupOptions, reb
     const onRebuilt = (): void => {
       rebuilding.delete(claim);
     };
-    const onInterval = (step: () => void): (() => void) => every(settings.lookAroundMs, step);
+    const onInterval = (step: () => void): (() => void) => every(settings.tickMs, step);
     const observer = observeSource(telemetry);
     try {
       await new SourcePartition({ log, claim, settings, rules, observer, now, onInterval, onRebuilt }).run();

@@ -16,9 +16,9 @@ export interface RollupSettings {
   /** The idle time after which the wall clock advances the watermark of an unused partition. */
   readonly idleAfterMs: number;
   /** The same timeout for a partition that has had samples. It equals dedup's `watermark_patience`. */
-  readonly patienceMs: number;
+  readonly usedIdleAfterMs: number;
   /** The interval for checking idle partitions and committing offsets when there is no output. */
-  readonly lookAroundMs: number;
+  readonly tickMs: number;
   /** Limits on evaluations that are waiting for partials. */
   readonly pending: PendingLimits;
   /** The maximum decompressed body size. */

@@ -14,7 +14,7 @@ import {
   type RollupRules,
   type RollupService,
   type RollupSettings,
-  RulesInForce,
+  ActiveRules,
 } from '../src/index.ts';
 import { bodyRecord } from './body-record.ts';
 import { groupsOf } from './stream-aggregation/run-aggregation.ts';
@@ -29,9 +29,9 @@ const SETTINGS: RollupSettings = {
   dedupGroup: 'dedup',
   watermarkDelayMs: 30_000,
   idleAfterMs: Infinity,
-  lookAroundMs: 5,
-  pending: { waitMs: 60 * MINUTE, most: 60 },
-  patienceMs: Infinity,
+  tickMs: 5,
+  pending: { timeoutMs: 60 * MINUTE, maxPending: 60 },
+  usedIdleAfterMs: Infinity,
   maxDecodedBytes: 1 << 24,
 };
 
@@ -39,7 +39,7 @@ const SETTINGS: RollupSettings = {
 interface Instance {
   readonly service: RollupService;
   readonly log: MemoryLog;
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRules;
 }
 
 /** All recorded values by time and series, including duplicates. */
@@ -92,7 +92,7 @@ export class Pipeline {
 
   async startInstance(): Promise<void> {
     const log = new MemoryLog(this.storage);
-    const rules = new RulesInForce(this.#rules);
+    const rules = new ActiveRules(this.#rules);
     const service = createRollup({
       log: this.#stalling(log),
       groupPrefix: '',

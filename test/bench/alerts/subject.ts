@@ -8,7 +8,7 @@ import {
   launch,
   programVersion,
   tempDir,
-  withoutOurs,
+  withoutTestVariables,
   type LaunchedProcess,
 } from '@tandem/testing';
 import { pinned, type Command } from '../measure/pin.ts';
@@ -55,7 +55,7 @@ export async function startSubject(id: AlertsSubjectId, webhookUrl: string): Pro
   const running: LaunchedProcess = await launch({
     name: id,
     ...(await pinned('server', { command: program.command, args })),
-    env: { ...withoutOurs(), GOMAXPROCS: '1' },
+    env: { ...withoutTestVariables(), GOMAXPROCS: '1' },
     cwd: dir.path,
     ready: () => httpOk(`${url}/-/ready`),
   });

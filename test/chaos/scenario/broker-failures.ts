@@ -60,6 +60,6 @@ async function fail(
   run.note('all partitions flow');
   if (end === undefined) return;
   await end(node);
-  await cluster.untilWhole();
+  await cluster.untilInSync();
   run.note('it leads again');
 }

@@ -2,7 +2,7 @@ import {
   attemptsOf,
   delay,
   postAlert,
-  shownDecisions,
+  fetchDecisions,
   until,
   Webhook,
   type ShownDecision,
@@ -47,7 +47,7 @@ export async function runAlerts(
     const firstMs = (): number => webhook.about(id)[0]?.atMs ?? Date.now();
     webhook.behave(() => trouble.answer(Date.now() - firstMs()));
     await Promise.all(cluster.instances.map((instance) => postAlert(instance, id)));
-    await webhook.untilTold(id, 1);
+    await webhook.waitForDeliveries(id, 1);
     const taken = (): readonly WebhookDelivery[] => webhook.about(id).filter((one) => one.answered() === 200);
     await until(() => taken().length > 0, {
       what: `${id} to be told`,
@@ -83,7 +83,7 @@ async function settledDecisions(
   const endMs = Date.now() + SETTLED_MS;
   return until(
     async () => {
-      const decisions = await shownDecisions(instance, alertname);
+      const decisions = await fetchDecisions(instance, alertname);
       return (attemptsOf(decisions) === requests || Date.now() > endMs) && decisions;
     },
     { what: `decisions about ${alertname}`, timeoutMs: 2 * SETTLED_MS, intervalMs: 1000 },

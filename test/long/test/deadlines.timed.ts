@@ -126,7 +126,7 @@ describeWithKafka('on Kafka,', () => {
     });
     const notify = async (_: unknown, group: number): Promise<void> => {
       await postAlert(fleet.of('b'), `Killed${group}`);
-      await webhook.untilTold(`Killed${group}`, 1);
+      await webhook.waitForDeliveries(`Killed${group}`, 1);
     };
     await fleet.of('a').process.kill();
     const tookMs = await durationMs(() => Promise.all(Array.from({ length: 12 }, notify)));

@@ -1,4 +1,4 @@
-import { type Alert, isResolved, receiveAgain } from './alert.ts';
+import { type Alert, isResolved, mergeOrReplace } from './alert.ts';
 
 /** The result of applying one log record to the table. */
 export interface AppliedAlert {
@@ -8,7 +8,7 @@ export interface AppliedAlert {
    * Whether the record alone describes that state. If not, another record came in between, and the merged alert must
    * be appended because compaction keeps only the last record.
    */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /**
@@ -52,7 +52,7 @@ export class AlertTable {
   }
 
   /** Returns the state that has yet to be read back from the log, if any. */
-  ahead(fingerprint: string): Alert | undefined {
+  pending(fingerprint: string): Alert | undefined {
     return this.#pending.get(fingerprint);
   }
 
@@ -70,7 +70,7 @@ export class AlertTable {
         fingerprint,
         mergeReusingStrings(alert, { ...ahead, updatedAtMs: appendedAtMs }, appendedAtMs),
       );
-    return { alert: this.get(fingerprint) ?? alert, isWhole: isSameState(alert, record) };
+    return { alert: this.get(fingerprint) ?? alert, isComplete: isSameState(alert, record) };
   }
 
   /**
@@ -96,7 +96,7 @@ export class AlertTable {
 
 /** Merges a repeated alert and reuses its unchanged strings, since usually only the timestamps differ. */
 function mergeReusingStrings(known: Alert | undefined, alert: Alert, nowMs: number): Alert {
-  const received = receiveAgain(known, alert, nowMs);
+  const received = mergeOrReplace(known, alert, nowMs);
   if (known === undefined) return received;
   const { labels, annotations, generatorUrl } = known;
   return {

@@ -40,17 +40,17 @@ export interface IntakeSettings {
   /** Labels to drop, so that replicas that add their own name still post the same alert. */
   readonly dropLabels: ReadonlySet<string>;
   /** Labels to drop conditionally. The default is none. */
-  readonly dropBeside?: readonly DroppedBeside[];
+  readonly dropBeside?: readonly ConditionalLabelDrop[];
 }
 
 /** Drops `label` only from alerts that also have the label `beside`. */
-export interface DroppedBeside {
+export interface ConditionalLabelDrop {
   readonly label: string;
   readonly beside: string;
 }
 
 /** Fills in missing times, drops labels and validates a posted alert. Errors match Alertmanager's word for word. */
-export function takeAlert(posted: PostedAlert, nowMs: number, settings: IntakeSettings): Outcome<Alert> {
+export function acceptAlert(posted: PostedAlert, nowMs: number, settings: IntakeSettings): Outcome<Alert> {
   const alert: Alert = {
     labels: withoutDroppedLabels(posted.labels, settings),
     annotations: posted.annotations,
@@ -95,7 +95,7 @@ function invalidPair(pairs: LabelSet, mode: MatcherMode): string | undefined {
  *
  * @param nowMs the receive time in log time, which decides whether either alert is resolved
  */
-export function receiveAgain(old: Alert | undefined, received: Alert, nowMs: number): Alert {
+export function mergeOrReplace(old: Alert | undefined, received: Alert, nowMs: number): Alert {
   return old !== undefined && overlap(old, received) ? mergeAlerts(old, received, nowMs) : received;
 }
 

@@ -1,6 +1,6 @@
 import { list, optionalStruct, texts } from '../go-yaml/collections.ts';
 import { type Decoding } from '../go-yaml/decoding.ts';
-import { always, given, struct, type StructOf } from '../go-yaml/struct.ts';
+import { always, omitEmpty, struct, type StructOf } from '../go-yaml/struct.ts';
 import { addTrailingSlashes, inheritAll } from './inherit.ts';
 import { receiver, type ReceiverConfig } from './receivers/receiver.ts';
 import { eventRecorder, type EventRecorderConfig } from './schema/event-recorder.ts';
@@ -10,15 +10,15 @@ import { inhibitRule, type InhibitRuleConfig, route, type RouteConfig } from './
 import { tracing, type TracingConfig } from './schema/tracing.ts';
 
 const fields = {
-  global: given(optionalStruct(globalConfig)),
-  route: given(optionalStruct(route)),
-  inhibit_rules: given(list<InhibitRuleConfig>(inhibitRule)),
-  receivers: given(list<ReceiverConfig>(receiver)),
+  global: omitEmpty(optionalStruct(globalConfig)),
+  route: omitEmpty(optionalStruct(route)),
+  inhibit_rules: omitEmpty(list<InhibitRuleConfig>(inhibitRule)),
+  receivers: omitEmpty(list<ReceiverConfig>(receiver)),
   templates: always(texts),
-  mute_time_intervals: given(list<NamedIntervalsConfig>(muteIntervals)),
-  time_intervals: given(list<NamedIntervalsConfig>(namedIntervals)),
-  tracing: given(tracing),
-  event_recorder: given(eventRecorder),
+  mute_time_intervals: omitEmpty(list<NamedIntervalsConfig>(muteIntervals)),
+  time_intervals: omitEmpty(list<NamedIntervalsConfig>(namedIntervals)),
+  tracing: omitEmpty(tracing),
+  event_recorder: omitEmpty(eventRecorder),
 };
 
 type ConfigFile = StructOf<typeof fields>;

@@ -1,5 +1,5 @@
 import { anyValue, type AnyValue } from '../go-yaml/collections.ts';
-import { Decoding, FAILED, isNull, ReadingStopped } from '../go-yaml/decoding.ts';
+import { Decoding, FAILED, isNull, DecodingAborted } from '../go-yaml/decoding.ts';
 import { emitYaml } from '../go-yaml/emit.ts';
 import { type Problem, type YamlNode } from '../go-yaml/node.ts';
 import { readDocument } from '../go-yaml/read-document.ts';
@@ -35,7 +35,7 @@ export function readAlertmanagerConfig(text: string, options: ReadOptions = {}):
   try {
     return readRoot(document.root, decoding, options.resolvePath);
   } catch (stopped) {
-    if (!(stopped instanceof ReadingStopped)) throw stopped;
+    if (!(stopped instanceof DecodingAborted)) throw stopped;
     return invalid([...decoding.problems, { ...stopped.at, message: stopped.message }]);
   }
 }
@@ -50,7 +50,7 @@ export function readAnyValue(text: string): AnyValue | undefined {
     const value = decoding.read(anyValue, document.root, null);
     return value === FAILED || decoding.problems.length > 0 ? undefined : value;
   } catch (stopped) {
-    if (!(stopped instanceof ReadingStopped)) throw stopped;
+    if (!(stopped instanceof DecodingAborted)) throw stopped;
     return undefined;
   }
 }

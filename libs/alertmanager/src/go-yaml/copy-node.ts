@@ -1,11 +1,11 @@
-import { ReadingStopped } from './decoding.ts';
+import { DecodingAborted } from './decoding.ts';
 import { type Emitted, type EmittedEntry, type EmittedMap, emitText } from './emit.ts';
 import { isMergeKey, type MapNode, resolveAlias, type YamlNode } from './node.ts';
 
 /**
  * Copies a node so that it can be written again, with aliases and merge keys resolved.
  *
- * @throws {ReadingStopped} if a mapping has a duplicate key
+ * @throws {DecodingAborted} if a mapping has a duplicate key
  */
 export function copyNode(node: YamlNode): Emitted {
   const read = resolveAlias(node);
@@ -22,7 +22,7 @@ function copyMap({ entries }: MapNode): EmittedMap {
   for (const { key, value } of entries) {
     if (isMergeKey(key)) merged.push(...mergedEntries(value));
     else if (copied.has(textOf(key)))
-      throw new ReadingStopped(key.at, `key ${JSON.stringify(textOf(key))} already set in map`);
+      throw new DecodingAborted(key.at, `key ${JSON.stringify(textOf(key))} already set in map`);
     else copied.set(textOf(key), { key: copyNode(key), value: copyNode(value) });
   }
   for (const entry of merged) {

@@ -13,7 +13,7 @@ const MAX_DEPTH = 500;
 export const TOO_DEEP = `yaml: nested too deeply: the limit is ${MAX_DEPTH} levels of mappings and lists`;
 
 /** Aborts decoding when it is pointless or too expensive to continue. */
-export class ReadingStopped extends Error {
+export class DecodingAborted extends Error {
   readonly at: Position;
 
   constructor(at: Position, message: string) {
@@ -40,7 +40,7 @@ export class Decoding {
   /** Decodes a node. Null gives the type's zero value. `current` is the value that the field holds so far. */
   read<T>(type: Type<T>, node: YamlNode, current: T): T | Failed {
     this.#count(node.at);
-    if (this.#depth >= MAX_DEPTH) throw new ReadingStopped(node.at, TOO_DEEP);
+    if (this.#depth >= MAX_DEPTH) throw new DecodingAborted(node.at, TOO_DEEP);
     this.#depth++;
     const value = this.#decode(type, node, current);
     this.#depth--;
@@ -90,7 +90,7 @@ export class Decoding {
     if (this.#aliasDepth > 0) this.#aliased++;
     if (this.#aliased <= MIN_CHECKED_ALIASES || this.#read <= MIN_CHECKED_NODES) return;
     if (this.#aliased / this.#read > allowedAliasRatio(this.#read)) {
-      throw new ReadingStopped(at, 'yaml: document contains excessive aliasing');
+      throw new DecodingAborted(at, 'yaml: document contains excessive aliasing');
     }
   }
 }

@@ -10,7 +10,7 @@ import {
   Scalar,
   type YAMLMap,
 } from 'yaml';
-import { ReadingStopped, TOO_DEEP } from './decoding.ts';
+import { DecodingAborted, TOO_DEEP } from './decoding.ts';
 import { type MapEntry, type Position, type Problem, type YamlNode } from './node.ts';
 
 const LONG_TAG = 'tag:yaml.org,2002:';
@@ -78,7 +78,7 @@ class DocumentReader {
     try {
       return { ok: true, root: this.#node(this.#document.contents, { line: 1, column: 1 }) };
     } catch (stopped) {
-      if (!(stopped instanceof ReadingStopped)) throw stopped;
+      if (!(stopped instanceof DecodingAborted)) throw stopped;
       return { ok: false, problem: { ...stopped.at, message: `yaml: ${stopped.message}` } };
     }
   }
@@ -120,11 +120,11 @@ class DocumentReader {
   #alias(alias: Alias, near: Position): YamlNode {
     const at = this.#positionOf(alias, near);
     const target = alias.resolve(this.#document);
-    if (target === undefined) throw new ReadingStopped(at, `unknown anchor '${alias.source}' referenced`);
-    if (this.#open.has(target)) throw new ReadingStopped(at, `anchor '${alias.source}' value contains itself`);
+    if (target === undefined) throw new DecodingAborted(at, `unknown anchor '${alias.source}' referenced`);
+    if (this.#open.has(target)) throw new DecodingAborted(at, `anchor '${alias.source}' value contains itself`);
     const converted = this.#node(target, at);
     this.#aliasedNodes += expandedSize(converted);
-    if (this.#aliasedNodes > MAX_ALIASED_NODES) throw new ReadingStopped(at, 'document contains excessive aliasing');
+    if (this.#aliasedNodes > MAX_ALIASED_NODES) throw new DecodingAborted(at, 'document contains excessive aliasing');
     return { kind: 'alias', target: converted, at };
   }
 

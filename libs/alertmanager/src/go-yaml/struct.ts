@@ -17,7 +17,7 @@ export function always<T>(type: Type<T>): Field<T> {
 }
 
 /** Declares a field that is printed only if it is not zero. */
-export function given<T>(type: Type<T>): Field<T> {
+export function omitEmpty<T>(type: Type<T>): Field<T> {
   return { type, omitEmpty: true, flow: false };
 }
 

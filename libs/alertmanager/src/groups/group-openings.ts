@@ -1,7 +1,7 @@
-import { type GroupBeat } from './group-ticks.ts';
+import { type GroupSchedule } from './group-ticks.ts';
 
 /** Records when a group was opened. Times are Unix ms. */
-export interface GroupOpening extends Pick<GroupBeat, 'openedAtMs' | 'firstStartsAtMs'> {
+export interface GroupOpening extends Pick<GroupSchedule, 'openedAtMs' | 'firstStartsAtMs'> {
   /** The opening time of the previous group with the same ID, or 0 if unknown. */
   readonly followsMs: number;
 }
@@ -26,7 +26,7 @@ export class GroupOpenings {
   }
 
   /** Builds the record for a new group, linking it to the previous group with the same ID. */
-  following(id: string, { openedAtMs, firstStartsAtMs }: Omit<GroupOpening, 'followsMs'>): GroupOpening {
+  nextOpening(id: string, { openedAtMs, firstStartsAtMs }: Omit<GroupOpening, 'followsMs'>): GroupOpening {
     return { openedAtMs, firstStartsAtMs, followsMs: this.#ended.get(id) ?? 0 };
   }
 

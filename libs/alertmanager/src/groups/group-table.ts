@@ -2,7 +2,7 @@ import { compareText } from '@tandem/prometheus/series';
 import { type Alert, isResolved } from '../alerts/alert.ts';
 import { compareLabelSets, fingerprint as fingerprintOf } from '../labels/label-set.ts';
 import { type AlertGroup, groupOf, matchRoutes, type Route } from '../routing/route.ts';
-import { type GroupBeat } from './group-ticks.ts';
+import { type GroupSchedule } from './group-ticks.ts';
 
 /** The alerts of a route that share a notification. */
 export interface Group {
@@ -10,13 +10,13 @@ export interface Group {
   readonly id: string;
   readonly route: Route;
   readonly group: AlertGroup;
-  readonly beat: GroupBeat;
+  readonly schedule: GroupSchedule;
   /** The alerts by fingerprint. */
   readonly alerts: ReadonlyMap<string, Alert>;
 }
 
 /** Identifies a group, which need not be open. */
-export type GroupPlace = Pick<Group, 'id' | 'route' | 'group'>;
+export type GroupRef = Pick<Group, 'id' | 'route' | 'group'>;
 
 export interface FlushedAlert extends Alert {
   readonly fingerprint: string;
@@ -25,7 +25,7 @@ export interface FlushedAlert extends Alert {
 }
 
 interface OpenGroup extends Group {
-  beat: GroupBeat;
+  schedule: GroupSchedule;
   readonly alerts: Map<string, Alert>;
 }
 
@@ -58,7 +58,7 @@ export class GroupTable {
    * @param isAwaited whether a group is open and still has to send the alert's resolution
    * @returns the newly opened groups
    */
-  restore(alert: Alert, fingerprint: string, isAwaited: (group: GroupPlace) => boolean): readonly Group[] {
+  restore(alert: Alert, fingerprint: string, isAwaited: (group: GroupRef) => boolean): readonly Group[] {
     return this.#putByRoutes(alert, alert.updatedAtMs, fingerprint, isAwaited);
   }
 
@@ -77,7 +77,7 @@ export class GroupTable {
   /** Adopts the opening time from the log, so that all instances tick together. */
   openedAt(id: string, openedAtMs: number, firstStartsAtMs: number): void {
     const known = this.#groups.get(id);
-    if (known !== undefined) known.beat = { ...known.beat, openedAtMs, firstStartsAtMs };
+    if (known !== undefined) known.schedule = { ...known.schedule, openedAtMs, firstStartsAtMs };
   }
 
   /** Returns a group's alerts in notification order, or an empty list for an unknown group. */
@@ -137,7 +137,7 @@ export class GroupTable {
     alert: Alert,
     atMs: number,
     fingerprint: string,
-    shouldJoin: (group: GroupPlace, isOpen: boolean) => boolean,
+    shouldJoin: (group: GroupRef, isOpen: boolean) => boolean,
   ): readonly Group[] {
     const opened: Group[] = [];
     const candidates = this.#candidates(alert);
@@ -158,7 +158,7 @@ export class GroupTable {
     return opened;
   }
 
-  #candidates({ labels }: Alert): readonly GroupPlace[] {
+  #candidates({ labels }: Alert): readonly GroupRef[] {
     return matchRoutes(this.#root, labels).map((route) => {
       const group = groupOf(route, labels);
       return { id: `${route.id}:${group.fingerprint}`, route, group };
@@ -166,10 +166,10 @@ export class GroupTable {
   }
 }
 
-function openGroup(group: Omit<Group, 'beat' | 'alerts'>, first: Alert, atMs: number): OpenGroup {
+function openGroup(group: Omit<Group, 'schedule' | 'alerts'>, first: Alert, atMs: number): OpenGroup {
   const { groupWaitMs, groupIntervalMs } = group.route.options;
-  const beat = { openedAtMs: atMs, firstStartsAtMs: first.startsAtMs, groupWaitMs, groupIntervalMs };
-  return { ...group, beat, alerts: new Map() };
+  const schedule = { openedAtMs: atMs, firstStartsAtMs: first.startsAtMs, groupWaitMs, groupIntervalMs };
+  return { ...group, schedule, alerts: new Map() };
 }
 
 const PRIMARY_SORT_LABELS = ['job', 'instance'] as const;

@@ -1,5 +1,5 @@
 /** Determines when a group ticks. Times are log time in Unix ms. */
-export interface GroupBeat {
+export interface GroupSchedule {
   /** The arrival time of the group's first alert. */
   readonly openedAtMs: number;
   /** The start time of that alert. */
@@ -9,22 +9,22 @@ export interface GroupBeat {
 }
 
 /** The first tick comes after `group_wait`, or immediately if the alert has been firing for longer than that. */
-export function firstTickMs({ openedAtMs, firstStartsAtMs, groupWaitMs }: GroupBeat): number {
+export function firstTickMs({ openedAtMs, firstStartsAtMs, groupWaitMs }: GroupSchedule): number {
   return firstStartsAtMs + groupWaitMs < openedAtMs ? openedAtMs : openedAtMs + groupWaitMs;
 }
 
 /** Returns the next tick after a time. Ticks are `group_interval` apart, however long a flush takes. */
-export function tickAfter(beat: GroupBeat, timeMs: number): number {
-  const first = firstTickMs(beat);
+export function tickAfter(schedule: GroupSchedule, timeMs: number): number {
+  const first = firstTickMs(schedule);
   if (timeMs < first) return first;
-  return first + (Math.floor((timeMs - first) / beat.groupIntervalMs) + 1) * beat.groupIntervalMs;
+  return first + (Math.floor((timeMs - first) / schedule.groupIntervalMs) + 1) * schedule.groupIntervalMs;
 }
 
 /** Returns the last tick at or before a time, or `undefined` before the first tick. */
-export function tickBefore(beat: GroupBeat, timeMs: number): number | undefined {
-  const first = firstTickMs(beat);
+export function tickBefore(schedule: GroupSchedule, timeMs: number): number | undefined {
+  const first = firstTickMs(schedule);
   if (timeMs < first) return undefined;
-  return first + Math.floor((timeMs - first) / beat.groupIntervalMs) * beat.groupIntervalMs;
+  return first + Math.floor((timeMs - first) / schedule.groupIntervalMs) * schedule.groupIntervalMs;
 }
 
 /** The minimum flush timeout, even for a shorter interval. */

@@ -17,7 +17,7 @@ export interface Member {
 /** A member with the log time of its last heartbeat, in Unix ms. */
 export interface SeenMember {
   readonly member: Member;
-  readonly heardAtMs: number;
+  readonly seenAtMs: number;
 }
 
 /**
@@ -35,8 +35,8 @@ export class MemberTable {
   }
 
   /** Records a heartbeat at its log time. */
-  heard(member: Member, heardAtMs: number): void {
-    this.#byName.set(member.name, { member, heardAtMs });
+  recordHeartbeat(member: Member, heardAtMs: number): void {
+    this.#byName.set(member.name, { member, seenAtMs: heardAtMs });
     this.#updateLastSeen(heardAtMs);
   }
 
@@ -52,13 +52,15 @@ export class MemberTable {
 
   /** Returns the names of the members that have timed out. */
   gone(logTimeMs: number): readonly string[] {
-    return [...this.#byName].filter(([, { heardAtMs }]) => !this.#isLive(heardAtMs, logTimeMs)).map(([name]) => name);
+    return [...this.#byName]
+      .filter(([, { seenAtMs: heardAtMs }]) => !this.#isLive(heardAtMs, logTimeMs))
+      .map(([name]) => name);
   }
 
   /** Returns the members seen within the timeout, sorted by name. */
   live(logTimeMs: number): readonly Member[] {
     return [...this.#byName.values()]
-      .filter(({ heardAtMs }) => this.#isLive(heardAtMs, logTimeMs))
+      .filter(({ seenAtMs: heardAtMs }) => this.#isLive(heardAtMs, logTimeMs))
       .map(({ member }) => member)
       .toSorted((a, b) => compareText(a.name, b.name));
   }
@@ -69,7 +71,7 @@ export class MemberTable {
   }
 
   /** Returns the time of the latest heartbeat or departure of any member, if there was one. */
-  lastHeardMs(): number | undefined {
+  lastSeenMs(): number | undefined {
     return this.#lastSeenMs;
   }
 

@@ -103,7 +103,7 @@ export type ClaimStatus =
   | { readonly kind: 'held'; readonly owner: string; readonly untilMs: number };
 
 /** Returns the claim status at a log time. `claimId` is the caller's own claim, if it has one. */
-export function standingOf(state: TargetState, claimId: string | undefined, logTimeMs: number): ClaimStatus {
+export function claimStatusOf(state: TargetState, claimId: string | undefined, logTimeMs: number): ClaimStatus {
   const { claim } = state;
   if (claim === undefined || isExpired(claim, logTimeMs)) return { kind: 'free' };
   return claim.id === claimId ? { kind: 'mine' } : { kind: 'held', owner: claim.owner, untilMs: claim.untilMs };

@@ -1,6 +1,6 @@
 import { type LabelSet } from '../labels/label-set.ts';
 import { SilenceIndex } from './silence-index.ts';
-import { newerSilence, type Silence, silenceForgottenAtMs, silenceMatches, silenceState } from './silence.ts';
+import { newerSilence, type Silence, silenceRetainedUntilMs, silenceMatches, silenceState } from './silence.ts';
 
 /** A silence with the table version at which it was stored. */
 interface Entry {
@@ -74,9 +74,9 @@ export class SilenceTable {
   }
 
   /** Returns the IDs of the silences whose retention has passed. */
-  forgettable(nowMs: number, retentionMs: number): readonly string[] {
+  pastRetention(nowMs: number, retentionMs: number): readonly string[] {
     return [...this.values()]
-      .filter((silence) => silenceForgottenAtMs(silence, retentionMs) <= nowMs)
+      .filter((silence) => silenceRetainedUntilMs(silence, retentionMs) <= nowMs)
       .map(({ id }) => id);
   }
 

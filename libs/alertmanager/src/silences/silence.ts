@@ -45,20 +45,20 @@ export function newerSilence(known: Silence | undefined, other: Silence): Silenc
 }
 
 /** Returns the time at which a silence may be garbage collected, in Unix ms. */
-export function silenceForgottenAtMs({ endsAtMs }: Silence, retentionMs: number): number {
+export function silenceRetainedUntilMs({ endsAtMs }: Silence, retentionMs: number): number {
   return endsAtMs + retentionMs;
 }
 
 /** A matcher from a request, not yet validated. */
-export interface WantedMatcher {
+export interface RequestedMatcher {
   readonly type: MatchType;
   readonly name: string;
   readonly value: string;
 }
 
 /** A silence from a request, not yet validated. */
-export interface WantedSilence extends Omit<Silence, 'id' | 'matcherSets' | 'updatedAtMs' | 'startsAtMs'> {
-  readonly matcherSets: readonly (readonly WantedMatcher[])[];
+export interface RequestedSilence extends Omit<Silence, 'id' | 'matcherSets' | 'updatedAtMs' | 'startsAtMs'> {
+  readonly matcherSets: readonly (readonly RequestedMatcher[])[];
   /** The default is now. */
   readonly startsAtMs?: number | undefined;
 }
@@ -74,7 +74,7 @@ export interface SilenceChange {
 /**
  * Validates a silence and compiles its matchers. Errors are Alertmanager's, without the prefix `invalid silence: `.
  */
-export function checkSilence(requested: WantedSilence, mode: MatcherMode): Outcome<readonly (readonly Matcher[])[]> {
+export function checkSilence(requested: RequestedSilence, mode: MatcherMode): Outcome<readonly (readonly Matcher[])[]> {
   if (requested.matcherSets.length === 0) return failure('at least one matcher set required');
   const patterns = requested.matcherSets.flat().filter(({ type }) => type.endsWith('~'));
   const tooLarge = patternSizeProblem(patterns.map(({ value }) => value));
@@ -92,7 +92,7 @@ export function checkSilence(requested: WantedSilence, mode: MatcherMode): Outco
 }
 
 function matchersOfSet(
-  requested: readonly WantedMatcher[],
+  requested: readonly RequestedMatcher[],
   set: number,
   mode: MatcherMode,
 ): Outcome<readonly Matcher[]> {
@@ -109,7 +109,7 @@ function matchersOfSet(
   return failure(`matcher set ${set}: at least one matcher must not match the empty string`);
 }
 
-function validateMatcher({ type, name, value }: WantedMatcher, mode: MatcherMode): string | undefined {
+function validateMatcher({ type, name, value }: RequestedMatcher, mode: MatcherMode): string | undefined {
   if (!isLabelName(name, mode)) return `invalid label name ${quote(name)}`;
   const compiled = type === '=' || type === '!=' ? undefined : compilePattern(value);
   return compiled?.ok === false ? `invalid regular expression ${quote(value)}: ${compiled.error}` : undefined;

@@ -141,7 +141,7 @@ function readOrThrow<T>(read: () => T): T {
     return read();
   } catch (error) {
     if (error instanceof SnapshotError) throw error;
-    throw new SnapshotError('it ends too early');
+    throw new SnapshotError('it is truncated');
   }
 }
 

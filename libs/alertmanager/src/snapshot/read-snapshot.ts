@@ -112,7 +112,7 @@ function boundsAt(bytes: Uint8Array, at: number): { readonly from: number; reado
     length += (byte & 0x7f) * 128 ** index;
     if (byte >= 0x80) continue;
     const from = at + index + 1;
-    if (from + length > bytes.length) throw new SnapshotError('it ends too early');
+    if (from + length > bytes.length) throw new SnapshotError('it is truncated');
     return { from, to: from + length };
   }
   throw new SnapshotError('its length prefix is invalid');

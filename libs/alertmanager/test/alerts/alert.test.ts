@@ -4,8 +4,8 @@ import {
   isResolved,
   mergeAlerts,
   type PostedAlert,
-  receiveAgain,
-  takeAlert,
+  mergeOrReplace,
+  acceptAlert,
 } from '../../src/alerts/alert.ts';
 import { alert, labels } from '../fixtures.ts';
 
@@ -28,12 +28,12 @@ describe('accepting a posted alert', () => {
       { startsAtMs: 5, endsAtMs: 7, timeout: false },
     ],
   ])('completes the times %j to %j (A1)', (times, expected) => {
-    const taken = takeAlert(posted(times), NOW, SETTINGS);
+    const taken = acceptAlert(posted(times), NOW, SETTINGS);
     expect(taken).toMatchObject({ ok: true, value: { ...expected, updatedAtMs: NOW } });
   });
 
   it('removes empty and dropped labels but keeps empty annotations (A2)', () => {
-    const taken = takeAlert(
+    const taken = acceptAlert(
       posted({ labels: labels({ a: '', b: '1', replica: 'x' }), annotations: labels({ a: '' }) }),
       NOW,
       { ...SETTINGS, dropLabels: new Set(['replica']) },
@@ -50,7 +50,7 @@ describe('accepting a posted alert', () => {
     [{ k8s_cluster: '', replica: 'a' }, { replica: 'a' }],
   ])('drops a conditional label only when the other label is present (A2): %j', (given, kept) => {
     const dropBeside = [{ label: 'replica', beside: 'k8s_cluster' }];
-    const taken = takeAlert(posted({ labels: labels(given) }), NOW, { ...SETTINGS, dropBeside });
+    const taken = acceptAlert(posted({ labels: labels(given) }), NOW, { ...SETTINGS, dropBeside });
     expect(taken).toMatchObject({ ok: true, value: { labels: labels(kept) } });
   });
 
@@ -62,13 +62,13 @@ describe('accepting a posted alert', () => {
     [posted({ annotations: labels({ '': 'b' }) }), 'invalid annotations: invalid name ""'],
     [posted({ labels: labels({ a: '\uD800' }) }), 'invalid label set: invalid value "�"'],
   ])('rejects invalid alerts with Alertmanager’s messages (A3): %#', (wrong, error) => {
-    expect(takeAlert(wrong, NOW, SETTINGS)).toEqual({ ok: false, error });
+    expect(acceptAlert(wrong, NOW, SETTINGS)).toEqual({ ok: false, error });
   });
 
   it('accepts non-ASCII names except in classic mode', () => {
     const wanted = posted({ labels: labels({ 'ü.x': '1' }) });
-    expect(takeAlert(wanted, NOW, SETTINGS).ok).toBe(true);
-    expect(takeAlert(wanted, NOW, { ...SETTINGS, mode: 'classic' })).toEqual({
+    expect(acceptAlert(wanted, NOW, SETTINGS).ok).toBe(true);
+    expect(acceptAlert(wanted, NOW, { ...SETTINGS, mode: 'classic' })).toEqual({
       ok: false,
       error: 'invalid label set: invalid name "ü.x"',
     });
@@ -88,7 +88,7 @@ describe('an alert that is received again', () => {
     ['is after the old one', { startsAtMs: 300, endsAtMs: 400 }, false],
   ])('is merged only on overlap, when it %s (A5)', (_, times, merges) => {
     const received = alert({ a: '1' }, { ...times, updatedAtMs: 2, annotations: labels({ note: 'new' }) });
-    const result = receiveAgain(known, received, 10);
+    const result = mergeOrReplace(known, received, 10);
     expect(result.annotations).toEqual(labels({ note: 'new' }));
     expect(result).toEqual(merges ? mergeAlerts(known, received, 10) : received);
   });

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { readAlertmanagerConfig } from '../../src/config/read-config.ts';
 import { anyValue, type AnyValue } from '../../src/go-yaml/collections.ts';
-import { ReadingStopped } from '../../src/go-yaml/decoding.ts';
 import { emitYaml } from '../../src/go-yaml/emit.ts';
 import { readDocument } from '../../src/go-yaml/read-document.ts';
 import { decode } from './fixtures.ts';
@@ -85,7 +84,7 @@ describe('Y3: resource limits', () => {
       const items = level === 0 ? 'x' : `*a${level - 1}`;
       return `a${level}: &a${level} [${Array.from({ length: 9 }, () => items).join(', ')}]`;
     });
-    expect(() => read(levels.join('\n'))).toThrow(ReadingStopped);
+    expect(() => read(levels.join('\n'))).toThrow('excessive aliasing');
   });
 
   it.each([

@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import { anyValue, list, listOf, optional, optionalList, textMap, texts } from '../../src/go-yaml/collections.ts';
 import { count, flag, fraction, integer, text } from '../../src/go-yaml/scalars.ts';
-import { always, given, struct } from '../../src/go-yaml/struct.ts';
+import { always, omitEmpty, struct } from '../../src/go-yaml/struct.ts';
 import { decode, problemsOf } from './fixtures.ts';
 
 // The expectations follow strict mode in decode.go of yaml.v2 2.4.0. Columns and type names are Tandem's own.
 const fields = {
   host: always(text),
-  port: given(integer),
-  tls: given(flag),
-  weight: given(fraction),
-  retries: given(count),
-  tags: given(texts),
-  labels: given(textMap),
+  port: omitEmpty(integer),
+  tls: omitEmpty(flag),
+  weight: omitEmpty(fraction),
+  retries: omitEmpty(count),
+  tags: omitEmpty(texts),
+  labels: omitEmpty(textMap),
 };
 const server = struct({ name: 'server', fields });
 

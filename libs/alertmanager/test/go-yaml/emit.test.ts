@@ -3,7 +3,7 @@ import { anyValue, texts } from '../../src/go-yaml/collections.ts';
 import { copyNode } from '../../src/go-yaml/copy-node.ts';
 import { emitYaml } from '../../src/go-yaml/emit.ts';
 import { flag, text } from '../../src/go-yaml/scalars.ts';
-import { always, given, inline, struct } from '../../src/go-yaml/struct.ts';
+import { always, omitEmpty, inline, struct } from '../../src/go-yaml/struct.ts';
 import { decode, rootOf } from './fixtures.ts';
 
 describe('Y2: emitYaml', () => {
@@ -34,7 +34,7 @@ describe('Y2: emitYaml', () => {
   });
 
   it('writes struct fields in declaration order, honouring omitempty and flow', () => {
-    const type = struct({ name: 'example', fields: { z: always(text), b: given(flag), a: inline(texts) } });
+    const type = struct({ name: 'example', fields: { z: always(text), b: omitEmpty(flag), a: inline(texts) } });
     expect(emitYaml(type.encode(type.zero()))).toBe('z: ""\n');
     expect(emitYaml(type.encode({ a: ['c', 'd:e'], b: true, z: 'f' }))).toBe("z: f\nb: true\na: [c, 'd:e']\n");
   });

@@ -1,11 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { GroupTable, sortAlerts } from '../../src/groups/group-table.ts';
-import { firstTickMs, flushTimeoutMs, type GroupBeat, tickAfter, tickBefore } from '../../src/groups/group-ticks.ts';
+import {
+  firstTickMs,
+  flushTimeoutMs,
+  type GroupSchedule,
+  tickAfter,
+  tickBefore,
+} from '../../src/groups/group-ticks.ts';
 import { buildRoutes } from '../../src/routing/route.ts';
 import { alert, matcher, routeSpec } from '../fixtures.ts';
 
-const beat = (own: Partial<GroupBeat> = {}): GroupBeat => ({
+const schedule = (own: Partial<GroupSchedule> = {}): GroupSchedule => ({
   openedAtMs: 100_000,
   firstStartsAtMs: 100_000,
   groupWaitMs: 30_000,
@@ -21,7 +27,7 @@ describe('group ticks (G2)', () => {
     [{ firstStartsAtMs: 200_000 }, 130_000],
     [{ groupWaitMs: 0 }, 100_000],
   ])('with %j start at %d', (own, first) => {
-    expect(firstTickMs(beat(own))).toBe(first);
+    expect(firstTickMs(schedule(own))).toBe(first);
   });
 
   it.each([
@@ -31,14 +37,14 @@ describe('group ticks (G2)', () => {
     [429_999, 130_000, 430_000],
     [430_000, 430_000, 730_000],
   ])('at %d: the last was at %s, the next is at %d', (timeMs, before, after) => {
-    expect(tickBefore(beat(), timeMs)).toBe(before);
-    expect(tickAfter(beat(), timeMs)).toBe(after);
+    expect(tickBefore(schedule(), timeMs)).toBe(before);
+    expect(tickAfter(schedule(), timeMs)).toBe(after);
   });
 
   it('are always one interval apart', () => {
     fc.assert(
       fc.property(fc.nat(10_000_000), fc.integer({ min: 1, max: 600_000 }), (timeMs, groupIntervalMs) => {
-        const own = beat({ groupIntervalMs });
+        const own = schedule({ groupIntervalMs });
         const next = tickAfter(own, timeMs);
         expect(next).toBeGreaterThan(timeMs);
         expect(tickBefore(own, next)).toBe(next);
@@ -109,7 +115,7 @@ describe('GroupTable', () => {
     const table = new GroupTable(root);
     const [group] = table.put(alert({ alertname: 'X' }), 70_000);
     table.openedAt(group?.id ?? '', 60_500, 60_000);
-    const own = table.get(group?.id ?? '')?.beat;
+    const own = table.get(group?.id ?? '')?.schedule;
     expect(own && firstTickMs(own)).toBe(90_500);
   });
 });

@@ -11,9 +11,9 @@ const member = (name: string, life = '1'): Member => ({
 
 describe('cluster members (C1)', () => {
   const table = new MemberTable(2000);
-  table.heard(member('c'), 1000);
-  table.heard(member('a'), 2000);
-  table.heard(member('b'), 2500);
+  table.recordHeartbeat(member('c'), 1000);
+  table.recordHeartbeat(member('a'), 2000);
+  table.recordHeartbeat(member('b'), 2500);
 
   it('are live if seen within the timeout, and sorted by name', () => {
     expect(table.live(2999).map(({ name }) => name)).toEqual(['a', 'b', 'c']);
@@ -26,9 +26,9 @@ describe('cluster members (C1)', () => {
   });
 
   it('keep their position after a restart', () => {
-    table.heard(member('a', '2'), 4000);
+    table.recordHeartbeat(member('a', '2'), 4000);
     expect(table.live(4100)).toEqual([member('a', '2'), member('b')]);
-    expect(table.lastHeardMs()).toBe(4000);
+    expect(table.lastSeenMs()).toBe(4000);
   });
 
   it('are removed immediately when they leave', () => {
@@ -37,6 +37,6 @@ describe('cluster members (C1)', () => {
   });
 
   it('have no last heartbeat in an empty table', () => {
-    expect(new MemberTable(1).lastHeardMs()).toBeUndefined();
+    expect(new MemberTable(1).lastSeenMs()).toBeUndefined();
   });
 });

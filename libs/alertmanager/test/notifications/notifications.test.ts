@@ -10,7 +10,7 @@ import {
   type NotificationEntry,
   notificationKey,
   type NotificationRecord,
-  standingOf,
+  claimStatusOf,
   type TargetState,
 } from '../../src/notifications/notification-log.ts';
 import { labels } from '../fixtures.ts';
@@ -139,30 +139,30 @@ describe('claims', () => {
 
   it('are active from their append until they expire (N4)', () => {
     const state = after([10, claim('a', 100)]);
-    expect(standingOf(state, 'a', 99)).toEqual({ kind: 'mine' });
-    expect(standingOf(state, 'b', 99)).toEqual({ kind: 'held', owner: 'owner of a', untilMs: 100 });
-    expect(standingOf(state, undefined, 99).kind).toBe('held');
-    expect(standingOf(state, 'a', 100)).toEqual({ kind: 'free' });
+    expect(claimStatusOf(state, 'a', 99)).toEqual({ kind: 'mine' });
+    expect(claimStatusOf(state, 'b', 99)).toEqual({ kind: 'held', owner: 'owner of a', untilMs: 100 });
+    expect(claimStatusOf(state, undefined, 99).kind).toBe('held');
+    expect(claimStatusOf(state, 'a', 100)).toEqual({ kind: 'free' });
   });
 
   it('are ignored while another is active, and succeed after it expires', () => {
-    expect(standingOf(after([10, claim('a', 100)], [11, claim('b', 200)]), 'b', 50).kind).toBe('held');
-    expect(standingOf(after([10, claim('a', 100)], [100, claim('b', 200)]), 'b', 150)).toEqual({ kind: 'mine' });
+    expect(claimStatusOf(after([10, claim('a', 100)], [11, claim('b', 200)]), 'b', 50).kind).toBe('held');
+    expect(claimStatusOf(after([10, claim('a', 100)], [100, claim('b', 200)]), 'b', 150)).toEqual({ kind: 'mine' });
   });
 
   it('can be renewed by their owner', () => {
     const state = after([10, claim('a', 100)], [50, claim('a', 200)], [150, claim('b', 300)]);
-    expect(standingOf(state, 'a', 199)).toEqual({ kind: 'mine' });
+    expect(claimStatusOf(state, 'a', 199)).toEqual({ kind: 'mine' });
   });
 
   it('are ended only by their own entry or their owner’s release', () => {
     const sent: NotificationRecord = { kind: 'entry', entry: entry(), claimId: 'a' };
     const release: NotificationRecord = { kind: 'release', owner: 'owner of a' };
-    expect(standingOf(after([10, claim('a', 100)], [20, sent]), 'b', 30).kind).toBe('free');
-    expect(standingOf(after([10, claim('a', 100)], [20, release]), 'b', 30).kind).toBe('free');
-    expect(standingOf(after([10, claim('a', 100)], [20, { ...sent, claimId: 'b' }]), 'b', 30).kind).toBe('held');
+    expect(claimStatusOf(after([10, claim('a', 100)], [20, sent]), 'b', 30).kind).toBe('free');
+    expect(claimStatusOf(after([10, claim('a', 100)], [20, release]), 'b', 30).kind).toBe('free');
+    expect(claimStatusOf(after([10, claim('a', 100)], [20, { ...sent, claimId: 'b' }]), 'b', 30).kind).toBe('held');
     const other: NotificationRecord = { kind: 'release', owner: 'owner of b' };
-    expect(standingOf(after([10, claim('a', 100)], [20, other]), 'b', 30).kind).toBe('held');
+    expect(claimStatusOf(after([10, claim('a', 100)], [20, other]), 'b', 30).kind).toBe('held');
   });
 
   it('have at most one holder for any sequence of records (N5)', () => {
@@ -176,9 +176,9 @@ describe('claims', () => {
         let [state, nowMs]: [TargetState, number] = [{}, 0];
         for (const { id, gap, length } of steps) {
           nowMs += gap;
-          const before = ['a', 'b', 'c'].find((other) => standingOf(state, other, nowMs).kind === 'mine');
+          const before = ['a', 'b', 'c'].find((other) => claimStatusOf(state, other, nowMs).kind === 'mine');
           state = applyNotification(state, claim(id, nowMs + length), nowMs);
-          const holders = ['a', 'b', 'c'].filter((other) => standingOf(state, other, nowMs).kind === 'mine');
+          const holders = ['a', 'b', 'c'].filter((other) => claimStatusOf(state, other, nowMs).kind === 'mine');
           expect(holders).toEqual([before ?? id]);
         }
       }),

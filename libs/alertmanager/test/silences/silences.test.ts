@@ -9,7 +9,7 @@ import {
   type Silence,
   silenceMatches,
   silenceState,
-  type WantedSilence,
+  type RequestedSilence,
 } from '../../src/silences/silence.ts';
 import { labels, matcher } from '../fixtures.ts';
 
@@ -25,7 +25,7 @@ const silence = (own: Partial<Silence> = {}): Silence => ({
   annotations: new Map(),
   ...own,
 });
-const wanted = (own: Partial<WantedSilence> = {}): WantedSilence => ({
+const wanted = (own: Partial<RequestedSilence> = {}): RequestedSilence => ({
   matcherSets: [[{ type: '=', name: 'a', value: '1' }]],
   startsAtMs: 10_000,
   endsAtMs: 20_000,
@@ -184,7 +184,7 @@ describe('SilenceTable', () => {
   it('collects silences once the retention has passed since their end (Z5)', () => {
     const table = new SilenceTable();
     table.put(silence());
-    expect(table.forgettable(20_999, 1000)).toEqual([]);
-    expect(table.forgettable(21_000, 1000)).toEqual(['s1']);
+    expect(table.pastRetention(20_999, 1000)).toEqual([]);
+    expect(table.pastRetention(21_000, 1000)).toEqual(['s1']);
   });
 });

@@ -103,11 +103,11 @@ describe('malformed snapshots', () => {
     const whole = fixture('v034-nflog');
     expect(readNflogSnapshot(whole.subarray(0, whole.length - 1))).toEqual({
       ok: false,
-      problem: expect.stringMatching(/^record 4, at byte \d+: it ends too early$/u),
+      problem: expect.stringMatching(/^record 4, at byte \d+: it is truncated$/u),
     });
     expect(readNflogSnapshot(Buffer.from('7f', 'hex'))).toEqual({
       ok: false,
-      problem: 'record 1, at byte 0: it ends too early',
+      problem: 'record 1, at byte 0: it is truncated',
     });
     expect(readSilencesSnapshot(Buffer.alloc(20, 0xff))).toEqual({
       ok: false,
@@ -118,11 +118,11 @@ describe('malformed snapshots', () => {
   it.each([
     ['0100', 'it has an invalid field number 0'],
     ['010b', 'it has an unsupported wire type 3'],
-    ['020a05', 'it ends too early'],
+    ['020a05', 'it is truncated'],
     ['00', 'it has no silence'],
     ['020a00', 'its silence has no id'],
     ['050a030a0161', 'its silence has no matchers'],
-    ['060a040a0161ff', 'it ends too early'],
+    ['060a040a0161ff', 'it is truncated'],
     ['050a030a01ff', 'field 1 is not UTF-8'],
     [
       '0f0a0d0a01611208080112016e1a0128',

@@ -1,7 +1,7 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LeaseListener, LeaseStoreError } from '../lease.ts';
-import { Turnstile } from '@tandem/runtime/lifecycle';
+import { ProcessLock } from '@tandem/runtime/lifecycle';
 import { LeaseTables, messageOf } from './lease-tables.ts';
 
 /** The polling interval for changes by other processes. Polling only reads shared memory, so it is nearly free. */
@@ -21,13 +21,13 @@ export class LeaseDirectory {
   readonly tables: LeaseTables;
   readonly queue: WriteQueue;
   readonly #path: string;
-  readonly #turnstile: Turnstile;
+  readonly #turnstile: ProcessLock;
   readonly #watches = new Set<Watch>();
   #poll: NodeJS.Timeout | undefined;
   #users = 1;
   #closing: Promise<void> | undefined;
 
-  private constructor(path: string, turnstile: Turnstile, tables: LeaseTables) {
+  private constructor(path: string, turnstile: ProcessLock, tables: LeaseTables) {
     this.#path = path;
     this.#turnstile = turnstile;
     this.tables = tables;
@@ -59,7 +59,7 @@ export class LeaseDirectory {
   static async #create(path: string): Promise<LeaseDirectory> {
     const turnstile = makeTurnstile(path);
     try {
-      const tables = await turnstile.alone(() => new LeaseTables(path));
+      const tables = await turnstile.exclusive(() => new LeaseTables(path));
       const directory = new LeaseDirectory(path, turnstile, tables);
       LeaseDirectory.#open.set(path, directory);
       return directory;
@@ -115,9 +115,9 @@ export class LeaseDirectory {
   }
 }
 
-function makeTurnstile(path: string): Turnstile {
+function makeTurnstile(path: string): ProcessLock {
   try {
-    return new Turnstile(join(path, 'turnstile'));
+    return new ProcessLock(join(path, 'turnstile'));
   } catch (cause) {
     throw new LeaseStoreError(`cannot open the leases in "${path}": ${messageOf(cause)}`, { cause });
   }
@@ -144,13 +144,13 @@ interface QueuedChange {
 /** Implements group commit. One transaction runs at a time, and changes queued meanwhile share the next one. */
 class WriteQueue {
   readonly #tables: LeaseTables;
-  readonly #turnstile: Turnstile;
+  readonly #turnstile: ProcessLock;
   readonly #onCommit: () => void;
   #waiting: QueuedChange[] = [];
   #running: Promise<void> | undefined;
 
   /** @param turnstile blocks commits while a process opens the directory */
-  constructor(tables: LeaseTables, turnstile: Turnstile, onCommit: () => void) {
+  constructor(tables: LeaseTables, turnstile: ProcessLock, onCommit: () => void) {
     this.#tables = tables;
     this.#turnstile = turnstile;
     this.#onCommit = onCommit;
@@ -209,7 +209,7 @@ class WriteQueue {
         return group.map(({ run }) => run());
       });
     try {
-      const values = await this.#turnstile.pass(commit);
+      const values = await this.#turnstile.shared(commit);
       this.#tables.root.resetReadTxn();
       for (const [index, { resolve }] of group.entries()) resolve(values[index]);
       this.#onCommit();

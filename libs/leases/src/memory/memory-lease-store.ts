@@ -22,11 +22,11 @@ export class MemoryLeaseServer {
   #unavailable = false;
 
   /** While this is true, all client calls fail. */
-  get away(): boolean {
+  get unavailable(): boolean {
     return this.#unavailable;
   }
 
-  set away(away: boolean) {
+  set unavailable(away: boolean) {
     this.#unavailable = away;
     if (away) return;
     const changed = [...this.#changedDuringOutage];
@@ -149,7 +149,7 @@ export class MemoryLeaseStore implements LeaseStore {
   async #call<T>(action: string, answer: () => T): Promise<T> {
     await Promise.resolve();
     if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
-    if (this.server.away) throw new LeaseStoreError(`cannot ${action}: the store is unavailable`);
+    if (this.server.unavailable) throw new LeaseStoreError(`cannot ${action}: the store is unavailable`);
     return answer();
   }
 }

@@ -7,7 +7,7 @@ import { MemoryLeaseServer, MemoryLeaseStore } from '../../src/memory/memory-lea
 const clock = new VirtualClock();
 const server = new MemoryLeaseServer();
 const away = (value: boolean) => () => {
-  server.away = value;
+  server.unavailable = value;
   return Promise.resolve();
 };
 
@@ -27,7 +27,7 @@ test('reports changes made during an outage once the server is back', async () =
   const store = new MemoryLeaseStore();
   const changes: number[] = [];
   await store.watch((lease) => changes.push(lease.epoch), new AbortController().signal);
-  store.server.away = true;
+  store.server.unavailable = true;
   store.server.put({
     cluster: 't/eu',
     replica: 'a',
@@ -39,6 +39,6 @@ test('reports changes made during an outage once the server is back', async () =
   });
   await expect(store.list()).rejects.toBeInstanceOf(LeaseStoreError);
   expect(changes).toEqual([]);
-  store.server.away = false;
+  store.server.unavailable = false;
   expect(changes).toEqual([3]);
 });

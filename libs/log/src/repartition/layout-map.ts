@@ -2,32 +2,32 @@ import { type OutgoingRecord } from '../record.ts';
 import { type TopicId, topicName, type TopicSettings } from '../topics.ts';
 import {
   originalPartitions,
-  LAID_OUT_TOPICS,
-  type LaidOutTopic,
+  REPARTITIONED_TOPICS,
+  type RepartitionedTopic,
   type LogLayout,
-  nameInLayout,
+  physicalTopicName,
   partitionsOf,
   type Segment,
   segmentsOf,
 } from './layout.ts';
 
 /** Maps the full names of the topics that a layout affects to their ids. */
-export function laidOutNames(prefix: string): ReadonlyMap<string, LaidOutTopic> {
-  return new Map(LAID_OUT_TOPICS.map((id) => [topicName(prefix, id satisfies TopicId), id]));
+export function repartitionedTopicsByName(prefix: string): ReadonlyMap<string, RepartitionedTopic> {
+  return new Map(REPARTITIONED_TOPICS.map((id) => [topicName(prefix, id satisfies TopicId), id]));
 }
 
 /** Translates logical topic names and offsets to the driver's. Topics that layouts do not affect are unchanged. */
 export class LayoutMap {
   readonly layout: LogLayout;
-  readonly #ids: ReadonlyMap<string, LaidOutTopic>;
+  readonly #ids: ReadonlyMap<string, RepartitionedTopic>;
   readonly #names: ReadonlyMap<string, string>;
   /** Cached by topic and partition, because every append needs them. */
   readonly #segments = new Map<string, (readonly Segment[] | undefined)[]>();
 
-  constructor(layout: LogLayout, ids: ReadonlyMap<string, LaidOutTopic>) {
+  constructor(layout: LogLayout, ids: ReadonlyMap<string, RepartitionedTopic>) {
     this.layout = layout;
     this.#ids = ids;
-    this.#names = new Map(Array.from(ids.keys(), (topic) => [topic, nameInLayout(topic, layout.version)]));
+    this.#names = new Map(Array.from(ids.keys(), (topic) => [topic, physicalTopicName(topic, layout.version)]));
   }
 
   /** Returns a topic's physical name. */

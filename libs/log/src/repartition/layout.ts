@@ -12,11 +12,11 @@ export interface LogLayout {
   /** Earlier layouts, oldest first. */
   readonly past: readonly PastLayout[];
   /** The clusters that are spread over shards. If absent, each process uses its own configuration. */
-  readonly spread?: readonly SpreadInLayout[];
+  readonly spread?: readonly SpreadClusterLayout[];
 }
 
 /** A cluster whose series are spread over shards, each with a key of its own. */
-export interface SpreadInLayout {
+export interface SpreadClusterLayout {
   readonly tenant: string;
   readonly cluster: string;
   readonly shards: number;
@@ -53,9 +53,9 @@ const ON_REPARTITION = {
 } as const satisfies Partial<Record<TopicId, 'split' | 'same'>>;
 
 /** A topic that gets a new physical topic with each layout. The alerting topics do not. */
-export type LaidOutTopic = keyof typeof ON_REPARTITION;
+export type RepartitionedTopic = keyof typeof ON_REPARTITION;
 
-export const LAID_OUT_TOPICS = Object.keys(ON_REPARTITION) as readonly LaidOutTopic[];
+export const REPARTITIONED_TOPICS = Object.keys(ON_REPARTITION) as readonly RepartitionedTopic[];
 
 /** The part of a logical partition that one layout's physical partition stores. */
 export interface Segment {
@@ -67,7 +67,7 @@ export interface Segment {
   readonly end: number;
 }
 
-export function partitionsOf(layout: LogLayout, topic: LaidOutTopic): number {
+export function partitionsOf(layout: LogLayout, topic: RepartitionedTopic): number {
   return ON_REPARTITION[topic] === 'split' ? layout.partitions : originalPartitions(layout);
 }
 
@@ -80,7 +80,7 @@ export function originalPartitions({ past, partitions }: LogLayout): number {
  * Returns a partition's segments, oldest first. When n partitions grow to a multiple of n, the keys of partition p go
  * to p, p + n, p + 2n and so on. Each partition therefore has a single parent, whose offsets it continues.
  */
-export function segmentsOf(layout: LogLayout, topic: LaidOutTopic, partition: number): readonly Segment[] {
+export function segmentsOf(layout: LogLayout, topic: RepartitionedTopic, partition: number): readonly Segment[] {
   const segments: Segment[] = [];
   let base = 0;
   for (const { version, partitions, ends } of layout.past) {
@@ -93,14 +93,14 @@ export function segmentsOf(layout: LogLayout, topic: LaidOutTopic, partition: nu
 }
 
 /** Returns a topic's physical name in a layout. Layout 0 has no suffix. */
-export function nameInLayout(topic: string, version: number): string {
+export function physicalTopicName(topic: string, version: number): string {
   return version === 0 ? topic : `${topic}.v${version}`;
 }
 
 /**
  * Explains why the log cannot grow to `wanted` partitions. Returns `undefined` if it can, or already has that many.
  */
-export function whyNotGrow({ partitions }: LogLayout, wanted: number): string | undefined {
+export function validateGrowth({ partitions }: LogLayout, wanted: number): string | undefined {
   if (wanted > 0 && wanted % partitions === 0) return undefined;
   return `there are ${partitions}, and the new count must be a multiple of that: ${partitions * 2}, ${partitions * 3}, ${partitions * 4} …`;
 }

@@ -12,11 +12,11 @@ import {
 import { firstRecordFrom } from '../read.ts';
 import { type LogRecord, type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
 import { topicName, type TopicSettings } from '../topics.ts';
-import { laidOutNames, LayoutMap } from './layout-map.ts';
+import { repartitionedTopicsByName, LayoutMap } from './layout-map.ts';
 import {
-  type LaidOutTopic,
+  type RepartitionedTopic,
   type LogLayout,
-  nameInLayout,
+  physicalTopicName,
   readLayout,
   type Segment,
   waitForNewerLayout,
@@ -36,20 +36,20 @@ interface PartitionRef {
  * @param from the parent partition, which stores the record
  * @param to the child partition being read
  */
-export type PastView = (record: LogRecord, from: PartitionRef, to: PartitionRef) => LogRecord | undefined;
+export type InheritanceFilter = (record: LogRecord, from: PartitionRef, to: PartitionRef) => LogRecord | undefined;
 
 /**
  * Decides which children inherit the records of a split partition. A function filters them for each child, `first`
  * gives them to the child with the parent's number, and `none` hides them.
  */
-type InheritanceRule = PastView | 'first' | 'none';
+type InheritanceRule = InheritanceFilter | 'first' | 'none';
 
-export interface LaidOutLogOptions {
+export interface RepartitionedLogOptions {
   /** The underlying driver. */
   readonly log: Log;
   /** The topic name prefix. */
   readonly prefix: string;
-  readonly past: Readonly<Record<LaidOutTopic, InheritanceRule>>;
+  readonly past: Readonly<Record<RepartitionedTopic, InheritanceRule>>;
   /** Called when a stored layout is loaded, before any call that depends on it continues. */
   readonly onLayout?: (layout: LogLayout) => void;
 }
@@ -61,24 +61,24 @@ export interface LaidOutLogOptions {
  *
  * The layout is loaded on first use and stays fixed for as long as the log is open.
  */
-export class LaidOutLog implements Log {
+export class RepartitionedLog implements Log {
   readonly #log: Log;
-  readonly #past: LaidOutLogOptions['past'];
+  readonly #past: RepartitionedLogOptions['past'];
   readonly #layoutTopic: string;
-  readonly #topics: ReadonlyMap<string, LaidOutTopic>;
-  readonly #onLayout: LaidOutLogOptions['onLayout'];
+  readonly #topics: ReadonlyMap<string, RepartitionedTopic>;
+  readonly #onLayout: RepartitionedLogOptions['onLayout'];
   #map: Promise<LayoutMap | undefined> | undefined;
 
-  constructor({ log, prefix, past, onLayout }: LaidOutLogOptions) {
+  constructor({ log, prefix, past, onLayout }: RepartitionedLogOptions) {
     this.#onLayout = onLayout;
     this.#log = log;
     this.#past = past;
     this.#layoutTopic = topicName(prefix, 'layout');
-    this.#topics = laidOutNames(prefix);
+    this.#topics = repartitionedTopicsByName(prefix);
   }
 
   /** Resolves to true when a newer layout becomes active, or to false if the signal aborts first. */
-  async outdated(signal: AbortSignal): Promise<boolean> {
+  async waitUntilOutdated(signal: AbortSignal): Promise<boolean> {
     const version = (await this.#loadMap())?.layout.version ?? 0;
     return (await waitForNewerLayout(this.#log, this.#layoutTopic, version, signal)) !== undefined;
   }
@@ -120,7 +120,7 @@ export class LaidOutLog implements Log {
     const view = this.#viewOf(map, segment, request);
     for await (const batch of this.#log.read({
       ...request,
-      topic: nameInLayout(topic, version),
+      topic: physicalTopicName(topic, version),
       partition: physical,
       from: Math.max(0, from - base),
       catchUp: request.catchUp === true && end === Infinity,
@@ -143,7 +143,7 @@ export class LaidOutLog implements Log {
     { version, partition: physical, base, end }: Segment,
     { topic, partition, from }: Pick<ReadRequest, 'topic' | 'partition' | 'from'>,
   ): Promise<RecordBatch> {
-    const { start } = await this.#log.bounds(nameInLayout(topic, version), physical);
+    const { start } = await this.#log.bounds(physicalTopicName(topic, version), physical);
     const lost = start + base > from ? { lostFrom: from } : {};
     return { topic, partition, records: [], nextOffset: end, end, ...lost };
   }
@@ -153,7 +153,7 @@ export class LaidOutLog implements Log {
     if (map === undefined) return this.#log.bounds(topic, partition);
     const bounds = await Promise.all(
       this.#readableSegments(map, topic, partition).map(async ({ version, partition: physical, base, end: last }) => {
-        const { start, end } = await this.#log.bounds(nameInLayout(topic, version), physical);
+        const { start, end } = await this.#log.bounds(physicalTopicName(topic, version), physical);
         return { start: start + base, end: Math.min(end + base, last) };
       }),
     );
@@ -166,7 +166,7 @@ export class LaidOutLog implements Log {
     if (map === undefined) return this.#log.offsetAt(topic, partition, timeMs);
     let offset = 0;
     for (const { version, partition: physical, base, end } of this.#readableSegments(map, topic, partition)) {
-      offset = base + (await this.#log.offsetAt(nameInLayout(topic, version), physical, timeMs));
+      offset = base + (await this.#log.offsetAt(physicalTopicName(topic, version), physical, timeMs));
       if (offset < end) break;
     }
     return offset;
@@ -216,7 +216,7 @@ export class LaidOutLog implements Log {
     const map = await this.#mapFor([topic]);
     if (map === undefined) return this.#log.committed(group, topic, partition);
     for (const { version, partition: physical, base, end } of map.segmentsOf(topic, partition).toReversed()) {
-      const committed = await this.#log.committed(group, nameInLayout(topic, version), physical);
+      const committed = await this.#log.committed(group, physicalTopicName(topic, version), physical);
       if (committed === undefined) continue;
       if (end === Infinity) return base + committed;
       const range = { from: base + committed, until: map.baseOf(topic, partition) };
@@ -227,7 +227,7 @@ export class LaidOutLog implements Log {
   }
 
   /** Returns the start offset of a group that has never committed, which is the first record of the current layout. */
-  async beginOf(topic: string, partition: number): Promise<number> {
+  async initialOffset(topic: string, partition: number): Promise<number> {
     const map = await this.#mapFor([topic]);
     const { start } = await this.#log.bounds(map?.nameOf(topic) ?? topic, partition);
     return start + (map?.baseOf(topic, partition) ?? 0);

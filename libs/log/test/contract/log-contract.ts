@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { PATIENCE_MS } from '@tandem/testing';
+import { WAIT_TIMEOUT_MS } from '@tandem/testing';
 import { adminCases } from './admin.ts';
 import { appendCases } from './append.ts';
 import { type LogCaseGroup, LogFixture, type LogSuite } from './support.ts';
@@ -29,7 +29,7 @@ const GROUPS: readonly LogCaseGroup[] = [
  * harness lacks are omitted.
  */
 export function describeLogContract(name: string, harness: LogHarness): void {
-  const timeoutMs = PATIENCE_MS;
+  const timeoutMs = WAIT_TIMEOUT_MS;
   const fixture = new LogFixture(harness, timeoutMs);
   const suite: LogSuite = { harness, fixture, timeoutMs };
 

@@ -14,4 +14,4 @@ export {
   type Span,
 } from './expression.ts';
 export { parseExpression, parseSelector } from './parse-expression.ts';
-export { formatProblem, type Place, placeOf, type PromqlProblem } from './problem.ts';
+export { formatProblem, type SourceLocation, sourceLocationOf, type PromqlProblem } from './problem.ts';

@@ -46,7 +46,7 @@ export function formatProblem(text: string, { message, span }: PromqlProblem): s
 }
 
 /** A span prepared for display, limited to the line on which it starts. */
-export interface Place {
+export interface SourceLocation {
   /** Line and column start at 1. The column counts characters. */
   readonly line: number;
   readonly column: number;
@@ -55,7 +55,7 @@ export interface Place {
   readonly length: number;
 }
 
-export function placeOf(text: string, { from, to }: Span): Place {
+export function sourceLocationOf(text: string, { from, to }: Span): SourceLocation {
   const start = text.lastIndexOf('\n', from - 1) + 1;
   const [lineText = ''] = text.slice(start).split('\n', 1);
   const [before, part] = [text.slice(start, from), lineText.slice(from - start, to - start)];

@@ -32,16 +32,16 @@ export function readQuoted(source: string, from: number): QuotedText {
     if (character === quote) return decodeUtf8(parts, from, at + 1);
     if (character === '\n') break;
     const piece = character === '\\' ? readEscape(source, at, quote) : readPlain(source, at, quote);
-    if (piece === undefined) return { ok: false, problem: 'there is no such escape', at };
+    if (piece === undefined) return { ok: false, problem: 'invalid escape sequence', at };
     parts.push(piece.bytes);
     at = piece.end;
   }
-  return { ok: false, problem: 'the text in quotes has no end', at: from };
+  return { ok: false, problem: 'unterminated quoted string', at: from };
 }
 
 function readRaw(source: string, from: number): QuotedText {
   const end = source.indexOf('`', from + 1);
-  if (end === -1) return { ok: false, problem: 'the text in quotes has no end', at: from };
+  if (end === -1) return { ok: false, problem: 'unterminated quoted string', at: from };
   return { ok: true, text: source.slice(from + 1, end), end: end + 1 };
 }
 
@@ -49,7 +49,7 @@ function decodeUtf8(parts: readonly Buffer[], from: number, end: number): Quoted
   try {
     return { ok: true, text: utf8.decode(Buffer.concat(parts)), end };
   } catch {
-    return { ok: false, problem: 'the text in quotes is not UTF-8', at: from };
+    return { ok: false, problem: 'quoted string is not valid UTF-8', at: from };
   }
 }
 

@@ -87,7 +87,7 @@ export class SeriesTable {
    * Sets the epoch of the samples that follow (0 for a sender outside an HA pair). A series' last sample from another
    * epoch forms a boundary, and samples before it count as repeats rather than out of order.
    */
-  begin(epoch: number): void {
+  setEpoch(epoch: number): void {
     this.#epoch = epoch & 0x7fffffff;
   }
 
@@ -96,7 +96,7 @@ export class SeriesTable {
    *
    * @throws RangeError if there is no memory to grow the table, which then stays unchanged
    */
-  judge(high: number, low: number, timestampMs: number): SampleOrder {
+  classify(high: number, low: number, timestampMs: number): SampleOrder {
     const row = this.#find(high | 0, low | 0);
     if (row < 0) {
       this.#insert(high | 0, low | 0, timestampMs);
@@ -115,9 +115,9 @@ export class SeriesTable {
    * prefetched a block at a time.
    *
    * @param onOther receives the index of each sample that is not `newer`, and may modify the table
-   * @throws RangeError like {@link judge}
+   * @throws RangeError like {@link classify}
    */
-  judgeAll(samples: SampleList, onOther: (index: number, order: Exclude<SampleOrder, 'newer'>) => void): void {
+  classifyAll(samples: SampleList, onOther: (index: number, order: Exclude<SampleOrder, 'newer'>) => void): void {
     const { words, doubles, from, length } = samples;
     for (let block = 0; block < length; block += BLOCK) {
       const stop = Math.min(length, block + BLOCK);
@@ -125,34 +125,34 @@ export class SeriesTable {
       this.#misses = 0;
       for (let i = block; i < stop; i++) {
         const at = (from + i) * 4;
-        const order = this.judge(words[at] ?? 0, words[at + 1] ?? 0, doubles[(from + i) * 2 + 1] ?? 0);
+        const order = this.classify(words[at] ?? 0, words[at + 1] ?? 0, doubles[(from + i) * 2 + 1] ?? 0);
         if (order !== 'newer') onOther(i, order);
       }
     }
   }
 
-  /** Records a batch of accepted samples in order, like {@link note}. */
-  noteAll(samples: SampleList): void {
+  /** Records a batch of accepted samples in order, like {@link record}. */
+  recordAll(samples: SampleList): void {
     const { words, doubles, from } = samples;
-    this.judgeAll(samples, (index, order) => {
+    this.classifyAll(samples, (index, order) => {
       const at = (from + index) * 4;
-      if (order === 'out-of-order') this.note(words[at] ?? 0, words[at + 1] ?? 0, doubles[at / 2 + 1] ?? 0);
+      if (order === 'out-of-order') this.record(words[at] ?? 0, words[at + 1] ?? 0, doubles[at / 2 + 1] ?? 0);
     });
   }
 
-  /** Like {@link judgeAll}, for callers that do not need the classification. */
+  /** Like {@link classifyAll}, for callers that do not need the classification. */
   advanceAll(samples: SampleList, onOther: (index: number) => void): void {
-    this.judgeAll(samples, onOther);
+    this.classifyAll(samples, onOther);
   }
 
-  /** Like {@link judge}, but only returns whether the sample is `newer`. */
+  /** Like {@link classify}, but only returns whether the sample is `newer`. */
   advance(high: number, low: number, timestampMs: number): boolean {
-    return this.judge(high, low, timestampMs) === 'newer';
+    return this.classify(high, low, timestampMs) === 'newer';
   }
 
   /** Records an accepted sample, even if it is out of order. */
-  note(high: number, low: number, timestampMs: number): void {
-    if (this.judge(high, low, timestampMs) !== 'out-of-order') return;
+  record(high: number, low: number, timestampMs: number): void {
+    if (this.classify(high, low, timestampMs) !== 'out-of-order') return;
     const row = this.#find(high | 0, low | 0);
     this.#insertOutOfOrder(row, (this.#times[row * DOUBLES + 1] ?? 0) - timestampMs);
   }

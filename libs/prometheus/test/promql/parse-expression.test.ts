@@ -130,7 +130,7 @@ describe('expressions that Prometheus rejects fail with a position', () => {
       '1:1: parse error: offset modifier must be preceded by an instant vector selector or range vector selector or a subquery',
     ],
     ['a * on(x) group_left(x) b', '1:1: parse error: label "x" must not occur in ON and GROUP clause at once'],
-    [String.raw`x{a="\z"}`, '1:6: parse error: there is no such escape'],
+    [String.raw`x{a="\z"}`, '1:6: parse error: invalid escape sequence'],
   ])('%j', (text, problem) => {
     expect(problemOf(text)).toBe(problem);
   });

@@ -41,10 +41,10 @@ function run(samples: readonly Passed[], isPassed: (n: number) => boolean) {
   const passed: Passed[] = [];
   const verdicts = samples.map((sample, n) => {
     const { timestampMs, epoch } = sample;
-    table.begin(epoch);
+    table.setEpoch(epoch);
     const expected = orderOf(passed, sample);
-    const order = table.judge(1, 2, timestampMs);
-    if (order === 'out-of-order' && isPassed(n)) table.note(1, 2, timestampMs);
+    const order = table.classify(1, 2, timestampMs);
+    if (order === 'out-of-order' && isPassed(n)) table.record(1, 2, timestampMs);
     if (order === 'newer' || (order === 'out-of-order' && isPassed(n))) passed.push(sample);
     return { order, expected };
   });
@@ -82,16 +82,16 @@ describe('sample order', () => {
         const tableOf = (since: number): SeriesTable => {
           const table = new SeriesTable({ capacity: 0 });
           for (const one of passed.slice(since)) {
-            table.begin(one.epoch);
-            table.note(1, 2, one.timestampMs);
+            table.setEpoch(one.epoch);
+            table.record(1, 2, one.timestampMs);
           }
           return table;
         };
         for (const probe of probes.filter((timestampMs) => timestampMs > floorMs)) {
           for (const asked of [epoch, epoch + 1]) {
             const verdicts = [tableOf(0), tableOf(from)].map((table) => {
-              table.begin(asked);
-              return table.judge(1, 2, probe);
+              table.setEpoch(asked);
+              return table.classify(1, 2, probe);
             });
             expect(verdicts[1]).toBe(verdicts[0]);
           }
@@ -105,30 +105,30 @@ describe('sample order', () => {
     const table = new SeriesTable();
     table.advance(1, 2, 0);
     table.advance(1, 2, MAX_DISTANCE_MS);
-    expect([table.judge(1, 2, 0), table.judge(1, 2, 1)]).toEqual(['repeat', 'out-of-order']);
+    expect([table.classify(1, 2, 0), table.classify(1, 2, 1)]).toEqual(['repeat', 'out-of-order']);
     table.advance(1, 2, 2 * MAX_DISTANCE_MS + 1);
-    expect(table.judge(1, 2, MAX_DISTANCE_MS)).toBe('repeat');
-    expect(table.judge(1, 2, MAX_DISTANCE_MS + 1)).toBe('out-of-order');
-    table.note(1, 2, MAX_DISTANCE_MS + 1);
-    expect(table.judge(1, 2, MAX_DISTANCE_MS + 1)).toBe('repeat');
-    table.note(1, 2, MAX_DISTANCE_MS + 3_000_000_000);
-    expect(table.judge(1, 2, MAX_DISTANCE_MS + 3_000_000_000)).toBe('repeat');
-    expect(table.judge(1, 2, MAX_DISTANCE_MS + 1)).toBe('repeat');
-    expect(table.judge(1, 2, MAX_DISTANCE_MS + 2)).toBe('out-of-order');
+    expect(table.classify(1, 2, MAX_DISTANCE_MS)).toBe('repeat');
+    expect(table.classify(1, 2, MAX_DISTANCE_MS + 1)).toBe('out-of-order');
+    table.record(1, 2, MAX_DISTANCE_MS + 1);
+    expect(table.classify(1, 2, MAX_DISTANCE_MS + 1)).toBe('repeat');
+    table.record(1, 2, MAX_DISTANCE_MS + 3_000_000_000);
+    expect(table.classify(1, 2, MAX_DISTANCE_MS + 3_000_000_000)).toBe('repeat');
+    expect(table.classify(1, 2, MAX_DISTANCE_MS + 1)).toBe('repeat');
+    expect(table.classify(1, 2, MAX_DISTANCE_MS + 2)).toBe('out-of-order');
   });
 
   test('timestamps survive when the table grows', () => {
     const table = new SeriesTable({ capacity: 0 });
-    table.begin(3);
-    for (let i = 0; i < 1000; i++) for (const at of [10, 40, 30]) table.note(i, i, at);
-    expect([10, 20, 30, 35, 40].map((at) => table.judge(7, 7, at))).toEqual([
+    table.setEpoch(3);
+    for (let i = 0; i < 1000; i++) for (const at of [10, 40, 30]) table.record(i, i, at);
+    expect([10, 20, 30, 35, 40].map((at) => table.classify(7, 7, at))).toEqual([
       'repeat',
       'out-of-order',
       'repeat',
       'out-of-order',
       'repeat',
     ]);
-    table.begin(4);
-    expect(table.judge(7, 7, 20)).toBe('repeat');
+    table.setEpoch(4);
+    expect(table.classify(7, 7, 20)).toBe('repeat');
   });
 });

@@ -71,14 +71,14 @@ describe('a series table', () => {
           list.doubles[(from + i) * 2 + 1] = timestampMs;
         }
         const [one, other, noted, notedToo] = Array.from({ length: 4 }, () => new SeriesTable({ capacity: 1 }));
-        const orders = all.map(({ high, low, timestampMs }) => one?.judge(high, low, timestampMs));
+        const orders = all.map(({ high, low, timestampMs }) => one?.classify(high, low, timestampMs));
         const reported = new Map<number, string>();
-        other?.judgeAll(list, (index, order) => reported.set(index, order));
+        other?.classifyAll(list, (index, order) => reported.set(index, order));
         expect(all.map((_, i) => reported.get(i) ?? 'newer')).toEqual(orders);
-        for (const { high, low, timestampMs } of all) noted?.note(high, low, timestampMs);
-        notedToo?.noteAll(list);
+        for (const { high, low, timestampMs } of all) noted?.record(high, low, timestampMs);
+        notedToo?.recordAll(list);
         for (const { high, low, timestampMs } of all) {
-          expect(notedToo?.judge(high, low, timestampMs - 1)).toBe(noted?.judge(high, low, timestampMs - 1));
+          expect(notedToo?.classify(high, low, timestampMs - 1)).toBe(noted?.classify(high, low, timestampMs - 1));
         }
       }),
     );

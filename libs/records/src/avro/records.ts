@@ -57,7 +57,7 @@ export const settingsRecord = new KindRecord<Settings>(SETTINGS_KIND, {
 });
 
 /** A partition's active settings in `clusters`. */
-export const settingsInForceRecord = new KindRecord<SettingsInForce>(SETTINGS_KIND, {
+export const activeSettingsRecord = new KindRecord<SettingsInForce>(SETTINGS_KIND, {
   schema: SETTINGS_IN_FORCE_SCHEMA,
   fingerprint: SETTINGS_IN_FORCE_FINGERPRINT,
 });

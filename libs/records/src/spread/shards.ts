@@ -16,7 +16,7 @@ export interface SpreadCluster {
 export type ShardsOf = (tenant: string, cluster: string) => number;
 
 /** Builds the shard count lookup. With an empty list, lookups allocate nothing. */
-export function spreadTable(list: readonly SpreadCluster[]): ShardsOf {
+export function shardCountLookup(list: readonly SpreadCluster[]): ShardsOf {
   if (list.length === 0) return () => 1;
   const shards = new Map(list.map((each) => [clusterId(each.tenant, each.cluster), each.shards]));
   return (tenant, cluster) => shards.get(clusterId(tenant, cluster)) ?? 1;

@@ -1,5 +1,5 @@
 import { type Failure } from '../problem.ts';
-import { PlaceTracker, type SeriesTracker } from '../series-tracker.ts';
+import { SampleIndexFilter, type SeriesTracker } from '../series-tracker.ts';
 import { type Protocol } from '../protocol.ts';
 import { type ByteSpan } from '../wire/wasm-instance.ts';
 import { CurrentItem } from '../wire/current-item.ts';
@@ -96,7 +96,7 @@ function blankOrWrite(walker: Walker, data: Uint8Array, { replicaLabel, series }
     const again = walker.restart(data.length, { clusterLabel: null, replicaLabel });
     return dropped.length === 0
       ? rewriteBatched(again, data, { replicaLabel })
-      : rewritePerSample(again, data, new PlaceTracker(false, dropped));
+      : rewritePerSample(again, data, new SampleIndexFilter(false, dropped));
   }
   return {
     ok: true,
@@ -125,7 +125,7 @@ function rewriteBatched(walker: Walker, data: Uint8Array, { series, onlyKept = f
   const { samples, dropped } = gather(walker, series, true);
   if (dropped.length > 0) {
     const written = walker.restart(walker.walk.finishRewrite(), { clusterLabel: null, replicaLabel: null, onlyKept });
-    return rewritePerSample(written, data, new PlaceTracker(false, dropped));
+    return rewritePerSample(written, data, new SampleIndexFilter(false, dropped));
   }
   return {
     ok: true,

@@ -7,15 +7,15 @@ import { TargetHasher } from '../wire/current-item.ts';
 import { textOf } from '../protobuf/cursor.ts';
 
 /** Names of the HA labels. The HA tracker's defaults are `cluster` and `__replica__`. */
-export interface IdentityLabels {
+export interface HaLabels {
   readonly clusterLabel: string;
   readonly replicaLabel: string;
 }
 
 /** A tenant's HA labels. */
-export interface TenantLabels extends IdentityLabels {
+export interface TenantLabels extends HaLabels {
   /** The default HA labels, present only if the tenant overrides them. */
-  readonly general?: IdentityLabels;
+  readonly defaults?: HaLabels;
 }
 
 /**
@@ -65,7 +65,7 @@ const MAX_DOWN_TARGETS = 64;
 export function scan(
   protocol: Protocol,
   data: Uint8Array,
-  { clusterLabel, replicaLabel }: IdentityLabels,
+  { clusterLabel, replicaLabel }: HaLabels,
   seriesLimits?: SeriesLimits,
 ): ScanResult {
   return walkOver(protocol, data, { clusterLabel, replicaLabel, checkUtf8: true, seriesLimits }, (walker) => {

@@ -1,7 +1,7 @@
 import { shardOf } from '@tandem/prometheus/series';
 import { type Failure } from '../problem.ts';
 import { type Protocol } from '../protocol.ts';
-import { type IdentityLabels, scan, type Summary } from './scan.ts';
+import { type HaLabels, scan, type Summary } from './scan.ts';
 import { WalkError } from '../wire/walk-error.ts';
 import { builderFor, metadataOf, type RequestBuilder } from '../wire/request-builder.ts';
 import { spanEquals, textOf } from '../protobuf/cursor.ts';
@@ -15,7 +15,7 @@ export interface NamedPair {
   readonly replica?: string;
 }
 
-export interface SplitOptions extends IdentityLabels {
+export interface SplitOptions extends HaLabels {
   /** Series that lack cluster or replica are grouped by their fingerprint modulo this. */
   readonly partitions: number;
   /** Returns a cluster's shard count, a power of two. Defaults to 1. */

@@ -10,4 +10,4 @@ export {
   type RunOptions,
 } from './run-until-signal.ts';
 export { APP_EVENTS, APP_STATES, transition, type AppEvent, type AppState, type Transition } from './transition.ts';
-export { Turnstile } from './process-lock.ts';
+export { ProcessLock } from './process-lock.ts';

@@ -29,7 +29,7 @@ const ABANDONED_AFTER_MS = 30_000;
  * then waits for all flags to clear. A shared locker sets its flag and then checks for marks. So at least one of the
  * two always sees the other.
  */
-export class Turnstile {
+export class ProcessLock {
   readonly #folder: string;
   readonly #name: string;
   #flag: number;
@@ -47,7 +47,7 @@ export class Turnstile {
    * Runs work under the shared lock. Calls must not overlap. A process that exits during the work is killed instead
    * (see `killSelf`).
    */
-  async pass<T>(work: () => Promise<T>): Promise<T> {
+  async shared<T>(work: () => Promise<T>): Promise<T> {
     await this.#lockShared();
     process.on('exit', killSelf);
     try {
@@ -59,7 +59,7 @@ export class Turnstile {
   }
 
   /** Runs work under the exclusive lock. */
-  async alone<T>(work: () => T): Promise<T> {
+  async exclusive<T>(work: () => T): Promise<T> {
     const mark = join(this.#folder, `mark.${this.#name}`);
     await this.#lockExclusive(mark);
     try {

@@ -130,7 +130,7 @@ function createSecure(
   const server = createTlsServer({
     ...nodeOptions,
     ...tls.context(),
-    requestCert: tls.asksClients,
+    requestCert: tls.requestsClientCert,
     // The `secureConnection` listener below decides which client certificates to accept.
     rejectUnauthorized: false,
     handshakeTimeout: options.headersTimeoutMs ?? 10_000,

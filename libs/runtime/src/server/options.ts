@@ -13,7 +13,7 @@ export interface ListenAddress {
 export interface ServerOptions {
   readonly listenAddress: ListenAddress;
   /** Additional listen addresses. */
-  readonly furtherAddresses?: readonly ListenAddress[];
+  readonly additionalAddresses?: readonly ListenAddress[];
   /** A route with the path of a built-in route replaces it. */
   readonly routes: readonly Route[];
   /** The path prefix of the built-in routes. Empty by default. */

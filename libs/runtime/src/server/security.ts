@@ -10,7 +10,7 @@ export interface ServerTls {
   /** Changes whenever `context` does. It is called for every connection, so it must be cheap. */
   version(): number;
   /** Whether client certificates are requested. This is fixed at startup. */
-  readonly asksClients: boolean;
+  readonly requestsClientCert: boolean;
   /** Returns the reason to reject a client after the handshake, or `undefined` to accept it. */
   refusal(socket: TLSSocket): string | undefined;
 }

@@ -49,7 +49,7 @@ class NodeHttpServer implements HttpServer {
       onClientError: (reason: string) => metrics.clientErrors.inc({ reason }),
       onDrop: () => metrics.connectionsRefused.inc(),
     };
-    const addresses = [options.listenAddress, ...(options.furtherAddresses ?? [])];
+    const addresses = [options.listenAddress, ...(options.additionalAddresses ?? [])];
     this.#listeners = addresses.map((address) => new Listener(address, options, events));
     options.metrics.beforeRender(() => {
       metrics.requestsInFlight.set(dispatcher.inFlight);

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { type ProcessIdentity, thisProcess, Turnstile } from '../../src/lifecycle/index.ts';
+import { type ProcessIdentity, thisProcess, ProcessLock } from '../../src/lifecycle/index.ts';
 
 describe('the lock between processes', () => {
   let folder = '';
-  const opened: Turnstile[] = [];
-  const open = (): Turnstile => {
-    const turnstile = new Turnstile(folder);
+  const opened: ProcessLock[] = [];
+  const open = (): ProcessLock => {
+    const turnstile = new ProcessLock(folder);
     opened.push(turnstile);
     return turnstile;
   };
@@ -26,8 +26,8 @@ describe('the lock between processes', () => {
   test('allows several shared holders at once', async () => {
     const [first, second] = [open(), open()];
     let release: () => void = () => undefined;
-    const passing = first.pass(() => new Promise<void>((resolve) => (release = resolve)));
-    expect(await second.pass(() => Promise.resolve('passed'))).toBe('passed');
+    const passing = first.shared(() => new Promise<void>((resolve) => (release = resolve)));
+    expect(await second.shared(() => Promise.resolve('passed'))).toBe('passed');
     release();
     await passing;
   });
@@ -36,12 +36,12 @@ describe('the lock between processes', () => {
     const [passer, opener, late] = [open(), open(), open()];
     const order: string[] = [];
     let release: () => void = () => undefined;
-    const passing = passer.pass(async () => {
+    const passing = passer.shared(async () => {
       await new Promise<void>((resolve) => (release = resolve));
       order.push('passed');
     });
-    const alone = opener.alone(() => order.push('alone'));
-    const passingLate = late.pass(() => Promise.resolve(order.push('passed late')));
+    const alone = opener.exclusive(() => order.push('alone'));
+    const passingLate = late.shared(() => Promise.resolve(order.push('passed late')));
     for (let turn = 0; turn < 20; turn++) await nextTurn();
     release();
     await Promise.all([passing, alone, passingLate]);
@@ -49,36 +49,36 @@ describe('the lock between processes', () => {
   });
 
   test('serialises exclusive lockers', async () => {
-    const done = await Promise.all([open(), open(), open()].map((one, index) => one.alone(() => index)));
+    const done = await Promise.all([open(), open(), open()].map((one, index) => one.exclusive(() => index)));
     expect(done).toEqual([0, 1, 2]);
     expect(readdirSync(folder).filter((file) => file.startsWith('mark.'))).toEqual([]);
   });
 
   test('is released when the work fails', async () => {
     const [passer, opener] = [open(), open()];
-    await expect(passer.pass(() => Promise.reject(new Error('no')))).rejects.toThrow('no');
+    await expect(passer.shared(() => Promise.reject(new Error('no')))).rejects.toThrow('no');
     await expect(
-      opener.alone(() => {
+      opener.exclusive(() => {
         throw new Error('no');
       }),
     ).rejects.toThrow('no');
-    expect(await passer.pass(() => Promise.resolve(1))).toBe(1);
-    expect(await opener.alone(() => 2)).toBe(2);
+    expect(await passer.shared(() => Promise.resolve(1))).toBe(1);
+    expect(await opener.exclusive(() => 2)).toBe(2);
   });
 
   test('is not blocked by the files of a killed process', async () => {
     const opener = open();
     const flag = leave({ ...thisProcess(), began: '1' }, 'flag', '1');
     const mark = leave({ ...thisProcess(), began: '1' }, 'mark', '');
-    expect(await opener.pass(() => Promise.resolve('passed'))).toBe('passed');
-    expect(await opener.alone(() => 'alone')).toBe('alone');
+    expect(await opener.shared(() => Promise.resolve('passed'))).toBe('passed');
+    expect(await opener.exclusive(() => 'alone')).toBe('alone');
     expect([existsSync(flag), existsSync(mark)]).toEqual([false, false]);
   });
 
   test('expires the files of a process in another namespace only after a timeout', async () => {
     const opener = open();
     const flag = leave({ ...thisProcess(), scope: 'another machine' }, 'flag', '1');
-    const alone = opener.alone(() => 'alone');
+    const alone = opener.exclusive(() => 'alone');
     for (let turn = 0; turn < 20; turn++) await nextTurn();
     expect(existsSync(flag)).toBe(true);
     utimesSync(flag, new Date(0), new Date(0));
@@ -96,6 +96,6 @@ describe('the lock between processes', () => {
     const turnstile = open();
     const files = readdirSync(folder);
     for (const file of files) rmSync(join(folder, file));
-    expect(await turnstile.pass(() => Promise.resolve(readdirSync(folder)))).toEqual(files);
+    expect(await turnstile.shared(() => Promise.resolve(readdirSync(folder)))).toEqual(files);
   });
 });

@@ -358,7 +358,7 @@ describe('start and stop', () => {
 
 describe('several addresses', () => {
   test('one server listens on all of them and reports the first as its address', async () => {
-    const { server } = await serve({ furtherAddresses: [{ host: '127.0.0.1', port: 0 }], routes: [post(measure)] });
+    const { server } = await serve({ additionalAddresses: [{ host: '127.0.0.1', port: 0 }], routes: [post(measure)] });
     const ports = server.addresses.map(({ port }) => port);
     expect(new Set(ports).size).toBe(2);
     expect(server.address).toEqual(server.addresses[0]);

@@ -55,7 +55,7 @@ export class KafkaCluster {
   }
 
   /** Waits until every broker says that all replicas are in sync, and each partition is back at its preferred leader. */
-  async untilWhole(): Promise<void> {
+  async untilInSync(): Promise<void> {
     for (const { brokers } of this.nodes) {
       const isWhole = async (): Promise<boolean> => {
         const { topics } = await withKafkaAdmin(brokers, (admin) => admin.fetchTopicMetadata());

@@ -55,7 +55,7 @@ export class Webhook {
   }
 
   /** Waits for this many deliveries about an alert, and returns them. */
-  async untilTold(alertname: string, times: number, timeoutMs?: number): Promise<readonly WebhookDelivery[]> {
+  async waitForDeliveries(alertname: string, times: number, timeoutMs?: number): Promise<readonly WebhookDelivery[]> {
     await until(() => this.about(alertname).length >= times, {
       what: `delivery ${times} about ${alertname}`,
       timeoutMs,

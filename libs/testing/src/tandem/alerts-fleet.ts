@@ -160,7 +160,7 @@ export interface ShownDecision {
 }
 
 /** Fetches the decisions about an alert, newest first. */
-export async function shownDecisions(
+export async function fetchDecisions(
   { url }: Pick<AlertsPeer, 'url'>,
   alertname: string,
 ): Promise<readonly ShownDecision[]> {

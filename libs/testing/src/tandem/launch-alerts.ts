@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
-import { STOP_TIMEOUT_MS, TANDEM, withoutOurs } from './launch-tandem.ts';
+import { STOP_TIMEOUT_MS, TANDEM, withoutTestVariables } from './launch-tandem.ts';
 
 export interface AlertsPeerOptions {
   /** The text of `alertmanager.yml`. */
@@ -48,7 +48,7 @@ export async function launchAlerts(options: AlertsPeerOptions): Promise<AlertsPe
       ...flags,
     ],
     cwd: dir,
-    env: { ...withoutOurs(), ...options.env },
+    env: { ...withoutTestVariables(), ...options.env },
     stopTimeoutMs: STOP_TIMEOUT_MS,
     ready: ({ output }) => output.sinceMark.includes('msg="Listening on"'),
   });

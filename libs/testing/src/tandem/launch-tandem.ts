@@ -64,7 +64,7 @@ export async function launchTandem(options: TandemOptions): Promise<TandemPeer> 
       ...(options.flags ?? []),
     ],
     cwd: dir,
-    env: { ...withoutOurs(), ...options.env },
+    env: { ...withoutTestVariables(), ...options.env },
     stopTimeoutMs: STOP_TIMEOUT_MS,
     ready: () => httpOk(`${url}${path}`, authorization === undefined ? {} : { authorization }),
   });
@@ -96,7 +96,7 @@ export async function launchSink(): Promise<TandemPeer> {
     command: process.execPath,
     args: [TANDEM, 'sink', `--listen-address=127.0.0.1:${port}`],
     cwd: own.path,
-    env: withoutOurs(),
+    env: withoutTestVariables(),
     ready: () => httpOk(`${url}/-/ready`),
   });
   await launched.start();
@@ -122,7 +122,7 @@ export function runTandem(
     command: process.execPath,
     args: [TANDEM, ...args],
     ...options,
-    env: { ...withoutOurs(), ...options.env },
+    env: { ...withoutTestVariables(), ...options.env },
   });
 }
 
@@ -137,7 +137,7 @@ export async function createTopics(config: string): Promise<void> {
 }
 
 /** Unsets the tests' own variables, such as `TANDEM_PEERS`, because Tandem would read them as configuration. */
-export function withoutOurs(): Record<string, undefined> {
+export function withoutTestVariables(): Record<string, undefined> {
   const ours = Object.keys(process.env).filter((name) => name.startsWith('TANDEM_'));
   return Object.fromEntries(ours.map((name) => [name, undefined]));
 }

@@ -7,7 +7,7 @@ import {
   type PostedAlert,
   type Route,
   type Silence,
-  type WantedSilence,
+  type RequestedSilence,
 } from '@tandem/alertmanager';
 import { type HttpResponse } from '@tandem/runtime/server';
 import { type ExpireSilenceOutcome, type SetSilenceOutcome } from '../silences/silence-topic.ts';
@@ -44,7 +44,7 @@ export interface ApiBackend {
   mutedBy(group: Group): readonly string[];
   silences(): Iterable<Silence>;
   silence(id: string): Silence | undefined;
-  setSilence(id: string | undefined, wanted: WantedSilence): Promise<SetSilenceOutcome>;
+  setSilence(id: string | undefined, wanted: RequestedSilence): Promise<SetSilenceOutcome>;
   expireSilence(id: string): Promise<ExpireSilenceOutcome>;
   /** The live instances, this one included. */
   members(): readonly Member[];

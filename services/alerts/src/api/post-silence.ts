@@ -2,8 +2,8 @@ import {
   type LabelSet,
   type MatchType,
   type Outcome,
-  type WantedMatcher,
-  type WantedSilence,
+  type RequestedMatcher,
+  type RequestedSilence,
 } from '@tandem/alertmanager';
 import { type HttpResponse } from '@tandem/runtime/server';
 import { type SetSilenceOutcome } from '../silences/silence-topic.ts';
@@ -47,7 +47,7 @@ function toResponse(outcome: SetSilenceOutcome): HttpResponse {
       return messageResponse(400, outcome.error);
     case 'not-found':
       return messageResponse(404, 'silence not found');
-    case 'log-away':
+    case 'log-unavailable':
       return messageResponse(503, outcome.error);
   }
 }
@@ -109,7 +109,7 @@ function decodeMatcher(decoding: GoDecoder, value: unknown): RawMatcher | undefi
   return matcher;
 }
 
-interface CompleteSilence extends Omit<WantedSilence, 'startsAtMs'> {
+interface CompleteSilence extends Omit<RequestedSilence, 'startsAtMs'> {
   readonly id: string | undefined;
   readonly startsAtMs: number;
 }
@@ -133,12 +133,12 @@ function checkRequired(written: RawSilence): Checked {
 }
 
 type CheckedMatchers =
-  { readonly ok: true; readonly value: readonly WantedMatcher[] } | Extract<Checked, { ok: false }>;
+  { readonly ok: true; readonly value: readonly RequestedMatcher[] } | Extract<Checked, { ok: false }>;
 
 function checkMatchers(matchers: RawSilence['matchers']): CheckedMatchers {
   if (matchers === undefined) return required('matchers');
   if (matchers.length === 0) return { ok: false, code: 612, error: 'matchers in body should have at least 1 items' };
-  const wanted: WantedMatcher[] = [];
+  const wanted: RequestedMatcher[] = [];
   for (const [index, matcher] of matchers.entries()) {
     if (matcher === undefined) return required(`matchers.${index}`);
     const { name, value, isRegex, isEqual = true } = matcher;

@@ -82,7 +82,7 @@ export const deleteSilence: Operation = async ({ id }, { backend }) => {
       return emptyResponse(200);
     case 'not-found':
       return emptyResponse(404);
-    case 'log-away':
+    case 'log-unavailable':
       return messageResponse(503, 'cannot expire the silence: the log is unavailable');
   }
 };

@@ -38,7 +38,7 @@ export interface DecisionSubject {
   readonly groupLabels: LabelSet;
 }
 
-export function isWanted(filter: DecisionFilter, decision: NotificationDecision): boolean {
+export function matchesDecision(filter: DecisionFilter, decision: NotificationDecision): boolean {
   const { decidedAtMs, instance, outcome, receiver, groupKey } = decision;
   const subject = { receiver, groupKey, groupLabels: labelsOf(decision.groupLabels) };
   return (
@@ -86,7 +86,7 @@ interface RawFilter {
 }
 
 /** Parses a filter. The error names the invalid part. */
-export function readFilter(written: RawFilter, mode: MatcherMode): Outcome<DecisionFilter> {
+export function parseDecisionFilter(written: RawFilter, mode: MatcherMode): Outcome<DecisionFilter> {
   const receiver = readReceiver(written.receiver);
   if (!receiver.ok) return receiver;
   const group = readGroup(written.group, mode);

@@ -83,14 +83,14 @@ export class DecisionTopic {
   }
 
   /** Finds decisions. Returns `log-away` if the records cannot be read in time. */
-  async search({ filter, limit, after }: DecisionQuery): Promise<FoundDecisions | 'log-away'> {
+  async search({ filter, limit, after }: DecisionQuery): Promise<FoundDecisions | 'log-unavailable'> {
     const { clock, reader, topic } = this.#options;
     const complete = (await this.#withTimeout(CATCH_UP_MS, (signal) => this.#catchUp(signal))) ?? false;
     this.#index.evictExpired(clock.now());
     const fromMs = Math.max(clock.now() - this.#maxAgeMs, this.#index.completeFromMs);
     const { positions, more } = this.#index.search(filter, limit, after);
     const decisions = await this.#withTimeout(READ_MS, (signal) => readDecisions(reader, topic, positions, signal));
-    if (decisions === undefined) return 'log-away';
+    if (decisions === undefined) return 'log-unavailable';
     return { decisions, next: more ? positions.at(-1) : undefined, complete, fromMs };
   }
 

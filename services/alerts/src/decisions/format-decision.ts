@@ -24,7 +24,7 @@ export function decisionJson(decision: NotificationDecision): Readonly<Record<st
     outcome,
     reason,
     detail,
-    summary: decisionInWords(decision),
+    summary: summarizeDecision(decision),
     lastTold: timeOrNull(decision.lastToldAtMs),
     groupIntervalMs: decision.groupIntervalMs,
     repeatIntervalMs: decision.repeatIntervalMs,
@@ -56,7 +56,7 @@ function timeOrNull(timeMs: number | null): string | null {
 }
 
 /** Summarizes the outcome of a decision and its reason in one line, without naming the target. */
-export function decisionInWords(decision: NotificationDecision): string {
+export function summarizeDecision(decision: NotificationDecision): string {
   return [
     describeOutcome(decision),
     describeSuppression(decision),
@@ -74,17 +74,17 @@ function describeOutcome(decision: NotificationDecision): string {
   switch (outcome) {
     case 'sent':
       if (attempts === 0) return `counts as sent: ${reason}, and send_resolved is off`;
-      return `told of ${describeAlerts(decision)}: ${reason} (${counted(attempts, 'attempt')}, ${detail})`;
+      return `sent ${describeAlerts(decision)}: ${reason} (${counted(attempts, 'attempt')}, ${detail})`;
     case 'failed':
-      return `could not be told: ${reason} after ${counted(attempts, 'attempt')}: ${detail}; ${next}`;
+      return `failed to send: ${reason} after ${counted(attempts, 'attempt')}: ${detail}; ${next}`;
     case 'skipped':
-      return `not told: ${skipped(decision)}`;
+      return `not sent: ${skipped(decision)}`;
     case 'suppressed':
-      return `not told: ${reason}`;
+      return `not sent: ${reason}`;
     case 'held':
-      return `not told by this instance: ${claimHolder ?? 'another instance'} held the claim until the deadline; ${next}`;
+      return `not sent by this instance: ${claimHolder ?? 'another instance'} held the claim until the deadline; ${next}`;
     case 'stopped':
-      return 'not told: the instance stopped before it began to send';
+      return 'not sent: the instance stopped before it began to send';
     default:
       return `${outcome}: ${reason}`;
   }
@@ -94,9 +94,8 @@ function skipped({ reason, lastToldAtMs, repeatIntervalMs }: NotificationDecisio
   const when = lastToldAtMs === null ? '' : ` at ${formatTime(lastToldAtMs)}`;
   switch (reason) {
     case 'unchanged': {
-      const again =
-        lastToldAtMs === null ? '' : `, and is told again from ${formatTime(lastToldAtMs + repeatIntervalMs)} on`;
-      return `it was told the same${when}${again}`;
+      const again = lastToldAtMs === null ? '' : `, and repeats after ${formatTime(lastToldAtMs + repeatIntervalMs)}`;
+      return `the same notification was sent${when}${again}`;
     }
     case 'already resolved':
       return `the resolved notification was already sent${when}`;
@@ -122,7 +121,7 @@ function describeSuppression({ suppressed, alerts, mutedBy, reason, alertsCut }:
     mutedBy.length === 0 ? [] : [`${reason.includes('not active') ? 'outside of' : 'muted by'} ${mutedBy.join(', ')}`];
   const ways = [...[...bySource, ...bySilence].map(([way, alertsOfIt]) => `${alertsOfIt} ${way}`), ...muted];
   const cut = alertsCut > 0 ? ` (${alertsCut} alerts are not listed)` : '';
-  return `${counted(suppressed, 'alert')} kept back: ${ways.join(', ')}${cut}`;
+  return `${counted(suppressed, 'alert')} suppressed: ${ways.join(', ')}${cut}`;
 }
 
 function waited({ waitedMs, position }: NotificationDecision): string {

@@ -3,7 +3,7 @@ import { parseTime } from '@tandem/runtime/config/point-in-time';
 import { type HttpRequest, type HttpResponse, type Route } from '@tandem/runtime/server';
 import { decisionJson, formatTime } from './format-decision.ts';
 import { type DecisionQuery, type DecisionTopic, type FoundDecisions } from './decision-topic.ts';
-import { readFilter } from './decision-filter.ts';
+import { parseDecisionFilter } from './decision-filter.ts';
 import { Buffer } from 'node:buffer';
 import { type DecisionPosition } from './index-row.ts';
 
@@ -39,7 +39,7 @@ export function notificationRoutes(options: NotificationRoutesOptions): readonly
     const query = readQuery(request.query, options.matcherMode);
     if (!query.ok) return answer(request, 400, query.error);
     const found = await options.decisions.search(query.value);
-    if (found === 'log-away') return answer(request, 503, 'cannot read notifications: the log is unavailable');
+    if (found === 'log-unavailable') return answer(request, 503, 'cannot read notifications: the log is unavailable');
     return answer(request, 200, pageJson(found));
   };
   return [{ method: 'GET', path: `${options.routePrefix}${PATH}`, handler }];
@@ -71,7 +71,7 @@ function readQuery(query: URLSearchParams, mode: MatcherMode): Outcome<DecisionQ
   if (!since.ok) return since;
   const until = readTime(query, 'until');
   if (!until.ok) return until;
-  const filter = readFilter(
+  const filter = parseDecisionFilter(
     {
       receiver: query.get('receiver') ?? undefined,
       group: query.get('group') ?? undefined,

@@ -2,7 +2,7 @@ import {
   alertHash,
   flushTimeoutMs,
   type Group,
-  type GroupPlace,
+  type GroupRef,
   type Integration,
   isResolved,
   isUncertain,
@@ -31,7 +31,7 @@ export interface DispatchContext extends Omit<NotifyContext, 'read' | 'stopping'
   /** Returns the number of instances that get to send before this one. */
   readonly position: () => number;
   /** The wait per position (`--cluster.peer-timeout`). */
-  readonly stepMs: number;
+  readonly peerTimeoutMs: number;
   /** Reports whether this instance flushes a group. By default it flushes all of them. */
   readonly owns?: ((group: Group) => boolean) | undefined;
   /** No group is flushed before this log time. */
@@ -155,9 +155,9 @@ export class Dispatcher {
   #nextTick(group: Group, { lastTickMs, skippedTickMs }: GroupTimer): number {
     if (skippedTickMs !== undefined && this.#owns(group)) return skippedTickMs;
     const nowMs = this.#context.clock.now();
-    const latestMs = tickBefore(group.beat, nowMs);
+    const latestMs = tickBefore(group.schedule, nowMs);
     if (latestMs !== undefined && latestMs > (lastTickMs ?? this.#handledUntilMs ?? -Infinity)) return latestMs;
-    return tickAfter(group.beat, lastTickMs ?? nowMs - 1);
+    return tickAfter(group.schedule, lastTickMs ?? nowMs - 1);
   }
 
   async #tick(timer: GroupTimer, tickMs: number): Promise<void> {
@@ -183,7 +183,7 @@ export class Dispatcher {
   /** Flushes a group to all integrations of its receiver concurrently. */
   async #flush(group: Group, tickMs: number): Promise<void> {
     const { groups, inhibitor, times } = this.#routing;
-    const { clock, silences, observer, stepMs, state, writer } = this.#context;
+    const { clock, silences, observer, peerTimeoutMs: peerTimeoutMs, state, writer } = this.#context;
     const stopping = this.#stopping.signal;
     if (silences.size > MANY_SILENCES) {
       // Warm the silence table's cache in slices, so that the synchronous matching below is cheap.
@@ -206,8 +206,8 @@ export class Dispatcher {
 
     if (suppression.alerts.length > 0) {
       const position = this.#context.position();
-      const waitMs = position * stepMs;
-      const deadlineMs = clock.now() + flushTimeoutMs(group.beat.groupIntervalMs, waitMs);
+      const waitMs = position * peerTimeoutMs;
+      const deadlineMs = clock.now() + flushTimeoutMs(group.schedule.groupIntervalMs, waitMs);
       const outcomes = await Promise.all(
         integrations.map((integration) => {
           const target = targetOf(group, integration);
@@ -250,16 +250,16 @@ export class Dispatcher {
     return this.#context.owns?.(group) ?? true;
   }
 
-  #integrations({ route }: GroupPlace): readonly Integration[] {
+  #integrations({ route }: GroupRef): readonly Integration[] {
     return this.#routing.integrations.get(route.options.receiver) ?? [];
   }
 
-  #targetKeys(group: GroupPlace): readonly string[] {
+  #targetKeys(group: GroupRef): readonly string[] {
     return this.#integrations(group).map((integration) => notificationKey(targetOf(group, integration)));
   }
 }
 
-function targetOf({ group, route }: GroupPlace, { type, index }: Integration): NotificationTarget {
+function targetOf({ group, route }: GroupRef, { type, index }: Integration): NotificationTarget {
   return { groupKey: group.key, receiver: route.options.receiver, integration: type, index };
 }
 

@@ -12,7 +12,7 @@ import {
   type NotificationReason,
   type ReceiverData,
   type SendOutcome,
-  standingOf,
+  claimStatusOf,
   type Suppression,
   type TargetState,
 } from '@tandem/alertmanager';
@@ -174,7 +174,7 @@ class TargetNotifier {
    */
   async #acquireClaim(state: TargetState): Promise<'acquired' | 'read-again' | 'log-unavailable'> {
     const { log, clock, owner, newClaimId } = this.#context;
-    const status = standingOf(state, this.#claim?.id, clock.now());
+    const status = claimStatusOf(state, this.#claim?.id, clock.now());
     if (status.kind === 'mine') return 'acquired';
     if (status.kind === 'held') {
       this.#holder = status.owner;

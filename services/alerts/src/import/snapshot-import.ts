@@ -1,7 +1,7 @@
 import { describeError } from '@tandem/runtime/errors';
 import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 import { SnapshotDirectory, type Snapshots } from './snapshot-directory.ts';
-import { silenceForgottenAtMs, type NotificationEntry, type Silence } from '@tandem/alertmanager';
+import { silenceRetainedUntilMs, type NotificationEntry, type Silence } from '@tandem/alertmanager';
 import { IMPORT_METRICS } from '../metrics/alerts.ts';
 
 /** A topic that accepts imported records, unless it already has newer versions. */
@@ -39,7 +39,7 @@ const ATTEMPTS = 3;
  * @throws {TandemError} `TANDEM_ALERTS_SNAPSHOT` for an unreadable file, since starting without it would repeat every
  * notification
  */
-export async function snapshotImport(options: SnapshotImportOptions): Promise<SnapshotImport | undefined> {
+export async function prepareSnapshotImport(options: SnapshotImportOptions): Promise<SnapshotImport | undefined> {
   const directory = new SnapshotDirectory(options.directory);
   const snapshots = await directory.read();
   if (snapshots === undefined) return undefined;
@@ -83,7 +83,7 @@ const BATCH = 500;
 export async function appendSnapshots(snapshots: Snapshots, options: AppendSnapshotsOptions): Promise<boolean> {
   const { silences, nflog, nowMs, retentionMs, metrics } = options;
   const { records } = metrics.instruments(IMPORT_METRICS);
-  const kept = snapshots.silences.filter((silence) => silenceForgottenAtMs(silence, retentionMs) > nowMs);
+  const kept = snapshots.silences.filter((silence) => silenceRetainedUntilMs(silence, retentionMs) > nowMs);
   const live = snapshots.entries.filter(({ expiresAtMs }) => expiresAtMs > nowMs);
   if (!(await inBatches(kept, silences)) || !(await inBatches(live, nflog))) return false;
   records.inc({ file: 'silences', outcome: 'taken' }, kept.length);

@@ -57,7 +57,7 @@ export class Membership {
 
   /** Returns the names of instances that stopped sending heartbeats without leaving. */
   failed(): readonly string[] {
-    return this.#table.gone(this.#table.lastHeardMs() ?? 0);
+    return this.#table.gone(this.#table.lastSeenMs() ?? 0);
   }
 
   /**
@@ -90,7 +90,7 @@ export class Membership {
     switch (decoded.kind) {
       case 'heartbeat': {
         const { member, sentAtMs } = decoded.heartbeat;
-        this.#table.heard(member, record.timestampMs);
+        this.#table.recordHeartbeat(member, record.timestampMs);
         if (member.life === this.#options.own.life) this.#options.logClock.observe(sentAtMs, record.timestampMs);
         else this.#sawOthersAt(record.timestampMs);
         break;
@@ -134,7 +134,7 @@ export class Membership {
 
   /** Deletes instances that vanished long ago without leaving. */
   async collect(partitions: number): Promise<void> {
-    const seenMs = this.#table.lastHeardMs() ?? 0;
+    const seenMs = this.#table.lastSeenMs() ?? 0;
     const gone = this.#table.gone(seenMs - RETENTION_MS);
     if (gone.length === 0) return;
     await withTimeout(
@@ -165,7 +165,7 @@ export class Membership {
   }
 
   #liveMembers(): readonly Member[] {
-    const seenMs = this.#table.lastHeardMs();
+    const seenMs = this.#table.lastSeenMs();
     const others = seenMs === undefined ? [] : this.#table.live(seenMs);
     const own = { ...this.#options.own, configHash: this.#configHash };
     return [own, ...others.filter(({ name }) => name !== own.name)].toSorted((a, b) => compareText(a.name, b.name));

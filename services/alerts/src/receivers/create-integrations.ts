@@ -11,7 +11,7 @@ import { type ClientContext } from './common/connections.ts';
 import { type Environment } from './common/proxy-rule.ts';
 import { Redactor } from './common/secrets.ts';
 import { checkTls } from './common/tls-material.ts';
-import { unsendableReceivers } from './unsupported.ts';
+import { unsupportedReceivers } from './unsupported.ts';
 import { Webhook } from './webhook/webhook.ts';
 
 export interface IntegrationsOptions {
@@ -38,7 +38,7 @@ export interface Integrations {
  * @throws {TandemError} `TANDEM_RECEIVERS_CONFIG` for unsupported settings and unusable TLS files
  */
 export function createIntegrations(config: AlertmanagerConfig, options: IntegrationsOptions): Integrations {
-  const { refused } = unsendableReceivers(config);
+  const { refused } = unsupportedReceivers(config);
   if (refused.length > 0) throw new TandemError('TANDEM_RECEIVERS_CONFIG', refused.join('; '));
   const used = receiversOf(config.route);
   const receivers = config.receivers.filter(({ name }) => used.has(name));

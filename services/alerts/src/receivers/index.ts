@@ -1,3 +1,3 @@
 export { createIntegrations, type Integrations, type IntegrationsOptions } from './create-integrations.ts';
 export { type Environment } from './common/proxy-rule.ts';
-export { unsendableReceivers, type UnsendableReceivers } from './unsupported.ts';
+export { unsupportedReceivers, type UnsupportedReceivers } from './unsupported.ts';

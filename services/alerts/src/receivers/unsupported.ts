@@ -16,7 +16,7 @@ import { customPayload } from './webhook/payload.ts';
 const SUPPORTED: ReadonlySet<IntegrationKey> = new Set<IntegrationKey>(['webhook_configs']);
 const JWT_BEARER = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
 
-export interface UnsendableReceivers {
+export interface UnsupportedReceivers {
   /** Errors about routes and about the receivers they use. */
   readonly refused: readonly string[];
   /** Warnings about receivers that no route uses. */
@@ -24,12 +24,12 @@ export interface UnsendableReceivers {
 }
 
 /** Finds unsupported settings: integrations other than webhooks, templates, and rare authentication methods. */
-export function unsendableReceivers(config: AlertmanagerConfig): UnsendableReceivers {
+export function unsupportedReceivers(config: AlertmanagerConfig): UnsupportedReceivers {
   const used = receiversOf(config.route);
   const found = config.receivers.flatMap((receiver) =>
     problemsOf(receiver).map((problem) => ({
       name: receiver.name,
-      sentence: `receiver "${receiver.name}" cannot be sent to yet: ${problem}`,
+      sentence: `receiver "${receiver.name}" is not supported yet: ${problem}`,
     })),
   );
   return {
@@ -37,14 +37,14 @@ export function unsendableReceivers(config: AlertmanagerConfig): UnsendableRecei
       ...found.filter(({ name }) => used.has(name)).map(({ sentence }) => sentence),
       ...templatedLabels(config.route),
     ],
-    unused: found.filter(({ name }) => !used.has(name)).map(({ sentence }) => `${sentence}; no route names it`),
+    unused: found.filter(({ name }) => !used.has(name)).map(({ sentence }) => `${sentence}; no route uses it`),
   };
 }
 
 function problemsOf(receiver: ReceiverConfig): readonly string[] {
   const kinds = INTEGRATION_KEYS.filter((key) => receiver[key].length > 0 && !SUPPORTED.has(key));
   return [
-    ...(kinds.length === 0 ? [] : [`${kinds.join(', ')} (of the integrations, webhook_configs can)`]),
+    ...(kinds.length === 0 ? [] : [`${kinds.join(', ')} (only webhook_configs is supported)`]),
     ...receiver.webhook_configs.flatMap((webhook, index) =>
       webhookProblems(webhook).map((problem) => `webhook_configs[${index}]: ${problem}`),
     ),

@@ -1,4 +1,4 @@
-import { type DroppedBeside } from '@tandem/alertmanager';
+import { type ConditionalLabelDrop } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 
 import { type AlertsOptions, type AlertsService, timingOf } from './options.ts';
@@ -47,7 +47,7 @@ class Alerts implements AlertsService {
   readonly #counts;
   readonly #nflogCounts;
   #routing: Routing;
-  #dropBeside: readonly DroppedBeside[];
+  #dropBeside: readonly ConditionalLabelDrop[];
   /** Stopped dispatchers that still have notifications in flight. */
   readonly #draining = new Set<Promise<void>>();
   /** Undefined until the log is loaded or the settle timeout has passed. */
@@ -83,7 +83,7 @@ class Alerts implements AlertsService {
     if (this.#dispatcher !== undefined) this.#restartDispatcher();
   }
 
-  dropBeside(labels: readonly DroppedBeside[]): void {
+  dropBeside(labels: readonly ConditionalLabelDrop[]): void {
     this.#dropBeside = labels;
   }
 
@@ -274,7 +274,7 @@ function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContex
     random,
     position: () => (hasOwners ? 0 : membership.position()),
     owns: hasOwners ? (group) => membership.owns(group.group.key) : undefined,
-    stepMs: settings.stepMs,
+    peerTimeoutMs: settings.peerTimeoutMs,
     retentionMs: settings.retentionMs,
     graceMs: timingOf(options).graceMs,
     notBeforeMs: settings.startDelayMs === 0 ? undefined : clock.now() + settings.startDelayMs,

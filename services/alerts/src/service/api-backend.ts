@@ -6,7 +6,7 @@ import {
   type Outcome,
   type PostedAlert,
   type Silence,
-  type WantedSilence,
+  type RequestedSilence,
 } from '@tandem/alertmanager';
 import { formatAlertmanagerConfig } from '@tandem/alertmanager/config';
 
@@ -84,7 +84,7 @@ export class ServiceBackend implements ApiBackend {
     return this.#parts.silences.table.get(id);
   }
 
-  setSilence(id: string | undefined, wanted: WantedSilence): Promise<SetSilenceOutcome> {
+  setSilence(id: string | undefined, wanted: RequestedSilence): Promise<SetSilenceOutcome> {
     return this.#parts.silences.set(id, wanted);
   }
 

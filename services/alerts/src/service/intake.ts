@@ -1,7 +1,7 @@
 import {
   fingerprint as fingerprintOf,
   isResolved,
-  takeAlert,
+  acceptAlert,
   type Alert,
   type IntakeSettings,
   type LabelSet,
@@ -62,7 +62,7 @@ export class Intake {
 
   #validate(posted: PostedAlert, nowMs: number, intake: IntakeSettings): Outcome<Alert> {
     const { metrics } = this.#options;
-    const outcome = takeAlert(posted, nowMs, intake);
+    const outcome = acceptAlert(posted, nowMs, intake);
     const endsAtMs = outcome.ok ? outcome.value.endsAtMs : (posted.endsAtMs ?? Infinity);
     metrics.received.inc({ status: isResolved({ endsAtMs }, nowMs) ? 'resolved' : 'firing', version: 'v2' });
     if (!outcome.ok || textLength(outcome.value) <= MAX_TEXT) return outcome;

@@ -1,4 +1,4 @@
-import { type DroppedBeside, type MatcherMode } from '@tandem/alertmanager';
+import { type ConditionalLabelDrop, type MatcherMode } from '@tandem/alertmanager';
 import { type Component } from '@tandem/runtime/lifecycle';
 import { type Log } from '@tandem/log';
 import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
@@ -24,7 +24,7 @@ export interface AlertsSettings {
   /** True if `--cluster.listen-address` is empty. Clustering still works, but the status reports it as disabled. */
   readonly clusterDisabled: boolean;
   /** `--cluster.peer-timeout`: how long a flush waits for each instance ahead of this one. */
-  readonly stepMs: number;
+  readonly peerTimeoutMs: number;
   /** `--data.retention`: how long expired silences and notification log entries are kept. */
   readonly retentionMs: number;
   /** `--alerts.gc-interval` */
@@ -51,7 +51,7 @@ export interface AlertsSettings {
   /** Labels dropped at intake, so that alerts that differ only in a replica label become one alert. */
   readonly dropLabels: ReadonlySet<string>;
   /** Labels dropped only from alerts that also have a certain other label. Defaults to none. */
-  readonly dropBeside?: readonly DroppedBeside[];
+  readonly dropBeside?: readonly ConditionalLabelDrop[];
   /** With `all`, every instance flushes a group after its wait. With `owners`, only the group's owner does. */
   readonly mode: 'all' | 'owners';
 }
@@ -108,7 +108,7 @@ export interface AlertsService extends Component {
   /** Activates a new configuration. Groups whose routes are unchanged keep their timers. */
   reload(config: AlertsConfig): void;
   /** Replaces {@link AlertsSettings.dropBeside}. */
-  dropBeside(labels: readonly DroppedBeside[]): void;
+  dropBeside(labels: readonly ConditionalLabelDrop[]): void;
 }
 
 const DEFAULT_TIMING: AlertsTiming = {

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { type Silence, type WantedSilence } from '@tandem/alertmanager';
+import { type Silence, type RequestedSilence } from '@tandem/alertmanager';
 
 /** Each byte of a varint holds seven bits. */
 const VARINT_STEP = 0x80;
@@ -14,7 +14,7 @@ const NANOS = 1_000_000;
  * @param expiresAtMs the end of the silence's retention, Unix ms
  */
 export function silenceSizeBytes(
-  silence: Omit<Silence, 'matcherSets'> & Pick<WantedSilence, 'matcherSets'>,
+  silence: Omit<Silence, 'matcherSets'> & Pick<RequestedSilence, 'matcherSets'>,
   expiresAtMs: number,
 ): number {
   const { id, matcherSets, startsAtMs, endsAtMs, updatedAtMs, createdBy, comment, annotations } = silence;

@@ -2,12 +2,12 @@ import {
   checkSilence,
   expireSilence,
   setSilence,
-  silenceForgottenAtMs,
+  silenceRetainedUntilMs,
   type MatcherMode,
   type Silence,
   type SilenceChange,
   type SilenceTable,
-  type WantedSilence,
+  type RequestedSilence,
 } from '@tandem/alertmanager';
 import { type LogRecord, partitionOf, type RecordAppender } from '@tandem/log';
 
@@ -25,9 +25,9 @@ export type SetSilenceOutcome =
   /** The number or size limit for silences was exceeded. The error is Alertmanager's. */
   | { readonly kind: 'limited'; readonly error: string }
   /** The log is unavailable, and silences are stored nowhere else. */
-  | { readonly kind: 'log-away'; readonly error: string };
+  | { readonly kind: 'log-unavailable'; readonly error: string };
 
-export type ExpireSilenceOutcome = 'expired' | 'already-expired' | 'not-found' | 'log-away';
+export type ExpireSilenceOutcome = 'expired' | 'already-expired' | 'not-found' | 'log-unavailable';
 
 export type SilenceAction = 'create' | 'update' | 'expire';
 
@@ -75,7 +75,7 @@ export class SilenceTopic {
   }
 
   /** Creates or updates a silence. Resolves once the change is in the log and applied locally. */
-  async set(id: string | undefined, wanted: WantedSilence): Promise<SetSilenceOutcome> {
+  async set(id: string | undefined, wanted: RequestedSilence): Promise<SetSilenceOutcome> {
     const checked = this.#check(wanted);
     if ('kind' in checked) return checked;
     if (id !== undefined && !(await this.#readToEnd(id))) return LOG_UNAVAILABLE;
@@ -89,7 +89,7 @@ export class SilenceTopic {
   }
 
   /** Rejects a silence that cannot fit in a record before compiling its regular expressions. */
-  #check(wanted: WantedSilence): Silence['matcherSets'] | SetSilenceOutcome {
+  #check(wanted: RequestedSilence): Silence['matcherSets'] | SetSilenceOutcome {
     const leastBytes = silenceSizeBytes({ ...wanted, id: '', startsAtMs: 0, updatedAtMs: 0 }, 0);
     if (leastBytes > MAX_RECORD_BYTES) return this.#tooLarge(leastBytes);
     const checked = checkSilence(wanted, this.#options.matcherMode);
@@ -115,12 +115,12 @@ export class SilenceTopic {
 
   /** Expires a silence. Resolves once the change is in the log and applied locally. */
   async expire(id: string): Promise<ExpireSilenceOutcome> {
-    if (!(await this.#readToEnd(id))) return 'log-away';
+    if (!(await this.#readToEnd(id))) return 'log-unavailable';
     const known = this.table.get(id);
     if (known === undefined) return 'not-found';
     const expired = expireSilence(known, nextVersionMs(known, this.#options.clock.now()));
     if (expired === undefined) return 'already-expired';
-    if (!(await this.#append([expired]))) return 'log-away';
+    if (!(await this.#append([expired]))) return 'log-unavailable';
     this.#options.onChanged('expire', expired);
     return 'expired';
   }
@@ -135,7 +135,7 @@ export class SilenceTopic {
   /** Deletes silences past their retention. Returns their number, or `undefined` if the log is unavailable. */
   async collect(): Promise<number | undefined> {
     const { clock, retentionMs } = this.#options;
-    const ids = this.table.forgettable(clock.now(), retentionMs);
+    const ids = this.table.pastRetention(clock.now(), retentionMs);
     return (await this.#write(ids.map((id) => this.#codec.tombstone(id)))) ? ids.length : undefined;
   }
 
@@ -146,7 +146,7 @@ export class SilenceTopic {
       return limit(`exceeded maximum number of silences: ${this.table.size} (limit: ${maxSilences})`);
     }
     const sizes = [silence, ...(expired === undefined ? [] : [expired])].map((one) =>
-      silenceSizeBytes(one, silenceForgottenAtMs(one, retentionMs)),
+      silenceSizeBytes(one, silenceRetainedUntilMs(one, retentionMs)),
     );
     const size = Math.max(...sizes);
     return size > this.#maxBytes ? this.#tooLarge(size) : undefined;
@@ -180,7 +180,7 @@ export class SilenceTopic {
   }
 }
 
-const LOG_UNAVAILABLE: SetSilenceOutcome = { kind: 'log-away', error: 'the log cannot be reached' };
+const LOG_UNAVAILABLE: SetSilenceOutcome = { kind: 'log-unavailable', error: 'the log cannot be reached' };
 
 function limit(error: string): SetSilenceOutcome {
   return { kind: 'limited', error };

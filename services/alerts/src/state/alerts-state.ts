@@ -142,9 +142,10 @@ export class AlertsState {
     { fingerprint, alert: record, receivedBy }: Extract<DecodedAlertRecord, { kind: 'alert' }>,
     appendedAtMs: number,
   ): readonly TimerChange[] {
-    const { alert, isWhole } = this.alerts.apply(fingerprint, record, appendedAtMs);
+    const { alert, isComplete: isWhole } = this.alerts.apply(fingerprint, record, appendedAtMs);
     if (!isWhole && receivedBy === this.#instance) this.outbox.incomplete(fingerprint);
-    if (!isWhole || this.alerts.ahead(fingerprint) !== undefined) this.#incompleteAlerts.set(fingerprint, appendedAtMs);
+    if (!isWhole || this.alerts.pending(fingerprint) !== undefined)
+      this.#incompleteAlerts.set(fingerprint, appendedAtMs);
     else this.#incompleteAlerts.delete(fingerprint);
     this.limit.add(fingerprint, record);
     return this.#put(fingerprint, alert, appendedAtMs);
@@ -238,7 +239,7 @@ export class AlertsState {
   }
 
   /** Aligns a group's ticks with its opening in the log. Until there is one, the group keeps its local timing. */
-  #alignTicks({ id, beat }: Group, atMs: number): readonly TimerChange[] {
+  #alignTicks({ id, schedule }: Group, atMs: number): readonly TimerChange[] {
     const winner = this.openings.get(id);
     this.#remoteGroups.delete(id);
     if (winner === undefined) {
@@ -246,7 +247,7 @@ export class AlertsState {
       return [];
     }
     this.#unloggedGroups.delete(id);
-    if (winner.openedAtMs === beat.openedAtMs && winner.firstStartsAtMs === beat.firstStartsAtMs) return [];
+    if (winner.openedAtMs === schedule.openedAtMs && winner.firstStartsAtMs === schedule.firstStartsAtMs) return [];
     this.#grouping?.groups.openedAt(id, winner.openedAtMs, winner.firstStartsAtMs);
     return [{ kind: 'stale', id }];
   }
@@ -254,7 +255,7 @@ export class AlertsState {
   #queueOpening(id: string): void {
     const group = this.#grouping?.groups.get(id);
     if (group === undefined || this.openings.get(id) !== undefined) return;
-    this.outbox.groupOpened(id, this.openings.following(id, group.beat));
+    this.outbox.groupOpened(id, this.openings.nextOpening(id, group.schedule));
   }
 }
 

@@ -93,7 +93,7 @@ export function* encodeChanges(
   nowMs: number,
 ): IterableIterator<EncodedRecord> {
   for (const fingerprint of received) {
-    const alert = alerts.ahead(fingerprint);
+    const alert = alerts.pending(fingerprint);
     if (alert !== undefined) yield codec.alert(fingerprint, alert);
   }
   for (const fingerprint of incomplete) {

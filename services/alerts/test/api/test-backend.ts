@@ -11,14 +11,14 @@ import {
   type Member,
   type Outcome,
   type PostedAlert,
-  receiveAgain,
+  mergeOrReplace,
   setSilence,
   type Silence,
   SilenceTable,
   success,
-  takeAlert,
+  acceptAlert,
   TimeIntervals,
-  type WantedSilence,
+  type RequestedSilence,
 } from '@tandem/alertmanager';
 import {
   formatAlertmanagerConfig,
@@ -95,10 +95,10 @@ export class TestBackend implements ApiBackend {
 
   #put(posted: PostedAlert): Outcome<Alert> {
     const nowMs = this.now();
-    const taken = takeAlert(posted, nowMs, { resolveTimeoutMs: 300_000, mode: this.#mode, dropLabels: new Set() });
+    const taken = acceptAlert(posted, nowMs, { resolveTimeoutMs: 300_000, mode: this.#mode, dropLabels: new Set() });
     if (!taken.ok) return taken;
     const id = fingerprint(taken.value.labels);
-    const alert = receiveAgain(this.#alerts.get(id), taken.value, nowMs);
+    const alert = mergeOrReplace(this.#alerts.get(id), taken.value, nowMs);
     this.#alerts.set(id, alert);
     this.#groups.put(alert, nowMs);
     this.#inhibitor.put(id, alert);
@@ -137,12 +137,12 @@ export class TestBackend implements ApiBackend {
     this.#silences.put(silence);
   }
 
-  setSilence(id: string | undefined, wanted: WantedSilence): Promise<SetSilenceOutcome> {
+  setSilence(id: string | undefined, wanted: RequestedSilence): Promise<SetSilenceOutcome> {
     return Promise.resolve(this.#set(id, wanted));
   }
 
-  #set(id: string | undefined, wanted: WantedSilence): SetSilenceOutcome {
-    if (this.logUnavailable) return { kind: 'log-away', error: 'the log is unavailable' };
+  #set(id: string | undefined, wanted: RequestedSilence): SetSilenceOutcome {
+    if (this.logUnavailable) return { kind: 'log-unavailable', error: 'the log is unavailable' };
     const known = id === undefined ? undefined : this.#silences.get(id);
     if (id !== undefined && known === undefined) return { kind: 'not-found' };
     const checked = checkSilence(wanted, this.#mode);
@@ -160,7 +160,7 @@ export class TestBackend implements ApiBackend {
   }
 
   #expire(id: string): ExpireSilenceOutcome {
-    if (this.logUnavailable) return 'log-away';
+    if (this.logUnavailable) return 'log-unavailable';
     const known = this.#silences.get(id);
     if (known === undefined) return 'not-found';
     const expired = expireSilence(known, this.now());

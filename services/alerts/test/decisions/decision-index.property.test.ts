@@ -4,7 +4,7 @@ import { type NotificationDecision } from '@tandem/records';
 import fc from 'fast-check';
 
 import { decodeCursor, encodeCursor } from '../../src/decisions/notification-routes.ts';
-import { isWanted, OUTCOMES, type DecisionFilter } from '../../src/decisions/decision-filter.ts';
+import { matchesDecision, OUTCOMES, type DecisionFilter } from '../../src/decisions/decision-filter.ts';
 import { DecisionIndex } from '../../src/decisions/decision-index.ts';
 import { comparePositions, type DecisionPosition } from '../../src/decisions/index-row.ts';
 import { decisionOf } from './fixtures.ts';
@@ -71,7 +71,7 @@ const position = ({ timeMs, partition, offset }: DecisionPosition): DecisionPosi
 /** The reference implementation, a full scan. */
 function fullScan(all: readonly Placed[], wanted: DecisionFilter): readonly DecisionPosition[] {
   return all
-    .filter((one) => isWanted(wanted, one.decision))
+    .filter((one) => matchesDecision(wanted, one.decision))
     .toSorted(comparePositions)
     .toReversed()
     .map(position);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type NotificationDecision } from '@tandem/records';
 
-import { decisionInWords } from '../../src/decisions/format-decision.ts';
+import { summarizeDecision } from '../../src/decisions/format-decision.ts';
 import { decisionOf, T0 } from './fixtures.ts';
 
 const ALERTS = [{ n: '1' }, { n: '2' }, { n: '3' }];
@@ -23,12 +23,12 @@ describe('the summary of a decision', () => {
     [
       'what was sent, after how many attempts and what wait',
       decisionOf({ attempts: 2, resolved: 1, position: 2, waitedMs: 10_000 }, ALERTS),
-      'told of 3 firing and 1 resolved: first notification (2 attempts, 200 OK); waited 10s at position 2',
+      'sent 3 firing and 1 resolved: first notification (2 attempts, 200 OK); waited 10s at position 2',
     ],
     [
       'that it failed open',
       decisionOf({ failOpen: true }, ALERTS),
-      'told of 3 firing: first notification (1 attempt, 200 OK); the log was unavailable, so other instances may have sent it too',
+      'sent 3 firing: first notification (1 attempt, 200 OK); the log was unavailable, so other instances may have sent it too',
     ],
     [
       'that nothing needed to be sent',
@@ -38,60 +38,60 @@ describe('the summary of a decision', () => {
     [
       'each cause of suppression once',
       suppressedOf({}),
-      'not told: inhibited and silenced; 3 alerts kept back: 1 inhibited by alert ff (rule sites), 2 silenced by s1, s2',
+      'not sent: inhibited and silenced; 3 alerts suppressed: 1 inhibited by alert ff (rule sites), 2 silenced by s1, s2',
     ],
     [
       'which time interval muted the group',
       suppressedOf({ alerts: [], reason: 'muted', mutedBy: ['nights'], suppressed: 3 }),
-      'not told: muted; 3 alerts kept back: muted by nights',
+      'not sent: muted; 3 alerts suppressed: muted by nights',
     ],
     [
       'which active time interval was missed',
       suppressedOf({ alerts: [], reason: 'not active', mutedBy: ['office hours'], alertsCut: 2 }),
-      'not told: not active; 3 alerts kept back: outside of office hours (2 alerts are not listed)',
+      'not sent: not active; 3 alerts suppressed: outside of office hours (2 alerts are not listed)',
     ],
     [
       'that some alerts were suppressed and others sent',
       suppressedOf({ outcome: 'sent', reason: 'new alerts added', attempts: 1, firing: 4 }),
-      'told of the rest of 4 firing: new alerts added (1 attempt, 200 OK); 3 alerts kept back: 1 inhibited by alert ff (rule sites), 2 silenced by s1, s2',
+      'sent the rest of 4 firing: new alerts added (1 attempt, 200 OK); 3 alerts suppressed: 1 inhibited by alert ff (rule sites), 2 silenced by s1, s2',
     ],
     [
       'why sending failed and when it is retried',
       decisionOf({ outcome: 'failed', reason: 'serverError', detail: '503', attempts: 7 }),
-      'could not be told: serverError after 7 attempts: 503; the next tick, 2026-03-01T03:17:00.000Z, tries again',
+      'failed to send: serverError after 7 attempts: 503; the next tick, 2026-03-01T03:17:00.000Z, tries again',
     ],
     [
       'who had the claim',
       decisionOf({ outcome: 'held', reason: 'claimed by another instance', claimHolder: 'b' }),
-      'not told by this instance: b held the claim until the deadline; the next tick, 2026-03-01T03:17:00.000Z, tries again',
+      'not sent by this instance: b held the claim until the deadline; the next tick, 2026-03-01T03:17:00.000Z, tries again',
     ],
     [
       'that the instance stopped',
       decisionOf({ outcome: 'stopped', reason: 'the instance stopped' }),
-      'not told: the instance stopped before it began to send',
+      'not sent: the instance stopped before it began to send',
     ],
     [
       'that there is nothing to send',
       decisionOf({ outcome: 'skipped', reason: 'nothing firing' }),
-      'not told: nothing is firing, and nothing was sent before',
+      'not sent: nothing is firing, and nothing was sent before',
     ],
     [
       'that the resolved notification was already sent',
       decisionOf({ outcome: 'skipped', reason: 'already resolved', lastToldAtMs: T0 }),
-      'not told: the resolved notification was already sent at 2026-03-01T03:12:00.000Z',
+      'not sent: the resolved notification was already sent at 2026-03-01T03:12:00.000Z',
     ],
     [
       'that the receiver has no integrations',
       decisionOf({ outcome: 'skipped', reason: 'no integrations' }),
-      'not told: the receiver has no integrations',
+      'not sent: the receiver has no integrations',
     ],
     [
       'how often the previous decision was repeated',
       decisionOf({ outcome: 'skipped', reason: 'no integrations', repeats: 3, lastRepeatMs: T0 }),
-      'not told: the receiver has no integrations; the previous decision was repeated 3 times, until 2026-03-01T03:12:00.000Z',
+      'not sent: the receiver has no integrations; the previous decision was repeated 3 times, until 2026-03-01T03:12:00.000Z',
     ],
     ['an unknown outcome verbatim', decisionOf({ outcome: 'postponed', reason: 'by moon' }), 'postponed: by moon'],
   ])('says %s', (_, decision, words) => {
-    expect(decisionInWords(decision)).toBe(words);
+    expect(summarizeDecision(decision)).toBe(words);
   });
 });

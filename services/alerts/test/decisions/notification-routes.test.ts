@@ -82,9 +82,9 @@ describe('GET /api/v2/tandem/notifications', () => {
       [
         'b',
         'skipped',
-        'not told: it was told the same at 2026-03-01T03:11:59.000Z, and is told again from 2026-03-01T07:11:59.000Z on',
+        'not sent: the same notification was sent at 2026-03-01T03:11:59.000Z, and repeats after 2026-03-01T07:11:59.000Z',
       ],
-      ['a', 'sent', 'told of 1 firing: first notification (1 attempt, 200 OK)'],
+      ['a', 'sent', 'sent 1 firing: first notification (1 attempt, 200 OK)'],
     ]);
     expect(notifications[1]).toMatchObject({
       time: '2026-03-01T03:11:59.000Z',

@@ -285,7 +285,7 @@ describe('two instances', () => {
   });
 
   it('do not notify about an alert that resolved during the wait', async () => {
-    const harness = new Harness({ stepMs: 5000 });
+    const harness = new Harness({ peerTimeoutMs: 5000 });
     const b = await harness.instance({ name: 'b', position: () => 1 });
     b.put(firing(harness.time, { alertname: 'X' }, { endsAtMs: START_MS + 3000 }));
     await harness.run(20_000);

@@ -52,7 +52,7 @@ export interface InstanceOptions {
 
 export interface HarnessOptions {
   readonly route?: Partial<RouteSpec>;
-  readonly stepMs?: number;
+  readonly peerTimeoutMs?: number;
   readonly receiver?: Receiver;
   readonly sendResolved?: boolean;
 }
@@ -137,7 +137,7 @@ export class Instance {
       writer: { flush: () => Promise.resolve(true) },
       silences: this.silences,
       position: options.position,
-      stepMs: rest.stepMs ?? 5000,
+      peerTimeoutMs: rest.peerTimeoutMs ?? 5000,
       log,
       clock: harness.time.clock(options.skewMs),
       owner: this.name,

@@ -116,7 +116,7 @@ async function play({
 }: Scenario): Promise<{ harness: Harness; alerts: readonly Alert[] }> {
   let requests = 0;
   const harness: Harness = new Harness({
-    stepMs: STEP_MS,
+    peerTimeoutMs: STEP_MS,
     route: { groupIntervalMs: INTERVAL_MS, repeatIntervalMs: REPEAT_MS },
     receiver: ({ beganMs }) => ({
       afterMs: receiver.answerMs[requests++ % receiver.answerMs.length] ?? 1,

@@ -12,7 +12,7 @@ import {
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
-import { appendSnapshots, type ImportTopic, snapshotImport } from '../../src/import/snapshot-import.ts';
+import { appendSnapshots, type ImportTopic, prepareSnapshotImport } from '../../src/import/snapshot-import.ts';
 import { SnapshotDirectory, type Snapshots } from '../../src/import/snapshot-directory.ts';
 import { quietMetrics } from '../decisions/fixtures.ts';
 
@@ -105,20 +105,20 @@ describe('an import', () => {
 
   it('I3: runs once', async () => {
     const topics = { silences: new FakeTopic<Silence>(), nflog: new FakeTopic<NotificationEntry>(), nowMs: NOW_MS };
-    const run = await snapshotImport(options);
+    const run = await prepareSnapshotImport(options);
     await run?.(topics);
     expect([topics.silences.records.length, topics.nflog.records.length]).toEqual([3, 4]);
-    await expect(snapshotImport(options)).resolves.toBeUndefined();
+    await expect(prepareSnapshotImport(options)).resolves.toBeUndefined();
   });
 
   it('that fails runs again at the next start', async () => {
     const away = new FakeTopic<NotificationEntry>();
     away.isUnavailable = true;
-    const run = await snapshotImport(options);
+    const run = await prepareSnapshotImport(options);
     await expect(run?.({ silences: new FakeTopic<Silence>(), nflog: away, nowMs: NOW_MS })).rejects.toThrow(
       'the log is unavailable',
     );
-    await expect(snapshotImport(options)).resolves.toBeDefined();
+    await expect(prepareSnapshotImport(options)).resolves.toBeDefined();
   });
 });
 
@@ -146,7 +146,7 @@ describe('a storage directory', () => {
     writeFileSync(at('nflog'), readFileSync(at('nflog')).subarray(0, 100));
     await expect(new SnapshotDirectory(folder.path).read()).rejects.toMatchObject({
       code: 'TANDEM_ALERTS_SNAPSHOT',
-      message: expect.stringMatching(/^cannot read the snapshot ".*nflog": record 2, at byte \d+: it ends too early$/u),
+      message: expect.stringMatching(/^cannot read the snapshot ".*nflog": record 2, at byte \d+: it is truncated$/u),
     });
     writeFileSync(at('tandem-imported.json'), '{');
     await expect(new SnapshotDirectory(folder.path).read()).rejects.toMatchObject({ code: 'TANDEM_ALERTS_SNAPSHOT' });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { createIntegrations, unsendableReceivers } from '../../src/receivers/index.ts';
+import { createIntegrations, unsupportedReceivers } from '../../src/receivers/index.ts';
 import { configOf, webhookConfig } from './fixtures.ts';
 
 const OPTIONS = { externalUrl: 'http://am.example', version: '0.34.0', environment: {} };
@@ -22,8 +22,8 @@ describe('unsupported settings', () => {
     ],
   ])('%s', (webhook, problem) => {
     const config = webhookConfig(webhook);
-    const sentence = `receiver "ops" cannot be sent to yet: webhook_configs[0]: ${problem}`;
-    expect(unsendableReceivers(config)).toEqual({ refused: [sentence], unused: [] });
+    const sentence = `receiver "ops" is not supported yet: webhook_configs[0]: ${problem}`;
+    expect(unsupportedReceivers(config)).toEqual({ refused: [sentence], unused: [] });
     expect(() => createIntegrations(config, OPTIONS)).toThrow(sentence);
   });
 
@@ -31,16 +31,18 @@ describe('unsupported settings', () => {
     const config = configOf(
       "route: {receiver: ops, routes: [{matchers: [a=b], labels: {team: '{{ .Status }}'}}]}\nreceivers: [{name: ops}]\n",
     );
-    expect(unsendableReceivers(config).refused).toEqual(['a route cannot be used yet: its label "team" is a template']);
+    expect(unsupportedReceivers(config).refused).toEqual([
+      'a route cannot be used yet: its label "team" is a template',
+    ]);
   });
 
   it('are only a warning in unused receivers', () => {
     const config = configOf(
       "route: {receiver: ops}\nreceivers: [{name: ops}, {name: idle, webhook_configs: [{url: 'http://{{ . }}'}]}]\n",
     );
-    expect(unsendableReceivers(config)).toEqual({
+    expect(unsupportedReceivers(config)).toEqual({
       refused: [],
-      unused: ['receiver "idle" cannot be sent to yet: webhook_configs[0]: url is a template; no route names it'],
+      unused: ['receiver "idle" is not supported yet: webhook_configs[0]: url is a template; no route uses it'],
     });
     expect([...createIntegrations(config, OPTIONS).byReceiver]).toEqual([['ops', []]]);
   });

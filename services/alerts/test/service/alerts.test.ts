@@ -9,7 +9,7 @@ const reasons = (world: SimulatedCluster): readonly string[] =>
 const groupsOf = ({ service }: Process): readonly Group[] => [...service.backend.groups()];
 const beats = (process: Process): unknown =>
   groupsOf(process)
-    .map(({ id, beat }) => ({ id, beat }))
+    .map(({ id, schedule }) => ({ id, schedule }))
     .toSorted((one, other) => one.id.localeCompare(other.id));
 const alertsOf = ({ service }: Process): readonly unknown[] => [...service.backend.alerts()];
 /** Counts the records ever appended to a topic. */
@@ -299,8 +299,8 @@ describe('instances on one log', () => {
     const refused = b.service.backend.setSilence(undefined, SILENCE);
     const notExpired = b.service.backend.expireSilence(outcome.kind === 'set' ? outcome.id : '');
     await world.run(10_000);
-    expect((await refused).kind).toBe('log-away');
-    expect(await notExpired).toBe('log-away');
+    expect((await refused).kind).toBe('log-unavailable');
+    expect(await notExpired).toBe('log-unavailable');
   });
 });
 

@@ -106,7 +106,7 @@ export async function play({ instances, mode, fails, answerMs, posts }: Scenario
   const cluster: SimulatedCluster = new SimulatedCluster({
     config: CONFIG,
     heartbeatMs: HEARTBEAT_MS,
-    settings: { mode, stepMs: 2000, alertsGcIntervalMs: 20_000 },
+    settings: { mode, peerTimeoutMs: 2000, alertsGcIntervalMs: 20_000 },
     receiver: ({ beganMs }) => ({ afterMs: answerMs, outcome: within(fails, beganMs) ? FAILED : SENT }),
   });
   const actors = new Map<number, Process>();

@@ -62,7 +62,7 @@ const TOPICS = { alerts: 'alerts', silences: 'silences', nflog: 'nflog', members
 const SETTINGS: AlertsSettings = {
   cluster: 'main',
   clusterDisabled: false,
-  stepMs: 5000,
+  peerTimeoutMs: 5000,
   retentionMs: 432_000_000,
   alertsGcIntervalMs: 1_800_000,
   maintenanceIntervalMs: 900_000,

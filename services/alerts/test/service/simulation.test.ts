@@ -13,7 +13,11 @@ const WORLDS_PER_SEED = 20;
 /** Returns an instance's final state, which must be the same for all. */
 function finalState({ service: { backend } }: Process): string {
   const alerts = [...backend.alerts()].map(({ labels, startsAtMs, endsAtMs }) => [[...labels], startsAtMs, endsAtMs]);
-  const groups = [...backend.groups()].map(({ id, beat, alerts: held }) => [id, beat, [...held.keys()].toSorted()]);
+  const groups = [...backend.groups()].map(({ id, schedule, alerts: held }) => [
+    id,
+    schedule,
+    [...held.keys()].toSorted(),
+  ]);
   const members = backend.members().map(({ name }) => name);
   return JSON.stringify([alerts.map((one) => JSON.stringify(one)).toSorted(), groups.toSorted(), members]);
 }

@@ -6,7 +6,7 @@ import {
   Inhibitor,
   type PostedAlert,
   SilenceTable,
-  takeAlert,
+  acceptAlert,
 } from '@tandem/alertmanager';
 import { type LogRecord } from '@tandem/log';
 import fc from 'fast-check';
@@ -82,7 +82,7 @@ class Reader {
   }
 
   post(posted: PostedAlert, nowMs: number): void {
-    const taken = takeAlert(posted, nowMs, INTAKE);
+    const taken = acceptAlert(posted, nowMs, INTAKE);
     if (taken.ok) this.state.receive(fingerprintOf(taken.value.labels), taken.value, nowMs);
   }
 
@@ -134,7 +134,7 @@ class Reader {
   /** Returns its groups and their timing. */
   ticking(): unknown {
     return [...this.groups.values()]
-      .map(({ id, beat: { openedAtMs, firstStartsAtMs } }) => ({ id, openedAtMs, firstStartsAtMs }))
+      .map(({ id, schedule: { openedAtMs, firstStartsAtMs } }) => ({ id, openedAtMs, firstStartsAtMs }))
       .toSorted((a, b) => a.id.localeCompare(b.id));
   }
 
@@ -250,10 +250,10 @@ describe('with arbitrary posts and read delays', () => {
         for (const one of todo) play.do(one);
         play.settle();
         for (const reader of play.readers) {
-          for (const { id, beat } of reader.groups.values()) {
+          for (const { id, schedule } of reader.groups.values()) {
             expect(reader.state.openings.get(id)).toMatchObject({
-              openedAtMs: beat.openedAtMs,
-              firstStartsAtMs: beat.firstStartsAtMs,
+              openedAtMs: schedule.openedAtMs,
+              firstStartsAtMs: schedule.firstStartsAtMs,
             });
           }
         }

@@ -38,7 +38,7 @@ export class OrphanMarker {
   async mark(marking: Marking, transaction: Transaction): Promise<void> {
     const { orphans, epoch, beforeEpoch, sinceMs, cause, fill } = marking;
     const { state, unwritten, key } = this.#options;
-    state.index.table(keyText(key)).begin(epoch);
+    state.index.table(keyText(key)).setEpoch(epoch);
     const waiting = new Map(orphans.map(({ high, low, timestampMs }) => [nameOf(high, low), timestampMs]));
     const range = { key: keyText(key), sinceMs, unwritten: unwritten().flatMap(({ outputs }) => outputs) };
     await state.history.each(range, (record, headers) => {

@@ -37,7 +37,7 @@ export function handleCommand(
   const { stored, command } = received;
   const name = { tenant: stored.tenant, cluster: stored.cluster };
   const cluster = clusterId(name.tenant, name.cluster);
-  const { outcome, effect, state } = elections.obey({ tenant: name.tenant, cluster }, command);
+  const { outcome, effect, state } = elections.applyOperatorCommand({ tenant: name.tenant, cluster }, command);
   if (effect !== undefined && state?.kind === 'elected') onChange({ cluster, name, state, effect });
   const source = { partition, offset: record.offset };
   transaction.write(commandOutput(topics.commands, stored, outcome, state?.epoch ?? null, source));

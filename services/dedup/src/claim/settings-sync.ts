@@ -13,7 +13,7 @@ import {
 import { settingsOutcome, type SettingsOutcome } from '../settings/precedence.ts';
 import {
   activeSettingsOutput,
-  readOffer,
+  readOfferedSettings,
   settingsNote,
   settingsOffer,
   type SettingsSource,
@@ -48,7 +48,7 @@ export class SettingsKeeper {
   /** Handles a settings record and returns whether the active settings changed. */
   take(record: LogRecord, transaction: Transaction): boolean {
     const { topics, metrics, logger } = this.#context;
-    const offer = readOffer(record);
+    const offer = readOfferedSettings(record);
     if (typeof offer === 'string') {
       writeReject(this.#context, record, transaction, 'bad-settings', offer);
       return false;

@@ -7,14 +7,14 @@ import {
   senderRecord,
   settingsScope,
   type SettingsScope,
-  spreadTable,
+  shardCountLookup,
 } from '@tandem/records';
 import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
 import { keyText } from '../core/records.ts';
 import { type VacantState } from '../election/cluster-state.ts';
 import { type UnpairedSender, UnpairedSenders } from '../senders/unpaired-senders.ts';
 import { type StoredSettings } from '../settings/partition-settings.ts';
-import { readInForce } from '../settings/settings-records.ts';
+import { decodeActiveSettings } from '../settings/settings-records.ts';
 import { type WorkSettings } from '../settings/settings.ts';
 import { readCluster, type StoredCluster } from './cluster-records.ts';
 
@@ -51,7 +51,7 @@ export async function readClusters(
   const apply = (record: LogRecord): void => {
     const onProblem = (problem: string): void => onUnreadable(source.topic, record.offset, problem);
     if (isSettings(record.headers)) {
-      changes[settingsScope(record.key)] = readInForce(record, onProblem);
+      changes[settingsScope(record.key)] = decodeActiveSettings(record, onProblem);
       return;
     }
     if (forgottenRecord.is(record.headers)) {
@@ -103,7 +103,7 @@ export function electedFrom(
   clusters: ReadonlyMap<string, StoredCluster>,
   { spread = [] }: Pick<WorkSettings, 'spread'>,
 ): ReadonlyMap<string, StoredCluster> {
-  const shardsOf = spreadTable(spread);
+  const shardsOf = shardCountLookup(spread);
   const own = new Map<string, StoredCluster>();
   for (const [id, stored] of clusters) {
     const isSpread = shardsOf(stored.tenant, stored.cluster) > 1;

@@ -1,4 +1,4 @@
-import { type IdentityLabels, type TenantLabels } from '@tandem/remote-write';
+import { type HaLabels, type TenantLabels } from '@tandem/remote-write';
 import { z } from 'zod';
 
 const label = (): z.ZodString => z.string().min(1);
@@ -34,7 +34,7 @@ interface LabelConfig {
 export type LabelsOf = (tenant?: string) => TenantLabels;
 
 export function labelsOfTenants(config: LabelConfig): LabelsOf {
-  const general: IdentityLabels = { clusterLabel: config.cluster_label, replicaLabel: config.replica_label };
+  const general: HaLabels = { clusterLabel: config.cluster_label, replicaLabel: config.replica_label };
   const tenants = new Map<string | undefined, TenantLabels>(
     ownLabels(config).map(({ tenant, ...own }) => [tenant, { ...own, general }]),
   );
@@ -42,11 +42,11 @@ export function labelsOfTenants(config: LabelConfig): LabelsOf {
 }
 
 /** Returns the label names of the tenants that use their own replica label. */
-export function replicaLabelsOfTenants(config: LabelConfig): readonly IdentityLabels[] {
+export function replicaLabelsOfTenants(config: LabelConfig): readonly HaLabels[] {
   return ownLabels(config).filter(({ replicaLabel }) => replicaLabel !== config.replica_label);
 }
 
-function ownLabels(config: LabelConfig): readonly (IdentityLabels & { readonly tenant: string })[] {
+function ownLabels(config: LabelConfig): readonly (HaLabels & { readonly tenant: string })[] {
   return config.overrides
     .filter((own) => own.cluster_label !== undefined || own.replica_label !== undefined)
     .map(({ tenant, cluster_label: clusterLabel, replica_label: replicaLabel }) => ({

@@ -169,7 +169,10 @@ export class ElectionTable {
   }
 
   /** Applies an operator's command. Call `advance` first. */
-  obey(name: { readonly tenant: string; readonly cluster: string }, command: OperatorCommand): CommandResult {
+  applyOperatorCommand(
+    name: { readonly tenant: string; readonly cluster: string },
+    command: OperatorCommand,
+  ): CommandResult {
     const result = applyOperatorCommand(this.#entries.get(name.cluster)?.state, command, this.#nowMs);
     if (result.state !== undefined) this.#put({ ...name, state: result.state });
     return result;

@@ -197,13 +197,13 @@ export class DedupedHistory {
 
   /** Adds a record's samples to a table under the record's epoch. */
   #recall(record: HistoryRecord, headers: DedupedHeaders, table: SeriesTable): void {
-    table.begin(headers.epoch ?? 0);
+    table.setEpoch(headers.epoch ?? 0);
     const advance = (high: number, low: number, timestampMs: number): boolean => {
-      table.note(high, low, timestampMs);
+      table.record(high, low, timestampMs);
       return true;
     };
     const advanceAll = (samples: SampleList): void => {
-      table.noteAll(samples);
+      table.recordAll(samples);
     };
     this.observe(record, headers, { advance, advanceAll });
   }

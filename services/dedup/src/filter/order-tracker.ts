@@ -52,14 +52,14 @@ export class OrderTracker implements SeriesTracker {
       this.refused++;
       return false;
     }
-    const order = table.judge(high, low, timestampMs);
+    const order = table.classify(high, low, timestampMs);
     if (order !== 'newer') this.#notNewer({ high, low, timestampMs, position }, order);
     return order === 'newer';
   }
 
   #advanceAll(samples: SampleList, drop: (index: number) => void): void {
     const { words, doubles, from, length } = samples;
-    this.#options.table.judgeAll(samples, (index, order) => {
+    this.#options.table.classifyAll(samples, (index, order) => {
       const at = (from + index) * 4;
       const [high, low, timestampMs] = [words[at] ?? 0, words[at + 1] ?? 0, doubles[at / 2 + 1] ?? 0];
       this.#notNewer({ high, low, timestampMs, position: this.#asked + index }, order);
@@ -95,7 +95,7 @@ export class OrderTracker implements SeriesTracker {
   /** Marks a sample to be emitted out of order. */
   pass(sample: PositionedSample): void {
     this.outOfOrder++;
-    this.#options.table.note(sample.high, sample.low, sample.timestampMs);
+    this.#options.table.record(sample.high, sample.low, sample.timestampMs);
     this.passed.push(sample);
   }
 

@@ -1,5 +1,5 @@
 import { clusterId, type SamplesHeaders } from '@tandem/records';
-import { PlaceTracker } from '@tandem/remote-write';
+import { SampleIndexFilter } from '@tandem/remote-write';
 import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 import { type SeriesTable } from '@tandem/prometheus/series';
 import { writeReject } from '../core/partition-context.ts';
@@ -84,7 +84,7 @@ export class RecordFilter {
     }
     const key = keyText(record.key);
     const table = state.index.table(key);
-    table.begin(epoch ?? 0);
+    table.setEpoch(epoch ?? 0);
     const { replicaLabel, outOfOrder } = state.activeSettings.at(record.offset);
     const order = new OrderTracker({
       table,
@@ -125,7 +125,11 @@ export class RecordFilter {
       return;
     }
     const positions = order.passed.map(({ position }) => position).sort((a, b) => a - b);
-    const outOfOrder = this.#bodies.rewrite({ ...body, series: new PlaceTracker(true, positions), onlyKept: true });
+    const outOfOrder = this.#bodies.rewrite({
+      ...body,
+      series: new SampleIndexFilter(true, positions),
+      onlyKept: true,
+    });
     this.#count(record, { order, inOrder, ...(outOfOrder.ok && { outOfOrder }) }, transaction, context);
     // Its samples have just been counted.
     if (!outOfOrder.ok) return this.#unreadable(record, transaction, { ...context, readAgain: true }, outOfOrder);

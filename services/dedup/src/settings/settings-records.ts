@@ -1,4 +1,4 @@
-import { settingsInForceRecord, settingsKey, settingsRecord, type Settings, type SettingsScope } from '@tandem/records';
+import { activeSettingsRecord, settingsKey, settingsRecord, type Settings, type SettingsScope } from '@tandem/records';
 import { type LogRecord, type OutgoingRecord } from '@tandem/log';
 import { type OfferedSettings, type SettingsChange, type StoredSettings } from './partition-settings.ts';
 import { readSettings } from './settings-document.ts';
@@ -22,7 +22,7 @@ export function settingsOffer(
 }
 
 /** Decodes offered settings, which would apply from the next offset, or returns an error message. */
-export function readOffer(record: LogRecord): SettingsChange | string {
+export function readOfferedSettings(record: LogRecord): SettingsChange | string {
   const decoded = settingsRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
   const { instance, readAtMs, hash, json } = decoded.value;
@@ -58,7 +58,7 @@ export function activeSettingsOutput(
     topic: topics.clusters,
     partition,
     key: settingsKey(of),
-    ...settingsInForceRecord.encode({ changes: stored }),
+    ...activeSettingsRecord.encode({ changes: stored }),
   };
 }
 
@@ -67,11 +67,11 @@ export function activeSettingsOutput(
  *
  * @param onProblem called for an unreadable record and for each document that this version cannot apply
  */
-export function readInForce(
+export function decodeActiveSettings(
   record: Pick<LogRecord, 'value' | 'headers'>,
   onProblem: (problem: string) => void,
 ): readonly StoredSettings[] {
-  const decoded = settingsInForceRecord.decode(record);
+  const decoded = activeSettingsRecord.decode(record);
   if (!decoded.ok) {
     onProblem(decoded.problem);
     return [];

@@ -3,7 +3,7 @@ import {
   heartbeatRecord,
   isCommand,
   isSettings,
-  spreadTable,
+  shardCountLookup,
   type Heartbeat,
   type ShardsOf,
 } from '@tandem/records';
@@ -50,7 +50,7 @@ export class Elector implements RecordProcessor {
 
   constructor(options: ElectorOptions) {
     this.#options = options;
-    this.#shardsOf = spreadTable(options.settings.spread ?? []);
+    this.#shardsOf = shardCountLookup(options.settings.spread ?? []);
     this.#settings = new SettingsKeeper(options, options.state, 'heartbeats');
   }
 

@@ -162,7 +162,7 @@ describe('a living elected replica is not succeeded', () => {
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const records = recordsOf(behind, HOUR);
     elections(table, records.slice(0, 10));
-    table.obey({ tenant: 'user', cluster: 'user/c' }, { kind: 'pin', replica: 'a' });
+    table.applyOperatorCommand({ tenant: 'user', cluster: 'user/c' }, { kind: 'pin', replica: 'a' });
     expect(elections(table, records.slice(10))).toEqual([]);
   });
 
@@ -187,7 +187,7 @@ describe('a living elected replica is not succeeded', () => {
     const records = recordsOf([A, { ...B, lag: () => 300 }], HOUR);
     const name = { tenant: 'user', cluster: 'user/c' };
     elections(table, records.slice(0, 100));
-    expect(table.obey(name, { kind: 'failover', replica: 'b' }).outcome).toBe('elected');
+    expect(table.applyOperatorCommand(name, { kind: 'failover', replica: 'b' }).outcome).toBe('elected');
     const byHandMs = table.nowMs;
     const held = elections(table, records.slice(100));
     const sinceHand = (byHandMs - BEGIN_MS) / 1000;

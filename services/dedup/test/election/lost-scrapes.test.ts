@@ -97,7 +97,7 @@ describe('an elected replica that returns without scrapes a standby has', () => 
       (record) => record.replica !== 'a' || !isWithin(record, [601, 629]),
     );
     elections(table, records.slice(0, 2));
-    table.obey({ tenant: 'user', cluster: 'user/c' }, { kind: 'pin', replica: 'a' });
+    table.applyOperatorCommand({ tenant: 'user', cluster: 'user/c' }, { kind: 'pin', replica: 'a' });
     expect(elections(table, records.slice(2))).toEqual([]);
   });
 

@@ -170,7 +170,7 @@ function headersOf(
   if (key.kind === 'pair') {
     headers.pair = { cluster: key.cluster, replica: key.replica };
     if (key.shard !== undefined) headers.shard = key.shard;
-    if (labels.general !== undefined) headers.replicaLabel = labels.replicaLabel;
+    if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
   }
   if (minTimestampMs !== undefined && maxTimestampMs !== undefined) headers.span = { minTimestampMs, maxTimestampMs };
   if (upSamples > 0) headers.upSamples = upSamples;

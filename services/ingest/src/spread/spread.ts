@@ -1,4 +1,4 @@
-import { clusterKey, shardKey, type SpreadCluster, spreadTable } from '@tandem/records';
+import { clusterKey, shardKey, type SpreadCluster, shardCountLookup } from '@tandem/records';
 import { type Group, type GroupKey, split } from '@tandem/remote-write';
 import { type Clock, type Component } from '@tandem/runtime/lifecycle';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
@@ -26,7 +26,7 @@ export function createSpread(
   const heartbeats = new Heartbeats({
     log,
     topic: settings.heartbeatsTopic,
-    shardsOf: (tenant, cluster) => spreadTable(settings.spread)(tenant, cluster),
+    shardsOf: (tenant, cluster) => shardCountLookup(settings.spread)(tenant, cluster),
     metrics,
     logger: throttleLogger(logger),
     clock,
@@ -42,7 +42,7 @@ export function createSpread(
 
 /** Gives each shard of the listed clusters its own key. Other clusters keep a single key. */
 export function shardPartitioner(clusters: readonly SpreadCluster[]): Partitioner {
-  const shardsOf = spreadTable(clusters);
+  const shardsOf = shardCountLookup(clusters);
   return {
     hasOneKey: (tenant, cluster) => shardsOf(tenant, cluster) <= 1,
     keyOf: (tenant, { cluster, shard }) =>

@@ -7,7 +7,7 @@ import { shardPartitioner } from '../../src/spread/spread.ts';
 
 import { body, headersIn, LABELS, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
-const OWN: TenantLabels = { clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica', general: LABELS };
+const OWN: TenantLabels = { clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica', defaults: LABELS };
 const SPREAD: PlanSettings = {
   ...SETTINGS,
   partitioner: shardPartitioner([{ tenant: 't', cluster: 'big', shards: 4 }]),

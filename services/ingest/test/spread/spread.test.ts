@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { decodeSamplesHeaders, heartbeatRecord, shardKey, spreadTable, type Heartbeat } from '@tandem/records';
+import { decodeSamplesHeaders, heartbeatRecord, shardKey, shardCountLookup, type Heartbeat } from '@tandem/records';
 import { decode, decompress, type Protocol } from '@tandem/remote-write';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import { type HttpRequest } from '@tandem/runtime/server';
@@ -16,7 +16,7 @@ import { shardPartitioner } from '../../src/spread/spread.ts';
 import { body, SENDER, SETTINGS, T0, type SeriesSpec } from '../requests.ts';
 
 const SPREAD = [{ tenant: 't', cluster: 'big', shards: 4 }];
-const shardsOf = spreadTable(SPREAD);
+const shardsOf = shardCountLookup(SPREAD);
 const PLAN_SETTINGS = { ...SETTINGS, spread: SPREAD, partitioner: shardPartitioner(SPREAD) };
 
 function seriesOf(replica: string, count = 40): readonly SeriesSpec[] {

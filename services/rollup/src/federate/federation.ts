@@ -4,7 +4,7 @@ import { type RecordReader } from '@tandem/log';
 import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
 
 import { ROLLUP_METRICS } from '../metrics.ts';
-import { type RulesInForce } from '../active-rules.ts';
+import { type ActiveRules } from '../active-rules.ts';
 import { federateRoute } from './federate-route.ts';
 import { currentMetadata } from './metadata.ts';
 import { NewestSamples } from './newest-samples.ts';
@@ -20,7 +20,7 @@ export interface FederationOptions {
   readonly log: RecordReader;
   readonly settings: FederationSettings;
   /** The rules from which metric metadata is derived. */
-  readonly rules: Pick<RulesInForce, 'configured'>;
+  readonly rules: Pick<ActiveRules, 'configured'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Wall clock, Unix ms. */

@@ -1,7 +1,7 @@
 import { type Expression, metricOf } from '@tandem/prometheus/promql';
 import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
 
-import { type RulesInForce } from '../active-rules.ts';
+import { type ActiveRules } from '../active-rules.ts';
 
 /** The TYPE and HELP of a recorded metric. */
 export interface MetricMetadata {
@@ -32,7 +32,7 @@ export function metadataOf(groups: readonly PlannedGroup[]): ReadonlyMap<string,
 }
 
 /** Returns a getter that recomputes the metadata after a reload. */
-export function currentMetadata(rules: Pick<RulesInForce, 'configured'>): () => ReadonlyMap<string, MetricMetadata> {
+export function currentMetadata(rules: Pick<ActiveRules, 'configured'>): () => ReadonlyMap<string, MetricMetadata> {
   let { configured } = rules;
   let metadata = metadataOf(configured);
   return () => {

@@ -60,7 +60,7 @@ export class GroupState {
   constructor({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun }: GroupStateOptions) {
     this.planned = planned;
     this.isFederatedOnly = isFederatedOnly;
-    this.pending = new PendingEvaluations(sources, limits, { recordedMs: last.timeMs, pastMs: planned.pastMs });
+    this.pending = new PendingEvaluations(sources, limits, { recordedMs: last.timeMs, historyMs: planned.historyMs });
     this.#isHome = isHome;
     this.#last = last;
     this.#hasBegun = hasBegun;
@@ -78,9 +78,9 @@ export class GroupState {
 
   /** Returns the history that the first evaluation needs from `rollups`, unless replayed partials cover it. */
   missingHistory(firstMs: number): MissingHistory | undefined {
-    const { pastMs, group } = this.planned;
-    if (this.#hasEvaluated || pastMs === 0) return undefined;
-    const afterMs = Math.max(firstMs, this.#last.timeMs) - pastMs;
+    const { historyMs, group } = this.planned;
+    if (this.#hasEvaluated || historyMs === 0) return undefined;
+    const afterMs = Math.max(firstMs, this.#last.timeMs) - historyMs;
     return firstMs - group.intervalMs > afterMs ? { afterMs, beforeMs: firstMs } : undefined;
   }
 

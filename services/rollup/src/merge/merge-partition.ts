@@ -9,7 +9,7 @@ import { type Claim, type LogRecord, type OutgoingRecord, type RecordReader } fr
 
 import { decodePartials } from '../records/partials.ts';
 import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
-import { type RulesInForce } from '../active-rules.ts';
+import { type ActiveRules } from '../active-rules.ts';
 import { type RollupSettings } from '../settings.ts';
 import { GroupState, type LastEvaluation, type MissingHistory, type TenantOutcome } from './group-state.ts';
 import { readLastRecorded, restoreHistory } from './restore.ts';
@@ -29,7 +29,7 @@ interface MergePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
   readonly claim: Claim;
   readonly settings: RollupSettings;
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRules;
   readonly observer: MergeObserver;
 }
 

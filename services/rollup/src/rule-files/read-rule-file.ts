@@ -4,7 +4,7 @@ import {
   isNull,
   type Problem,
   readDocument,
-  ReadingStopped,
+  DecodingAborted,
   type YamlNode,
 } from '@tandem/alertmanager/go-yaml';
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
@@ -54,7 +54,7 @@ export function readRuleFile(text: string, file: string, defaults: RuleDefaults)
     const value = decoding.read(ruleFile, specOf(root) ?? root, ruleFile.zero());
     if (value !== FAILED) return readGroups(value, file, defaults, decoding);
   } catch (stopped) {
-    if (!(stopped instanceof ReadingStopped)) throw stopped;
+    if (!(stopped instanceof DecodingAborted)) throw stopped;
     decoding.fail(stopped.at, stopped.message);
   }
   return { ok: false, problems: decoding.problems };

@@ -1,6 +1,6 @@
 import {
   FAILED,
-  given,
+  omitEmpty,
   integer,
   list,
   optional,
@@ -23,29 +23,29 @@ const duration = parsed<number | undefined>({
 });
 
 const ruleFields = {
-  record: given(text),
-  alert: given(text),
-  expr: given(text),
-  for: given(duration),
-  keep_firing_for: given(duration),
-  labels: given(textMap),
-  annotations: given(textMap),
+  record: omitEmpty(text),
+  alert: omitEmpty(text),
+  expr: omitEmpty(text),
+  for: omitEmpty(duration),
+  keep_firing_for: omitEmpty(duration),
+  labels: omitEmpty(textMap),
+  annotations: omitEmpty(textMap),
 };
 
 export type RuleNode = StructOf<typeof ruleFields>;
 
 const groupFields = {
-  name: given(text),
-  interval: given(duration),
-  query_offset: given(duration),
-  limit: given(integer),
-  labels: given(textMap),
-  rules: given(givenItems<RuleNode>(struct({ name: 'a rule', fields: ruleFields }))),
+  name: omitEmpty(text),
+  interval: omitEmpty(duration),
+  query_offset: omitEmpty(duration),
+  limit: omitEmpty(integer),
+  labels: omitEmpty(textMap),
+  rules: omitEmpty(givenItems<RuleNode>(struct({ name: 'a rule', fields: ruleFields }))),
 };
 
 export type GroupNode = StructOf<typeof groupFields>;
 
-const fileFields = { groups: given(givenItems<GroupNode>(struct({ name: 'a group', fields: groupFields }))) };
+const fileFields = { groups: omitEmpty(givenItems<GroupNode>(struct({ name: 'a group', fields: groupFields }))) };
 
 /** The schema of a Prometheus 3.14 rule file. */
 export const ruleFile = struct({ name: 'a rule file', fields: fileFields });

@@ -18,7 +18,7 @@ import {
 } from '@tandem/log';
 import { encodePartials } from '../records/partials.ts';
 import { readCommonProgress } from '../records/rollups.ts';
-import { type RulesInForce } from '../active-rules.ts';
+import { type ActiveRules } from '../active-rules.ts';
 import { type RollupSettings } from '../settings.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows, type SourceObserver } from './load-samples.ts';
 
@@ -37,7 +37,7 @@ interface SourcePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'> & Pick<ConsumerGroups, 'committed'>;
   readonly claim: Claim;
   readonly settings: RollupSettings;
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRules;
   readonly observer: PartitionObserver;
   /** Unix ms. */
   readonly now: () => number;
@@ -113,7 +113,7 @@ export class SourcePartition {
     const last = await lastRecordBefore(log, { topic, partition, signal }, position);
     const watermarkMs = last === undefined ? undefined : watermarkOf(last.headers);
     const recordedMs = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
-    const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.patienceMs;
+    const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.usedIdleAfterMs;
     const evaluator = new SourceEvaluator(this.#groups, { watermarkMs, recordedMs, beginsAfterMs });
     this.#isInUse = last !== undefined && hasWatermark(last.headers);
     if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, Math.min(...recordedMs.values()));
@@ -248,8 +248,8 @@ export class SourcePartition {
     const { claim, settings, now } = this.#options;
     if (claim.signal.aborted) return;
     // A partition that has been in use waits for late samples as long as dedup does.
-    const patienceMs = this.#isInUse ? settings.patienceMs : settings.idleAfterMs;
-    if (now() - this.#lastSeenMs >= patienceMs) {
+    const idleAfterMs = this.#isInUse ? settings.usedIdleAfterMs : settings.idleAfterMs;
+    if (now() - this.#lastSeenMs >= idleAfterMs) {
       const watermarkMs = await idleWatermark(this.#options, this.#position, now());
       if (watermarkMs !== undefined) await this.#advance(watermarkMs, this.#position - 1);
     }

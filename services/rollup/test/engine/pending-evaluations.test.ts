@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 
 import { PendingEvaluations, type Progress, type ResumePoint } from '../../src/engine/index.ts';
 
-const TIMEOUTS = { waitMs: 100, most: 3 };
-const NOTHING: ResumePoint = { recordedMs: -Infinity, pastMs: 0 };
+const TIMEOUTS = { timeoutMs: 100, maxPending: 3 };
+const NOTHING: ResumePoint = { recordedMs: -Infinity, historyMs: 0 };
 
 /** Feeds in empty partials by source and time, and describes the result as text. */
 class TestPartition {
@@ -66,7 +66,7 @@ describe('the replay for the next owner', () => {
   });
 
   test('covers the history that later evaluations read', () => {
-    const partition = new TestPartition({ recordedMs: 30, pastMs: 15 });
+    const partition = new TestPartition({ recordedMs: 30, historyMs: 15 });
     const given = [10, 15, 20, 30, 40].map((timeMs) => [partition.take(0, timeMs), partition.take(1, timeMs)][1]);
     expect(given).toEqual(['', '15', '20', '30', '40']);
     // Only 30 and 40 are needed, and each earlier evaluation took two records.
@@ -74,7 +74,7 @@ describe('the replay for the next owner', () => {
   });
 
   test('does not count skipped evaluations again', () => {
-    const partition = new TestPartition({ recordedMs: 30, pastMs: 30 });
+    const partition = new TestPartition({ recordedMs: 30, historyMs: 30 });
     partition.take(0, 10);
     partition.take(0, 40);
     expect([partition.take(1, 20), partition.take(1, 40)]).toEqual(['', '40']);

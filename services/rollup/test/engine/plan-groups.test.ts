@@ -46,7 +46,7 @@ describe('the history of recorded metrics', () => {
 
   test('adds up along a chain of rules', () => {
     const second = groupOf('second', { 'x:min': 'min_over_time(x:max[4m] offset 1m)' });
-    expect(plan(sum, second).groups.map(({ pastMs }) => pastMs)).toEqual([3 * MINUTE, 8 * MINUTE]);
+    expect(plan(sum, second).groups.map(({ historyMs }) => historyMs)).toEqual([3 * MINUTE, 8 * MINUTE]);
   });
 
   test('is unavailable from later rules, from other schedules and beyond the maximum window', () => {

@@ -10,7 +10,7 @@ const RULES = {
 const MINUTES = 400;
 
 test('a backlog of evaluations is recorded in full, even if the instance is killed midway', async () => {
-  const pipeline = new Pipeline(RULES, { pending: { waitMs: 60 * MINUTE, most: 2 * MINUTES } });
+  const pipeline = new Pipeline(RULES, { pending: { timeoutMs: 60 * MINUTE, maxPending: 2 * MINUTES } });
   const labels = [{ name: '__name__', value: 'load' }];
   const isRecorded = (minute: number): boolean => pipeline.recorded().has(`${minute} __name__ load:count `);
   const watermark = async (minute: number): Promise<void> => {

@@ -5,7 +5,7 @@ import { MINUTE, Pipeline, START_MS } from '../pipeline.ts';
 
 const RULES = { groups: [{ name: 'load', rules: [{ record: 'load:sum', expr: 'sum(load)' }] }] };
 /** An unused partition times out sooner than one that has gone idle. */
-const TIMEOUTS = { idleAfterMs: 10_000, patienceMs: 3 * MINUTE, watermarkDelayMs: 0 };
+const TIMEOUTS = { idleAfterMs: 10_000, usedIdleAfterMs: 3 * MINUTE, watermarkDelayMs: 0 };
 
 async function load(pipeline: Pipeline, partition: number, minute: number): Promise<void> {
   const timestampMs = START_MS + minute * MINUTE + 1;

@@ -4,7 +4,7 @@ import { until } from '@tandem/testing';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
 
 const RULES = { groups: [{ name: 'jobs', rules: [{ record: 'up:sum', expr: 'sum(up)' }] }] };
-const TIMEOUTS = { idleAfterMs: 10_000, patienceMs: 2 * MINUTE };
+const TIMEOUTS = { idleAfterMs: 10_000, usedIdleAfterMs: 2 * MINUTE };
 
 /**
  * Advances time until an evaluation is recorded. One partition gets samples every minute, and `write` feeds the

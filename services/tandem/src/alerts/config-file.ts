@@ -9,7 +9,7 @@ import {
   TEMPLATE_FUNCTIONS,
   templateProblem,
 } from '@tandem/alertmanager/config';
-import { createIntegrations, unsendableReceivers } from '@tandem/alerts/receivers';
+import { createIntegrations, unsupportedReceivers } from '@tandem/alerts/receivers';
 import { readTextFile } from '@tandem/runtime/config/text-file';
 import { describeError, TandemError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
@@ -81,7 +81,7 @@ export function checkAlertsFile(file: string, mode: MatcherMode): CheckedFile {
     const problems = outcome.problems.map((problem) => at(file, problem));
     return { file, text, config: undefined, problems, templateProblems: [], warnings: [] };
   }
-  const { refused, unused } = unsendableReceivers(outcome.config);
+  const { refused, unused } = unsupportedReceivers(outcome.config);
   return {
     file,
     text,

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import type { DroppedBeside } from '@tandem/alertmanager';
+import type { ConditionalLabelDrop } from '@tandem/alertmanager';
 import {
   type AlertsClock,
   type AlertsInstance,
@@ -68,7 +68,7 @@ export interface AlertsParts {
   /** Reloads alertmanager.yml. Never rejects. */
   readonly reload: () => Promise<AlertsReload>;
   /** Replaces the tenant replica labels that are dropped from incoming alerts. */
-  readonly dropBeside: (labels: readonly DroppedBeside[]) => void;
+  readonly dropBeside: (labels: readonly ConditionalLabelDrop[]) => void;
   /** Passes once the alert state has been loaded from the log. */
   readonly readiness: ReadinessCheck;
 }

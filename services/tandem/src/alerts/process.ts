@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 
-import { snapshotImport } from '@tandem/alerts';
+import { prepareSnapshotImport } from '@tandem/alerts';
 import { topicName, topicSettings } from '@tandem/log';
 import { TandemError } from '@tandem/runtime/errors';
 import { App, type Component } from '@tandem/runtime/lifecycle';
@@ -64,7 +64,7 @@ export async function prepareAlerts(commandLine: AlertsCommandLine, context: Ale
     ...fileOf(commandLine, tandem, features),
     security: await openWebSecurity(flags['web.config.file'] || undefined, logger),
     receiverNameInMetrics: features.receiverNameInMetrics,
-    importInto: await snapshotImport({
+    importInto: await prepareSnapshotImport({
       directory: flags['storage.path'],
       retentionMs: settings.retentionMs,
       logger: logger.child({ component: 'import' }),
@@ -201,7 +201,7 @@ function createAlertsServer(
 ): HttpServer {
   return createServer({
     listenAddress: first,
-    furtherAddresses: others,
+    additionalAddresses: others,
     listeningMessage: 'Listening on',
     routes: [alertsReloadRoute(web.routePrefix, reload), ...routes],
     routePrefix: web.routePrefix,

@@ -17,7 +17,7 @@ export function alertsSettings(
   return success({
     cluster: flags['cluster.label'],
     clusterDisabled: flags['cluster.listen-address'] === '',
-    stepMs: nonNegative(flags['cluster.peer-timeout']),
+    peerTimeoutMs: nonNegative(flags['cluster.peer-timeout']),
     retentionMs: flags['data.retention'],
     alertsGcIntervalMs: flags['alerts.gc-interval'],
     maintenanceIntervalMs: flags['data.maintenance-interval'],

@@ -1,4 +1,4 @@
-import { type Place, placeOf } from '@tandem/prometheus/promql';
+import { type SourceLocation, sourceLocationOf } from '@tandem/prometheus/promql';
 import { adviseOnRules, planGroups, type RecordingRule, type Refusal, type RuleGroup } from '@tandem/rollup/engine';
 import { type AlertingRule, type ReadAggregation, readRuleFile, type RuleDefaults } from '@tandem/rollup/rule-files';
 import { readTextFile } from '@tandem/runtime/config/text-file';
@@ -57,7 +57,7 @@ export interface CheckedRule {
   readonly name: string;
   /** Whether the rule can be computed on the stream. Alerting rules are left to Prometheus. */
   readonly verdict: 'streamed' | 'refused' | 'alerting';
-  readonly refusal?: { readonly reason: string; readonly at: Place };
+  readonly refusal?: { readonly reason: string; readonly at: SourceLocation };
   /** Known pitfalls of this kind of rule. */
   readonly warnings: readonly string[];
 }
@@ -140,7 +140,11 @@ function checkedRule(
 ): CheckedRule {
   const known = { line, group, name: record, warnings };
   if (refusal === undefined) return { ...known, verdict: 'streamed' };
-  return { ...known, verdict: 'refused', refusal: { reason: refusal.reason, at: placeOf(text, refusal.span) } };
+  return {
+    ...known,
+    verdict: 'refused',
+    refusal: { reason: refusal.reason, at: sourceLocationOf(text, refusal.span) },
+  };
 }
 
 export function withPosition({ line, column, message }: ReadAggregation['refusals'][number]): string {

@@ -1,4 +1,4 @@
-import { isTenant, TENANT_RULE } from '@tandem/records';
+import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { parseDuration } from '@tandem/runtime/config';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
@@ -21,6 +21,6 @@ export function countFlag(flag: string, text: string): number {
 
 /** Validates `--tenant`. @throws {CommandExit} 2 if it is not a valid tenant name */
 export function tenantFlag(text: string | undefined): string | undefined {
-  if (text === undefined || isTenant(text)) return text;
+  if (text === undefined || isValidTenant(text)) return text;
   throw new CommandExit(EXIT_CODES.usage, `--tenant: expected ${TENANT_RULE}, got ${JSON.stringify(text)}`);
 }

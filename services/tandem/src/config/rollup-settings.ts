@@ -16,7 +16,7 @@ const IDLE_AFTER_MS = 10_000;
 /** The interval between checks for idle partitions. */
 const LOOK_AROUND_MS = 5000;
 /** Evaluations wait up to an hour for a partition. */
-const PENDING = { waitMs: 3_600_000, most: 5000 };
+const PENDING = { timeoutMs: 3_600_000, maxPending: 5000 };
 /** The retention needed beyond the rules' lookback, to allow for clock skew and delays. */
 const RETENTION_MARGIN_MS = 120_000;
 
@@ -34,8 +34,8 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     dedupGroup: dedupSettings(config).group,
     watermarkDelayMs: dedup.watermark_delay,
     idleAfterMs: IDLE_AFTER_MS,
-    patienceMs: Math.max(IDLE_AFTER_MS, dedup.watermark_patience),
-    lookAroundMs: LOOK_AROUND_MS,
+    usedIdleAfterMs: Math.max(IDLE_AFTER_MS, dedup.watermark_patience),
+    tickMs: LOOK_AROUND_MS,
     pending: PENDING,
     maxDecodedBytes: ingest.max_decoded_size,
   };
@@ -92,8 +92,9 @@ function federationGroups({ rollup }: TandemConfig): readonly RuleGroup[] {
 
 /** Windows are rebuilt from the log after a restart, so the retention must cover them. */
 function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: number): void {
-  for (const { group, leaves, pastMs } of groups) {
-    const neededMs = Math.max(pastMs, reachOf(leaves)) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
+  for (const { group, leaves, historyMs } of groups) {
+    const neededMs =
+      Math.max(historyMs, reachOf(leaves)) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
     if (neededMs <= retentionMs) continue;
     const problem = `stream.samples_retention_time: group "${group.name}" of ${group.file} looks back`;
     throw new CommandExit(

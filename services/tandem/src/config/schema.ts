@@ -1,7 +1,7 @@
 import { dedupSection } from '@tandem/dedup/config';
 import { forwardSection } from '@tandem/forward/config';
 import { ingestSection } from '@tandem/ingest/config';
-import { isTenant, TENANT_RULE } from '@tandem/records';
+import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { rollupSection } from '@tandem/rollup/config';
 import { address, type ConfigOf, filePath, section, url } from '@tandem/runtime/config';
 import { LOG_FORMATS, LOG_LEVELS } from '@tandem/runtime/telemetry';
@@ -79,7 +79,7 @@ export const tandemSchema = section({
   alerts: alertsSection,
 }).superRefine(({ dedup, ingest }, context) => {
   for (const [index, { tenant }] of dedup.overrides.entries()) {
-    if (isTenant(tenant) || tenant === ingest.default_tenant) continue;
+    if (isValidTenant(tenant) || tenant === ingest.default_tenant) continue;
     const message = `invalid tenant ${JSON.stringify(tenant)}: expected ${TENANT_RULE}`;
     context.addIssue({ code: 'custom', path: ['dedup', 'overrides', index, 'tenant'], message });
   }

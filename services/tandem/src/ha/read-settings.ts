@@ -1,4 +1,4 @@
-import { readInForce, readSettings, type StoredSettings } from '@tandem/dedup';
+import { decodeActiveSettings, readSettings, type StoredSettings } from '@tandem/dedup';
 import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
 import { isSettings, settingsRecord, settingsScope } from '@tandem/records';
 
@@ -81,7 +81,8 @@ async function readActiveSettings(
   const { start } = await reader.bounds(topic, partition);
   const { signal } = new AbortController();
   await readToBarrier(reader, { topic, partition, signal }, start, (record) => {
-    if (isSettings(record.headers) && settingsScope(record.key) === of) changes = readInForce(record, () => undefined);
+    if (isSettings(record.headers) && settingsScope(record.key) === of)
+      changes = decodeActiveSettings(record, () => undefined);
   });
   return changes;
 }

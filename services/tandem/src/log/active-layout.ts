@@ -1,6 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { LaidOutLog, type LaidOutLogOptions, type Log, type LogLayout, partitionOf, type PastView } from '@tandem/log';
+import {
+  RepartitionedLog,
+  type RepartitionedLogOptions,
+  type Log,
+  type LogLayout,
+  partitionOf,
+  type InheritanceFilter,
+} from '@tandem/log';
 import { isUnpairedKey, withPastWatermark } from '@tandem/records';
 import { wait, type Component } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -12,18 +19,18 @@ export function withActiveLayout(
   log: Log,
   { stream }: Pick<TandemConfig, 'stream'>,
   onLayout: (layout: LogLayout) => void = () => undefined,
-): LaidOutLog {
-  return new LaidOutLog({ log, prefix: stream.kafka.topic_prefix, past: PAST, onLayout });
+): RepartitionedLog {
+  return new RepartitionedLog({ log, prefix: stream.kafka.topic_prefix, past: PAST, onLayout });
 }
 
 /** Readers of these topics filter by cluster themselves. */
-const everything: PastView = (record) => record;
+const everything: InheritanceFilter = (record) => record;
 
 /**
  * Keeps the `deduped` records whose key maps to this partition. Keyless records, such as watermarks, belong to every
  * partition. The progress of a rollup source is dropped, because its parts restart after the last recorded result.
  */
-const ownSeries: PastView = (record, from, { partition, partitions }) => {
+const ownSeries: InheritanceFilter = (record, from, { partition, partitions }) => {
   if (record.key !== null && homeOf(record.key, from.partition, partitions) !== partition) return undefined;
   return { ...record, headers: withPastWatermark(record.headers) };
 };
@@ -33,7 +40,7 @@ function homeOf(key: Uint8Array, from: number, partitions: number): number {
   return isUnpairedKey(key) ? from : partitionOf(key, partitions);
 }
 
-const PAST: LaidOutLogOptions['past'] = {
+const PAST: RepartitionedLogOptions['past'] = {
   samples: everything,
   heartbeats: everything,
   deduped: ownSeries,
@@ -52,11 +59,15 @@ const PAST: LaidOutLogOptions['past'] = {
 const RETRY_MS = 1000;
 
 /** Calls `onChange` once when `tandem topics grow` or `renew` activates another layout. */
-export function layoutWatch(log: Pick<LaidOutLog, 'outdated'>, onChange: () => void, logger: Logger): Component {
+export function layoutWatch(
+  log: Pick<RepartitionedLog, 'waitUntilOutdated'>,
+  onChange: () => void,
+  logger: Logger,
+): Component {
   const stopping = new AbortController();
   const watch = async (): Promise<void> => {
     try {
-      if (await log.outdated(stopping.signal)) onChange();
+      if (await log.waitUntilOutdated(stopping.signal)) onChange();
     } catch (error) {
       if (stopping.signal.aborted) return;
       logger.warn({ error }, 'cannot watch the log for layout changes');

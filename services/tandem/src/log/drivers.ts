@@ -2,7 +2,7 @@ import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { LeaseStore } from '@tandem/leases';
-import type { LaidOutLog, Log, LogLayout, TopicOptions } from '@tandem/log';
+import type { RepartitionedLog, Log, LogLayout, TopicOptions } from '@tandem/log';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -23,7 +23,7 @@ export async function openLog(
   config: Pick<TandemConfig, 'storage' | 'stream'>,
   logger: Logger,
   { onLayout, health }: LogObservers = {},
-): Promise<LaidOutLog> {
+): Promise<RepartitionedLog> {
   return withActiveLayout(await openDriver(config, logger, health), config, onLayout);
 }
 

@@ -1,5 +1,5 @@
 import { formatLabelSet } from '@tandem/alertmanager';
-import { decisionInWords } from '@tandem/alerts';
+import { summarizeDecision } from '@tandem/alerts';
 import type { NotificationDecision } from '@tandem/records';
 
 import { formatTable } from '../common/output.ts';
@@ -19,7 +19,7 @@ export function decisionLine(decision: NotificationDecision): string {
 function decisionRow(decision: NotificationDecision): readonly string[] {
   const { decidedAtMs, outcome, groupLabels, instance } = decision;
   const group = formatLabelSet(new Map(Object.entries(groupLabels)));
-  return [formatTime(decidedAtMs), outcome, targetOf(decision), group, instance, decisionInWords(decision)];
+  return [formatTime(decidedAtMs), outcome, targetOf(decision), group, instance, summarizeDecision(decision)];
 }
 
 /** Returns `receiver/integration/index`, or just the receiver if the decision covers all its integrations. */

@@ -1,4 +1,4 @@
-import { type DecisionFilter, readFilter } from '@tandem/alerts';
+import { type DecisionFilter, parseDecisionFilter } from '@tandem/alerts';
 import { parseDuration, parseTime } from '@tandem/runtime/config';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
@@ -23,7 +23,7 @@ export function filterOf(flags: NflogFilterFlags, nowMs: number): DecisionFilter
   const { receiver, group, filter, outcome, instance } = flags;
   const sinceMs = timeFlag('--since', flags.since, nowMs);
   const untilMs = timeFlag('--until', flags.until, nowMs);
-  const read = readFilter({ receiver, group, filter, outcome, instance, sinceMs, untilMs }, 'default');
+  const read = parseDecisionFilter({ receiver, group, filter, outcome, instance, sinceMs, untilMs }, 'default');
   if (!read.ok) throw new CommandExit(EXIT_CODES.usage, read.error);
   return read.value;
 }

@@ -1,4 +1,4 @@
-import { isWanted, type DecisionFilter } from '@tandem/alerts';
+import { matchesDecision, type DecisionFilter } from '@tandem/alerts';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 
@@ -87,7 +87,7 @@ export class DecisionReader {
     const decision = decoded.value;
     if (this.#isDuplicate(decision, partition)) return undefined;
     if (cluster !== undefined && decision.cluster !== cluster) return undefined;
-    return isWanted(filter, decision) ? decision : undefined;
+    return matchesDecision(filter, decision) ? decision : undefined;
   }
 
   #isDuplicate({ writer, sequence }: NotificationDecision, partition: number): boolean {

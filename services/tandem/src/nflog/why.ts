@@ -1,5 +1,5 @@
 import { formatLabelSet, parseMatchers } from '@tandem/alertmanager';
-import { decisionInWords, decisionJson } from '@tandem/alerts';
+import { summarizeDecision, decisionJson } from '@tandem/alerts';
 import { topicName } from '@tandem/log';
 import type { NotificationDecision } from '@tandem/records';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
@@ -82,15 +82,16 @@ function targetText(target: TargetWhy, { timeMs }: WhyQuery): string {
 function verdict({ before, next, ticks }: TargetWhy, timeMs: number): string {
   const tick = `the group ticks at ${formatTime(ticks.beforeMs)} and ${formatTime(ticks.afterMs)}`;
   const sent = before.find(({ outcome, decidedAtMs }) => outcome === 'sent' && decidedAtMs >= ticks.beforeMs);
-  if (sent !== undefined) return `at ${formatTime(sent.decidedAtMs)}, ${sent.instance}: ${decisionInWords(sent)}`;
+  if (sent !== undefined) return `at ${formatTime(sent.decidedAtMs)}, ${sent.instance}: ${summarizeDecision(sent)}`;
   const [last] = before.filter(({ outcome }) => outcome !== 'held');
   const holding = last ?? before[0];
   if (holding === undefined) {
-    const first = next === undefined ? '' : `; the first decision is ${after(next, timeMs)}: ${decisionInWords(next)}`;
+    const first =
+      next === undefined ? '' : `; the first decision is ${after(next, timeMs)}: ${summarizeDecision(next)}`;
     return `nothing was decided yet: the group did not exist or had not ticked (group_wait)${first}`;
   }
   const now = holding.decidedAtMs >= ticks.beforeMs ? 'decided' : 'still held';
-  const words = `${holding.instance} ${now} since ${formatTime(holding.decidedAtMs)}: ${decisionInWords(holding)}`;
+  const words = `${holding.instance} ${now} since ${formatTime(holding.decidedAtMs)}: ${summarizeDecision(holding)}`;
   return holding.decidedAtMs >= ticks.beforeMs ? words : `${words}; ${tick}, and nothing new was decided until then`;
 }
 

@@ -6,7 +6,7 @@ import {
   type Emitted,
   emitYaml,
   readDocument,
-  ReadingStopped,
+  DecodingAborted,
   type YamlNode,
 } from '@tandem/alertmanager/go-yaml';
 import { labelsOfTenants } from '@tandem/dedup';
@@ -93,7 +93,7 @@ function copy(root: YamlNode, refuse: (reason: string) => never): Emitted {
   try {
     return copyNode(root);
   } catch (error) {
-    if (!(error instanceof ReadingStopped)) throw error;
+    if (!(error instanceof DecodingAborted)) throw error;
     return refuse(`${error.at.line}:${error.at.column}: ${error.message}`);
   }
 }

@@ -1,10 +1,10 @@
 import type { Emitted, EmittedMap } from '@tandem/alertmanager/go-yaml';
-import type { IdentityLabels } from '@tandem/remote-write';
+import type { HaLabels } from '@tandem/remote-write';
 
 import { at, itemsOf, type Plain, treeOf, withItems, withValue } from './yaml-tree.ts';
 
 /** Prometheus servers that share the targets of one configuration. */
-interface Fleet extends IdentityLabels {
+interface Fleet extends HaLabels {
   /** The configuration of a single server that scrapes all targets. */
   readonly base: Emitted;
   readonly shards: number;

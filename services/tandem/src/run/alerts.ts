@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 
-import type { DroppedBeside } from '@tandem/alertmanager';
-import { snapshotImport } from '@tandem/alerts';
+import type { ConditionalLabelDrop } from '@tandem/alertmanager';
+import { prepareSnapshotImport } from '@tandem/alerts';
 import { replicaLabelsOfTenants } from '@tandem/dedup';
 import type { Log } from '@tandem/log';
 
@@ -47,7 +47,7 @@ export async function createSharedAlerts(options: ProcessOptions, log: Log, file
     read: () => readAlertsConfigFile(file, features.matcherMode),
     web: webOf(config.web.external_url, address.port),
     receiverNameInMetrics: features.receiverNameInMetrics,
-    importInto: await snapshotImport({
+    importInto: await prepareSnapshotImport({
       directory: config.storage.path,
       retentionMs: settings.retentionMs,
       logger: logger.child({ component: 'import' }),
@@ -60,7 +60,7 @@ export async function createSharedAlerts(options: ProcessOptions, log: Log, file
 }
 
 /** Alerts carry no tenant, so a tenant's alerts are recognised by its cluster label. */
-function droppedBeside({ dedup }: TandemConfig): readonly DroppedBeside[] {
+function droppedBeside({ dedup }: TandemConfig): readonly ConditionalLabelDrop[] {
   return replicaLabelsOfTenants(dedup).map(({ replicaLabel, clusterLabel }) => ({
     label: replicaLabel,
     beside: clusterLabel,

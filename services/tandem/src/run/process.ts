@@ -1,4 +1,4 @@
-import { topicName, topicSettings, type LaidOutLog, type Log } from '@tandem/log';
+import { topicName, topicSettings, type RepartitionedLog, type Log } from '@tandem/log';
 import { App, Reloader, type Component } from '@tandem/runtime/lifecycle';
 import {
   createServer,
@@ -49,7 +49,7 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
   }
 }
 
-async function composeOn(log: LaidOutLog, options: ProcessOptions): Promise<TandemProcess> {
+async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promise<TandemProcess> {
   const { config, logger, onLayoutChange: onChange } = options;
   // This comes first because the services open handles that would keep the process alive if it failed.
   const security = await openSecurity(config, logger);

@@ -1,5 +1,5 @@
 import { type Log, topicName } from '@tandem/log';
-import { createFederation, createRollup, RulesInForce } from '@tandem/rollup';
+import { createFederation, createRollup, ActiveRules } from '@tandem/rollup';
 
 import { readRules, rollupSettings } from '../config/rollup-settings.ts';
 import type { ReadRules } from './reload.ts';
@@ -11,7 +11,7 @@ export function createRollupParts(
   log: Log,
 ): Pick<BuiltServices, 'components' | 'routes' | 'readiness'> & { readonly readRules: ReadRules } {
   const settings = rollupSettings(config);
-  const rules = new RulesInForce(readRules(config, logger));
+  const rules = new ActiveRules(readRules(config, logger));
   const { federate } = config.rollup;
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
   const rollup = createRollup({ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings });

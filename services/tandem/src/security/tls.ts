@@ -47,13 +47,13 @@ export function filesOf({ cert_file, key_file, client_ca_file }: TlsServerConfig
 }
 
 /** Whether clients are asked for a certificate. */
-export function asksClients({ client_auth_type: type }: TlsServerConfig): boolean {
+export function requestsClientCert({ client_auth_type: type }: TlsServerConfig): boolean {
   return type !== '' && type !== 'NoClientCert';
 }
 
 /** Returns the reason to reject a client after the handshake, or undefined to accept it. */
 export function refusalOf(tls: TlsServerConfig, socket: TLSSocket): string | undefined {
-  if (!asksClients(tls)) return undefined;
+  if (!requestsClientCert(tls)) return undefined;
   const certificate = socket.getPeerCertificate();
   const shown = Object.keys(certificate).length > 0;
   if (!shown) return requires(tls) ? 'no certificate' : undefined;

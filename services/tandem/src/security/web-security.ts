@@ -10,7 +10,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { BasicAuth, type Authentication } from './basic-auth.ts';
 import { signatureOf } from './file-signature.ts';
-import { asksClients, filesOf, refusalOf, secureContextOf, tlsProblem, wantsTls } from './tls.ts';
+import { requestsClientCert, filesOf, refusalOf, secureContextOf, tlsProblem, wantsTls } from './tls.ts';
 import { type WebConfig, webConfigSchema } from './web-config-schema.ts';
 
 /**
@@ -59,7 +59,7 @@ export class WebSecurity implements ServerSecurity {
 
   #serverTls(): ServerTls {
     return {
-      asksClients: asksClients(this.#config.tls_server_config),
+      requestsClientCert: requestsClientCert(this.#config.tls_server_config),
       context: () => this.#context ?? {},
       version: () => {
         this.#refresh();
@@ -89,7 +89,7 @@ export class WebSecurity implements ServerSecurity {
 
   #checkFixed({ tls_server_config: tls }: WebConfig): void {
     const before = this.#config.tls_server_config;
-    if (wantsTls(tls) === wantsTls(before) && asksClients(tls) === asksClients(before)) return;
+    if (wantsTls(tls) === wantsTls(before) && requestsClientCert(tls) === requestsClientCert(before)) return;
     throw new TandemError(
       'TANDEM_SERVER_WEB_CONFIG',
       'turning TLS or client certificates on or off requires a restart',

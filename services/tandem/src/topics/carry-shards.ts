@@ -6,7 +6,7 @@ import {
   type RecordAppender,
   type RecordHeaders,
   type RecordReader,
-  type SpreadInLayout,
+  type SpreadClusterLayout,
 } from '@tandem/log';
 import {
   CARRIED_KIND,
@@ -15,7 +15,7 @@ import {
   HEADER,
   isBody,
   shardKey,
-  spreadTable,
+  shardCountLookup,
   withPastWatermark,
 } from '@tandem/records';
 import { compress, inflate, split, type Group } from '@tandem/remote-write';
@@ -51,10 +51,10 @@ const BATCH_BYTES = 4_194_304;
 export async function movedClusters(
   log: RecordReader,
   prefix: string,
-  spread: readonly SpreadInLayout[],
+  spread: readonly SpreadClusterLayout[],
 ): Promise<readonly MovedCluster[]> {
   const { clusters } = await readClusters(log, topicName(prefix, 'clusters'));
-  const shardsOf = spreadTable(spread);
+  const shardsOf = shardCountLookup(spread);
   return clusters
     .map(({ tenant, cluster, shards }) => ({ tenant, cluster, before: shards, after: shardsOf(tenant, cluster) }))
     .filter(({ before, after }) => before !== after);
@@ -64,7 +64,7 @@ export async function movedClusters(
 export async function actualSpread(
   log: RecordReader,
   { stream }: Pick<TandemConfig, 'stream'>,
-): Promise<readonly SpreadInLayout[]> {
+): Promise<readonly SpreadClusterLayout[]> {
   const { clusters } = await readClusters(log, topicName(stream.kafka.topic_prefix, 'clusters'));
   const nameOf = ({ tenant, cluster }: ClusterName): string => JSON.stringify([tenant, cluster]);
   const shards = new Map(clusters.map((one) => [nameOf(one), one.shards]));

@@ -1,15 +1,15 @@
 import {
   type Claim,
-  LAID_OUT_TOPICS,
-  laidOutNames,
+  REPARTITIONED_TOPICS,
+  repartitionedTopicsByName,
   LayoutMap,
   layoutRecord,
   LogError,
   type LogLayout,
   type PastLayout,
-  type SpreadInLayout,
+  type SpreadClusterLayout,
   topicName,
-  whyNotGrow,
+  validateGrowth,
 } from '@tandem/log';
 
 import { withActiveLayout } from '../log/active-layout.ts';
@@ -24,7 +24,7 @@ interface GrowOptions extends LayoutOptions {
   /** The new partition count. The default is the current count. */
   readonly partitions?: number;
   /** The list of spread clusters to activate. The default is the active list. */
-  readonly spread?: readonly SpreadInLayout[];
+  readonly spread?: readonly SpreadClusterLayout[];
 }
 
 /** Leaves room for overhead within the 1 MiB record limit. */
@@ -80,7 +80,7 @@ class LayoutChange {
     if (done !== undefined) return done;
     const before = await retryWhileUnavailable(signal, () => currentLayout(log, config));
     const { partitions = before.partitions, spread } = options;
-    const problem = whyNotGrow(before, partitions);
+    const problem = validateGrowth(before, partitions);
     if (problem !== undefined) throw new RangeError(`cannot have ${partitions} partitions: ${problem}`);
     if (partitions === before.partitions && spread === undefined) return undefined;
     this.#hasSealed = true;
@@ -161,9 +161,9 @@ async function drainedLayout(
 }
 
 async function physicalEnds({ log, config }: GrowOptions, layout: LogLayout): Promise<PastLayout['ends']> {
-  const map = new LayoutMap(layout, laidOutNames(config.stream.kafka.topic_prefix));
+  const map = new LayoutMap(layout, repartitionedTopicsByName(config.stream.kafka.topic_prefix));
   const ends = await Promise.all(
-    LAID_OUT_TOPICS.map(async (id) => {
+    REPARTITIONED_TOPICS.map(async (id) => {
       const name = topicName(config.stream.kafka.topic_prefix, id);
       const partitions = Array.from({ length: map.partitionsOf(name) }, (_, partition) => partition);
       const bounds = partitions.map((partition) => log.bounds(map.nameOf(name), partition));

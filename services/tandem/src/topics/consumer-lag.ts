@@ -2,7 +2,7 @@ import { dedupTopics, electorGroup } from '@tandem/dedup';
 import {
   firstRecordFrom,
   topicName,
-  type LaidOutLog,
+  type RepartitionedLog,
   type ReadRequest,
   type RecordReader,
   type TopicId,
@@ -11,7 +11,7 @@ import {
 import type { TandemConfig } from '../config/schema.ts';
 import { dedupSettings, forwardSettings } from '../config/service-settings.ts';
 
-export type LagLog = RecordReader & Pick<LaidOutLog, 'committed' | 'beginOf'>;
+export type LagLog = RecordReader & Pick<RepartitionedLog, 'committed' | 'initialOffset'>;
 
 const MAX_LISTED = 5;
 
@@ -88,7 +88,7 @@ async function unread(
   const { start } = bounds;
   const end = Math.min(bounds.end, until);
   const committed = await log.committed(group, topic, partition);
-  const from = Math.max(start, committed ?? (await log.beginOf(topic, partition)));
+  const from = Math.max(start, committed ?? (await log.initialOffset(topic, partition)));
   if (from >= end) return 0;
   // The last record may be followed by a transaction marker, which consumers never see.
   const source = { topic, partition, withMoved: true, signal: new AbortController().signal };

@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import {
-  laidOutNames,
-  type LaidOutTopic,
+  repartitionedTopicsByName,
+  type RepartitionedTopic,
   LayoutMap,
   type Log,
   LogError,
   type LogLayout,
-  nameInLayout,
+  physicalTopicName,
   readLayout,
   topicName,
   topicSettings,
@@ -42,15 +42,15 @@ export async function currentLayout(log: Log, { stream }: Pick<TandemConfig, 'st
 
 /** Returns the settings of a layout's physical topics. */
 export function physicalTopics(config: TandemConfig, layout: LogLayout): readonly TopicSettings[] {
-  const names = laidOutNames(config.stream.kafka.topic_prefix);
+  const names = repartitionedTopicsByName(config.stream.kafka.topic_prefix);
   const map = new LayoutMap(layout, names);
   return topicSettings(topicOptions(config))
     .filter(({ name }) => names.has(name))
     .map((one) => map.settings(one));
 }
 
-export function physicalName(config: TandemConfig, { version }: LogLayout, id: LaidOutTopic): string {
-  return nameInLayout(topicName(config.stream.kafka.topic_prefix, id), version);
+export function physicalName(config: TandemConfig, { version }: LogLayout, id: RepartitionedTopic): string {
+  return physicalTopicName(topicName(config.stream.kafka.topic_prefix, id), version);
 }
 
 /** Blocks or allows appends to the `samples` topic. */

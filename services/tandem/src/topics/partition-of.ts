@@ -1,8 +1,8 @@
 import { labelsOfTenants } from '@tandem/dedup';
 import { partitionOf } from '@tandem/log';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
-import { clusterKey, shardKey, spreadTable, type SpreadCluster } from '@tandem/records';
-import type { IdentityLabels } from '@tandem/remote-write';
+import { clusterKey, shardKey, shardCountLookup, type SpreadCluster } from '@tandem/records';
+import type { HaLabels } from '@tandem/remote-write';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../common/command-exit.ts';
@@ -45,7 +45,7 @@ interface PartitionQuery {
 }
 
 /** The labels are those of the queried tenant. */
-export interface PartitionSettings extends IdentityLabels {
+export interface PartitionSettings extends HaLabels {
   readonly partitions: number;
   readonly spread: readonly SpreadCluster[];
 }
@@ -77,7 +77,7 @@ export function partitionOfSeries(query: PartitionQuery, settings: PartitionSett
 
 function locationsOf({ tenant, cluster, series }: PartitionQuery, settings: PartitionSettings): readonly Place[] {
   const { partitions, spread } = settings;
-  const shards = spreadTable(spread)(tenant, cluster);
+  const shards = shardCountLookup(spread)(tenant, cluster);
   const location = (topic: Place['topic'], key: Uint8Array, shard: number | null): Place => {
     return { topic, key: new TextDecoder().decode(key), shard, partition: partitionOf(key, partitions) };
   };

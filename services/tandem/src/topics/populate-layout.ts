@@ -1,5 +1,5 @@
 import {
-  laidOutNames,
+  repartitionedTopicsByName,
   LayoutMap,
   type LogLayout,
   type LogRecord,
@@ -78,7 +78,7 @@ async function carryAll({
 
 function replacerOf(elections: MovedElections, { config, next }: PopulateOptions): ClustersCopy['replace'] {
   const prefix = config.stream.kafka.topic_prefix;
-  const map = new LayoutMap(next, laidOutNames(prefix));
+  const map = new LayoutMap(next, repartitionedTopicsByName(prefix));
   const place: ElectionDestination = {
     topic: physicalName(config, next, 'clusters'),
     partitions: next.partitions,

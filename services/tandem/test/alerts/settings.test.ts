@@ -104,7 +104,13 @@ describe('settings', () => {
   test('combine the flags and the Tandem configuration', () => {
     expect(settings('--cluster.label=x', '--cluster.listen-address=', '--cluster.peer-timeout=1s')).toMatchObject({
       ok: true,
-      value: { cluster: 'x', clusterDisabled: true, stepMs: 1000, mode: 'owners', dropLabels: new Set(['replica']) },
+      value: {
+        cluster: 'x',
+        clusterDisabled: true,
+        peerTimeoutMs: 1000,
+        mode: 'owners',
+        dropLabels: new Set(['replica']),
+      },
     });
   });
 

@@ -27,14 +27,14 @@ export const BAD_AGGREGATION_FILES: readonly BadAggregationFile[] = [
   of('a bad interval', entry('interval: foo', 'outputs: [total]'), '1:13: time: invalid duration "foo"'),
   of('a negative interval', entry('interval: -5m', 'outputs: [total]'), '1:3: #1: interval: expected 1s or more'),
   of('a short interval', entry('interval: 10ms', 'outputs: [total]'), '1:3: #1: interval: expected 1s or more'),
-  of('an unknown output', entry('interval: 1m', 'outputs: [foobar]'), '2:3: #1: outputs: there is no "foobar"'),
+  of('an unknown output', entry('interval: 1m', 'outputs: [foobar]'), '2:3: #1: outputs: unknown output "foobar"'),
   of('a bad dedup_interval', withOptions('dedup_interval: foo'), '3:19: time: invalid duration "foo"'),
   of(
     'a dedup_interval that does not divide the interval',
     withOptions('dedup_interval: 35s'),
-    '3:3: #1: dedup_interval: expected a part',
+    '3:3: #1: dedup_interval: expected a divisor',
   ),
-  of('a longer dedup_interval', withOptions('dedup_interval: 1h'), '3:3: #1: dedup_interval: expected a part'),
+  of('a longer dedup_interval', withOptions('dedup_interval: 1h'), '3:3: #1: dedup_interval: expected a divisor'),
   of('a bad staleness_interval', withOptions('staleness_interval: foo'), '3:23: time: invalid duration "foo"'),
   of(
     'a shorter staleness_interval',
@@ -45,14 +45,14 @@ export const BAD_AGGREGATION_FILES: readonly BadAggregationFile[] = [
     of(
       `names kept of ${outputs}`,
       entry('interval: 1m', `outputs: ${outputs}`, 'keep_metric_names: true'),
-      '3:3: #1: keep_metric_names: expected one output that is one series',
+      '3:3: #1: keep_metric_names: expected exactly one output, with one series per group',
     ),
   ),
   ...['input_relabel_configs', 'output_relabel_configs'].flatMap((key) =>
     [
       ['{foo: bar}', '4:6: field foo not found in a relabeling rule'],
       ['{action: replace}', '4:5: #1: action replace: expected a target_label'],
-      ['{action: foo}', '4:6: #1: action: there is no "foo"'],
+      ['{action: foo}', '4:6: #1: action: unknown action "foo"'],
       ['{action: labeldrop, regex: a(}', '4:25: #1: regex: error parsing regexp: missing closing )'],
     ].map(([rule = '', says = '']) => of(`${rule} in ${key}`, withOptions(`${key}:`, `- ${rule}`), says)),
   ),
@@ -64,11 +64,11 @@ export const BAD_AGGREGATION_FILES: readonly BadAggregationFile[] = [
       `2:3: #1: outputs: "quantiles${phis}": expected quantiles(0.5, 0.9)`,
     ),
   ),
-  of('an output twice', entry('interval: 1m', 'outputs: [max, max]'), '2:3: #1: outputs: max is there twice'),
+  of('an output twice', entry('interval: 1m', 'outputs: [max, max]'), '2:3: #1: outputs: max is listed twice'),
   of(
     'quantiles twice',
     entry('interval: 1m', 'outputs: ["quantiles(0.5)", "quantiles(0.9)"]'),
-    '2:3: #1: outputs: quantiles is there twice; put all into one',
+    '2:3: #1: outputs: quantiles is listed twice; combine them into one',
   ),
   of('a bad selector', withOptions('match: "foo{"'), '3:10: 1:5: parse error: unexpected end of input'),
   of('a bad selector in a list', withOptions('match: [foo, sum(a)]'), '3:16: 1:4: parse error: unexpected "("'),

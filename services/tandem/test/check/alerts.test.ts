@@ -9,7 +9,7 @@ import {
   routeSpec,
   type AlertmanagerConfig,
 } from '@tandem/alertmanager/config';
-import { unsendableReceivers } from '@tandem/alerts/receivers';
+import { unsupportedReceivers } from '@tandem/alerts/receivers';
 import { tempDir } from '@tandem/testing';
 
 import { checkAlertsFile, isUsable } from '../../src/alerts/config-file.ts';
@@ -86,7 +86,7 @@ describe('the report', () => {
       ...['Found:', ' - global config', ' - route', ' - 0 inhibit rules', ' - 4 receivers', ' - 0 templates', ''],
     ]);
     expect(checked.warnings).toEqual([
-      'receiver "mail" cannot be sent to yet: email_configs (of the integrations, webhook_configs can); no route names it',
+      'receiver "mail" is not supported yet: email_configs (only webhook_configs is supported); no route uses it',
     ]);
   });
 
@@ -109,10 +109,10 @@ describe('the report', () => {
   });
 
   it('names unsupported receivers that a route uses', () => {
-    const unsendable = unsendableReceivers(config(EXAMPLE.replace('receiver: ops', 'receiver: mail')));
+    const unsendable = unsupportedReceivers(config(EXAMPLE.replace('receiver: ops', 'receiver: mail')));
     expect(unsendable.unused).toEqual([]);
     expect(unsendable.refused).toEqual([
-      'receiver "mail" cannot be sent to yet: email_configs (of the integrations, webhook_configs can)',
+      'receiver "mail" is not supported yet: email_configs (only webhook_configs is supported)',
     ]);
   });
 });

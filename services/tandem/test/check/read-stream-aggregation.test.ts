@@ -24,21 +24,21 @@ describe('a file that vmagent rejects', () => {
 
   test('is rejected with all its problems', () => {
     expect(problemsOf('- {interval: 1m, outputs: [a]}\n- {name: two, outputs: [min, max, min]}')).toEqual([
-      expect.stringContaining('1:18: #1: outputs: there is no "a"'),
+      expect.stringContaining('1:18: #1: outputs: unknown output "a"'),
       expect.stringContaining('2:3: #2 two: interval: expected 1s or more'),
-      '2:15: #2 two: outputs: min is there twice',
+      '2:15: #2 two: outputs: min is listed twice',
     ]);
   });
 
   test('gets a hint on rewriting the MetricsQL "or"', () => {
     expect(problemsOf(`- match: '{a="b" or c="d"}'`)).toEqual([
-      '1:10: 1:8: parse error: unexpected "or": make a list of selectors, any of which selects',
+      '1:10: 1:8: parse error: unexpected "or": use a list of selectors instead',
     ]);
   });
 
   test('is rejected if a variable is missing', () => {
     expect(problemsOf('- interval: 1m\n  match: "%{JOB}%{NONE}"')).toEqual([
-      '2:17: there is no variable NONE in the environment',
+      '2:17: environment variable NONE is not set',
     ]);
   });
 });
@@ -62,9 +62,9 @@ describe('a parsed entry', () => {
   });
 
   test.each([
-    ['no_align_flush_to_interval: true', {}, 'evaluations are at multiples of the interval'],
-    ['input_relabel_configs: [{action: hashmod, source_labels: [a]}]', {}, 'instances of Tandem share them'],
-    ['keep_metric_names: true', { isInputForwarded: true }, 'the targets get the input by the same names'],
+    ['no_align_flush_to_interval: true', {}, 'evaluate at multiples of the interval'],
+    ['input_relabel_configs: [{action: hashmod, source_labels: [a]}]', {}, 'Tandem instances do automatically'],
+    ['keep_metric_names: true', { isInputForwarded: true }, 'the targets already get the input under these names'],
     ['staleness_interval: 1h', {}, 'needs 1h1m of samples'],
   ])('explains why it cannot be computed: %s', (option, options, says) => {
     const [entry] = read(`- interval: 1m\n  outputs: [total]\n  ${option}`, options);
@@ -90,7 +90,7 @@ test('metrics that are recorded twice get a note', () => {
   const entries = ['a', 'b'].map((env) => `- {interval: 1m, match: 'x{env="${env}"}', outputs: [max]}`);
   expect(read(entries.join('\n')).map(({ notes }) => notes.map(({ message }) => message))).toEqual([
     [],
-    ['x:1m_max is recorded by #1, too: their series may be the same'],
+    ['x:1m_max is recorded by #1, too: their series may collide'],
   ]);
 });
 

@@ -34,12 +34,12 @@ aggregation.yml:2: #1 requests: on the stream
     http_requests_total:1m_by_job_rate_sum: increase of counters per second
     7:3: enable_windows is not needed: a sample always counts in the window of its own time
 aggregation.yml:8: #2: not on the stream
-    8:3: interval: with what was before the window, it needs 2h of samples, but the longest window is 1h: set rollup.max_window to 2h (--max-window=2h for tandem check)
+    8:3: interval: including the samples before the window, it needs 2h of samples, but the longest window is 1h: set rollup.max_window to 2h (--max-window=2h for tandem check)
 `);
 });
 
 test('the report shows the problem and position in an invalid file', () => {
   expect(report('- {interval: 1m, outputs: [maximum]}')).toContain(
-    'aggregation.yml:1:18: #1: outputs: there is no "maximum"; expected avg, ',
+    'aggregation.yml:1:18: #1: outputs: unknown output "maximum"; expected avg, ',
   );
 });

@@ -104,7 +104,7 @@ describe('the configuration', () => {
     [
       'two ways of authentication',
       'forward: { targets: [{name: a, url: "http://h", bearer_token_file: f, basic_auth: {username: u}}] }',
-      'one way',
+      'only one of',
     ],
     [
       'a credential without a user or token',

@@ -1,7 +1,7 @@
 import { DEFAULT_ELECTION_SETTINGS, type ElectionOverride, type ElectionSettings } from '@tandem/dedup/election';
 import {
   HEADER,
-  settingsInForceRecord,
+  activeSettingsRecord,
   settingsKey,
   settingsRecord,
   SETTINGS_KIND,
@@ -51,7 +51,7 @@ export function activeSettingsOutput(
   const stored: SettingsInForce['changes'] = Object.entries(changes).map(([fromOffset, json]) => {
     return { fromOffset: Number(fromOffset), readAtMs: T0, instance: 'dedup-0', hash: json, json };
   });
-  const { value, headers } = settingsInForceRecord.encode({ changes: stored });
+  const { value, headers } = activeSettingsRecord.encode({ changes: stored });
   const kind = { [HEADER.kind]: SETTINGS_KIND };
   return { topic: TOPICS.clusters, partition: 0, key: settingsKey(of), value, headers: { ...headers, ...kind } };
 }

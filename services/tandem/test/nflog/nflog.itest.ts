@@ -47,7 +47,7 @@ async function everything(topic: DecisionTopic): Promise<FoundDecisions> {
   return until(
     async () => {
       const found = await topic.search({ filter: {}, limit: 100_000 });
-      return found !== 'log-away' && found.complete && found;
+      return found !== 'log-unavailable' && found.complete && found;
     },
     { what: 'the index to be complete' },
   );
@@ -101,7 +101,7 @@ describe('decisions on the embedded log', () => {
 
   test('search finds a decision by label without a running service', async () => {
     const { exit, output } = await nflog('search', '--filter=alertname="second-7"', '--outcome', 'suppressed');
-    expect(output).toMatch(/suppressed +team +\{alertname="second-7"\} +a +not told: silenced; 1 alert kept back/);
+    expect(output).toMatch(/suppressed +team +\{alertname="second-7"\} +a +not sent: silenced; 1 alert suppressed/);
     expect(output.trim().split('\n')).toHaveLength(2);
     expect(exit.code).toBe(0);
   });

@@ -132,7 +132,7 @@ describe('tandem nflog', () => {
         '2026-03-01T02:52:00.000Z  sent',
         '2026-03-01T03:07:00.000Z  skipped',
       ]);
-      expect(text).toContain('it was told the same at 2026-03-01T02:52:00.000Z');
+      expect(text).toContain('the same notification was sent at 2026-03-01T02:52:00.000Z');
       expect(notes).toEqual(['the newest 2 of 3 decisions: raise --limit to see more']);
     });
 
@@ -176,9 +176,7 @@ describe('tandem nflog', () => {
     ended.abort();
     await tail;
     expect(times()).toEqual(['03:10', '03:11', '03:12', '03:13']);
-    expect(lines[3]).toMatch(
-      /failed {2}team\/webhook\/0 {2}\{alertname="Down"\} {2}a {2}could not be told: serverError/,
-    );
+    expect(lines[3]).toMatch(/failed {2}team\/webhook\/0 {2}\{alertname="Down"\} {2}a {2}failed to send: serverError/);
   });
 
   describe('why', () => {
@@ -186,7 +184,7 @@ describe('tandem nflog', () => {
       await append(at(-2), at(-1, { ...unchanged(T - 2 * MINUTE), tickMs: T - 2 * MINUTE, instance: 'b' }));
       const text = await why();
       expect(text).toContain(
-        'team/webhook/0, group {}:{alertname="Down"}\nat 2026-03-01T03:10:00.000Z, a: told of 1 firing',
+        'team/webhook/0, group {}:{alertname="Down"}\nat 2026-03-01T03:10:00.000Z, a: sent 1 firing',
       );
       expect(text).toContain('skipped');
     });
@@ -195,8 +193,8 @@ describe('tandem nflog', () => {
       await append(at(-232), at(-227, unchanged(T - 232 * MINUTE)), at(8, { reason: 'repeat interval elapsed' }));
       const text = await why();
       expect(text).toContain(
-        'a still held since 2026-02-28T23:25:00.000Z: not told: it was told the same at 2026-02-28T23:20:00.000Z, ' +
-          'and is told again from 2026-03-01T03:20:00.000Z on; ' +
+        'a still held since 2026-02-28T23:25:00.000Z: not sent: the same notification was sent at 2026-02-28T23:20:00.000Z, ' +
+          'and repeats after 2026-03-01T03:20:00.000Z; ' +
           'the group ticks at 2026-03-01T03:10:00.000Z and 2026-03-01T03:15:00.000Z, and nothing new was decided until then',
       );
       expect(text).toContain('2026-03-01T03:20:00.000Z  sent');
@@ -212,14 +210,14 @@ describe('tandem nflog', () => {
         alerts: SENT.alerts.map((one) => ({ ...one, silencedBy: ['s1'] })),
       };
       await append(at(-60), at(-55, unchanged(T - 60 * MINUTE)), at(-50, silenced));
-      expect(await why()).toContain('not told: silenced; 1 alert kept back: 1 silenced by s1');
+      expect(await why()).toContain('not sent: silenced; 1 alert suppressed: 1 silenced by s1');
     });
 
     it('says that the group had not ticked yet', async () => {
       await append(at(1));
       expect(await why()).toContain(
         'nothing was decided yet: the group did not exist or had not ticked (group_wait); ' +
-          'the first decision is 1m later, 2026-03-01T03:13:00.000Z: told of 1 firing: first notification',
+          'the first decision is 1m later, 2026-03-01T03:13:00.000Z: sent 1 firing: first notification',
       );
     });
 
@@ -252,7 +250,7 @@ describe('tandem nflog', () => {
         targets: [
           {
             target: 'team/webhook/0',
-            verdict: expect.stringContaining('told of 1 firing'),
+            verdict: expect.stringContaining('sent 1 firing'),
             tickBefore: '2026-03-01T03:10:00.000Z',
             tickAfter: '2026-03-01T03:15:00.000Z',
             decisions: [{ outcome: 'sent' }],

@@ -3,7 +3,7 @@ import path from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
-import { RulesInForce } from '@tandem/rollup';
+import { ActiveRules } from '@tandem/rollup';
 import { prometheusOffsetOf } from '@tandem/rollup/rule-files';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir, type TempDir } from '@tandem/testing';
@@ -15,7 +15,7 @@ import { configFromText } from '../../src/config/load.ts';
 const metrics = createMetrics({ version: 'test', processMetrics: false });
 const logger = { level: 'info' as const };
 let dir: TempDir;
-let rules: RulesInForce;
+let rules: ActiveRules;
 let reload: (text?: string) => Promise<ReloadOutcome>;
 
 function write(expr: string): void {
@@ -28,7 +28,7 @@ beforeEach(() => {
   write('sum by (job) (up)');
   const configured = `rollup: { rule_files: ["${dir.path}/*.yml"] }`;
   const started = configFromText(configured);
-  rules = new RulesInForce(readRules(started, NO_LOGGER));
+  rules = new ActiveRules(readRules(started, NO_LOGGER));
   const running = new RunningConfig(started, {
     logger,
     onDedup: () => undefined,

@@ -211,7 +211,7 @@ describe('a repartitioned log', () => {
     const view = withActiveLayout(log, CONFIG);
     await view.partitions(DEDUPED);
     let isOutdated = false;
-    const outdated = view.outdated(new AbortController().signal).then((is) => (isOutdated = is));
+    const outdated = view.waitUntilOutdated(new AbortController().signal).then((is) => (isOutdated = is));
     await new Promise(setImmediate);
     expect(isOutdated).toBe(false);
     await log.append([layoutRecord(topic('layout'), { version: 1, partitions: 4, past: [] })]);

@@ -1,7 +1,7 @@
 // This file holds the schemas of the integrations for chat services. Slack has its own file.
 import { listOf, optional, optionalStruct } from '../../go-yaml/collections.ts';
 import { flag, integer, text } from '../../go-yaml/scalars.ts';
-import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { secret, secretUrl, url } from '../schema/values.ts';
 import { atMostOne, httpIntegrationFields, oneOf } from './common.ts';
 
@@ -9,13 +9,13 @@ export const discord = struct({
   name: 'discord_configs',
   fields: {
     ...httpIntegrationFields,
-    webhook_url: given(secretUrl),
-    webhook_url_file: given(text),
-    content: given(text),
-    title: given(text),
-    message: given(text),
-    username: given(text),
-    avatar_url: given(text),
+    webhook_url: omitEmpty(secretUrl),
+    webhook_url_file: omitEmpty(text),
+    content: omitEmpty(text),
+    title: omitEmpty(text),
+    message: omitEmpty(text),
+    username: omitEmpty(text),
+    avatar_url: omitEmpty(text),
   },
   defaults: {
     send_resolved: true,
@@ -30,7 +30,7 @@ export const discord = struct({
 
 const mattermostField = struct({
   name: 'fields',
-  fields: { title: given(text), value: given(text), short: given(optional(flag)) },
+  fields: { title: omitEmpty(text), value: omitEmpty(text), short: omitEmpty(optional(flag)) },
   finish: (value, refuse) => {
     for (const key of ['title', 'value'] as const) {
       if (value[key] === '') refuse(`missing ${key} in Mattermost field configuration`);
@@ -44,58 +44,58 @@ const mattermostFields = listOf(mattermostField, 'missing field: an item of fiel
 const attachment = struct({
   name: 'attachments',
   fields: {
-    fallback: given(text),
-    color: given(text),
-    pretext: given(text),
-    text: given(text),
-    author_name: given(text),
-    author_link: given(text),
-    author_icon: given(text),
-    title: given(text),
-    title_link: given(text),
-    fields: given(mattermostFields),
-    thumb_url: given(text),
-    footer: given(text),
-    footer_icon: given(text),
-    image_url: given(text),
+    fallback: omitEmpty(text),
+    color: omitEmpty(text),
+    pretext: omitEmpty(text),
+    text: omitEmpty(text),
+    author_name: omitEmpty(text),
+    author_link: omitEmpty(text),
+    author_icon: omitEmpty(text),
+    title: omitEmpty(text),
+    title_link: omitEmpty(text),
+    fields: omitEmpty(mattermostFields),
+    thumb_url: omitEmpty(text),
+    footer: omitEmpty(text),
+    footer_icon: omitEmpty(text),
+    image_url: omitEmpty(text),
   },
 });
 
-const props = struct({ name: 'props', fields: { card: given(text) } });
+const props = struct({ name: 'props', fields: { card: omitEmpty(text) } });
 
 const priority = struct({
   name: 'priority',
-  fields: { priority: given(text), requested_ack: given(flag), persistent_notifications: given(flag) },
+  fields: { priority: omitEmpty(text), requested_ack: omitEmpty(flag), persistent_notifications: omitEmpty(flag) },
 });
 
 export const mattermost = struct({
   name: 'mattermost_configs',
   fields: {
     ...httpIntegrationFields,
-    webhook_url: given(secretUrl),
-    webhook_url_file: given(text),
-    channel: given(text),
-    username: given(text),
-    text: given(text),
-    fallback: given(text),
-    color: given(text),
-    pretext: given(text),
-    author_name: given(text),
-    author_link: given(text),
-    author_icon: given(text),
-    title: given(text),
-    title_link: given(text),
-    fields: given(mattermostFields),
-    thumb_url: given(text),
-    footer: given(text),
-    footer_icon: given(text),
-    image_url: given(text),
-    icon_url: given(text),
-    icon_emoji: given(text),
-    attachments: given(listOf(attachment, 'missing attachment: an item of attachments is empty')),
-    type: given(text),
-    props: given(optionalStruct(props)),
-    priority: given(optionalStruct(priority)),
+    webhook_url: omitEmpty(secretUrl),
+    webhook_url_file: omitEmpty(text),
+    channel: omitEmpty(text),
+    username: omitEmpty(text),
+    text: omitEmpty(text),
+    fallback: omitEmpty(text),
+    color: omitEmpty(text),
+    pretext: omitEmpty(text),
+    author_name: omitEmpty(text),
+    author_link: omitEmpty(text),
+    author_icon: omitEmpty(text),
+    title: omitEmpty(text),
+    title_link: omitEmpty(text),
+    fields: omitEmpty(mattermostFields),
+    thumb_url: omitEmpty(text),
+    footer: omitEmpty(text),
+    footer_icon: omitEmpty(text),
+    image_url: omitEmpty(text),
+    icon_url: omitEmpty(text),
+    icon_emoji: omitEmpty(text),
+    attachments: omitEmpty(listOf(attachment, 'missing attachment: an item of attachments is empty')),
+    type: omitEmpty(text),
+    props: omitEmpty(optionalStruct(props)),
+    priority: omitEmpty(optionalStruct(priority)),
   },
   defaults: {
     send_resolved: true,
@@ -114,11 +114,15 @@ export const mattermost = struct({
 
 export type MattermostConfig = StructOf<(typeof mattermost)['fields']>;
 
-const teamsWebhookFields = { ...httpIntegrationFields, webhook_url: given(secretUrl), webhook_url_file: given(text) };
+const teamsWebhookFields = {
+  ...httpIntegrationFields,
+  webhook_url: omitEmpty(secretUrl),
+  webhook_url_file: omitEmpty(text),
+};
 
 export const msteams = struct({
   name: 'msteams_configs',
-  fields: { ...teamsWebhookFields, title: given(text), summary: given(text), text: given(text) },
+  fields: { ...teamsWebhookFields, title: omitEmpty(text), summary: omitEmpty(text), text: omitEmpty(text) },
   defaults: {
     send_resolved: true,
     title: '{{ template "msteams.default.title" . }}',
@@ -134,7 +138,7 @@ export const msteams = struct({
 /** Version 2 uses Teams workflows instead of connectors. */
 export const msteamsV2 = struct({
   name: 'msteamsv2_configs',
-  fields: { ...teamsWebhookFields, title: given(text), text: given(text) },
+  fields: { ...teamsWebhookFields, title: omitEmpty(text), text: omitEmpty(text) },
   defaults: {
     send_resolved: true,
     title: '{{ template "msteamsv2.default.title" . }}',
@@ -173,24 +177,24 @@ export const rocketchat = struct({
   name: 'rocketchat_configs',
   fields: {
     ...httpIntegrationFields,
-    api_url: given(url),
-    token_id: given(optional(secret)),
-    token_id_file: given(text),
-    token: given(optional(secret)),
-    token_file: given(text),
-    channel: given(text),
-    color: given(text),
-    title: given(text),
-    title_link: given(text),
-    text: given(text),
-    fields: given(listOf(rocketchatField, 'missing field: an item of fields is empty')),
+    api_url: omitEmpty(url),
+    token_id: omitEmpty(optional(secret)),
+    token_id_file: omitEmpty(text),
+    token: omitEmpty(optional(secret)),
+    token_file: omitEmpty(text),
+    channel: omitEmpty(text),
+    color: omitEmpty(text),
+    title: omitEmpty(text),
+    title_link: omitEmpty(text),
+    text: omitEmpty(text),
+    fields: omitEmpty(listOf(rocketchatField, 'missing field: an item of fields is empty')),
     short_fields: always(flag),
-    emoji: given(text),
-    icon_url: given(text),
-    image_url: given(text),
-    thumb_url: given(text),
+    emoji: omitEmpty(text),
+    icon_url: omitEmpty(text),
+    image_url: omitEmpty(text),
+    thumb_url: omitEmpty(text),
     link_names: always(flag),
-    actions: given(listOf(action, 'missing action: an item of actions is empty')),
+    actions: omitEmpty(listOf(action, 'missing action: an item of actions is empty')),
   },
   defaults: {
     color: '{{ if eq .Status "firing" }}red{{ else }}green{{ end }}',
@@ -220,14 +224,14 @@ export const telegram = struct({
   fields: {
     ...httpIntegrationFields,
     api_url: always(url),
-    bot_token: given(secret),
-    bot_token_file: given(text),
-    chat_id: given(integer),
-    chat_id_file: given(text),
-    message_thread_id: given(integer),
-    message: given(text),
-    disable_notifications: given(flag),
-    parse_mode: given(text),
+    bot_token: omitEmpty(secret),
+    bot_token_file: omitEmpty(text),
+    chat_id: omitEmpty(integer),
+    chat_id_file: omitEmpty(text),
+    message_thread_id: omitEmpty(integer),
+    message: omitEmpty(text),
+    disable_notifications: omitEmpty(flag),
+    parse_mode: omitEmpty(text),
   },
   defaults: { send_resolved: true, message: '{{ template "telegram.default.message" . }}', parse_mode: 'HTML' },
   finish: (value, refuse) => {
@@ -246,7 +250,7 @@ export type TelegramConfig = StructOf<(typeof telegram)['fields']>;
 
 export const webex = struct({
   name: 'webex_configs',
-  fields: { ...httpIntegrationFields, api_url: given(url), message: given(text), room_id: always(text) },
+  fields: { ...httpIntegrationFields, api_url: omitEmpty(url), message: omitEmpty(text), room_id: always(text) },
   defaults: { send_resolved: true, message: '{{ template "webex.default.message" . }}' },
   finish: (value, refuse) => {
     if (value.room_id === '') refuse('missing room_id on webex_config');
@@ -261,16 +265,16 @@ export const wechat = struct({
   name: 'wechat_configs',
   fields: {
     ...httpIntegrationFields,
-    api_secret: given(secret),
-    api_secret_file: given(text),
-    corp_id: given(text),
-    message: given(text),
-    api_url: given(url),
-    to_user: given(text),
-    to_party: given(text),
-    to_tag: given(text),
-    agent_id: given(text),
-    message_type: given(text),
+    api_secret: omitEmpty(secret),
+    api_secret_file: omitEmpty(text),
+    corp_id: omitEmpty(text),
+    message: omitEmpty(text),
+    api_url: omitEmpty(url),
+    to_user: omitEmpty(text),
+    to_party: omitEmpty(text),
+    to_tag: omitEmpty(text),
+    agent_id: omitEmpty(text),
+    message_type: omitEmpty(text),
   },
   defaults: {
     message: '{{ template "wechat.default.message" . }}',

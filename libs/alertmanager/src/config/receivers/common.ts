@@ -1,6 +1,6 @@
 import { optionalStruct } from '../../go-yaml/collections.ts';
 import { flag } from '../../go-yaml/scalars.ts';
-import { always, given, type Refuse } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, type Refuse } from '../../go-yaml/struct.ts';
 import { httpConfig } from '../schema/http-config.ts';
 import { countSet } from '../schema/secret.ts';
 
@@ -8,7 +8,7 @@ import { countSet } from '../schema/secret.ts';
 export const sendResolved = { send_resolved: always(flag) };
 
 /** The fields that all HTTP integrations share. */
-export const httpIntegrationFields = { ...sendResolved, http_config: given(optionalStruct(httpConfig)) };
+export const httpIntegrationFields = { ...sendResolved, http_config: omitEmpty(optionalStruct(httpConfig)) };
 
 /** Rejects a setting that is given both inline and as a file. */
 export function atMostOne(value: object, keys: readonly [string, string], refuse: Refuse): void {

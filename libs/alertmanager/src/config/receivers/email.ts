@@ -1,6 +1,6 @@
 import { optional, optionalStruct, textMap } from '../../go-yaml/collections.ts';
 import { flag, text } from '../../go-yaml/scalars.ts';
-import { given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { omitEmpty, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { canonicalHeader } from '../schema/http-config.ts';
 import { tlsConfig } from '../schema/tls.ts';
 import { hostPort, secret } from '../schema/values.ts';
@@ -8,28 +8,28 @@ import { sendResolved } from './common.ts';
 
 const threading = struct({
   name: 'threading',
-  fields: { enabled: given(flag), thread_by_date: given(text) },
+  fields: { enabled: omitEmpty(flag), thread_by_date: omitEmpty(text) },
 });
 
 const fields = {
   ...sendResolved,
-  to: given(text),
-  from: given(text),
-  hello: given(text),
-  smarthost: given(hostPort),
-  auth_username: given(text),
-  auth_password: given(secret),
-  auth_password_file: given(text),
-  auth_secret: given(secret),
-  auth_secret_file: given(text),
-  auth_identity: given(text),
-  headers: given(textMap),
-  html: given(text),
-  text: given(text),
-  require_tls: given(optional(flag)),
-  tls_config: given(optionalStruct(tlsConfig)),
-  force_implicit_tls: given(optional(flag)),
-  threading: given(threading),
+  to: omitEmpty(text),
+  from: omitEmpty(text),
+  hello: omitEmpty(text),
+  smarthost: omitEmpty(hostPort),
+  auth_username: omitEmpty(text),
+  auth_password: omitEmpty(secret),
+  auth_password_file: omitEmpty(text),
+  auth_secret: omitEmpty(secret),
+  auth_secret_file: omitEmpty(text),
+  auth_identity: omitEmpty(text),
+  headers: omitEmpty(textMap),
+  html: omitEmpty(text),
+  text: omitEmpty(text),
+  require_tls: omitEmpty(optional(flag)),
+  tls_config: omitEmpty(optionalStruct(tlsConfig)),
+  force_implicit_tls: omitEmpty(optional(flag)),
+  threading: omitEmpty(threading),
 };
 
 export type EmailConfig = StructOf<typeof fields>;

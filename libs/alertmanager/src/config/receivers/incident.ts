@@ -2,7 +2,7 @@
 import { anyValue, type AnyValue, list, mapOf, optional, textMap, texts } from '../../go-yaml/collections.ts';
 import { type Type } from '../../go-yaml/decoding.ts';
 import { count, flag, text } from '../../go-yaml/scalars.ts';
-import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { templateProblem } from '../go/template-syntax.ts';
 import { countSet } from '../schema/secret.ts';
 import { duration, secret, timeout, url } from '../schema/values.ts';
@@ -14,8 +14,8 @@ export const incidentio = struct({
     ...httpIntegrationFields,
     url: always(url),
     url_file: always(text),
-    alert_source_token: given(secret),
-    alert_source_token_file: given(text),
+    alert_source_token: omitEmpty(secret),
+    alert_source_token_file: omitEmpty(text),
     max_alerts: always(count),
     timeout: always(timeout),
   },
@@ -44,7 +44,7 @@ const JIRA_API_TYPES: ReadonlySet<string> = new Set(['auto', 'cloud', 'datacente
 
 const fieldStruct = struct({
   name: 'a string or a Jira field',
-  fields: { template: given(text), enable_update: given(optional(flag)) },
+  fields: { template: omitEmpty(text), enable_update: omitEmpty(optional(flag)) },
 });
 
 type JiraField = StructOf<(typeof fieldStruct)['fields']>;
@@ -63,19 +63,19 @@ export const jira = struct({
   name: 'jira_configs',
   fields: {
     ...httpIntegrationFields,
-    api_url: given(url),
-    api_type: given(text),
-    project: given(text),
-    summary: given(field),
-    description: given(field),
-    labels: given(texts),
-    priority: given(text),
-    issue_type: given(text),
-    reopen_transition: given(text),
-    resolve_transition: given(text),
-    wont_fix_resolution: given(text),
-    reopen_duration: given(duration),
-    fields: given(mapOf(anyValue)),
+    api_url: omitEmpty(url),
+    api_type: omitEmpty(text),
+    project: omitEmpty(text),
+    summary: omitEmpty(field),
+    description: omitEmpty(field),
+    labels: omitEmpty(texts),
+    priority: omitEmpty(text),
+    issue_type: omitEmpty(text),
+    reopen_transition: omitEmpty(text),
+    resolve_transition: omitEmpty(text),
+    wont_fix_resolution: omitEmpty(text),
+    reopen_duration: omitEmpty(duration),
+    fields: omitEmpty(mapOf(anyValue)),
   },
   defaults: {
     send_resolved: true,
@@ -96,7 +96,12 @@ export const jira = struct({
 
 const RESPONDER_TYPES = '^(team|teams|user|escalation|schedule)$';
 
-const responderFields = { id: given(text), name: given(text), username: given(text), type: given(text) };
+const responderFields = {
+  id: omitEmpty(text),
+  name: omitEmpty(text),
+  username: omitEmpty(text),
+  type: omitEmpty(text),
+};
 
 const responder = struct({ name: 'responders', fields: responderFields });
 
@@ -104,20 +109,20 @@ export const opsgenie = struct({
   name: 'opsgenie_configs',
   fields: {
     ...httpIntegrationFields,
-    api_key: given(secret),
-    api_key_file: given(text),
-    api_url: given(url),
-    message: given(text),
-    description: given(text),
-    source: given(text),
-    details: given(textMap),
-    entity: given(text),
-    responders: given(list(responder)),
-    actions: given(text),
-    tags: given(text),
-    note: given(text),
-    priority: given(text),
-    update_alerts: given(flag),
+    api_key: omitEmpty(secret),
+    api_key_file: omitEmpty(text),
+    api_url: omitEmpty(url),
+    message: omitEmpty(text),
+    description: omitEmpty(text),
+    source: omitEmpty(text),
+    details: omitEmpty(textMap),
+    entity: omitEmpty(text),
+    responders: omitEmpty(list(responder)),
+    actions: omitEmpty(text),
+    tags: omitEmpty(text),
+    note: omitEmpty(text),
+    priority: omitEmpty(text),
+    update_alerts: omitEmpty(flag),
   },
   defaults: {
     send_resolved: true,
@@ -156,29 +161,29 @@ const PAGERDUTY_DEFAULT_DETAILS: ReadonlyMap<string, AnyValue> = new Map([
   ['num_resolved', '{{ .Alerts.Resolved | len }}'],
 ]);
 
-const image = struct({ name: 'images', fields: { src: given(text), alt: given(text), href: given(text) } });
-const link = struct({ name: 'links', fields: { href: given(text), text: given(text) } });
+const image = struct({ name: 'images', fields: { src: omitEmpty(text), alt: omitEmpty(text), href: omitEmpty(text) } });
+const link = struct({ name: 'links', fields: { href: omitEmpty(text), text: omitEmpty(text) } });
 
 export const pagerduty = struct({
   name: 'pagerduty_configs',
   fields: {
     ...httpIntegrationFields,
-    service_key: given(secret),
-    service_key_file: given(text),
-    routing_key: given(secret),
-    routing_key_file: given(text),
-    url: given(url),
-    client: given(text),
-    client_url: given(text),
-    description: given(text),
-    details: given(mapOf(anyValue)),
-    images: given(list(image)),
-    links: given(list(link)),
-    source: given(text),
-    severity: given(text),
-    class: given(text),
-    component: given(text),
-    group: given(text),
+    service_key: omitEmpty(secret),
+    service_key_file: omitEmpty(text),
+    routing_key: omitEmpty(secret),
+    routing_key_file: omitEmpty(text),
+    url: omitEmpty(url),
+    client: omitEmpty(text),
+    client_url: omitEmpty(text),
+    description: omitEmpty(text),
+    details: omitEmpty(mapOf(anyValue)),
+    images: omitEmpty(list(image)),
+    links: omitEmpty(list(link)),
+    source: omitEmpty(text),
+    severity: omitEmpty(text),
+    class: omitEmpty(text),
+    component: omitEmpty(text),
+    group: omitEmpty(text),
     timeout: always(timeout),
   },
   defaults: {
@@ -214,15 +219,15 @@ export const victorops = struct({
   name: 'victorops_configs',
   fields: {
     ...httpIntegrationFields,
-    api_key: given(secret),
-    api_key_file: given(text),
+    api_key: omitEmpty(secret),
+    api_key_file: omitEmpty(text),
     api_url: always(url),
     routing_key: always(text),
     message_type: always(text),
     state_message: always(text),
     entity_display_name: always(text),
     monitoring_tool: always(text),
-    custom_fields: given(textMap),
+    custom_fields: omitEmpty(textMap),
   },
   defaults: {
     send_resolved: true,

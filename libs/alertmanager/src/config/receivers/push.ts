@@ -1,7 +1,7 @@
 // This file holds the schemas of the integrations for push notification services. Durations are in ms.
 import { textMap } from '../../go-yaml/collections.ts';
 import { flag, text } from '../../go-yaml/scalars.ts';
-import { always, given, struct } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, struct } from '../../go-yaml/struct.ts';
 import { isSet } from '../schema/secret.ts';
 import { secret, strictTimeout } from '../schema/values.ts';
 import { httpIntegrationFields, oneOf } from './common.ts';
@@ -10,22 +10,22 @@ export const pushover = struct({
   name: 'pushover_configs',
   fields: {
     ...httpIntegrationFields,
-    user_key: given(secret),
-    user_key_file: given(text),
-    token: given(secret),
-    token_file: given(text),
-    title: given(text),
-    message: given(text),
-    url: given(text),
-    url_title: given(text),
-    device: given(text),
-    sound: given(text),
-    priority: given(text),
-    retry: given(strictTimeout),
-    expire: given(strictTimeout),
-    ttl: given(strictTimeout),
-    html: given(flag),
-    monospace: given(flag),
+    user_key: omitEmpty(secret),
+    user_key_file: omitEmpty(text),
+    token: omitEmpty(secret),
+    token_file: omitEmpty(text),
+    title: omitEmpty(text),
+    message: omitEmpty(text),
+    url: omitEmpty(text),
+    url_title: omitEmpty(text),
+    device: omitEmpty(text),
+    sound: omitEmpty(text),
+    priority: omitEmpty(text),
+    retry: omitEmpty(strictTimeout),
+    expire: omitEmpty(strictTimeout),
+    ttl: omitEmpty(strictTimeout),
+    html: omitEmpty(flag),
+    monospace: omitEmpty(flag),
   },
   defaults: {
     send_resolved: true,
@@ -47,14 +47,14 @@ export const pushover = struct({
 const sigv4 = struct({
   name: 'sigv4',
   fields: {
-    region: given(text),
-    access_key: given(text),
-    secret_key: given(secret),
-    profile: given(text),
-    role_arn: given(text),
-    external_id: given(text),
-    use_fips_sts_endpoint: given(flag),
-    service_name: given(text),
+    region: omitEmpty(text),
+    access_key: omitEmpty(text),
+    secret_key: omitEmpty(secret),
+    profile: omitEmpty(text),
+    role_arn: omitEmpty(text),
+    external_id: omitEmpty(text),
+    use_fips_sts_endpoint: omitEmpty(flag),
+    service_name: omitEmpty(text),
   },
   finish: (value, refuse) => {
     if (isSet(value.access_key) !== isSet(value.secret_key)) {
@@ -69,15 +69,15 @@ export const sns = struct({
   name: 'sns_configs',
   fields: {
     ...httpIntegrationFields,
-    api_url: given(text),
+    api_url: omitEmpty(text),
     sigv4: always(sigv4),
-    topic_arn: given(text),
-    phone_number: given(text),
-    target_arn: given(text),
-    subject: given(text),
-    message: given(text),
-    attributes: given(textMap),
-    use_aws_http_client: given(flag),
+    topic_arn: omitEmpty(text),
+    phone_number: omitEmpty(text),
+    target_arn: omitEmpty(text),
+    subject: omitEmpty(text),
+    message: omitEmpty(text),
+    attributes: omitEmpty(textMap),
+    use_aws_http_client: omitEmpty(flag),
   },
   defaults: {
     send_resolved: true,

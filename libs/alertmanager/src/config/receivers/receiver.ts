@@ -4,7 +4,7 @@ import {
   always,
   type Field,
   type Fields,
-  given,
+  omitEmpty,
   struct,
   type StructOf,
   type StructType,
@@ -17,12 +17,12 @@ import { slack } from './slack.ts';
 import { webhook } from './webhook.ts';
 
 function integrations<F extends Fields>(type: StructType<F>, name: string): Field<readonly StructOf<F>[]> {
-  return given(listOf<StructOf<F>>(type, `missing ${name} config`));
+  return omitEmpty(listOf<StructOf<F>>(type, `missing ${name} config`));
 }
 
 const fields = {
   name: always(text),
-  labels: given(textMap),
+  labels: omitEmpty(textMap),
   discord_configs: integrations(discord, 'discord'),
   email_configs: integrations(email, 'email'),
   incidentio_configs: integrations(incidentio, 'incidentio'),

@@ -1,6 +1,6 @@
 import { listOf, optional, optionalStruct, texts } from '../../go-yaml/collections.ts';
 import { flag, text } from '../../go-yaml/scalars.ts';
-import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { countSet } from '../schema/secret.ts';
 import { secret, secretUrl, timeout, url } from '../schema/values.ts';
 import { atMostOne, httpIntegrationFields } from './common.ts';
@@ -9,7 +9,7 @@ const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
 
 const confirmation = struct({
   name: 'confirm',
-  fields: { text: given(text), title: given(text), ok_text: given(text), dismiss_text: given(text) },
+  fields: { text: omitEmpty(text), title: omitEmpty(text), ok_text: omitEmpty(text), dismiss_text: omitEmpty(text) },
   finish: (value, refuse) => {
     if (value.text === '') refuse('missing text in Slack confirmation configuration');
     return value;
@@ -19,13 +19,13 @@ const confirmation = struct({
 const action = struct({
   name: 'actions',
   fields: {
-    type: given(text),
-    text: given(text),
-    url: given(text),
-    style: given(text),
-    name: given(text),
-    value: given(text),
-    confirm: given(optionalStruct(confirmation)),
+    type: omitEmpty(text),
+    text: omitEmpty(text),
+    url: omitEmpty(text),
+    style: omitEmpty(text),
+    name: omitEmpty(text),
+    value: omitEmpty(text),
+    confirm: omitEmpty(optionalStruct(confirmation)),
   },
   finish: (value, refuse) => {
     for (const key of ['type', 'text'] as const) {
@@ -40,7 +40,7 @@ const action = struct({
 
 const field = struct({
   name: 'fields',
-  fields: { title: given(text), value: given(text), short: given(optional(flag)) },
+  fields: { title: omitEmpty(text), value: omitEmpty(text), short: omitEmpty(optional(flag)) },
   finish: (value, refuse) => {
     for (const key of ['title', 'value'] as const) {
       if (value[key] === '') refuse(`missing ${key} in Slack field configuration`);
@@ -53,31 +53,31 @@ export const slack = struct({
   name: 'slack_configs',
   fields: {
     ...httpIntegrationFields,
-    api_url: given(secretUrl),
-    api_url_file: given(text),
-    app_token: given(secret),
-    app_token_file: given(text),
-    app_url: given(url),
-    channel: given(text),
-    username: given(text),
-    color: given(text),
-    title: given(text),
-    title_link: given(text),
-    pretext: given(text),
-    text: given(text),
-    message_text: given(text),
-    fields: given(listOf(field, 'missing field: an item of fields is empty')),
+    api_url: omitEmpty(secretUrl),
+    api_url_file: omitEmpty(text),
+    app_token: omitEmpty(secret),
+    app_token_file: omitEmpty(text),
+    app_url: omitEmpty(url),
+    channel: omitEmpty(text),
+    username: omitEmpty(text),
+    color: omitEmpty(text),
+    title: omitEmpty(text),
+    title_link: omitEmpty(text),
+    pretext: omitEmpty(text),
+    text: omitEmpty(text),
+    message_text: omitEmpty(text),
+    fields: omitEmpty(listOf(field, 'missing field: an item of fields is empty')),
     short_fields: always(flag),
-    footer: given(text),
-    fallback: given(text),
-    callback_id: given(text),
-    icon_emoji: given(text),
-    icon_url: given(text),
-    image_url: given(text),
-    thumb_url: given(text),
+    footer: omitEmpty(text),
+    fallback: omitEmpty(text),
+    callback_id: omitEmpty(text),
+    icon_emoji: omitEmpty(text),
+    icon_url: omitEmpty(text),
+    image_url: omitEmpty(text),
+    thumb_url: omitEmpty(text),
     link_names: always(flag),
-    mrkdwn_in: given(texts),
-    actions: given(listOf(action, 'missing action: an item of actions is empty')),
+    mrkdwn_in: omitEmpty(texts),
+    actions: omitEmpty(listOf(action, 'missing action: an item of actions is empty')),
     update_message: always(flag),
     timeout: always(timeout),
   },

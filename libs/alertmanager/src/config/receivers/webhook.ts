@@ -1,7 +1,7 @@
 import { failure, success } from '@tandem/prometheus/series';
 import { anyValue } from '../../go-yaml/collections.ts';
 import { count, parsed, text } from '../../go-yaml/scalars.ts';
-import { always, given, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { parseHttpUrl } from '../go/go-url.ts';
 import { templateProblem } from '../go/template-syntax.ts';
 import { MASK, SecretText } from '../schema/secret.ts';
@@ -29,11 +29,11 @@ export const webhook = struct({
   name: 'webhook_configs',
   fields: {
     ...httpIntegrationFields,
-    url: given(templateUrl),
+    url: omitEmpty(templateUrl),
     url_file: always(text),
     max_alerts: always(count),
     timeout: always(timeout),
-    payload: given(anyValue),
+    payload: omitEmpty(anyValue),
   },
   defaults: { send_resolved: true },
   finish: (value, refuse) => {

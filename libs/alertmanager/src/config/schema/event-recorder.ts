@@ -1,6 +1,6 @@
 import { list, optionalStruct, texts } from '../../go-yaml/collections.ts';
 import { flag, integer, text } from '../../go-yaml/scalars.ts';
-import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { httpConfig } from './http-config.ts';
 import { tlsConfig } from './tls.ts';
 import { duration, secretUrl } from './values.ts';
@@ -18,15 +18,15 @@ const webhook = struct({
   name: 'webhook_outputs',
   fields: {
     url: always(secretUrl),
-    http_config: given(optionalStruct(httpConfig)),
-    timeout: given(duration),
-    workers: given(integer),
-    max_retries: given(integer),
-    retry_backoff: given(duration),
-    batch: given(flag),
-    batch_max_events: given(integer),
-    batch_max_bytes: given(integer),
-    batch_flush_interval: given(duration),
+    http_config: omitEmpty(optionalStruct(httpConfig)),
+    timeout: omitEmpty(duration),
+    workers: omitEmpty(integer),
+    max_retries: omitEmpty(integer),
+    retry_backoff: omitEmpty(duration),
+    batch: omitEmpty(flag),
+    batch_max_events: omitEmpty(integer),
+    batch_max_bytes: omitEmpty(integer),
+    batch_flush_interval: omitEmpty(duration),
   },
   finish: (value, refuse) => {
     if (value.url === undefined) refuse('event_recorder webhook output requires a url');
@@ -47,12 +47,12 @@ const FORMATS: ReadonlySet<string> = new Set(['', 'json', 'protobuf']);
 const kafkaFields = {
   brokers: always(texts),
   topic: always(text),
-  client_id: given(text),
-  format: given(text),
-  acks: given(text),
-  compression: given(text),
-  buffer_size: given(integer),
-  tls_config: given(optionalStruct(tlsConfig)),
+  client_id: omitEmpty(text),
+  format: omitEmpty(text),
+  acks: omitEmpty(text),
+  compression: omitEmpty(text),
+  buffer_size: omitEmpty(integer),
+  tls_config: omitEmpty(optionalStruct(tlsConfig)),
 };
 
 const kafka = struct({
@@ -84,10 +84,10 @@ const stdout = struct({ name: 'stdout_outputs', fields: {} });
 export const eventRecorder = struct({
   name: 'event_recorder',
   fields: {
-    file_outputs: given(list(file)),
-    webhook_outputs: given(list(webhook)),
-    kafka_outputs: given(list(kafka)),
-    stdout_outputs: given(list(stdout)),
+    file_outputs: omitEmpty(list(file)),
+    webhook_outputs: omitEmpty(list(webhook)),
+    kafka_outputs: omitEmpty(list(kafka)),
+    stdout_outputs: omitEmpty(list(stdout)),
   },
 });
 

@@ -10,7 +10,7 @@ import {
 } from '../../go-yaml/collections.ts';
 import { type Type } from '../../go-yaml/decoding.ts';
 import { flag, text } from '../../go-yaml/scalars.ts';
-import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { countSet } from './secret.ts';
 import { tlsConfig } from './tls.ts';
 import { proxyUrl, secret, secretLists } from './values.ts';
@@ -39,7 +39,7 @@ const RESERVED_HEADERS: ReadonlySet<string> = new Set([
 
 const header = struct({
   name: 'http_headers',
-  fields: { values: given(texts), secrets: given(list(secret)), files: given(texts) },
+  fields: { values: omitEmpty(texts), secrets: omitEmpty(list(secret)), files: omitEmpty(texts) },
 });
 
 export type HeaderValues = StructOf<(typeof header)['fields']>;
@@ -67,31 +67,31 @@ const SIGNATURES: ReadonlySet<string> = new Set(['RS256', 'RS384', 'RS512']);
 const ONE_OF_AUTH = 'at most one of basic_auth, oauth2 & authorization must be configured';
 
 const proxyFields = {
-  proxy_url: given(proxyUrl),
-  no_proxy: given(text),
-  proxy_from_environment: given(flag),
-  proxy_connect_header: given(secretLists),
+  proxy_url: omitEmpty(proxyUrl),
+  no_proxy: omitEmpty(text),
+  proxy_from_environment: omitEmpty(flag),
+  proxy_connect_header: omitEmpty(secretLists),
 };
 
 const basicAuth = struct({
   name: 'basic_auth',
   fields: {
-    username: given(text),
-    username_file: given(text),
-    username_ref: given(text),
-    password: given(secret),
-    password_file: given(text),
-    password_ref: given(text),
+    username: omitEmpty(text),
+    username_file: omitEmpty(text),
+    username_ref: omitEmpty(text),
+    password: omitEmpty(secret),
+    password_file: omitEmpty(text),
+    password_ref: omitEmpty(text),
   },
 });
 
 const authorization = struct({
   name: 'authorization',
   fields: {
-    type: given(text),
-    credentials: given(secret),
-    credentials_file: given(text),
-    credentials_ref: given(text),
+    type: omitEmpty(text),
+    credentials: omitEmpty(secret),
+    credentials_file: omitEmpty(text),
+    credentials_ref: omitEmpty(text),
   },
 });
 
@@ -101,23 +101,23 @@ const claims: Type<ReadonlyMap<string, AnyValue>> = mapOf(anyValue);
 const oauth2 = struct({
   name: 'oauth2',
   fields: {
-    client_id: given(text),
-    client_secret: given(secret),
-    client_secret_file: given(text),
-    client_secret_ref: given(text),
-    client_certificate_key_id: given(text),
-    client_certificate_key: given(secret),
-    client_certificate_key_file: given(text),
-    client_certificate_key_ref: given(text),
-    grant_type: given(text),
-    signature_algorithm: given(text),
-    iss: given(text),
-    audience: given(text),
-    claims: given(claims),
-    scopes: given(texts),
-    token_url: given(text),
-    endpoint_params: given(textMap),
-    tls_config: given(tlsConfig),
+    client_id: omitEmpty(text),
+    client_secret: omitEmpty(secret),
+    client_secret_file: omitEmpty(text),
+    client_secret_ref: omitEmpty(text),
+    client_certificate_key_id: omitEmpty(text),
+    client_certificate_key: omitEmpty(secret),
+    client_certificate_key_file: omitEmpty(text),
+    client_certificate_key_ref: omitEmpty(text),
+    grant_type: omitEmpty(text),
+    signature_algorithm: omitEmpty(text),
+    iss: omitEmpty(text),
+    audience: omitEmpty(text),
+    claims: omitEmpty(claims),
+    scopes: omitEmpty(texts),
+    token_url: omitEmpty(text),
+    endpoint_params: omitEmpty(textMap),
+    tls_config: omitEmpty(tlsConfig),
     ...proxyFields,
   },
   finish: (value, refuse) => {
@@ -127,16 +127,16 @@ const oauth2 = struct({
 });
 
 const httpFields = {
-  basic_auth: given(optionalStruct(basicAuth)),
-  authorization: given(optionalStruct(authorization)),
-  oauth2: given(optionalStruct(oauth2)),
-  bearer_token: given(secret),
-  bearer_token_file: given(text),
-  tls_config: given(tlsConfig),
+  basic_auth: omitEmpty(optionalStruct(basicAuth)),
+  authorization: omitEmpty(optionalStruct(authorization)),
+  oauth2: omitEmpty(optionalStruct(oauth2)),
+  bearer_token: omitEmpty(secret),
+  bearer_token_file: omitEmpty(text),
+  tls_config: omitEmpty(tlsConfig),
   follow_redirects: always(flag),
   enable_http2: always(flag),
   ...proxyFields,
-  http_headers: given(headers),
+  http_headers: omitEmpty(headers),
 };
 
 export type HttpConfig = StructOf<typeof httpFields>;

@@ -2,7 +2,7 @@ import { type Outcome } from '@tandem/prometheus/series';
 import { list, optionalList } from '../../go-yaml/collections.ts';
 import { FAILED, type Type } from '../../go-yaml/decoding.ts';
 import { parsed, text } from '../../go-yaml/scalars.ts';
-import { always, given, inline, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, inline, struct, type StructOf } from '../../go-yaml/struct.ts';
 import {
   formatMinute,
   formatRange,
@@ -48,7 +48,7 @@ const timeRange: Type<TimeRange> = {
 const timeInterval = struct({
   name: 'time_intervals',
   fields: {
-    times: given(optionalList(timeRange)),
+    times: omitEmpty(optionalList(timeRange)),
     weekdays: inline(ranges('a range of weekdays', parseWeekdays, formatWeekdays)),
     days_of_month: inline(ranges('a range of days', parseDaysOfMonth, formatRange)),
     months: inline(ranges('a range of months', parseMonths, formatRange)),

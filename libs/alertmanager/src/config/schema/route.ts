@@ -5,7 +5,7 @@ import { flag, text } from '../../go-yaml/scalars.ts';
 import {
   always,
   type Field,
-  given,
+  omitEmpty,
   type Refuse,
   struct,
   type StructOf,
@@ -48,19 +48,19 @@ const nested: Type<RouteConfig> = {
 export const route: StructType<RouteFields> = struct<RouteFields>({
   name: 'route',
   fields: {
-    receiver: given(text),
-    group_by: given(optionalList(text)),
-    match: given(matchValues),
-    match_re: given(matchExpressions),
-    matchers: given(matchers),
-    mute_time_intervals: given(texts),
-    active_time_intervals: given(texts),
+    receiver: omitEmpty(text),
+    group_by: omitEmpty(optionalList(text)),
+    match: omitEmpty(matchValues),
+    match_re: omitEmpty(matchExpressions),
+    matchers: omitEmpty(matchers),
+    mute_time_intervals: omitEmpty(texts),
+    active_time_intervals: omitEmpty(texts),
     continue: always(flag),
-    routes: given(listOf(nested, 'missing route: an item of routes is empty')),
-    group_wait: given(optional(duration)),
-    group_interval: given(optional(duration)),
-    repeat_interval: given(optional(duration)),
-    labels: given(labelSet),
+    routes: omitEmpty(listOf(nested, 'missing route: an item of routes is empty')),
+    group_wait: omitEmpty(optional(duration)),
+    group_interval: omitEmpty(optional(duration)),
+    repeat_interval: omitEmpty(optional(duration)),
+    labels: omitEmpty(labelSet),
   },
   finish: (value, refuse, decoding) => {
     for (const name of value.match.keys()) {
@@ -88,14 +88,14 @@ function checkGroupBy(names: readonly string[], refuse: Refuse, { mode }: Decodi
 }
 
 const inhibitFields = {
-  name: given(text),
-  source_match: given(matchValues),
-  source_match_re: given(matchExpressions),
-  source_matchers: given(matchers),
-  target_match: given(matchValues),
-  target_match_re: given(matchExpressions),
-  target_matchers: given(matchers),
-  equal: given(texts),
+  name: omitEmpty(text),
+  source_match: omitEmpty(matchValues),
+  source_match_re: omitEmpty(matchExpressions),
+  source_matchers: omitEmpty(matchers),
+  target_match: omitEmpty(matchValues),
+  target_match_re: omitEmpty(matchExpressions),
+  target_matchers: omitEmpty(matchers),
+  equal: omitEmpty(texts),
 };
 
 export type InhibitRuleConfig = StructOf<typeof inhibitFields>;

@@ -1,6 +1,6 @@
 import { failure, success } from '@tandem/prometheus/series';
 import { flag, parsed, text } from '../../go-yaml/scalars.ts';
-import { always, given, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, omitEmpty, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { countSet } from './secret.ts';
 import { secret } from './values.ts';
 
@@ -15,19 +15,19 @@ const tlsVersion = parsed<string>({
 });
 
 const fields = {
-  ca: given(text),
-  cert: given(text),
-  key: given(secret),
-  ca_file: given(text),
-  cert_file: given(text),
-  key_file: given(text),
-  ca_ref: given(text),
-  cert_ref: given(text),
-  key_ref: given(text),
-  server_name: given(text),
+  ca: omitEmpty(text),
+  cert: omitEmpty(text),
+  key: omitEmpty(secret),
+  ca_file: omitEmpty(text),
+  cert_file: omitEmpty(text),
+  key_file: omitEmpty(text),
+  ca_ref: omitEmpty(text),
+  cert_ref: omitEmpty(text),
+  key_ref: omitEmpty(text),
+  server_name: omitEmpty(text),
   insecure_skip_verify: always(flag),
-  min_version: given(tlsVersion),
-  max_version: given(tlsVersion),
+  min_version: omitEmpty(tlsVersion),
+  max_version: omitEmpty(tlsVersion),
 };
 
 export type TlsConfig = StructOf<typeof fields>;

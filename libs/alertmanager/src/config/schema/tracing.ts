@@ -1,7 +1,7 @@
 import { failure, success } from '@tandem/prometheus/series';
 import { optionalStruct } from '../../go-yaml/collections.ts';
 import { flag, fraction, parsed, text } from '../../go-yaml/scalars.ts';
-import { given, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { omitEmpty, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { headers } from './http-config.ts';
 import { tlsConfig } from './tls.ts';
 import { duration } from './values.ts';
@@ -18,14 +18,14 @@ const clientType = parsed<string>({
 });
 
 const fields = {
-  client_type: given(clientType),
-  endpoint: given(text),
-  sampling_fraction: given(fraction),
-  insecure: given(flag),
-  tls_config: given(optionalStruct(tlsConfig)),
-  headers: given(headers),
-  compression: given(text),
-  timeout: given(duration),
+  client_type: omitEmpty(clientType),
+  endpoint: omitEmpty(text),
+  sampling_fraction: omitEmpty(fraction),
+  insecure: omitEmpty(flag),
+  tls_config: omitEmpty(optionalStruct(tlsConfig)),
+  headers: omitEmpty(headers),
+  compression: omitEmpty(text),
+  timeout: omitEmpty(duration),
 };
 
 /** Durations are in ms. */

@@ -1,6 +1,6 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { Turnstile } from '@tandem/runtime/lifecycle';
+import { ProcessLock } from '@tandem/runtime/lifecycle';
 import { LogError, messageOf } from '../../log-error.ts';
 import { type Logger } from '@tandem/runtime/telemetry';
 import { ChangeFeed, groupChange, partitionChange } from './change-feed.ts';
@@ -35,12 +35,12 @@ export class Store {
   readonly reader: PartitionReader;
   readonly now: () => number;
   readonly path: string;
-  readonly #turnstile: Turnstile;
+  readonly #turnstile: ProcessLock;
   readonly #retention: Retention;
   #users = 1;
   #closing: Promise<void> | undefined;
 
-  private constructor(options: StoreOptions, turnstile: Turnstile, tables: Tables) {
+  private constructor(options: StoreOptions, turnstile: ProcessLock, tables: Tables) {
     this.path = options.path;
     this.now = options.now;
     this.tables = tables;
@@ -84,7 +84,7 @@ export class Store {
   static async #create(options: StoreOptions): Promise<Store> {
     const turnstile = makeTurnstile(options.path);
     try {
-      const tables = await turnstile.alone(() => openTables(options.path));
+      const tables = await turnstile.exclusive(() => openTables(options.path));
       const store = new Store(options, turnstile, tables);
       Store.#open.set(options.path, store);
       return store;
@@ -117,9 +117,9 @@ export class Store {
   }
 }
 
-function makeTurnstile(path: string): Turnstile {
+function makeTurnstile(path: string): ProcessLock {
   try {
-    return new Turnstile(join(path, 'turnstile'));
+    return new ProcessLock(join(path, 'turnstile'));
   } catch (error) {
     throw new LogError('unavailable', `cannot open the log in "${path}": ${messageOf(error)}`, { cause: error });
   }

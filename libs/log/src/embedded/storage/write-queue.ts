@@ -1,4 +1,4 @@
-import { type Turnstile } from '@tandem/runtime/lifecycle';
+import { type ProcessLock } from '@tandem/runtime/lifecycle';
 import { LogError, messageOf } from '../../log-error.ts';
 import { type Tables } from './tables.ts';
 import { WriteTransaction } from './write-transaction.ts';
@@ -17,7 +17,7 @@ interface WriteJob<T> {
 interface WriteQueueOptions {
   readonly tables: Tables;
   /** Blocks commits while a process opens the directory. */
-  readonly turnstile: Turnstile;
+  readonly turnstile: ProcessLock;
   readonly path: string;
   readonly now: () => number;
   readonly maxWaitingBytes: number;
@@ -102,7 +102,7 @@ export class WriteQueue {
         return { transaction, outcomes };
       });
     try {
-      const done = await turnstile.pass(commit);
+      const done = await turnstile.shared(commit);
       tables.root.resetReadTxn();
       onCommit(done.transaction);
       for (const [i, outcome] of done.outcomes.entries()) group[i]?.settle(outcome);

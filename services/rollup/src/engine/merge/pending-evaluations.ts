@@ -20,8 +20,8 @@ export interface CompleteEvaluation {
 /** Limits how long evaluations wait for a source partition, and how many may wait. The rest are skipped. */
 export interface PendingLimits {
   /** The timeout is measured in log append time, so replaying a backlog gives the same result as reading live. */
-  readonly waitMs: number;
-  readonly most: number;
+  readonly timeoutMs: number;
+  readonly maxPending: number;
 }
 
 /** Determines which recorded evaluations are replayed to rebuild state. */
@@ -29,7 +29,7 @@ export interface ResumePoint {
   /** The last recorded evaluation (Unix ms), or −∞. Replaying it shows which series existed. */
   readonly recordedMs: number;
   /** The length of history that later evaluations read. */
-  readonly pastMs: number;
+  readonly historyMs: number;
 }
 
 export interface Progress {
@@ -63,7 +63,7 @@ export class PendingEvaluations {
     this.#sources = sources;
     this.#limits = limits;
     this.#before = before;
-    this.#lastMs = before.recordedMs - before.pastMs - 1;
+    this.#lastMs = before.recordedMs - before.historyMs - 1;
     this.#emittedMs = Array.from({ length: sources }, () => -Infinity);
   }
 
@@ -103,7 +103,7 @@ export class PendingEvaluations {
       this.#waiting.delete(timeMs);
       this.#lastMs = timeMs;
       if (isComplete) {
-        const history = this.#history.filter((one) => one.timeMs >= timeMs - this.#before.pastMs);
+        const history = this.#history.filter((one) => one.timeMs >= timeMs - this.#before.historyMs);
         this.#history = [...history, { timeMs, from: pending.from }];
         complete.push({ timeMs, tenants: combineSources(pending.partials) });
       } else if (timeMs > this.#before.recordedMs) skipped++;
@@ -112,7 +112,7 @@ export class PendingEvaluations {
   }
 
   #mayWait({ sinceMs }: Pending, nowMs: number): boolean {
-    return nowMs - sinceMs <= this.#limits.waitMs && this.#waiting.size <= this.#limits.most;
+    return nowMs - sinceMs <= this.#limits.timeoutMs && this.#waiting.size <= this.#limits.maxPending;
   }
 }
 

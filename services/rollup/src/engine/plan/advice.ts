@@ -44,7 +44,7 @@ function checkDuplicate(
   const key = JSON.stringify([record, names]);
   const before = seen.get(key);
   if (before === undefined) seen.set(key, `${file}:${line}`);
-  return before && `records the same metric with the same labels as ${before}: their series may be the same`;
+  return before && `records the same metric with the same labels as ${before}: their series may collide`;
 }
 
 function checkInstanceLabel(rule: RecordingRule, chains: RuleChains): string | undefined {

@@ -25,7 +25,7 @@ export interface PlannedGroup {
   /** The recorded metrics whose history the rules read, in dependency order. */
   readonly windows: readonly RecordedWindow[];
   /** The length of history that an evaluation needs. */
-  readonly pastMs: number;
+  readonly historyMs: number;
   /** Whether rules add to their previous output, which a partition's next owner must then read back. */
   readonly isCumulative: boolean;
 }
@@ -91,7 +91,7 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
       rules,
       leaves: [...dependencies.leaves.values()],
       windows,
-      pastMs: Math.max(0, ...windows.map(windowReachOf)),
+      historyMs: Math.max(0, ...windows.map(windowReachOf)),
       isCumulative: false,
     };
   });

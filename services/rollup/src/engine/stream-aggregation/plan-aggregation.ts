@@ -28,7 +28,7 @@ export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
     rules,
     leaves: [...leaves.values()],
     windows: [],
-    pastMs: 0,
+    historyMs: 0,
     isCumulative: outputs.some((output) => OUTPUTS[output.name].isCumulative),
   };
 }

@@ -107,7 +107,7 @@ export class BlockPool {
     return this.#slabOf(block).bytes[indexOf(block) * BYTES + COUNT] ?? 0;
   }
 
-  /** Appends a sample `stepMs` after the previous one. Returns `false` if it does not fit. */
+  /** Appends a sample `peerTimeoutMs` after the previous one. Returns `false` if it does not fit. */
   append(block: number, stepMs: number, kind: number, value: number): boolean {
     const slab = this.#slabOf(block);
     const { shorts, bytes } = slab;

@@ -18,7 +18,7 @@ export function readWindow(node: AggregationNode, refuse: Refuse): AggregationWi
   };
   const isInterval = intervalMs >= MIN_INTERVAL_MS && Number.isInteger(intervalMs);
   expect('interval', isInterval, '1s or more in whole milliseconds');
-  expect('dedup_interval', dedupIntervalMs === 0 || intervalMs % dedupIntervalMs === 0, 'a part of the interval');
+  expect('dedup_interval', dedupIntervalMs === 0 || intervalMs % dedupIntervalMs === 0, 'a divisor of the interval');
   expect('staleness_interval', stalenessIntervalMs >= intervalMs, 'the interval or more');
   const ignoreFirstSampleIntervalMs = Math.max(0, msOf(node.ignore_first_sample_interval, stalenessIntervalMs));
   return { intervalMs, dedupIntervalMs, stalenessIntervalMs, ignoreFirstSampleIntervalMs };
@@ -37,7 +37,7 @@ export function readOutputs(written: readonly string[], refuse: Refuse): readonl
   const seen = new Set<string>();
   for (const { name } of outputs) {
     if (seen.has(name))
-      refuse(`outputs: ${name} is there twice${name === 'quantiles' ? '; put all into one' : ''}`, 'outputs');
+      refuse(`outputs: ${name} is listed twice${name === 'quantiles' ? '; combine them into one' : ''}`, 'outputs');
     seen.add(name);
   }
   return outputs;
@@ -47,7 +47,7 @@ function readOutput(text: string, refuse: Refuse): readonly AggregationOutput[] 
   if (text.startsWith('quantiles')) return readQuantiles(text, refuse);
   const name = OUTPUT_NAMES.find((known) => known === text);
   if (name !== undefined) return [{ name, phis: [] }];
-  refuse(`outputs: there is no ${JSON.stringify(text)}; expected ${OUTPUT_NAMES.join(', ')}`, 'outputs');
+  refuse(`outputs: unknown output ${JSON.stringify(text)}; expected ${OUTPUT_NAMES.join(', ')}`, 'outputs');
   return [];
 }
 
@@ -67,7 +67,7 @@ export function checkOptions(node: AggregationNode, refuse: Refuse): void {
   const { by, without, keep_metric_names: keepsNames, outputs } = node;
   if (by.length > 0 && without.length > 0) refuse('expected one of by and without, not both', 'without');
   if (keepsNames && (outputs.length !== 1 || outputs.some((output) => MULTI_SERIES_OUTPUT.test(output)))) {
-    refuse('keep_metric_names: expected one output that is one series', 'keep_metric_names');
+    refuse('keep_metric_names: expected exactly one output, with one series per group', 'keep_metric_names');
   }
 }
 

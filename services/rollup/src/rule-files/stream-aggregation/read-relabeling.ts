@@ -22,7 +22,7 @@ const METRIC_ACTIONS: ReadonlyMap<string, RelabelAction> = new Map([
 
 /** The unsupported actions, with the reason. */
 const UNSUPPORTED_ACTIONS: ReadonlyMap<string, string> = new Map([
-  ['hashmod', 'hashmod divides series among several vmagents: instances of Tandem share them by themselves'],
+  ['hashmod', 'hashmod shards series across vmagents, which Tandem instances do automatically'],
   ['graphite', 'graphite parses Graphite metric names, which remote-write senders do not use'],
 ]);
 
@@ -34,7 +34,7 @@ export function readRelabeling(node: RelabelNode, refuse: Refuse): RelabelOutcom
   const isMetricAction = METRIC_ACTIONS.has(written);
   const action = METRIC_ACTIONS.get(written) ?? RELABEL_ACTIONS.find((known) => known === written);
   if (action === undefined) {
-    refuse(`action: there is no ${JSON.stringify(written)}`, 'action');
+    refuse(`action: unknown action ${JSON.stringify(written)}`, 'action');
     return undefined;
   }
   const problems = fieldProblems(action, node, isMetricAction);

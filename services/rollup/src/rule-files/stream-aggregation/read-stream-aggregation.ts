@@ -1,4 +1,4 @@
-import { Decoding, FAILED, isNull, type Problem, readDocument, ReadingStopped } from '@tandem/alertmanager/go-yaml';
+import { Decoding, FAILED, isNull, type Problem, readDocument, DecodingAborted } from '@tandem/alertmanager/go-yaml';
 import { type OutputName, type StreamAggregation } from '../../engine/stream-aggregation/stream-aggregation.ts';
 import { type PlannedGroup } from '../../engine/plan/plan-groups.ts';
 import { aggregationFile, type AggregationNode, type RelabelNode } from './schema.ts';
@@ -65,7 +65,7 @@ export function readStreamAggregation(text: string, options: StreamAggregationOp
     );
     if (decoding.problems.length === 0) return { ok: true, aggregations };
   } catch (stopped) {
-    if (!(stopped instanceof ReadingStopped)) throw stopped;
+    if (!(stopped instanceof DecodingAborted)) throw stopped;
     decoding.fail(stopped.at, stopped.message);
   }
   return { ok: false, problems: decoding.problems };
@@ -188,7 +188,7 @@ function repeatsOf(
   const repeats = named.flatMap((metric) => {
     const other = before.get(metric);
     if (other === undefined) return [];
-    const message = `${metric} is recorded by ${other}, too: their series may be the same`;
+    const message = `${metric} is recorded by ${other}, too: their series may collide`;
     return [{ ...decoding.positionOf(node, 'outputs'), message }];
   });
   for (const metric of named) before.set(metric, name);
@@ -203,16 +203,20 @@ function refusalsOf(
 ): readonly Problem[] {
   const neededMs = Math.max(...leaves.map(({ program }) => program.rangeMs));
   const reasons: readonly (readonly [keyof AggregationNode, boolean, string])[] = [
-    ['interval', neededMs > maxWindowMs, `with what was before the window, it ${windowTooLong(neededMs, maxWindowMs)}`],
+    [
+      'interval',
+      neededMs > maxWindowMs,
+      `including the samples before the window, it ${windowTooLong(neededMs, maxWindowMs)}`,
+    ],
     [
       'no_align_flush_to_interval',
       node.no_align_flush_to_interval,
-      'evaluations are at multiples of the interval, for all instances alike; leave it out',
+      'all instances evaluate at multiples of the interval, so remove this option',
     ],
     [
       'keep_metric_names',
       node.keep_metric_names && isInputForwarded,
-      'the targets get the input by the same names; it is for /federate alone',
+      'the targets already get the input under these names, so this only works for /federate',
     ],
   ];
   return reasons.flatMap(([key, holds, reason]) =>
@@ -231,7 +235,7 @@ function substitute(text: string, env: Readonly<Record<string, string | undefine
     if (value !== undefined) return value;
     const before = text.slice(0, at).split('\n');
     const column = (before.at(-1)?.length ?? 0) + 1;
-    problems.push({ line: before.length, column, message: `there is no variable ${name} in the environment` });
+    problems.push({ line: before.length, column, message: `environment variable ${name} is not set` });
     return '';
   });
   return problems.length === 0 ? { ok: true, text: substituted } : { ok: false, problems };

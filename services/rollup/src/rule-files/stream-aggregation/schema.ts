@@ -3,7 +3,7 @@ import {
   count,
   FAILED,
   flag,
-  given,
+  omitEmpty,
   list,
   optional,
   parsed,
@@ -76,21 +76,21 @@ const selectors: Type<readonly WrittenSelector[]> = {
 
 /** Formats a parse error, with a hint for VictoriaMetrics' `or` extension. */
 function describeParseError(written: string, problem: PromqlProblem): string {
-  const hint = problem.message === 'unexpected "or"' ? ': make a list of selectors, any of which selects' : '';
+  const hint = problem.message === 'unexpected "or"' ? ': use a list of selectors instead' : '';
   return `${formatProblem(written, problem)}${hint}`;
 }
 
 const relabelFields = {
-  if: given(selectors),
-  action: given(text),
-  source_labels: given(texts),
-  separator: given(optional(text)),
-  target_label: given(text),
-  regex: given(optional(textOrTexts)),
-  modulus: given(count),
-  replacement: given(optional(text)),
-  match: given(text),
-  labels: given(textMap),
+  if: omitEmpty(selectors),
+  action: omitEmpty(text),
+  source_labels: omitEmpty(texts),
+  separator: omitEmpty(optional(text)),
+  target_label: omitEmpty(text),
+  regex: omitEmpty(optional(textOrTexts)),
+  modulus: omitEmpty(count),
+  replacement: omitEmpty(optional(text)),
+  match: omitEmpty(text),
+  labels: omitEmpty(textMap),
 };
 
 export type RelabelNode = StructOf<typeof relabelFields>;
@@ -100,24 +100,24 @@ const relabelConfigs: Type<readonly RelabelNode[]> = list<RelabelNode>(
 );
 
 const aggregationFields = {
-  name: given(text),
-  match: given(selectors),
-  interval: given(duration),
-  no_align_flush_to_interval: given(flag),
-  flush_on_shutdown: given(flag),
-  dedup_interval: given(duration),
-  staleness_interval: given(duration),
-  ignore_first_sample_interval: given(duration),
-  outputs: given(texts),
-  keep_metric_names: given(flag),
-  ignore_old_samples: given(flag),
-  ignore_first_intervals: given(count),
-  by: given(texts),
-  without: given(texts),
-  drop_input_labels: given(texts),
-  input_relabel_configs: given(relabelConfigs),
-  output_relabel_configs: given(relabelConfigs),
-  enable_windows: given(flag),
+  name: omitEmpty(text),
+  match: omitEmpty(selectors),
+  interval: omitEmpty(duration),
+  no_align_flush_to_interval: omitEmpty(flag),
+  flush_on_shutdown: omitEmpty(flag),
+  dedup_interval: omitEmpty(duration),
+  staleness_interval: omitEmpty(duration),
+  ignore_first_sample_interval: omitEmpty(duration),
+  outputs: omitEmpty(texts),
+  keep_metric_names: omitEmpty(flag),
+  ignore_old_samples: omitEmpty(flag),
+  ignore_first_intervals: omitEmpty(count),
+  by: omitEmpty(texts),
+  without: omitEmpty(texts),
+  drop_input_labels: omitEmpty(texts),
+  input_relabel_configs: omitEmpty(relabelConfigs),
+  output_relabel_configs: omitEmpty(relabelConfigs),
+  enable_windows: omitEmpty(flag),
 };
 
 export type AggregationNode = StructOf<typeof aggregationFields>;

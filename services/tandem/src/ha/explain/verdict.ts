@@ -172,11 +172,11 @@ function superseded(copy: SampleCopy, before: readonly SampleOutput[], epoch: nu
 function isOutOfOrder({ timestampMs }: SampleCopy, before: readonly SampleOutput[], epoch: number): boolean {
   const table = new SeriesTable({ capacity: 1 });
   for (const output of before) {
-    table.begin(output.epoch ?? 0);
-    table.note(0, 0, output.timestampMs);
+    table.setEpoch(output.epoch ?? 0);
+    table.record(0, 0, output.timestampMs);
   }
-  table.begin(epoch);
-  return table.judge(0, 0, timestampMs) === 'out-of-order';
+  table.setEpoch(epoch);
+  return table.classify(0, 0, timestampMs) === 'out-of-order';
 }
 
 function newestOf(outputs: readonly SampleOutput[]): SampleOutput | undefined {

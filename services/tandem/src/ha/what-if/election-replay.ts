@@ -81,7 +81,7 @@ export class ElectionReplay {
     this.#table.advance(timestampMs);
     // A synthetic first record elects the replica. Its epoch differs from the real one, which affects no decision.
     this.#table.judge({ ...cluster, replica, timestampMs, minTimestampMs: timestampMs });
-    if (elected.pinned) this.#table.obey(cluster, { kind: 'pin', replica });
+    if (elected.pinned) this.#table.applyOperatorCommand(cluster, { kind: 'pin', replica });
     this.#replaced = { replica: elected.previousReplica, atMs: electedAtMs };
     if (electedAtMs >= sinceMs) this.#acceptedMs = electedAtMs;
   }
@@ -114,7 +114,7 @@ export class ElectionReplay {
     command: OperatorCommand,
     offset: number,
   ): void {
-    const { effect } = this.#table.obey(cluster, command);
+    const { effect } = this.#table.applyOperatorCommand(cluster, command);
     if (effect?.kind === 'elect') this.#elected(effect.election, offset);
   }
 

@@ -1,4 +1,4 @@
-import { readOffer, type DecisionSettings, type StoredSettings } from '@tandem/dedup';
+import { readOfferedSettings, type DecisionSettings, type StoredSettings } from '@tandem/dedup';
 import { settingsOutcome, settingsResolver, type ElectionSettings } from '@tandem/dedup/election';
 import type { LogRecord } from '@tandem/log';
 import { clusterId, isSettings } from '@tandem/records';
@@ -44,7 +44,7 @@ export class SettingsTimeline {
     if (!isSettings(record.headers)) return;
     const newest = this.#changes.at(-1);
     if (newest !== undefined && record.offset < newest.fromOffset) return;
-    const offer = readOffer(record);
+    const offer = readOfferedSettings(record);
     if (typeof offer === 'string') return;
     const outcome = newest === undefined ? 'applied' : settingsOutcome(newest, offer);
     if (outcome === 'applied') this.#add(offer);
