@@ -1,4 +1,4 @@
-// npm run bench -- ingest|dedup|alerts|history|rollup [--rounds=3] [--samples=5000000] [--parts=cost] [--subjects=tandem-kafka] [--workloads=1.0/500]
+// The entry point of `npm run bench`.
 import { parseArgs } from 'node:util';
 import { benchAlerts } from './alerts/bench-alerts.ts';
 import { benchDedup } from './dedup/bench-dedup.ts';
@@ -103,7 +103,7 @@ async function dedup(chosenWorkloads: Selection['workloads']): Promise<void> {
   await renderBenchmarks();
 }
 
-/** The ids in a list; all where there is no list, `undefined` where it names something else. */
+/** Parses a comma-separated list of ids. Returns all ids without a list, and undefined if one is unknown. */
 function chosen<Id extends string>(list: string | undefined, all: readonly Id[]): readonly Id[] | undefined {
   if (list === undefined) return all;
   const names = new Set(list.split(','));

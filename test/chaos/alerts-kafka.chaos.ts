@@ -13,17 +13,17 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-/** Wait for each place, and how often a group ticks. */
+/** Each position in the cluster waits one step longer. */
 const STEP_MS = 2000;
 const INTERVAL_MS = 10_000;
-/** How long the failing webhook takes: two that send at once would meet there. */
+/** The failing webhook is slow, so that concurrent requests would overlap. */
 const SLOW_ANSWER_MS = 400;
-/** The deadline of a flush is `group_interval` and the wait: after it another instance may go on. */
+/** Another instance may take over after the flush deadline, which is `group_interval` plus the wait. */
 const TAKEN_OVER_MS = INTERVAL_MS + 3 * STEP_MS + 30_000;
 
 const describeWith = await requires(kafkaProcess);
 
-describeWith('three instances of tandem alerts on Kafka, and a webhook that counts', () => {
+describeWith("three instances of tandem alerts on Kafka", () => {
   let kafka: KafkaProcess;
   let webhook: Webhook;
   let fleet: AlertsFleet;
@@ -48,7 +48,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
 
   /** Waits until every instance has had its turn at every group, twice. */
   const quiet = (): Promise<void> => delay(2 * INTERVAL_MS + fleet.instances.length * STEP_MS);
-  /** Answers what is about one alert like this: others may be told meanwhile. */
+  /** Sets the webhook's behaviour for one alert. Other alerts succeed. */
   const behave = (alertname: string, behaviour: WebhookBehaviour): void =>
     webhook.behave((delivery) =>
       delivery.alerts.some(({ labels }) => labels['alertname'] === alertname) ? behaviour(delivery) : 200,
@@ -57,7 +57,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
   const answered = (deliveries: readonly WebhookDelivery[], status: number): readonly WebhookDelivery[] =>
     deliveries.filter((delivery) => delivery.answered() === status);
 
-  test('an alert that is posted to one of them, or to all, is told; and so is its end', async () => {
+  test("an alert posted to one or all instances is notified, and so is its resolution", async () => {
     await postAlert(fleet.of('b'), 'PostedToOne');
     await Promise.all(fleet.instances.map((instance) => postAlert(instance, 'PostedToAll')));
     await Promise.all([webhook.waitForDeliveries('PostedToOne', 1), webhook.waitForDeliveries('PostedToAll', 1)]);
@@ -66,14 +66,14 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     expect(statuses('PostedToOne')).toEqual(['firing', 'resolved']);
   });
 
-  test('the one whose turn it is is killed before it sends: the next one tells', async () => {
+  test("the next instance notifies if the first is killed before sending", async () => {
     await postAlert(fleet.of('b'), 'KilledBefore');
     await fleet.of('a').process.kill();
     const [first] = await webhook.waitForDeliveries('KilledBefore', 1);
     expect(first?.sender).not.toBe('a');
   });
 
-  test('the one that sends is killed while the webhook thinks: nobody else sends before its deadline, then one does', async () => {
+  test("another instance takes over after the deadline if the sender is killed mid-request", async () => {
     let release = (): void => undefined;
     const thinking = new Promise<number>((resolve) => (release = () => resolve(200)));
     behave('KilledDuring', ({ sender }) => (sender === 'a' ? thinking : 200));
@@ -86,7 +86,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     expect(second?.sender).not.toBe('a');
   });
 
-  test('the one that has sent is killed at once: nobody else does before its deadline', async () => {
+  test("no instance repeats a notification before the deadline if the sender is killed right after sending", async () => {
     await postAlert(fleet.of('b'), 'KilledAfter');
     const [first] = await webhook.waitForDeliveries('KilledAfter', 1);
     await fleet.of(first?.sender ?? '').process.kill();
@@ -94,7 +94,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     expect(webhook.about('KilledAfter')).toHaveLength(1);
   });
 
-  test('a webhook that takes longer than the steps of the others is told by one alone', async () => {
+  test("a webhook slower than the peer timeout is notified by only one instance", async () => {
     behave('Slow', () => delay(3 * STEP_MS).then(() => 200));
     await postAlert(fleet.of('a'), 'Slow');
     await webhook.waitForDeliveries('Slow', 1);
@@ -102,7 +102,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     expect(webhook.about('Slow')).toHaveLength(1);
   });
 
-  test('a webhook that fails is tried again by one at a time until it is well', async () => {
+  test("a failing webhook is retried by one instance at a time until it recovers", async () => {
     // It recovers between two ticks: a success at the very deadline of a flush is rightly sent again.
     const endMs = Date.now() + 2.5 * INTERVAL_MS;
     behave('Failing', () => delay(SLOW_ANSWER_MS).then(() => (Date.now() < endMs ? 500 : 200)));
@@ -111,7 +111,7 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     expect(webhook.about('Failing').filter(({ beside }) => beside > 0)).toEqual([]);
   });
 
-  test('all are killed and come back: nothing that was told is told again, and the end of it is', async () => {
+  test("a restart of all instances repeats no notification, and the resolution is still sent", async () => {
     await postAlert(fleet.of('a'), 'Restarted');
     await webhook.waitForDeliveries('Restarted', 1);
     await delay(STEP_MS);
@@ -124,14 +124,14 @@ describeWith('three instances of tandem alerts on Kafka, and a webhook that coun
     expect(statuses('PostedToOne')).toEqual(['firing', 'resolved']);
     expect(statuses('KilledDuring')).toEqual(['firing', 'firing']);
     expect(answered(webhook.about('Failing'), 200)).toHaveLength(1);
-    // Once more where the one that had sent it died before it could say so.
+    // It is repeated if the sender died before recording it.
     expect(webhook.about('KilledAfter').length).toBeLessThanOrEqual(2);
     await postAlert(fleet.of('b'), 'Restarted', 'resolved');
     const [, end] = await webhook.waitForDeliveries('Restarted', 2);
     expect(end?.status).toBe('resolved');
   });
 
-  test('the broker is killed: alerts are taken and told, by each at most once; when it is back, what comes is told once', async () => {
+  test("each instance notifies at most once while the broker is down, and only one notifies once it is back", async () => {
     await kafka.kill();
     await postAlert(fleet.of('a'), 'WithoutBroker');
     await webhook.waitForDeliveries('WithoutBroker', 1, 90_000);

@@ -2,11 +2,11 @@ import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { acquireKafka, AlertsFleet, delay, kafka, postAlert, until, Webhook, type Kafka } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-/** Enough for each instance to own some. */
+/** With this many groups, each instance owns some. */
 const GROUPS = 12;
 /** An owner is paused within this time, after it has the alerts and before it would send. */
 const GROUP_WAIT_MS = 8000;
-/** An instance that is not heard for so long is not there any more: what was its is another's then, and told at once. */
+/** After this much silence, other instances take over an owner's groups and notify at once. */
 const MEMBER_TIMEOUT_MS = 3000;
 /** No group ticks again within a test: a notification that arrives was taken over at once. */
 const GROUP_INTERVAL = '1h';
@@ -44,20 +44,20 @@ describeWith('three instances that divide the groups', () => {
   const untilAllTold = (round: string): Promise<unknown> =>
     Promise.all(namesOf(round).map((name) => webhook.waitForDeliveries(name, 1)));
 
-  test('each group is told of by its owner, and every instance owns some', async () => {
+  test("each group is notified by its owner, and every instance owns some", async () => {
     await postAll('Divided');
     await untilAllTold('Divided');
     expect(sendersOf('Divided')).toEqual(['a', 'b', 'c']);
   });
 
-  test('what an owner leaves that is killed is taken over when it is not heard any more', async () => {
+  test("the groups of a killed owner are taken over", async () => {
     await fleet.of('a').process.kill();
     await postAll('Killed');
     await untilAllTold('Killed');
     expect(sendersOf('Killed')).toEqual(['b', 'c']);
   });
 
-  test('an owner that stood still for longer tells of nothing that was taken over meanwhile', async () => {
+  test("a resumed owner does not notify groups that were taken over during its pause", async () => {
     const { process, url } = fleet.of('c');
     await postAll('Paused');
     const hasAll = async (): Promise<boolean> => {
@@ -69,7 +69,7 @@ describeWith('three instances that divide the groups', () => {
     await untilAllTold('Paused');
     process.resume();
     await fleet.startAll();
-    // Its ticks are long due: it looks after them at once.
+    // Its ticks are overdue, so it runs them at once.
     await delay(2 * MEMBER_TIMEOUT_MS);
     expect(sendersOf('Paused')).toEqual(['a', 'b']);
     for (const round of ['Divided', 'Killed', 'Paused']) expect(deliveriesOf(round)).toHaveLength(GROUPS);

@@ -50,7 +50,7 @@ describeWith('a cluster of three brokers', () => {
   );
 
   test(
-    'brokers fail while processes are taken over: every sample comes out once, and no position falls',
+    "every sample comes out once and no offset moves back when brokers and processes fail together",
     async () => {
       const failures = [
         ['a broker', 'stands still'],

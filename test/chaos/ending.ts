@@ -1,7 +1,4 @@
-/**
- * Resolves as `Promise.all` does, but rejects only when all have ended: whatever still went on would be at work on a run
- * that is over.
- */
+/** Works like `Promise.all`, but waits for all work to settle before rejecting, so that nothing outlives the run. */
 export async function allEnded<T extends readonly unknown[] | []>(
   work: T,
 ): Promise<{ -readonly [P in keyof T]: Awaited<T[P]> }> {
@@ -9,11 +6,7 @@ export async function allEnded<T extends readonly unknown[] | []>(
   return Promise.all(work);
 }
 
-/**
- * Takes steps one after the other, each whatever became of those before it.
- *
- * @throws what the first step that failed has thrown, when all were taken
- */
+/** Runs all steps in order even if some fail, then throws the first failure. */
 export async function takeAll(steps: readonly (() => unknown)[]): Promise<void> {
   const failures: unknown[] = [];
   for (const step of steps) {
@@ -28,7 +21,7 @@ export async function takeAll(steps: readonly (() => unknown)[]): Promise<void> 
 
 const open = new Set<() => Promise<void>>();
 
-/** Does work that has processes of its own, and ends them behind it, or when {@link endOpenRuns} is called before that. */
+/** Runs `end` exactly once, after the work or when {@link cleanUpOpenRuns} is called. */
 export async function withEnd<T>(work: () => Promise<T>, end: () => Promise<void>): Promise<T> {
   let ended: Promise<void> | undefined;
   const endOnce = (): Promise<void> => (ended ??= end());
@@ -41,7 +34,7 @@ export async function withEnd<T>(work: () => Promise<T>, end: () => Promise<void
   }
 }
 
-/** Ends what a test that was given up has left running: nobody waits for it any more. */
+/** Stops whatever a timed-out test has left running. */
 export async function endOpenRuns(): Promise<void> {
   await takeAll([...open]);
 }

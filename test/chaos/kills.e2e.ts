@@ -9,7 +9,7 @@ const LIGHT_LOAD = { intervalMs: 150 };
 
 describeOnBothLogs((source) => {
   test(
-    'they are killed at random moments, then all at once: nothing is lost, nothing is there twice',
+    "nothing is lost or duplicated when they are killed at random moments, then all at once",
     () => expectToSurviveKills(source(), LIGHT_LOAD),
     RUN_TIMEOUT_MS,
   );

@@ -15,37 +15,37 @@ import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
 
 describeOnBothLogs((source) => {
   test(
-    'they are killed at random moments under full load: nothing is lost, nothing is there twice',
+    "nothing is lost or duplicated when they are killed at random moments under full load",
     () => expectToSurviveKills(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    'the elected replica stops while dedup is killed again and again: one election, no sample lost, none twice',
+    "the elected replica stops while dedup is killed repeatedly: one election, no loss, no duplicates",
     () => expectOneFailover(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    'members of dedup are killed, join and leave: the others take their partitions over without loss or double',
+    "partitions move without loss or duplicates when dedup members are killed, join and leave",
     () => expectToScaleOut(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    'members of dedup join and leave every few seconds while replicas fail over: one election each, no sample lost, none twice',
+    "replicas fail over during repeated rebalances: one election each, no loss, no duplicates",
     () => expectFailoversAmidRebalances(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    'members that stood still for longer than their session go on: they write nothing that others have written',
+    "members that resume after their session has expired write no duplicates",
     () => expectNoZombies(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    'dedup is killed again and again while targets are filled and a living replica is succeeded: no scrape missing, none twice',
+    "no scrape is lost or duplicated when dedup is killed repeatedly during a fill and a handover",
     () => expectFillsAmidKills(source()),
     RUN_TIMEOUT_MS,
   );

@@ -11,11 +11,11 @@ const describeWith = await requires(kafka, redis);
 export function describeOnBothLogs(tests: (source: () => BackendSource) => void): void {
   afterEach(endOpenRuns);
 
-  describe('services in processes of their own, on the embedded log', () => {
+  describe("separate services on the embedded log", () => {
     tests(() => EMBEDDED);
   });
 
-  describeWith('services in processes of their own, on Kafka and Redis', () => {
+  describeWith("separate services on Kafka and Redis", () => {
     let source: KafkaAndRedis;
     beforeAll(async () => {
       source = await KafkaAndRedis.shared();

@@ -21,12 +21,12 @@ import { KafkaAndRedis } from './stage/backend.ts';
 
 const SIZE = { ingest: 2, dedup: 1, forward: 1 };
 const CLUSTERS = ['c0', 'c1'];
-/** One a second, from the first one to behind the last change. */
+/** Rules are evaluated once a second throughout the run. */
 const EVALUATIONS = 15;
 
 const describeWith = await requires(kafkaProcess, redisServer);
 
-describeWith('services in processes of their own, on a Kafka and a Redis that fail', () => {
+describeWith("separate services during outages of Kafka and Redis", () => {
   let broker: KafkaProcess;
   let redis: RedisServer;
   let source: KafkaAndRedis;
@@ -38,7 +38,7 @@ describeWith('services in processes of their own, on a Kafka and a Redis that fa
   afterAll(() => source.stop());
 
   test(
-    'the broker is killed and comes back, instances of rollup join, and one is killed: nothing is lost or there twice, every evaluation of every rule is recorded once, with its value',
+    "every sample and evaluation comes out once while the broker restarts and rollup members join and die",
     async () => {
       const options = { title: 'broker', source, size: { ...SIZE, rollup: 1 }, clusters: CLUSTERS };
       const { findings, evaluations } = await withRun(options, (run) => rollUpAmidOutages(run, broker));
@@ -49,7 +49,7 @@ describeWith('services in processes of their own, on a Kafka and a Redis that fa
   );
 
   test(
-    'Redis is killed, and emptied: the stream goes on, the leases are there again',
+    "samples keep flowing and leases are rebuilt when Redis is killed and flushed",
     async () => {
       const options = { title: 'leases', source, size: SIZE, clusters: CLUSTERS };
       const { findings } = await withRun(options, async (run) => {
@@ -62,7 +62,7 @@ describeWith('services in processes of their own, on a Kafka and a Redis that fa
   );
 
   test(
-    'the broker is killed again and again while a replica fails over: no sample lost, none twice',
+    "no sample is lost or duplicated when the broker is killed repeatedly during a failover",
     async () => {
       const options = { title: 'broker in failovers', source, size: SIZE, clusters: ['c0'] };
       await expectFailoversAmid(options, brokerRestart(broker));
@@ -71,7 +71,7 @@ describeWith('services in processes of their own, on a Kafka and a Redis that fa
   );
 
   test(
-    'Redis is killed and emptied again and again while replicas fail over: no sample lost, none twice',
+    "no sample is lost or duplicated when Redis is killed and flushed repeatedly during failovers",
     async () => {
       const options = { title: 'leases in failovers', source, size: SIZE, clusters: CLUSTERS };
       await expectFailoversAmid(options, leaseStoreLoss(redis));
@@ -80,7 +80,7 @@ describeWith('services in processes of their own, on a Kafka and a Redis that fa
   );
 
   test(
-    'dedup is killed and Redis emptied again and again while targets are filled and a living replica is succeeded: no scrape missing, none twice',
+    "no scrape is lost or duplicated when dedup is killed and Redis flushed during a fill and a handover",
     () => expectFillsAmidKills(source, () => redisCommand(redis.address, 'FLUSHALL')),
     RUN_TIMEOUT_MS,
   );

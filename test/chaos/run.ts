@@ -20,35 +20,29 @@ import { Receiver } from './stage/receiver.ts';
 import { RollupProgress } from './stage/rollup-progress.ts';
 import { rollupConfig } from './stage/rules.ts';
 
-/** As short as the settings of elections allow. */
+/** The shortest timeout that the election settings allow. */
 const FAILOVER_TIMEOUT_MS = 3000;
 export const TARGET = 'receiver';
 
-/** How a run is made. */
 export interface RunOptions {
-  /** Short, for messages. */
   readonly title: string;
   readonly source: BackendSource;
   readonly size: FleetSize;
   readonly clusters: readonly string[];
-  /** The least time between two requests of a sender. The default of 25 keeps two cores busy. */
+  /** The minimum time between a sender's requests. The default of 25 keeps two cores busy. */
   readonly intervalMs?: number;
-  /** Default: 3000, as short as the settings of elections allow. */
   readonly failoverTimeoutMs?: number;
 }
 
-/** What an audit came to. */
 export interface Verdict {
-  /** What should not be; nothing where all is well. */
   readonly findings: readonly string[];
   readonly elections: readonly ExpectedElection[];
-  /** Evaluations of rules that were looked at. */
+  /** The number of audited rule evaluations. */
   readonly evaluations: number;
-  /** The longest stretch of sending that forward did again. */
+  /** The longest period of sending that forward repeated. */
   readonly repeatedMs: number;
 }
 
-/** What a run consists of. */
 interface Parts {
   readonly seed: number;
   readonly random: Random;
@@ -59,7 +53,7 @@ interface Parts {
   readonly outputDir: string;
 }
 
-/** A pipeline of real processes with load before it and a target behind it, made to suffer and then looked through. */
+/** Runs real processes between a load and a receiver, for a scenario to disrupt and the judges to audit. */
 export class ChaosRun {
   readonly options: RunOptions;
   readonly random: Random;
@@ -80,7 +74,7 @@ export class ChaosRun {
     this.load = parts.load;
   }
 
-  /** Starts everything; load flows when it resolves. */
+  /** Resolves once the load is flowing. */
   static async start(options: RunOptions): Promise<ChaosRun> {
     const { title, source, size, clusters, intervalMs = 25 } = options;
     const seed = testSeed();
@@ -105,12 +99,12 @@ export class ChaosRun {
     }
   }
 
-  /** Notes what was done, for the case that something is found. */
+  /** Adds a step to the timeline that is printed with the result. */
   note(step: string): void {
     this.#story.push(`${((performance.now() - this.#beganMs) / 1000).toFixed(1)} s ${step}`);
   }
 
-  /** Ends the load, waits until everything has gone through, and looks through all of it. */
+  /** Stops the load, waits for the pipeline to drain and audits everything. */
   async audit(): Promise<Verdict> {
     this.note('the load ends');
     await this.fleet.startAll();
@@ -128,7 +122,7 @@ export class ChaosRun {
     }
   }
 
-  /** Ends everything. What the processes wrote stays where something was found. */
+  /** Keeps the output of the processes if the run failed. */
   async stop(): Promise<void> {
     await takeAll([
       () => this.load.close(),
@@ -139,7 +133,6 @@ export class ChaosRun {
     if (!this.#failed) rmSync(this.#parts.outputDir, { recursive: true, force: true });
   }
 
-  /** Everything needed to look into a failure. */
   describe(): string {
     const { ledger, lostAnswers } = this.load;
     const { seed, outputDir, receiver } = this.#parts;
@@ -170,7 +163,6 @@ export class ChaosRun {
     return { findings: findings.lines, elections: expected.elections, evaluations, repeatedMs };
   }
 
-  /** Dedup has processed everything. */
   async #settled(log: Log): Promise<void> {
     const topic = this.#topic('samples');
     for (let partition = 0; partition < PARTITIONS; partition++) {
@@ -186,9 +178,9 @@ export class ChaosRun {
   }
 
   /**
-   * Reads the log once `deduped` is as expected, or the patience is over and the audit will say what is wrong. Dedup's
-   * position can be at the end before that: a seam may still be read again, and Kafka makes a transaction visible
-   * partition by partition.
+   * Reads the log once `deduped` is as expected, or after a timeout so that the audit can report the difference.
+   * Dedup's offset can reach the end earlier, because a seam may still be catching up and Kafka makes a transaction
+   * visible partition by partition.
    */
   async #readWhenWhole(log: Log): Promise<Contents> {
     const read = (): Promise<Contents> => readContents(log, this.backend.prefix);
@@ -200,7 +192,6 @@ export class ChaosRun {
     return until(whole, { what: 'all of deduped', intervalMs: 2000 }).catch(read);
   }
 
-  /** Everything that is due is recorded. */
   async #rolledUp(log: Log): Promise<void> {
     const progress = new RollupProgress(log, this.backend.prefix);
     const dueMs = await progress.dueMs();
@@ -211,7 +202,6 @@ export class ChaosRun {
     });
   }
 
-  /** The target has everything that is for it. */
   async #arrived(contents: Contents): Promise<void> {
     const records = forwarded(contents);
     await until(() => records.every(({ samples }) => samples.every((sample) => this.#parts.receiver.has(sample))), {
@@ -226,12 +216,14 @@ export class ChaosRun {
   }
 }
 
-/** What the target gets: two topics, each in its own order; partitions of `rollups` are numbered on behind those of `deduped`. */
+/** Returns the records that the target must get. The partitions of `rollups` are numbered after those of `deduped`. */
 function forwarded({ deduped, rollups }: Contents): Contents['deduped'] {
   return [...deduped, ...rollups.map((record) => ({ ...record, partition: PARTITIONS + record.partition }))];
 }
 
-/** Quick elections and watermarks, and a window of memory that is sometimes far too short, so that dedup must look back. */
+/**
+ * Elections and watermarks are fast. The replay window is sometimes far too short, which forces dedup to look back.
+ */
 function pipelineConfig(options: RunOptions, { writeUrl }: Receiver, random: Random): string {
   return `
 dedup:
@@ -249,7 +241,7 @@ function failoverTimeout({ failoverTimeoutMs = FAILOVER_TIMEOUT_MS }: RunOptions
   return failoverTimeoutMs;
 }
 
-/** Makes a run, has a scenario happen to it, and tells what the audit says. */
+/** Plays a scenario in a new run and returns the audit's result. */
 export async function withRun(options: RunOptions, scenario: (run: ChaosRun) => Promise<void>): Promise<Verdict> {
   const run = await ChaosRun.start(options);
   const play = async (): Promise<Verdict> => {

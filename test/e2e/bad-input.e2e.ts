@@ -12,15 +12,14 @@ import { bodyOf, post, write } from './write-request.ts';
 const MAX_BODY_BYTES = 64 * 1024;
 const NOW = Date.now();
 
-/** A snappy block that declares a length and has next to nothing. */
+/** Builds an almost empty snappy block that declares this length. */
 const declaring = (...length: readonly number[]): Uint8Array => Uint8Array.of(...length, 0x04, 0x61, 0x62);
-/** Bytes that do not get smaller, so that the size is the size of the body. */
+/** Returns filler bytes for a body of exactly this size. */
 const noise = (bytes: number): Uint8Array => Uint8Array.from({ length: bytes }, (_, index) => (index * 7919) % 251);
 const good = { metric: 'good', cluster: 'team1', replica: 'a' };
 const goodBody = bodyOf({ ...good, timestampsMs: [NOW] });
 const protobuf = (...bytes: readonly number[]): Uint8Array => compress(Uint8Array.from(bytes));
 
-/** Bad requests: what is sent, and what has to be answered. */
 const REFUSALS: readonly {
   readonly title: string;
   readonly body?: Uint8Array;
@@ -108,7 +107,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
   });
 
   test.each(REFUSALS)(
-    '$title is answered $status, in words, and not with 2xx',
+    "$title gets $status and an explanation",
     async ({ body, headers, status, says }) => {
       const refusedBefore = await metric(tandem.url, 'tandem_ingest_refused_requests_total');
       const answer = await post(tandem.url, body ?? goodBody, headers ?? {});
@@ -118,7 +117,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     },
   );
 
-  test('a body over the limit is answered 413 too when its length was not announced', async () => {
+  test("a chunked body over the limit gets 413", async () => {
     const chunks = Array.from({ length: 8 }, () => noise(MAX_BODY_BYTES / 4));
     const answer = await post(
       tandem.url,
@@ -133,7 +132,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     expect(answer.status).toBe(413);
   });
 
-  test('refusals of remote write 2.0 say that nothing was written', async () => {
+  test("a rejected remote write 2.0 request reports zero samples written", async () => {
     const answer = await post(tandem.url, protobuf(0x0a, 0x7f, 0x01), {
       'content-type': 'application/x-protobuf;proto=io.prometheus.write.v2.Request',
     });
@@ -141,26 +140,26 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     expect(answer.headers.get('x-prometheus-remote-write-samples-written')).toBe('0');
   });
 
-  test.each(['GET', 'HEAD', 'PUT', 'DELETE', 'PATCH'])('%s is answered 405, with what is allowed', async (method) => {
+  test.each(['GET', 'HEAD', 'PUT', 'DELETE', 'PATCH'])("%s gets 405 and an Allow header", async (method) => {
     const response = await fetch(`${tandem.url}/api/v1/write`, { method });
     await response.arrayBuffer();
     expect(response.status).toBe(405);
     expect(response.headers.get('allow')).toBe('POST');
   });
 
-  test('what is no HTTP is answered 400 and the connection ended', async () => {
+  test("malformed HTTP gets 400 and the connection is closed", async () => {
     const socket = await connected(tandem.url);
     socket.write('NONSENSE\r\n\r\n');
     expect(await everything(socket)).toMatch(/^HTTP\/1\.1 400 /);
   });
 
-  test('more bytes under way than there is room for are answered 503 with Retry-After, until there is room', async () => {
+  test("requests get 503 with Retry-After while the in-flight limit is reached", async () => {
     const held: Socket[] = [];
     try {
       for (let i = 0; i < 16; i++) {
         const socket = await announcing(tandem.url, MAX_BODY_BYTES);
         held.push(socket);
-        // All but the last byte.
+        // The last byte is withheld.
         socket.write(noise(MAX_BODY_BYTES - 1));
       }
       const inFlight = () => metric(tandem.url, 'tandem_http_body_bytes_in_flight');
@@ -175,7 +174,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     }
   });
 
-  test('a good request is still taken afterwards, and is all that arrives', async () => {
+  test("a valid request still succeeds afterwards, and nothing else is forwarded", async () => {
     expect(target.labels).toEqual([]);
     const timestampsMs = [NOW, NOW + 1, NOW + 2];
     expect(await write(tandem.url, { ...good, timestampsMs })).toMatchObject({ status: 204, text: '' });
@@ -191,7 +190,7 @@ async function connected(url: string): Promise<Socket> {
   const { hostname, port } = new URL(url);
   const socket = connect({ host: hostname, port: Number(port) });
   await new Promise((resolve) => socket.once('connect', resolve));
-  // It is cut by the other side, or by the test.
+  // Either side may reset the connection.
   socket.on('error', () => undefined);
   return socket;
 }

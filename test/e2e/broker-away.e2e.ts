@@ -34,14 +34,14 @@ const CLUSTER = 'shop';
 const PREFIX = 'away.';
 const REQUEST = { metric: 'good', cluster: 'team1', replica: 'a', timestampsMs: [Date.now()] };
 const MIB = 1_048_576;
-/** So many send requests of 400 kB again and again: 150 MB in a minute, which would be seen in the memory were they kept. */
+/** These senders post 400 kB bodies, 150 MB in a minute, which would show in memory if they were kept. */
 const IMPATIENT = 20;
-/** The request under way when the broker dies may be in the log without an answer, and so may be one when it comes back. */
+/** One request may be appended without a response when the broker dies, and one when it returns. */
 const MAX_REPEATS = 2;
 
 const describeWith = await requires(kafkaProcess, prometheus, nodeExporter);
 
-describeWith('tandem ingest whose broker is away', () => {
+describeWith("tandem ingest during a broker outage", () => {
   let broker: KafkaProcess;
   let exporter: Peer;
   let ingest: TandemPeer;
@@ -89,14 +89,14 @@ stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_pref
     expect(answer.text).toContain('the log cannot take the request now');
   });
 
-  test('it takes requests once the broker is there', async () => {
+  test("it accepts requests once the broker is up", async () => {
     await broker.restart();
     await untilReady();
     await until(async () => (await write(ingest.url, REQUEST)).status === 204, { what: 'a request to be taken' });
     expect(ingest.process.running).toBe(true);
   });
 
-  test('for a minute senders are told to come again, memory stays flat, and afterwards every scrape is in the log once', async () => {
+  test("senders get 503 for a minute, memory stays flat, and afterwards every scrape is in the log once", async () => {
     replica = await launchPrometheus({ config: prometheusConfig(exporter.port, `${ingest.url}/api/v1/write`) });
     await untilLogged(0);
     const fromMs = await newestLoggedMs();
@@ -131,7 +131,10 @@ test('tandem topics create fails without a broker, and names it', async () => {
   expect(output).toContain('127.0.0.1:1');
 });
 
-/** Scrapes one machine as if it were six. One shard: a Prometheus that changes their number drops what it cannot send in a minute. */
+/**
+ * Scrapes one exporter as six targets. It uses one shard, because resharding drops samples that cannot be sent within
+ * a minute.
+ */
 function prometheusConfig(exporterPort: number, writeUrl: string): string {
   const machines = ['a', 'b', 'c', 'd', 'e', 'f'].map(
     (machine) => `{ targets: ['127.0.0.1:${exporterPort}'], labels: { machine: ${machine} } }`,
@@ -154,11 +157,11 @@ async function logged({ brokers }: KafkaProcess): Promise<LoggedSamples> {
 
 interface Pressed {
   readonly answers: readonly Answer[];
-  /** What the process had in memory after each answer. */
+  /** The process's memory after each response. */
   readonly memoryBytes: readonly number[];
 }
 
-/** Sends from all sides until then, on the monotonic clock; who is refused does not wait, but sends again at once. */
+/** Sends concurrently and without backoff until a deadline on the monotonic clock. */
 async function pressUntil(deadline: number, { url, process }: TandemPeer): Promise<Pressed> {
   const answers: Answer[] = [];
   const memoryBytes: number[] = [];
@@ -174,7 +177,6 @@ async function pressUntil(deadline: number, { url, process }: TandemPeer): Promi
   return { answers, memoryBytes };
 }
 
-/** The resident memory of a process that no file stands behind, bytes. */
 async function anonymousMemoryOf(pid: number): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
   return Number(/^RssAnon:\s+(\d+) kB$/m.exec(status)?.[1]) * 1024;

@@ -16,10 +16,10 @@ web:
   listen_adress: :9460
 `;
 
-describe('a configuration that is wrong', () => {
+describe("an invalid configuration", () => {
   const commands = ['up', 'ingest', 'dedup', 'forward', 'topics create', 'check config'];
 
-  test.each(commands)('tandem %s ends with 2 and names line, key and the nearest right one', async (command) => {
+  test.each(commands)("tandem %s exits with 2, names the line and key, and suggests a correction", async (command) => {
     const file = await writeConfig(folder, WRONG_KEYS);
     const { exit, output } = await runTandem([...command.split(' '), `--config.file=${file}`], { cwd: folder.path });
     expect(exit.code).toBe(2);
@@ -49,13 +49,13 @@ describe('a configuration that is wrong', () => {
     expect(exit.code).toBe(2);
   });
 
-  test('a file that is not there is named', async () => {
+  test("a missing file is named", async () => {
     const { exit, output } = await runTandem(['up', '--config.file=none.yaml'], { cwd: folder.path });
     expect(output).toContain('none.yaml: cannot read the configuration');
     expect(exit.code).toBe(2);
   });
 
-  test('a process that cannot be secured says so and ends', async () => {
+  test("an invalid web configuration stops the process with an error", async () => {
     await writeFile(join(folder.path, 'web.yml'), 'basic_auth_user: {}\n');
     const file = await writeConfig(folder, 'web: { config_file: web.yml, listen_address: "127.0.0.1:0" }');
     const { exit, output } = await runTandem(['dedup', `--config.file=${file}`], { cwd: folder.path });
@@ -73,15 +73,15 @@ describe('a configuration that is wrong', () => {
   });
 });
 
-describe('a configuration that is right', () => {
-  test('tandem check config says so', async () => {
+describe("a valid configuration", () => {
+  test("passes tandem check config", async () => {
     const file = await writeConfig(folder, 'dedup: { failover_timeout: 25s }');
     const { exit, output } = await runTandem(['check', 'config', file]);
     expect(output).toBe(`${file}: ok\n`);
     expect(exit.code).toBe(0);
   });
 
-  test('--print shows what is in effect, flag over variable over file, and no secret', async () => {
+  test("--print shows flags over variables over the file, and hides secrets", async () => {
     const file = await writeConfig(
       folder,
       `

@@ -4,13 +4,13 @@ import { requires } from '@tandem/testing/suites';
 
 import { write } from './write-request.ts';
 
-// Whoever may mount a file system may make a PID namespace.
+// The permission to mount a file system implies the permission to create a PID namespace.
 const describeWith = await requires(smallFileSystem);
 const AS_ROOT = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
 const AS_PROCESS_1 = ['unshare', ...AS_ROOT, '--pid', '--kill-child', '--mount-proc'];
 
 describeWith('two containers on one data directory, each with process id 1', () => {
-  test('the second is refused with the reason, and the first goes on', async () => {
+  test("the second fails with the reason, and the first keeps running", async () => {
     const folder = tempDir('containers');
     const options = { command: 'up', config: '', dir: folder.path, runWith: AS_PROCESS_1 };
     const first = await launchTandem(options);

@@ -2,17 +2,12 @@ import { decode, type DecodedSample, decompress, type Protocol } from '@tandem/r
 
 const MAX_DECODED_BYTES = 64 * 1_048_576;
 
-/** A series of a request, its labels by name. */
 export interface SentSeries {
   readonly labels: Readonly<Record<string, string>>;
   readonly samples: readonly DecodedSample[];
 }
 
-/**
- * The series of a body as it goes over the wire.
- *
- * @throws {Error} when it is no body of a request
- */
+/** Decodes a compressed remote-write body. Throws if it is malformed. */
 export function decodeBody(protocol: Protocol, body: Uint8Array): readonly SentSeries[] {
   const inflated = decompress(body, MAX_DECODED_BYTES);
   if (!inflated.ok) throw new Error(inflated.problem.message);

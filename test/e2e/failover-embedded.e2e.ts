@@ -8,7 +8,7 @@ import { launchSurroundings, pipelineConfig, SPREAD, SPREAD_CLUSTER, type Stage,
 const describeWith = await requires(prometheus, nodeExporter, victoriaMetrics);
 const describeWithPrometheus3 = await requires(prometheus3);
 
-describeWith('a pair before tandem up, on the embedded log', () => {
+describeWith("a pair writing to tandem up, on the embedded log", () => {
   let surroundings: Surroundings;
   let tandem: TandemPeer;
   beforeAll(async () => {

@@ -24,7 +24,7 @@ import { dedupStatus, metric } from './tandem-api.ts';
 
 const describeWith = await requires(kafka, redis, prometheus, nodeExporter, victoriaMetrics);
 
-describeWith('a pair before ingest, dedup and forward as processes of their own, on Kafka and Redis', () => {
+describeWith("a pair writing to separate services, on Kafka and Redis", () => {
   const folder = tempDir('e2e-kafka');
   const running: { stop(): Promise<unknown> }[] = [];
   let broker: Kafka;

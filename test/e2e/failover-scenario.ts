@@ -8,25 +8,19 @@ import { describePhases } from './side-by-side.ts';
 import { FAILOVER_TIMEOUT_MS, type Stage, untilDelivered } from './stage.ts';
 import { clusterStatus, dedupStatus, metric } from './tandem-api.ts';
 
-/** How long each phase is watched, ms of sample time. */
+/** The sample time for which each phase is observed. */
 const WATCHED_MS = 3000;
-/** Widest distance of two samples of a series: one and a half scrape intervals, and what scrapes are late by. */
 const SPACING_MS = 1500 + 150;
 
-/** A kind of pair; the stage says where it writes. */
 interface Scenario extends Omit<PairOptions, 'exporterPort' | 'writeUrl'> {
   readonly title: string;
 }
 
-/** What is to be in both targets. */
 interface Expectation extends Span {
   readonly replica: PrometheusPeer;
 }
 
-/**
- * The lives of pairs of real Prometheus servers before a running pipeline, as tests: one copy of both, the failover, the
- * return of the one that was killed.
- */
+/** Declares the tests of a real Prometheus pair: deduplication, failover and the return of the killed replica. */
 export function describeFailovers(scenarios: readonly Scenario[], stage: () => Stage): void {
   describe('pairs of Prometheus servers', () => {
     const lives = scenarios.map((scenario) => new PairLife(scenario, stage));
@@ -64,13 +58,12 @@ export function describeFailovers(scenarios: readonly Scenario[], stage: () => S
   });
 }
 
-/** One pair, and what is known of its life so far. */
 class PairLife {
   readonly title: string;
   readonly scenario: Scenario;
   readonly stage: () => Stage;
   readonly replicas = new Map<string, PrometheusPeer>();
-  /** When the pair was complete, and where the copy changes from one replica to the other; sample time. */
+  /** The sample times at which both replicas were up and at which the output switched from a to b. */
   completeMs = 0;
   lastOfAMs = 0;
   firstOfBMs = 0;
@@ -165,7 +158,7 @@ async function expectEverySeries(life: PairLife): Promise<void> {
   });
   expect(await storedLabels(store.url)).not.toContain('__replica__');
   expect(recorder.labels).not.toContain('__replica__');
-  // Forward speaks 1.0, whatever came in.
+  // Forward sends 1.0 regardless of the input.
   expect(recorder.protocols).toEqual(['application/x-protobuf 0.1.0']);
 }
 
@@ -192,7 +185,7 @@ async function killElected(life: PairLife): Promise<void> {
 async function expectNoGap(life: PairLife): Promise<void> {
   expect(life.firstOfBMs - life.lastOfAMs).toBeGreaterThan(0);
   expect(life.firstOfBMs - life.lastOfAMs).toBeLessThanOrEqual(SPACING_MS);
-  // What the killed one scraped cannot be asked any more; the other one scraped all the time.
+  // The killed replica cannot be queried, but the other one scraped throughout.
   await expectNoFaults(life, life.b, { fromMs: life.completeMs, toMs: life.firstOfBMs + WATCHED_MS });
   const { dedup } = life.stage();
   expect(await metric(dedup.url, 'tandem_dedup_caught_up_samples_total', {})).toBeGreaterThan(0);
@@ -243,7 +236,7 @@ async function expectOneCopyOf(life: PairLife, { replica, fromMs, toMs }: Expect
   });
 }
 
-/** No hole and no falling counter in either target, where the replica that scraped all the time has none. */
+/** Neither target may have a gap or a counter reset that the uninterrupted replica does not have. */
 async function expectNoFaults(life: PairLife, steady: PrometheusPeer, span: Span): Promise<void> {
   const { store, recorder } = life.stage();
   const { cluster } = life.scenario;
@@ -254,13 +247,13 @@ async function expectNoFaults(life: PairLife, steady: PrometheusPeer, span: Span
   });
 }
 
-/** Whatever arrived in a span is the replica's own; it may have more (what it had not sent when it was killed). */
+/** The replica may have extra samples, which it had not sent when it was killed. */
 function expectSubset(arrived: Samples, own: Samples, span: Span): void {
   const { unexpected, otherValue, twice } = compare(within(arrived, span), own);
   expect({ unexpected, otherValue, twice }).toEqual({ unexpected: [], otherValue: [], twice: [] });
 }
 
-/** VictoriaMetrics keeps decimals: what has more than twelve digits comes back rounded. Others are the same bits. */
+/** VictoriaMetrics rounds values with more than twelve digits. All others must match exactly. */
 function sameInVictoriaMetrics(stored: number, original: number): boolean {
   if (Object.is(stored, original)) return true;
   const rounded = Number(original.toPrecision(12));

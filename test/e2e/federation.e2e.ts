@@ -33,7 +33,7 @@ const RULES = {
   'job:errors:share': 'sum by (job) (job_code:requests:rate{code="500"}) / sum by (job) (job_code:requests:rate)',
   'requests:rate': 'sum(job_code:requests:rate)',
 };
-/** Stream aggregations of vmagent, which Prometheus does not have, and what they are in PromQL. */
+/** Prometheus has no stream aggregation, so it evaluates the PromQL equivalents below. */
 const AGGREGATION = '- {match: queue_length, interval: 5s, by: [job], outputs: [max, sum_samples]}';
 const AGGREGATED = {
   'queue_length:5s_by_job_max': 'max by (job) (max_over_time(queue_length[5s]))',
@@ -43,11 +43,11 @@ const TARGETS = {
   api: ['api-1:8080', 'api-2:8080', 'api-3:8080', 'api-4:8080', 'api-5:8080'],
   db: ['db-1:90', 'db-2:90'],
 };
-/** The first of two pairs, as Tandem calls it. */
+/** The cluster name of the first pair. */
 const PAIR = 'prod-0';
-/** Prometheus sends what it has every five seconds: a replica that lives is not silent for longer. */
+/** A healthy Prometheus sends at least every five seconds. */
 const FAILOVER_TIMEOUT_MS = 8000;
-/** Sums in another order have other last digits; VictoriaMetrics keeps twelve. */
+/** The order of a sum changes its last digits, and VictoriaMetrics keeps only twelve. */
 const PRECISION = { prometheus: 1e-12, victoriaMetrics: 1e-11 };
 
 const describeWith = await requires(prometheus3, victoriaMetrics);
@@ -56,13 +56,13 @@ describeWith('targets divided among two pairs of replicas, and one Prometheus th
   const folder = tempDir('federation');
   const fileOf = (name: string): string => join(folder.path, name);
   const running: { stop(): Promise<unknown> }[] = [folder].map((own) => ({ stop: () => own.remove() }));
-  /** As the names of their files have it: `0-a` … `1-b`, and `global`. */
+  /** The keys come from the file names: `0-a` to `1-b`, and `global`. */
   const fleet = new Map<string, PrometheusPeer>();
   let store: VictoriaMetricsPeer;
   let tandem: TandemPeer;
-  /** The one that scrapes everything, and records by the same rules. */
+  /** This reference server scrapes all targets and evaluates the same rules. */
   let single: PrometheusPeer;
-  /** When all of them scraped, Unix ms. */
+  /** The time at which all servers were running. */
   let completeMs = 0;
 
   const started = <T extends { stop(): Promise<unknown> }>(one: T): T => {
@@ -70,11 +70,10 @@ describeWith('targets divided among two pairs of replicas, and one Prometheus th
     return one;
   };
   const launch = async (name: string, config: string): Promise<PrometheusPeer> => {
-    // Targets are scraped at once; by default they are looked at every five seconds.
     const flags = ['--scrape.discovery-reload-interval=500ms'];
     return started(await launchPrometheus({ name: `prometheus-${name}`, config, flags }));
   };
-  /** The configuration for one that does everything; `more`: keys of `global`. */
+  /** Configures one server for all targets. `more` adds keys to `global`. */
   const baseConfig = ({ proxyUrl }: SteppingTargets, more = ''): string => {
     const jobs = Object.entries(TARGETS).map(([job, targets]) => ({
       job_name: job,
@@ -117,7 +116,7 @@ rollup:
 forward: { targets: [{ name: store, url: "${store.writeUrl}" }] }
 `;
     tandem = started(await launchTandem({ command: 'up', config }));
-    // It evaluates somewhere within a step, and waits until that was scraped.
+    // The query offset ensures that a step has been scraped before it is evaluated.
     const recording = baseConfig(targets, `, evaluation_interval: ${STEP_MS}ms, rule_query_offset: ${STEP_MS}ms`);
     [single] = await Promise.all([
       launch('single', `${recording}rule_files: ["${fileOf('all-rules.yml')}"]`),
@@ -132,13 +131,13 @@ forward: { targets: [{ name: store, url: "${store.writeUrl}" }] }
   const recorded = (url: string | undefined, span: Span): Promise<Recorded> =>
     recordedOf(url ?? '', Object.keys({ ...RULES, ...AGGREGATED }), { ...span, intervalMs: STEP_MS });
 
-  test('what rules record over all pairs is what that one records: in the store and in the global server, also when a replica is killed', async () => {
+  test("roll-ups match the single Prometheus in the store and the global server, even across a failover", async () => {
     const pair = () => clusterStatus(tandem.url, PAIR);
     await until(async () => (await pair())?.replicas.length === 2, { what: 'both replicas' });
     await fleet.get(`0-${(await pair())?.elected?.replica ?? ''}`)?.process.kill();
     await until(async () => (await pair())?.epoch === 2, { what: 'the other replica elected' });
 
-    // From the first full window on until the change is in none any more.
+    // The span runs from the first full window until no window contains the failover.
     const span = { fromMs: completeMs + WINDOW_MS, toMs: Date.now() + WINDOW_MS };
     const global = fleet.get('global')?.url;
     for (const url of [single.url, store.url, global]) {
@@ -151,7 +150,7 @@ forward: { targets: [{ name: store, url: "${store.writeUrl}" }] }
     await untilPasses('all evaluations in the store', async () => {
       expect(differences(await recorded(store.url, span), expected, PRECISION.victoriaMetrics)).toEqual([]);
     });
-    // Of evaluations that were recorded at once, as after the change, a scrape finds the newest.
+    // If several evaluations are recorded at once, as after the failover, a scrape sees only the newest.
     const scraped = await recorded(global, span);
     const found = new Map([...expected].filter(([place]) => scraped.has(place)));
     expect(differences(scraped, found, PRECISION.prometheus)).toEqual([]);

@@ -1,31 +1,23 @@
 import { launchPrometheus, type PrometheusPeer } from '@tandem/testing';
 
-/** How a cluster is sent: one pair sends the same to several. */
 export interface FillCluster {
   readonly cluster: string;
-  /** Absent: the default one. */
   readonly tenant?: string;
 }
 
-/** A pair of Prometheus servers with two targets. */
 export interface FillPairOptions {
   readonly clusters: readonly FillCluster[];
-  /** By job. */
   readonly targetPorts: Readonly<Record<string, number>>;
   readonly writeUrl: string;
-  /** The message sent; without it the server's own default, 1.0. */
   readonly protobufMessage?: 'io.prometheus.write.v2.Request';
-  /** Whether to run the distribution's version. */
   readonly packaged: boolean;
 }
 
-/** Starts one replica of the pair. It scrapes each second and sends what it has within a tenth of one, once for each cluster. */
 export function launchFillReplica(replica: string, options: FillPairOptions): Promise<PrometheusPeer> {
   return launchPrometheus({
     name: `prometheus-fill-${replica}`,
     packaged: options.packaged,
     config: configOf(replica, options),
-    // Targets are scraped at once; by default they are looked at every five seconds.
     flags: ['--scrape.discovery-reload-interval=500ms'],
   });
 }

@@ -17,7 +17,7 @@ import { ALIKE, compare, type Sample, type Samples, seamFaults, type Span, withi
 import { describePhases } from './side-by-side.ts';
 import { clusterStatus, metric } from './tandem-api.ts';
 
-/** Filled, its `up` the elected replica's; filled, its `up` of any; not filled. */
+/** One pair writes as three clusters: with default fills, with `fill_up: any`, and without fills. */
 const FILLED = 'filled';
 const FILLED_ANY = 'filled-any';
 const UNFILLED = 'unfilled';
@@ -26,26 +26,21 @@ const CLUSTERS: readonly FillCluster[] = [
   { cluster: FILLED_ANY, tenant: 'one' },
   { cluster: UNFILLED, tenant: 'two' },
 ];
-/** Where the sender cannot name a tenant, all are the default one's. */
 const DEFAULT_TENANT = 'anonymous';
-/** The job of the target that is refused. */
+/** The job of the target that blocks replicas. */
 const JOB = 'guarded';
-/** How long each phase is watched, and the target is refused, ms of sample time. */
 const WATCHED_MS = 3000;
 const REFUSED_MS = 6000;
-/** Prometheus stamps a scrape when it begins, up to this long before the target serves or refuses it. */
+/** A scrape's timestamp is its start, which can be this long before the target handles it. */
 const SCRAPE_TIMEOUT_MS = 1000;
-/** Widest distance of two samples of a series: one and a half scrape intervals, and what scrapes are late by. */
 const SPACING_MS = 1500 + 150;
 
-/** A kind of pair. */
 export interface FillScenario extends Pick<FillPairOptions, 'packaged' | 'protobufMessage'> {
   readonly title: string;
-  /** Whether it sends the header of the tenant: Prometheus 2 of the distribution leaves `headers` of remote write out. */
+  /** The distribution's Prometheus 2 ignores remote-write `headers`, so it cannot name a tenant. */
   readonly namesTenants: boolean;
 }
 
-/** What is there: two targets, a pair that scrapes them, Tandem, a store and a recorder behind it. */
 interface Stage {
   readonly well: GuardedTarget;
   readonly guarded: GuardedTarget;
@@ -56,7 +51,7 @@ interface Stage {
   readonly b: PrometheusPeer;
 }
 
-/** Targets that only the elected replica cannot scrape, before real pairs and real stores, as tests. */
+/** Declares the tests in which a target blocks only the elected replica of a real pair. */
 export function describeFills(scenarios: readonly FillScenario[]): void {
   describe('pairs of Prometheus servers', () => {
     const lives = scenarios.map((scenario) => new FillLife(scenario));
@@ -94,12 +89,11 @@ export function describeFills(scenarios: readonly FillScenario[]): void {
   });
 }
 
-/** One pair with all that is around it, and what is known of its life so far. */
 class FillLife {
   readonly title: string;
   readonly #scenario: FillScenario;
   #stage: Stage | undefined;
-  /** When the pair was complete; the target refused the elected replica, and served it again. Unix ms. */
+  /** The times at which both replicas were up, and at which the block began and ended. */
   completeMs = 0;
   refusedMs = 0;
   servedMs = 0;
@@ -183,7 +177,7 @@ async function expectWhole(life: FillLife): Promise<void> {
     expect(markersOf(recorder, cluster)).toEqual([]);
   }
   expect(recorder.disorder).toEqual([]);
-  // The other target is the elected replica's all the time.
+  // The healthy target's samples come from the elected replica throughout.
   const ofWell = (samples: Samples): Samples => within(ofTarget(samples, 'well'), life.span());
   const scraped = ofWell(await scrapedSamples(a.url, 'well'));
   expect(compare(ofWell(recorder.samples(FILLED)), scraped)).toEqual(ALIKE);
@@ -281,7 +275,7 @@ forward:
 `;
 }
 
-/** Waits until the guarded target's samples of these clusters have arrived up to a time at the recorder and in the store. */
+/** Waits until the recorder and the store have the guarded target's samples past this time. */
 async function untilArrived({ store, recorder }: Stage, afterMs: number, clusters: readonly string[]): Promise<void> {
   const isNewer = (samples: Samples): boolean =>
     [...samples].some(
@@ -298,7 +292,7 @@ async function untilArrived({ store, recorder }: Stage, afterMs: number, cluster
   );
 }
 
-/** What a target shows: the numbers of a scrape are the replica's own. */
+/** Keeps only the series that the target exposes. `up` and `scrape_*` belong to the replica. */
 function ofTarget(samples: Samples, job = JOB): Samples {
   return new Map([...samples].filter(([series]) => isShown(series, job)));
 }
@@ -311,7 +305,6 @@ function markersOf(recorder: Recorder, cluster: string): readonly (readonly [str
   return [...recorder.markers(cluster)].filter(([series]) => isShown(series, JOB));
 }
 
-/** Values of the series of a target that has these labels. */
 function valuesOf(samples: Samples, labels: Readonly<Record<string, string>>): readonly number[] {
   const isOne = (series: string): boolean => {
     const own = JSON.parse(series) as Readonly<Record<string, string>>;
@@ -320,7 +313,6 @@ function valuesOf(samples: Samples, labels: Readonly<Record<string, string>>): r
   return [...samples].filter(([series]) => isOne(series)).flatMap(([, list]) => list.map(({ value }) => value));
 }
 
-/** What either replica has scraped. */
 function both(ofA: Samples, ofB: Samples): Samples {
   return new Map([...ofA].map(([series, list]) => [series, [...list, ...(ofB.get(series) ?? [])]]));
 }

@@ -15,10 +15,10 @@ const describeWith = await requires(prometheus, victoriaMetrics);
 const describeWithPrometheus3 = await requires(prometheus3);
 const hasPrometheus3 = (await availability(prometheus3)).missing === undefined;
 
-describeWith('a target that only the elected replica cannot scrape, before tandem up', () => {
+describeWith("a target that only the elected replica cannot scrape", () => {
   describeFills(hasPrometheus3 ? [PACKAGED, NEWER] : [PACKAGED]);
 
-  // There it is reported as skipped, or as missing.
+  // This reports the scenario as skipped or its requirement as missing.
   if (!hasPrometheus3) {
     describeWithPrometheus3('Prometheus 3', () => {
       describeFills([NEWER]);

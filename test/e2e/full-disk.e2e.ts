@@ -46,7 +46,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     await Promise.all([target.stop(), folder.remove()]);
   });
 
-  test('senders are told to come again until there is room, and what was acknowledged comes out, in order, and nothing else', async () => {
+  test("senders get 503 until there is space, and exactly the acknowledged samples come out in order", async () => {
     const ballast = join(seenBy(tandem.process.pid, data), 'ballast');
     await writeFile(ballast, Buffer.alloc(16 * MIB));
     const senders = CLUSTERS.map((cluster) => new Sender(tandem.url, cluster));
@@ -66,16 +66,15 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
         [...target.samples(cluster).values()].flat().map(({ timestampMs }) => timestampMs);
       const last = acknowledgedMs.at(-1) ?? 0;
       await until(() => arrivedMs().includes(last), { what: `the last sample of ${cluster}` });
-      // Where forward could not commit its position, the target gets the requests since the last one again.
+      // Forward resends requests whose offset it could not commit.
       expect([...new Set(arrivedMs())]).toEqual(acknowledgedMs);
     }
   });
 });
 
-/** Sends one sample after the other, none of them again, whatever is answered. */
+/** Sends one sample at a time and never retries. */
 class Sender {
   readonly cluster: string;
-  /** Times of the samples that were taken, Unix ms. */
   readonly acknowledgedMs: number[] = [];
   readonly refused: Answer[] = [];
   readonly #url: string;

@@ -18,7 +18,7 @@ import { kafkaConfig, writeConfig } from './tandem-config.ts';
 
 const describeWith = await requires(kafka);
 
-describeWith('topics on Kafka that are closed for more partitions', () => {
+describeWith("Kafka topics that are closed for repartitioning", () => {
   const folder = tempDir('e2e-grow-closed');
   const target = new Recorder();
   const running: TandemPeer[] = [];

@@ -8,10 +8,10 @@ import { describeGrowth } from './grow-scenario.ts';
 import { Recorder } from './recorder.ts';
 import { type Sample } from './samples.ts';
 
-/** The window of a rule, seconds: longer than the growth takes. */
+/** The rule's window is longer than repartitioning takes. */
 const WINDOW_S = 20;
 
-describe('more partitions of tandem up, on the embedded log', () => {
+describe("adding partitions to tandem up, on the embedded log", () => {
   const target = new Recorder();
   const folder = tempDir('e2e-grow');
   let tandem: TandemPeer;
@@ -45,7 +45,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     target,
   }));
 
-  test('rules record each evaluation once, of exactly the samples that there are, as if nothing had happened', async () => {
+  test("rules record each evaluation once, over exactly the forwarded samples", async () => {
     const recorded = (name: string, cluster: string): readonly Sample[] =>
       target.samples(cluster).get(JSON.stringify({ __name__: name })) ?? [];
     const steady = target.samples('c0').get(JSON.stringify({ __name__: 'steady' })) ?? [];
@@ -70,7 +70,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     }
     const counts = recorded('steady:count', '').map(({ value }) => value);
     expect(counts.at(-1)).toBe(10);
-    // It grows with the clusters, and never again falls or rises.
+    // The count rises as clusters appear and never falls.
     expect(counts).toEqual(counts.toSorted((a, b) => a - b));
     expect(target.disorder).toEqual([]);
   });

@@ -8,7 +8,7 @@ import { kafkaConfig, writeConfig } from './tandem-config.ts';
 
 const describeWith = await requires(kafka);
 
-describeWith('more partitions of ingest, dedup and forward as processes of their own, on Kafka', () => {
+describeWith("adding partitions to separate services, on Kafka", () => {
   const folder = tempDir('e2e-grow');
   const target = new Recorder();
   const running: TandemPeer[] = [];

@@ -6,25 +6,24 @@ import { type Recorder } from './recorder.ts';
 import { ALIKE, compare, type Sample, type Samples } from './samples.ts';
 import { clusterStatus } from './tandem-api.ts';
 
-/** A pipeline whose topics get more partitions. */
 export interface GrowStage {
   readonly ingestUrl: string;
   readonly dedupUrl: string;
-  /** `tandem.yaml`, and the folder of a command that is given it. */
+  /** The configuration file and working directory for `tandem topics`. */
   readonly configFile: string;
   readonly folder: string;
   readonly target: Recorder;
 }
 
 const CLUSTERS = ['c0', 'c1', 'c2', 'c3', 'c4', 'c5', 'c6', 'c7'];
-/** Its elected replica falls silent before the partitions are others, and never comes back. */
+/** This cluster's elected replica stops for good before repartitioning. */
 const BEREFT = 'bereft';
-/** What it had sent is sent again behind the growth, before anything new. */
+/** This cluster resends all its requests after repartitioning. */
 const ECHO = 'echo';
 const INTERVAL_MS = 250;
 const SERIES = '{"__name__":"steady"}';
 
-/** Adds partitions under load, and says what must have come of it. */
+/** Declares the tests that add partitions under load. */
 export function describeGrowth(stage: () => GrowStage): void {
   const senders = new Map<string, SteadySender>();
   afterAll(() => {
@@ -46,7 +45,7 @@ export function describeGrowth(stage: () => GrowStage): void {
     return status?.elected === undefined ? undefined : `${status.elected.replica} ${status.epoch}`;
   };
 
-  test('partitions are added while senders send: every sample comes out once, in order, of the replica elected before', async () => {
+  test("every sample of the elected replica comes out once and in order while partitions are added", async () => {
     for (const cluster of [...CLUSTERS, BEREFT]) {
       start(cluster, 'a');
       await until(async () => (await elected(cluster)) === 'a 1', { what: `${cluster} to be elected` });
@@ -65,7 +64,7 @@ export function describeGrowth(stage: () => GrowStage): void {
     await until(() => CLUSTERS.every((cluster, index) => arrived(cluster).length > (counts[index] ?? 0) + 10), {
       what: 'samples of all clusters behind the growth',
     });
-    // As if the answers to all of them had been lost.
+    // The sender acts as if all responses had been lost.
     await senders.get(`${ECHO} a`)?.repeat();
     senders.get(`${ECHO} a`)?.start();
     await until(async () => (await elected(BEREFT)) === 'b 2', { what: 'the failover' });
@@ -81,7 +80,7 @@ export function describeGrowth(stage: () => GrowStage): void {
     expect(stage().target.disorder).toEqual([]);
   });
 
-  test('a failover behind the growth is filled with what the standby had sent before it', async () => {
+  test("a later failover catches up on samples that the standby sent before repartitioning", async () => {
     await until(() => arrived(BEREFT).at(-1)?.timestampMs === sent(BEREFT, 'b').at(-1)?.timestampMs, {
       what: 'the last sample of the successor',
     });

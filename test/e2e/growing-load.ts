@@ -4,17 +4,16 @@ import { delay } from '@tandem/testing';
 import { type Sample } from './samples.ts';
 import { post } from './write-request.ts';
 
-/** One replica, or a sender of no pair, of a cluster. */
 export interface SteadySenderOptions {
   readonly url: string;
   readonly cluster: string;
   readonly replica: string;
   readonly intervalMs: number;
-  /** How many series it sends, `steady`, `steady1` …; default 1. */
+  /** The number of series, named `steady`, `steady1` and so on. The default is 1. */
   readonly series?: number;
 }
 
-/** Sends a sample at a time, in order, the same request again until it is taken; every sample has a time of its own. */
+/** Sends samples with increasing timestamps, and retries each request until it is accepted. */
 export class SteadySender {
   readonly sent: Sample[] = [];
   readonly #options: SteadySenderOptions;
@@ -28,26 +27,25 @@ export class SteadySender {
     this.#options = options;
   }
 
-  /** Begins to send, or to send again. */
   start(): this {
     this.#isStopped = false;
     this.#running = this.#run();
     return this;
   }
 
-  /** Sends nothing new; resolves when everything was taken. */
+  /** Stops sending and waits until everything sent is accepted. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#running;
   }
 
-  /** Gives up what was not taken yet. */
+  /** Stops without retrying the request in flight. */
   abandon(): void {
     this.#isStopped = true;
     this.#isAbandoned = true;
   }
 
-  /** Sends everything that was taken so far once more, as if the answers had been lost. */
+  /** Resends all accepted requests, as if their responses had been lost. */
   async repeat(): Promise<void> {
     for (const body of [...this.#bodies]) await this.#deliver(body);
   }

@@ -1,12 +1,12 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 
-/** The number a replica is told by in the gauge `reader`. */
+/** The value of the gauge `reader` for each replica. */
 export const READERS: Readonly<Record<string, number>> = { a: 1, b: 2 };
 
 /**
- * A target that can refuse some replicas, as a firewall would. Who scrapes says so in the query, `?replica=a`, so that the
- * target is the same for all. What it shows is a function of time, but for the gauge `reader`: who has scraped it.
+ * A scrape target that can block replicas, as a firewall would. A replica identifies itself with `?replica=a`, so all
+ * scrape the same address. Values depend only on time, except for `reader`.
  */
 export class GuardedTarget {
   readonly #server: Server;
@@ -25,7 +25,6 @@ export class GuardedTarget {
     });
   }
 
-  /** Listens on a free port of the loopback. */
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return this;
@@ -35,17 +34,14 @@ export class GuardedTarget {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** These cannot scrape it any more. */
   refuse(...replicas: readonly string[]): void {
     for (const replica of replicas) this.#refused.add(replica);
   }
 
-  /** All can scrape it again. */
   serve(): void {
     this.#refused.clear();
   }
 
-  /** Stops listening and cuts what is open. */
   async stop(): Promise<void> {
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));

@@ -32,7 +32,7 @@ const PROPERTIES = {
   'connections.max.reauth.ms': String(SESSION_MS),
   'listener.name.secured0.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required ${USERS.map((user) => `user_${user}="horse"`).join(' ')};`,
 };
-/** The numbers of Kafka's protocol. */
+/** These codes come from the Kafka protocol. */
 const [TOPIC, GROUP, TRANSACTIONAL_ID] = [2, 3, 5];
 const [READ, WRITE, DESCRIBE, DESCRIBE_CONFIGS] = [3, 4, 8, 10];
 const ALLOW_PREFIXED = { permissionType: 3, resourcePatternType: 4, host: '*' };
@@ -138,7 +138,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     }
   });
 
-  test('so do the services for samples', async () => {
+  test("the other services work with the ACLs that the guide lists", async () => {
     const output = (): string => [...peers.values()].map((peer) => peer.process.output.text).join('\n');
     await until(() => target.samples('c').size > 0 && target.samples('rolled').size > 0, {
       what: 'samples and roll-ups',
@@ -162,7 +162,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     expect(await until(async () => (await readiness(url)).status === 200, { what: 'readiness' })).toBe(true);
   });
 
-  test('an append ends in time where its login is due and the broker is silent', async () => {
+  test("an append times out if reauthentication is due and the broker hangs", async () => {
     const log = await openKafkaLog({
       brokers: secured(),
       clientId: 'test',

@@ -11,7 +11,7 @@ import { write } from './write-request.ts';
 const NOW = Date.now();
 const good = { metric: 'good', cluster: 'team1', replica: 'a' };
 
-describe('a stop', () => {
+describe("shutdown", () => {
   test('SIGINT ends tandem up with 0', async () => {
     const tandem = await launchTandem({ command: 'up', config: '' });
     tandem.process.signal('SIGINT');
@@ -19,7 +19,7 @@ describe('a stop', () => {
     await tandem.stop();
   });
 
-  test('while its log is being written to, what was answered 2xx is there after the next start', async () => {
+  test("keeps every acknowledged sample when it interrupts writes", async () => {
     const target = await new Recorder().start();
     const tandem = await launchTandem({
       command: 'up',
@@ -62,7 +62,7 @@ describe('a target that hangs', () => {
     await tandem.stop();
   });
 
-  test('nobody waits for it: requests are taken, and SIGTERM ends the process with 0', async () => {
+  test("blocks neither ingest nor a clean exit on SIGTERM", async () => {
     expect((await write(tandem.url, { ...good, timestampsMs: [NOW] })).status).toBe(204);
     await until(() => held > 0, { what: 'a request at the target' });
     expect((await write(tandem.url, { ...good, timestampsMs: [NOW + 1] })).status).toBe(204);
@@ -72,7 +72,7 @@ describe('a target that hangs', () => {
 });
 
 describe('tandem sink', () => {
-  test('tells over HTTP what it saw, and its exit code says whether that was one copy', async () => {
+  test("reports over HTTP, and exits with 1 unless it received exactly one copy", async () => {
     const sink = await launchSink();
     const report = async (): Promise<unknown> => (await fetch(`${sink.url}/report`)).json();
     expect((await write(sink.url, { ...good, timestampsMs: [NOW, NOW + 1000, NOW + 2000] })).status).toBe(204);
@@ -93,7 +93,7 @@ describe('tandem sink', () => {
 });
 
 describe('tandem demo', () => {
-  test('ends by itself with 0, and its report says that nothing was lost and nothing came twice', async () => {
+  test("exits with 0 and reports no loss and no duplicates", async () => {
     const { exit, output } = await runTandem(['demo']);
     expect(output).toMatch(/^ +a +\d+ +[1-9]\d* +0$/m);
     expect(output).toMatch(/^ +b +\d+ +[1-9]\d* +0$/m);

@@ -4,15 +4,14 @@ import { type RecordReader, topicName } from '@tandem/log';
 import { decodeBody, type SentSeries } from './decode-body.ts';
 import { type Sample, type Samples, seriesKey } from './samples.ts';
 
-/** What the topic `samples` holds of a cluster. */
 export interface LoggedSamples {
-  /** In the order of the log, without the requests that are there again. */
+  /** The samples in log order, without repeated requests. */
   readonly samples: Samples;
-  /** Requests that are there again, byte for byte: their sender did not hear that they had been taken. */
+  /** The number of byte-identical requests, resent after a lost response. */
   readonly repeats: number;
 }
 
-/** Reads what is committed of a cluster. */
+/** Reads a cluster's committed records from the topic `samples`. */
 export async function loggedSamples(log: RecordReader, prefix: string, cluster: string): Promise<LoggedSamples> {
   const samples = new Map<string, Sample[]>();
   const seen = new Set<string>();

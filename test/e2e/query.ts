@@ -1,15 +1,14 @@
 import { type Sample, type Samples, seriesKey } from './samples.ts';
 
-/** An hour: more than any test here takes. */
+/** No run takes this long. */
 const RANGE_MS = 3_600_000;
 
-/** A series as the query API has it. */
 interface MatrixSeries {
   readonly metric: Readonly<Record<string, string>>;
   readonly values: readonly (readonly [seconds: number, value: string])[];
 }
 
-/** The raw samples a Prometheus has scraped of a job, from its own query API. Stale markers are not among them. */
+/** Queries a Prometheus for a job's raw samples, which exclude stale markers. */
 export async function scrapedSamples(prometheusUrl: string, job = 'node'): Promise<Samples> {
   const query = new URLSearchParams({ query: `{job="${job}"}[1h]`, time: String(Date.now() / 1000 + 10) });
   const answer = (await getJson(`${prometheusUrl}/api/v1/query?${query.toString()}`)) as {
@@ -23,7 +22,6 @@ export async function scrapedSamples(prometheusUrl: string, job = 'node'): Promi
   );
 }
 
-/** A series as VictoriaMetrics exports it. */
 interface ExportedSeries {
   readonly metric: Readonly<Record<string, string>>;
   /** `null` stands for every NaN, stale markers among them. */
@@ -31,7 +29,7 @@ interface ExportedSeries {
   readonly timestamps: readonly number[];
 }
 
-/** The raw samples a VictoriaMetrics has of a cluster, each as often as it has it; NaNs left out. */
+/** Exports a cluster's raw samples from VictoriaMetrics, including duplicates and excluding NaNs. */
 export async function storedSamples(storeUrl: string, cluster: string): Promise<Samples> {
   const samples = new Map<string, readonly Sample[]>();
   for (const { metric, values, timestamps } of await exported(storeUrl, `{cluster="${cluster}"}`)) {
@@ -44,7 +42,6 @@ export async function storedSamples(storeUrl: string, cluster: string): Promise<
   return samples;
 }
 
-/** The names of all labels in a VictoriaMetrics. */
 export async function storedLabels(storeUrl: string): Promise<readonly string[]> {
   const names = new Set<string>();
   for (const { metric } of await exported(storeUrl, '{__name__!=""}')) {
@@ -71,7 +68,6 @@ async function exported(storeUrl: string, selector: string): Promise<readonly Ex
     .map((line) => JSON.parse(line) as ExportedSeries);
 }
 
-/** A GET of JSON. */
 export async function getJson(url: string): Promise<unknown> {
   const response = await fetch(url, { signal: AbortSignal.timeout(30_000) });
   if (!response.ok) throw new Error(`cannot get ${url}: ${response.status} ${await response.text()}`);

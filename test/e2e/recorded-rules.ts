@@ -1,12 +1,11 @@
 import { getJson } from './query.ts';
 import { seriesKey, type Span } from './samples.ts';
 
-/** The job of the global server: it gives its name to series that have no job. */
+/** The global server puts this job name on series that have none. */
 const FEDERATE = 'federate';
 /** Values that rules recorded, by series and time: `{…}@<Unix ms>`. */
 export type Recorded = ReadonlyMap<string, number>;
 
-/** What comes of a range selector. */
 interface Matrix {
   readonly data: {
     readonly result: readonly {
@@ -16,11 +15,7 @@ interface Matrix {
   };
 }
 
-/**
- * What a server has of some rules in a span.
- *
- * @param intervalMs times are those of evaluations that are multiples of it
- */
+/** Queries the values of some rules. Timestamps are rounded down to multiples of `intervalMs`. */
 export async function recordedOf(
   url: string,
   rules: readonly string[],
@@ -40,7 +35,7 @@ export async function recordedOf(
   return recorded;
 }
 
-/** What is otherwise in one of two by more than a part of it, a line for each. */
+/** Lists the values that are missing or differ by more than the relative precision. */
 export function differences(recorded: Recorded, expected: Recorded, precision: number): readonly string[] {
   const places = new Set([...recorded.keys(), ...expected.keys()]);
   return [...places].flatMap((place) => {

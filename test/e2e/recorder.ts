@@ -7,8 +7,7 @@ import { decodeBody } from './decode-body.ts';
 import { type Sample, type Samples, scrapeTimes, seriesKey } from './samples.ts';
 
 /**
- * A remote-write target that keeps everything as it arrived: what a store would sort, round or merge is still to be
- * seen here, bit for bit.
+ * A remote-write target that keeps samples exactly as they arrive, whereas a store would sort, round or merge them.
  */
 export class Recorder {
   readonly #server: Server;
@@ -27,29 +26,27 @@ export class Recorder {
     });
   }
 
-  /** Listens on a free port of the loopback. */
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return this;
   }
 
-  /** Where remote write goes. */
   get writeUrl(): string {
     const { port } = this.#server.address() as AddressInfo;
     return `http://127.0.0.1:${port}/api/v1/write`;
   }
 
-  /** What arrived of a cluster, each sample as often as it came; NaNs (stale markers among them) left out. */
+  /** Includes duplicates and excludes NaNs, such as stale markers. */
   samples(cluster: string): Samples {
     return this.#byCluster.get(cluster) ?? new Map<string, Sample[]>();
   }
 
-  /** Times of the stale markers that arrived of a cluster, by series, Unix ms. */
+  /** Returns the timestamps of the stale markers, by series. */
   markers(cluster: string): ReadonlyMap<string, readonly number[]> {
     return this.#markers.get(cluster) ?? new Map<string, number[]>();
   }
 
-  /** Time of the newest scrape of a cluster whose `up` arrived, Unix ms; 0 before the first. */
+  /** Returns the timestamp of the newest `up` sample, or 0. */
   newestScrapeMs(cluster: string): number {
     return scrapeTimes(this.samples(cluster)).at(-1) ?? 0;
   }
@@ -59,17 +56,15 @@ export class Recorder {
     return this.#disorder;
   }
 
-  /** Names of all labels that arrived. */
   get labels(): readonly string[] {
     return [...this.#labels];
   }
 
-  /** Content type and version header of the requests so far, each kind once. */
+  /** The distinct pairs of content type and version header. */
   get protocols(): readonly string[] {
     return [...this.#protocols];
   }
 
-  /** Stops listening and cuts what is open. */
   async stop(): Promise<void> {
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));

@@ -13,7 +13,7 @@ const good = { metric: 'good', cluster: 'team1', replica: 'a' };
 
 const describeWithRedis = await requires(redisServer);
 
-describeWithRedis('tandem up whose Redis is away', () => {
+describeWithRedis("tandem up during a Redis outage", () => {
   let target: Recorder;
   let leases: RedisServer;
   let tandem: TandemPeer;
@@ -50,7 +50,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     expect((await readiness(tandem.url)).status).toBe(200);
   });
 
-  test('when Redis is there the lease is announced, and nothing is degraded any more', async () => {
+  test("the lease is published and the status recovers once Redis is up", async () => {
     await leases.start();
     await until(async () => (await degraded()).length === 0, { what: 'nothing to be degraded' });
     await until(async () => (await metric(tandem.url, 'tandem_dedup_leases_held')) === 1, {

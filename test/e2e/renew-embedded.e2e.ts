@@ -6,7 +6,7 @@ import { launchTandem, type TandemPeer } from '@tandem/testing';
 import { Recorder } from './recorder.ts';
 import { describeRenewal, SPREAD_BEFORE } from './renew-scenario.ts';
 
-describe('clusters that get other shards, in tandem up on the embedded log', () => {
+describe("resharding clusters in tandem up, on the embedded log", () => {
   const target = new Recorder();
   let tandem: TandemPeer;
   beforeAll(async () => {

@@ -9,7 +9,7 @@ import { kafkaConfig, writeConfig } from './tandem-config.ts';
 const COMMANDS = ['dedup', 'forward', 'ingest'];
 const describeWith = await requires(kafka);
 
-describeWith('clusters that get other shards, in ingest, dedup and forward on Kafka', () => {
+describeWith("resharding clusters in separate services, on Kafka", () => {
   const folder = tempDir('e2e-renew');
   const target = new Recorder();
   const running: TandemPeer[] = [];
@@ -35,7 +35,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     ingestUrl: running[2]?.url ?? '',
     dedupUrl: running[0]?.url ?? '',
     configFile,
-    // The others go by the list in force, whatever theirs says.
+    // The services follow the active layout regardless of their own files.
     configFiles: [configFile],
     folder: folder.path,
     target,

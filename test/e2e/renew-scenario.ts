@@ -14,17 +14,16 @@ const spread = (shards: Readonly<Record<string, number>>): string =>
   Object.entries(shards)
     .map(([cluster, count]) => `{ cluster: ${cluster}, shards: ${count} }`)
     .join(', ');
-/** `stream.spread` before. */
+/** The initial `stream.spread`. */
 export const SPREAD_BEFORE = spread({ big: 2, echo: 2, bereft: 2, less: 4 });
 const SPREAD_AFTER = spread({ big: 4, echo: 4, bereft: 4, more: 4 });
 
-/** A pipeline whose clusters get other shards. */
 export interface RenewStage extends GrowStage {
-  /** The `tandem.yaml` of each process, and of the command. */
+  /** The files in which `stream.spread` is changed. */
   readonly configFiles: readonly string[];
 }
 
-/** Gives clusters other shards under load, and says what must have come of it. */
+/** Declares the tests that change the shard counts under load. */
 export function describeRenewal(stage: () => RenewStage): void {
   const senders = new Map<string, SteadySender>();
   afterAll(() => {
@@ -44,7 +43,7 @@ export function describeRenewal(stage: () => RenewStage): void {
   const oldestEnd = (cluster: string): number =>
     arrived(cluster).length < SERIES ? 0 : Math.min(...arrived(cluster).map((list) => list.at(-1)?.timestampMs ?? 0));
 
-  test('they go on: nobody is elected anew, and what is sent again is known', async () => {
+  test("clusters keep their elected replica, and resent requests are still dropped", async () => {
     for (const cluster of ['big', 'bereft', 'more', 'less']) {
       start(cluster, 'a');
       await until(async () => (await elected(cluster))?.startsWith('a 1'), { what: cluster });
@@ -66,7 +65,7 @@ export function describeRenewal(stage: () => RenewStage): void {
       what: 'samples of all series behind it',
     });
     expect(await Promise.all(['big', 'more', 'less'].map(elected))).toEqual(['a 1 4', 'a 1 4', 'a 1 1']);
-    // As if the answers to all of them had been lost.
+    // The sender acts as if all responses had been lost.
     await senders.get('echo a')?.repeat();
     senders.get('echo a')?.start();
     await until(async () => (await elected('bereft')) === 'b 2 4', { what: 'the failover' });
@@ -82,7 +81,7 @@ export function describeRenewal(stage: () => RenewStage): void {
     expect(stage().target.disorder).toEqual([]);
   });
 
-  test('a failover behind it is filled with what the standby had sent before', async () => {
+  test("a later failover catches up on samples that the standby sent before resharding", async () => {
     await until(() => oldestEnd('bereft') === sent('bereft', 'b').at(-1)?.timestampMs, { what: 'the last samples' });
     const lastOfA = sent('bereft', 'a').at(-1)?.timestampMs ?? 0;
     const next = sent('bereft', 'b').filter(({ timestampMs }) => timestampMs > lastOfA + INTERVAL_MS);

@@ -2,14 +2,13 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type DocumentedRoute, HTTP_ROUTES } from '@tandem/tandem';
 import { launchTandem, type TandemPeer } from '@tandem/testing';
 
-/** The processes, and the services in each. */
 const PROCESSES = [
   { command: 'up', services: ['ingest', 'dedup', 'forward'] },
   { command: 'ingest', services: ['ingest'] },
   { command: 'dedup', services: ['dedup'] },
   { command: 'forward', services: ['forward'] },
 ];
-/** What others answer, or Tandem will one day, or nobody should. */
+/** These paths must not be served. */
 const ELSEWHERE = [
   '/',
   '/api/v1/query',
@@ -39,7 +38,7 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   };
 
   test.each(HTTP_ROUTES.filter(answers))('answers $method $path', async ({ method, path }) => {
-    // A post without a body is an answer too, and not 404; reading the configuration again has to be switched on.
+    // An empty POST gets 400, and reloading is disabled by default.
     const toPost = path === '/-/reload' ? 403 : 400;
     expect(await statusOf(method, path)).toBe(method === 'GET' ? 200 : toPost);
     expect(await statusOf(method === 'GET' ? 'POST' : 'GET', path)).toBe(405);
@@ -56,7 +55,7 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
     }
   });
 
-  test('its metrics are Prometheus’ text, and name the version', async () => {
+  test("serves metrics in the Prometheus text format, including its version", async () => {
     const response = await fetch(`${tandem.url}/metrics`);
     expect(response.headers.get('content-type')).toMatch(/^text\/plain; version=0\.0\.4/);
     const text = await response.text();
@@ -66,7 +65,7 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
     }
   });
 
-  test('ends with 0 at SIGTERM', async () => {
+  test("exits with 0 on SIGTERM", async () => {
     expect(await tandem.stop()).toEqual({ code: 0, signal: null });
   });
 });

@@ -1,6 +1,4 @@
-/** A sample as it came to one end of the pipeline or left the other. */
 export interface Sample {
-  /** Unix ms. */
   readonly timestampMs: number;
   readonly value: number;
 }
@@ -8,13 +6,12 @@ export interface Sample {
 /** Samples by series ({@link seriesKey}), in the order they were found. */
 export type Samples = ReadonlyMap<string, readonly Sample[]>;
 
-/** A stretch of sample time, Unix ms, both ends within. */
+/** A range of sample time in Unix ms, inclusive at both ends. */
 export interface Span {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** What tells one copy of samples from what it should be; everything empty: nothing. */
 export interface Difference {
   readonly missing: readonly string[];
   readonly unexpected: readonly string[];
@@ -22,22 +19,20 @@ export interface Difference {
   readonly twice: readonly string[];
 }
 
-/** Two copies that are alike. */
 export const ALIKE: Difference = { missing: [], unexpected: [], otherValue: [], twice: [] };
 
 const MAX_EXAMPLES = 5;
 
-/** External labels of the senders here: a replica's own query API does not show them. */
+/** A replica's own query API does not show these external labels. */
 const EXTERNAL = ['cluster', '__replica__', 'replica', 'k8s_cluster', 'prometheus_replica'];
 
-/** The name of a series, whichever way its labels came, without external labels. */
+/** Identifies a series by its sorted labels, without the ignored ones. */
 export function seriesKey(labels: Readonly<Record<string, string>>): string {
   const rest = Object.entries(labels).filter(([name]) => !EXTERNAL.includes(name));
   rest.sort(([a], [b]) => (a < b ? -1 : 1));
   return JSON.stringify(Object.fromEntries(rest));
 }
 
-/** The samples of a span. */
 export function within(samples: Samples, { fromMs, toMs }: Span): Samples {
   const found = new Map<string, readonly Sample[]>();
   for (const [series, list] of samples) {
@@ -47,22 +42,19 @@ export function within(samples: Samples, { fromMs, toMs }: Span): Samples {
   return found;
 }
 
-/** How many samples there are. */
 export function countOf(samples: Samples): number {
   return [...samples.values()].reduce((sum, list) => sum + list.length, 0);
 }
 
-/** What is to hold of a copy that changed from one replica to the other. */
 export interface SeamBounds {
-  /** Widest distance of two samples of a series, ms. */
+  /** The widest allowed step within a series. */
   readonly spacingMs: number;
-  /** The copies of the replicas themselves. */
   readonly replicas: readonly Samples[];
 }
 
 /**
- * Series with a hole, and counters that fall, where no replica's own copy has one or does. Of series that a replica does
- * not have all the time nothing is said.
+ * Lists gaps and counter resets that no replica's own copy has. Gaps are ignored in series that a replica has only
+ * part of the time.
  */
 export function seamFaults(copy: Samples, { spacingMs, replicas }: SeamBounds): readonly string[] {
   const faults: string[] = [];
@@ -89,23 +81,23 @@ function falls(list: readonly Sample[]): boolean {
   return list.some(({ value }, i) => value < (list[i - 1]?.value ?? -Infinity));
 }
 
-/** The times of the scrapes, by the samples of `up`, ascending, Unix ms. */
+/** Returns the timestamps of `up` in ascending order. */
 export function scrapeTimes(samples: Samples): readonly number[] {
   const found = [...samples].find(([series]) => series.includes('"__name__":"up"'));
   return (found?.[1] ?? []).map(({ timestampMs }) => timestampMs).toSorted((a, b) => a - b);
 }
 
-/** A series that lags further behind the others than this has ended, ms. A shard can lag by a whole failover. */
+/** A series that lags by more than this has ended. A shard can lag by a whole failover. */
 const ENDED_MS = 30_000;
 
-/** Up to where everything has come, whatever partitions the series came through: the least newest time of those that go on. */
+/** Returns the time up to which all live series have arrived, whichever partitions they took. */
 export function completeUntil(samples: Samples): number {
   const newest = Array.from(samples.values(), (each) => Math.max(...each.map(({ timestampMs }) => timestampMs)));
   const highMs = Math.max(0, ...newest);
   return Math.min(highMs, ...newest.filter((timeMs) => timeMs > highMs - ENDED_MS));
 }
 
-/** Compares what arrived with what was to arrive; values by `same`, by default bit for bit. */
+/** Compares two copies. By default, values must match bit for bit. */
 export function compare(
   arrived: Samples,
   expected: Samples,
@@ -143,7 +135,7 @@ function byPlace(samples: Samples): Map<string, number[]> {
   return found;
 }
 
-/** The first ones, and how many more: a whole scrape would drown what matters. */
+/** Keeps only a few examples, because a whole scrape would bury the cause. */
 function few(places: readonly string[]): readonly string[] {
   if (places.length <= MAX_EXAMPLES) return places;
   return [...places.slice(0, MAX_EXAMPLES), `… and ${places.length - MAX_EXAMPLES} more`];

@@ -22,7 +22,7 @@ const V2 = 'io.prometheus.write.v2.Request';
 
 const describeWith = await requires(prometheus3, promtool3);
 
-describeWith('what senders write comes out as they sent it', () => {
+describeWith("samples from real senders come out unchanged", () => {
   let tandem: TandemPeer;
   let target: Recorder;
 

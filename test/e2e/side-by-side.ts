@@ -1,15 +1,13 @@
 import { beforeAll, describe, test } from '@jest/globals';
 
-/** What happens to each of several lives. */
 export interface Phase<T> {
-  /** A sentence about what is to be. */
   readonly title: string;
   readonly play: (life: T) => Promise<void>;
 }
 
 /**
- * Lives that go through the same phases side by side, since they mostly wait for time to pass; a test for each phase of each.
- * None begins a phase before all are through the last one: so nobody starts processes while another one watches the clock.
+ * Runs several scenarios through the same phases concurrently, since they mostly wait, with one test per phase and
+ * scenario. Phases run in lockstep, so that no scenario starts processes while another measures time.
  */
 export function describePhases<T extends { readonly title: string }>(
   lives: readonly T[],

@@ -14,12 +14,10 @@ import { storedSamples } from './query.ts';
 /** A failover takes seconds, but a replica that waits for the CPU does not count as dead. */
 export const FAILOVER_TIMEOUT_MS = 8000;
 
-/** A cluster whose series are spread over four shards, where a stage is told of it. */
 export const SPREAD_CLUSTER = 'spread';
-/** `stream.spread` with that cluster. */
 export const SPREAD = `spread: [{ cluster: ${SPREAD_CLUSTER}, shards: 4 }]`;
 
-/** What is around Tandem: something to scrape, a store behind, and a recorder beside the store. */
+/** The scrape target and the two remote-write targets around Tandem. */
 export interface Surroundings {
   readonly exporter: Peer;
   readonly store: VictoriaMetricsPeer;
@@ -27,7 +25,6 @@ export interface Surroundings {
   stop(): Promise<void>;
 }
 
-/** Starts what is around Tandem. */
 export async function launchSurroundings(): Promise<Surroundings> {
   const exporter = await launchNodeExporter();
   const store = await launchVictoriaMetrics();
@@ -42,14 +39,13 @@ export async function launchSurroundings(): Promise<Surroundings> {
   };
 }
 
-/** A Tandem with everything around it; `up` in one process, or a process for each service. */
 export interface Stage extends Surroundings {
-  /** Where ingest and dedup answer; the same process or not. */
+  /** These two may be the same process. */
   readonly ingest: TandemPeer;
   readonly dedup: TandemPeer;
 }
 
-/** The sections that all stages share: quick elections, the store and the recorder as targets. */
+/** Configures fast elections, and the store and the recorder as targets. */
 export function pipelineConfig({ store, recorder }: Surroundings): string {
   return `
 dedup:
@@ -63,7 +59,7 @@ forward:
 `;
 }
 
-/** Waits until both targets have a scrape of a cluster that is newer than this, and so all scrapes before it. */
+/** Waits until both targets have all of a cluster's scrapes up to `afterMs`. */
 export async function untilDelivered(
   { store, recorder }: Surroundings,
   cluster: string,

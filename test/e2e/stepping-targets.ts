@@ -1,15 +1,14 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 
-/** How long a value stands, ms. */
+/** Values change once per step. */
 export const STEP_MS = 5000;
 
-/** Upper bounds of the histogram, seconds. */
 const BOUNDS = ['0.1', '0.5', '2', '+Inf'];
 
 /**
- * Many targets behind one HTTP proxy, by whatever names they are asked for. Each sample has the time of the last step, and
- * a value that follows from it: so everybody who scrapes once a step has the same samples, whenever that was.
+ * Simulates any number of targets as one HTTP proxy. Timestamps and values depend only on the current step, so all
+ * servers that scrape once per step get the same samples.
  */
 export class SteppingTargets {
   readonly #server: Server;
@@ -21,18 +20,15 @@ export class SteppingTargets {
     });
   }
 
-  /** Listens on a free port of the loopback. */
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return this;
   }
 
-  /** What `proxy_url` is to be. */
   get proxyUrl(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Stops listening and cuts what is open. */
   async stop(): Promise<void> {
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));
@@ -41,7 +37,7 @@ export class SteppingTargets {
   #expose(seed: number): string {
     const step = stepOf(Date.now());
     const sample = (series: string, value: number): string => `${series} ${value} ${step * STEP_MS}`;
-    // Far from zero, below which rate() does not extrapolate; each increase is another one.
+    // Counters start far from zero, where rate() limits its extrapolation, and their increases vary.
     const counter = (weight: number): number =>
       1_000_000 + weight * (seed + 10) * (step - this.#firstStep) + ((step * 7919 * weight) % 10);
     return [
@@ -63,7 +59,7 @@ function stepOf(timeMs: number): number {
   return Math.floor(timeMs / STEP_MS);
 }
 
-/** A small number of its own for each target: proxies are asked for whole addresses. */
+/** A proxy receives the full URL, which gives each target its own seed. */
 function seedOf({ url = '' }: IncomingMessage): number {
   return Buffer.from(url).reduce((sum, byte) => sum + byte, 0) % 17;
 }

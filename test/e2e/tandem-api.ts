@@ -2,17 +2,16 @@ import { type ClusterStatus, type DedupStatus } from '@tandem/tandem';
 
 import { getJson } from './query.ts';
 
-/** What dedup says of itself at `/api/v1/ha/clusters`. */
 export async function dedupStatus(url: string): Promise<DedupStatus> {
   return (await getJson(`${url}/api/v1/ha/clusters`)) as DedupStatus;
 }
 
-/** What dedup says of one cluster; `undefined` before it was heard. */
+/** Returns undefined until dedup has seen the cluster. */
 export async function clusterStatus(url: string, cluster: string): Promise<ClusterStatus | undefined> {
   return (await dedupStatus(url)).clusters.find((status) => status.cluster === cluster);
 }
 
-/** The sum of a metric's samples whose labels include all of these; 0 without any. */
+/** Sums the series of a metric that have all these labels. Returns 0 if there are none. */
 export async function metric(
   url: string,
   name: string,
@@ -27,7 +26,6 @@ export async function metric(
     .reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(' ') + 1)), 0);
 }
 
-/** Asks `/-/ready`. */
 export async function readiness(url: string): Promise<{ readonly status: number; readonly text: string }> {
   const response = await fetch(`${url}/-/ready`);
   return { status: response.status, text: await response.text() };

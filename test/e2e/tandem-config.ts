@@ -4,10 +4,8 @@ import { join } from 'node:path';
 import { type Kafka, type RedisEndpoint, type TempDir, uniquePrefix } from '@tandem/testing';
 
 /**
- * The section `stream` for Kafka, with names of its own: the brokers may be shared. `topics grow` waits out the
- * request timeout, so that is short.
- *
- * @param more another key of the section
+ * Returns a `stream` section with a unique prefix, because the brokers may be shared. The request timeout is short,
+ * because `topics grow` waits it out. `more` adds a key.
  */
 export function kafkaConfig({ brokers }: Pick<Kafka, 'brokers'>, more = ''): string {
   return `
@@ -19,7 +17,7 @@ stream:
 `;
 }
 
-/** The section `lease` for Redis, with keys of its own. */
+/** Returns a `lease` section with a unique key prefix. */
 export function redisConfig({ url }: Pick<RedisEndpoint, 'url'>): string {
   return `
 lease:

@@ -12,14 +12,13 @@ import { post } from './write-request.ts';
 const TENANT = 'new-team';
 const SENT_MS = Date.now();
 
-/** A sample of a replica, as the team labels it. */
 function bodyOf(name: string, own: Readonly<Record<string, string>>): Uint8Array {
   const labels = Object.entries({ __name__: name, ...own, zone: 'prod' });
   const samples = [{ timestampMs: SENT_MS, value: 1 }];
   return compress(encode('v1', [{ labels: labels.map(([label, value]) => ({ name: label, value })), samples }]));
 }
 
-describe('a tenant that is given labels of its own', () => {
+describe("a tenant with its own HA labels", () => {
   const folder = tempDir('tenant-labels-reload');
   let target: Recorder;
   let tandem: TandemPeer;
@@ -46,7 +45,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     await folder.remove();
   });
 
-  test('has one copy without the replica label from the first request behind the reload on', async () => {
+  test("is deduplicated from the first request after a reload", async () => {
     await send('before', 'a');
     await send('before', 'b');
     await until(() => arrived().length === 2, { what: 'both copies' });
@@ -66,7 +65,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     ]);
   });
 
-  test('has no replica label go on from the first request behind a restart with another one', async () => {
+  test("has its new replica label removed from the first request after a restart", async () => {
     await tandem.stop();
     const own = `{ tenant: ${TENANT}, cluster_label: zone, replica_label: server }`;
     const restarted = `${config}dedup: { overrides: [${own}] }\n`;

@@ -23,17 +23,16 @@ import { dedupStatus } from './tandem-api.ts';
 
 const CLUSTER = 'prod';
 const WATCHED_MS = 3000;
-/** Widest distance of two samples of a series: one and a half scrape intervals, and what scrapes are late by. */
 const SPACING_MS = 1500 + 150;
 
-/** Teams behind one gateway; both call their cluster the same, by labels of their own. */
+/** Both teams use the same cluster name under different labels. */
 const TEAMS = [
   { tenant: 'team-a', clusterLabel: 'cluster', replicaLabel: '__replica__' },
   { tenant: 'team-b', clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica' },
 ] as const;
 type Team = (typeof TEAMS)[number];
 
-/** Senders say whose they are by a token: the distribution's Prometheus sends no headers of its own. */
+/** Tokens identify the tenants, because the distribution's Prometheus sends no custom headers. */
 const CONFIG = `
 ingest:
   credentials:
@@ -46,7 +45,7 @@ dedup:
   overrides: [{ tenant: team-b, cluster_label: k8s_cluster, replica_label: prometheus_replica }]
 `;
 
-/** A Prometheus that writes to Tandem, and everything it writes there to a recorder too. */
+/** A Prometheus that writes to both Tandem and its own recorder. */
 interface Replica {
   readonly peer: Peer;
   readonly own: Recorder;
@@ -54,7 +53,7 @@ interface Replica {
 
 const describeWith = await requires(prometheus, nodeExporter);
 
-describeWith('pairs of two tenants that name cluster and replica by other labels', () => {
+describeWith("pairs of two tenants with different HA labels", () => {
   const folder = tempDir('tenant-labels');
   const replicas: Replica[] = [];
   let exporter: Peer;
@@ -84,9 +83,8 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
     until(async () => (await status(team))?.elected?.replica === wanted, {
       what: `replica ${wanted} of ${team.tenant} elected`,
     });
-  /** What the recorders file series under: the value of the label `cluster`. */
+  /** Recorders group series by the label `cluster`. */
   const filed = ({ clusterLabel }: Team): string => (clusterLabel === 'cluster' ? CLUSTER : '');
-  /** Waits until the target and the replica's own recorder have everything up to then, and compares. */
   const expectOneCopyOf = async (team: Team, { own }: Replica, fromMs: number): Promise<void> => {
     const toMs = fromMs + WATCHED_MS;
     const arrived = (recorder: Recorder): Promise<unknown> =>
@@ -110,7 +108,7 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
     await folder.remove();
   });
 
-  /** One copy while both live, none with a replica label, and no gap when the elected one is killed. */
+  /** Expects one copy while both replicas run, and no gap when the elected one is killed. */
   const live = async (team: Team): Promise<void> => {
     const a = await launchReplica(team, 'a');
     await untilElected(team, 'a');
@@ -128,7 +126,7 @@ remote_write: [${writeTo(`${tandem.url}/api/v1/write`)}, ${writeTo(own.writeUrl)
     expect(seamFaults(within(target.samples(filed(team)), span), bounds)).toEqual([]);
   };
 
-  test('each come out as one copy without a replica label, also where the elected one is killed', async () => {
+  test("each come out as one copy without a replica label, even across a failover", async () => {
     await Promise.all(TEAMS.map(live));
     expect(target.labels).toEqual(expect.arrayContaining(['cluster', 'k8s_cluster']));
     expect(target.labels.filter((label) => label.includes('replica'))).toEqual([]);

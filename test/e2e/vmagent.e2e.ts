@@ -20,7 +20,7 @@ import { writeConfig } from './tandem-config.ts';
 const CLUSTER = 'agents';
 const WATCHED_MS = 3000;
 
-/** A vmagent that scrapes and writes to Tandem, and everything it writes there to a recorder too. */
+/** A vmagent that writes to both Tandem and its own recorder. */
 interface Agent {
   readonly peer: Peer;
   readonly own: Recorder;
@@ -29,11 +29,11 @@ interface Agent {
 
 const describeWith = await requires(vmagent, nodeExporter);
 
-/*
- * vmagent 1.79.5 (Debian 12) takes labels that begin with two underscores away, so that pairs are labelled `replica`;
- * 1.150 first tries an encoding of its own and changes to snappy when it is refused.
+/**
+ * vmagent 1.79.5 (Debian 12) strips labels that start with two underscores, so the label is `replica`. Version 1.150
+ * first tries its own encoding and falls back to snappy when that is rejected.
  */
-describeWith('a pair of vmagents, the replica in a label of another name', () => {
+describeWith("a pair of vmagents with a custom replica label", () => {
   let exporter: Peer;
   let target: Recorder;
   let tandem: TandemPeer;
@@ -67,7 +67,6 @@ scrape_configs: [{ job_name: node, static_configs: [{ targets: ['127.0.0.1:${exp
   const status = () => clusterStatus(tandem.url, CLUSTER);
   const untilElected = (wanted: string) =>
     until(async () => (await status())?.elected?.replica === wanted, { what: `replica ${wanted} elected` });
-  /** Waits until the target and the agent's own recorder have everything up to then, and compares. */
   const expectOneCopyOf = async ({ own }: Agent, fromMs: number): Promise<void> => {
     const toMs = fromMs + WATCHED_MS;
     const arrived = (recorder: Recorder) =>
@@ -94,7 +93,7 @@ forward: { targets: [{ name: recorder, url: "${target.writeUrl}" }] }
     await Promise.all([exporter.stop(), target.stop()]);
   });
 
-  test('the elected one passes, the other one does not, and takes over when the first is killed', async () => {
+  test("only the elected agent is forwarded, and the standby takes over when it is killed", async () => {
     const a = await launchAgent('a');
     await untilElected('a');
     const b = await launchAgent('b');

@@ -1,4 +1,4 @@
-// npm run long -- [alerts] [--faults=kill,pause] [--intervals=1s,15s] [--parallel=2]
+// The entry point of `npm run long`.
 import { parseArgs } from 'node:util';
 
 import { runAlertsLane } from './alerts/main.ts';
@@ -72,7 +72,7 @@ async function runAll(plans: readonly Plan[]): Promise<void> {
   }
 }
 
-/** `undefined` where the run itself failed. */
+/** Returns undefined if the run itself failed. */
 async function runOne(stage: Stage, plan: Plan): Promise<Outcome | undefined> {
   say(`${plan.id}: begins`);
   let outcome: Outcome | undefined;
@@ -88,7 +88,7 @@ async function runOne(stage: Stage, plan: Plan): Promise<Outcome | undefined> {
   return outcome;
 }
 
-/** The entries of a list of names; `undefined` where it names something else. */
+/** Parses a comma-separated list. Returns undefined if a name is unknown. */
 function chosen<T>(list: string, all: readonly T[], nameOf: (entry: T) => string): readonly T[] | undefined {
   const names = new Set(list.split(','));
   const entries = all.filter((entry) => names.has(nameOf(entry)));

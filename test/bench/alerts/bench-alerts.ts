@@ -4,13 +4,10 @@ import { type AlertsResult } from './result.ts';
 import { runAlerts, type AlertsLoad, type AlertsRun } from './run.ts';
 import { ALERTS_SUBJECTS } from './subject.ts';
 
-/** How long to measure. */
 export interface AlertsBenchOptions {
-  /** Rounds that count; there is no warm-up, as each run warms up by itself. */
+  /** There is no warm-up round, because each run warms itself up. */
   readonly rounds: number;
-  /** Minutes of re-sending in a run. */
   readonly minutes: number;
-  /** Told what happens, a line at a time. */
   readonly report: (line: string) => void;
 }
 
@@ -20,11 +17,11 @@ const LOAD = {
   silences: 500,
   replicas: 2,
   resendMs: 60_000,
-  /** As a Prometheus from 3.0 on sends at most. */
+  /** Prometheus 3 sends at most this many alerts per request. */
   batch: 256,
 } as const satisfies Omit<AlertsLoad, 'minutes'>;
 
-/** Measures what alerts cost: `tandem alerts` beside Alertmanager, one after the other, beginning with another one each round. */
+/** Benchmarks `tandem alerts` and Alertmanager in turn, alternating their order each round. */
 export async function benchAlerts({ rounds, minutes, report }: AlertsBenchOptions): Promise<AlertsResult> {
   await pin('load', process.pid);
   const runs: (AlertsRun & { readonly round: number })[] = [];

@@ -1,6 +1,6 @@
 import { percentile } from '../measure/statistics.ts';
 
-/** How long requests took, ms. */
+/** Request latencies in ms. */
 export interface Latency {
   readonly requests: number;
   readonly p50: number;
@@ -8,28 +8,25 @@ export interface Latency {
   readonly max: number;
 }
 
-/** Asks a program, and notes how long each answer took. */
+/** Calls the Alertmanager API and times each request. A response other than 2xx throws. */
 export class AlertsClient {
   readonly #url: string;
   readonly #tookMs = new Map<string, number[]>();
 
-  /** @param url base of the program's HTTP API */
   constructor(url: string) {
     this.#url = url;
   }
 
-  /** Posts JSON. @throws {Error} when the answer is not 2xx */
   async post(kind: string, path: string, body: unknown): Promise<void> {
     const text = JSON.stringify(body);
     await this.#timed(kind, path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: text });
   }
 
-  /** Gets, and reads to the end. @throws {Error} when the answer is not 2xx */
   get(kind: string, path: string): Promise<string> {
     return this.#timed(kind, path, {});
   }
 
-  /** What requests of a kind took since the last call. */
+  /** Returns and resets the latencies of one kind of request. */
   latency(kind: string): Latency {
     const sorted = (this.#tookMs.get(kind) ?? []).toSorted((a, b) => a - b);
     this.#tookMs.delete(kind);

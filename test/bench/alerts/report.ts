@@ -26,7 +26,6 @@ const ROWS: readonly Row[] = [
   { title: 'growth, peak MiB', value: (run) => run.growth.peakMemoryBytes / MIB, digits: 0 },
 ];
 
-/** The chapter on alerts, from its result. */
 export function renderAlerts(result: AlertsResult): string {
   return ['## Alerts', introduction(result), figures(result), notes(result)].join('\n\n');
 }

@@ -3,7 +3,7 @@ import { type AlertsRun } from './run.ts';
 import { type AlertsSubjectId } from './subject.ts';
 import { type AlertsShape } from './workload.ts';
 
-/** Everything one run of the benchmark found: what `results/alerts.json` holds. */
+/** The contents of `results/alerts.json`. */
 export interface AlertsResult {
   readonly benchmark: 'alerts';
   readonly environment: Environment;

@@ -6,35 +6,30 @@ import { startSubject, type AlertsSubject, type AlertsSubjectId } from './subjec
 import { WebhookSink } from './webhook-sink.ts';
 import { labelsOf, posted, silence, SILENCED_EVERY, type AlertsShape } from './workload.ts';
 
-/** What is measured. */
 export interface AlertsLoad {
   readonly shape: AlertsShape;
-  /** To how many alerts it grows in the end. */
+  /** The size of the workload in the final growth phase. */
   readonly grown: AlertsShape;
   readonly silences: number;
   /** Replicas that post the same alerts. */
   readonly replicas: number;
-  /** How often each posts each alert, ms. */
   readonly resendMs: number;
-  /** How many times. */
+  /** The number of resend cycles. */
   readonly minutes: number;
   /** Alerts in one request. */
   readonly batch: number;
 }
 
-/** What one run of one program came to. */
 export interface AlertsRun {
   readonly subject: AlertsSubjectId;
-  /** CPU seconds a minute of re-sending, probes and new alerts included. */
+  /** This includes the probes and the new alerts. */
   readonly cpuSecondsPerMinute: number;
   readonly peakMemoryBytes: number;
   readonly post: Latency;
-  /** One group of alerts by a filter. */
   readonly getFiltered: Latency;
-  /** All alerts. */
   readonly getAll: Latency;
   readonly getSilences: Latency;
-  /** From the post of a new alert in a new group to the webhook, without `group_wait`, ms. */
+  /** The time from posting an alert in a new group to its notification, minus `group_wait`. */
   readonly delayMs: { readonly alerts: number; readonly p50: number; readonly p99: number };
   readonly notifications: number;
   readonly growth: { readonly seconds: number; readonly cpuSeconds: number; readonly peakMemoryBytes: number };
@@ -43,10 +38,9 @@ export interface AlertsRun {
 const GROUP_WAIT_MS = 1000;
 const PROBE_MS = 1000;
 const ALL_EVERY = 10;
-/** How long notifications are waited for, ms. */
 const TOLD_MS = 300_000;
 
-/** One run: silences, a first round of alerts, minutes of re-sending with probes beside it, growth. */
+/** Posts silences and alerts, resends them for some minutes while probing, then grows the workload. */
 export async function runAlerts(
   id: AlertsSubjectId,
   load: AlertsLoad,
@@ -72,11 +66,11 @@ interface Stage {
   readonly sink: WebhookSink;
   readonly client: AlertsClient;
   readonly load: AlertsLoad;
-  /** When each alert was first posted, Unix ms. */
+  /** The Unix time at which each alert was first posted. */
   readonly startedMs: number[];
 }
 
-/** Silences and all alerts are there, and what is to be told of them is told. */
+/** Posts all silences and alerts, and waits for their notifications. */
 async function settle(stage: Stage): Promise<void> {
   const { client, load, sink } = stage;
   for (let index = 0; index < load.silences; index++) {
@@ -88,13 +82,12 @@ async function settle(stage: Stage): Promise<void> {
   client.latency('post');
 }
 
-/** Waits until so many alerts have come to the webhook. */
 async function told(sink: WebhookSink, alerts: number): Promise<void> {
   const detail = (): string => `${sink.alerts} came`;
   await until(() => sink.alerts >= alerts, { what: `${alerts} alerts at the webhook`, timeoutMs: TOLD_MS, detail });
 }
 
-/** @throws {Error} where the program does not show every alert that was posted */
+/** Throws unless the program lists every posted alert. */
 async function verify({ client, subject }: Stage, { alerts }: AlertsShape): Promise<void> {
   const filter = encodeURIComponent('instance!~"new-.*"');
   const shown = JSON.parse(await client.get('verify', `/api/v2/alerts?filter=${filter}`)) as readonly unknown[];
@@ -127,7 +120,7 @@ async function resend(stage: Stage): Promise<Omit<AlertsRun, 'subject' | 'growth
   };
 }
 
-/** A replica posts every alert once, spread over the time after which it does so again. */
+/** Posts every alert once, spread evenly over the resend interval. */
 async function postPaced(stage: Stage, beganMs: number): Promise<void> {
   const { load } = stage;
   for (let from = 0; from < load.shape.alerts; from += load.batch) {
@@ -138,7 +131,7 @@ async function postPaced(stage: Stage, beganMs: number): Promise<void> {
   await delay(Math.max(0, beganMs + load.resendMs - Date.now()));
 }
 
-/** Once a second a look at a group and at the silences, and a new alert; seldom a look at all. @returns delays, ascending */
+/** Posts a new alert and queries the API every second. Returns the notification delays in ascending order. */
 async function probe({ client, load, sink }: Stage, signal: AbortSignal): Promise<readonly number[]> {
   const postedAt = new Map<string, number>();
   for (let turn = 0; !signal.aborted; turn++) {
@@ -158,7 +151,7 @@ async function probe({ client, load, sink }: Stage, signal: AbortSignal): Promis
     .toSorted((a, b) => a - b);
 }
 
-/** CPU and memory are until the webhook has every new alert, so that both have done the same. */
+/** Measures until the webhook has every new alert, so that both programs have done the same work. */
 async function grow(stage: Stage): Promise<AlertsRun['growth']> {
   const { subject, load, sink } = stage;
   const before = await cpuOf(subject.pid);
@@ -178,7 +171,7 @@ async function postAll(stage: Stage, shape: AlertsShape): Promise<void> {
   for (let from = 0; from < shape.alerts; from += stage.load.batch) await postBatch(stage, shape, from, Date.now());
 }
 
-/** Posts alerts from an index on, as they were when their rules were evaluated: both replicas do so at the same times. */
+/** Both replicas evaluate their rules at the same times, so they post identical batches. */
 async function postBatch(
   { client, load, startedMs }: Stage,
   shape: AlertsShape,

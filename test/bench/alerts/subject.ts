@@ -16,13 +16,10 @@ import { configuration } from './workload.ts';
 
 const TANDEM = fileURLToPath(new URL('../../../../services/tandem/bin/tandem.js', import.meta.url));
 
-/** Programs that are measured. */
 export const ALERTS_SUBJECTS = ['alertmanager', 'tandem'] as const;
 
-/** One of them. */
 export type AlertsSubjectId = (typeof ALERTS_SUBJECTS)[number];
 
-/** A running program that takes alerts. */
 export interface AlertsSubject {
   readonly id: AlertsSubjectId;
   readonly version: string;
@@ -33,10 +30,10 @@ export interface AlertsSubject {
   stop(): Promise<void>;
 }
 
-/** Flags of both: a cluster of one, nothing gossiped. */
+/** Both programs run as a single instance without gossip. */
 const FLAGS = ['--cluster.listen-address=', '--data.retention=120h', '--log.level=warn'];
 
-/** Starts a program on the core of what is measured; both are given the same file and the same flags. */
+/** Starts a program on the server core. Both programs get the same configuration and flags. */
 export async function startSubject(id: AlertsSubjectId, webhookUrl: string): Promise<AlertsSubject> {
   const program = id === 'tandem' ? tandem() : await alertmanager();
   const version = await versionOf(id, program);

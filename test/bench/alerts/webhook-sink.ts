@@ -1,12 +1,11 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 
-/** What the benchmark reads of a webhook's body. */
 interface WebhookBody {
   readonly alerts: readonly { readonly labels: Readonly<Record<string, string>> }[];
 }
 
-/** Takes notifications, and notes when each alert first came. */
+/** Receives notifications and records when each alert, identified by `instance`, first arrived. */
 export class WebhookSink {
   readonly #server: Server;
   readonly #firstMs = new Map<string, number>();
@@ -16,14 +15,12 @@ export class WebhookSink {
     this.#server = server;
   }
 
-  /** Listens on a free port of the loopback. */
   static async start(): Promise<WebhookSink> {
     const server = createServer();
     const sink = new WebhookSink(server);
     server.on('request', (request, response) => {
       void sink.#take(request).then(
         () => response.writeHead(200).end(),
-        // Cut off, as its sender was stopped: it did not come.
         () => response.destroy(),
       );
     });
@@ -35,17 +32,15 @@ export class WebhookSink {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
   }
 
-  /** Requests that came. */
   get notifications(): number {
     return this.#notifications;
   }
 
-  /** Alerts that came, by their `instance`. */
   get alerts(): number {
     return this.#firstMs.size;
   }
 
-  /** When an alert first came, by its `instance`; of `performance.now()`. */
+  /** Returns the first arrival on the clock of `performance.now()`. */
   firstMs(instance: string): number | undefined {
     return this.#firstMs.get(instance);
   }

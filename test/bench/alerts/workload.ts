@@ -1,10 +1,8 @@
-/** How many alerts there are, and in how many groups. */
 export interface AlertsShape {
   readonly alerts: number;
   readonly groups: number;
 }
 
-/** An alert as a Prometheus posts it. */
 export interface PostedAlert {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
@@ -13,15 +11,13 @@ export interface PostedAlert {
   readonly generatorURL: string;
 }
 
-/** Rules there are; what each is called is the first label of a group. */
 const RULES = 50;
-/** Of so many groups one is silenced, and of so many one is the target of an inhibition. */
+/** One group in this many is silenced. */
 export const SILENCED_EVERY = 10;
 
-/** How long an alert that is not posted again lasts: a Prometheus says four times its `rules.alert.resend-delay`. */
+/** Prometheus sets `endsAt` to four times its `rules.alert.resend-delay`. */
 const LASTS_MS = 4 * 60_000;
 
-/** The configuration both programs get. */
 export function configuration(webhookUrl: string): string {
   return `route:
   receiver: team
@@ -40,7 +36,7 @@ inhibit_rules:
 `;
 }
 
-/** The labels of an alert of the workload; what it grows to begins with what it was. */
+/** An index keeps its labels when the workload grows. */
 export function labelsOf(index: number, { alerts, groups }: AlertsShape): Readonly<Record<string, string>> {
   const perGroup = alerts / groups;
   const group = Math.floor(index / perGroup);
@@ -56,7 +52,6 @@ export function labelsOf(index: number, { alerts, groups }: AlertsShape): Readon
   };
 }
 
-/** An alert with these labels, as posted at a time. */
 export function posted(labels: PostedAlert['labels'], startedMs: number, nowMs: number): PostedAlert {
   return {
     labels,
@@ -71,7 +66,7 @@ export function posted(labels: PostedAlert['labels'], startedMs: number, nowMs: 
   };
 }
 
-/** Silences: each for one group, most of them for groups there are none of. */
+/** Each silence matches one group. Most of these groups do not exist. */
 export function silence(index: number, { groups }: AlertsShape, nowMs: number): object {
   const service = index * SILENCED_EVERY < groups ? `service-${index * SILENCED_EVERY}` : `gone-${index}`;
   return {

@@ -2,45 +2,39 @@ import { compress, encode, type Protocol, type SeriesInput } from '@tandem/remot
 import { Random } from './random.ts';
 import { scrapeOfTarget, type Labels } from './targets.ts';
 
-/** Which bodies: the same specification gives the same bytes in every process. */
+/** The same specification yields the same bytes in every process. */
 export interface BodySpec {
   readonly protocol: Protocol;
-  /** Samples of one body, each of a series of its own. */
+  /** Samples per body, one for each series. */
   readonly samples: number;
-  /** How many different bodies. */
   readonly count: number;
   readonly seed: number;
-  /** Time of the first scrape, Unix ms; every body is {@link SCRAPE_INTERVAL_MS} later than the one before of its pair. */
+  /** The Unix time of the first scrape. A replica's bodies are {@link SCRAPE_INTERVAL_MS} apart. */
   readonly startMs: number;
-  /** Whose they are, in turn; default 16. */
+  /** The default is 16. */
   readonly clusters?: number;
 }
 
-/** A request body, and whose it is. */
 export interface Body {
   readonly cluster: string;
   readonly replica: string;
-  /** Time of its samples, Unix ms. */
   readonly timestampMs: number;
   /** Uncompressed message. */
   readonly raw: Uint8Array;
-  /** As it is sent: a snappy block. */
   readonly snappy: Uint8Array;
-  /** Labels of all its series together. */
+  /** The total number of labels in the body. */
   readonly labels: number;
 }
 
-/** The pace of the scrapes that the bodies stand for. */
 export const SCRAPE_INTERVAL_MS = 15_000;
 
-/** Pairs are spread over the partitions of a topic by their cluster; two replicas each. */
 const CLUSTERS = 16;
 const REPLICAS = ['a', 'b'] as const;
 
-/** A third of the series is left out at random: a sender of Prometheus shards its series over connections. */
+/** A third of the series are left out at random, because Prometheus shards its series across connections. */
 const KEPT = 2 / 3;
 
-/** Makes the bodies: in turn of each cluster and replica, sorted labels, one sample a series. */
+/** Builds bodies for each cluster and replica in turn, with sorted labels and one sample per series. */
 export function makeBodies(spec: BodySpec): readonly Body[] {
   const random = new Random(spec.seed);
   const clusters = spec.clusters ?? CLUSTERS;
@@ -68,7 +62,7 @@ function seriesOf(random: Random, external: Labels, count: number): readonly Lab
   return series.slice(0, count);
 }
 
-/** Mostly counters, which are integers; some measure bytes and seconds. */
+/** Most values are integer counters. The rest are floats. */
 function sampleOf(random: Random, labels: Labels, timestampMs: number): SeriesInput {
   const value = random.next() < 0.7 ? random.below(1_000_000) : random.next() * 1e9;
   return {
@@ -77,14 +71,13 @@ function sampleOf(random: Random, labels: Labels, timestampMs: number): SeriesIn
   };
 }
 
-/** What a set of bodies is like, on average. */
+/** Averages over a set of bodies. */
 export interface BodyShape {
   readonly labelsPerSeries: number;
   readonly rawBytesPerSample: number;
   readonly snappyBytesPerSample: number;
 }
 
-/** Sums up a set of bodies of one specification. */
 export function shapeOf(spec: BodySpec, bodies: readonly Body[]): BodyShape {
   const samples = spec.samples * bodies.length;
   const per = (size: (body: Body) => number) => bodies.reduce((sum, body) => sum + size(body), 0) / samples;

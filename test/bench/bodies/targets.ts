@@ -1,15 +1,13 @@
 import { type Random } from './random.ts';
 
-/** Labels of one series, the external ones included; unsorted. */
 export type Labels = Readonly<Record<string, string>>;
 
-/** A metric of an exporter: its name, and the labels that tell its series apart within a target. */
+/** A metric name and the labels that distinguish its series within a target. */
 interface Metric {
   readonly name: string;
   readonly own?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** What one scrape of a target gives, without the external labels. */
 type Target = (random: Random) => readonly Labels[];
 
 const SERVICES = ['checkout', 'cart', 'payment', 'frontend', 'search', 'recommendation', 'shipping', 'ledger'] as const;
@@ -82,7 +80,7 @@ const TARGETS: readonly [Target, ...Target[]] = [
   },
 ];
 
-/** The series of one target of a Kubernetes cluster: cAdvisor, kube-state-metrics, node exporter or a service in Go. */
+/** Returns the series of a random Kubernetes target: cAdvisor, kube-state-metrics, node exporter or a Go service. */
 export function scrapeOfTarget(random: Random, external: Labels): readonly Labels[] {
   return random
     .pick(TARGETS)(random)

@@ -8,25 +8,21 @@ import { type DedupResult, type DedupRound } from './result.ts';
 import { bodyCost } from './snappy-share.ts';
 import { fillLog, runRound } from './throughput.ts';
 
-/** How long and how much to measure. */
 export interface DedupBenchOptions {
-  /** Rounds that count. */
   readonly rounds: number;
-  /** Samples of each replica that dedup goes through in one run. */
+  /** Samples per replica. */
   readonly samplesPerRun: number;
-  /** Which bodies; default all. */
   readonly workloads: readonly WorkloadId[];
-  /** Told what happens, a line at a time. */
   readonly report: (line: string) => void;
 }
 
 const SEED = 20_261_121;
-/** Series of one cluster. */
+/** Series per cluster. */
 const SERIES = 10_000;
-/** Of how many clusters the series are that memory is measured with: of a million series, and of four. */
+/** These cluster counts give one million and four million series. */
 const MEMORY_CLUSTERS = [100, 400];
 
-/** Measures what dedup costs: a pair beside one replica alone, what it remembers, and a failover. */
+/** Measures dedup's throughput, its memory and the cost of a failover. */
 export async function benchDedup(options: DedupBenchOptions): Promise<DedupResult> {
   const { rounds, samplesPerRun, report } = options;
   const workloads = WORKLOADS.map(({ id }) => id).filter((id) => options.workloads.includes(id));
@@ -36,7 +32,7 @@ export async function benchDedup(options: DedupBenchOptions): Promise<DedupResul
   for (const workload of workloads) throughput.push(...(await measureRounds(recording, workload, options)));
   const memory: MemoryRun[] = [];
   const catchUp: CatchUpRun[] = [];
-  // The larger bodies of each protocol: what Prometheus sends by default.
+  // Prometheus sends 2000 samples per request by default.
   for (const workload of workloads.filter((id) => id.endsWith('/2000'))) {
     for (const clusters of MEMORY_CLUSTERS) {
       memory.push(await runMemory(recording, workload, clusters));

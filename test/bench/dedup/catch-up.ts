@@ -9,22 +9,22 @@ import { type Recording } from './record-bodies.ts';
 export interface CatchUpRun {
   readonly workload: WorkloadId;
   readonly series: number;
-  /** How long the elected replicas had been silent in the log, s. */
+  /** The log time for which the elected replicas were silent. */
   readonly seamSeconds: number;
-  /** From the records that elect the other replicas to the commit of the last seam that was read again, s. */
+  /** The time from the electing records to the commit of the last seam. */
   readonly wallSeconds: number;
   readonly cpuSeconds: number;
-  /** Samples of the seams. */
+  /** The number of samples in the seams. */
   readonly caughtUp: number;
 }
 
 const CLUSTERS = 10;
 const INTERVAL_MS = 15_000;
 const SEAM_MS = 60_000;
-/** Passes of the recording before the silence: as long as the window that is looked back to. */
+/** This many repetitions of the recording fill the seam window before the silence. */
 const PASSES = 2;
 
-/** Measures how long dedup takes to read a seam of a minute again, of all its clusters at once. */
+/** Measures how long dedup takes to catch up on a one-minute seam in all clusters at once. */
 export async function runCatchUp(recording: Recording, workload: WorkloadId): Promise<CatchUpRun> {
   const dir = tempDir('bench-dedup-seam');
   const startMs = Date.now() - 2 * 3_600_000;

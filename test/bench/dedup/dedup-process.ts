@@ -8,24 +8,22 @@ import { PARTITIONS, PREFIX } from '../bodies/samples-record.ts';
 const GROUP = `${PREFIX}dedup`;
 const SAMPLES = topicName(PREFIX, 'samples');
 
-/** Beside what is configured, everything is as by default. */
 const CONFIG = `stream: { driver: embedded, partitions: ${PARTITIONS} }\nstorage: { path: data }\n`;
 
-/** The log of a data directory of Tandem, with all topics; `now` is for append times. */
+/** Opens the log in a data directory and creates all topics. `now` supplies the append times. */
 export async function openLogOf(dir: string, now?: () => number): Promise<Log> {
   const log = await openEmbeddedLog({ path: join(dir, 'data', 'log'), ...(now === undefined ? {} : { now }) });
   await log.createTopics(topicSettings({ prefix: PREFIX, partitions: PARTITIONS }));
   return log;
 }
 
-/** A running `tandem dedup`, on the core of what is measured. */
+/** Starts `tandem dedup` on the server core. */
 export async function launchDedup(dir: string, config = ''): Promise<TandemPeer> {
   const peer = await launchTandem({ command: 'dedup', config: CONFIG + config, dir });
   await pin('server', peer.process.pid);
   return peer;
 }
 
-/** How many records of `samples` dedup has committed, of all partitions. */
 export async function committedRecords(log: Log): Promise<number> {
   const positions = await Promise.all(
     Array.from({ length: PARTITIONS }, (_, partition) => log.committed(GROUP, SAMPLES, partition)),
@@ -33,7 +31,6 @@ export async function committedRecords(log: Log): Promise<number> {
   return positions.reduce((sum: number, position) => sum + (position ?? 0), 0);
 }
 
-/** Waits until so many records are committed. */
 export function untilCommitted(peer: TandemPeer, log: Log, records: number): Promise<unknown> {
   return until(async () => (await committedRecords(log)) >= records, {
     what: `${records} records that dedup is done with`,
@@ -44,7 +41,6 @@ export function untilCommitted(peer: TandemPeer, log: Log, records: number): Pro
   });
 }
 
-/** Adds up what a metric says in all its series; 0 where there is none. */
 export async function metricOf(peer: TandemPeer, name: string): Promise<number> {
   const response = await fetch(`${peer.url}/metrics`, { signal: AbortSignal.timeout(10_000) });
   const lines = (await response.text()).split('\n').filter((line) => line.startsWith(name));

@@ -3,24 +3,16 @@ import { type AddressInfo } from 'node:net';
 import { Random } from '../bodies/random.ts';
 import { scrapeOfTarget, type Labels } from '../bodies/targets.ts';
 
-/** What can be scraped. */
 export interface Exporter {
-  /** `127.0.0.1:<port>` */
   readonly address: string;
-  /** Paths, one a target. */
   readonly paths: readonly string[];
-  /** Series of all targets together. */
   readonly series: number;
   stop(): Promise<void>;
 }
 
-/** Series of one target: what a busy service shows. */
 const SERIES_PER_TARGET = 500;
 
-/**
- * Serves the metrics of a Kubernetes cluster's exporters as text: the same series at every scrape, counters that grow,
- * gauges that move.
- */
+/** Serves a fixed set of Kubernetes series with growing counters and changing gauges, one target per path. */
 export async function startExporter(seed: number, series: number): Promise<Exporter> {
   const random = new Random(seed);
   const targets = Array.from({ length: Math.ceil(series / SERIES_PER_TARGET) }, () => targetOf(random));

@@ -3,26 +3,26 @@ import { samplesRecord } from '../bodies/samples-record.ts';
 import { type WorkloadId } from '../ingest/workloads.ts';
 import { type StampedBody, type TimedBody } from './timed-body.ts';
 
-/** Records of one append have one append time: so much may lie between their newest samples, ms. */
+/** The records of one append share an append time, so their newest samples may be at most this far apart. */
 const APPEND_SPAN_MS = 2000;
 
-/** What a log is filled with: the bodies of one recording, as of many clusters, scrape after scrape. */
+/** Replays the bodies of one recording as if many clusters had sent them. */
 export interface FillPlan {
   readonly workload: WorkloadId;
   readonly bodies: readonly TimedBody[];
   readonly clusters: number;
   readonly replicas: readonly string[];
-  /** Maps a recorded time to that in the log, Unix ms. */
+  /** Maps a recorded timestamp to the one written to the log. */
   readonly timeOf: (recordedMs: number) => number;
 }
 
-/** What was appended, of all replicas together. */
+/** Totals over all replicas. */
 export interface Filled {
   readonly records: number;
   readonly samples: number;
 }
 
-/** Appends every body once for each replica of each cluster, the replicas by turns. */
+/** Appends every body once for each replica of each cluster, alternating between replicas. */
 export async function fill(log: Log, plan: FillPlan, setNow: (ms: number) => void): Promise<Filled> {
   let waiting: OutgoingRecord[] = [];
   let samples = 0;
@@ -59,15 +59,12 @@ function recordOf(plan: FillPlan, body: StampedBody, cluster: string, replica: s
   });
 }
 
-/** A stretch of scrapes as they follow one another, made of a recording again and again. */
 export interface Stretch {
-  /** Time of its first sample, Unix ms. */
   readonly fromMs: number;
-  /** Time between two scrapes, ms. */
   readonly intervalMs: number;
 }
 
-/** Times of repetition `index` of a recording, drawn out to another interval; each is later than the one before. */
+/** Maps the timestamps of a recording to its repetition number `index`, scaled to the new scrape interval. */
 export function timesOf(
   bodies: readonly TimedBody[],
   recorded: { readonly intervalMs: number; readonly scrapes: number },

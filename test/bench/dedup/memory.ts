@@ -5,23 +5,21 @@ import { launchDedup, metricOf, openLogOf, untilCommitted } from './dedup-proces
 import { fill, timesOf } from './fill.ts';
 import { type Recording } from './record-bodies.ts';
 
-/** What dedup holds for the series it knows. */
 export interface MemoryRun {
   readonly workload: WorkloadId;
   readonly series: number;
-  /** Anonymous memory of the process with nothing to do, bytes. */
+  /** Anonymous memory of the idle process. */
   readonly idleBytes: number;
-  /** The same when it knows the series. */
+  /** Anonymous memory once all series have been seen. */
   readonly loadedBytes: number;
-  /** Of that, the table of the series' newest samples. */
+  /** The share taken by the table of newest samples. */
   readonly tableBytes: number;
 }
 
 const INTERVAL_MS = 15_000;
-/** Scrapes are a recording's; memory that was only needed for a moment has been given back by then. */
+/** Temporary allocations have been released after this time. */
 const SETTLE_MS = 3000;
 
-/** Measures what knowing the series of so many clusters takes, a pair of each sending them. */
 export async function runMemory(recording: Recording, workload: WorkloadId, clusters: number): Promise<MemoryRun> {
   const dir = tempDir('bench-dedup-memory');
   const startMs = Date.now() - 2 * 3_600_000;

@@ -4,13 +4,10 @@ import { startExporter, type Exporter } from './exporter.ts';
 import { startRecorder, type Recorder } from './recorder.ts';
 import { TimedBody } from './timed-body.ts';
 
-/** What a Prometheus sent, by kind of body. */
+/** The bodies that a real Prometheus sent, by workload. */
 export interface Recording {
-  /** Version of the Prometheus. */
   readonly version: string;
-  /** Series of its targets. */
   readonly series: number;
-  /** Time between two scrapes when it was recorded, ms. */
   readonly intervalMs: number;
   readonly scrapes: number;
   bodies(workload: WorkloadId): readonly TimedBody[];
@@ -18,10 +15,10 @@ export interface Recording {
 
 const INTERVAL_MS = 1000;
 const SCRAPES = 5;
-/** The first scrapes come while connections and shards begin. */
+/** The first scrapes are skipped because connections and shards are still starting. */
 const SKIPPED_SCRAPES = 2;
 
-/** Has a real Prometheus scrape the exporters of a cluster, and records what it sends in all kinds of bodies at once. */
+/** Runs a real Prometheus against the exporter and records its requests for all workloads at once. */
 export async function recordBodies(seed: number, series: number): Promise<Recording> {
   const exporter = await startExporter(seed, series);
   const recorder = await startRecorder();
@@ -63,7 +60,6 @@ function nameOf(workload: WorkloadId): string {
   return workload.replaceAll(/[./]/g, '-');
 }
 
-/** The bodies of {@link SCRAPES} scrapes, without those of the first ones. */
 function timedBodies(protocol: 'v1' | 'v2', raw: readonly Uint8Array[], series: number): readonly TimedBody[] {
   const all = raw.map((body) => new TimedBody(protocol, body));
   const bodies: TimedBody[] = [];

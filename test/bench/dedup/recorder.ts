@@ -2,18 +2,14 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { type AddressInfo } from 'node:net';
 import { decompress } from '@tandem/remote-write';
 
-/** Takes remote write and keeps the bodies, by the path they were sent to. */
 export interface Recorder {
-  /** `http://127.0.0.1:<port>`; bodies sent to `/<name>` are kept as `name`'s. */
   readonly url: string;
-  /** Bodies so far, inflated, in the order they came. */
   bodies(name: string): readonly Uint8Array[];
   stop(): Promise<void>;
 }
 
 const MAX_DECODED_BYTES = 64 * 1_048_576;
 
-/** Starts a recorder on the loopback. */
 export async function startRecorder(): Promise<Recorder> {
   const kept = new Map<string, Uint8Array[]>();
   const server = createServer((request, response) => {
@@ -45,7 +41,6 @@ async function record(request: IncomingMessage, kept: Map<string, Uint8Array[]>)
   kept.set(name, bodies);
 }
 
-/** A sender of 2.0 that is not told what was written takes it for lost, and says so in its log. */
 function answer(response: ServerResponse): void {
   response.writeHead(204, {
     'x-prometheus-remote-write-samples-written': '0',

@@ -6,7 +6,6 @@ import { type ThroughputRound, type Usage } from './throughput.ts';
 const MIB = 1_048_576;
 const MEGABYTE = 1_000_000;
 
-/** The chapter on dedup, from its result. */
 export function renderDedup(result: DedupResult): string {
   return [
     '## Dedup',
@@ -57,17 +56,17 @@ function byWorkload({ throughput: rounds }: DedupResult): readonly [workload: st
   return workloads.map((workload) => [workload, rounds.filter((round) => round.workload === workload)]);
 }
 
-/** CPU seconds per million samples that went on. */
+/** Returns CPU seconds per million forwarded samples. */
 function cost({ cpuSeconds, samples }: Usage): number {
   return (cpuSeconds * 1e6) / samples;
 }
 
-/** Millions of samples per CPU second, of one replica alone. */
+/** Returns millions of samples per CPU second for a single replica. */
 export function rateOf({ alone }: ThroughputRound): number {
   return 1 / cost(alone);
 }
 
-/** How many times the CPU of one replica a pair takes. */
+/** Returns the CPU cost of a pair relative to a single replica. */
 export function ratioOf({ single, pair }: ThroughputRound): number {
   return cost(pair) / cost(single);
 }

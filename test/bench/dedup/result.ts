@@ -4,12 +4,11 @@ import { type MemoryRun } from './memory.ts';
 import { type BodyCost } from './snappy-share.ts';
 import { type ThroughputRound } from './throughput.ts';
 
-/** One round: dedup as a whole, and in the same minute what it does to a body. */
 export interface DedupRound extends ThroughputRound {
   readonly body: BodyCost;
 }
 
-/** Everything one run of the benchmark found: what `results/dedup.json` holds. */
+/** The contents of `results/dedup.json`. */
 export interface DedupResult {
   readonly benchmark: 'dedup';
   readonly environment: Environment;

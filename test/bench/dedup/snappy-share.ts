@@ -4,12 +4,12 @@ import { spreadOf } from '../measure/statistics.ts';
 import { WORKLOADS, type WorkloadId } from '../ingest/workloads.ts';
 import { type Recording } from './record-bodies.ts';
 
-/** What is done to a body inside dedup, measured apart in this process; CPU seconds per million samples. */
+/** The cost of each step that dedup applies to a body, in CPU seconds per million samples. */
 export interface BodyCost {
   readonly inflate: number;
-  /** Replica label and repeats out, with a table of series. */
+  /** Removal of the replica label and of repeated samples. */
   readonly rewrite: number;
-  /** Or patching, where nothing but the replica label went. */
+  /** Compression, or patching if only the replica label was removed. */
   readonly deflate: number;
   readonly rawBytesPerSample: number;
   readonly snappyBytesPerSample: number;
@@ -18,7 +18,7 @@ export interface BodyCost {
 const MAX_BYTES = 64 * 1_048_576;
 const ROUNDS = 30;
 
-/** Measures inflating, rewriting and deflating the bodies of a recording, each by itself. */
+/** Measures decompression, rewriting and compression separately, in this process. */
 export function bodyCost(recording: Recording, workload: WorkloadId): BodyCost {
   const protocol: Protocol = WORKLOADS.find(({ id }) => id === workload)?.protocol ?? 'v1';
   const bodies = recording.bodies(workload);
@@ -52,7 +52,7 @@ export function bodyCost(recording: Recording, workload: WorkloadId): BodyCost {
   };
 }
 
-/** CPU seconds of each of some steps, done by turns: the median of some rounds, after as many that do not count. */
+/** Runs the steps in turn and returns each one's median CPU seconds. The first half of the rounds is a warm-up. */
 function mediansOf(steps: readonly (() => void)[]): readonly number[] {
   const times: number[][] = steps.map(() => []);
   for (let round = 0; round < 2 * ROUNDS; round++) {

@@ -10,45 +10,38 @@ import { committedRecords, launchDedup, openLogOf, untilCommitted } from './dedu
 import { fill, timesOf, type Filled } from './fill.ts';
 import { type Recording } from './record-bodies.ts';
 
-/** Who sends: one replica alone, or both of a pair. */
 export type SenderId = 'single' | 'pair';
 
-/** The replicas of each. */
 export const SENDERS: Readonly<Record<SenderId, readonly string[]>> = { single: ['a'], pair: ['a', 'b'] };
 
-/** What a process used in the stretch that was measured. */
 export interface Usage {
   readonly cpuSeconds: number;
-  /** Samples that were let through meanwhile. */
+  /** Samples forwarded during the measurement. */
   readonly samples: number;
 }
 
-/** One round of dedup through logs that were filled before. */
 export interface ThroughputRound {
   readonly workload: WorkloadId;
   /** One replica, with the core to itself. */
   readonly alone: Usage;
-  /** One replica, … */
+  /** `single` and `pair` run at the same time on one core. */
   readonly single: Usage;
-  /** … and a pair, at the same time on one core. */
   readonly pair: Usage;
 }
 
-/** A data directory whose log holds what is to be gone through. */
 export interface FilledLog {
   readonly senders: SenderId;
   readonly filled: Filled;
   readonly dir: TempDir;
 }
 
-/** Clusters, over which the partitions are spread. */
 const CLUSTERS = 16;
 const INTERVAL_MS = 15_000;
-/** What is gone through before measuring: compilers and heaps get into their usual state. */
+/** This share of the log warms up the compiler and the heap before the measurement starts. */
 const LEAD_IN_SHARE = 0.5;
 const DEDUPED = topicName(PREFIX, 'deduped');
 
-/** Fills a log with scrapes 15 s apart, at least so many samples of each replica. */
+/** Fills a log with scrapes 15 s apart until each replica has sent at least `samples`. */
 export async function fillLog(
   recording: Recording,
   {
@@ -78,7 +71,7 @@ export async function fillLog(
   return { senders, filled, dir };
 }
 
-/** Measures a round: one replica alone, then one beside a pair. Whatever slows one of these slows the other as much. */
+/** Measures one replica alone, then one alongside a pair, so that noise affects both equally. */
 export async function runRound(
   workload: WorkloadId,
   { single, pair }: Readonly<Record<SenderId, FilledLog>>,
@@ -90,9 +83,8 @@ export async function runRound(
 }
 
 /**
- * Lets dedup go through copies of filled logs, a process for each, all at the same time on one core; up to the end of the first.
- *
- * @throws {Error} when what came out is not every sample of one replica
+ * Runs one dedup process per copy of a log, all on one core, and measures until the first finishes. Throws unless
+ * exactly one replica's samples come out.
  */
 async function runTogether(sources: readonly FilledLog[]): Promise<readonly Usage[]> {
   const copies: Copy[] = [];
@@ -156,7 +148,7 @@ async function progressOf({ peer, log }: Running): Promise<Progress> {
   return { cpu: await cpuOf(peer.process.pid), records: await committedRecords(log) };
 }
 
-/** Samples of one replica of each cluster: what has to come out. */
+/** Returns the number of samples that must be forwarded. */
 function elected({ filled, senders }: FilledLog): number {
   return filled.samples / SENDERS[senders].length;
 }

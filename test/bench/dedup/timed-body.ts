@@ -1,6 +1,5 @@
 import { compress, type Protocol } from '@tandem/remote-write';
 
-/** A body as it goes into the log, with what its headers say. */
 export interface StampedBody {
   /** Snappy block. */
   readonly value: Uint8Array;
@@ -9,20 +8,19 @@ export interface StampedBody {
   readonly maxTimestampMs: number;
 }
 
-/** The varints of all times between 1971 and 2109 are this long, so that one can be written over another. */
+/** Every timestamp from 1971 to 2109 is a varint of this length, so it can be overwritten in place. */
 const TIME_BYTES = 6;
 const SERIES: Readonly<Record<Protocol, number>> = { v1: 1, v2: 5 };
 const SAMPLE = 2;
 const VALUE = 1;
 const TIMESTAMP = 2;
 
-/** A body, of which the times, and the values, can be set: everything else in it stays as it was sent. */
+/** A remote-write body whose timestamps and values can be overwritten. All other bytes stay as they were sent. */
 export class TimedBody {
-  /** The message, with what was set last. */
   readonly raw: Uint8Array;
   readonly #samples: readonly SamplePlace[];
 
-  /** @throws {Error} when the body is not one of this protocol, or has no sample */
+  /** Throws if the body is malformed or has no samples. */
   constructor(protocol: Protocol, raw: Uint8Array) {
     this.raw = Uint8Array.from(raw);
     this.#samples = samplesIn(this.raw, SERIES[protocol]);
@@ -33,27 +31,22 @@ export class TimedBody {
     return this.#samples.length;
   }
 
-  /** Oldest time as recorded, Unix ms. */
+  /** The oldest recorded timestamp. */
   get fromMs(): number {
     return this.#samples.reduce((least, { ms }) => Math.min(least, ms), Infinity);
   }
 
-  /** Newest time as recorded, Unix ms. */
+  /** The newest recorded timestamp. */
   get toMs(): number {
     return this.#samples.reduce((most, { ms }) => Math.max(most, ms), -Infinity);
   }
 
-  /**
-   * Gives every sample another value, by its place in the body.
-   *
-   * @throws {RangeError} where a value is left out
-   */
+  /** Sets each sample's value by its index. Throws a RangeError if the encoding omits a value. */
   setValues(valueOf: (sample: number) => number): void {
     const view = new DataView(this.raw.buffer, this.raw.byteOffset, this.raw.byteLength);
     for (const [sample, { valueAt }] of this.#samples.entries()) view.setFloat64(valueAt, valueOf(sample), true);
   }
 
-  /** The body at other times. */
   stamp(timeOf: (recordedMs: number) => number): StampedBody {
     let minTimestampMs = Infinity;
     let maxTimestampMs = -Infinity;
@@ -67,10 +60,10 @@ export class TimedBody {
   }
 }
 
-/** Where a sample is in its body, and the time it had, Unix ms. */
+/** The byte offsets of a sample's fields, and its original timestamp. */
 interface SamplePlace {
   readonly timeAt: number;
-  /** −1 where it is left out, which means 0. */
+  /** −1 if the value is omitted, which means 0. */
   readonly valueAt: number;
   readonly ms: number;
 }
@@ -95,7 +88,7 @@ function samplesIn(data: Uint8Array, seriesField: number): readonly SamplePlace[
 
 interface Field {
   readonly number: number;
-  /** Where its value is, without a length before it. */
+  /** The byte range of the value, without its length prefix. */
   readonly from: number;
   readonly to: number;
 }

@@ -12,10 +12,10 @@ import { measureStart } from './start.ts';
 const PREFIX = 'tandem.';
 const CONFIG = 'route: { receiver: team }\nreceivers: [{ name: team }]\n';
 
-/** A month of 1000 groups that fire all the time; as many partitions as there are by default. */
+/** A month of 1000 continuously firing groups, with the default number of partitions. */
 const MONTH: MonthShape = { days: 30, groups: 1000, alertsOfGroup: 10, replacedADay: 1, partitions: 8 };
 
-/** Measures how `tandem alerts` starts, and answers, with a month of decisions in its log, and without any. */
+/** Measures the startup and query times of `tandem alerts` with an empty log and with a month of decisions. */
 export async function benchHistory(report: (line: string) => void): Promise<HistoryResult> {
   const starts: HistoryResult['starts'][number][] = [];
   for (const decisions of [0, decisionsOf(MONTH)]) {
@@ -38,7 +38,7 @@ export async function benchHistory(report: (line: string) => void): Promise<Hist
   };
 }
 
-/** @returns bytes of the records */
+/** Returns the size of the records in bytes. */
 async function write(shape: MonthShape, path: string): Promise<number> {
   const log = await openEmbeddedLog({ path });
   let bytes = 0;

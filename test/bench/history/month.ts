@@ -3,17 +3,17 @@ import { createHash } from 'node:crypto';
 import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
 import { type OutgoingRecord } from '@tandem/log';
 
-/** What a cluster of three instances has decided: groups that fire all the time, and alerts in them that come and go. */
+/** The history of a three-instance cluster whose groups fire continuously. */
 export interface MonthShape {
   readonly days: number;
   readonly groups: number;
   readonly alertsOfGroup: number;
-  /** Alerts of each group that are others on the next day: pods are replaced. */
+  /** The number of alerts per group that are replaced each day, as pods are. */
   readonly replacedADay: number;
   readonly partitions: number;
 }
 
-/** A group that fires is told of again after `repeat_interval`; that nothing is to be told is written as often (SPEC.md, D3). */
+/** `repeat_interval`. A decision not to notify is also written once per interval. */
 const ROUND_MS = 4 * 3_600_000;
 const DAY_MS = 86_400_000;
 const GROUP_INTERVAL_MS = 300_000;
@@ -21,12 +21,11 @@ const GROUP_INTERVAL_MS = 300_000;
 const STEP_MS = 5000;
 const INSTANCES = ['a', 'b', 'c'] as const;
 
-/** How many decisions there are in it. */
 export function decisionsOf({ days, groups }: MonthShape): number {
   return (days * DAY_MS * groups * (INSTANCES.length + 1)) / ROUND_MS;
 }
 
-/** The records of `notifications` of the days before a time, in batches, the oldest first. */
+/** Yields batches of `notifications` records up to `endMs`, oldest first. */
 export function* recordsOf(shape: MonthShape, endMs: number, topic: string): Generator<readonly OutgoingRecord[]> {
   const sequences = new Map<string, number>();
   const encoder = new TextEncoder();
@@ -67,7 +66,7 @@ type Ending = Pick<
   | 'lastToldAtMs'
 >;
 
-/** The first instance tells; the others, and it itself at the next tick, find that the target was told. */
+/** The first instance notifies. The others skip, and so does the first at its next tick. */
 function round(tickMs: number): readonly Ending[] {
   const toldMs = tickMs + 50;
   const skipped = (position: number, ofTickMs: number): Ending => ({

@@ -18,7 +18,6 @@ const ROWS: readonly (readonly [title: string, value: (start: Start) => string])
   ['index reaches back, days', ({ index }) => index.days.toFixed(1)],
 ];
 
-/** The chapter on a month of decisions, from its result. */
 export function renderHistory({ shape, starts }: HistoryResult): string {
   const { days, groups, alertsOfGroup, replacedADay } = shape;
   const queries = starts.at(-1)?.queries ?? [];

@@ -1,27 +1,24 @@
 import { type Environment } from '../measure/environment.ts';
 import { type MonthShape } from './month.ts';
 
-/** How an instance started, and answered. */
+/** The first three times are counted from the start of the process. */
 export interface MeasuredStart {
-  /** From the start of the process until it listens, ms. */
   readonly listeningMs: number;
-  /** Until alerts, silences and what was sent are read, so that groups tick, ms. */
+  /** Alerts, silences and sent notifications have been read, and groups tick. */
   readonly tickingMs: number;
-  /** Until answers about decisions are complete, ms. */
+  /** Queries for decisions return complete results. */
   readonly completeMs: number;
-  /** CPU of all that, seconds. */
   readonly cpuSeconds: number;
-  /** The longest answer to `/-/healthy` meanwhile, ms. */
+  /** The slowest response from `/-/healthy` during startup. */
   readonly longestAnswerMs: number;
-  /** Memory of its own (without pages of the log), the most there was, bytes. */
+  /** Anonymous memory, which excludes the log's pages. */
   readonly peakMemoryBytes: number;
-  /** The index as it tells itself. */
+  /** The index as reported by its own metrics. */
   readonly index: { readonly decisions: number; readonly bytes: number; readonly days: number };
-  /** Answers about decisions over HTTP. */
   readonly queries: readonly { readonly what: string; readonly medianMs: number; readonly longestMs: number }[];
 }
 
-/** Everything one run of the benchmark found: what `results/history.json` holds. */
+/** The contents of `results/history.json`. */
 export interface HistoryResult {
   readonly benchmark: 'history';
   readonly environment: Environment;

@@ -7,11 +7,10 @@ import { type MeasuredStart } from './result.ts';
 const NOTIFICATIONS = '/api/v2/tandem/notifications';
 const DAY_MS = 86_400_000;
 const TIMEOUT_MS = 600_000;
-/** Between two looks at a process that starts, ms. */
 const LOOK_MS = 50;
 const REPETITIONS = 30;
 
-/** Starts an instance, waits until it knows everything, and asks it. It is stopped in the end. */
+/** Starts an instance, waits until it has read the whole log, queries it and stops it. */
 export async function measureStart(launch: () => Promise<AlertsPeer>): Promise<MeasuredStart> {
   const beganMs = performance.now();
   const since = (): number => performance.now() - beganMs;
@@ -44,7 +43,7 @@ export async function measureStart(launch: () => Promise<AlertsPeer>): Promise<M
 
 type Watched = Pick<MeasuredStart, 'longestAnswerMs' | 'peakMemoryBytes'>;
 
-/** Looks at a process again and again: how long it lets others wait, and what memory it has. */
+/** Polls a process for its response time and memory. */
 function watchProcess({ url, process }: AlertsPeer): { end(): Promise<Watched> } {
   const over = new AbortController();
   const watching = (async (): Promise<Watched> => {
@@ -56,7 +55,7 @@ function watchProcess({ url, process }: AlertsPeer): { end(): Promise<Watched> }
     }
     return { longestAnswerMs, peakMemoryBytes };
   })();
-  // Told to whoever asks for the end: where the process has ended before, that is not what went wrong.
+  // A failure is reported by end(), so that it does not hide the reason why the process exited.
   watching.catch(() => undefined);
   return {
     end: () => {

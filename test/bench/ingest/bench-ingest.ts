@@ -10,7 +10,7 @@ import { type Subject, type SubjectDescription } from './subject.ts';
 import { inTurn, startersOf, withSubjects } from './with-subjects.ts';
 import { bodiesOf, WORKLOADS, type Workload } from './workloads.ts';
 
-/** Measures what taking in remote write costs: Tandem's ingest on its two logs beside vmagent, in the same rounds. */
+/** Benchmarks ingest on both logs and vmagent in the same rounds. */
 export async function benchIngest(options: IngestBenchOptions): Promise<IngestResult> {
   const origin = originOfNow();
   const workloads = WORKLOADS.filter(({ id }) => options.select.workloads.includes(id));
@@ -39,7 +39,6 @@ export async function benchIngest(options: IngestBenchOptions): Promise<IngestRe
 
 type Measuring = IngestBenchOptions & Origin;
 
-/** All rounds of one workload. */
 function measureWorkload(
   broker: KafkaProcess,
   workload: Workload,
@@ -51,10 +50,7 @@ function measureWorkload(
   }));
 }
 
-/**
- * Round by round each subject in turn. The first round is a warm-up: compilers, caches and heaps get into their usual
- * state.
- */
+/** Runs each subject in turn in every round. Round 0 is a warm-up. */
 async function measureRounds(
   subjects: readonly Subject[],
   workload: Workload,

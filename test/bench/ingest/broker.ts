@@ -1,6 +1,6 @@
 import { startKafka, type KafkaProcess } from '@tandem/testing';
 
-/** As `kafka-server-start.sh` starts a broker by default. */
+/** The defaults of `kafka-server-start.sh`. */
 export const BROKER_JVM = [
   '-Xmx1g',
   '-Xms1g',
@@ -13,8 +13,8 @@ export const BROKER_JVM = [
 ];
 
 /**
- * A broker under a heavy load may be late with its signs of life; the launcher's 1 s is for tests that kill it. What is past
- * its retention goes soon, or a long run would fill the disk.
+ * A loaded broker can miss the launcher's short heartbeat deadline. Expired segments are deleted quickly, or a long
+ * run would fill the disk.
  */
 const BROKER_PROPERTIES = {
   'broker.session.timeout.ms': '9000',
@@ -23,7 +23,6 @@ const BROKER_PROPERTIES = {
   'log.segment.delete.delay.ms': '1000',
 };
 
-/** Lends a broker of its own, and stops it afterwards. */
 export async function withBroker<T>(use: (broker: KafkaProcess) => Promise<T>): Promise<T> {
   const broker = await startKafka({ jvm: BROKER_JVM, properties: BROKER_PROPERTIES });
   try {

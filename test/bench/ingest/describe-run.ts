@@ -1,7 +1,6 @@
 import { cpuSeconds } from '../measure/process-usage.ts';
 import { type RunResult } from './run.ts';
 
-/** The figures of a run in a line. */
 export function describeRun({ subject, workload, load, cpu, behindCpu }: RunResult): string {
   const perMillion = (seconds: number) => ((seconds * 1e6) / load.samples).toFixed(3);
   return [

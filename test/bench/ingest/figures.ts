@@ -2,30 +2,28 @@ import { cpuSeconds } from '../measure/process-usage.ts';
 import { spreadOf, type Spread } from '../measure/statistics.ts';
 import { type IngestResult, type IngestRun } from './result.ts';
 
-/** What the runs of one subject on one workload come to, over the rounds. */
+/** One subject's results on one workload, summarised over the rounds. */
 export interface Figures {
   /** CPU seconds per million samples. */
   readonly cpu: Spread;
-  /** The same of the process behind the subject. */
+  /** The same figure for the broker. */
   readonly behindCpu?: Spread;
-  /** Million samples a second, as the load generator saw it. */
+  /** Million samples per second, as seen by the load generator. */
   readonly rate: Spread;
   readonly p50Ms: Spread;
   readonly p99Ms: Spread;
   readonly peakMemoryBytes: Spread;
 }
 
-/** CPU seconds of a subject per million samples. */
 export function cpuPerMillion(run: IngestRun): number {
   return (cpuSeconds(run.cpu) * 1e6) / run.load.samples;
 }
 
-/** CPU seconds of the process behind a subject per million samples; 0 where there is none. */
+/** Returns the broker's CPU seconds per million samples, or 0 without a broker. */
 export function behindCpuPerMillion(run: IngestRun): number {
   return run.behindCpu === undefined ? 0 : (cpuSeconds(run.behindCpu) * 1e6) / run.load.samples;
 }
 
-/** Sums up a subject on a workload; `undefined` when it was not run there. */
 export function figuresOf(result: IngestResult, subject: string, workload: string): Figures | undefined {
   const runs = result.runs.filter((run) => run.subject === subject && run.workload === workload);
   if (runs.length === 0) return undefined;
@@ -40,7 +38,6 @@ export function figuresOf(result: IngestResult, subject: string, workload: strin
   };
 }
 
-/** Two subjects, and whether the process behind the second one counts as part of it. */
 export interface Comparison {
   readonly peer: string;
   readonly subject: string;
@@ -48,12 +45,12 @@ export interface Comparison {
   readonly withBehind: boolean;
 }
 
-/** What a peer that takes no 2.0 is sent in its place: the same samples. */
+/** A peer without remote write 2.0 receives the same samples in 1.0. */
 function inV1(workload: string): string {
   return workload.replace('2.0', '1.0');
 }
 
-/** CPU of the peer over that of the subject, round by round: above 1 the subject needs less. */
+/** Returns the peer's CPU divided by the subject's, round by round. Above 1, the subject needs less. */
 export function ratioOf(result: IngestResult, comparison: Comparison): Spread | undefined {
   const { peer, subject, workload, withBehind } = comparison;
   const ratios = result.runs.flatMap((run) => {

@@ -2,10 +2,10 @@ import { decodeSamplesHeaders } from '@tandem/records';
 import { lostBefore, type Log } from '@tandem/log';
 import { type Arrival, type Tally } from './subject.ts';
 
-/** Whoever answers 2xx only when the log has it is done with a request when it has answered. */
+/** Ingest responds only after the append, so it has no work left afterwards. */
 const NOTHING_LEFT = (): Promise<void> => Promise.resolve();
 
-/** Counts the records of a topic from now on, by position, and the samples by their headers. */
+/** Counts a topic's records from its current end, and their samples according to the headers. */
 export async function logArrival(log: Log, topic: string): Promise<Arrival> {
   const before = await endsOf(log, topic);
   return {

@@ -8,13 +8,11 @@ import { type IngestMemoryResult } from './memory/result.ts';
 import { type IngestBenchOptions } from './options.ts';
 import { type IngestResult } from './result.ts';
 
-/** The parts of the benchmark of ingest: each has a result of its own. */
+/** Each part of the ingest benchmark has its own result file. */
 export const PARTS = ['cost', 'latency', 'growth', 'memory'] as const;
 
-/** One of them. */
 export type PartId = (typeof PARTS)[number];
 
-/** The result of a part. */
 export type PartResult = IngestResult | IngestLatencyResult | IngestGrowthResult | IngestMemoryResult;
 
 const BENCHES: Readonly<Record<PartId, (options: IngestBenchOptions) => Promise<PartResult>>> = {
@@ -24,7 +22,6 @@ const BENCHES: Readonly<Record<PartId, (options: IngestBenchOptions) => Promise<
   memory: benchMemory,
 };
 
-/** Measures a part. */
 export function benchPart(part: PartId, options: IngestBenchOptions): Promise<PartResult> {
   return BENCHES[part](options);
 }

@@ -4,10 +4,8 @@ import { type IngestResult } from './result.ts';
 import { type SubjectDescription } from './subject.ts';
 
 const MIB = 1_048_576;
-/** What Tandem runs on in production, which others are compared with. */
 const OURS = 'tandem-kafka';
 
-/** The chapter on ingest, from its result. */
 export function renderIngest(result: IngestResult): string {
   return [
     '## Ingest',
@@ -38,7 +36,7 @@ function millions(samples: number): string {
   return String(samples / 1e6);
 }
 
-/** A kind of bodies, for tables: `1.0, requests of 500 samples`. */
+/** Formats a workload id as `1.0, requests of 500 samples`. */
 export function titleOf(workload: string): string {
   return workload.replace('/', ', requests of ') + ' samples';
 }

@@ -3,13 +3,12 @@ import { type Environment } from '../measure/environment.ts';
 import { type RunResult } from './run.ts';
 import { type SubjectDescription } from './subject.ts';
 
-/** A run, and the round it was in. */
 export interface IngestRun extends RunResult {
-  /** From 1. */
+  /** Rounds count from 1. */
   readonly round: number;
 }
 
-/** Everything one run of the benchmark found: what `results/ingest.json` holds. */
+/** The contents of `results/ingest.json`. */
 export interface IngestResult {
   readonly benchmark: 'ingest';
   readonly environment: Environment;

@@ -7,44 +7,37 @@ import { CONNECTIONS, type Origin } from './options.ts';
 import { type Subject, type Tally } from './subject.ts';
 import { bodiesOf, type Workload } from './workloads.ts';
 
-/** What a subject is loaded with. */
 export interface LoadOptions extends Origin {
   readonly workload: Workload;
-  /** Default: on a core of its own. */
+  /** By default the load generator has its own core. */
   readonly place?: LoadPlace;
 }
 
-/** How one run is loaded. */
 export interface RunOptions extends LoadOptions {
   readonly samples: number;
-  /** Requests that become due each second; without it, each connection sends when it was answered. */
+  /** The rate of an open loop. Without it the loop is closed. */
   readonly requestsPerSecond?: number;
 }
 
-/** What was measured in one run of one subject; every sample was acknowledged and arrived. */
 export interface RunResult {
   readonly subject: string;
   readonly workload: string;
   readonly load: LoadResult;
-  /** Of all processes of the subject. */
+  /** The total over the subject's processes. */
   readonly cpu: CpuUsage;
-  /** CPU of the process behind the subject: the broker. */
+  /** The broker's CPU. */
   readonly behindCpu?: CpuUsage;
-  /** Peak of the subject's resident memory during this run, bytes; of the largest of its processes. */
+  /** The peak resident memory of the subject's largest process during this run. */
   readonly peakMemoryBytes: number;
 }
 
 /**
- * What is sent before measuring, as a share of what is measured. A process that had nothing to do for some seconds, while
- * others were measured, has given up memory and compiled code; one in service never has.
+ * The size of the warm-up relative to the measured load. A process that idled while others were measured has dropped
+ * memory and compiled code, which a production process never does.
  */
 const LEAD_IN_SHARE = 0.5;
 
-/**
- * Loads a subject once and measures it until it has nothing left to do.
- *
- * @throws {Error} when something was not acknowledged, or what was did not arrive
- */
+/** Loads a subject once and measures it until it is idle. Throws unless every sample is acknowledged and arrives. */
 export async function runOnce(subject: Subject, options: RunOptions): Promise<RunResult> {
   const { workload } = options;
   await syncDisk();
@@ -75,7 +68,6 @@ function paceOf({ samples, workload, requestsPerSecond }: RunOptions, share: num
   return { until: { requests }, ...(requestsPerSecond === undefined ? {} : { requestsPerSecond }) };
 }
 
-/** Loads a subject, all of its processes, and tells what was seen. */
 export async function send(subject: Subject, options: LoadOptions, pace: Pace): Promise<LoadResult> {
   const bodies = bodiesOf(options.workload, options);
   const job = {
@@ -90,9 +82,7 @@ export async function send(subject: Subject, options: LoadOptions, pace: Pace): 
 }
 
 /**
- * Compares what was acknowledged with what arrived. Requests past their retention have had as many samples as the others.
- *
- * @throws {Error} when they differ
+ * Throws unless everything acknowledged has arrived. Expired requests are assumed to be of the same size as the rest.
  */
 export function expectArrived(
   { description }: Pick<Subject, 'description'>,

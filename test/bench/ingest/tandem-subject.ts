@@ -8,19 +8,16 @@ import { AVAILABLE_CORES, CORES, pin } from '../measure/pin.ts';
 import { logArrival } from './log-arrival.ts';
 import { type Subject, type SubjectDescription } from './subject.ts';
 
-/** What is not as in the other parts. */
 export interface TandemSubjectOptions {
-  /** How much a partition of the topic of samples keeps: `256MiB`. Default: everything. */
+  /** Retention per partition of `samples`, such as `256MiB`. By default everything is kept. */
   readonly retention?: string;
 }
 
-/** Options of ingest on Kafka. */
 export interface KafkaSubjectOptions extends TandemSubjectOptions {
-  /** How many there are, each on a core of its own as far as there are any. Default 1. */
+  /** The default is 1. Each process gets its own core if there are enough. */
   readonly processes?: number;
 }
 
-/** Starts `tandem ingest` on a Kafka broker; its topics are created first. */
 export async function tandemOnKafka(broker: KafkaProcess, options: KafkaSubjectOptions = {}): Promise<Subject> {
   const { processes = 1 } = options;
   const config = kafkaConfiguration(broker, options);
@@ -42,13 +39,11 @@ export async function tandemOnKafka(broker: KafkaProcess, options: KafkaSubjectO
   });
 }
 
-/** The configuration of Tandem on a broker. */
 export function kafkaConfiguration({ brokers }: KafkaProcess, options: TandemSubjectOptions = {}): string {
   const kafka = { brokers, replication_factor: 1 };
   return JSON.stringify({ stream: { driver: 'kafka', ...streamOf(options), kafka } });
 }
 
-/** Starts `tandem ingest` on an embedded log of its own. */
 export async function tandemEmbedded(options: TandemSubjectOptions = {}): Promise<Subject> {
   const config = JSON.stringify({
     stream: { driver: 'embedded', ...streamOf(options) },

@@ -1,19 +1,12 @@
-/** What vmagent says of itself, as far as it tells whether everything went through. */
 export interface VmagentMetrics {
-  /** Requests of remote write it took. */
   readonly requestsRead: number;
-  /** Blocks it put into its queue, and the rows in them. */
+  /** Blocks added to the queue. */
   readonly blocksMade: number;
   readonly rowsInBlocks: number;
-  /** Blocks the remote end took. */
+  /** Blocks accepted by the remote end. */
   readonly blocksSent: number;
 }
 
-/**
- * Reads `/metrics` of vmagent.
- *
- * @throws {Error} when a metric is missing
- */
 export async function readMetrics(url: string): Promise<VmagentMetrics> {
   const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(10_000) });
   const text = await response.text();
@@ -25,7 +18,7 @@ export async function readMetrics(url: string): Promise<VmagentMetrics> {
   };
 }
 
-/** @param absent what a metric stands at that is not there yet: histograms appear with their first value */
+/** A missing metric throws unless `absent` is given. Histograms only appear with their first observation. */
 function valueOf(text: string, prefix: string, absent?: number): number {
   const line = text.split('\n').find((each) => each.startsWith(prefix));
   if (line === undefined && absent !== undefined) return absent;

@@ -6,12 +6,12 @@ import { type SinkCounts } from '../sink/counts.ts';
 import { readMetrics, type VmagentMetrics } from './vmagent-metrics.ts';
 import { type Arrival, type Subject, type Tally } from './subject.ts';
 
-/** vmagent looks once a second for what has waited for a second; after this long without a request it has nothing left. */
+/** vmagent flushes once a second whatever has waited for a second, so it is drained after this much silence. */
 const QUIET_MS = 2500;
 const POLL_MS = 100;
 const DRAIN_TIMEOUT_MS = 60_000;
 
-/** How vmagent sends on. `zstd`: its default, VictoriaMetrics' protocol. `snappy`: remote write as Prometheus speaks it. */
+/** The outgoing encoding: VictoriaMetrics' own protocol (zstd, the default) or Prometheus remote write (snappy). */
 export type VmagentVariant = 'zstd' | 'snappy';
 
 const VARIANT_FLAGS: Readonly<Record<VmagentVariant, readonly string[]>> = {
@@ -19,7 +19,7 @@ const VARIANT_FLAGS: Readonly<Record<VmagentVariant, readonly string[]>> = {
   snappy: ['-remoteWrite.forcePromProto'],
 };
 
-/** Starts vmagent in front of a null sink of its own, with one core to run on. */
+/** Starts vmagent on one core, writing to its own null sink. */
 export async function startVmagent(variant: VmagentVariant): Promise<Subject> {
   const program = await acquireBinary({ binary: 'vmagent', debianPackage: 'victoria-metrics' });
   const version = await programVersion(program, 'victoria-metrics');
@@ -67,7 +67,7 @@ async function arrivalAt(sink: NullSink, url: string): Promise<Arrival> {
   };
 }
 
-/** Asks the sink, not vmagent, whose CPU is measured. */
+/** Polls the sink, because polling vmagent would add to its measured CPU. */
 async function quiet(sink: NullSink): Promise<void> {
   const deadline = performance.now() + DRAIN_TIMEOUT_MS;
   let { requests } = await sink.counts();
@@ -87,8 +87,8 @@ interface Reading {
 }
 
 /**
- * The samples that reached the sink: counted there where it can read them, else as vmagent counts what it put into
- * blocks, all of which must then have been sent, and have come.
+ * The sink counts the samples if it can decode them. Otherwise vmagent's row count is used, provided that every block
+ * reached the sink.
  */
 function tallyOf(before: Reading, after: Reading): Tally {
   const requests = after.metrics.requestsRead - before.metrics.requestsRead;

@@ -4,10 +4,9 @@ import { tandemEmbedded, tandemOnKafka } from './tandem-subject.ts';
 import { startVmagent } from './vmagent-subject.ts';
 import { type Workload } from './workloads.ts';
 
-/** Starts a program to be measured. */
 export type Starter = () => Promise<Subject>;
 
-/** Lends programs, each in a process that gets nothing else, as in production, and stops them afterwards. */
+/** Starts fresh processes for the subjects and stops them after `use`. */
 export async function withSubjects<T>(
   starters: readonly Starter[],
   use: (subjects: readonly Subject[]) => Promise<T>,
@@ -21,7 +20,7 @@ export async function withSubjects<T>(
   }
 }
 
-/** Those of the chosen programs that take this kind of bodies: vmagent of this version has no path for 2.0. */
+/** Leaves out vmagent for remote write 2.0, which it does not support. */
 export function startersOf(
   broker: KafkaProcess,
   { protocol }: Workload,
@@ -37,7 +36,7 @@ export function startersOf(
   return SUBJECTS.filter((id) => takes(id) && chosen.includes(id)).map((id) => starters[id]);
 }
 
-/** All of them, beginning with another one each round. */
+/** Rotates the items, so that each round starts with a different one. */
 export function inTurn<T>(items: readonly T[], round: number): readonly T[] {
   const turn = round % items.length;
   return [...items.slice(turn), ...items.slice(0, turn)];

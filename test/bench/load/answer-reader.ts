@@ -1,25 +1,18 @@
-/** Largest head or body of an answer that is looked at; what measured servers say is far below. */
 const MAX_ANSWER_BYTES = 64 * 1024;
 
-/** An answer as far as a load generator cares. */
 export interface Answer {
   readonly status: number;
-  /** Text of the body; empty for 204. */
   readonly body: string;
 }
 
 /**
- * Puts together the answers on a connection with one request under way at a time. The usual answer, a head without a
- * body in one piece, costs no copy.
+ * Parses HTTP responses on a connection with one request in flight. The common case, a bare head in one chunk, needs
+ * no concatenation.
  */
 export class AnswerReader {
   #pending = '';
 
-  /**
-   * Takes what came and gives the answer once it is whole.
-   *
-   * @throws {Error} when it is not HTTP/1.1, or too long
-   */
+  /** Returns the response once it is complete. Throws if it is not HTTP/1.1 or is too long. */
   push(chunk: Uint8Array): Answer | undefined {
     const text = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength).toString('latin1');
     this.#pending = this.#pending === '' ? text : this.#pending + text;

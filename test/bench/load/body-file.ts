@@ -8,8 +8,8 @@ const LENGTH_BYTES = 4;
 const files = new Map<string, Promise<string>>();
 
 /**
- * The path of a file with the bodies of a specification as they are sent. They are made once in this process: that takes
- * seconds, in which the programs to be loaded would have nothing to do.
+ * Returns the path of a file of bodies. It is cached, because the subjects would idle for the seconds it takes to
+ * build.
  */
 export function bodyFileOf(spec: BodySpec): Promise<string> {
   const name = JSON.stringify(spec);
@@ -23,7 +23,7 @@ export function bodyFileOf(spec: BodySpec): Promise<string> {
   return file;
 }
 
-/** Writes bodies to a file, each behind its length, and returns its path. */
+/** Writes length-prefixed bodies and returns the path. */
 export async function writeBodies(path: string, bodies: readonly Uint8Array[]): Promise<string> {
   const parts = bodies.flatMap((body) => {
     const length = Buffer.alloc(LENGTH_BYTES);
@@ -34,7 +34,6 @@ export async function writeBodies(path: string, bodies: readonly Uint8Array[]): 
   return path;
 }
 
-/** Reads what {@link writeBodies} wrote. */
 export async function readBodies(path: string): Promise<readonly Uint8Array[]> {
   const bytes = await readFile(path);
   const bodies: Uint8Array[] = [];

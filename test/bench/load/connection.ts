@@ -3,15 +3,15 @@ import { AnswerReader } from './answer-reader.ts';
 
 const READ_BUFFER_BYTES = 64 * 1024;
 
-/** What happens on a connection. */
 export interface ConnectionEvents {
-  /** The answer to the request under way came; the next request may be sent. */
   readonly answered: () => void;
-  /** The connection broke, or an answer was not 2xx. */
   readonly failed: (error: Error) => void;
 }
 
-/** A connection kept open: whole requests go out as one buffer, answers are read into one that is used again. */
+/**
+ * A keep-alive connection that writes each request as one buffer and reuses its read buffer. A response other than 2xx
+ * is a failure.
+ */
 export class Connection {
   readonly #socket: Socket;
   readonly #answers = new AnswerReader();
@@ -22,7 +22,6 @@ export class Connection {
     this.#events = events;
   }
 
-  /** Connects. */
   static open(url: URL, events: ConnectionEvents): Promise<Connection> {
     return new Promise((resolve, reject) => {
       const opened: { connection?: Connection } = {};
@@ -49,12 +48,10 @@ export class Connection {
     });
   }
 
-  /** Sends a whole request. */
   send(request: Uint8Array): void {
     this.#socket.write(request);
   }
 
-  /** Takes bytes that came. */
   received(bytes: Uint8Array): void {
     try {
       const answer = this.#answers.push(bytes);
@@ -66,7 +63,6 @@ export class Connection {
     }
   }
 
-  /** Closes it, without waiting. */
   close(): void {
     this.#socket.removeAllListeners('close');
     this.#socket.destroy();

@@ -6,10 +6,8 @@ import { type LoadJob, type LoadResult } from './job.ts';
 import { runLoop, type Lane, type LaneEvents } from './loop.ts';
 
 /**
- * Sends requests over connections kept open. They are put together before the clock starts, so that sending costs next to
- * nothing.
- *
- * @throws {Error} at the first answer that is not 2xx, or a broken connection
+ * Sends requests that are built before the clock starts, so that sending is cheap. Throws at the first response other
+ * than 2xx or broken connection.
  */
 export async function generateLoad(job: LoadJob): Promise<LoadResult> {
   const bodies = await readBodies(job.bodyFile);

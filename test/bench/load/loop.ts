@@ -2,25 +2,20 @@ import { type Clock } from '@tandem/runtime/lifecycle';
 import { percentilesOf, type Percentiles } from '../measure/statistics.ts';
 import { type Pace } from './job.ts';
 
-/** What takes one request at a time: a connection, say. */
+/** Carries one request at a time, as a connection does. */
 export interface Lane {
-  /** Sends a request, counted from 0 over all lanes. */
+  /** `index` counts from 0 across all channels. */
   send(index: number): void;
-  /** Lets go of it, without waiting. */
   close(): void;
 }
 
-/** What happens on a lane. */
 export interface LaneEvents {
-  /** The request under way was answered; the next one may be sent. */
   readonly answered: () => void;
   readonly failed: (error: Error) => void;
 }
 
-/** Opens the lane with this number, from 0. */
 export type OpenLane = (events: LaneEvents, lane: number) => Promise<Lane>;
 
-/** What a loop saw; every request was answered. */
 export interface LoopResult {
   readonly requests: number;
   readonly wallSeconds: number;
@@ -28,23 +23,17 @@ export interface LoopResult {
   readonly lateMs?: Percentiles;
 }
 
-/**
- * Timers know whole milliseconds: a request goes out in the one that is nearest. One that is early counts from when it was
- * sent.
- */
+/** Timers have millisecond resolution, so a request may go out this early. Its latency then counts from sending. */
 const EARLY_MS = 0.5;
 
 /**
- * Sends requests at a pace. In an open loop latency counts from when a request was due, also while it waits for a lane: who
- * is slow for a while pays for all that would have come meanwhile.
- *
- * @throws {Error} at the first request that fails
+ * Sends requests at a pace and throws at the first failure. In an open loop, latency includes the wait for a free
+ * channel, which avoids coordinated omission.
  */
 export async function runLoop(open: OpenLane, lanes: number, pace: Pace, clock: Clock): Promise<LoopResult> {
   return new Loop(pace, clock).run(open, lanes);
 }
 
-/** A lane, and what the latency of its request counts from. */
 interface Slot {
   readonly lane: Lane;
   fromMs: number;
@@ -54,7 +43,7 @@ interface Slot {
 class Loop {
   readonly #pace: Pace;
   readonly #clock: Clock;
-  /** The one that has been free for longest is first. */
+  /** The longest idle slot comes first. */
   readonly #free: Slot[] = [];
   readonly #latencies: number[] = [];
   readonly #lateness: number[] = [];
@@ -75,7 +64,7 @@ class Loop {
       this.#done = resolve;
       this.#failed = reject;
     });
-    // A lane that cannot be opened is told below.
+    // A failure to open a channel is thrown below.
     ended.catch(() => undefined);
     const slots = await Promise.all(Array.from({ length: lanes }, (_, lane) => this.#open(open, lane)));
     this.#startMs = this.#clock.now();
@@ -114,7 +103,7 @@ class Loop {
     this.#send();
   }
 
-  /** Sends what is due on the lanes that are free; called whenever either may have changed. */
+  /** Sends the due requests on free channels. */
   #send(): void {
     for (let slot = this.#free[0]; slot !== undefined; slot = this.#free[0]) {
       const nowMs = this.#clock.now();
@@ -140,7 +129,7 @@ class Loop {
     this.#cancelTimer = this.#clock.schedule(() => this.#send(), Math.round(delayMs));
   }
 
-  /** When the next request is due; in a closed loop that is always now. */
+  /** In a closed loop the next request is always due now. */
   #dueMs(nowMs: number): number {
     const { requestsPerSecond } = this.#pace;
     return requestsPerSecond === undefined ? nowMs : this.#startMs + (this.#sent * 1000) / requestsPerSecond;

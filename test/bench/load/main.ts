@@ -1,5 +1,4 @@
-// A load generator as a process of its own: the job comes as JSON in the first argument, the result goes to standard
-// output as one line of JSON, the exit code says whether there is one.
+// The load generator process reads its job as JSON from the first argument and prints the result as JSON.
 import { generateLoad } from './generate.ts';
 import { type LoadJob } from './job.ts';
 

@@ -4,17 +4,12 @@ import { pinned } from '../measure/pin.ts';
 import { type LoadJob, type LoadResult } from './job.ts';
 
 const PROGRAM = fileURLToPath(new URL('./main.js', import.meta.url));
-/** No run of load is this long beyond the time it was given; what is has got stuck. */
+/** A run that exceeds its planned duration by this much is stuck. */
 const TIMEOUT_MS = 120_000;
 
-/** Where a load generator runs: on the core of the load, or where the system puts it. */
 export type LoadPlace = 'own-core' | 'anywhere';
 
-/**
- * Runs a load generator in a process of its own.
- *
- * @throws {Error} when it did not send everything, or something was not answered 2xx
- */
+/** Runs the load generator in its own process. Throws unless every request gets a 2xx. */
 export async function runLoad(job: LoadJob, place: LoadPlace = 'own-core'): Promise<LoadResult> {
   const program = { command: process.execPath, args: [PROGRAM, JSON.stringify(job)] };
   const command = place === 'own-core' ? await pinned('load', program) : program;

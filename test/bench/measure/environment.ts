@@ -1,21 +1,18 @@
 import { cpus, release, totalmem } from 'node:os';
 import { AVAILABLE_CORES, canPin } from './pin.ts';
 
-/** Where something was measured. */
 export interface Environment {
   /** ISO 8601. */
   readonly measuredAt: string;
   readonly cpuModel: string;
   readonly cores: number;
   readonly memoryBytes: number;
-  /** System and kernel: `linux 6.1.0`. */
   readonly kernel: string;
   readonly node: string;
   /** Whether measured programs were pinned to one core and their load to another. */
   readonly pinned: boolean;
 }
 
-/** Describes this machine. */
 export async function describeEnvironment(): Promise<Environment> {
   return {
     measuredAt: new Date().toISOString(),

@@ -4,7 +4,7 @@ import { spreadOf } from './statistics.ts';
 
 const LOOK_MS = 1000;
 
-/** Looks at the anonymous memory of a process each second until it is told to end, and tells what it saw, bytes. */
+/** Reads a process's anonymous memory in bytes every second until end() is called. */
 export function watchMemory(pid: number): { end(): Promise<readonly number[]> } {
   const over = new AbortController();
   const watching = (async (): Promise<readonly number[]> => {
@@ -15,7 +15,7 @@ export function watchMemory(pid: number): { end(): Promise<readonly number[]> } 
     }
     return seen;
   })();
-  // Told to whoever asks for the end: where the process has ended before, that is not what went wrong.
+  // A failure is reported by end(), so that it does not hide the reason why the process exited.
   watching.catch(() => undefined);
   return {
     end: () => {
@@ -25,11 +25,7 @@ export function watchMemory(pid: number): { end(): Promise<readonly number[]> } 
   };
 }
 
-/**
- * The medians of the fifths of a series of measurements, in their order: how it went over time.
- *
- * @throws {RangeError} when there are less than five
- */
+/** Returns the median of each fifth of the values. Throws a RangeError for fewer than five. */
 export function fifthsOf(values: readonly number[]): readonly number[] {
   const border = (fifth: number): number => Math.round((values.length * fifth) / 5);
   return [0, 1, 2, 3, 4].map((fifth) => spreadOf(values.slice(border(fifth), border(fifth + 1))).median);

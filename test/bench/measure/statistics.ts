@@ -1,15 +1,10 @@
-/** The middle of some measurements and how far they are apart. */
 export interface Spread {
   readonly median: number;
   readonly min: number;
   readonly max: number;
 }
 
-/**
- * The spread of a series of measurements.
- *
- * @throws {RangeError} when there are none
- */
+/** Throws a RangeError if there are no values. */
 export function spreadOf(values: readonly number[]): Spread {
   const sorted = values.toSorted((a, b) => a - b);
   const [min] = sorted;
@@ -21,11 +16,8 @@ export function spreadOf(values: readonly number[]): Spread {
 }
 
 /**
- * The smallest value that at least this share of the values does not exceed (nearest rank).
- *
- * @param sorted ascending
- * @param share in (0, 1]
- * @throws {RangeError} when there are no values
+ * Returns the nearest-rank percentile of ascending values for a share in (0, 1]. Throws a RangeError if there are
+ * none.
  */
 export function percentile(sorted: ArrayLike<number>, share: number): number {
   const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
@@ -33,18 +25,12 @@ export function percentile(sorted: ArrayLike<number>, share: number): number {
   return value;
 }
 
-/** What half and nearly all of some measurements do not exceed, and the largest. */
 export interface Percentiles {
   readonly p50: number;
   readonly p99: number;
   readonly max: number;
 }
 
-/**
- * The percentiles of measurements in any order.
- *
- * @throws {RangeError} when there are none
- */
 export function percentilesOf(values: readonly number[]): Percentiles {
   const sorted = Float64Array.from(values).sort();
   return { p50: percentile(sorted, 0.5), p99: percentile(sorted, 0.99), max: percentile(sorted, 1) };

@@ -7,15 +7,12 @@ import { percentilesOf, type Percentiles } from './statistics.ts';
 
 const run = promisify(execFile);
 
-/**
- * Has everything written that anybody left in memory. A broker's records go to the disk whenever the system likes: whoever
- * waits for the disk then would pay for them.
- */
+/** Flushes the page cache. Otherwise the next subject that waits for the disk would pay for the broker's writes. */
 export async function syncDisk(): Promise<void> {
   await run('sync');
 }
 
-/** Times how long it takes to append bytes to a file and have them on disk (`fdatasync`), one after the other, ms. */
+/** Times sequential appends to a file, including `fdatasync`, in ms. */
 export async function timeSyncs(writes: readonly Uint8Array[], times: number): Promise<Percentiles> {
   const dir = tempDir('bench-sync');
   const file = openSync(join(dir.path, 'file'), 'w');

@@ -59,7 +59,6 @@ results and this page. \`--rounds\` and \`--samples\` make it shorter or longer.
 - **Closed loop**: each connection sends when it was answered, so latencies are those of a saturated core. Under “latency at equal load”
   requests become due at a steady pace instead, whether or not others were answered.`;
 
-/** Writes `docs/benchmarks.md` from the results kept: a chapter for each. */
 export async function renderBenchmarks(): Promise<void> {
   const chapters = [
     chapterOf(await readResult('ingest'), renderIngest),

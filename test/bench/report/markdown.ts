@@ -1,6 +1,6 @@
 import { type Spread } from '../measure/statistics.ts';
 
-/** A table; the columns are as wide as what is in them. The first column is text, the others are numbers. */
+/** Formats a Markdown table with the first column aligned left and the others right. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = header.map((title, i) => Math.max(3, title.length, ...rows.map((row) => row[i]?.length ?? 0)));
   const line = (cells: readonly string[]): string =>
@@ -9,7 +9,7 @@ export function table(header: readonly string[], rows: readonly (readonly string
   return [line(header), line(rule), ...rows.map(line)].join('\n');
 }
 
-/** `0.42 [0.40–0.47]`. */
+/** Formats as `0.42 [0.40–0.47]`. */
 export function spreadText({ median, min, max }: Spread, digits: number): string {
   return `${median.toFixed(digits)} [${min.toFixed(digits)}–${max.toFixed(digits)}]`;
 }

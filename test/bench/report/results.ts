@@ -9,7 +9,6 @@ import { type IngestMemoryResult } from '../ingest/memory/result.ts';
 import { type IngestResult } from '../ingest/result.ts';
 import { type RollupResult } from '../rollup/result.ts';
 
-/** What is kept, by the name of its benchmark. */
 export interface Results {
   readonly ingest: IngestResult;
   readonly 'ingest-latency': IngestLatencyResult;
@@ -23,7 +22,6 @@ export interface Results {
 
 const FOLDER = new URL('../../../bench/results/', import.meta.url);
 
-/** Keeps a result; it replaces the one before of the same benchmark. */
 export async function writeResult(result: Results[keyof Results]): Promise<void> {
   await mkdir(FOLDER, { recursive: true });
   const file = new URL(`${result.benchmark}.json`, FOLDER);
@@ -31,7 +29,6 @@ export async function writeResult(result: Results[keyof Results]): Promise<void>
   process.stderr.write(`wrote ${fileURLToPath(file)}\n`);
 }
 
-/** The result kept of a benchmark; `undefined`: none is. */
 export async function readResult<Name extends keyof Results>(benchmark: Name): Promise<Results[Name] | undefined> {
   try {
     return JSON.parse(await readFile(new URL(`${benchmark}.json`, FOLDER), 'utf8')) as Results[Name];

@@ -7,30 +7,27 @@ import { runPeers } from './run-peers.ts';
 import { runTandem, type TandemRun } from './run-tandem.ts';
 import { Scrapes } from './scrapes.ts';
 
-/** What to measure. */
 export interface RollupBenchOptions {
-  /** Numbers of series, one after the other. */
   readonly series: readonly number[];
   readonly before?: readonly RollupSize[];
-  /** Told what happens, a line at a time. */
   readonly report: (line: string) => void;
 }
 
 const PACE: Pace = { scrapeMs: 15_000, intervalMs: 60_000, rangeMs: 300_000 };
-/** For more series than these everything takes twice as long: they are more than two cores do in a minute. */
+/** Above this many series the pace is halved, because two cores cannot keep up. */
 const MOST_AT_PACE = 500_000;
 const SLOW_PACE: Pace = { scrapeMs: 30_000, intervalMs: 120_000, rangeMs: 600_000 };
-/** None first: what reading the samples costs, and holding them where that is done anyway. */
+/** The run without rules gives the baseline cost of reading and storing the samples. */
 const RULES = [0, 1, 10, MOST_RULES];
-/** What rules select, all together, of which two cores keep pace with the clock; Tandem goes at its own. */
+/** On two cores the peers keep up in real time with this many selected series, summed over all rules. */
 const MOST_SELECTED = 2_000_000;
-/** Measured with each number of rules: by the clock, and as fast as it goes. */
+/** The number of intervals measured for each rule count. */
 const PEER_INTERVALS = 1;
 const TANDEM_INTERVALS = 6;
 
 /**
- * Measures what recording rules cost: `tandem rollup` beside vmagent's stream aggregation and Prometheus' own evaluation.
- * Other numbers of series that were measured before stay in the result.
+ * Benchmarks `tandem rollup` against vmagent's stream aggregation and Prometheus' recording rules. Earlier results for
+ * other series counts are kept.
  */
 export async function benchRollup({ series, before = [], report }: RollupBenchOptions): Promise<RollupResult> {
   const sizes: RollupSize[] = [];

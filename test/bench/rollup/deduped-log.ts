@@ -6,17 +6,14 @@ import { type Scrapes } from './scrapes.ts';
 
 const TENANT = 'anonymous';
 
-/** The topic that roll-ups read. */
 export const DEDUPED = topicName(PREFIX, 'deduped');
 
-/** Scrapes as they follow one another. */
 export interface Stretch {
-  /** Begin of the first one, Unix ms. */
   readonly fromMs: number;
   readonly scrapes: number;
 }
 
-/** Appends scrapes as dedup lets them through, with a watermark after each in every partition. */
+/** Appends scrapes as dedup would, each followed by a watermark in every partition. */
 export async function appendScrapes(log: Log, scrapes: Scrapes, { fromMs, scrapes: count }: Stretch): Promise<void> {
   const { scrapeMs } = scrapes.shape;
   for (let scrape = 0; scrape < count; scrape++) {

@@ -3,15 +3,14 @@ import { delay } from '@tandem/testing';
 
 import { type Scrapes } from './scrapes.ts';
 
-/** How far sending may be behind the clock, in scrapes: farther, and intervals would miss samples. */
+/** If sending lags by more than this many scrapes, intervals miss samples. */
 export const MOST_BEHIND = 2;
 const WATCHED_MS = 1000;
-/** Bodies under way at a time. */
 const LANES = 8;
 
 /**
- * Sends scrapes by remote write 1.0 at the pace of the clock, each body to several programs, until it is stopped. Those of the past
- * are sent at once.
+ * Sends scrapes to several programs in real time by remote write 1.0. Past scrapes are sent at once. All methods
+ * reject as soon as sending fails.
  */
 export class Feed {
   readonly #scrapes: Scrapes;
@@ -19,34 +18,26 @@ export class Feed {
   readonly #urls: readonly string[];
   readonly #over = new AbortController();
   readonly #running: Promise<void>;
-  /** Lanes that have sent what was of the past. */
+  /** The shards that have caught up with the clock. */
   readonly #onTime = new Set<number>();
 
-  /**
-   * Begins.
-   *
-   * @param fromMs when the first scrape begins, Unix ms
-   */
   constructor(scrapes: Scrapes, fromMs: number, urls: readonly string[]) {
     this.#scrapes = scrapes;
     this.#fromMs = fromMs;
     this.#urls = urls;
     this.#running = this.#run();
-    // Told to whoever waits, or stops it.
+    // A failure is reported by waitUntil() and stop().
     this.#running.catch(() => undefined);
   }
 
-  /** Waits until the past has been sent. Rejects at once where sending fails. */
   async untilOnTime(): Promise<void> {
     while (this.#onTime.size < LANES) await this.waitUntil(Date.now() + WATCHED_MS);
   }
 
-  /** Waits for a time, Unix ms. Rejects at once where sending fails. */
   async waitUntil(timeMs: number): Promise<void> {
     await Promise.race([delay(Math.max(0, timeMs - Date.now())), this.#running]);
   }
 
-  /** Ends it. Rejects where sending has failed. */
   async stop(): Promise<void> {
     this.#over.abort();
     await this.#running;
@@ -56,7 +47,7 @@ export class Feed {
     await Promise.all(Array.from({ length: LANES }, (_, lane) => this.#runLane(lane)));
   }
 
-  /** Sends each lane-th body, one after the other: no sample of a series overtakes another one. */
+  /** Each shard sends its bodies sequentially, so that every series stays in order. */
   async #runLane(lane: number): Promise<void> {
     const { scrapeMs } = this.#scrapes.shape;
     for (let scrape = 0; ; scrape++) {

@@ -10,22 +10,16 @@ import { type Scrapes } from './scrapes.ts';
 
 const ROLLUPS = topicName(PREFIX, 'rollups');
 const MAX_BYTES = 64 * 1_048_576;
-/** Sums are put together in another order by each program. */
+/** Each program adds floats in a different order. */
 const TOLERANCE = 1e-9;
 
-/** What a program made of a group at a time. */
 export interface RecordedValue {
-  /** Name of the series. */
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
 }
 
-/**
- * Compares what a program recorded in one evaluation, or several, with what the rules come to.
- *
- * @throws {Error} when there is too little or too much of it, or a value is another
- */
+/** Throws if a recorded value is missing, extra or wrong. */
 export function expectValues(
   program: string,
   recorded: readonly RecordedValue[],
@@ -52,15 +46,13 @@ export function expectValues(
   }
 }
 
-/** What is to come out. */
 export interface Expected {
   readonly scrapes: Scrapes;
-  /** With the names of what they record. */
   readonly rules: readonly { readonly name: string; readonly rule: RateRule }[];
   readonly evaluations: number;
 }
 
-/** Reads `rollups`: every evaluation with a full window is there once, with the right values. */
+/** Checks that `rollups` holds every evaluation with a full window exactly once, with the right values. */
 export async function expectRecorded(
   log: Log,
   { scrapes, times, stretch }: TandemWork & { readonly stretch: Stretch },

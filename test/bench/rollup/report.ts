@@ -5,7 +5,6 @@ import { type TandemRun } from './run-tandem.ts';
 
 type Run = TandemRun | PeerRun;
 
-/** The chapter on roll-ups, from its result. */
 export function renderRollup(result: RollupResult): string {
   return ['## Roll-ups', introduction(result), figures(result), notes(result)].join('\n\n');
 }
@@ -45,7 +44,7 @@ function perMillion(runs: readonly Run[] | undefined, rules: number): number {
   return run === undefined ? NaN : (run.cpuSeconds / run.samples) * 1e6;
 }
 
-/** By how much memory has grown since there were no rules, for each series and rule that selects it. */
+/** Returns the memory growth over the run without rules, per selected series and rule. */
 function memoryOf(size: RollupSize, rules: number): readonly string[] {
   return [tandemRuns(size, 'v1'), peerRuns(size, 'vmagent')].map((runs) => {
     const bytes = (count: number): number => runs.find((run) => run.rules === count)?.memoryBytes ?? NaN;
@@ -59,7 +58,6 @@ function bytesOfOneMore(size: RollupSize): string {
   return `${bytes.toFixed(0)} bytes (of ${size.series})`;
 }
 
-/** What was not measured is left out. */
 function figure(value: number, digits: number): string {
   return Number.isNaN(value) ? '–' : value.toFixed(digits);
 }

@@ -1,4 +1,3 @@
-/** Counters of a service; every target has all of them. */
 export const METRICS = [
   'http_requests_total',
   'http_response_size_bytes_total',
@@ -12,7 +11,6 @@ export const METRICS = [
   'container_network_transmit_bytes_total',
 ] as const;
 
-/** Labels by which rules add up. */
 const GROUPINGS: readonly (readonly string[])[] = [
   ['job'],
   ['namespace'],
@@ -26,27 +24,25 @@ const GROUPINGS: readonly (readonly string[])[] = [
   ['cluster', 'job', 'namespace'],
 ];
 
-/** The most rules there are. */
 export const MOST_RULES = METRICS.length * GROUPINGS.length;
 
-/** A rate by some labels, as all programs can compute it. */
+/** A sum of rates, which all three programs can compute. */
 export interface RateRule {
   readonly metric: string;
-  /** In the order of the alphabet. */
+  /** Label names in alphabetical order. */
   readonly by: readonly string[];
-  /** What Prometheus and Tandem record it as. */
+  /** The output name in Prometheus and Tandem. */
   readonly record: string;
-  /** What vmagent calls it. */
+  /** The output name in vmagent. */
   readonly output: string;
 }
 
-/** When rules are evaluated, and what they look back at, ms. */
 export interface RuleTimes {
   readonly intervalMs: number;
   readonly rangeMs: number;
 }
 
-/** The first rules: each of the first ten selects a metric of its own; further ones look at the same by other labels. */
+/** The first ten rules select one metric each. Further rules group the same metrics by other labels. */
 export function rulesOf(count: number, { intervalMs }: RuleTimes): readonly RateRule[] {
   return Array.from({ length: count }, (_, index) => {
     const metric = METRICS[index % METRICS.length] ?? METRICS[0];
@@ -60,7 +56,7 @@ export function rulesOf(count: number, { intervalMs }: RuleTimes): readonly Rate
   });
 }
 
-/** The rules as a Prometheus rule file, evaluated so much later than their time. JSON is YAML. */
+/** Formats the rules as a Prometheus rule file, with `offsetMs` as the query offset. */
 export function ruleFile(rules: readonly RateRule[], { intervalMs, rangeMs }: RuleTimes, offsetMs = 0): string {
   const inWords = rules.map(({ metric, by, record }) => ({
     record,
@@ -71,7 +67,9 @@ export function ruleFile(rules: readonly RateRule[], { intervalMs, rangeMs }: Ru
   });
 }
 
-/** The same for vmagent; without rules one that selects nothing, so that samples are read, and go nowhere. */
+/**
+ * Formats the rules for vmagent. An empty list becomes a rule that matches nothing, so samples are read and dropped.
+ */
 export function streamAggregation(rules: readonly RateRule[], { intervalMs }: RuleTimes): string {
   const interval = `${intervalMs / 1000}s`;
   const inWords = rules.map(({ metric, by }) => ({ match: metric, interval, by, outputs: ['rate_sum'] }));

@@ -11,41 +11,34 @@ import { expectValues, type Expected, type RecordedValue } from './recorded.ts';
 import { ruleFile, rulesOf, streamAggregation, type RateRule, type RuleTimes } from './rules.ts';
 import { type Scrapes } from './scrapes.ts';
 
-/** The programs of others. */
 const PEERS = ['vmagent', 'prometheus'] as const;
 
-/** One of them. */
 export type RollupPeerId = (typeof PEERS)[number];
 
-/** What a peer took for some rules; everything they were to record came out. */
 export interface PeerRun {
   readonly peer: RollupPeerId;
   readonly rules: number;
-  /** Samples it was sent meanwhile. */
   readonly samples: number;
-  /** CPU of the process, its idling taken off. */
+  /** Idle CPU use is subtracted. */
   readonly cpuSeconds: number;
   /** Anonymous memory of the process at the end. */
   readonly memoryBytes: number;
 }
 
-/** What is measured, and what it is said with. */
 export interface PeersOptions {
   readonly scrapes: Scrapes;
   readonly times: RuleTimes;
-  /** Numbers of rules, one after the other. */
+  /** The rule counts to measure. */
   readonly rules: readonly number[];
-  /** Intervals that are measured with each. */
   readonly intervals: number;
   readonly report: (line: string) => void;
 }
 
 const RULE_FILE = 'rules.json';
 const SINK = 'vmagent';
-/** How long they are looked at with nothing to do. */
 const IDLE_MS = 10_000;
 
-/** Runs vmagent and Prometheus side by side on the same samples, at the pace of the clock, with more and more rules. */
+/** Feeds vmagent and Prometheus the same samples in real time, with a growing number of rules. */
 export async function runPeers(options: PeersOptions): Promise<{
   readonly versions: Readonly<Record<RollupPeerId, string>>;
   readonly runs: readonly PeerRun[];
@@ -87,13 +80,13 @@ interface Running {
 
 async function measureAll(running: Running, options: PeersOptions): Promise<readonly PeerRun[]> {
   const { scrapes, times, rules, intervals } = options;
-  // Takes a while, in which nothing would be sent.
+  // The expected values are cached first, because computing them would stall the feed.
   for (const rule of rulesOf(Math.max(...rules), times)) scrapes.valuesOf(rule);
   const idle = await readCpu(running);
   await delay(IDLE_MS);
   const idleSeconds = differences(idle, await readCpu(running));
   const urls = PEERS.map((peer) => `${running[peer].url}/api/v1/write`);
-  // The first rules find full windows.
+  // The feed starts in the past, so that the first rules find full windows.
   const feed = new Feed(scrapes, nextInterval(times, Date.now()) - times.rangeMs - offsetOf(scrapes), urls);
   await feed.untilOnTime();
   const runs: PeerRun[] = [];
@@ -110,7 +103,7 @@ async function measureAll(running: Running, options: PeersOptions): Promise<read
   return runs;
 }
 
-/** One number of rules, from the next interval on: they are read in the middle of one. */
+/** Loads the rules and measures from the start of the next interval. */
 async function measure(
   running: Running,
   feed: Feed,
@@ -121,7 +114,7 @@ async function measure(
   for (const peer of PEERS) await reload(running[peer].url);
   const fromMs = nextInterval(times, Date.now());
   const toMs = fromMs + intervals * times.intervalMs;
-  // No sample comes at the turn of an interval; what is flushed there is done then.
+  // No samples arrive within this margin of an interval boundary, and the flush is over by then.
   const marginMs = scrapes.shape.scrapeMs * 0.15;
   await feed.waitUntil(fromMs + marginMs);
   const before = await readCpu(running);
@@ -142,7 +135,6 @@ async function measure(
   }));
 }
 
-/** CPU of each peer since it began, seconds. */
 function readCpu(running: Running): Promise<readonly number[]> {
   return Promise.all(PEERS.map(async (peer) => cpuSeconds(await cpuOf(running[peer].process.pid))));
 }
@@ -155,7 +147,7 @@ function nextInterval({ intervalMs }: RuleTimes, afterMs: number): number {
   return Math.ceil(afterMs / intervalMs) * intervalMs;
 }
 
-/** How much later Prometheus evaluates than the time it is about, ms: samples may be so late. */
+/** Returns Prometheus' query offset, which allows for late samples. */
 function offsetOf({ shape }: Scrapes): number {
   return MOST_BEHIND * shape.scrapeMs;
 }
@@ -175,7 +167,6 @@ async function reload(url: string): Promise<void> {
   if (!response.ok) throw new Error(`${url} cannot read its rules: ${text.trim()}`);
 }
 
-/** What vmagent sent of the intervals that ended in a stretch of time. */
 function sentBy(recorder: Recorder, fromMs: number, toMs: number): readonly RecordedValue[] {
   return recorder.bodies(SINK).flatMap((body) => {
     const decoded = decode('v1', body);
@@ -198,7 +189,6 @@ interface Matrix {
   };
 }
 
-/** What Prometheus has recorded of the time before another, Unix ms. */
 async function recordedBy({ url }: Peer, rangeMs: number, toMs: number): Promise<readonly RecordedValue[]> {
   const query = encodeURIComponent(`{__name__=~".+:rate"}[${rangeMs}ms]`);
   const response = await fetch(`${url}/api/v1/query?query=${query}&time=${toMs / 1000}`);
@@ -208,7 +198,7 @@ async function recordedBy({ url }: Peer, rangeMs: number, toMs: number): Promise
   );
 }
 
-/** Waits until everything is there, and right: the last of it may be under way. */
+/** Retries, because the last values may still be in flight. */
 async function untilRight(
   peer: RollupPeerId,
   recorded: () => readonly RecordedValue[] | Promise<readonly RecordedValue[]>,

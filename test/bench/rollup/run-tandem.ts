@@ -14,27 +14,23 @@ import { expectRecorded } from './recorded.ts';
 import { ruleFile, type RateRule, type RuleTimes } from './rules.ts';
 import { type Scrapes } from './scrapes.ts';
 
-/** What `tandem rollup` took for some rules; everything they were to record came out. */
 export interface TandemRun {
   readonly protocol: Protocol;
   readonly rules: number;
-  /** Samples that were read while it was measured. */
   readonly samples: number;
-  /** CPU of the process, its idling taken off. */
+  /** Idle CPU use is subtracted. */
   readonly cpuSeconds: number;
   /** Anonymous memory of the process at the end. */
   readonly memoryBytes: number;
 }
 
-/** What it is given. */
 export interface TandemWork {
   readonly scrapes: Scrapes;
   readonly times: RuleTimes;
-  /** Intervals that are measured. */
   readonly intervals: number;
 }
 
-/** Intervals before measuring: windows are full, code is compiled. */
+/** These intervals fill the windows and warm up the compiler. */
 const LEAD_IN_INTERVALS = 6;
 const SETTLE_MS = 2000;
 const IDLE_MS = 1000;
@@ -45,14 +41,9 @@ storage: { path: data }
 rollup: { rule_files: [${RULE_FILE}] }
 `;
 const ROLLUPS = topicName(PREFIX, 'rollups');
-/** What is looked up ends by itself. */
 const NEVER = new AbortController().signal;
 
-/**
- * Lets `tandem rollup` go through scrapes up to now, as fast as it can.
- *
- * @throws {Error} when something else than the right values was recorded
- */
+/** Runs `tandem rollup` through past scrapes at full speed. Throws if a recorded value is wrong. */
 export async function runTandem(work: TandemWork, rules: readonly RateRule[]): Promise<TandemRun> {
   const { scrapes, times, intervals } = work;
   const dir = tempDir('bench-rollup');
@@ -61,7 +52,7 @@ export async function runTandem(work: TandemWork, rules: readonly RateRule[]): P
   try {
     const peer = await launchTandem({ command: 'rollup', config: CONFIG, dir: dir.path });
     try {
-      // Rules begin at the end of the log: so they are there before anything else is.
+      // New rules start at the end of the log, so they must be running before anything is appended.
       await untilPlaced(peer, log);
       const length = ((LEAD_IN_INTERVALS + intervals) * times.intervalMs) / scrapes.shape.scrapeMs;
       const endMs = Math.floor(Date.now() / times.intervalMs) * times.intervalMs;
@@ -104,7 +95,7 @@ async function measure(
   };
 }
 
-/** Rejects where something does, and says nothing else. */
+/** Rejects if `work` does, and never resolves. */
 function failureOf(work: Promise<unknown>): Promise<never> {
   return new Promise((_, reject) => {
     work.catch(reject);
@@ -116,7 +107,6 @@ function positionsOf(log: Log): Promise<readonly (number | undefined)[]> {
   return Promise.all(partitions.map((partition) => log.committed(`${PREFIX}rollup`, DEDUPED, partition)));
 }
 
-/** Records that roll-ups are done with. */
 async function read(log: Log): Promise<number> {
   return (await positionsOf(log)).reduce((sum: number, position) => sum + (position ?? 0), 0);
 }
@@ -130,7 +120,7 @@ function untilRead(peer: TandemPeer, log: Log, records: number): Promise<unknown
   return until(async () => (await read(log)) >= records, { what: `${records} records read`, ...patienceWith(peer) });
 }
 
-/** Waits until every partition of `rollups` has the evaluation at a time. */
+/** Waits until every partition of `rollups` has the evaluation at `timeMs`. */
 function untilRecorded(peer: TandemPeer, log: Log, timeMs: number): Promise<unknown> {
   const recordedMs = async (partition: number): Promise<number> => {
     const { end } = await log.bounds(ROLLUPS, partition);

@@ -3,13 +3,11 @@ import { encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
 import { TimedBody, type StampedBody } from '../dedup/timed-body.ts';
 import { METRICS, type RateRule } from './rules.ts';
 
-/** How many series there are, and how often each has a sample. */
 export interface ScrapeShape {
   readonly series: number;
   readonly scrapeMs: number;
 }
 
-/** Series of a pod: each metric for so many paths. */
 const PATHS = 10;
 const SERIES_PER_POD = METRICS.length * PATHS;
 const PODS_PER_BODY = 20;
@@ -19,22 +17,21 @@ const SERVICES = ['checkout', 'cart', 'payment', 'frontend', 'search', 'recommen
 const NAMESPACES = ['shop', 'platform', 'kube-system', 'monitoring', 'data'];
 const NODES = 50;
 
-/** Counters begin far from 0, and have whole steps: sums of them are exact. */
+/** Counters start far from 0 and grow by integers, so their sums are exact. */
 const FIRST_VALUE = 1e9;
 const STEPS = 97;
 
-/** A time of any sample: bodies are made with it, and sent with others. */
+/** This placeholder is overwritten before a body is sent. */
 const ANY_MS = 1_764_000_000_000;
 
 /**
- * Scrapes of the pods of some clusters, as bodies of remote write. Every counter grows evenly, by a step of its own: so its rate is
- * known, and the same at any time and over any range.
+ * Generates scrapes as remote-write bodies. Each counter grows by a constant step, so its rate is known for any time
+ * and range.
  */
 export class Scrapes {
   readonly protocol: Protocol;
   readonly shape: ScrapeShape;
   readonly #bodies: readonly TimedBody[];
-  /** What rules come to, by metric and labels: worked out once. */
   readonly #values = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(protocol: Protocol, shape: ScrapeShape) {
@@ -46,12 +43,11 @@ export class Scrapes {
     });
   }
 
-  /** Bodies of one scrape. */
   get bodies(): number {
     return this.#bodies.length;
   }
 
-  /** A body of the scrape that begins at a time; `scrape` says how often its counters have grown. Valid until the next call. */
+  /** Returns one body of scrape number `scrape`. It is valid until the next call. */
   body(index: number, scrape: number, beginsMs: number): StampedBody {
     const body = this.#bodies[index];
     if (body === undefined) throw new RangeError(`a scrape has no body ${index}`);
@@ -59,12 +55,12 @@ export class Scrapes {
     return body.stamp(() => beginsMs + this.offsetMs(index));
   }
 
-  /** When after the begin of a scrape a body has its samples: in the middle, so that none is near the end of an interval. */
+  /** Samples lie in the middle of a scrape interval, so that none is near an evaluation boundary. */
   offsetMs(index: number): number {
     return Math.round(this.shape.scrapeMs * (0.2 + (0.5 * index) / this.#bodies.length));
   }
 
-  /** What a rule comes to, by the values of its labels with commas between them. */
+  /** Returns a rule's expected values, keyed by the comma-joined label values. */
   valuesOf(rule: RateRule): ReadonlyMap<string, number> {
     const key = [rule.metric, ...rule.by].join();
     const values = this.#values.get(key) ?? this.#workOut(rule);

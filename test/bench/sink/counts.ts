@@ -1,9 +1,8 @@
-/** What a null sink took in since it began. */
 export interface SinkCounts {
   readonly requests: number;
   readonly bytes: number;
-  /** Samples in the bodies it could read: snappy. */
+  /** Samples are counted only in snappy bodies. */
   readonly samples: number;
-  /** Requests in another encoding, whose samples it did not count. */
+  /** Requests in other encodings. */
   readonly opaqueRequests: number;
 }

@@ -5,15 +5,13 @@ import { type SinkCounts } from './counts.ts';
 
 const PROGRAM = fileURLToPath(new URL('./main.js', import.meta.url));
 
-/** A running null sink. */
 export interface NullSink {
-  /** Where to write to. */
   readonly writeUrl: string;
   counts(): Promise<SinkCounts>;
   stop(): Promise<void>;
 }
 
-/** Starts a null sink in a process of its own, on the core of the load. */
+/** Starts a null sink in its own process on the load core. */
 export async function launchNullSink(): Promise<NullSink> {
   const port = await freePort();
   const url = `http://127.0.0.1:${port}`;

@@ -5,7 +5,7 @@ import { type SinkCounts } from './counts.ts';
 const MAX_DECODED_BYTES = 256 * 1_048_576;
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 
-/** Takes any POST, reads it to its end, counts what is in it, forgets it and answers 204. GET tells the counts. */
+/** Counts and discards the body of every POST. A GET returns the counts. */
 class NullSink {
   #counts: SinkCounts = { requests: 0, bytes: 0, samples: 0, opaqueRequests: 0 };
 
@@ -39,7 +39,6 @@ function samplesIn(body: Uint8Array): number | undefined {
   return scanned.ok ? scanned.summary.samples : undefined;
 }
 
-/** Serves a null sink on the loopback; for {@link launchNullSink} alone. */
 export function serveNullSink(port: number): void {
   const sink = new NullSink();
   createServer((request, response) => {

@@ -21,8 +21,8 @@ async function logOfSamples(): Promise<{ readonly log: MemoryLog; readonly stora
   return { log, storage };
 }
 
-describe('what arrived in the log', () => {
-  test('is counted from the beginning of a run', async () => {
+describe("arrivals in the log", () => {
+  test("are counted from the start of a run", async () => {
     const { log } = await logOfSamples();
     await log.append([record]);
     const arrival = await logArrival(log, SAMPLES_TOPIC);
@@ -30,7 +30,7 @@ describe('what arrived in the log', () => {
     expect(await arrival.count()).toEqual({ requests: 2, samples: 1000, forgottenRequests: 0 });
   });
 
-  test('is told apart from what is past its retention', async () => {
+  test("are counted separately once they have expired", async () => {
     const { log, storage } = await logOfSamples();
     const arrival = await logArrival(log, SAMPLES_TOPIC);
     await log.append([record, record, record]);
@@ -43,7 +43,7 @@ describe('a run', () => {
   const loads = [{ requests: 4, samples: 2000 }];
   const check = (arrived: Parameters<typeof expectArrived>[2]) => () => expectArrived({ description }, loads, arrived);
 
-  test('counts when all that was acknowledged arrived, past its retention or not', () => {
+  test("is valid if everything acknowledged arrived, even if it has expired", () => {
     expect(check({ requests: 4, samples: 2000 })).not.toThrow();
     expect(check({ requests: 1, samples: 500, forgottenRequests: 3 })).not.toThrow();
   });

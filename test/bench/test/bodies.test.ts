@@ -15,7 +15,7 @@ describe.each<Protocol>(['v1', 'v2'])('bodies of %s', (protocol) => {
   const spec = specOf(protocol);
   const bodies = makeBodies(spec);
 
-  test('are valid, hold the samples asked for and are of one cluster and replica each', () => {
+  test("are valid, have the requested size and belong to one replica each", () => {
     for (const body of bodies) {
       const scanned = scan(protocol, body.raw, LABELS);
       expect(scanned).toMatchObject({
@@ -29,20 +29,20 @@ describe.each<Protocol>(['v1', 'v2'])('bodies of %s', (protocol) => {
     }
   });
 
-  test('are sent as snappy blocks of themselves', () => {
+  test("are compressed as snappy blocks", () => {
     for (const { raw, snappy } of bodies) {
       const inflated = decompress(snappy, 1_048_576);
       expect(inflated.ok && Buffer.compare(inflated.data, raw)).toBe(0);
     }
   });
 
-  test('are the same from the same seed, and others from another', () => {
+  test("are determined by the seed", () => {
     const bytes = (seed: number) => makeBodies({ ...spec, seed }).map(({ raw }) => Buffer.from(raw).toString('base64'));
     expect(bytes(7)).toEqual(bytes(7));
     expect(new Set([...bytes(7), ...bytes(8)]).size).toBe(2 * spec.count);
   });
 
-  test('of one pair and replica are later, one after the other', () => {
+  test("advance by one scrape interval for each replica", () => {
     const times = new Map<string, number[]>();
     for (const { cluster, replica, raw } of bodies) {
       const scanned = scan(protocol, raw, LABELS);
@@ -63,7 +63,7 @@ test('bodies look like those of a Kubernetes cluster: about 13 labels, and snapp
   expect(shape.rawBytesPerSample / shape.snappyBytesPerSample).toBeGreaterThan(4);
 });
 
-test('bodies are of as many clusters as asked for, two replicas each', () => {
+test("bodies come from the requested number of clusters, with two replicas each", () => {
   const bodies = makeBodies({ ...specOf('v1'), samples: 1, count: 60, clusters: 20 });
   expect(new Set(bodies.map(({ cluster }) => cluster)).size).toBe(20);
   expect(new Set(bodies.map(({ cluster, replica }) => `${cluster} ${replica}`)).size).toBe(40);

@@ -6,7 +6,7 @@ import { readBodies, writeBodies } from '../load/body-file.ts';
 const dir = tempDir('body-file');
 afterAll(() => dir.remove());
 
-test('bodies come out of a file as they went in, empty ones included', async () => {
+test("bodies survive a round trip through a file, including empty ones", async () => {
   const bodies = [new Uint8Array([1, 2, 3]), new Uint8Array(), new Uint8Array([4])];
   const read = await readBodies(await writeBodies(join(dir.path, 'bodies'), bodies));
   expect(read.map((body) => [...body])).toEqual([[1, 2, 3], [], [4]]);

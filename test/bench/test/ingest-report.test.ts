@@ -27,15 +27,15 @@ describe('latency beyond that of vmagent and the log', () => {
     }),
   };
 
-  test('is compared within a round, and below zero where ingest is within the two', () => {
+  test("is compared within a round and can be negative", () => {
     expect(beyondPeerAndLog(result, 'tandem-kafka', workload)).toEqual({ median: 0, min: -1, max: 1 });
   });
 
-  test('goes by a sync where the log is embedded', () => {
+  test("uses the sync time for the embedded log", () => {
     expect(beyondPeerAndLog(result, 'tandem-embedded', workload)?.median).toBe(5);
   });
 
-  test('is not told of vmagent, nor where it was not run', () => {
+  test("is undefined for vmagent itself and without a vmagent run", () => {
     expect(beyondPeerAndLog(result, 'vmagent-zstd', workload)).toBeUndefined();
     expect(
       beyondPeerAndLog({ ...result, runs: [runOf(1, 'tandem-kafka', 12)] }, 'tandem-kafka', workload),
@@ -44,13 +44,13 @@ describe('latency beyond that of vmagent and the log', () => {
 });
 
 describe('memory over time', () => {
-  test('is summed up by fifths, of which the first says nothing about growth', () => {
+  test("is summarised in fifths, and growth ignores the first", () => {
     const fifthsBytes = fifthsOf([10, 60, 100, 100, 101, 103, 110, 110, 120, 140]);
     expect(fifthsBytes).toEqual([35, 100, 102, 110, 130]);
     expect(growthOf({ fifthsBytes })).toBe(30);
   });
 
-  test('of less than five looks is refused', () => {
+  test("needs at least five readings", () => {
     expect(() => fifthsOf([1, 2])).toThrow(RangeError);
   });
 });

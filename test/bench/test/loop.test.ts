@@ -29,39 +29,38 @@ class SlowServer {
     return result;
   }
 
-  /** Times between requests. */
   get gapsMs(): readonly number[] {
     return this.sentAtMs.slice(1).map((at, i) => at - (this.sentAtMs[i] ?? 0));
   }
 }
 
 describe('an open loop', () => {
-  test('charges a server for the time that requests wait for an answer to others', async () => {
+  test("counts queueing time as latency", async () => {
     const { latencyMs } = await new SlowServer().load({ until: { requests: 3 }, requestsPerSecond: 100 });
     // Due after 0, 10 and 20 ms, answered after 25, 50 and 75.
     expect(latencyMs).toEqual({ p50: 40, p99: 55, max: 55 });
   });
 
-  test('does not call the generator late where the server is slow', async () => {
+  test("does not blame the generator for a slow server", async () => {
     const { lateMs } = await new SlowServer().load({ until: { requests: 3 }, requestsPerSecond: 100 });
     expect(lateMs?.max).toBe(0);
   });
 
-  test('waits until a request is due though its lane is free', async () => {
+  test("waits until a request is due even if a channel is free", async () => {
     const server = new SlowServer();
     const { latencyMs } = await server.load({ until: { requests: 4 }, requestsPerSecond: 10 });
     expect(server.gapsMs).toEqual([100, 100, 100]);
     expect(latencyMs.max).toBe(ANSWER_MS);
   });
 
-  test('sends nothing any more when its time is over', async () => {
+  test("stops sending when its time is up", async () => {
     const { requests } = await new SlowServer().load({ until: { seconds: 1 }, requestsPerSecond: 10 });
     expect(requests).toBe(10);
   });
 });
 
 describe('a closed loop', () => {
-  test('sends when it was answered, and counts latency from then', async () => {
+  test("sends after each response and measures latency from sending", async () => {
     const server = new SlowServer();
     const { latencyMs, wallSeconds } = await server.load({ until: { requests: 3 } });
     expect(server.gapsMs).toEqual([ANSWER_MS, ANSWER_MS]);

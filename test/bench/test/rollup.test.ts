@@ -10,7 +10,6 @@ const SCRAPE_MS = 15_000;
 const scrapes = new Scrapes('v1', { series: 4000, scrapeMs: SCRAPE_MS });
 const rules = rulesOf(MOST_RULES, { intervalMs: 60_000, rangeMs: 300_000 });
 
-/** The values of a scrape, by the labels of their series. */
 function valuesAt(scrape: number): ReadonlyMap<string, number> {
   const values = new Map<string, number>();
   for (let body = 0; body < scrapes.bodies; body++) {
@@ -25,7 +24,7 @@ function valuesAt(scrape: number): ReadonlyMap<string, number> {
   return values;
 }
 
-/** What the rules come to, from two scrapes. */
+/** Computes the rules from two scrapes. */
 function recorded(): readonly RecordedValue[] {
   const [before, after] = [valuesAt(3), valuesAt(7)];
   const sums = new Map<string, RecordedValue>();
@@ -42,16 +41,16 @@ function recorded(): readonly RecordedValue[] {
   return [...sums.values()];
 }
 
-describe('what rules come to', () => {
+describe("the expected rule values", () => {
   const expected = { scrapes, rules: rules.map((rule) => ({ name: rule.record, rule })), evaluations: 1 };
   const right = recorded();
 
-  test('is known of every group of every rule, whatever the time', () => {
+  test("match the rates computed from the scrapes", () => {
     expect(new Set(right.map(({ name }) => name)).size).toBe(MOST_RULES);
     expect(() => expectValues('it', right, expected)).not.toThrow();
   });
 
-  test('is not there where a value is another, or one is missing', () => {
+  test("reveal a wrong or missing value", () => {
     const [first, ...others] = right;
     if (first === undefined) throw new Error('no rule has recorded anything');
     expect(() => expectValues('it', others, expected)).toThrow(`values of ${first.name}`);

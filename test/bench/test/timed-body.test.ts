@@ -10,7 +10,7 @@ const series = [
 ];
 
 describe.each<Protocol>(['v1', 'v2'])('a recorded body of %s', (protocol) => {
-  it('is sent again at other times, and otherwise as it was', () => {
+  it("changes only its timestamps when it is replayed", () => {
     const body = new TimedBody(protocol, encode(protocol, series));
     expect([body.samples, body.fromMs, body.toMs]).toEqual([2, NOW, NOW + 700]);
 
@@ -35,12 +35,12 @@ describe('the times of a recording', () => {
   const bodies = [new TimedBody('v1', encode('v1', series))];
   const recorded = { intervalMs: 1000, scrapes: 1 };
 
-  it('are drawn out to the interval wanted', () => {
+  it("are scaled to the requested interval", () => {
     const timeOf = timesOf(bodies, recorded, { fromMs: 0, intervalMs: 15_000 }, 0);
     expect([NOW, NOW + 700].map(timeOf)).toEqual([0, 10_500]);
   });
 
-  it('are later at every repetition than all before', () => {
+  it("do not overlap between repetitions", () => {
     const at = (index: number) => timesOf(bodies, recorded, { fromMs: 0, intervalMs: 15_000 }, index);
     expect(at(1)(NOW)).toBeGreaterThan(at(0)(NOW + 700));
   });

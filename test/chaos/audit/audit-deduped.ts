@@ -5,7 +5,7 @@ import { type Contents, type Opened } from './contents.ts';
 import { type Findings } from './findings.ts';
 import { type Expectation, type ExpectedElection, type ExpectedRecord } from './oracle.ts';
 
-/** `deduped`, `elections` and `clusters` are what must come of `samples`: all of it, once, in order, and nothing else. */
+/** Checks that `deduped`, `elections` and `clusters` hold exactly the oracle's records, once and in order. */
 export function auditDeduped(contents: Contents, expected: Expectation, findings: Findings): void {
   auditRecords(contents.deduped, expected.records, findings);
   auditHighTimestamps(contents.deduped, findings);
@@ -39,7 +39,7 @@ function auditRecords(
   }
 }
 
-/** The header says what the newest sample of everything before it in the partition was. */
+/** Each record's header must name the newest earlier sample in its partition. */
 function auditHighTimestamps(deduped: readonly Opened<DedupedHeaders>[], findings: Findings): void {
   const highMs = new Map<number, number>();
   for (const record of deduped) {
@@ -61,11 +61,11 @@ function placeOf({ partition, offset, headers }: Opened<DedupedHeaders>): string
 }
 
 interface RankedRecord extends ExpectedRecord {
-  /** Its place among all. */
+  /** The index among all expected records. */
   readonly rank: number;
 }
 
-/** By the record of `samples` they come from: besides its own samples, stale markers may. */
+/** Groups by source record. One source can yield its own samples and records of stale markers. */
 function bySource(expected: readonly ExpectedRecord[]): ReadonlyMap<string, readonly RankedRecord[]> {
   const records = new Map<string, RankedRecord[]>();
   for (const [rank, record] of expected.entries()) {
@@ -80,7 +80,7 @@ function bySource(expected: readonly ExpectedRecord[]): ReadonlyMap<string, read
 function auditRecord(
   record: Opened<DedupedHeaders>,
   want: RankedRecord,
-  /** Ranks of the newest records, by partition and cluster: across clusters there is no order. */
+  /** The latest rank by partition and cluster. Different clusters are not ordered. */
   last: Map<string, number>,
   findings: Findings,
 ): void {
@@ -99,7 +99,7 @@ function auditRecord(
   last.set(group, want.rank);
 }
 
-/** What a reader of the topic relies on, whatever the records say of themselves. */
+/** Checks the guarantees that consumers rely on, regardless of the headers. */
 function auditSeries(deduped: readonly Opened<DedupedHeaders>[], findings: Findings): void {
   const newestMs = new Map<string, number>();
   for (const { partition, offset, samples } of deduped) {

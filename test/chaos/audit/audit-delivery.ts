@@ -5,13 +5,11 @@ import { type Delivery } from '../stage/receiver.ts';
 import { type Opened } from './contents.ts';
 import { type Findings } from './findings.ts';
 
-/** What the deliveries were. */
 export interface DeliverySummary {
-  /** Times at which a partition went back further than to the record it was at. */
+  /** The number of times a partition went back to an earlier record. */
   readonly rewinds: number;
 }
 
-/** A record of `deduped` by its place among those of its partition. */
 interface Indexed {
   readonly partition: number;
   readonly index: number;
@@ -19,8 +17,8 @@ interface Indexed {
 }
 
 /**
- * Every record of `deduped` has arrived, whole. A record is sent for the first time only when the target has all
- * records before it in the partition: so a series goes back only where whole requests are sent again.
+ * Checks that every record of `deduped` arrived intact, and first arrived only after all earlier records of its
+ * partition. A series can then go back only when whole requests are resent.
  */
 export function auditDelivery(
   deliveries: readonly Delivery[],
@@ -50,8 +48,8 @@ export function auditDelivery(
 }
 
 /**
- * The longest stretch of sending that was done again, ms. The record at either end does not count: it may have been
- * under way, or been tried again, while a commit hung.
+ * Returns the longest period of sending that was repeated. The records at both ends are excluded, because they may
+ * have been in flight or retried while a commit hung.
  */
 export function longestRepeatMs(deliveries: readonly Delivery[], deduped: readonly Opened<DedupedHeaders>[]): number {
   const byFirst = indexOf(deduped);
@@ -69,7 +67,7 @@ export function longestRepeatMs(deliveries: readonly Delivery[], deduped: readon
   return Math.round(longestMs);
 }
 
-/** `next`: for each partition the first record that was not delivered. */
+/** `next` holds the first undelivered index of each partition. */
 function auditArrival(
   byFirst: ReadonlyMap<string, Indexed>,
   next: ReadonlyMap<number, number>,

@@ -4,19 +4,18 @@ import { type FillVerdict } from '../scenario/fill-amid-kills.ts';
 import { type Contents } from './contents.ts';
 import { Findings } from './findings.ts';
 
-/** Who sent what. */
 export interface FillAudit {
   readonly cluster: string;
   readonly targets: readonly string[];
   readonly scrapers: readonly Pick<Scraper, 'sent'>[];
 }
 
-/** The widest step of a series: half an interval more where it changes from one replica to the other. */
+/** A step can be half an interval longer at a change of replica. */
 const WIDEST_MS = 1.5 * SCRAPE_INTERVAL_MS;
 
 /**
- * Each series of the targets goes on in order, once, without a gap and without an end, from the first scrape to the last; and all of it
- * was scraped by one of them.
+ * Checks that each series runs from the first scrape to the last in order, without duplicates, gaps or stale markers,
+ * and holds only scraped samples.
  */
 export function auditFill(contents: Contents, { cluster, targets, scrapers }: FillAudit): FillVerdict {
   const findings = new Findings();
@@ -46,7 +45,7 @@ function auditSeries(own: readonly Sample[], scrapers: FillAudit['scrapers'], fi
   }
 }
 
-/** A series that ends early has no neighbour that shows it. */
+/** Comparing neighbours cannot reveal a series that starts late or ends early. */
 function auditEnds(own: readonly Sample[], scrapedMs: readonly number[], findings: Findings): void {
   const [first, last] = [own[0], own.at(-1)];
   if (first === undefined || last === undefined) return;
@@ -57,7 +56,6 @@ function auditEnds(own: readonly Sample[], scrapedMs: readonly number[], finding
     findings.add('ends early', `${last.series}@${last.timestampMs} before ${untilMs}`);
 }
 
-/** When a series was scraped, by whomever, Unix ms. */
 function timesOf(series: string, scrapers: FillAudit['scrapers']): readonly number[] {
   const prefix = `${series}@`;
   const places = scrapers.flatMap(({ sent }) => [...sent].filter((place) => place.startsWith(prefix)));

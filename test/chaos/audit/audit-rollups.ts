@@ -2,14 +2,12 @@ import { type Contents } from './contents.ts';
 import { type Findings } from './findings.ts';
 import { expectedRollups } from './rollup-oracle.ts';
 
-/** What a series was given at a time, in the order of the log. */
+/** Values by series and timestamp, in log order. */
 type RecordedValues = Map<string, number[]>;
 
 /**
- * Every evaluation of every rule is in `rollups` once, with the value that an undisturbed run gives, from the first one on
- * that all partitions have.
- *
- * @returns how many evaluations there are
+ * Checks that each evaluation is in `rollups` once, with the value of an undisturbed run, starting at the first one
+ * that all partitions have. Returns the number of evaluations.
  */
 export function auditRollups(
   { rollups, ...source }: Pick<Contents, 'deduped' | 'watermarks' | 'rollups'>,
@@ -39,7 +37,6 @@ function auditValues(
   if (other !== undefined) findings.add('evaluation with another value', `${place}=${other}, not ${value}`);
 }
 
-/** The first evaluation of the partition that began last, Unix ms. */
 function firstOfAll(rollups: Contents['rollups']): number {
   const firstMs = new Map<number, number>();
   for (const { partition, headers } of rollups) {

@@ -5,7 +5,9 @@ import { placeOf, type Sample } from '../samples.ts';
 import { type Opened } from './contents.ts';
 import { type Findings } from './findings.ts';
 
-/** Every acknowledged sample is in `samples`, first copies in the order they were sent, and nothing else is. */
+/**
+ * Checks that `samples` holds every acknowledged sample, with first copies in order, and nothing that was not sent.
+ */
 export function auditSamples(records: readonly Opened<SamplesHeaders>[], ledger: Ledger, findings: Findings): void {
   const audit = new SamplesAudit(ledger, findings);
   for (const record of records) audit.record(record);
@@ -16,7 +18,7 @@ class SamplesAudit {
   readonly #ledger: Ledger;
   readonly #findings: Findings;
   readonly #seen = new Set<string>();
-  /** By series and replica, Unix ms. */
+  /** The key is series and replica. */
   readonly #newestMs = new Map<string, number>();
 
   constructor(ledger: Ledger, findings: Findings) {
@@ -43,7 +45,7 @@ class SamplesAudit {
     }
   }
 
-  /** Whether the first copy of a sample comes behind a newer sample of its sender. */
+  /** Reports whether the first copy of a sample follows a newer sample from the same sender. */
   #isLate(sample: Sample): boolean {
     const place = placeOf(sample);
     if (this.#seen.has(place)) return false;
@@ -55,7 +57,7 @@ class SamplesAudit {
   }
 }
 
-/** The headers say whose the samples are. */
+/** The headers must name the replica that sent the samples. */
 function auditOwner({ headers, samples }: Opened<SamplesHeaders>, at: string, findings: Findings): void {
   const replica = headers.pair?.replica ?? '';
   const cluster = headers.pair?.cluster ?? '-';

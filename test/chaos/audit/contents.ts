@@ -22,32 +22,28 @@ import { type Log, type LogRecord, type TopicId, topicName } from '@tandem/log';
 
 import { samplesOf, type Sample } from '../samples.ts';
 
-/** A record of `samples` or `deduped`, opened. */
+/** A decoded record of `samples`, `deduped` or `rollups`. */
 export interface Opened<H> {
   readonly partition: number;
   readonly offset: number;
-  /** Append time, Unix ms. */
   readonly appendedMs: number;
   readonly headers: H;
   readonly samples: readonly Sample[];
 }
 
-/** A record of Avro, and where it is. */
 export interface Noted<T> {
   readonly partition: number;
   readonly offset: number;
   readonly value: T;
 }
 
-/** A watermark of `deduped`, and where it is. */
 export interface Watermark {
   readonly partition: number;
   readonly offset: number;
-  /** Unix ms. */
   readonly watermarkMs: number;
 }
 
-/** All that is in the log, by partition and offset. */
+/** The whole log, ordered by partition and offset. */
 export interface Contents {
   readonly samples: readonly Opened<SamplesHeaders>[];
   readonly deduped: readonly Opened<DedupedHeaders>[];
@@ -63,7 +59,7 @@ interface Place {
   readonly record: LogRecord;
 }
 
-/** Reads everything there is; what is not committed is not. */
+/** Reads all committed records. */
 export async function readContents(log: Log, prefix: string): Promise<Contents> {
   const all = (topic: TopicId): Promise<readonly Place[]> => readTopic(log, topicName(prefix, topic));
   const bodies = (places: readonly Place[]): readonly Opened<DedupedHeaders>[] =>
@@ -91,7 +87,7 @@ export async function readContents(log: Log, prefix: string): Promise<Contents> 
   };
 }
 
-/** Settings and what is left of forgotten clusters are of a partition, and shards of spread clusters are written down beside them. */
+/** The topic also holds records for settings, shards, senders and forgotten clusters. */
 function isOfCluster({ record }: Place): boolean {
   return (
     !isSettings(record.headers) && ![shardRecord, senderRecord, forgottenRecord].some((kind) => kind.is(record.headers))

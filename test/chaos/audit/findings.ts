@@ -1,11 +1,11 @@
-/** A few of each kind are told; the rest is counted. */
 const TOLD = 5;
 
-/** What an audit has found, by kind. */
+/**
+ * Collects a judge's violations by kind. It keeps only a few examples, because a whole scrape would bury the cause.
+ */
 export class Findings {
   readonly #byKind = new Map<string, { count: number; readonly examples: string[] }>();
 
-  /** Notes one thing that should not be. */
   add(kind: string, example: string): void {
     const found = this.#byKind.get(kind) ?? { count: 0, examples: [] };
     this.#byKind.set(kind, found);
@@ -13,7 +13,6 @@ export class Findings {
     if (found.examples.length < TOLD) found.examples.push(example);
   }
 
-  /** One line for each kind. */
   get lines(): readonly string[] {
     return Array.from(this.#byKind, ([kind, { count, examples }]) => {
       const more = count > examples.length ? ` … and ${count - examples.length} more` : '';

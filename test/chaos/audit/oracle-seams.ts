@@ -3,18 +3,14 @@ import { SeamTable, type SeamSample } from '@tandem/dedup/election';
 import { type Sample } from '../samples.ts';
 import { type ExpectedRecord } from './oracle.ts';
 
-/** What dedup reads again at a failover unless it is told otherwise (`dedup.seam_window`), ms. */
 export const SEAM_WINDOW_MS = 120_000;
 
-/** A failover, as a seam needs it. */
 export interface Succession {
   readonly epoch: number;
-  /** Log time of the last record of the replica before, and of the election, Unix ms. */
   readonly heardMs: number;
   readonly nowMs: number;
 }
 
-/** The seam of one cluster: which samples of the successor continue what its forerunner sent. */
 export class OracleSeam {
   readonly sinceMs: number;
   readonly epoch: number;
@@ -23,7 +19,6 @@ export class OracleSeam {
   readonly #numbers = new Map<string, number>();
   readonly #names: string[] = [];
 
-  /** @param passed what went on of the cluster so far */
   constructor({ epoch, heardMs, nowMs }: Succession, passed: readonly ExpectedRecord[]) {
     this.epoch = epoch;
     this.sinceMs = heardMs - SEAM_WINDOW_MS;
@@ -44,7 +39,6 @@ export class OracleSeam {
     return this.#table.admits(this.#numberOf(series), 0, timestampMs, seen(value));
   }
 
-  /** Series that end here, and the times of their stale markers. */
   takeOrphans(): ReadonlyMap<string, number> {
     return new Map(
       this.#table.takeOrphans().map(({ high, timestampMs }) => [this.#names[high - 1] ?? '', timestampMs]),
@@ -61,7 +55,6 @@ export class OracleSeam {
   }
 }
 
-/** All series of the test are counters. */
 function seen(value: number): SeamSample {
   return { value, stale: Number.isNaN(value), monotonic: true };
 }

@@ -1,34 +1,31 @@
-/** Windows of log time, how many of them are remembered, and how many say something: SPEC "Lost scrapes". */
+/** These constants come from "Lost scrapes" in services/dedup/SPEC.md. Windows are in log time. */
 const WINDOW_MS = 15_000;
 const WINDOWS = 20;
 const ENOUGH_WINDOWS = 8;
 const LEAST_HOLE_MS = 1500;
 
-/** What is known of a replica, from record to record. */
 interface Stepping {
   readonly replica: string;
-  /** Its newest sample, and when it was last heard in log time, Unix ms. */
+  /** The newest sample timestamp. */
   highMs: number;
   heardMs: number;
-  /** Widest step of the window that is open; 0: there was none. */
+  /** The widest step in the current window, or 0. */
   openMs: number;
   widestMs: readonly number[];
 }
 
-/** A record as its steps are judged. */
 export interface Step {
   readonly replica: string;
   readonly nowMs: number;
-  /** Of its samples, Unix ms. */
   readonly timestampsMs: readonly number[];
 }
 
-/** Says who has lost scrapes that another one has, in one cluster. */
+/** Detects when a cluster's elected replica has lost scrapes that another replica has. */
 export class OracleSteps {
   readonly #replicas = new Map<string, Stepping>();
   #heardMs = -Infinity;
 
-  /** Takes a record; who is to succeed the elected replica whose record it is, if anybody. */
+  /** Observes a record. Returns the successor if the record shows that the elected replica lost scrapes. */
   hear({ replica, nowMs, timestampsMs }: Step, elected: string | undefined, receivedMs: number): string | undefined {
     if (windowOf(nowMs) > windowOf(this.#heardMs)) for (const each of this.#replicas.values()) close(each);
     this.#heardMs = nowMs;

@@ -7,14 +7,14 @@ import { OracleSteps } from './oracle-steps.ts';
 
 /** A record that must be in `deduped`. */
 export interface ExpectedRecord {
-  /** Absent: of no pair. */
+  /** Undefined for a sender without HA labels. */
   readonly cluster: string | undefined;
   readonly sourcePartition: number;
   readonly sourceOffset: number;
-  /** Absent: of no pair. */
+  /** Undefined for a sender without HA labels. */
   readonly epoch: number | undefined;
   readonly replica: string | undefined;
-  /** Those that are to go on, in their order, without the replica label. */
+  /** The samples to forward, in order and without the replica label. */
   readonly samples: readonly Sample[];
 }
 
@@ -25,11 +25,10 @@ export interface ExpectedElection {
   readonly replica: string;
   readonly sourcePartition: number;
   readonly sourceOffset: number;
-  /** Log time between it and the last record of the replica before, ms. */
+  /** The log time since the previous replica's last record. */
   readonly silenceMs: number | undefined;
 }
 
-/** What must come of the records of `samples`. */
 export interface Expectation {
   readonly records: readonly ExpectedRecord[];
   readonly elections: readonly ExpectedElection[];
@@ -38,29 +37,31 @@ export interface Expectation {
 interface Reign {
   epoch: number;
   replica: string;
-  /** Log time of its newest record, and of the newest of any replica, Unix ms. */
+  /** The log time of the elected replica's newest record. The next field covers all replicas. */
   receivedMs: number;
   heardMs: number;
-  /** How long it has been silent while others were heard, ms; of a pause of all at most half the failover timeout. */
+  /**
+   * The time it was silent while others sent. A pause of all replicas counts for at most half the failover timeout.
+   */
   silentMs: number;
 }
 
-/** A record of a cluster, at the clock of its partition. */
+/** A record and its partition's clock. */
 interface Heard {
   readonly record: Opened<SamplesHeaders>;
   readonly nowMs: number;
 }
 
 /**
- * Says what dedup must make of `samples`, from the rules alone: first seen wins, a silence of the failover timeout in
- * log time elects another, whose records are read again from before that silence, and of each series only what is newer
- * than its last one goes on. Everything is at hand at any time here: no slices, no lanes, no crashes.
+ * Models dedup from its specification. The first replica seen is elected, and another replaces it after a silence of
+ * the failover timeout in log time. The successor's earlier records are then replayed, and each series only moves
+ * forward. The model has the whole log in memory and knows no batches or crashes.
  */
 export class Oracle {
   readonly #failoverTimeoutMs: number;
   readonly #reigns = new Map<string, Reign>();
   readonly #clocks = new Map<number, number>();
-  /** Newest sample of each series that went on, Unix ms. */
+  /** The newest forwarded timestamp of each series. */
   readonly #newestMs = new Map<string, number>();
   readonly #records: ExpectedRecord[] = [];
   readonly #elections: ExpectedElection[] = [];
@@ -72,7 +73,7 @@ export class Oracle {
     this.#failoverTimeoutMs = failoverTimeoutMs;
   }
 
-  /** Judges all records, those of a partition in the order of their offsets. */
+  /** The records of each partition must be in offset order. */
   judge(records: readonly Opened<SamplesHeaders>[]): Expectation {
     for (const record of records) this.#judge(record);
     return { records: this.#records, elections: this.#elections };
@@ -95,7 +96,7 @@ export class Oracle {
     this.#continue({ record, nowMs }, cluster, { epoch, readAgain: false });
   }
 
-  /** The epoch a record is let through under. */
+  /** Returns the epoch under which a record is forwarded. */
   #epochOf(
     record: Opened<SamplesHeaders>,
     { cluster, replica }: { readonly cluster: string; readonly replica: string },
@@ -119,7 +120,7 @@ export class Oracle {
     return this.#elect(record, { cluster, replica }, nowMs);
   }
 
-  /** Who has the scrapes that the elected replica, whose record it is, has lost. */
+  /** Returns a replica that has the scrapes that the elected one lost. */
   #coveringOf(
     { record, nowMs }: Heard,
     cluster: string,
@@ -132,7 +133,7 @@ export class Oracle {
     return steps.hear({ replica, nowMs, timestampsMs }, reign?.replica, reign?.receivedMs ?? nowMs);
   }
 
-  /** Elects a replica by a record; returns its epoch. */
+  /** Returns the new epoch. */
   #elect(
     { partition, offset }: Opened<SamplesHeaders>,
     { cluster, replica }: { readonly cluster: string; readonly replica: string },
@@ -147,7 +148,7 @@ export class Oracle {
     return epoch;
   }
 
-  /** What the successor sent while it was the standby. */
+  /** Replays the records that the successor sent as a standby. */
   #readAgain(cluster: string, replica: string, succession: Succession): void {
     const seam = new OracleSeam(succession, this.#passedOf(cluster));
     this.#seams.set(cluster, seam);
@@ -158,7 +159,7 @@ export class Oracle {
     }
   }
 
-  /** Lets a record of the elected replica through, and ends what the seam says has ended. */
+  /** Forwards a record of the elected replica, and stale markers for series that ended at the seam. */
   #continue(
     { record, nowMs }: Heard,
     cluster: string,

@@ -3,7 +3,7 @@ import { delay, until } from '@tandem/testing';
 import { TARGET } from '../run.ts';
 import { PARTITIONS } from '../stage/backend.ts';
 
-/** Looks at the committed positions of dedup and forward again and again, and notes each that falls. */
+/** Polls the committed offsets of dedup and forward, and records any that move backwards. */
 export class PositionWatch {
   readonly falls: string[] = [];
   readonly #positions = new Map<string, number>();
@@ -17,7 +17,7 @@ export class PositionWatch {
     ]);
   }
 
-  /** Waits until both groups have committed anew in every partition in which they have a position. */
+  /** Waits until both groups have advanced in every partition in which they have an offset. */
   async untilAllMove(): Promise<void> {
     const has = (group: string): boolean => [...this.#positions.keys()].some((name) => name.includes(group));
     await until(() => has('dedup') && has('forward'), { what: 'positions of both groups' });
@@ -40,7 +40,7 @@ export class PositionWatch {
     for (let partition = 0; !this.#isOver; partition = (partition + 1) % PARTITIONS) {
       const name = `${group} ${partition}`;
       const before = this.#positions.get(name) ?? 0;
-      // No answer comes while the coordinator is away.
+      // The call fails while the coordinator is unavailable.
       const now = (await log.committed(group, topic, partition).catch(() => before)) ?? 0;
       if (now < before) this.falls.push(`${name}: from ${before} to ${now}`);
       if (now > 0) this.#positions.set(name, now);

@@ -2,17 +2,16 @@ import { type Sample } from '../samples.ts';
 import { EVALUATION_INTERVAL_MS, type RULES, WINDOW_MS } from '../stage/rules.ts';
 import { type Contents } from './contents.ts';
 
-/** Values of an evaluation by series, as `seriesName` has them; NaN where a series ends. */
+/** Values by series name. NaN marks the end of a series. */
 export type Evaluation = ReadonlyMap<string, number>;
 
-/** What some series of a cluster come to. */
 interface Sums {
   readonly sum: number;
   readonly samples: number;
 }
 type SumsByCluster = ReadonlyMap<string, Sums>;
 
-/** What an undisturbed run records, by time: the rules in a few lines, on what `deduped` says. */
+/** Computes from `deduped` the evaluations of an undisturbed run, by timestamp. */
 export function expectedRollups(contents: Pick<Contents, 'deduped' | 'watermarks'>): ReadonlyMap<number, Evaluation> {
   const partitions = [...new Set(contents.watermarks.map(({ partition }) => partition))];
   const [first, ...others] = partitions.map((partition) => sumsOf(contents, partition));
@@ -30,7 +29,7 @@ export function expectedRollups(contents: Pick<Contents, 'deduped' | 'watermarks
   return expected;
 }
 
-/** What a partition gives for each evaluation that its watermarks make due: of the samples before them. */
+/** Returns a partition's sums for each evaluation, over the samples before the watermark that makes it due. */
 function sumsOf(
   { deduped, watermarks }: Pick<Contents, 'deduped' | 'watermarks'>,
   partition: number,
@@ -44,7 +43,7 @@ function sumsOf(
     for (; record.done !== true && record.value.offset < offset; record = records.next())
       keep(record.value.samples, series);
     const dueMs = Math.floor(watermarkMs / EVALUATION_INTERVAL_MS) * EVALUATION_INTERVAL_MS;
-    // The first watermark tells where evaluations begin.
+    // Evaluations start after the first watermark.
     lastMs ??= dueMs;
     for (; lastMs < dueMs; lastMs += EVALUATION_INTERVAL_MS) {
       given.set(lastMs + EVALUATION_INTERVAL_MS, sumAt(lastMs + EVALUATION_INTERVAL_MS, series));
@@ -80,7 +79,6 @@ function add(byCluster: Map<string, Sums>, cluster: string, more: Sums): void {
   byCluster.set(cluster, { sum: sum + more.sum, samples: samples + more.samples });
 }
 
-/** The rules, on what all partitions gave. */
 function evaluate(parts: readonly SumsByCluster[]): Map<string, number> {
   const together = new Map<string, Sums>();
   for (const part of parts) for (const [cluster, sums] of part) add(together, cluster, sums);

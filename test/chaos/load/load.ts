@@ -6,30 +6,26 @@ import { Ledger } from './ledger.ts';
 import { LossyProxy } from './lossy-proxy.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 
-/** Of every sixty answers of ingest about one is lost on the way. */
+/** The share of ingest's responses that are lost. */
 const LOSS_RATE = 1 / 60;
 const SERIES_PER_SHARD = 4;
 const PROGRESS_TIMEOUT_MS = 90_000;
 
-/** What is sent, and where to. */
 export interface LoadOptions {
   readonly clusters: readonly string[];
   readonly random: Random;
-  /** The least time between two requests of a sender. */
+  /** The minimum time between a sender's requests. */
   readonly intervalMs: number;
   /** Ports of the ingest processes. */
   readonly ports: readonly number[];
 }
 
-/**
- * Everything before ingest: pairs of replicas with two shards each, one of 1.0 and one of 2.0, senders without a pair,
- * and one whose requests hold series of a pair and of none.
- */
+/** Sends HA pairs with one shard per remote-write version, series without HA labels, and requests that mix both. */
 export class Load {
   readonly ledger = new Ledger();
   readonly #proxies: readonly LossyProxy[];
   readonly #pools: readonly Pool[];
-  /** By replica, `cluster/replica`; of no pair: `-`. */
+  /** The key is `cluster/replica`, or `-` for senders without HA labels. */
   readonly #senders: ReadonlyMap<string, readonly Sender[]>;
 
   private constructor(proxies: readonly LossyProxy[], options: LoadOptions) {
@@ -42,56 +38,47 @@ export class Load {
     );
   }
 
-  /** Opens the ways to ingest; nothing is sent yet. */
+  /** Starts the proxies without sending anything yet. */
   static async open(options: LoadOptions): Promise<Load> {
     const proxies = options.ports.map((port) => new LossyProxy(port, LOSS_RATE, options.random.fork()));
     await Promise.all(proxies.map((proxy) => proxy.start()));
     return new Load(proxies, options);
   }
 
-  /** Answers that were lost on the way back. */
   get lostAnswers(): number {
     return this.#proxies.reduce((sum, { lost }) => sum + lost, 0);
   }
 
-  /** All senders begin. */
   start(): void {
     for (const sender of this.#all()) sender.start();
   }
 
-  /** Begins to send as one replica alone. */
   startReplica(cluster: string, replica: string): void {
     for (const sender of this.#of(cluster, replica)) sender.start();
   }
 
-  /** One replica is gone: what it had under way is not sent again. */
+  /** Stops a replica without retrying its requests in flight. */
   async crashReplica(cluster: string, replica: string): Promise<void> {
     await Promise.all(this.#of(cluster, replica).map((sender) => sender.crash()));
   }
 
-  /**
-   * Waits until so many more requests were acknowledged: the measure of time here.
-   *
-   * @throws {Error} when that takes too long
-   */
+  /** Waits for this many more acknowledgements, or throws on timeout. Scenarios measure time this way. */
   async progress(requests: number): Promise<void> {
     const inTime = await this.progresses(requests, PROGRESS_TIMEOUT_MS);
     if (!inTime) throw new Error(`cannot see ${requests} more requests acknowledged within ${PROGRESS_TIMEOUT_MS} ms`);
   }
 
-  /** Whether so many more requests are acknowledged in a time. */
   async progresses(requests: number, timeoutMs: number): Promise<boolean> {
     const wanted = this.ledger.acknowledgedRequests + requests;
     const reached = () => this.ledger.acknowledgedRequests >= wanted;
     return until(reached, { what: 'progress', timeoutMs }).catch(reached);
   }
 
-  /** Sends nothing new; resolves when everything sent was acknowledged. */
+  /** Stops sending and waits until everything sent is acknowledged. */
   async stop(): Promise<void> {
     await Promise.all(this.#all().map((sender) => sender.stop()));
   }
 
-  /** Closes the ways to ingest. */
   async close(): Promise<void> {
     await Promise.all(this.#all().map((sender) => sender.crash()));
     await Promise.all(this.#pools.map((pool) => pool.destroy()));
@@ -127,7 +114,6 @@ function sendersOf(
   return senders;
 }
 
-/** Two shards, each with its own series, and one that sends series of no pair along. */
 function replicaShapes(cluster: string, replica: string): readonly SenderShape[] {
   const name = `${cluster}/${replica}`;
   const source = (shard: string): Source => ({

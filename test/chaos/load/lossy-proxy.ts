@@ -2,10 +2,6 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 
 import { type Random } from '@tandem/testing';
 
-/**
- * A way to a server on which answers get lost: the server has answered, and the connection is cut before the sender
- * hears of it.
- */
 export class LossyProxy {
   readonly #server: Server;
   readonly #open = new Set<Socket>();
@@ -36,7 +32,6 @@ export class LossyProxy {
     });
   }
 
-  /** Answers that were lost here. */
   get lost(): number {
     return this.#lost;
   }
@@ -45,13 +40,11 @@ export class LossyProxy {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Listens on a free port of the loopback. */
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return this;
   }
 
-  /** Cuts everything. */
   async stop(): Promise<void> {
     for (const socket of this.#open) socket.destroy();
     await new Promise((resolve) => this.#server.close(resolve));

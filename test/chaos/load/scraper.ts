@@ -3,29 +3,27 @@ import { delay } from '@tandem/testing';
 
 import { REPLICA_LABEL } from '../samples.ts';
 
-/** How often each target is scraped, ms: stamps are on that grid, so that a missing one shows. */
+/** Timestamps lie on this grid, so a missing scrape is visible. */
 export const SCRAPE_INTERVAL_MS = 1000;
 const RETRY_MS = 100;
 
-/** How a scraper is made. */
 export interface ScraperOptions {
   readonly cluster: string;
   readonly replica: string;
   readonly targets: readonly string[];
-  /** Base of ingest. */
+  /** Ingest's base URL. */
   readonly url: string;
-  /** When it scrapes, ms within an interval. */
+  /** The offset of the scrapes within the interval. */
   readonly phaseMs: number;
 }
 
-/** The series of a target beside its `up`, as {@link seriesName} wants it. */
 export function seriesOfTarget(target: string): string {
   return `of-${target}`;
 }
 
 /**
- * A replica that scrapes targets and sends each scrape at once, again until it is answered 2xx. A target that it cannot reach has a stale
- * marker once, and an `up` of 0 from then on.
+ * Simulates a replica that sends each scrape at once and retries until it gets a 2xx. An unreachable target yields one
+ * stale marker, and `up` is 0 from then on.
  */
 export class Scraper {
   readonly #options: ScraperOptions;
@@ -40,7 +38,7 @@ export class Scraper {
     this.#options = options;
   }
 
-  /** What was sent, `series@time=value`, Unix ms. */
+  /** The sent samples, as `series@timestamp=value`. */
   get sent(): ReadonlySet<string> {
     return this.#sent;
   }
@@ -50,24 +48,24 @@ export class Scraper {
     this.#done = this.#run();
   }
 
-  /** These targets cannot be reached from here any more. */
+  /** Makes these targets unreachable. */
   lose(...targets: readonly string[]): void {
     for (const target of targets) this.#lost.add(target);
   }
 
-  /** All targets can be reached. */
+  /** Makes all targets reachable again. */
   find(): void {
     this.#lost.clear();
     this.#ended.clear();
   }
 
-  /** Ends at once: what is under way is not sent again. */
+  /** Stops without retrying the request in flight. */
   async abandon(): Promise<void> {
     this.#isAbandoned = true;
     await this.stop();
   }
 
-  /** Resolves when what is under way was answered. */
+  /** Stops after the request in flight is acknowledged. */
   async stop(): Promise<void> {
     this.#running = false;
     await this.#done;
@@ -123,7 +121,6 @@ export class Scraper {
       await response.arrayBuffer();
       return response.ok;
     } catch {
-      // Not answered: it is sent again.
       return false;
     }
   }

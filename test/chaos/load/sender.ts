@@ -7,24 +7,21 @@ import { type Ledger } from './ledger.ts';
 
 const FIRST_BACKOFF_MS = 30;
 const LONGEST_BACKOFF_MS = 500;
-/** After it a request is sent again, whatever becomes of the first one. */
+/** A request is resent after this time, even though the first attempt may still succeed. */
 const ANSWER_TIMEOUT_MS = 4000;
 
-/** How a sender is made. */
 export interface SenderOptions {
-  /** Short, for messages. */
   readonly name: string;
   readonly protocol: Protocol;
   readonly sources: readonly Source[];
-  /** Where it may send to: one is chosen for each attempt, as a load balancer would. */
+  /** Each attempt picks one at random, as a load balancer would. */
   readonly targets: readonly Pool[];
   readonly random: Random;
   readonly ledger: Ledger;
-  /** Least time between two requests, ms. */
+  /** The minimum time between requests. */
   readonly intervalMs: number;
 }
 
-/** The state of a series between requests. */
 interface Counter {
   readonly source: Source;
   readonly series: string;
@@ -33,8 +30,8 @@ interface Counter {
 }
 
 /**
- * One shard of a replica, sending as Prometheus does: one request at a time, the same body again until it is answered
- * 2xx or 4xx. Every sample of it is told from all others by series, replica and time; and its value says so again.
+ * Sends like a Prometheus shard: one request at a time, retried until it gets a 2xx or 4xx. Series, replica and
+ * timestamp identify each sample, and its value confirms them.
  */
 export class Sender {
   readonly #options: SenderOptions;
@@ -55,20 +52,19 @@ export class Sender {
     return this.#options.name;
   }
 
-  /** Begins to send, or to send again. */
   start(): void {
     this.#stopping = false;
     this.#crashed = false;
     this.#running = this.#run();
   }
 
-  /** Sends nothing new; resolves when everything sent was acknowledged. */
+  /** Stops sending and waits until everything sent is acknowledged. */
   async stop(): Promise<void> {
     this.#stopping = true;
     await this.#running;
   }
 
-  /** Stops as a crash would: a request under way is not sent again. */
+  /** Stops without retrying the request in flight. */
   async crash(): Promise<void> {
     this.#crashed = true;
     await this.stop();
@@ -88,7 +84,7 @@ export class Sender {
   #nextRequest(): { readonly samples: readonly Sample[]; readonly input: readonly SeriesInput[] } {
     const { random } = this.#options;
     const steps = random.between(1, 3);
-    // Times of a sender only grow; those of both replicas of a pair are often the same.
+    // A sender's timestamps always increase. The two replicas often use the same ones.
     const times = Array.from({ length: steps }, (_, step) => Math.max(this.#lastMs + 1, Date.now() - steps + 1) + step);
     this.#lastMs = times.at(-1) ?? this.#lastMs;
     const samples: Sample[] = [];
@@ -103,7 +99,7 @@ export class Sender {
     return { samples, input };
   }
 
-  /** A counter; the replica is in the last digit. */
+  /** Returns a counter value whose last digit identifies the replica. */
   #nextValue(counter: Counter): number {
     counter.count++;
     const digit = counter.source.pair === undefined ? 9 : (counter.source.pair.replica.charCodeAt(0) - 97) % 9;
@@ -128,7 +124,7 @@ export class Sender {
     }
   }
 
-  /** The answer; status 0 where there was none. */
+  /** The status is 0 if no response came. */
   async #post(body: Uint8Array): Promise<{ readonly status: number; readonly text: string }> {
     const { protocol, targets, random } = this.#options;
     try {

@@ -4,7 +4,6 @@ import { PositionWatch } from '../audit/position-watch.ts';
 import { type ChaosRun, type RunOptions, type Verdict, withRun } from '../run.ts';
 import { KafkaAndRedis } from '../stage/backend.ts';
 
-/** How a broker fails, and how it comes back. */
 const FAILURES = {
   'stands still': { begin: (node: KafkaProcess) => node.pause(), end: (node: KafkaProcess) => node.resume() },
   'is killed': { begin: (node: KafkaProcess) => node.kill(), end: (node: KafkaProcess) => node.restart() },

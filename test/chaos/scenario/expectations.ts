@@ -10,13 +10,11 @@ import { scaleOut } from './scale-out.ts';
 import { pauseBeyondSession } from './zombie.ts';
 import { type BackendSource } from '../stage/backend.ts';
 
-/** Clusters that are spread over all partitions. */
+/** These clusters cover all partitions. */
 export const SPREAD = ['c0', 'c1', 'c2', 'c3', 'c4'];
 
-/** Clusters that fail over in turn. */
 const PAIRS = ['c0', 'c1'];
 
-/** Processes die at random: whatever was acknowledged is through, once. */
 export async function expectToSurviveKills(
   source: BackendSource,
   load: Pick<RunOptions, 'intervalMs'> = {},
@@ -27,7 +25,7 @@ export async function expectToSurviveKills(
   expect(verdict.evaluations).toBeGreaterThan(0);
 }
 
-/** One election more of the cluster whose replica stopped, after the timeout and not before; none of the others. */
+/** Only the stopped replica's cluster may have a second election, and only after the failover timeout. */
 export async function expectOneFailover(source: BackendSource): Promise<void> {
   const size = { ingest: 1, dedup: 1, forward: 1 };
   const clusters = ['c0', 'c1'];
@@ -44,14 +42,12 @@ export async function expectOneFailover(source: BackendSource): Promise<void> {
   expect(second?.silenceMs).toBeGreaterThanOrEqual(failoverTimeoutMs);
 }
 
-/** Members come, go and die: partitions move, nothing else changes. */
 export async function expectToScaleOut(source: BackendSource): Promise<void> {
   const size = { ingest: 3, dedup: 2, forward: 2 };
   const verdict = await withRun({ title: 'scale-out', source, size, clusters: SPREAD }, scaleOut);
   expect(verdict.findings).toEqual([]);
 }
 
-/** Members that were paused beyond their session do not write what others have written. */
 export async function expectNoZombies(source: BackendSource): Promise<void> {
   const size = { ingest: 1, dedup: 2, rollup: 2, forward: 2 };
   const verdict = await withRun({ title: 'zombies', source, size, clusters: SPREAD }, pauseBeyondSession);
@@ -59,7 +55,6 @@ export async function expectNoZombies(source: BackendSource): Promise<void> {
   expect(verdict.evaluations).toBeGreaterThan(0);
 }
 
-/** Members of dedup join and leave every few seconds while replicas fail over: one election each, and no other. */
 export async function expectFailoversAmidRebalances(source: BackendSource): Promise<void> {
   const size = { ingest: 1, dedup: 3, forward: 1 };
   const { stories, elections } = await failOversAmid({ title: 'rebalances', source, size, clusters: PAIRS }, rebalance);
@@ -68,10 +63,10 @@ export async function expectFailoversAmidRebalances(source: BackendSource): Prom
   expect(elections.toSorted()).toEqual([...firsts, ...seconds].toSorted());
 }
 
-/** While replicas fail over something happens to what the pipeline stands on: each fails over, and nothing is lost. */
+/** Expects every cluster to fail over without loss while Kafka or Redis is disrupted. */
 export async function expectFailoversAmid(options: RunOptions, disturb: Disturbance): Promise<void> {
   const { stories, elections } = await failOversAmid(options, disturb);
-  // While the broker is away a sender may wait for its answer for longer than the timeout: that is a silence too.
+  // Extra elections are allowed, because a sender that waits for the broker can be silent for the failover timeout.
   for (const { cluster, before, after } of stories) {
     expect(after).not.toBe(before);
     expect(elections).toEqual(expect.arrayContaining([expect.stringMatching(`^${cluster} \\d+ ${after}$`)]));
@@ -94,7 +89,6 @@ async function failOversAmid(
   };
 }
 
-/** Dedup dies while targets are filled, and while their replica is succeeded: no scrape is missing, none is there twice. */
 export async function expectFillsAmidKills(source: BackendSource, disturb?: () => Promise<unknown>): Promise<void> {
   const { findings, filled, elections } = await fillAmidKills(source, new Random(testSeed()), disturb);
   expect(findings).toEqual([]);

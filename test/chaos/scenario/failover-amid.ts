@@ -8,16 +8,16 @@ import { untilShared } from './partitions.ts';
 import { rounds } from './rounds.ts';
 
 const PROGRESS = 40;
-/** Requests between two steps of a disturbance: enough for the records of a standby that elect it. */
+/** This many requests between two disturbances are enough to elect a standby. */
 const STEP_PROGRESS = 20;
 const LONGEST_CALM_MS = 1500;
 
-/** Something that happens to the pipeline again and again; a step resolves when it is over. */
+/** A repeatable disruption that resolves when it is over. */
 export type Disturbance = (run: ChaosRun) => Promise<void>;
 
 /**
- * The elected replica of each cluster in turn stops; while its successor is awaited, and once more when it is elected and
- * its seam is read again, something happens to the pipeline. Then the replica comes back.
+ * Stops each cluster's elected replica in turn. The pipeline is disturbed until a successor is elected and once more
+ * during the catch-up. Then the replica returns.
  */
 export async function failOverAmid(run: ChaosRun, disturb: Disturbance): Promise<readonly FailoverStory[]> {
   const stories: FailoverStory[] = [];
@@ -55,12 +55,12 @@ async function disturbUntilOver(
   while (!waiting.isOver);
 }
 
-/** Waits until any member of dedup says that such a replica is elected, and returns it. */
+/** Waits until any dedup member reports a matching elected replica, and returns it. */
 function untilElected(run: ChaosRun, cluster: string, isWanted: (replica: string) => boolean): Promise<string> {
   return until(
     async () => {
       const members = run.fleet.of('dedup').filter(({ running }) => running);
-      // One that is just leaving or joining does not answer.
+      // A member that is leaving or joining does not respond.
       const statuses = await Promise.allSettled(members.map(dedupStatus));
       const clusters = statuses.flatMap((status) => (status.status === 'fulfilled' ? status.value.clusters : []));
       return clusters
@@ -72,7 +72,7 @@ function untilElected(run: ChaosRun, cluster: string, isWanted: (replica: string
   );
 }
 
-/** The group of dedup changes: a member leaves, or joins again; the first one stays. */
+/** Stops or restarts a random dedup member other than the first. */
 export const rebalance: Disturbance = async (run) => {
   const [, ...others] = run.fleet.of('dedup');
   const member = run.random.pick(others);
@@ -87,7 +87,6 @@ export const rebalance: Disturbance = async (run) => {
   await goOn(run);
 };
 
-/** The broker is killed and comes back with its data, and dedup finds its partitions again. */
 export function brokerRestart(kafka: KafkaProcess): Disturbance {
   return async (run) => {
     await kafka.kill();
@@ -98,7 +97,6 @@ export function brokerRestart(kafka: KafkaProcess): Disturbance {
   };
 }
 
-/** Redis is killed, comes back empty, and is emptied once more while it runs. */
 export function leaseStoreLoss(redis: RedisServer): Disturbance {
   return async (run) => {
     await redis.kill();
@@ -111,7 +109,6 @@ export function leaseStoreLoss(redis: RedisServer): Disturbance {
   };
 }
 
-/** Some requests and some time go by. */
 async function goOn({ load, random }: ChaosRun): Promise<void> {
   await load.progress(STEP_PROGRESS);
   await delay(random.between(0, LONGEST_CALM_MS));

@@ -8,17 +8,13 @@ import { rounds } from './rounds.ts';
 const PROGRESS = 60;
 const KILLS = 3;
 
-/** Who was elected before and after. */
 export interface FailoverStory {
   readonly cluster: string;
   readonly before: string;
   readonly after: string;
 }
 
-/**
- * The elected replica of a cluster stops while dedup is killed again and again, before, at and after the moment of the
- * election; then the replica comes back.
- */
+/** Stops the elected replica and kills dedup repeatedly around the election. Then the replica returns. */
 export async function failOver(run: ChaosRun, cluster: string): Promise<FailoverStory> {
   const { load } = run;
   await load.progress(PROGRESS);
@@ -34,7 +30,6 @@ export async function failOver(run: ChaosRun, cluster: string): Promise<Failover
   return { cluster, before, after };
 }
 
-/** Kills dedup some time after it has taken over, some times; then leaves it alone. */
 async function killUntilElected(run: ChaosRun, cluster: string, before: string): Promise<string> {
   const { fleet, random } = run;
   const dedup = fleet.first('dedup');

@@ -20,21 +20,17 @@ const CALM_MS = 4000;
 const LONGEST_LIFE_MS = 3000;
 const MOST_KILLS = 6;
 
-/** What a run of fills has come to. */
 export interface FillVerdict {
-  /** What should not be; nothing where all is well. */
   readonly findings: readonly string[];
-  /** Samples that were filled. */
+  /** The number of filled samples. */
   readonly filled: number;
   /** `epoch replica reason`, in order. */
   readonly elections: readonly string[];
 }
 
 /**
- * The elected replica loses two of three targets: they are filled, and when that has lasted it is succeeded by the one that
- * has them. All the while dedup is killed again and again.
- *
- * @param disturb something else that happens at each kill
+ * The elected replica loses two of three targets, which causes a fill and then a handover. Dedup is killed repeatedly
+ * throughout, and `disturb` runs at each kill.
  */
 export function fillAmidKills(
   source: BackendSource,
@@ -76,7 +72,7 @@ export function takeTurnsAmidKills(source: BackendSource, random: Random): Promi
 interface Script {
   /** Keys of the section `dedup`. */
   readonly dedup: string;
-  /** How much later than `a` replica `b` scrapes. */
+  /** The delay of replica `b`'s scrapes relative to `a`'s. */
   readonly phaseMs: number;
   readonly play: (fleet: Fleet, scrapers: Readonly<Record<'a' | 'b', Scraper>>) => Promise<void>;
 }
@@ -107,7 +103,7 @@ async function scrape(fleet: Fleet, { phaseMs, play }: Script): Promise<readonly
     await play(fleet, { a, b });
     await Promise.all([a.stop(), b.stop()]);
   } finally {
-    // Where ingest is gone, what is under way would be sent again for ever.
+    // Without ingest, the requests in flight would be retried forever.
     await Promise.all([a.abandon(), b.abandon()]);
   }
   return [a, b];
@@ -153,11 +149,10 @@ async function killUntil(
     dedup.start();
     await dedup.ready();
     kills += 1;
-    // On a busy machine a short life may get nothing done: from here on it is left alone to come to the handover.
+    // On a busy machine a short-lived process may make no progress, so the kills are limited.
   } while (!end.isNear && kills < MOST_KILLS);
 }
 
-/** Waits until dedup says that a replica is elected. */
 async function untilElected(fleet: Fleet, replica: string): Promise<void> {
   await until(
     async () => {
@@ -168,7 +163,6 @@ async function untilElected(fleet: Fleet, replica: string): Promise<void> {
   );
 }
 
-/** Everything there is, when dedup has processed all of it. */
 async function settled(backend: Backend): Promise<Contents> {
   const log = await backend.openLog();
   try {

@@ -5,10 +5,10 @@ import { type Service, SERVICES } from '../stage/instance.ts';
 import { rounds } from './rounds.ts';
 
 const KILLS_OF_EACH = 3;
-/** Between two kills. On Kafka a member that was killed is missed only after its session. */
+/** The longest pause between kills. Kafka notices a dead member only after its session timeout. */
 const LONGEST_CALM_MS = { embedded: 2500, kafka: 5000 };
 
-/** Every service is killed, in random order and at random moments; in the end all are at once, as at a power failure. */
+/** Kills every service in random order at random moments, then all at once as in a power failure. */
 export async function killAtRandom(run: ChaosRun): Promise<void> {
   const victims = SERVICES.flatMap((service) => Array.from({ length: KILLS_OF_EACH * rounds() }, () => service));
   for (const service of run.random.shuffled(victims)) await killOne(run, service);
@@ -18,7 +18,7 @@ export async function killAtRandom(run: ChaosRun): Promise<void> {
   await run.load.progress(40);
 }
 
-/** One kill after some requests; sometimes a second one while it starts, sometimes it stays away for a while. */
+/** Sometimes kills the process again during startup, or leaves it down for a while. */
 async function killOne(run: ChaosRun, service: Service): Promise<void> {
   const { random, load, fleet, options } = run;
   await load.progress(random.between(5, 60));

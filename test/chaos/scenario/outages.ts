@@ -7,7 +7,7 @@ import { rounds } from './rounds.ts';
 
 const PROGRESS = 60;
 
-/** The broker dies under load and comes back with its data; nobody restarts Tandem. */
+/** Restarts the broker under load while Tandem keeps running. */
 export async function restartBroker(run: ChaosRun, kafka: KafkaProcess): Promise<void> {
   const { load, random } = run;
   for (let restart = 0; restart < 2 * rounds(); restart++) {
@@ -23,8 +23,8 @@ export async function restartBroker(run: ChaosRun, kafka: KafkaProcess): Promise
 }
 
 /**
- * The lease store dies, comes back empty, and is emptied while it runs: the stream goes on, says so, and the leases
- * are there again.
+ * Kills and flushes Redis. Samples must keep flowing, dedup must report that it is degraded, and the leases must
+ * return.
  */
 export async function restartLeaseStore(run: ChaosRun, redis: RedisServer, leases: LeaseStore): Promise<void> {
   const { load } = run;
@@ -57,7 +57,7 @@ async function untilDegraded(run: ChaosRun, expected: boolean): Promise<void> {
   });
 }
 
-/** The leases say of all clusters what dedup says. */
+/** Waits until the leases agree with dedup's status for all clusters. */
 async function untilLeases(run: ChaosRun, store: LeaseStore): Promise<void> {
   let listed: readonly string[] = [];
   const agree = async (): Promise<boolean> => {

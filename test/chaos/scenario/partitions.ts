@@ -4,18 +4,14 @@ import { PARTITIONS } from '../stage/backend.ts';
 import { claimedPartitions, dedupStatus } from '../stage/fleet.ts';
 import { type Instance } from '../stage/instance.ts';
 
-/** How many partitions a process of dedup works on, or one of rollup, which has two topics to work on. */
+/** Rollup claims partitions of two topics, so its count is halved. */
 async function heldBy(instance: Instance): Promise<number> {
   if (instance.service === 'rollup') return (await claimedPartitions(instance)) / 2;
   const { partitions } = await dedupStatus(instance);
   return partitions.filter(({ phase }) => phase === 'running').length;
 }
 
-/**
- * Waits until these processes of one service have all partitions among them, and each some.
- *
- * @returns how long it took, ms
- */
+/** Waits until the instances together hold all partitions and each holds some. Returns the wait in ms. */
 export async function untilShared(instances: readonly Instance[]): Promise<number> {
   const beganMs = performance.now();
   let held: readonly number[] = [];

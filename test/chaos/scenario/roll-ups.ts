@@ -5,7 +5,7 @@ import { RollupProgress } from '../stage/rollup-progress.ts';
 import { restartBroker } from './outages.ts';
 import { untilShared } from './partitions.ts';
 
-/** One instance of rollup becomes three, the broker dies, and then one of them: each time those that are there go on. */
+/** Scales rollup from one to three members, restarts the broker and then kills a member. */
 export async function rollUpAmidOutages(run: ChaosRun, kafka: KafkaProcess): Promise<void> {
   const { fleet, random } = run;
   await untilRecorded(run);
@@ -20,7 +20,7 @@ export async function rollUpAmidOutages(run: ChaosRun, kafka: KafkaProcess): Pro
   await untilRecorded(run);
 }
 
-/** Waits until an evaluation is recorded that is later than now. */
+/** Waits until an evaluation later than now is recorded. */
 async function untilRecorded(run: ChaosRun): Promise<void> {
   const nowMs = Date.now();
   const log = await run.backend.openLog();

@@ -5,7 +5,9 @@ import { untilShared } from './partitions.ts';
 /** Requests between two changes. */
 const PROGRESS = 60;
 
-/** Members of dedup die, come back, join and leave while the stream flows; those left have all partitions each time. */
+/**
+ * Kills, adds, restarts and stops dedup members under load. The running members must hold all partitions each time.
+ */
 export async function scaleOut(run: ChaosRun): Promise<void> {
   const { fleet, load, random } = run;
   const shared = async (what: string, members: readonly Instance[]): Promise<void> => {

@@ -3,20 +3,17 @@ import { type Instance, type Service } from '../stage/instance.ts';
 import { rounds } from './rounds.ts';
 import { untilShared } from './partitions.ts';
 
-/** Services that tell which partitions they hold. */
+/** These services report which partitions they hold. */
 const SHARING: readonly Service[] = ['dedup', 'rollup'];
 const PAUSES = 2;
 const PROGRESS = 40;
 const ATTEMPTS = 10;
-/** Without an acknowledgement for this long, the log is held up. */
+/** The log counts as blocked after this long without acknowledgements. */
 const HELD_UP_MS = 10_000;
-/** So many acknowledgements cannot all be of commits before. */
+/** This many acknowledgements cannot all stem from earlier commits. */
 const MORE_THAN_SENDERS = 40;
 
-/**
- * A member of each service stands still for longer than its session, at any moment of its work, while
- * others take over; then they go on as if nothing had been.
- */
+/** Pauses one member of each service until the others have taken over, then resumes it. */
 export async function pauseBeyondSession(run: ChaosRun): Promise<void> {
   const { fleet, load, random } = run;
   for (let pause = 0; pause < PAUSES * rounds(); pause++) {
@@ -36,8 +33,8 @@ export async function pauseBeyondSession(run: ChaosRun): Promise<void> {
 }
 
 /**
- * Stops a member of each. The embedded log has one writer at a time: where one of them was stopped
- * in the middle of a commit, nobody gets on until it goes on, so it does, and another moment is tried.
+ * The embedded log has one writer at a time, so a member paused during a commit blocks everyone. It is then resumed
+ * and the pause is retried.
  */
 async function pauseOneOfEach(run: ChaosRun): Promise<readonly Instance[]> {
   const { fleet, load, random } = run;

@@ -16,29 +16,25 @@ import {
 } from '@tandem/testing';
 
 export const PARTITIONS = 4;
-/** Put before the names of topics and groups. */
 export const TOPIC_PREFIX = 'chaos.';
 
-/** Where one run keeps its log and its leases: nobody else's, and empty at the beginning. */
+/** An empty log and lease store for the exclusive use of one run. */
 export interface Backend {
-  /** Working directory of all processes of the run. */
+  /** The working directory of all processes. */
   readonly dir: string;
   /** The sections `stream`, `lease` and `storage`. */
   readonly config: string;
-  /** Names of topics and groups begin with it. */
+  /** The prefix of topics and groups. */
   readonly prefix: string;
-  /** The log, opened by the test to look into it. */
   openLog(): Promise<Log>;
   remove(): Promise<void>;
 }
 
-/** Gives each run a backend of its own. */
 export interface BackendSource {
   readonly name: 'embedded' | 'kafka';
   open(): Promise<Backend>;
 }
 
-/** A directory for each run, shared by its processes. */
 export const EMBEDDED: BackendSource = {
   name: 'embedded',
   open: () => {
@@ -56,7 +52,7 @@ stream: { driver: embedded, partitions: ${PARTITIONS}, kafka: { topic_prefix: "$
   },
 };
 
-/** A broker and a Redis, with topics and keys of its own for each run. */
+/** Gives each run its own topics and keys on a broker and a Redis. */
 export class KafkaAndRedis implements BackendSource {
   readonly name = 'kafka';
   readonly #kafka: Pick<Kafka, 'brokers' | 'stop'>;
@@ -95,7 +91,6 @@ lease:
     };
   }
 
-  /** The leases of a run, opened by the test to look at them. */
   openLeases({ prefix }: Backend): LeaseStore {
     return openRedisLeaseStore({ url: this.#redis.url, keyPrefix: prefix });
   }

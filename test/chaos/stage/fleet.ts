@@ -5,13 +5,12 @@ import { type DedupStatus } from '@tandem/tandem';
 import { allEnded } from '../ending.ts';
 import { Instance, type InstanceOptions, type Service, SERVICES } from './instance.ts';
 
-/** How many processes of each service; of those that are not named none. */
+/** The number of processes per service. The default is none. */
 export type FleetSize = Readonly<Partial<Record<Service, number>>>;
 
-/** All processes of Tandem of one run. */
+/** All Tandem processes of one run. */
 export class Fleet {
   readonly #instances: Instance[] = [];
-  /** How many were launched: each has a name of its own. */
   #launched = 0;
   #isOver = false;
   readonly #common: Pick<InstanceOptions, 'config' | 'dir'>;
@@ -22,7 +21,6 @@ export class Fleet {
     this.#outputDir = outputDir;
   }
 
-  /** Starts all of them at once and waits until they are ready. */
   static async launch(
     common: Pick<InstanceOptions, 'config' | 'dir'>,
     outputDir: string,
@@ -44,19 +42,16 @@ export class Fleet {
     return this.#instances;
   }
 
-  /** The processes of a service. */
   of(service: Service): readonly Instance[] {
     return this.#instances.filter((instance) => instance.service === service);
   }
 
-  /** The process that is alone in its service, or the first. */
   first(service: Service): Instance {
     const [first] = this.of(service);
     if (first === undefined) throw new Error(`cannot find a process of ${service}`);
     return first;
   }
 
-  /** One more process of a service. */
   async add(service: Service): Promise<Instance> {
     if (this.#isOver) throw new Error(`cannot start one more ${service}: the run is over`);
     const instance = await this.#launch(service);
@@ -65,28 +60,26 @@ export class Fleet {
     return instance;
   }
 
-  /** The run may have become over while it started. */
+  /** The run may have ended while the instance was starting. */
   async #endIfOver(instance: Instance): Promise<void> {
     if (this.#isOver) await instance.end();
   }
 
-  /** What any of them should not have done. */
   get surprises(): readonly string[] {
     return this.#instances.flatMap(({ surprises }) => surprises);
   }
 
-  /** Starts those that do not run, and waits for all. */
+  /** Starts the instances that are down and waits until all are ready. */
   async startAll(): Promise<void> {
     for (const instance of this.#instances) instance.start();
     await Promise.all(this.#instances.map((instance) => instance.ready()));
   }
 
-  /** SIGKILL for all of them at once: what a power failure is to processes. */
   async killAll(): Promise<void> {
     await Promise.all(this.#instances.map((instance) => instance.kill()));
   }
 
-  /** SIGTERM for all of them; none is started again. */
+  /** Stops all instances for good. */
   async stop(): Promise<void> {
     this.#isOver = true;
     await allEnded(this.#instances.map((instance) => instance.end()));
@@ -98,13 +91,11 @@ export class Fleet {
   }
 }
 
-/** What a dedup process says of itself. */
 export async function dedupStatus(instance: Instance): Promise<DedupStatus> {
   const response = await fetch(`${instance.url}/api/v1/ha/clusters`, { signal: AbortSignal.timeout(5000) });
   return (await response.json()) as DedupStatus;
 }
 
-/** How many partitions a rollup process works on, of both topics it reads. */
 export async function claimedPartitions(instance: Instance): Promise<number> {
   const response = await fetch(`${instance.url}/metrics`, { signal: AbortSignal.timeout(5000) });
   const claims = (await response.text()).matchAll(/^tandem_rollup_claimed_partitions\{.*\} (\d+)$/gmu);

@@ -2,24 +2,19 @@ import { appendFileSync } from 'node:fs';
 
 import { launchTandem, type TandemPeer } from '@tandem/testing';
 
-/** The services, each in processes of its own. */
 export const SERVICES = ['ingest', 'dedup', 'rollup', 'forward'] as const;
 
-/** One of them. */
 export type Service = (typeof SERVICES)[number];
 
-/** How an instance is launched. */
 export interface InstanceOptions {
   readonly service: Service;
-  /** `dedup-2`. */
   readonly name: string;
   readonly config: string;
   readonly dir: string;
-  /** File that gets everything the process writes. */
   readonly outputFile: string;
 }
 
-/** One process of Tandem: it is killed and started again, at the same address with the same configuration. */
+/** A Tandem process that can be killed and restarted with the same address and configuration. */
 export class Instance {
   readonly service: Service;
   readonly name: string;
@@ -39,7 +34,6 @@ export class Instance {
     this.#watch();
   }
 
-  /** Starts it and waits until it is ready. */
   static async launch(options: InstanceOptions): Promise<Instance> {
     const { service, name, config, dir } = options;
     return new Instance(options, await launchTandem({ command: service, name, config, dir }));
@@ -57,17 +51,15 @@ export class Instance {
     return this.#peer.process.running;
   }
 
-  /** How often it was killed. */
   get kills(): number {
     return this.#kills;
   }
 
-  /** What it should not have done: ended by itself, not become ready. */
+  /** Unexpected exits and failed starts. */
   get surprises(): readonly string[] {
     return this.#surprises;
   }
 
-  /** SIGKILL. */
   async kill(): Promise<void> {
     this.#expectsEnd = true;
     this.#kills++;
@@ -75,7 +67,7 @@ export class Instance {
     await this.#starting;
   }
 
-  /** Starts it again; {@link ready} waits for it. */
+  /** Restarts the process. Use {@link ready} to wait for it. */
   start(): void {
     if (this.#isOver) throw new Error(`cannot start ${this.name}: the run is over`);
     if (this.running) return;
@@ -94,17 +86,15 @@ export class Instance {
     await this.#starting;
   }
 
-  /** SIGSTOP. */
   pause(): void {
     this.#peer.process.pause();
   }
 
-  /** SIGCONT. */
   resume(): void {
     this.#peer.process.resume();
   }
 
-  /** SIGTERM; a clean end is expected. */
+  /** Sends SIGTERM and expects a clean exit. */
   async stop(): Promise<void> {
     this.#expectsEnd = true;
     await this.#starting;
@@ -113,7 +103,7 @@ export class Instance {
     if (exit.code !== 0) this.#surprises.push(`${this.name} ended with ${exit.signal ?? String(exit.code)} when asked`);
   }
 
-  /** Stops it, and it is not started again. */
+  /** Stops the process for good. */
   async end(): Promise<void> {
     this.#isOver = true;
     await this.stop();

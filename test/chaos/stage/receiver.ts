@@ -6,17 +6,17 @@ import { type Random } from '@tandem/testing';
 
 import { placeOf, samplesOf, type Sample } from '../samples.ts';
 
-/** Of every eighty requests about one is taken and its answer lost, and about one refused for now. */
+/** This share of requests gets a 503, and the same share is accepted without a response. */
 const TROUBLE_RATE = 1 / 80;
 
-/** A request as it was taken by the target, whether or not the sender heard so. */
+/** A request that the target accepted, whether or not the sender got the response. */
 export interface Delivery {
   readonly samples: readonly Sample[];
-  /** When it arrived, monotonic ms. */
+  /** The arrival time on the monotonic clock. */
   readonly atMs?: number;
 }
 
-/** The target of forward: keeps what arrives in the order it arrives, and is not always well. */
+/** A remote-write target that records requests in order of arrival and sometimes fails. */
 export class Receiver {
   readonly #server: Server;
   readonly #random: Random;
@@ -32,45 +32,39 @@ export class Receiver {
           if (status === 0) request.socket.destroy();
           else response.writeHead(status).end();
         },
-        // Cut while it was sent: that request was never taken.
         () => request.socket.destroy(),
       );
     });
   }
 
-  /** Listens on a free port of the loopback. */
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return this;
   }
 
-  /** Where remote write goes. */
   get writeUrl(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/api/v1/write`;
   }
 
-  /** Everything taken, in order. */
   get deliveries(): readonly Delivery[] {
     return this.#deliveries;
   }
 
-  /** Requests that were none. */
+  /** Errors of malformed requests. */
   get problems(): readonly string[] {
     return this.#problems;
   }
 
-  /** Whether a sample has arrived. */
   has(sample: Sample): boolean {
     return this.#places.has(placeOf(sample));
   }
 
-  /** Stops listening and cuts what is open. */
   async stop(): Promise<void> {
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  /** The status to answer with; 0: the answer gets lost. */
+  /** Returns the response status, or 0 to drop the connection. */
   async #take(request: IncomingMessage): Promise<number> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);

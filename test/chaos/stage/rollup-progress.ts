@@ -3,7 +3,7 @@ import { lastRecordBefore, type Log, type LogRecord, type TopicId, topicName } f
 
 import { EVALUATION_INTERVAL_MS } from './rules.ts';
 
-/** How far the log of a run says that rules are recorded. Times are Unix ms; −∞ where a partition has none yet. */
+/** Reads rollup's progress from the log as Unix ms, or −∞ while a partition has none. */
 export class RollupProgress {
   readonly #log: Log;
   readonly #prefix: string;

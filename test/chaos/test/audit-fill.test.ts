@@ -17,7 +17,7 @@ const headers = {
   sourceOffset: 0,
 } as const;
 
-/** What is found where some of ten scrapes, one an interval, came out. */
+/** Audits a run in which only these of ten scrapes came out. */
 function findingsOf(scrapes: readonly number[]): readonly string[] {
   const timesMs = Array.from({ length: 10 }, (_, i) => i * SCRAPE_INTERVAL_MS);
   const sent = new Set(timesMs.map((timestampMs) => `${SERIES}@${timestampMs}=${timestampMs}`));
@@ -39,11 +39,11 @@ function findingsOf(scrapes: readonly number[]): readonly string[] {
 }
 
 describe('the audit of fills', () => {
-  test('finds nothing where a series goes on from the first scrape to the last', () => {
+  test("accepts a complete series", () => {
     expect(findingsOf([0, 1, 2, 3, 4, 5, 6, 7, 8, 9])).toEqual([]);
   });
 
-  test('takes it that the first and the last scrape are missing: they may be another replica’s', () => {
+  test("allows the first and last scrape to be missing, as they may be another replica’s", () => {
     expect(findingsOf([1, 2, 3, 4, 5, 6, 7, 8])).toEqual([]);
   });
 

@@ -18,7 +18,7 @@ function record(partition: number, offset: number, samples: readonly (readonly [
   return { partition, offset, appendedMs: 0, headers, samples: opened } satisfies Opened<unknown>;
 }
 
-/** Two partitions; of one sample it is known at the second watermark, and of the last one never. */
+/** There are two partitions. No watermark follows the last sample of the first. */
 const DEDUPED = [
   record(0, 1, [['c0/s', 900, 10]]),
   record(0, 3, [['c0/s', 1900, 20]]),
@@ -56,12 +56,12 @@ function findingsOf(rollups: Rollups): readonly string[] {
 }
 
 describe('the audit of rollups', () => {
-  test('finds nothing where every evaluation is there once, whichever was the first', () => {
+  test("accepts a complete run of evaluations, wherever it starts", () => {
     expect(findingsOf([...FIRST, ...SECOND])).toEqual(['2']);
     expect(findingsOf(SECOND)).toEqual(['1']);
   });
 
-  test('finds one that is missing, one that is there twice, and one that is nobody’s', () => {
+  test("finds missing, duplicate and unexpected evaluations", () => {
     expect(findingsOf(FIRST)).toEqual(['2', 'evaluation missing in rollups']);
     expect(findingsOf([...FIRST, ...SECOND, ...SECOND.slice(1)])).toEqual([
       '2',
@@ -73,7 +73,7 @@ describe('the audit of rollups', () => {
     ]);
   });
 
-  test('finds one that has seen a sample too many or too few', () => {
+  test("finds an evaluation over the wrong samples", () => {
     expect(findingsOf([...FIRST, ...evaluation(2000, 20, 1)])).toEqual(['2', 'evaluation with another value']);
     expect(findingsOf([...FIRST, ...evaluation(2000, 30, 2)])).toEqual(['2', 'evaluation with another value']);
   });

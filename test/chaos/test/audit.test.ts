@@ -46,7 +46,7 @@ function passedOn(
   };
 }
 
-/** a, its standby b, a again, a repeat of it; then silence, and b takes over with what it sent in the meantime. */
+/** Replica a sends, repeats a request and goes silent. Then b takes over with the samples it sent meanwhile. */
 const A1 = sent(0, 'a', 1000);
 const B1 = sent(1, 'b', 1001);
 const A2 = sent(2, 'a', 2000);
@@ -57,7 +57,7 @@ const SAMPLES = [A1, B1, A2, A2_AGAIN, B2, B3];
 const DEDUPED = [passedOn(0, A1, 1), passedOn(1, A2, 1, 1000), passedOn(2, B2, 2, 2000), passedOn(3, B3, 2, 3510)];
 const EXPECTATION = new Oracle(FAILOVER_TIMEOUT_MS).judge(SAMPLES);
 
-/** What the audit does not look at in a cluster. */
+/** The audit ignores these fields. */
 const QUIET = { pinned: false, activeMs: 0, handedOverAtMs: null, failoverTimeoutMs: null, replicas: [] };
 
 function auditOf(deduped: readonly Opened<DedupedHeaders>[]): readonly string[] {
@@ -126,11 +126,11 @@ describe('the oracle', () => {
 });
 
 describe('the audit of deduped', () => {
-  test('finds nothing where nothing is wrong', () => {
+  test("accepts a correct log", () => {
     expect(auditOf(DEDUPED)).toEqual([]);
   });
 
-  test('finds a record that is missing, one that is there twice, and one of the standby', () => {
+  test("finds missing, duplicate and standby records", () => {
     expect(auditOf(DEDUPED.slice(0, 3))).toEqual(['missing in deduped']);
     const [first, second, ...third] = DEDUPED;
     if (first === undefined || second === undefined) throw new Error('two records');
@@ -143,7 +143,7 @@ describe('the audit of deduped', () => {
     expect(auditOf([second, first, ...third])).toContain('series goes back in deduped');
   });
 
-  test('finds a replica label, another epoch and another value', () => {
+  test("finds a replica label, a wrong epoch and a wrong value", () => {
     const [first, ...rest] = DEDUPED;
     if (first === undefined) throw new Error('a record');
     expect(auditOf([{ ...first, samples: A1.samples }, ...rest])).toContain('replica label in deduped');
@@ -166,13 +166,13 @@ describe('the audit of samples', () => {
     return findings.lines.map((line) => line.split(':')[0] ?? '');
   };
 
-  test('finds what was acknowledged and is not there, and what was never sent', () => {
+  test("finds samples that are lost or were never sent", () => {
     expect(auditWith(SAMPLES, [sample('a', 1000), sample('b', 5010)])).toEqual([]);
     expect(auditWith(SAMPLES.slice(1), [sample('a', 1000)])).toEqual(['acknowledged, not in samples']);
     expect(auditWith([...SAMPLES, sent(5, 'a', 6000)], [])).toEqual(['in samples, never sent']);
   });
 
-  test('finds a first copy behind a newer sample of the same sender', () => {
+  test("finds a first copy after a newer sample from the same sender", () => {
     expect(auditWith([A2, A1], [sample('a', 1000), sample('a', 2000)])).toEqual([
       'acknowledged, but behind a newer one in samples',
     ]);
@@ -189,11 +189,11 @@ describe('the audit of deliveries', () => {
     return { kinds: findings.lines.map((line) => line.split(':')[0] ?? ''), rewinds };
   };
 
-  test('takes whole requests that are sent again for what they are', () => {
+  test("allows whole requests to be resent", () => {
     expect(auditDeliveries([0, 1, 1, 0, 1, 2])).toEqual({ kinds: [], rewinds: 1 });
   });
 
-  test('finds what was passed over and what never arrived', () => {
+  test("finds skipped and undelivered records", () => {
     expect(auditDeliveries([0, 2, 1]).kinds).toEqual(['delivered before what precedes it']);
     expect(auditDeliveries([0, 1]).kinds).toEqual(['never delivered']);
   });

@@ -4,8 +4,8 @@ import { allEnded, endOpenRuns, takeAll, withEnd } from '../ending.ts';
 
 const fails = (message: string): Promise<never> => Promise.reject(new Error(message));
 
-describe('the end of a run', () => {
-  test('comes after everything under way, also where some of it has failed', async () => {
+describe("cleanup", () => {
+  test("waits for all work, even if some has failed", async () => {
     const done: string[] = [];
     const slow = Promise.resolve()
       .then(() => Promise.resolve())
@@ -15,14 +15,14 @@ describe('the end of a run', () => {
     await expect(allEnded([Promise.resolve(1), Promise.resolve('a')])).resolves.toEqual([1, 'a']);
   });
 
-  test('takes every step, and tells of the first that failed', async () => {
+  test("runs every step and throws the first failure", async () => {
     const taken: string[] = [];
     const steps = [() => fails('one'), () => taken.push('two'), () => fails('three'), () => taken.push('four')];
     await expect(takeAll(steps)).rejects.toThrow('one');
     expect(taken).toEqual(['two', 'four']);
   });
 
-  test('comes once: behind the work, whatever became of it, or when a test is given up', async () => {
+  test("runs once, after the work or when the test times out", async () => {
     const ends: string[] = [];
     const end = (name: string) => (): Promise<void> => {
       ends.push(name);

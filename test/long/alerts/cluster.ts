@@ -7,20 +7,16 @@ import {
   type Peer,
 } from '@tandem/testing';
 
-/** Programs that are told alerts: three instances of each, by their defaults. */
 export const PROGRAMS = ['tandem', 'alertmanager'] as const;
 
-/** One of them. */
 export type Program = (typeof PROGRAMS)[number];
 
-/** Three instances that notify together. */
 export interface Cluster {
-  /** Alerts are posted to all of them. */
   readonly instances: readonly { readonly url: string }[];
   stop(): Promise<void>;
 }
 
-/** Starts three instances of a program. */
+/** Starts three instances of a program with its default settings. */
 export function startCluster(program: Program, options: AlertsFleetOptions): Promise<Cluster> {
   return program === 'tandem' ? AlertsFleet.start(options) : startAlertmanagers(options);
 }

@@ -4,7 +4,7 @@ import { keepAlerts, renderAlertsPage } from './page.ts';
 import { PLANS } from './plan.ts';
 import { runAlerts, type AlertsOutcome } from './run.ts';
 
-/** Runs all plans at the same time, keeps what came of them and writes the page. @returns what was found wrong */
+/** Runs all plans concurrently, stores the results and returns the violations. */
 export async function runAlertsLane(say: (message: string) => void): Promise<readonly string[]> {
   const alertmanager = await programVersion(await acquireBinary({ binary: 'alertmanager' }));
   const broker = await acquireKafka();

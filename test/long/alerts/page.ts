@@ -10,23 +10,18 @@ import { type AlertsOutcome } from './run.ts';
 const FILE = new URL('../../../long/results/alerts.json', import.meta.url);
 const PAGE = new URL('../../../../docs/alerts-once.md', import.meta.url);
 
-/** What `results/alerts.json` holds. */
 export interface AlertsResults {
   readonly machine: Machine;
-  /** Version of the Alertmanager beside. */
   readonly alertmanager: string;
-  /** ISO 8601. */
   readonly measuredAt: string;
   readonly outcomes: readonly AlertsOutcome[];
 }
 
-/** Keeps results in place of those before. */
 export async function keepAlerts(results: AlertsResults): Promise<void> {
   await writeFile(FILE, `${JSON.stringify(results, undefined, 2)}\n`);
   process.stderr.write(`wrote ${fileURLToPath(FILE)}\n`);
 }
 
-/** Writes `docs/alerts-once.md` from the results kept. */
 export async function renderAlertsPage(): Promise<void> {
   const results = JSON.parse(await readFile(FILE, 'utf8')) as AlertsResults;
   await writeFile(PAGE, `${pageOf(results)}\n`);

@@ -12,29 +12,29 @@ import {
 import { startCluster, type Cluster } from './cluster.ts';
 import { GROUP_INTERVAL_MS, type AlertsPlan } from './plan.ts';
 
-/** What came of a run. */
 export interface AlertsOutcome {
   readonly id: string;
-  /** Requests that the webhook got. */
   readonly requests: number;
-  /** Those that it answered with 200. */
+  /** Requests answered with 200. */
   readonly taken: number;
-  /** The most that were under way at a time. */
+  /** The most requests in flight at once. */
   readonly atOnce: number;
-  /** How many instances sent any. */
+  /** The number of instances that sent a request. */
   readonly senders: number;
-  /** From the end of the trouble until it had answered with 200, ms. */
+  /** The time from the end of the fault to the first 200. */
   readonly toldAfterMs: number;
-  /** Requests that the log tells of; absent: the program has no such log. */
+  /** Requests in the notification log, which only Tandem has. */
   readonly requestsByLog?: number;
-  /** What is wrong with it; looked for in Tandem alone. */
+  /** Only Tandem is checked for violations. */
   readonly findings: readonly string[];
 }
 
-/** For the last decisions to be in the log, ms. */
+/** The time allowed for the last decisions to reach the log. */
 const SETTLED_MS = 30_000;
 
-/** Tells three instances of an alert, and looks at what comes to the webhook until everybody had his turn again, twice. */
+/**
+ * Posts an alert to three instances and watches the webhook until each has had two more turns after the first success.
+ */
 export async function runAlerts(
   { id, trouble, program }: AlertsPlan,
   brokers: readonly string[],
@@ -73,7 +73,7 @@ function figuresOf(deliveries: readonly WebhookDelivery[]): Pick<AlertsOutcome, 
   };
 }
 
-/** What the log says, as soon as it tells of as many requests as there were, or in the end. */
+/** Returns the decisions once they account for all requests, or after a timeout. */
 async function settledDecisions(
   { instances }: Cluster,
   alertname: string,

@@ -1,30 +1,25 @@
 import { type RecordedRequest } from '../record/recording.ts';
 
-/** Timeouts of the HA tracker. */
 export interface TrackerTimeouts {
-  /** How often the background pass runs, and how old what is stored of the elected one may be, ms. */
+  /** The interval of the background pass, and the maximum age of the stored timestamp. */
   readonly updateMs: number;
-  /** How long the elected one must have been silent, ms. */
   readonly failoverMs: number;
 }
 
-/** Its defaults, without jitter. */
 export const TRACKER_DEFAULTS: TrackerTimeouts = { updateMs: 15_000, failoverMs: 30_000 };
 
-/** What the tracker knows of a cluster. */
 interface Entry {
   elected: string;
-  /** What the store says: when the elected one was last received. */
+  /** The elected replica's last request according to the KV store. */
   receivedAtMs: number;
-  /** What this process has seen. */
+  /** Its last request according to this distributor. */
   electedSeenMs: number;
   standby: { readonly replica: string; readonly seenMs: number } | undefined;
 }
 
 /**
- * The requests the HA tracker would have passed, by its rules at the time each arrived: one distributor, a store that
- * answers at once, no jitter, the background pass every update timeout from the first request on. A request of
- * another replica is always dropped; only the background pass elects.
+ * Simulates the HA tracker on the recorded arrival times, with one distributor, an instant KV store and no jitter.
+ * Standby requests are always dropped, and only the background pass elects.
  */
 export function passedByTracker(
   requests: readonly RecordedRequest[],
@@ -51,7 +46,7 @@ export function passedByTracker(
   });
 }
 
-/** The background pass: tells the store that the elected one was heard, or proposes the other one. */
+/** The background pass refreshes the stored timestamp or elects the standby. */
 function tick(entry: Entry, nowMs: number, { updateMs, failoverMs }: TrackerTimeouts): void {
   if (nowMs - entry.receivedAtMs < updateMs) return;
   if (nowMs - entry.electedSeenMs < updateMs) {

@@ -1,22 +1,20 @@
 import { type Copy, type Point } from '../record/copy.ts';
 
-/** Of the first switch, when nothing is known of the distance of samples (Thanos' `initialPenalty`). */
+/** Thanos' `initialPenalty`, which applies before the sample interval is known. */
 const INITIAL_PENALTY_MS = 5000;
 
-/** One replica's samples of a series, while they are read. */
+/** A cursor over one replica's samples. */
 interface Side {
   readonly points: readonly Point[];
   at: number;
   penaltyMs: number;
-  /** Added to its values, where counters are adjusted. */
+  /** The counter adjustment. */
   added: number;
 }
 
 /**
- * What Thanos' query deduplication (`penalty`) shows of two replicas, by its behaviour: from the last sample on the side
- * not chosen must be later by twice the distance to the sample chosen, so that it changes sides only where samples
- * are missing. With `adjustsCounters`, as for `rate` and its kin, what a counter falls by at a change of sides is added
- * from then on.
+ * Models Thanos' `penalty` deduplication. The unused replica is penalised by twice the last step, so the output
+ * switches only at gaps. With `adjustsCounters`, as in `rate`, a drop at a switch is added to all later values.
  */
 export function penalty(copies: readonly [Copy, Copy], adjustsCounters: (key: string) => boolean): Copy {
   const keys = new Set(copies.flatMap((copy) => [...copy.keys()]));
@@ -48,20 +46,19 @@ function sideOf(points: readonly Point[]): Side {
   return { points, at: 0, penaltyMs: 0, added: 0 };
 }
 
-/** Goes on to the first sample after the last one chosen and the side's penalty. */
+/** Advances past the last chosen sample plus the penalty. */
 function seek(side: Side, last: Point | undefined): void {
   const leastMs = last === undefined ? -Infinity : last.timestampMs + 1 + side.penaltyMs;
   while ((side.points[side.at]?.timestampMs ?? Infinity) < leastMs) side.at++;
 }
 
-/** The side whose next sample is the earlier one; of the same stamp the first. */
+/** Returns the side with the earlier next sample. The first side wins a tie. */
 function sideToUse([a, b]: readonly [Side, Side]): Side | undefined {
   const [atA, atB] = [a.points[a.at]?.timestampMs, b.points[b.at]?.timestampMs];
   if (atA === undefined) return atB === undefined ? undefined : b;
   return atB === undefined || atA <= atB ? a : b;
 }
 
-/** Gives the side that was not chosen its penalty, where it has samples left. */
 function punish(side: Side, chosen: Point, last: Point | undefined): void {
   if (side.at >= side.points.length) return;
   side.penaltyMs = last === undefined ? INITIAL_PENALTY_MS : 2 * (chosen.timestampMs - last.timestampMs);

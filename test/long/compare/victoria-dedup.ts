@@ -8,8 +8,8 @@ import { readStored } from '../stage/stored.ts';
 const REPLICA_LABEL = '__replica__';
 
 /**
- * What a VictoriaMetrics shows that was sent both replicas' requests, as they arrived and without the replica label,
- * and deduplicates by `-dedup.minScrapeInterval` of the scrape interval, as its manual says.
+ * Replays both replicas' requests without the replica label into a real VictoriaMetrics and reads them back. As its
+ * manual advises, `-dedup.minScrapeInterval` equals the scrape interval.
  */
 export async function victoriaDedup(recording: Recording, cluster: string, intervalMs: number): Promise<Copy> {
   const store = await launchVictoriaMetrics({

@@ -2,32 +2,28 @@ import { type Copy, type Point, within } from '../record/copy.ts';
 import { CLOCK_SERIES } from '../target/readings.ts';
 import { fallsFalsely, isTwice, type Measure } from './figures.ts';
 
-/** What was stored, and what it is judged by. */
 export interface Case {
-  /** Every sample of the store, as often as it has it. */
+  /** The stored samples, including duplicates. */
   readonly stored: Copy;
-  /** Stamps of stored NaNs, stale markers among them, by series. */
+  /** The timestamps of stored NaNs, such as stale markers, by series. */
   readonly markers: ReadonlyMap<string, readonly number[]>;
-  /** Stamps of the stale markers the replicas sent, by series. */
   readonly sentMarkers: ReadonlyMap<string, ReadonlySet<number>>;
-  /** What each replica got to ingest. */
+  /** The samples that each replica delivered to ingest. */
   readonly replicas: readonly Copy[];
   readonly measure: Measure;
-  /** How far apart the clocks of the replicas are, ms. */
+  /** The difference between the replicas' clocks. */
   readonly offsetMs: number;
-  /** Whether the target's clock gauge said this to somebody. */
+  /** Reports whether the target ever served this value of its clock gauge. */
   readonly wasServed: (clockSeconds: number) => boolean;
 }
 
 /**
- * What should not be in the store, in words; nothing where all is well:
- *
- * - no two samples of a series further apart than one and a half intervals, where a replica had one between; where clocks
- *   differ than an interval and the difference (S3);
- * - no two within half an interval, but where one replica scraped so;
- * - no counter that falls where the target's did not;
- * - nothing that no replica sent, and, from the first to the last sample of a replica in a row, all it sent;
- * - no stale marker that no replica sent: the target was never gone, but a scrape may time out.
+ * Lists the violations of these rules in the store:
+ * - No step exceeds 1.5 intervals, or one interval plus the clock offset, if a replica had a sample in between.
+ * - No step is below half an interval, unless one replica scraped that way.
+ * - No counter falls unless the target's did.
+ * - Every sample was sent by a replica, and each run of one replica's samples is complete.
+ * - Every stale marker was sent by a replica. The target is always up, but a scrape may time out.
  */
 export function judge(given: Case): readonly string[] {
   const { fromMs, toMs } = given.measure;
@@ -69,7 +65,6 @@ function judgeSeries(series: OneSeries, findings: Findings): void {
   }
 }
 
-/** One sample by itself. */
 function judgePoint({ given, key, points, replicas }: OneSeries, at: number, point: Point, findings: Findings): void {
   const place = `${nameOf(key)} at ${point.timestampMs}`;
   if (replicas.every((own) => indexOf(own, point) < 0)) findings.add('a sample nobody sent', place);
@@ -77,7 +72,7 @@ function judgePoint({ given, key, points, replicas }: OneSeries, at: number, poi
   if (fallsFalsely(key, points, at, given.measure)) findings.add('a counter falls', place);
 }
 
-/** Two neighbours: of one replica, or of two where `owner` is below 0. */
+/** Checks two adjacent samples. `owner` is negative if they come from different replicas. */
 function judgePair(
   series: OneSeries,
   [before, after]: readonly [Point, Point],
@@ -95,7 +90,6 @@ function judgePair(
   if (isHole(before.timestampMs, after.timestampMs, series)) findings.add('a hole', `${place} (${distanceMs} ms)`);
 }
 
-/** Between the ends of the span and the first and last sample. */
 function judgeEnds({ given, key, points, replicas }: OneSeries, findings: Findings): void {
   const { fromMs, toMs } = given.measure;
   const series = { given, key, points, replicas };
@@ -104,7 +98,7 @@ function judgeEnds({ given, key, points, replicas }: OneSeries, findings: Findin
   if (isHole(last, toMs, series)) findings.add('nothing at the end', `${nameOf(key)} from ${last}`);
 }
 
-/** Whether a distance is wider than it may be, and a replica had a sample with half an interval to both ends. */
+/** A step is a hole if it is too wide and a replica had a sample at least half an interval from both ends. */
 function isHole(fromMs: number, toMs: number, { given, replicas }: OneSeries): boolean {
   const { intervalMs, toleranceMs } = given.measure;
   const mostMs = Math.max(1.5 * intervalMs, intervalMs + Math.abs(given.offsetMs)) + toleranceMs;
@@ -113,7 +107,7 @@ function isHole(fromMs: number, toMs: number, { given, replicas }: OneSeries): b
   return replicas.some((own) => own.some(({ timestampMs }) => timestampMs >= least && timestampMs <= most));
 }
 
-/** Where a point is in a replica's own samples; −1: it is not. */
+/** Finds a sample by binary search, or returns −1. */
 function indexOf(own: readonly Point[], { timestampMs, value }: Point): number {
   let [low, high] = [0, own.length];
   while (low < high) {
@@ -125,7 +119,6 @@ function indexOf(own: readonly Point[], { timestampMs, value }: Point): number {
   return found?.timestampMs === timestampMs && found.value === value ? low : -1;
 }
 
-/** Findings by kind: how many, and the first one, for a whole scrape would drown what matters. */
 class Findings {
   readonly #found = new Map<string, { readonly first: string; count: number }>();
 
@@ -140,7 +133,6 @@ class Findings {
   }
 }
 
-/** `load_steady_total 0007`. */
 function nameOf(key: string): string {
   const labels = JSON.parse(key) as Readonly<Record<string, string>>;
   return [labels['__name__'], labels['series']].filter((part) => part !== undefined).join(' ');

@@ -1,17 +1,17 @@
 import { kindOf } from '../target/readings.ts';
 import { type RecordedRequest, type Recording } from './recording.ts';
 
-/** One sample. */
 export interface Point {
-  /** Unix ms. */
   readonly timestampMs: number;
   readonly value: number;
 }
 
-/** Samples of the target's series by `seriesKey`, each series in the order of its stamps; no stale markers. */
 export type Copy = ReadonlyMap<string, readonly Point[]>;
 
-/** What a store would have of some requests: each stamp of a series once, the first one that came. */
+/**
+ * Returns the target's series as a store would keep them: sorted, with the first value per timestamp and no stale
+ * markers.
+ */
 export function copyOf({ series }: Pick<Recording, 'series'>, requests: readonly RecordedRequest[]): Copy {
   const kept = series.map(({ key, labels }) => ({
     key,
@@ -34,7 +34,7 @@ function pointAt({ timestampsMs, values }: RecordedRequest, at: number): Point {
   return { timestampMs: timestampsMs[at] ?? 0, value: values[at] ?? NaN };
 }
 
-/** Stamps of the stale markers in some requests, by `seriesKey`, Unix ms. */
+/** Returns the timestamps of the stale markers, by series key. */
 export function markersOf({
   requests,
   series,
@@ -52,17 +52,15 @@ export function markersOf({
   return markers;
 }
 
-/** The requests of one replica. */
 export function requestsOf({ requests }: Pick<Recording, 'requests'>, replica: string): readonly RecordedRequest[] {
   return requests.filter((request) => request.replica === replica);
 }
 
-/** In the order of their stamps. */
 export function ordered(points: readonly Point[]): readonly Point[] {
   return points.toSorted((a, b) => a.timestampMs - b.timestampMs);
 }
 
-/** The points of a span, both ends within, Unix ms. */
+/** Restricts a copy to an inclusive range. Series that become empty are kept, so that they count as gaps. */
 export function within(copy: Copy, fromMs: number, toMs: number): Copy {
   const found = new Map<string, readonly Point[]>();
   for (const [key, points] of copy) {
@@ -74,7 +72,6 @@ export function within(copy: Copy, fromMs: number, toMs: number): Copy {
   return found;
 }
 
-/** The metric name of a series. */
 export function metricOf(key: string): string {
   return (JSON.parse(key) as Readonly<Record<string, string>>)['__name__'] ?? '';
 }

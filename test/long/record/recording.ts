@@ -1,63 +1,52 @@
 import { decode, decompress, type Protocol } from '@tandem/remote-write';
 
 const MAX_DECODED_BYTES = 64 * 1_048_576;
-/** External labels that are not part of a series' name here. */
 const REPLICA_LABEL = '__replica__';
 
-/** A request as it reached ingest and was answered 2xx; the columns have one entry for each sample. */
+/** A request that ingest acknowledged. The arrays have one entry per sample. */
 export interface RecordedRequest {
   readonly replica: string;
-  /** Unix ms. */
   readonly arrivedAtMs: number;
-  /** Numbers of the series, see {@link Recording.series}. */
+  /** Indexes into {@link Recording.series}. */
   readonly series: readonly number[];
-  /** Unix ms. */
   readonly timestampsMs: readonly number[];
   /** NaN for a stale marker. */
   readonly values: readonly number[];
 }
 
-/** A series without the label that tells replicas apart. */
 export interface RecordedSeries {
-  /** {@link seriesKey} of its labels. */
   readonly key: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The name of a series: its labels in order, the replica label left out. */
 export function seriesKey(labels: Readonly<Record<string, string>>): string {
   const rest = Object.entries(labels).filter(([name]) => name !== REPLICA_LABEL);
   rest.sort(([a], [b]) => (a < b ? -1 : 1));
   return JSON.stringify(Object.fromEntries(rest));
 }
 
-/** Everything both replicas of a pair got to ingest: what any other way of deduplication would have had too. */
+/** Records everything a pair delivered to ingest, so that other deduplication methods can get the same input. */
 export class Recording {
   readonly #requests: RecordedRequest[] = [];
   readonly #series: RecordedSeries[] = [];
   readonly #numbers = new Map<string, number>();
   readonly #newestMs = new Map<string, number>();
 
-  /** In the order in which they were answered. */
+  /** The requests in order of acknowledgement. */
   get requests(): readonly RecordedRequest[] {
     return this.#requests;
   }
 
-  /** All series; their place in the list is their number. */
   get series(): readonly RecordedSeries[] {
     return this.#series;
   }
 
-  /** The newest stamp of a replica, Unix ms; 0 before the first. */
+  /** Returns a replica's newest timestamp, or 0. */
   newestMs(replica: string): number {
     return this.#newestMs.get(replica) ?? 0;
   }
 
-  /**
-   * Keeps a request.
-   *
-   * @throws {Error} when it is none
-   */
+  /** Records a request. Throws if it is malformed. */
   take(
     request: { readonly replica: string; readonly arrivedAtMs: number; readonly protocol: Protocol },
     body: Uint8Array,

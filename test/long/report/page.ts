@@ -22,7 +22,6 @@ const TITLES: Readonly<Record<Fault, string>> = {
 
 const HEADER = ['', 'intervals missing', 'widest gap', 'samples twice', 'counters fallen', 'samples', 'stored'];
 
-/** Writes `docs/real-pairs.md` from the results kept. */
 export async function renderPage(): Promise<void> {
   const results = await readResults();
   if (results === undefined) throw new Error('cannot write docs/real-pairs.md: nothing was run yet');
@@ -77,7 +76,6 @@ A run fails unless in the store, for every series of the target and from the tim
   held back for up to 30 s behind the seam, whichever clock is ahead.`;
 }
 
-/** All runs in one table: what is missing, twice and fallen of each copy. */
 function summary(outcomes: readonly Outcome[]): string {
   const inOrder = INTERVALS.flatMap(({ id }) => FAULTS.map((fault) => `${fault}-${id}`));
   const rows = inOrder.flatMap((id) => outcomes.filter((outcome) => outcome.id === id));

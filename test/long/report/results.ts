@@ -8,19 +8,15 @@ import { type Outcome } from '../scenario/outcome.ts';
 const FOLDER = new URL('../../../long/results/', import.meta.url);
 const FILE = new URL('real-pairs.json', FOLDER);
 
-/** Where the last runs were made. */
 export interface Environment extends Machine {
-  /** Versions by program. */
   readonly programs: Readonly<Record<string, string>>;
 }
 
-/** What `results/real-pairs.json` holds: the last outcome of each run. */
 export interface Results {
   readonly environment: Environment;
   readonly outcomes: readonly Outcome[];
 }
 
-/** Describes this machine and the programs beside Tandem. */
 export async function describeEnvironment(): Promise<Environment> {
   const versionOf = async (binary: string, debianPackage: string, packaged: boolean): Promise<string> =>
     programVersion(await acquireBinary({ binary, debianPackage, packaged }), debianPackage);
@@ -35,7 +31,6 @@ export async function describeEnvironment(): Promise<Environment> {
   };
 }
 
-/** Keeps outcomes, one after another though runs end at the same time; each replaces the one before of its run. */
 export class ResultKeeper {
   readonly #environment: Environment;
   #last: Promise<void> = Promise.resolve();
@@ -44,7 +39,6 @@ export class ResultKeeper {
     this.#environment = environment;
   }
 
-  /** Resolves when the outcome is kept. */
   keep(outcome: Outcome): Promise<void> {
     this.#last = this.#last.then(() => this.#write(outcome));
     return this.#last;
@@ -60,7 +54,6 @@ export class ResultKeeper {
   }
 }
 
-/** What is kept; `undefined` before the first run. */
 export async function readResults(): Promise<Results | undefined> {
   const text = await readFile(FILE, 'utf8').catch(() => undefined);
   return text === undefined ? undefined : (JSON.parse(text) as Results);

@@ -4,12 +4,12 @@ import { type Stage } from '../stage/stage.ts';
 import { type Pair, untilElected } from './pair.ts';
 import { type Fault, PAUSE_MS } from './plan.ts';
 
-/** Makes the fault happen to the elected replica; resolves when all that belongs to it is over. */
+/** Applies the plan's fault to the elected replica and resolves when it is over. */
 export function strike(stage: Stage, pair: Pair): Promise<void> {
   return FAULTS[pair.plan.fault](stage, pair);
 }
 
-/** How long before a scrape a replica is killed that is to lose it. */
+/** A replica is killed this long before the scrape that it should miss. */
 const BEFORE_SCRAPE_MS = 200;
 
 const FAULTS: Readonly<Record<Fault, (stage: Stage, pair: Pair) => Promise<void>>> = {
@@ -22,13 +22,11 @@ const FAULTS: Readonly<Record<Fault, (stage: Stage, pair: Pair) => Promise<void>
   replace: replaceElected,
 };
 
-/** SIGKILL; it stays away. */
 async function killElected(stage: Stage, { plan, elected, standby }: Pair): Promise<void> {
   await elected.kill();
   await untilElected(stage, plan, standby);
 }
 
-/** SIGSTOP, and SIGCONT after {@link PAUSE_MS}; then it sends what it held. */
 async function pauseElected(stage: Stage, pair: Pair): Promise<void> {
   const { plan, elected, standby } = pair;
   const fromMs = Date.now();
@@ -42,7 +40,7 @@ async function pauseElected(stage: Stage, pair: Pair): Promise<void> {
   await untilHeardAgain(pair, Date.now());
 }
 
-/** Its network goes silent and heals; it has scraped on and sends its backlog. */
+/** The replica keeps scraping during the network partition and sends its backlog afterwards. */
 async function partitionElected(stage: Stage, pair: Pair): Promise<void> {
   const { plan, elected, standby } = pair;
   const fromMs = Date.now();
@@ -56,18 +54,18 @@ async function partitionElected(stage: Stage, pair: Pair): Promise<void> {
   await untilHeardAgain(pair, Date.now());
 }
 
-/** SIGKILL just before a scrape, which is lost, and a start at once with an empty disk. */
+/** Kills the replica just before a scrape and restarts it at once with an empty disk. */
 async function restartElected(_stage: Stage, pair: Pair): Promise<void> {
   const { recording, elected, plan } = pair;
   const { intervalMs } = plan.interval;
-  // Scrapes keep their beat: the next one is some intervals after the last that has arrived.
+  // The next scrape is a whole number of intervals after the last one that arrived.
   await delay(modulo(recording.newestMs(elected.name) - BEFORE_SCRAPE_MS - Date.now(), intervalMs));
   await elected.kill();
   await elected.startEmpty();
   await untilHeardAgain(pair, Date.now());
 }
 
-/** SIGKILL, and a start with an empty disk when the other one was elected. */
+/** Kills the replica and restarts it with an empty disk after the failover. */
 async function replaceElected(stage: Stage, pair: Pair): Promise<void> {
   await pair.elected.kill();
   await untilElected(stage, pair.plan, pair.standby);
@@ -75,7 +73,7 @@ async function replaceElected(stage: Stage, pair: Pair): Promise<void> {
   await untilHeardAgain(pair, Date.now());
 }
 
-/** Waits until samples of the struck replica have arrived that are newer than this, and so all it held back. */
+/** Waits until the faulty replica has sent a newer sample, and therefore its whole backlog. */
 async function untilHeardAgain({ plan, recording, elected }: Pair, sinceMs: number): Promise<void> {
   await until(() => recording.newestMs(elected.name) > sinceMs, {
     what: `replica ${elected.name} of ${plan.id} heard again`,

@@ -10,20 +10,19 @@ import { kindOf } from '../target/readings.ts';
 import { UPDATE_TIMEOUT_MS } from './plan.ts';
 import { type Seen } from './run.ts';
 
-/** How late a scrape may be on a busy machine, as a part of its interval, and at least ms. */
+/** The allowed scrape jitter as a share of the interval. */
 const TOLERANCE = 0.1;
 const LEAST_TOLERANCE_MS = 300;
-/** How far the time a value is of may be from its stamp, where clocks agree, ms. */
+/** The allowed difference between a sample's timestamp and the time it was served, if clocks agree. */
 const SERVED_SLACK_MS = 3000;
 
-/** What a way of deduplication came to. */
 export interface NamedFigures extends Figures {
   readonly name: string;
-  /** Samples of the span that are stored for it: of both replicas where they are deduplicated at query time. */
+  /** The number of stored samples. Query-time deduplication stores both replicas. */
   readonly stored: number;
 }
 
-/** What one run came to: an entry of `results/real-pairs.json`. */
+/** One entry of `results/real-pairs.json`. */
 export interface Outcome {
   readonly id: string;
   readonly fault: string;
@@ -32,18 +31,15 @@ export interface Outcome {
   readonly measuredAt: string;
   readonly elected: string;
   readonly standby: string;
-  /** Series of the target, and the span that was judged. */
   readonly series: number;
   readonly seconds: number;
   readonly epoch: number;
-  /** Requests that reached ingest. */
   readonly requests: number;
-  /** What should not be in the store. */
   readonly findings: readonly string[];
   readonly copies: readonly NamedFigures[];
 }
 
-/** Reads the store back, judges it, and works out what others would have given of the same requests. */
+/** Judges the stored samples and runs the same requests through the other deduplication methods. */
 export async function outcomeOf(stage: Stage, seen: Seen): Promise<Outcome> {
   const { pair, fromMs, toMs, epoch } = seen;
   const { plan, recording, elected, standby } = pair;
@@ -80,11 +76,10 @@ export async function outcomeOf(stage: Stage, seen: Seen): Promise<Outcome> {
 interface NamedCopy {
   readonly name: string;
   readonly copy: Copy;
-  /** Whether it is chosen at query time, of both copies. */
+  /** True for query-time deduplication. */
   readonly isQueried: boolean;
 }
 
-/** Samples of both replicas. */
 function storedOf(replicas: readonly Copy[], measure: Measure): number {
   return replicas.reduce((sum, copy) => sum + figuresOf(copy, measure).samples, 0);
 }

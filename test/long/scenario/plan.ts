@@ -1,39 +1,31 @@
-/** What happens to the elected replica of a pair. */
 export const FAULTS = ['kill', 'pause', 'partition', 'restart', 'replace', 'ahead', 'behind'] as const;
 
-/** One of them. */
 export type Fault = (typeof FAULTS)[number];
 
-/** How far the clock of a replica is off in the faults `ahead` and `behind`, ms. */
+/** The clock error in the faults `ahead` and `behind`. */
 export const CLOCK_OFFSET_MS = 20_000;
 
-/** `dedup.update_timeout`, of all runs, ms. */
 export const UPDATE_TIMEOUT_MS = 3000;
 
-/** How long a replica stands still, ms. */
 export const PAUSE_MS = 300_000;
 
-/** A pair of a scrape interval: how it scrapes and sends, what Tandem is told of it, and how long it is watched. */
+/** The settings for all pairs with one scrape interval. */
 export interface Interval {
   readonly id: '1s' | '15s';
   readonly intervalMs: number;
-  /** Series of the target. */
   readonly series: number;
   /** `batch_send_deadline` of the senders. */
   readonly batchDeadline: string;
-  /** `dedup.failover_timeout` of the clusters. */
   readonly failoverTimeoutMs: number;
-  /** Which version is elected first: the other one takes over. */
   readonly firstElected: 'packaged' | 'newer';
-  /** Scrapes of both replicas before anything happens to one: of 15 s enough that its usual steps are known. */
+  /** Scrapes before the fault. At 15 s they suffice for dedup to learn the usual step. */
   readonly scrapesBefore: number;
-  /** How long a partition lasts, ms. */
   readonly partitionMs: number;
-  /** How long it is watched after all is over, ms. */
+  /** The observation time after the fault. */
   readonly tailMs: number;
 }
 
-/** Intervals that are run: the default of Prometheus' example configuration, and a fast one with shorter timeouts. */
+/** The interval of Prometheus' example configuration, and a fast one with shorter timeouts. */
 export const INTERVALS: readonly Interval[] = [
   {
     id: '1s',
@@ -59,17 +51,15 @@ export const INTERVALS: readonly Interval[] = [
   },
 ];
 
-/** One run: what happens to a pair of an interval. */
 export interface Plan {
-  /** `kill-15s`, also the name of the cluster. */
+  /** An id such as `kill-15s`, which is also the cluster name. */
   readonly id: string;
   readonly fault: Fault;
   readonly interval: Interval;
-  /** How far the stamps of the first elected replica are off from the beginning, ms. */
+  /** The clock error of the replica that is elected first. */
   readonly offsetMs: number;
 }
 
-/** All runs of some faults and intervals. */
 export function plansOf(faults: readonly Fault[], intervals: readonly Interval[]): readonly Plan[] {
   return intervals.flatMap((interval) =>
     faults.map((fault) => ({ id: `${fault}-${interval.id}`, fault, interval, offsetMs: offsetOf(fault) })),

@@ -10,17 +10,16 @@ import { strike } from './faults.ts';
 import { type Pair, untilElected } from './pair.ts';
 import { type Plan } from './plan.ts';
 
-/** What a run has seen. */
 export interface Seen {
   readonly pair: Pair;
-  /** The span that is judged, Unix ms of sample time. */
+  /** The range of sample time to judge. */
   readonly fromMs: number;
   readonly toMs: number;
-  /** Epoch of the cluster in the end. */
+  /** The cluster's final epoch. */
   readonly epoch: number;
 }
 
-/** Starts a pair before a running pipeline, has its fault happen, and waits until the store has everything. */
+/** Starts a pair, injects its fault and waits until the store has everything. */
 export async function runPair(stage: Stage, plan: Plan, use: (seen: Seen) => Promise<void>): Promise<void> {
   const target = await new Target(plan.interval.series).start();
   const recording = new Recording();
@@ -45,11 +44,7 @@ export async function runPair(stage: Stage, plan: Plan, use: (seen: Seen) => Pro
   }
 }
 
-/**
- * Waits until both replicas have sent for a while.
- *
- * @returns the first stamp from which on both have everything, Unix ms
- */
+/** Waits until both replicas have sent for a while. Returns the timestamp from which both are complete. */
 async function untilSteady({ plan, recording, elected, standby }: Pair): Promise<number> {
   const { intervalMs, scrapesBefore } = plan.interval;
   const heard = () => recording.newestMs(standby.name);
@@ -64,7 +59,7 @@ async function untilSteady({ plan, recording, elected, standby }: Pair): Promise
   return fromMs;
 }
 
-/** Lets the pair go on for a while and waits until the store has that: returns the last stamp, Unix ms. */
+/** Lets the pair run on and waits for the store to catch up. Returns the last timestamp to judge. */
 async function untilStored(stage: Stage, { plan, recording, standby }: Pair): Promise<number> {
   const { tailMs, intervalMs } = plan.interval;
   await delay(tailMs);

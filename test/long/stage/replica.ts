@@ -8,22 +8,20 @@ import { type Plan } from '../scenario/plan.ts';
 import { type Target } from '../target/target.ts';
 import { Way } from '../way/way.ts';
 
-/** Which Prometheus a replica is: the distribution's, with remote write 1.0, or a newer one with 2.0. */
+/** The distribution's Prometheus sends remote write 1.0, and the newer one sends 2.0. */
 export type Version = 'packaged' | 'newer';
 
-/** How a replica is launched. */
 export interface ReplicaOptions {
   readonly plan: Plan;
   readonly version: Version;
   readonly target: Target;
   readonly recording: Recording;
-  /** Where remote write of ingest is. */
   readonly ingestUrl: string;
-  /** How far its clock is off, ms. */
+  /** The replica's clock error. */
   readonly offsetMs: number;
 }
 
-/** A real Prometheus of a pair, and its way to ingest. */
+/** A real Prometheus that writes to ingest through a recording proxy. */
 export class Replica {
   /** The value of its replica label. */
   readonly name: Version;
@@ -36,7 +34,6 @@ export class Replica {
     this.#peer = peer;
   }
 
-  /** Starts it. */
   static async launch({ plan, version, target, recording, ingestUrl, offsetMs }: ReplicaOptions): Promise<Replica> {
     const way = await new Way({ replica: version, ingestUrl, offsetMs, recording }).start();
     try {
@@ -44,7 +41,6 @@ export class Replica {
         name: `prometheus-${plan.id}-${version}`,
         packaged: version === 'packaged',
         config: prometheusConfig(plan, { version, targetPort: target.port, writeUrl: way.writeUrl }),
-        // Targets are scraped at once; by default they are looked at every five seconds.
         flags: ['--scrape.discovery-reload-interval=500ms'],
       });
       return new Replica(version, way, peer);
@@ -54,33 +50,28 @@ export class Replica {
     }
   }
 
-  /** Of Prometheus: `3.14.0`. */
   get version(): string {
     return this.#peer.version;
   }
 
-  /** SIGKILL. */
   async kill(): Promise<void> {
     await this.#peer.process.kill();
   }
 
-  /** SIGSTOP. */
   pause(): void {
     this.#peer.process.pause();
   }
 
-  /** SIGCONT. */
   resume(): void {
     this.#peer.process.resume();
   }
 
-  /** Starts it again after a kill, with nothing on its disk. */
+  /** Restarts the killed process with an empty disk. */
   async startEmpty(): Promise<void> {
     await rm(join(this.#peer.dir, 'data'), { recursive: true, force: true });
     await this.#peer.process.start();
   }
 
-  /** Ends it and everything before it. */
   async stop(): Promise<void> {
     await this.way.stop();
     await this.#peer.stop();
@@ -93,7 +84,6 @@ interface Surroundings {
   readonly writeUrl: string;
 }
 
-/** The configuration of a replica. */
 function prometheusConfig({ id, interval }: Plan, { version, targetPort, writeUrl }: Surroundings): string {
   return `
 global:

@@ -14,7 +14,7 @@ import { type ClusterStatus, type DedupStatus } from '@tandem/tandem';
 
 import { type Plan, UPDATE_TIMEOUT_MS } from '../scenario/plan.ts';
 
-/** Tandem as three processes on Kafka and Redis, and the store behind: for all pairs, each a cluster of its own. */
+/** Three Tandem processes on Kafka and Redis, and a store. All pairs share them, each as its own cluster. */
 export interface Stage {
   readonly ingest: TandemPeer;
   readonly dedup: TandemPeer;
@@ -22,7 +22,6 @@ export interface Stage {
   stop(): Promise<void>;
 }
 
-/** Starts everything and waits until it is ready. */
 export async function launchStage(plans: readonly Plan[]): Promise<Stage> {
   const folder = tempDir('long');
   const [broker, leases, store] = await Promise.all([acquireKafka(), acquireRedis(), launchVictoriaMetrics()]);
@@ -69,7 +68,6 @@ forward:
   }
 }
 
-/** What dedup says of a cluster; `undefined` before it was heard. */
 export async function clusterStatus({ dedup }: Stage, cluster: string): Promise<ClusterStatus | undefined> {
   const response = await fetch(`${dedup.url}/api/v1/ha/clusters`, { signal: AbortSignal.timeout(30_000) });
   const { clusters } = (await response.json()) as DedupStatus;

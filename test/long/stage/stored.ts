@@ -2,27 +2,22 @@ import { type Copy, ordered, type Point } from '../record/copy.ts';
 import { seriesKey } from '../record/recording.ts';
 import { kindOf } from '../target/readings.ts';
 
-/** More than any run takes. */
 const RANGE_MS = 6 * 3_600_000;
 const TIMEOUT_MS = 60_000;
 
-/** A series as VictoriaMetrics exports it. */
 interface ExportedSeries {
   readonly metric: Readonly<Record<string, string>>;
-  /** `null` stands for every NaN, stale markers among them. */
   readonly values: readonly (number | null)[];
   readonly timestamps: readonly number[];
 }
 
-/** What a store has of a cluster's target. */
 export interface Stored {
-  /** Every sample as often as the store has it. */
   readonly copy: Copy;
-  /** Stamps of NaNs by series, Unix ms; series without one left out. */
+  /** The timestamps of NaNs, for the series that have any. */
   readonly markers: ReadonlyMap<string, readonly number[]>;
 }
 
-/** Reads the raw samples of a cluster's target back from a VictoriaMetrics, as its own deduplication shows them. */
+/** Exports the target's samples from VictoriaMetrics, including any duplicates that it keeps. */
 export async function readStored(storeUrl: string, cluster: string): Promise<Stored> {
   const copy = new Map<string, readonly Point[]>();
   const markers = new Map<string, readonly number[]>();
@@ -37,7 +32,7 @@ export async function readStored(storeUrl: string, cluster: string): Promise<Sto
   return { copy, markers };
 }
 
-/** The newest stamp of a metric of a cluster, Unix ms; 0 where there is none. */
+/** Returns a metric's newest timestamp, or 0. */
 export async function newestStoredMs(storeUrl: string, cluster: string, metric: string): Promise<number> {
   const series = await exported(storeUrl, `{__name__="${metric}",cluster="${cluster}"}`);
   return Math.max(0, ...series.flatMap(({ timestamps }) => timestamps));

@@ -1,19 +1,15 @@
-/** Every so often a part of the target's counters really begins anew, ms. */
 export const RESET_EVERY_MS = 70_000;
 
-/** The gauge that tells when a sample was served: ms since the target began, in seconds. */
+/** This gauge holds the seconds from the target's start to the scrape. */
 export const CLOCK_SERIES = 'load_clock_seconds';
 
-/** Counters that never fall. */
 const STEADY = 'load_steady_total';
-/** Counters that begin anew every {@link RESET_EVERY_MS}. */
 const RESETTING = 'load_resetting_total';
 const GAUGE = 'load_gauge';
 
 /**
- * What the target shows when it has run for so long, in Prometheus' text format: half of the series counters that never
- * fall, a quarter counters that begin anew, the rest gauges; each a function of time. No value has more than twelve
- * digits, so no store rounds one.
+ * Returns the metrics for a point in time. Half are steady counters, a quarter are resetting counters and the rest are
+ * gauges. No value has more than twelve digits, so no store rounds it.
  */
 export function exposition(elapsedMs: number, series: number): string {
   const half = Math.floor(series / 2);
@@ -28,7 +24,7 @@ export function exposition(elapsedMs: number, series: number): string {
   ].join('\n');
 }
 
-/** How a series behaves, by its metric name; `undefined`: it is not the target's. */
+/** Returns undefined for metrics that the target does not expose. */
 export function kindOf(metric: string): 'steady' | 'resetting' | 'gauge' | undefined {
   if (metric === STEADY) return 'steady';
   if (metric === RESETTING) return 'resetting';
@@ -40,7 +36,6 @@ function family(name: string, type: string, count: number, value: (index: number
   return [`# TYPE ${name} ${type}`, ...lines];
 }
 
-/** It grows by one to seven a second. */
 function counter(elapsedMs: number, index: number): number {
   return (elapsedMs * (1 + (index % 7))) / 1000;
 }

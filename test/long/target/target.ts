@@ -3,13 +3,12 @@ import { type AddressInfo } from 'node:net';
 
 import { exposition, RESET_EVERY_MS } from './readings.ts';
 
-/** What both replicas of a pair scrape: a function of time, and a log of what was served when. */
+/** A scrape target whose values are a function of time. It records when it was scraped. */
 export class Target {
   readonly #server: Server;
   readonly #beganMs = Date.now();
   readonly #servedAtMs: number[] = [];
 
-  /** @param series how many it shows */
   constructor(series: number) {
     this.#server = createServer((_request, response) => {
       const atMs = Date.now();
@@ -19,7 +18,6 @@ export class Target {
     });
   }
 
-  /** Listens on a free port of the loopback. */
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return this;
@@ -29,23 +27,20 @@ export class Target {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** When scrapes were answered, in order, Unix ms. */
   get servedAtMs(): readonly number[] {
     return this.#servedAtMs;
   }
 
-  /** When the clock gauge said this, Unix ms. */
+  /** Converts a value of the clock gauge to Unix ms. */
   timeOf(clockSeconds: number): number {
     return this.#beganMs + Math.round(clockSeconds * 1000);
   }
 
-  /** Whether a part of the counters began anew within a span, Unix ms. */
   resetsWithin(fromMs: number, toMs: number): boolean {
     const resets = (atMs: number): number => Math.floor((atMs - this.#beganMs) / RESET_EVERY_MS);
     return resets(toMs) > resets(fromMs);
   }
 
-  /** Stops listening and cuts what is open. */
   async stop(): Promise<void> {
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));

@@ -11,7 +11,7 @@ const request = (replica: string, seconds: number): RecordedRequest => ({
   values: [1],
 });
 
-/** Requests of a replica each five seconds. */
+/** Builds one request every five seconds. */
 const each = (replica: string, from: number, to: number): readonly RecordedRequest[] =>
   Array.from({ length: Math.floor((to - from) / 5) + 1 }, (_, at) => request(replica, from + 5 * at));
 
@@ -26,7 +26,7 @@ describe("the HA tracker's rules", () => {
   });
 
   test('elect the other one at the first background pass after the failover timeout, and drop what came before', () => {
-    // Passes at 15, 30, 45, 60: at 45 the store still says 20.
+    // The pass runs at 15, 30, 45 and 60 s. At 45 s the stored timestamp is still 20.
     const requests = [...each('a', 0, 20), ...each('b', 1, 91)];
     expect(passed(requests)).toEqual([
       'a0',
@@ -49,7 +49,7 @@ describe("the HA tracker's rules", () => {
     expect(passed(requests).filter((name) => name.startsWith('a'))).toEqual(['a0', 'a5', 'a10', 'a15', 'a20']);
   });
 
-  test('elect nobody when nobody is heard', () => {
+  test("keep the elected replica while all are silent", () => {
     expect(passed([request('a', 0), request('b', 1), request('a', 300)])).toEqual(['a0', 'a300']);
     expect(passed([])).toEqual([]);
   });

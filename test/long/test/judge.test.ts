@@ -25,7 +25,7 @@ const only = (list: readonly Point[], key = KEY): Copy => new Map([[key, list]])
 
 const A = points(0, 20_000);
 const B = points(400, 20_000);
-/** Replica a up to a stamp, replica b from another one on. */
+/** Joins the start of replica a to the end of replica b. */
 const seam = (lastOfA: number, firstOfB: number): readonly Point[] => [
   ...A.filter(({ timestampMs }) => timestampMs <= lastOfA),
   ...B.filter(({ timestampMs }) => timestampMs >= firstOfB),
@@ -37,8 +37,8 @@ function findings(stored: readonly Point[], change: Partial<Case> = {}): readonl
   return judge({ ...given, wasServed: () => true, ...change });
 }
 
-describe('what is judged of the store', () => {
-  test('one replica, or a seam of up to one and a half intervals, is well', () => {
+describe("the judge of the store", () => {
+  test("accepts one replica, or a seam of up to one and a half intervals", () => {
     expect(findings(A)).toEqual([]);
     expect(findings(seam(8000, 9400))).toEqual([]);
   });
@@ -63,7 +63,7 @@ describe('what is judged of the store', () => {
     expect(findings(A.flatMap((point) => [point, point])).join()).toContain('a sample stored twice');
   });
 
-  test('a stale marker is found, but where a replica sent it', () => {
+  test("a stale marker is found unless a replica sent it", () => {
     const markers = new Map([[KEY, [5000]]]);
     expect(findings(A, { markers, sentMarkers: new Map([[KEY, new Set([5000])]]) })).toEqual([]);
     expect(findings(A, { markers: new Map([[KEY, [5000]]]) })).toEqual([
@@ -71,18 +71,18 @@ describe('what is judged of the store', () => {
     ]);
   });
 
-  test('a hole that every replica has is nobody’s', () => {
+  test("a hole that every replica has is allowed", () => {
     const gone = A.filter(({ timestampMs }) => timestampMs < 5000 || timestampMs > 8000);
     expect(findings(gone, { replicas: [only(gone)] })).toEqual([]);
     expect(findings(gone, { replicas: [only(gone), only(B)] }).join()).toContain('a hole');
   });
 
-  test('where clocks differ a seam may be wider by that', () => {
+  test("a seam may be wider by the clock offset", () => {
     expect(findings(seam(8000, 11_400), { offsetMs: -3000 })).toEqual([]);
     expect(findings(seam(8000, 13_400), { offsetMs: -3000 }).join()).toContain('a hole');
   });
 
-  test('a counter that falls is found, but where the target’s did', () => {
+  test("a counter reset is found unless the target had one", () => {
     const fallen = (atMs: number) => A.map((point) => ({ ...point, value: point.timestampMs < atMs ? 1e6 : 1 }));
     const falls = (key: string, atMs: number) =>
       findings([], { stored: only(fallen(atMs), key), replicas: [only(fallen(atMs), key)] }).join();
@@ -91,7 +91,7 @@ describe('what is judged of the store', () => {
     expect(falls(RESETTING, 15_000)).toContain('a counter falls');
   });
 
-  test('a clock the target never showed is found', () => {
+  test("a clock value that the target never served is found", () => {
     const given = {
       stored: only(A, CLOCK),
       replicas: [only(A, CLOCK)],
@@ -102,7 +102,7 @@ describe('what is judged of the store', () => {
 });
 
 describe('figures of a copy', () => {
-  test('count intervals without a sample, samples too many and false resets', () => {
+  test("count missing intervals, duplicates and false resets", () => {
     expect(figuresOf(only(A), measure)).toEqual({
       intervalsMissing: 0,
       widestMs: 1000,
@@ -123,7 +123,7 @@ describe('the copy of some requests', () => {
     { key: 'up', labels: { __name__: 'up' } },
   ];
 
-  test('has each stamp once, in order, without stale markers and without what is not the target’s', () => {
+  test("has each timestamp once and in order, without stale markers or foreign series", () => {
     const request = { replica: 'a', arrivedAtMs: 0, series: [0, 0, 0, 1], values: [2, 1, NaN, 1] };
     const requests = [
       { ...request, timestampsMs: [2000, 1000, 3000, 1000] },

@@ -6,7 +6,7 @@ import { type Copy } from '../record/copy.ts';
 const KEY = 'series';
 const never = (): boolean => false;
 
-/** Samples each interval from a moment on, some left out; the value is the stamp. */
+/** Builds regular samples whose values equal their timestamps. */
 function every(intervalMs: number, fromMs: number, leaveOut: (at: number) => boolean = never): Copy {
   const all = Array.from({ length: 20 }, (_, at) => fromMs + at * intervalMs);
   const points = all.filter((_, at) => !leaveOut(at)).map((timestampMs) => ({ timestampMs, value: timestampMs }));
@@ -39,7 +39,7 @@ describe("Thanos' penalty algorithm", () => {
     expect(chosen[5]).toBe(93_000);
   });
 
-  test('adds to counters what they fall by at a change of sides, where it is told to', () => {
+  test("adjusts counters at a switch if asked to", () => {
     const a = new Map([[KEY, [0, 1, 2].map((at) => ({ timestampMs: at * 1000, value: 100 + at }))]]);
     const b = new Map([[KEY, [3, 6, 9].map((at) => ({ timestampMs: at * 1000, value: 50 + at }))]]);
     const values = (adjusts: boolean) => [...penalty([a, b], () => adjusts).values()][0]?.map(({ value }) => value);

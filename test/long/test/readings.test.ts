@@ -11,13 +11,13 @@ function readings(elapsedMs: number): ReadonlyMap<string, number> {
 }
 
 describe("the target's readings", () => {
-  test('are as many series as were asked for, each of a known kind', () => {
+  test("have the requested number of series, each of a known kind", () => {
     const names = [...readings(1234).keys()];
     expect(names).toHaveLength(SERIES);
     expect(names.map((name) => kindOf(name.replace(/\{.*/, '')))).not.toContain(undefined);
   });
 
-  test('are a function of time: steady counters never fall, the others fall when they begin anew', () => {
+  test("depend only on time, and only the resetting counters fall", () => {
     const [before, after] = [readings(RESET_EVERY_MS - 1), readings(RESET_EVERY_MS + 1)];
     const grown = (kind: string): readonly boolean[] => {
       const own = [...after].filter(([name]) => kindOf(name.replace(/\{.*/, '')) === kind);

@@ -24,7 +24,7 @@ function decoded(protocol: Protocol, body: Uint8Array): unknown {
   return inflated.ok ? decode(protocol, inflated.data) : inflated;
 }
 
-describe('shifting the stamps of a request', () => {
+describe("shifting the timestamps of a request", () => {
   test.each<[Protocol, number]>([
     ['v1', 20_000],
     ['v1', -20_000],
@@ -40,7 +40,7 @@ describe('shifting the stamps of a request', () => {
     expect(decoded(protocol, shifted)).toEqual(decoded(protocol, expected));
   });
 
-  test('refuses stamps it has no room for, and what is no request', () => {
+  test("rejects timestamps of another length and malformed requests", () => {
     expect(() => shiftStamps('v1', bodyOf('v1', [5]), 20_000)).toThrow('cannot shift the stamp 5');
     expect(() => shiftStamps('v1', Uint8Array.of(4, 12, 0x0a, 0x7f, 1, 2), 1)).toThrow();
     expect(() => shiftStamps('v1', compress(Uint8Array.of(0x0b)), 1)).toThrow('wire type 3');

@@ -13,7 +13,7 @@ const LABELS = [
   { name: '__replica__', value: 'a' },
 ];
 
-describe('the way to ingest', () => {
+describe("the recording proxy", () => {
   let ingest: Server;
   let ingestUrl = '';
   let status = 204;
@@ -49,7 +49,7 @@ describe('the way to ingest', () => {
     await new Promise((resolve) => ingest.close(resolve));
   });
 
-  test('notes what was answered 2xx, the replica label apart, with its stamps as they were changed', async () => {
+  test("records acknowledged requests with shifted timestamps and without the replica label", async () => {
     await open(20_000);
     expect(await send(way.writeUrl)).toBe(204);
     expect(recording.series.map(({ key }) => key)).toEqual(['{"__name__":"load_steady_total"}']);
@@ -59,18 +59,18 @@ describe('the way to ingest', () => {
     expect(recording.newestMs('a')).toBe(NOW + 20_000);
   });
 
-  test('hands refusals on and notes nothing of them', async () => {
+  test("relays errors and does not record their requests", async () => {
     await open(0);
     status = 503;
     expect(await send(way.writeUrl)).toBe(503);
     expect(recording.requests).toEqual([]);
   });
 
-  test('lets nothing through while it is silent, and what was held up when it heals', async () => {
+  test("holds requests during a partition and delivers them when it heals", async () => {
     await open(0);
     way.link.silence();
     const held = send(way.writeUrl);
-    // One that goes by another way is answered meanwhile.
+    // A direct request succeeds meanwhile.
     expect(await send(ingestUrl)).toBe(204);
     expect(requests).toBe(1);
     way.link.heal();

@@ -2,17 +2,10 @@ import { compress, decompress, type Protocol } from '@tandem/remote-write';
 
 const MAX_DECODED_BYTES = 64 * 1_048_576;
 const TIMESTAMP_BYTES = 6;
-/** Fields of the two messages (proto/remote_write_v1.proto, proto/remote_write_v2.proto): series of a request, samples of a series. */
 const SERIES_FIELD: Readonly<Record<Protocol, number>> = { v1: 1, v2: 5 };
 const SAMPLES_FIELD = 2;
 const TIMESTAMP_FIELD = 2;
 
-/**
- * A request whose samples are this much later: what a sender whose clock is ahead would have sent. Only the stamps
- * change, in place: stamps of these decades all take six bytes.
- *
- * @throws {Error} when it is no request, or a stamp is not of these decades
- */
 export function shiftStamps(protocol: Protocol, body: Uint8Array, byMs: number): Uint8Array {
   const inflated = decompress(body, MAX_DECODED_BYTES);
   if (!inflated.ok) throw new Error(inflated.problem.message);
@@ -43,7 +36,6 @@ function writeVarint(data: Uint8Array, at: number, value: number): void {
   if (rest !== 0) throw new Error(`cannot write the stamp ${value} in ${TIMESTAMP_BYTES} bytes`);
 }
 
-/** The messages of one field, as views of their bytes. */
 function* fieldsOf(message: Uint8Array, wanted: number): Generator<Uint8Array> {
   const reader = new Fields(message);
   while (reader.next()) {
@@ -51,13 +43,10 @@ function* fieldsOf(message: Uint8Array, wanted: number): Generator<Uint8Array> {
   }
 }
 
-/** Walks the fields of a protobuf message. */
 class Fields {
   number = 0;
-  /** Where the value of the field lies; of a varint its own bytes. */
   from = 0;
   to = 0;
-  /** Of a varint. */
   value = 0;
   readonly #data: Uint8Array;
 
@@ -65,7 +54,6 @@ class Fields {
     this.#data = data;
   }
 
-  /** Goes to the next field; false at the end. */
   next(): boolean {
     if (this.to >= this.#data.length) return false;
     const tag = this.#varint(this.to);

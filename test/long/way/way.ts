@@ -8,21 +8,22 @@ import { shiftStamps } from './shift-stamps.ts';
 import { SilentLink } from './silent-link.ts';
 
 const TIMEOUT_MS = 60_000;
-/** What of an answer a sender looks at. */
+/** Only these headers matter to remote write. */
 const ANSWER_HEADERS = ['content-type', 'retry-after', ...Object.values(WRITTEN_HEADERS)];
 const REQUEST_HEADERS = ['content-type', 'content-encoding', 'x-prometheus-remote-write-version', 'user-agent'];
 
-/** A replica's way to ingest. */
 export interface WayOptions {
   readonly replica: string;
-  /** Where remote write of ingest is. */
   readonly ingestUrl: string;
-  /** How far the replica's clock is off, ms; its samples are stamped so. */
+  /** The simulated clock error, which is added to all timestamps. */
   readonly offsetMs: number;
   readonly recording: Recording;
 }
 
-/** What lies between a replica and ingest: a network that may go silent, and a note of everything that came through. */
+/**
+ * Sits between a replica and ingest. It records acknowledged requests and can simulate a network partition or a wrong
+ * clock.
+ */
 export class Way {
   readonly #options: WayOptions;
   readonly #server: Server;
@@ -37,25 +38,21 @@ export class Way {
     });
   }
 
-  /** Listens on a free port of the loopback. */
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     this.#link = await new SilentLink((this.#server.address() as AddressInfo).port).start();
     return this;
   }
 
-  /** Where the replica writes to. */
   get writeUrl(): string {
     return `http://127.0.0.1:${this.link.port}/api/v1/write`;
   }
 
-  /** The network between them. */
   get link(): SilentLink {
     if (this.#link === undefined) throw new Error('cannot go this way: it was not started');
     return this.#link;
   }
 
-  /** Cuts everything. */
   async stop(): Promise<void> {
     await this.#link?.stop();
     this.#server.closeAllConnections();

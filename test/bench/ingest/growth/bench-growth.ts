@@ -6,7 +6,7 @@ import { growClusters, SAMPLES_PER_BODY } from './clusters.ts';
 import { growProcesses } from './processes.ts';
 import { type IngestGrowthResult } from './result.ts';
 
-/** Measures how ingest on Kafka grows: with processes, and its memory with clusters. */
+/** Measures how ingest on Kafka scales with processes, and its memory with clusters. */
 export async function benchGrowth(options: IngestBenchOptions): Promise<IngestGrowthResult> {
   const { rounds, samplesPerRun, select } = options;
   const measuring = { ...options, ...originOfNow() };

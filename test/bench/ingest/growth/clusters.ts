@@ -13,13 +13,13 @@ const CLUSTERS = [1, 1000];
 const REPLICAS = 2;
 const MIN_BODIES = 64;
 
-/** Samples of one body: small ones, as each replica has one of its own. */
+/** Bodies are small, because every replica needs its own. */
 export const SAMPLES_PER_BODY = 100;
 
-/** Memory that was only needed for a moment has been given back by then. */
+/** Temporary allocations have been released after this time. */
 const SETTLE_MS = 5000;
 
-/** Looks at the memory of a new process that takes the same samples as of one cluster and as of a thousand. */
+/** Compares the memory of a new process when the same load comes from one cluster and from a thousand. */
 export async function growClusters(
   broker: KafkaProcess,
   options: IngestBenchOptions & Origin,

@@ -11,8 +11,8 @@ import { type IngestGrowthResult, type ProcessesRun } from './result.ts';
 const PROCESSES = [1, 2, 4];
 
 /**
- * Loads one, two and four processes of ingest on one broker, as far as there is a core for each. What loads them runs where
- * there is room: with few cores it takes some of theirs.
+ * Loads one, two and four ingest processes, as far as each can have a core. The load generator is not pinned and may
+ * compete with them.
  */
 export function growProcesses(
   broker: KafkaProcess,

@@ -7,7 +7,6 @@ import { type ClustersRun, type IngestGrowthResult, type ProcessesRun } from './
 
 const MIB = 1_048_576;
 
-/** The chapter on growth, from its result. */
 export function renderIngestGrowth(result: IngestGrowthResult): string {
   const { settings, environment } = result;
   return [
@@ -58,7 +57,7 @@ function clusters({ clusters: runs }: IngestGrowthResult): string {
   return table(['clusters', 'idle', 'peak', 'settled'], rows);
 }
 
-/** Runs by a number, the smallest first. */
+/** Groups runs by a numeric key, in ascending order. */
 function groupsOf<Run>(runs: readonly Run[], of: (run: Run) => number): readonly (readonly [number, readonly Run[]])[] {
   const numbers = [...new Set(runs.map(of))].toSorted((a, b) => a - b);
   return numbers.map((number) => [number, runs.filter((run) => of(run) === number)]);

@@ -2,25 +2,23 @@ import { type Environment } from '../../measure/environment.ts';
 import { type IngestRun } from '../result.ts';
 import { type SubjectDescription } from '../subject.ts';
 
-/** What several processes took together. */
 export interface ProcessesRun extends IngestRun {
   readonly processes: number;
 }
 
-/** What a process had in memory after a number of samples. */
 export interface ClustersRun {
   readonly round: number;
   readonly clusters: number;
   readonly samples: number;
-  /** Anonymous memory before the first sample, bytes. */
+  /** Anonymous memory before the first sample. */
   readonly idleBytes: number;
-  /** The most that was seen, looking each second. */
+  /** The highest of the readings, taken once a second. */
   readonly peakBytes: number;
-  /** Some seconds after the last sample. */
+  /** The reading a few seconds after the last sample. */
   readonly settledBytes: number;
 }
 
-/** More processes, more clusters: what `results/ingest-growth.json` holds. */
+/** The contents of `results/ingest-growth.json`. */
 export interface IngestGrowthResult {
   readonly benchmark: 'ingest-growth';
   readonly environment: Environment;
@@ -28,9 +26,7 @@ export interface IngestGrowthResult {
     readonly rounds: number;
     readonly samplesPerRun: number;
     readonly connections: number;
-    /** Bodies of the runs with several processes. */
     readonly workload: string;
-    /** Samples of a body in the runs with many clusters. */
     readonly samplesPerBody: number;
   };
   readonly subjects: readonly SubjectDescription[];

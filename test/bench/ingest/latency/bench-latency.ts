@@ -18,16 +18,16 @@ import { bodiesOf, WORKLOADS, type Workload } from '../workloads.ts';
 import { appendAtPace, type MadeBodies } from './produce.ts';
 import { type EqualLoad, type IngestLatencyResult, type LogRun } from './result.ts';
 
-/** Whom vmagent sends to in which encoding has nothing to do with when it answers: one of it is enough. */
+/** One vmagent is enough, because its outgoing encoding does not affect its response time. */
 const SUBJECTS: readonly SubjectId[] = ['tandem-kafka', 'tandem-embedded', 'vmagent-zstd'];
 
-/** Of what the slowest program takes at most. */
+/** The load as a share of the slowest program's maximum. */
 const LOAD_SHARE = 0.5;
 const SYNCS = 500;
 
 /**
- * Measures latency where nobody is saturated: all programs get the same requests a second, and in the same rounds the broker
- * and the disk by themselves.
+ * Measures latency below saturation, at the same request rate for all programs. The broker and the disk are measured
+ * alone in the same rounds.
  */
 export async function benchLatency(options: IngestBenchOptions): Promise<IngestLatencyResult> {
   const { rounds, samplesPerRun, select } = options;
@@ -77,7 +77,7 @@ function measureWorkload(
     const until = { requests: Math.ceil(options.samplesPerRun / workload.samples) };
     const spec = bodiesOf(workload, options);
     const made = { spec, bodies: makeBodies(spec) };
-    // As the others, the driver gets warm first.
+    // The driver gets a warm-up, like the other subjects.
     await appendAtPace(log, made, { until });
     const runs: IngestRun[] = [];
     const logs: LogRun[] = [];
@@ -96,7 +96,7 @@ function measureWorkload(
   });
 }
 
-/** Half of what the slowest one takes in a closed loop, which also warms them up. */
+/** Finds the common request rate by saturating each subject, which also warms it up. */
 async function findLoad(subjects: readonly Subject[], workload: Workload, options: Measuring): Promise<EqualLoad> {
   const saturated: { subject: string; samplesPerSecond: number }[] = [];
   for (const subject of subjects) {
@@ -109,7 +109,6 @@ async function findLoad(subjects: readonly Subject[], workload: Workload, option
   return { workload: workload.id, requestsPerSecond, saturated };
 }
 
-/** The logs by themselves. */
 async function measureLogs(log: Log, made: MadeBodies, pace: Pace): Promise<Pick<LogRun, 'produce' | 'syncMs'>> {
   await syncDisk();
   const produce = await appendAtPace(log, made, pace);

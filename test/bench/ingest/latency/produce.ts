@@ -7,17 +7,14 @@ import { runLoop, type Lane, type LaneEvents, type LoopResult } from '../../load
 import { logArrival } from '../log-arrival.ts';
 import { CONNECTIONS } from '../options.ts';
 
-/** Bodies, and what they were made from. */
 export interface MadeBodies {
   readonly spec: BodySpec;
   readonly bodies: readonly Body[];
 }
 
 /**
- * Appends bodies to a log as ingest does, a record for each, with nothing before it: what is left is the log's own. As many
- * appends are under way at most as requests elsewhere.
- *
- * @throws {Error} when an append fails, or something that was acknowledged is not in the log
+ * Measures the log alone by appending one record per body, at the load generator's concurrency. Throws if an append
+ * fails or an acknowledged record is missing.
  */
 export async function appendAtPace(log: Log, { spec, bodies }: MadeBodies, pace: Pace): Promise<LoopResult> {
   const appends = bodies.map(({ cluster, replica, timestampMs, snappy }) => [

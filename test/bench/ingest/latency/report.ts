@@ -4,10 +4,9 @@ import { spreadText, table } from '../../report/markdown.ts';
 import { titleOf } from '../report.ts';
 import { type EqualLoad, type IngestLatencyResult } from './result.ts';
 
-/** Whose latency that of ingest is held against: as it comes. */
+/** Ingest is compared with vmagent in its default configuration. */
 const PEER = 'vmagent-zstd';
 
-/** The chapter on latency at equal load, from its result. */
 export function renderIngestLatency(result: IngestLatencyResult): string {
   return [
     '## Ingest: latency at equal load',
@@ -63,8 +62,8 @@ function loadsOf(result: IngestLatencyResult, subject: string, workload: string)
 }
 
 /**
- * By how much the p99 of ingest exceeds that of vmagent and of its own log together, ms, round by round; `undefined` for
- * others, and where there is nothing to compare with.
+ * Returns ingest's p99 minus the p99s of vmagent and of the log, in ms, round by round. Returns undefined for other
+ * subjects or if a figure is missing.
  */
 export function beyondPeerAndLog(
   result: Pick<IngestLatencyResult, 'runs' | 'logs'>,
@@ -85,7 +84,7 @@ export function beyondPeerAndLog(
   return differences.length === 0 ? undefined : spreadOf(differences);
 }
 
-/** What the load generator is to blame for, and how far from saturation each program was. */
+/** Reports the load generator's own delay and each program's maximum rate. */
 function load(result: IngestLatencyResult): string {
   const late = result.runs.flatMap((run) => (run.load.lateMs === undefined ? [] : [run.load.lateMs.p99]));
   const saturated = result.loads.map(

@@ -11,10 +11,10 @@ import { type IngestMemoryResult, type MemoryRun } from './result.ts';
 
 const MIB = 1_048_576;
 
-/** What a partition keeps: ten minutes of everything would need tens of gigabytes. */
+/** Retention per partition. Keeping ten minutes of load would take tens of gigabytes. */
 const RETENTION = '256MiB';
 
-/** Saturates ingest for minutes, on one log after the other, and looks at its memory each second. */
+/** Saturates ingest on each log in turn and reads its memory every second. */
 export async function benchMemory(options: IngestBenchOptions): Promise<IngestMemoryResult> {
   const { minutes, select } = options;
   const measuring = { ...options, ...originOfNow() };

@@ -4,7 +4,6 @@ import { type IngestMemoryResult, type MemoryRun } from './result.ts';
 
 const MIB = 1_048_576;
 
-/** The chapter on memory over time, from its result. */
 export function renderIngestMemory({ settings, subjects, runs }: IngestMemoryResult): string {
   const rows = runs.map((run) => [
     `${subjects.find(({ id }) => id === run.subject)?.title ?? run.subject}: ${titleOf(run.workload)}`,
@@ -28,12 +27,12 @@ export function renderIngestMemory({ settings, subjects, runs }: IngestMemoryRes
   ].join('\n\n');
 }
 
-/** From the second to the last fifth of the time, bytes; below 0 where it shrank. */
+/** Returns the growth in bytes from the second to the last fifth of the run. */
 export function growthOf({ fifthsBytes }: Pick<MemoryRun, 'fifthsBytes'>): number {
   return (fifthsBytes[4] ?? Number.NaN) - (fifthsBytes[1] ?? Number.NaN);
 }
 
 function mebibytes(bytes: number): string {
-  // Adding 0 makes a little less than nothing nothing.
+  // Adding 0 turns −0 into 0.
   return String(Math.round(bytes / MIB) + 0);
 }

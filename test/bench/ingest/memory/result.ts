@@ -1,19 +1,18 @@
 import { type Environment } from '../../measure/environment.ts';
 import { type SubjectDescription } from '../subject.ts';
 
-/** What a process had in memory while it was saturated. */
 export interface MemoryRun {
   readonly subject: string;
   readonly workload: string;
   readonly wallSeconds: number;
   readonly samples: number;
-  /** The most anonymous memory that was seen, looking each second, bytes. */
+  /** The highest reading of anonymous memory. */
   readonly peakBytes: number;
-  /** Medians of the fifths of the time, bytes. */
+  /** The median of each fifth of the run. */
   readonly fifthsBytes: readonly number[];
 }
 
-/** Memory over minutes: what `results/ingest-memory.json` holds. */
+/** The contents of `results/ingest-memory.json`. */
 export interface IngestMemoryResult {
   readonly benchmark: 'ingest-memory';
   readonly environment: Environment;
