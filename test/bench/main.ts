@@ -1,34 +1,42 @@
 // The entry point of `npm run bench`.
 import { parseArgs } from 'node:util';
-import { benchAlerts } from './alerts/bench-alerts.ts';
-import { benchDedup } from './dedup/bench-dedup.ts';
-import { benchHistory } from './history/bench-history.ts';
-import { type Selection } from './ingest/options.ts';
-import { benchPart, PARTS, type PartId } from './ingest/parts.ts';
+import { benchAlerts } from './alerts/benchmark.ts';
+import { benchDedup } from './dedup/benchmark.ts';
+import { benchHistory } from './history/benchmark.ts';
+import { benchIngest } from './ingest/cost.ts';
+import { benchGrowth } from './ingest/growth.ts';
+import { benchLatency } from './ingest/latency.ts';
+import { benchMemory } from './ingest/memory.ts';
+import { type Selection } from './ingest/run.ts';
 import { SUBJECTS } from './ingest/subject.ts';
-import { WORKLOADS } from './ingest/workloads.ts';
-import { renderBenchmarks } from './report/benchmarks-page.ts';
-import { readResult, writeResult } from './report/results.ts';
-import { benchRollup } from './rollup/bench-rollup.ts';
+import { WORKLOADS } from './workloads.ts';
+import { renderBenchmarks, RESULTS, writeResult } from './report.ts';
+import { benchRollup } from './rollup/benchmark.ts';
+
+/** Each part of the ingest benchmark has its own result file. */
+const INGEST_PARTS = { cost: benchIngest, latency: benchLatency, growth: benchGrowth, memory: benchMemory };
+type PartId = keyof typeof INGEST_PARTS;
+const PARTS = Object.keys(INGEST_PARTS) as PartId[];
 
 const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
 
-  ingest   CPU, memory and latency of ingest on both logs, beside vmagent
-  dedup    CPU of a pair beside one replica alone, memory and catching up of dedup; bodies of a real Prometheus
-  alerts   CPU, memory, latency and delay of alerts, beside Alertmanager
-  history  start, memory and answers of alerts with a month of decisions
-  rollup   CPU and memory of recording rules, beside vmagent's stream aggregation and Prometheus
-  render   only write docs/benchmarks.md again from the results
+  ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
+  dedup    CPU, memory and failover time of dedup, with requests from a real Prometheus
+  alerts   CPU, memory, latency and notification delay, compared with Alertmanager
+  history  startup time, memory and query latency of alerts with a month of decisions
+  rollup   CPU and memory of recording rules, compared with vmagent and Prometheus
+  render   regenerate docs/benchmarks.md from the stored results
 
-  --rounds   rounds that count, after a warm-up (default 3)
-  --samples  samples of one run of one program (default 5000000)
-  --minutes  of re-sending in one run of alerts, of saturation in one run of ingest's memory (default 3)
-  --parts    of ingest, with commas between them: cost, latency (at equal load), growth (with processes and
-             clusters), memory (over minutes); default all, or cost where programs or bodies are chosen
-  --series   of roll-ups, with commas between them (default 100000); a million needs two free cores and much memory
+  --rounds   measured rounds, after a warm-up (default 3)
+  --samples  samples per run and program (default 5000000)
+  --minutes  duration of an alerts run or an ingest memory run (default 3)
+  --parts    comma-separated parts of ingest: cost, latency, growth, memory
+             (default all, or cost with --subjects or --workloads)
+  --series   comma-separated series counts for rollup (default 100000);
+             a million needs two idle cores and a lot of memory
 
-With one of these only a part is measured, and figures are printed but not kept:
-  --subjects   programs, with commas between them: ${SUBJECTS.join(', ')}
+These flags select a comma-separated subset, whose results are printed but not stored:
+  --subjects   programs: ${SUBJECTS.join(', ')}
   --workloads  bodies: ${WORKLOADS.map(({ id }) => id).join(', ')}
 `;
 
@@ -73,14 +81,14 @@ if (
 } else if (name === 'dedup') {
   await dedup(workloads);
 } else if (name === 'alerts') {
-  await writeResult(await benchAlerts({ rounds, minutes, report: console.error }));
+  writeResult(await benchAlerts({ rounds, minutes, report: console.error }));
   await renderBenchmarks();
 } else if (name === 'history') {
-  await writeResult(await benchHistory(console.error));
+  writeResult(await benchHistory(console.error));
   await renderBenchmarks();
 } else if (name === 'rollup') {
-  const before = await readResult('rollup');
-  await writeResult(await benchRollup({ series, ...(before && { before: before.sizes }), report: console.error }));
+  const before = RESULTS.read('rollup');
+  writeResult(await benchRollup({ series, ...(before && { before: before.sizes }), report: console.error }));
   await renderBenchmarks();
 } else if (name === 'render') {
   await renderBenchmarks();
@@ -90,8 +98,8 @@ if (
 
 async function ingest(chosenParts: readonly PartId[], select: Selection): Promise<void> {
   for (const part of chosenParts) {
-    const result = await benchPart(part, { rounds, samplesPerRun, minutes, select, report: console.error });
-    if (!isPart) await writeResult(result);
+    const result = await INGEST_PARTS[part]({ rounds, samplesPerRun, minutes, select, report: console.error });
+    if (!isPart) writeResult(result);
   }
   if (!isPart) await renderBenchmarks();
 }
@@ -99,7 +107,7 @@ async function ingest(chosenParts: readonly PartId[], select: Selection): Promis
 async function dedup(chosenWorkloads: Selection['workloads']): Promise<void> {
   const result = await benchDedup({ rounds, samplesPerRun, workloads: chosenWorkloads, report: console.error });
   if (isPart) return;
-  await writeResult(result);
+  writeResult(result);
   await renderBenchmarks();
 }
 

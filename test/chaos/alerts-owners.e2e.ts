@@ -41,32 +41,32 @@ describeWith('three instances that divide the groups', () => {
     [...new Set(deliveriesOf(round).map(({ sender }) => sender))].toSorted();
   const postAll = (round: string): Promise<unknown> =>
     Promise.all(namesOf(round).map((name) => postAlert(fleet.of('b'), name)));
-  const untilAllTold = (round: string): Promise<unknown> =>
+  const untilAllNotified = (round: string): Promise<unknown> =>
     Promise.all(namesOf(round).map((name) => webhook.waitForDeliveries(name, 1)));
 
-  test("each group is notified by its owner, and every instance owns some", async () => {
+  test('each group is notified by its owner, and every instance owns some', async () => {
     await postAll('Divided');
-    await untilAllTold('Divided');
+    await untilAllNotified('Divided');
     expect(sendersOf('Divided')).toEqual(['a', 'b', 'c']);
   });
 
-  test("the groups of a killed owner are taken over", async () => {
+  test('the groups of a killed owner are taken over', async () => {
     await fleet.of('a').process.kill();
     await postAll('Killed');
-    await untilAllTold('Killed');
+    await untilAllNotified('Killed');
     expect(sendersOf('Killed')).toEqual(['b', 'c']);
   });
 
-  test("a resumed owner does not notify groups that were taken over during its pause", async () => {
+  test('a resumed owner does not notify groups that were taken over during its pause', async () => {
     const { process, url } = fleet.of('c');
     await postAll('Paused');
     const hasAll = async (): Promise<boolean> => {
       const alerts = await fetch(`${url}/api/v2/alerts?filter=alertname=~"Paused.*"`);
       return ((await alerts.json()) as readonly unknown[]).length === GROUPS;
     };
-    await until(hasAll, { what: 'the alerts at the one that will stand still', timeoutMs: GROUP_WAIT_MS });
+    await until(hasAll, { what: 'the alerts at the instance to be paused', timeoutMs: GROUP_WAIT_MS });
     process.pause();
-    await untilAllTold('Paused');
+    await untilAllNotified('Paused');
     process.resume();
     await fleet.startAll();
     // Its ticks are overdue, so it runs them at once.

@@ -1,14 +1,14 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { KafkaCluster, kafkaProcess, redisServer } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-import { endOpenRuns } from './ending.ts';
-import { type BrokerFailure, expectToSurviveBrokers } from './scenario/broker-failures.ts';
-import { rounds, RUN_TIMEOUT_MS } from './scenario/rounds.ts';
+import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
+import { type BrokerFailure, expectToSurviveBrokers } from './scenarios/broker-failures.ts';
+import { rounds, RUN_TIMEOUT_MS } from './run.ts';
 
 const ROUND: readonly BrokerFailure[] = [
-  ['a broker', 'stands still'],
+  ['a broker', 'is paused'],
   ['a broker', 'is killed'],
-  ['the controller', 'stands still'],
+  ['the controller', 'is paused'],
   ['the controller', 'is killed'],
 ];
 /** The default of forward.commit_interval is a second. The rest is for timers that are late. */
@@ -21,7 +21,7 @@ describeWith('a cluster of three brokers', () => {
   beforeAll(async () => {
     cluster = await KafkaCluster.start();
   }, RUN_TIMEOUT_MS);
-  afterEach(endOpenRuns);
+  afterEach(cleanUpOpenRuns);
   afterAll(() => cluster.stop());
 
   test(
@@ -29,7 +29,7 @@ describeWith('a cluster of three brokers', () => {
     async () => {
       const failures: BrokerFailure[] = [
         ...Array.from({ length: rounds() }, () => ROUND).flat(),
-        ['a broker', 'is taken out'],
+        ['a broker', 'is removed'],
       ];
       const { repeatedMs } = await expectToSurviveBrokers(cluster, failures, {
         size: { ingest: 2, dedup: 2, forward: 2 },

@@ -3,9 +3,9 @@ import { openKafkaLog } from '@tandem/log/kafka';
 import { type Log } from '@tandem/log';
 import { KafkaCluster, kafkaProcess, redisServer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-import { endOpenRuns } from './ending.ts';
-import { expectToSurviveBrokers } from './scenario/broker-failures.ts';
-import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
+import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
+import { expectToSurviveBrokers } from './scenarios/broker-failures.ts';
+import { RUN_TIMEOUT_MS } from './run.ts';
 
 const describeWith = await requires(kafkaProcess, redisServer);
 
@@ -14,7 +14,7 @@ describeWith('a cluster of three brokers', () => {
   beforeAll(async () => {
     cluster = await KafkaCluster.start();
   }, RUN_TIMEOUT_MS);
-  afterEach(endOpenRuns);
+  afterEach(cleanUpOpenRuns);
   afterAll(() => cluster.stop());
 
   test(
@@ -50,11 +50,11 @@ describeWith('a cluster of three brokers', () => {
   );
 
   test(
-    "every sample comes out once and no offset moves back when brokers and processes fail together",
+    'every sample comes out once and no offset moves back when brokers and processes fail together',
     async () => {
       const failures = [
-        ['a broker', 'stands still'],
-        ['the controller', 'is taken out'],
+        ['a broker', 'is paused'],
+        ['the controller', 'is removed'],
       ] as const;
       await expectToSurviveBrokers(cluster, failures, {
         size: { ingest: 1, dedup: 1, forward: 1 },

@@ -1,15 +1,14 @@
 import { test } from '@jest/globals';
 
-import { describeOnBothLogs } from './on-both-logs.ts';
-import { expectToSurviveKills } from './scenario/expectations.ts';
-import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
+import { describeOnBothLogs, RUN_TIMEOUT_MS } from './run.ts';
+import { expectToSurviveKills } from './scenarios/kills.ts';
 
 /** This leaves CPU for the files that run beside it. The chaos lane plays the same scenario under full load. */
 const LIGHT_LOAD = { intervalMs: 150 };
 
 describeOnBothLogs((source) => {
   test(
-    "nothing is lost or duplicated when they are killed at random moments, then all at once",
+    'nothing is lost or duplicated when they are killed at random moments, then all at once',
     () => expectToSurviveKills(source(), LIGHT_LOAD),
     RUN_TIMEOUT_MS,
   );

@@ -1,51 +1,45 @@
 import { expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
-import { describeOnBothLogs } from './on-both-logs.ts';
-import {
-  expectFailoversAmidRebalances,
-  expectFillsAmidKills,
-  expectNoZombies,
-  expectOneFailover,
-  expectToScaleOut,
-  expectToSurviveKills,
-} from './scenario/expectations.ts';
-import { takeTurnsAmidKills } from './scenario/fill-amid-kills.ts';
-import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
+import { describeOnBothLogs, RUN_TIMEOUT_MS } from './run.ts';
+import { expectFailoversAmidRebalances, expectOneFailover } from './scenarios/failovers.ts';
+import { expectFillsAmidKills, takeTurnsAmidKills } from './scenarios/fills.ts';
+import { expectToSurviveKills } from './scenarios/kills.ts';
+import { expectNoZombies, expectToScaleOut } from './scenarios/membership.ts';
 
 describeOnBothLogs((source) => {
   test(
-    "nothing is lost or duplicated when they are killed at random moments under full load",
+    'nothing is lost or duplicated when they are killed at random moments under full load',
     () => expectToSurviveKills(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    "the elected replica stops while dedup is killed repeatedly: one election, no loss, no duplicates",
+    'the elected replica stops while dedup is killed repeatedly: one election, no loss, no duplicates',
     () => expectOneFailover(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    "partitions move without loss or duplicates when dedup members are killed, join and leave",
+    'partitions move without loss or duplicates when dedup members are killed, join and leave',
     () => expectToScaleOut(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    "replicas fail over during repeated rebalances: one election each, no loss, no duplicates",
+    'replicas fail over during repeated rebalances: one election each, no loss, no duplicates',
     () => expectFailoversAmidRebalances(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    "members that resume after their session has expired write no duplicates",
+    'members that resume after their session has expired write no duplicates',
     () => expectNoZombies(source()),
     RUN_TIMEOUT_MS,
   );
 
   test(
-    "no scrape is lost or duplicated when dedup is killed repeatedly during a fill and a handover",
+    'no scrape is lost or duplicated when dedup is killed repeatedly during a fill and a handover',
     () => expectFillsAmidKills(source()),
     RUN_TIMEOUT_MS,
   );

@@ -10,14 +10,12 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { endOpenRuns } from './ending.ts';
-import { withRun } from './run.ts';
-import { expectFailoversAmid, expectFillsAmidKills } from './scenario/expectations.ts';
-import { brokerRestart, leaseStoreLoss } from './scenario/failover-amid.ts';
-import { restartLeaseStore } from './scenario/outages.ts';
-import { rollUpAmidOutages } from './scenario/roll-ups.ts';
-import { RUN_TIMEOUT_MS } from './scenario/rounds.ts';
-import { KafkaAndRedis } from './stage/backend.ts';
+import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
+import { RUN_TIMEOUT_MS, withRun } from './run.ts';
+import { brokerRestart, expectFailoversAmid, leaseStoreLoss } from './scenarios/failovers.ts';
+import { restartLeaseStore, rollUpAmidOutages } from './scenarios/outages.ts';
+import { KafkaAndRedis } from '../harness/stage/backend.ts';
+import { expectFillsAmidKills } from './scenarios/fills.ts';
 
 const SIZE = { ingest: 2, dedup: 1, forward: 1 };
 const CLUSTERS = ['c0', 'c1'];
@@ -26,7 +24,7 @@ const EVALUATIONS = 15;
 
 const describeWith = await requires(kafkaProcess, redisServer);
 
-describeWith("separate services during outages of Kafka and Redis", () => {
+describeWith('separate services during outages of Kafka and Redis', () => {
   let broker: KafkaProcess;
   let redis: RedisServer;
   let source: KafkaAndRedis;
@@ -34,11 +32,11 @@ describeWith("separate services during outages of Kafka and Redis", () => {
     [broker, redis] = await Promise.all([startKafka(), startRedisServer({ name: 'chaos-redis' })]);
     source = new KafkaAndRedis(broker, { url: `redis://127.0.0.1:${redis.port}`, close: () => redis.close() });
   });
-  afterEach(endOpenRuns);
+  afterEach(cleanUpOpenRuns);
   afterAll(() => source.stop());
 
   test(
-    "every sample and evaluation comes out once while the broker restarts and rollup members join and die",
+    'every sample and evaluation comes out once while the broker restarts and rollup members join and die',
     async () => {
       const options = { title: 'broker', source, size: { ...SIZE, rollup: 1 }, clusters: CLUSTERS };
       const { findings, evaluations } = await withRun(options, (run) => rollUpAmidOutages(run, broker));
@@ -49,7 +47,7 @@ describeWith("separate services during outages of Kafka and Redis", () => {
   );
 
   test(
-    "samples keep flowing and leases are rebuilt when Redis is killed and flushed",
+    'samples keep flowing and leases are rebuilt when Redis is killed and flushed',
     async () => {
       const options = { title: 'leases', source, size: SIZE, clusters: CLUSTERS };
       const { findings } = await withRun(options, async (run) => {
@@ -62,7 +60,7 @@ describeWith("separate services during outages of Kafka and Redis", () => {
   );
 
   test(
-    "no sample is lost or duplicated when the broker is killed repeatedly during a failover",
+    'no sample is lost or duplicated when the broker is killed repeatedly during a failover',
     async () => {
       const options = { title: 'broker in failovers', source, size: SIZE, clusters: ['c0'] };
       await expectFailoversAmid(options, brokerRestart(broker));
@@ -71,7 +69,7 @@ describeWith("separate services during outages of Kafka and Redis", () => {
   );
 
   test(
-    "no sample is lost or duplicated when Redis is killed and flushed repeatedly during failovers",
+    'no sample is lost or duplicated when Redis is killed and flushed repeatedly during failovers',
     async () => {
       const options = { title: 'leases in failovers', source, size: SIZE, clusters: CLUSTERS };
       await expectFailoversAmid(options, leaseStoreLoss(redis));
@@ -80,7 +78,7 @@ describeWith("separate services during outages of Kafka and Redis", () => {
   );
 
   test(
-    "no scrape is lost or duplicated when dedup is killed and Redis flushed during a fill and a handover",
+    'no scrape is lost or duplicated when dedup is killed and Redis flushed during a fill and a handover',
     () => expectFillsAmidKills(source, () => redisCommand(redis.address, 'FLUSHALL')),
     RUN_TIMEOUT_MS,
   );

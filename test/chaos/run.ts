@@ -1,24 +1,21 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
-import { topicName, type Log, type TopicId } from '@tandem/log';
-import { Random, testSeed, until } from '@tandem/testing';
-
-import { auditDeduped } from './audit/audit-deduped.ts';
-import { auditDelivery, longestRepeatMs } from './audit/audit-delivery.ts';
-import { auditRollups } from './audit/audit-rollups.ts';
-import { auditSamples } from './audit/audit-samples.ts';
-import { readContents, type Contents } from './audit/contents.ts';
-import { Findings } from './audit/findings.ts';
-import { Oracle, type ExpectedElection } from './audit/oracle.ts';
-import { takeAll, withEnd } from './ending.ts';
-import { Load } from './load/load.ts';
-import { type Backend, type BackendSource, PARTITIONS } from './stage/backend.ts';
-import { Fleet, type FleetSize } from './stage/fleet.ts';
-import { Receiver } from './stage/receiver.ts';
-import { RollupProgress } from './stage/rollup-progress.ts';
-import { rollupConfig } from './stage/rules.ts';
+import { type Log } from '@tandem/log';
+import { kafka, Random, redis, testSeed, until } from '@tandem/testing';
+import { auditDeduped } from '../harness/judge/log/audit-deduped.ts';
+import { auditDelivery, longestRepeatMs } from '../harness/judge/log/audit-delivery.ts';
+import { auditRollups, EVALUATION_INTERVAL_MS, rollupConfig } from '../harness/judge/log/audit-rollups.ts';
+import { auditSamples } from '../harness/judge/log/audit-samples.ts';
+import { readContents, type LogContents } from '../harness/judge/log/contents.ts';
+import { Findings } from '../harness/judge/findings.ts';
+import { Oracle, type ExpectedElection } from '../harness/judge/log/oracle.ts';
+import { cleanUpOpenRuns, runAllSteps, withCleanup } from '../harness/stage/cleanup.ts';
+import { Load } from '../harness/load/load.ts';
+import { type Backend, type BackendSource, EMBEDDED, KafkaAndRedis, PARTITIONS } from '../harness/stage/backend.ts';
+import { type Fleet, type FleetSize } from '../harness/stage/fleet.ts';
+import { FlakyReceiver } from '../harness/servers/flaky-receiver.ts';
+import { RollupProgress, untilDeduped } from '../harness/stage/topics.ts';
+import { afterAll, afterEach, beforeAll, describe } from '@jest/globals';
+import { requires } from '@tandem/testing/suites';
+import { launchPipeline, type Pipeline } from '../harness/stage/pipeline.ts';
 
 /** The shortest timeout that the election settings allow. */
 const FAILOVER_TIMEOUT_MS = 3000;
@@ -34,7 +31,7 @@ export interface RunOptions {
   readonly failoverTimeoutMs?: number;
 }
 
-export interface Verdict {
+export interface AuditResult {
   readonly findings: readonly string[];
   readonly elections: readonly ExpectedElection[];
   /** The number of audited rule evaluations. */
@@ -46,11 +43,9 @@ export interface Verdict {
 interface Parts {
   readonly seed: number;
   readonly random: Random;
-  readonly receiver: Receiver;
-  readonly backend: Backend;
-  readonly fleet: Fleet;
+  readonly receiver: FlakyReceiver;
+  readonly pipeline: Pipeline;
   readonly load: Load;
-  readonly outputDir: string;
 }
 
 /** Runs real processes between a load and a receiver, for a scenario to disrupt and the judges to audit. */
@@ -61,7 +56,7 @@ export class ChaosRun {
   readonly fleet: Fleet;
   readonly load: Load;
   readonly #parts: Parts;
-  readonly #story: string[] = [];
+  readonly #timeline: string[] = [];
   readonly #beganMs = performance.now();
   #failed = true;
 
@@ -69,51 +64,48 @@ export class ChaosRun {
     this.options = options;
     this.#parts = parts;
     this.random = parts.random;
-    this.backend = parts.backend;
-    this.fleet = parts.fleet;
+    this.backend = parts.pipeline.backend;
+    this.fleet = parts.pipeline.fleet;
     this.load = parts.load;
   }
 
   /** Resolves once the load is flowing. */
   static async start(options: RunOptions): Promise<ChaosRun> {
-    const { title, source, size, clusters, intervalMs = 25 } = options;
+    const { source, size, clusters, intervalMs = 25 } = options;
     const seed = testSeed();
     const random = new Random(seed);
-    const outputDir = mkdtempSync(join(tmpdir(), `tandem-chaos-${source.name}-${title.replaceAll(' ', '-')}-`));
-    const backend = await source.open();
-    const ends: (() => Promise<unknown>)[] = [() => backend.remove()];
+    const receiver = await new FlakyReceiver(random.fork()).start();
+    const ends = [() => receiver.stop()];
     try {
-      const receiver = await new Receiver(random.fork()).start();
-      ends.unshift(() => receiver.stop());
+      const backend = await source.open();
       const rules = size.rollup === undefined ? '' : rollupConfig(backend.dir);
-      const config = backend.config + pipelineConfig(options, receiver, random) + rules;
-      const fleet = await Fleet.launch({ config, dir: backend.dir }, outputDir, size);
-      ends.unshift(() => fleet.stop());
-      const ports = fleet.of('ingest').map(({ port }) => port);
+      const pipeline = await launchPipeline(backend, pipelineConfig(options, receiver, random) + rules, size);
+      ends.unshift(() => pipeline.stop({ keepOutput: true }));
+      const ports = pipeline.fleet.of('ingest').map(({ port }) => port);
       const load = await Load.open({ clusters, random: random.fork(), ports, intervalMs });
       load.start();
-      return new ChaosRun(options, { seed, random, receiver, backend, fleet, load, outputDir });
+      return new ChaosRun(options, { seed, random, receiver, pipeline, load });
     } catch (error) {
-      await takeAll(ends);
+      await runAllSteps(ends);
       throw error;
     }
   }
 
   /** Adds a step to the timeline that is printed with the result. */
   note(step: string): void {
-    this.#story.push(`${((performance.now() - this.#beganMs) / 1000).toFixed(1)} s ${step}`);
+    this.#timeline.push(`${((performance.now() - this.#beganMs) / 1000).toFixed(1)} s ${step}`);
   }
 
   /** Stops the load, waits for the pipeline to drain and audits everything. */
-  async audit(): Promise<Verdict> {
+  async audit(): Promise<AuditResult> {
     this.note('the load ends');
     await this.fleet.startAll();
     await this.load.stop();
     const log = await this.backend.openLog();
     try {
-      await this.#settled(log);
+      await untilDeduped(log, this.backend.prefix);
       if (this.fleet.of('rollup').length > 0) await this.#rolledUp(log);
-      const contents = await this.#readWhenWhole(log);
+      const contents = await this.#readWhenComplete(log);
       await this.#arrived(contents);
       await this.fleet.stop();
       return this.#judge(contents);
@@ -124,27 +116,25 @@ export class ChaosRun {
 
   /** Keeps the output of the processes if the run failed. */
   async stop(): Promise<void> {
-    await takeAll([
+    await runAllSteps([
       () => this.load.close(),
-      () => this.fleet.stop(),
+      () => this.#parts.pipeline.stop({ keepOutput: this.#failed }),
       () => this.#parts.receiver.stop(),
-      () => this.backend.remove(),
     ]);
-    if (!this.#failed) rmSync(this.#parts.outputDir, { recursive: true, force: true });
   }
 
   describe(): string {
     const { ledger, lostAnswers } = this.load;
-    const { seed, outputDir, receiver } = this.#parts;
+    const { seed, pipeline, receiver } = this.#parts;
     const { source, title } = this.options;
     return [
-      `chaos: ${source.name}, ${title}: TANDEM_SEED=${seed}, output of the processes in ${outputDir}`,
-      `${ledger.acknowledgedRequests} requests acknowledged, ${ledger.repeatedRequests} sent again, ${lostAnswers} answers lost, ${receiver.deliveries.length} delivered`,
-      `story: ${this.#story.join('; ')}`,
+      `chaos: ${source.name}, ${title}: TANDEM_SEED=${seed}, output of the processes in ${pipeline.outputDir}`,
+      `${ledger.acknowledgedRequests} requests acknowledged, ${ledger.repeatedRequests} sent again, ${lostAnswers} responses lost, ${receiver.deliveries.length} delivered`,
+      `timeline: ${this.#timeline.join('; ')}`,
     ].join('\n');
   }
 
-  #judge(contents: Contents): Verdict {
+  #judge(contents: LogContents): AuditResult {
     const findings = new Findings();
     auditSamples(contents.samples, this.load.ledger, findings);
     const expected = new Oracle(failoverTimeout(this.options)).judge(contents.samples);
@@ -154,7 +144,7 @@ export class ChaosRun {
     const repeatedMs = longestRepeatMs(this.#parts.receiver.deliveries, forwarded(contents));
     for (const refusal of this.load.ledger.refusals) findings.add('refused', refusal);
     for (const problem of this.#parts.receiver.problems) findings.add('bad request at the target', problem);
-    for (const surprise of this.fleet.surprises) findings.add('process', surprise);
+    for (const failure of this.fleet.failures) findings.add('process', failure);
     this.#failed = findings.lines.length > 0;
     this.note(
       `audited ${contents.samples.length} records of samples, ${contents.deduped.length} of deduped, ${expected.elections.length} elections, ${evaluations} evaluations, ${rewinds} rewinds of at most ${repeatedMs} ms`,
@@ -163,28 +153,14 @@ export class ChaosRun {
     return { findings: findings.lines, elections: expected.elections, evaluations, repeatedMs };
   }
 
-  async #settled(log: Log): Promise<void> {
-    const topic = this.#topic('samples');
-    for (let partition = 0; partition < PARTITIONS; partition++) {
-      const { end } = await log.bounds(topic, partition);
-      const position = async (): Promise<number> =>
-        (await log.committed(`${this.backend.prefix}dedup`, topic, partition)) ?? 0;
-      await until(async () => (await position()) >= end, {
-        what: `dedup at the end (${end}) of partition ${partition}`,
-        intervalMs: 100,
-        detail: () => this.describe(),
-      });
-    }
-  }
-
   /**
    * Reads the log once `deduped` is as expected, or after a timeout so that the audit can report the difference.
    * Dedup's offset can reach the end earlier, because a seam may still be catching up and Kafka makes a transaction
    * visible partition by partition.
    */
-  async #readWhenWhole(log: Log): Promise<Contents> {
-    const read = (): Promise<Contents> => readContents(log, this.backend.prefix);
-    const whole = async (): Promise<Contents | false> => {
+  async #readWhenComplete(log: Log): Promise<LogContents> {
+    const read = (): Promise<LogContents> => readContents(log, this.backend.prefix);
+    const whole = async (): Promise<LogContents | false> => {
       const [contents, findings] = [await read(), new Findings()];
       auditDeduped(contents, new Oracle(failoverTimeout(this.options)).judge(contents.samples), findings);
       return findings.lines.length === 0 && contents;
@@ -194,7 +170,7 @@ export class ChaosRun {
 
   async #rolledUp(log: Log): Promise<void> {
     const progress = new RollupProgress(log, this.backend.prefix);
-    const dueMs = await progress.dueMs();
+    const dueMs = await progress.dueMs(EVALUATION_INTERVAL_MS);
     await until(async () => (await progress.recordedMs()) >= dueMs, {
       what: `the evaluation at ${dueMs} in rollups`,
       intervalMs: 100,
@@ -202,7 +178,7 @@ export class ChaosRun {
     });
   }
 
-  async #arrived(contents: Contents): Promise<void> {
+  async #arrived(contents: LogContents): Promise<void> {
     const records = forwarded(contents);
     await until(() => records.every(({ samples }) => samples.every((sample) => this.#parts.receiver.has(sample))), {
       what: 'everything of deduped and rollups at the target',
@@ -210,21 +186,17 @@ export class ChaosRun {
       detail: () => this.describe(),
     });
   }
-
-  #topic(id: TopicId): string {
-    return topicName(this.backend.prefix, id);
-  }
 }
 
 /** Returns the records that the target must get. The partitions of `rollups` are numbered after those of `deduped`. */
-function forwarded({ deduped, rollups }: Contents): Contents['deduped'] {
+function forwarded({ deduped, rollups }: LogContents): LogContents['deduped'] {
   return [...deduped, ...rollups.map((record) => ({ ...record, partition: PARTITIONS + record.partition }))];
 }
 
 /**
  * Elections and watermarks are fast. The replay window is sometimes far too short, which forces dedup to look back.
  */
-function pipelineConfig(options: RunOptions, { writeUrl }: Receiver, random: Random): string {
+function pipelineConfig(options: RunOptions, { writeUrl }: FlakyReceiver, random: Random): string {
   return `
 dedup:
   update_timeout: 1s
@@ -242,9 +214,9 @@ function failoverTimeout({ failoverTimeoutMs = FAILOVER_TIMEOUT_MS }: RunOptions
 }
 
 /** Plays a scenario in a new run and returns the audit's result. */
-export async function withRun(options: RunOptions, scenario: (run: ChaosRun) => Promise<void>): Promise<Verdict> {
+export async function withRun(options: RunOptions, scenario: (run: ChaosRun) => Promise<void>): Promise<AuditResult> {
   const run = await ChaosRun.start(options);
-  const play = async (): Promise<Verdict> => {
+  const play = async (): Promise<AuditResult> => {
     try {
       await scenario(run);
       return await run.audit();
@@ -253,5 +225,32 @@ export async function withRun(options: RunOptions, scenario: (run: ChaosRun) => 
       throw error;
     }
   };
-  return withEnd(play, () => run.stop());
+  return withCleanup(play, () => run.stop());
+}
+
+/** Returns the factor by which `TANDEM_CHAOS_ROUNDS` lengthens the scenarios. */
+export function rounds(): number {
+  return Math.max(1, Number(process.env['TANDEM_CHAOS_ROUNDS'] ?? 1));
+}
+
+export const RUN_TIMEOUT_MS = 480_000 * rounds();
+
+const describeWith = await requires(kafka, redis);
+
+/** Declares the same tests for the embedded log, and for the shared Kafka and Redis. */
+export function describeOnBothLogs(tests: (source: () => BackendSource) => void): void {
+  afterEach(cleanUpOpenRuns);
+
+  describe('separate services on the embedded log', () => {
+    tests(() => EMBEDDED);
+  });
+
+  describeWith('separate services on Kafka and Redis', () => {
+    let source: KafkaAndRedis;
+    beforeAll(async () => {
+      source = await KafkaAndRedis.shared();
+    });
+    afterAll(() => source.stop());
+    tests(() => source);
+  });
 }

@@ -1,26 +1,25 @@
 // The entry point of `npm run long`.
 import { parseArgs } from 'node:util';
+import { writeSections } from '../harness/report/page.ts';
 
-import { runAlertsLane } from './alerts/main.ts';
-import { describeEnvironment, ResultKeeper } from './report/results.ts';
-import { renderPage } from './report/page.ts';
-import { type Outcome, outcomeOf } from './scenario/outcome.ts';
-import { FAULTS, INTERVALS, type Plan, plansOf } from './scenario/plan.ts';
-import { runPair } from './scenario/run.ts';
-import { launchStage, type Stage } from './stage/stage.ts';
+import { renderWebhooks, runWebhookPlans } from './webhooks/report.ts';
+import { describePrograms, renderPairs, storeOutcome } from './pairs/report.ts';
+import { type Outcome, outcomeOf } from './pairs/outcome.ts';
+import { FAULTS, INTERVALS, type Plan, plansOf } from './pairs/plan.ts';
+import { runPair } from './pairs/run.ts';
+import { launchStage, type Stage } from './pairs/setup.ts';
 
 const USAGE = `usage: npm run long -- [render|alerts] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
 
-Real Prometheus pairs before Tandem on Kafka and Redis, a fault at the elected replica of each, and the store behind
-read back and compared with what others would have given. What was run replaces its part of the results and of
-docs/real-pairs.md; all of it takes about ten minutes and a half for each batch of --parallel runs.
+Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
+the stored samples with other deduplication methods. Each run replaces its own result in docs/benchmarks.md. A batch
+of --parallel runs takes up to about ten minutes.
 
-  alerts       instead: three instances of tandem alerts and of Alertmanager tell a slow webhook and a failing one
-               (docs/alerts-once.md), ten minutes
-  render       only write docs/real-pairs.md again from the results
+  alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (ten minutes)
+  render       regenerate docs/benchmarks.md from the stored results
   --faults     ${FAULTS.join(', ')} (default all)
   --intervals  ${INTERVALS.map(({ id }) => id).join(', ')} (default all)
-  --parallel   runs at a time, each a cluster of its own of one Tandem (default 2)
+  --parallel   concurrent runs, each as its own cluster in one Tandem (default 2)
 `;
 
 const { values, positionals } = parseArgs({
@@ -47,7 +46,8 @@ if (
 } else if (command === 'render') {
   await renderPage();
 } else if (command === 'alerts') {
-  for (const finding of await runAlertsLane(say)) fail(`${finding}\n`);
+  for (const finding of await runWebhookPlans(report)) fail(`${finding}\n`);
+  await renderPage();
 } else if (command === undefined) {
   await runAll(plansOf(faults, intervals));
   await renderPage();
@@ -55,15 +55,19 @@ if (
   fail(USAGE);
 }
 
+function renderPage(): Promise<void> {
+  return writeSections({ 'Real pairs': renderPairs(), 'Slow and failing webhooks': renderWebhooks() });
+}
+
 async function runAll(plans: readonly Plan[]): Promise<void> {
-  const keeper = new ResultKeeper(await describeEnvironment());
+  const environment = await describePrograms();
   const stage = await launchStage(plans);
   try {
     const waiting = [...plans];
     const work = async (): Promise<void> => {
       for (let plan = waiting.shift(); plan !== undefined; plan = waiting.shift()) {
         const outcome = await runOne(stage, plan);
-        if (outcome !== undefined) await keeper.keep(outcome);
+        if (outcome !== undefined) storeOutcome(environment, outcome);
       }
     };
     await Promise.all(Array.from({ length: parallel }, work));
@@ -74,7 +78,7 @@ async function runAll(plans: readonly Plan[]): Promise<void> {
 
 /** Returns undefined if the run itself failed. */
 async function runOne(stage: Stage, plan: Plan): Promise<Outcome | undefined> {
-  say(`${plan.id}: begins`);
+  report(`${plan.id}: started`);
   let outcome: Outcome | undefined;
   try {
     await runPair(stage, plan, async (seen) => {
@@ -84,7 +88,7 @@ async function runOne(stage: Stage, plan: Plan): Promise<Outcome | undefined> {
     fail(`${plan.id}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
   }
   for (const finding of outcome?.findings ?? []) fail(`${plan.id}: ${finding}\n`);
-  say(`${plan.id}: ends, ${outcome === undefined ? 'failed' : `${outcome.findings.length} findings`}`);
+  report(`${plan.id}: finished, ${outcome === undefined ? 'failed' : `${outcome.findings.length} findings`}`);
   return outcome;
 }
 
@@ -95,7 +99,7 @@ function chosen<T>(list: string, all: readonly T[], nameOf: (entry: T) => string
   return entries.length === names.size ? entries : undefined;
 }
 
-function say(message: string): void {
+function report(message: string): void {
   process.stderr.write(`${new Date().toISOString().slice(11, 19)} ${message}\n`);
 }
 

@@ -1,9 +1,8 @@
 import { delay, until } from '@tandem/testing';
-import { cpuBetween, cpuOf, cpuSeconds, peakMemoryOf, resetPeakMemory } from '../measure/process-usage.ts';
-import { percentile } from '../measure/statistics.ts';
-import { AlertsClient, type Latency } from './client.ts';
+import { cpuBetween, cpuOf, cpuSeconds, peakMemoryOf, resetPeakMemory } from '../../harness/measure/process-usage.ts';
+import { percentile } from '../../harness/measure/statistics.ts';
 import { startSubject, type AlertsSubject, type AlertsSubjectId } from './subject.ts';
-import { WebhookSink } from './webhook-sink.ts';
+import { WebhookSink } from '../../harness/servers/webhook-sink.ts';
 import { labelsOf, posted, silence, SILENCED_EVERY, type AlertsShape } from './workload.ts';
 
 export interface AlertsLoad {
@@ -38,14 +37,14 @@ export interface AlertsRun {
 const GROUP_WAIT_MS = 1000;
 const PROBE_MS = 1000;
 const ALL_EVERY = 10;
-const TOLD_MS = 300_000;
+const NOTIFY_TIMEOUT_MS = 300_000;
 
 /** Posts silences and alerts, resends them for some minutes while probing, then grows the workload. */
 export async function runAlerts(
   id: AlertsSubjectId,
   load: AlertsLoad,
 ): Promise<AlertsRun & { readonly about: AlertsSubject }> {
-  const sink = await WebhookSink.start();
+  const sink = await new WebhookSink().start();
   const subject = await startSubject(id, sink.url);
   try {
     const stage = { subject, sink, client: new AlertsClient(subject.url), load, startedMs: [] };
@@ -78,13 +77,17 @@ async function settle(stage: Stage): Promise<void> {
   }
   await postAll(stage, load.shape);
   const silenced = Math.min(load.silences, Math.ceil(load.shape.groups / SILENCED_EVERY));
-  await told(sink, load.shape.alerts - silenced * (load.shape.alerts / load.shape.groups));
+  await untilNotified(sink, load.shape.alerts - silenced * (load.shape.alerts / load.shape.groups));
   client.latency('post');
 }
 
-async function told(sink: WebhookSink, alerts: number): Promise<void> {
+async function untilNotified(sink: WebhookSink, alerts: number): Promise<void> {
   const detail = (): string => `${sink.alerts} came`;
-  await until(() => sink.alerts >= alerts, { what: `${alerts} alerts at the webhook`, timeoutMs: TOLD_MS, detail });
+  await until(() => sink.alerts >= alerts, {
+    what: `${alerts} alerts at the webhook`,
+    timeoutMs: NOTIFY_TIMEOUT_MS,
+    detail,
+  });
 }
 
 /** Throws unless the program lists every posted alert. */
@@ -144,8 +147,8 @@ async function probe({ client, load, sink }: Stage, signal: AbortSignal): Promis
     if (turn % ALL_EVERY === 0) await client.get('all', '/api/v2/alerts');
     await delay(PROBE_MS);
   }
-  const isTold = (): boolean => [...postedAt.keys()].every((instance) => sink.firstMs(instance) !== undefined);
-  await until(isTold, { what: 'every new alert at the webhook', timeoutMs: TOLD_MS });
+  const allNotified = (): boolean => [...postedAt.keys()].every((instance) => sink.firstMs(instance) !== undefined);
+  await until(allNotified, { what: 'every new alert at the webhook', timeoutMs: NOTIFY_TIMEOUT_MS });
   return [...postedAt]
     .map(([instance, atMs]) => (sink.firstMs(instance) ?? Number.POSITIVE_INFINITY) - atMs - GROUP_WAIT_MS)
     .toSorted((a, b) => a - b);
@@ -156,10 +159,10 @@ async function grow(stage: Stage): Promise<AlertsRun['growth']> {
   const { subject, load, sink } = stage;
   const before = await cpuOf(subject.pid);
   const beganMs = performance.now();
-  const toTell = sink.alerts + load.grown.alerts - load.shape.alerts;
+  const expectedAlerts = sink.alerts + load.grown.alerts - load.shape.alerts;
   await postAll(stage, load.grown);
   const seconds = (performance.now() - beganMs) / 1000;
-  await told(sink, toTell);
+  await untilNotified(sink, expectedAlerts);
   return {
     seconds,
     cpuSeconds: cpuSeconds(cpuBetween(before, await cpuOf(subject.pid))),
@@ -183,4 +186,50 @@ async function postBatch(
     return posted(labelsOf(index, shape), (startedMs[index] ??= evaluatedMs), evaluatedMs);
   });
   await client.post('post', '/api/v2/alerts', alerts);
+}
+
+/** Request latencies in ms. */
+interface Latency {
+  readonly requests: number;
+  readonly p50: number;
+  readonly p99: number;
+  readonly max: number;
+}
+
+/** Calls the Alertmanager API and times each request. A response other than 2xx throws. */
+class AlertsClient {
+  readonly #url: string;
+  readonly #tookMs = new Map<string, number[]>();
+
+  constructor(url: string) {
+    this.#url = url;
+  }
+
+  async post(kind: string, path: string, body: unknown): Promise<void> {
+    const text = JSON.stringify(body);
+    await this.#timed(kind, path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: text });
+  }
+
+  get(kind: string, path: string): Promise<string> {
+    return this.#timed(kind, path, {});
+  }
+
+  /** Returns and resets the latencies of one kind of request. */
+  latency(kind: string): Latency {
+    const sorted = (this.#tookMs.get(kind) ?? []).toSorted((a, b) => a - b);
+    this.#tookMs.delete(kind);
+    const at = (share: number): number => percentile(sorted, share);
+    return { requests: sorted.length, p50: at(0.5), p99: at(0.99), max: at(1) };
+  }
+
+  async #timed(kind: string, path: string, init: RequestInit): Promise<string> {
+    const beganMs = performance.now();
+    const response = await fetch(this.#url + path, { ...init, signal: AbortSignal.timeout(60_000) });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${path} answered ${response.status}: ${text.slice(0, 200)}`);
+    const took = this.#tookMs.get(kind) ?? [];
+    took.push(performance.now() - beganMs);
+    this.#tookMs.set(kind, took);
+    return text;
+  }
 }

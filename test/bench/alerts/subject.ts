@@ -1,20 +1,20 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
   acquireBinary,
   freePort,
   httpOk,
   launch,
+  type LaunchedProcess,
   programVersion,
+  ROOT,
   tempDir,
   withoutTestVariables,
-  type LaunchedProcess,
 } from '@tandem/testing';
-import { pinned, type Command } from '../measure/pin.ts';
+import { pinned, type Command } from '../../harness/measure/machine.ts';
 import { configuration } from './workload.ts';
 
-const TANDEM = fileURLToPath(new URL('../../../../services/tandem/bin/tandem.js', import.meta.url));
+const TANDEM = join(ROOT, 'services/tandem/bin/tandem.js');
 
 export const ALERTS_SUBJECTS = ['alertmanager', 'tandem'] as const;
 

@@ -3,7 +3,7 @@ export interface AlertsShape {
   readonly groups: number;
 }
 
-export interface PostedAlert {
+interface PostedAlert {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   readonly startsAt: string;

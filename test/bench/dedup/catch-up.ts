@@ -1,9 +1,10 @@
-import { delay, tempDir, until, type TandemPeer } from '@tandem/testing';
-import { cpuBetween, cpuOf, cpuSeconds } from '../measure/process-usage.ts';
-import { type WorkloadId } from '../ingest/workloads.ts';
-import { launchDedup, metricOf, openLogOf, untilCommitted } from './dedup-process.ts';
-import { fill, timesOf } from './fill.ts';
-import { type Recording } from './record-bodies.ts';
+import { delay, type TandemPeer, until } from '@tandem/testing';
+import { cpuBetween, cpuOf, cpuSeconds } from '../../harness/measure/process-usage.ts';
+import { metric } from '../../harness/stage/tandem-api.ts';
+import { type WorkloadId } from '../workloads.ts';
+import { untilCommitted, withDedup } from './dedup-process.ts';
+import { fill, timesOf } from './replay.ts';
+import { type RecordedBodies } from './record-bodies.ts';
 
 /** A failover of all clusters at once. */
 export interface CatchUpRun {
@@ -25,41 +26,26 @@ const SEAM_MS = 60_000;
 const PASSES = 2;
 
 /** Measures how long dedup takes to catch up on a one-minute seam in all clusters at once. */
-export async function runCatchUp(recording: Recording, workload: WorkloadId): Promise<CatchUpRun> {
-  const dir = tempDir('bench-dedup-seam');
-  const startMs = Date.now() - 2 * 3_600_000;
-  let nowMs = startMs;
-  const setNow = (ms: number): number => (nowMs = Math.max(nowMs, ms));
-  const log = await openLogOf(dir.path, () => nowMs);
-  try {
-    const peer = await launchDedup(dir.path, `dedup: { failover_timeout: ${SEAM_MS}ms }\n`);
-    try {
-      const stretch = { fromMs: startMs, intervalMs: INTERVAL_MS };
-      const bodies = recording.bodies(workload);
-      const plan = { workload, clusters: CLUSTERS };
-      let records = 0;
-      for (let pass = 0; pass < PASSES; pass++) {
-        const timeOf = timesOf(bodies, recording, stretch, pass);
-        records += (await fill(log, { ...plan, bodies, replicas: ['a', 'b'], timeOf }, setNow)).records;
-      }
-      const timeOf = timesOf(bodies, recording, stretch, PASSES);
-      const electsMs = nowMs + SEAM_MS;
-      const electing = bodies.findIndex((body) => timeOf(body.toMs) >= electsMs);
-      const silent = bodies.slice(0, electing);
-      records += (await fill(log, { ...plan, bodies: silent, replicas: ['b'], timeOf }, setNow)).records;
-      await untilCommitted(peer, log, records);
-      await delay(1000);
-      const elects = bodies.slice(electing, electing + 1);
-      return await measure(peer, workload, () =>
-        fill(log, { ...plan, bodies: elects, replicas: ['b'], timeOf }, setNow),
-      );
-    } finally {
-      await peer.stop();
+export async function runCatchUp(recording: RecordedBodies, workload: WorkloadId): Promise<CatchUpRun> {
+  return withDedup(`dedup: { failover_timeout: ${SEAM_MS}ms }\n`, async ({ peer, log, startMs, now, setNow }) => {
+    const schedule = { fromMs: startMs, intervalMs: INTERVAL_MS };
+    const bodies = recording.bodies(workload);
+    const plan = { workload, clusters: CLUSTERS };
+    let records = 0;
+    for (let pass = 0; pass < PASSES; pass++) {
+      const timeOf = timesOf(bodies, recording, schedule, pass);
+      records += (await fill(log, { ...plan, bodies, replicas: ['a', 'b'], timeOf }, setNow)).records;
     }
-  } finally {
-    await log.close();
-    await dir.remove();
-  }
+    const timeOf = timesOf(bodies, recording, schedule, PASSES);
+    const electsMs = now() + SEAM_MS;
+    const electing = bodies.findIndex((body) => timeOf(body.toMs) >= electsMs);
+    const silent = bodies.slice(0, electing);
+    records += (await fill(log, { ...plan, bodies: silent, replicas: ['b'], timeOf }, setNow)).records;
+    await untilCommitted(peer, log, records);
+    await delay(1000);
+    const elects = bodies.slice(electing, electing + 1);
+    return measure(peer, workload, () => fill(log, { ...plan, bodies: elects, replicas: ['b'], timeOf }, setNow));
+  });
 }
 
 async function measure(peer: TandemPeer, workload: WorkloadId, elect: () => Promise<unknown>): Promise<CatchUpRun> {
@@ -67,18 +53,18 @@ async function measure(peer: TandemPeer, workload: WorkloadId, elect: () => Prom
   const cpu = await cpuOf(pid);
   const beganMs = performance.now();
   await elect();
-  await until(async () => (await metricOf(peer, 'tandem_dedup_seams_total')) === CLUSTERS, {
-    what: 'all seams read again',
+  await until(async () => (await metric(peer.url, 'tandem_dedup_seams_total')) === CLUSTERS, {
+    what: 'all seams to catch up',
     timeoutMs: 120_000,
     intervalMs: 20,
     detail: () => peer.process.output.tail(),
   });
   return {
     workload,
-    series: await metricOf(peer, 'tandem_dedup_series'),
+    series: await metric(peer.url, 'tandem_dedup_series'),
     seamSeconds: SEAM_MS / 1000,
     wallSeconds: (performance.now() - beganMs) / 1000,
     cpuSeconds: cpuSeconds(cpuBetween(cpu, await cpuOf(pid))),
-    caughtUp: await metricOf(peer, 'tandem_dedup_caught_up_samples_total'),
+    caughtUp: await metric(peer.url, 'tandem_dedup_caught_up_samples_total'),
   };
 }

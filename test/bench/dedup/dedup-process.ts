@@ -1,21 +1,13 @@
-import { join } from 'node:path';
-import { openEmbeddedLog } from '@tandem/log/embedded';
-import { topicName, topicSettings, type Log } from '@tandem/log';
-import { launchTandem, until, type TandemPeer } from '@tandem/testing';
-import { pin } from '../measure/pin.ts';
-import { PARTITIONS, PREFIX } from '../bodies/samples-record.ts';
+import { type Log } from '@tandem/log';
+import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+import { pin } from '../../harness/measure/machine.ts';
+import { runAllSteps } from '../../harness/stage/cleanup.ts';
+import { committedTotal } from '../../harness/stage/topics.ts';
+import { openLogOf, PARTITIONS, PREFIX, SAMPLES_TOPIC } from '../log.ts';
 
 const GROUP = `${PREFIX}dedup`;
-const SAMPLES = topicName(PREFIX, 'samples');
 
 const CONFIG = `stream: { driver: embedded, partitions: ${PARTITIONS} }\nstorage: { path: data }\n`;
-
-/** Opens the log in a data directory and creates all topics. `now` supplies the append times. */
-export async function openLogOf(dir: string, now?: () => number): Promise<Log> {
-  const log = await openEmbeddedLog({ path: join(dir, 'data', 'log'), ...(now === undefined ? {} : { now }) });
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: PARTITIONS }));
-  return log;
-}
 
 /** Starts `tandem dedup` on the server core. */
 export async function launchDedup(dir: string, config = ''): Promise<TandemPeer> {
@@ -24,26 +16,40 @@ export async function launchDedup(dir: string, config = ''): Promise<TandemPeer>
   return peer;
 }
 
-export async function committedRecords(log: Log): Promise<number> {
-  const positions = await Promise.all(
-    Array.from({ length: PARTITIONS }, (_, partition) => log.committed(GROUP, SAMPLES, partition)),
-  );
-  return positions.reduce((sum: number, position) => sum + (position ?? 0), 0);
+export function committedRecords(log: Log): Promise<number> {
+  return committedTotal(log, GROUP, SAMPLES_TOPIC);
 }
 
 export function untilCommitted(peer: TandemPeer, log: Log, records: number): Promise<unknown> {
   return until(async () => (await committedRecords(log)) >= records, {
-    what: `${records} records that dedup is done with`,
+    what: `${records} records committed by dedup`,
     timeoutMs: 120_000,
     intervalMs: 2,
     detail: () => peer.process.output.tail(),
-    giveUp: () => (peer.process.running ? undefined : 'it has ended'),
+    giveUp: () => (peer.process.running ? undefined : 'the process has exited'),
   });
 }
 
-export async function metricOf(peer: TandemPeer, name: string): Promise<number> {
-  const response = await fetch(`${peer.url}/metrics`, { signal: AbortSignal.timeout(10_000) });
-  const lines = (await response.text()).split('\n').filter((line) => line.startsWith(name));
-  const own = lines.filter((line) => line[name.length] === ' ' || line[name.length] === '{');
-  return own.reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(' ') + 1)), 0);
+interface DedupStage {
+  readonly peer: TandemPeer;
+  readonly log: Log;
+  /** The log's clock starts here, two hours ago, and moves only through `setNow`. */
+  readonly startMs: number;
+  readonly now: () => number;
+  readonly setNow: (ms: number) => void;
+}
+
+/** Runs dedup on an empty log for the duration of `use`. */
+export async function withDedup<T>(config: string, use: (stage: DedupStage) => Promise<T>): Promise<T> {
+  const dir = tempDir('bench-dedup');
+  const startMs = Date.now() - 2 * 3_600_000;
+  let nowMs = startMs;
+  const log = await openLogOf(dir.path, () => nowMs);
+  let peer: TandemPeer | undefined;
+  try {
+    peer = await launchDedup(dir.path, config);
+    return await use({ peer, log, startMs, now: () => nowMs, setNow: (ms) => (nowMs = Math.max(nowMs, ms)) });
+  } finally {
+    await runAllSteps([() => peer?.stop(), () => log.close(), () => dir.remove()]);
+  }
 }

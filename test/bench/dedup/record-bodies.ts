@@ -1,11 +1,12 @@
 import { launchPrometheus, until } from '@tandem/testing';
-import { WORKLOADS, type WorkloadId } from '../ingest/workloads.ts';
-import { startExporter, type Exporter } from './exporter.ts';
-import { startRecorder, type Recorder } from './recorder.ts';
-import { TimedBody } from './timed-body.ts';
+import { inflateBody } from '../../harness/data/decode-body.ts';
+import { WORKLOADS, type WorkloadId } from '../workloads.ts';
+import { BodyRecorder } from '../../harness/servers/recorder.ts';
+import { TimedBody } from '../../harness/data/timed-body.ts';
+import { KubernetesExporter } from '../../harness/servers/kubernetes-exporter.ts';
 
 /** The bodies that a real Prometheus sent, by workload. */
-export interface Recording {
+export interface RecordedBodies {
   readonly version: string;
   readonly series: number;
   readonly intervalMs: number;
@@ -19,9 +20,9 @@ const SCRAPES = 5;
 const SKIPPED_SCRAPES = 2;
 
 /** Runs a real Prometheus against the exporter and records its requests for all workloads at once. */
-export async function recordBodies(seed: number, series: number): Promise<Recording> {
-  const exporter = await startExporter(seed, series);
-  const recorder = await startRecorder();
+export async function recordBodies(seed: number, series: number): Promise<RecordedBodies> {
+  const exporter = await new KubernetesExporter(seed, series).start();
+  const recorder = await new BodyRecorder().start();
   try {
     const version = await record(exporter, recorder);
     const kept = new Map(
@@ -40,7 +41,7 @@ export async function recordBodies(seed: number, series: number): Promise<Record
   }
 }
 
-async function record(exporter: Exporter, recorder: Recorder): Promise<string> {
+async function record(exporter: KubernetesExporter, recorder: BodyRecorder): Promise<string> {
   const prometheus = await launchPrometheus({ config: configOf(exporter, recorder) });
   try {
     const enough = (SKIPPED_SCRAPES + SCRAPES + 1) * exporter.series;
@@ -60,8 +61,8 @@ function nameOf(workload: WorkloadId): string {
   return workload.replaceAll(/[./]/g, '-');
 }
 
-function timedBodies(protocol: 'v1' | 'v2', raw: readonly Uint8Array[], series: number): readonly TimedBody[] {
-  const all = raw.map((body) => new TimedBody(protocol, body));
+function timedBodies(protocol: 'v1' | 'v2', sent: readonly Uint8Array[], series: number): readonly TimedBody[] {
+  const all = sent.map((body) => new TimedBody(protocol, inflateBody(body)));
   const bodies: TimedBody[] = [];
   let samples = -SKIPPED_SCRAPES * series;
   for (const body of all) {
@@ -72,12 +73,12 @@ function timedBodies(protocol: 'v1' | 'v2', raw: readonly Uint8Array[], series: 
   return bodies;
 }
 
-function configOf(exporter: Exporter, recorder: Recorder): string {
+function configOf(exporter: KubernetesExporter, recorder: BodyRecorder): string {
   const jobs = exporter.paths.map((path, i) => ({
     job_name: `target-${i}`,
     metrics_path: path,
     honor_labels: true,
-    static_configs: [{ targets: [exporter.address] }],
+    static_configs: [{ targets: [`127.0.0.1:${exporter.port}`] }],
   }));
   const queues = WORKLOADS.map(({ id, protocol, samples }) => ({
     url: `${recorder.url}/${nameOf(id)}`,

@@ -3,16 +3,17 @@ import { join } from 'node:path';
 import { decodeDedupedHeaders } from '@tandem/records';
 import { topicName, type Log } from '@tandem/log';
 import { tempDir, type TandemPeer, type TempDir } from '@tandem/testing';
-import { PARTITIONS, PREFIX } from '../bodies/samples-record.ts';
-import { cpuBetween, cpuOf, cpuSeconds, type CpuUsage } from '../measure/process-usage.ts';
-import { type WorkloadId } from '../ingest/workloads.ts';
-import { committedRecords, launchDedup, openLogOf, untilCommitted } from './dedup-process.ts';
-import { fill, timesOf, type Filled } from './fill.ts';
-import { type Recording } from './record-bodies.ts';
+import { openLogOf, PREFIX } from '../log.ts';
+import { cpuBetween, cpuOf, cpuSeconds, type CpuUsage } from '../../harness/measure/process-usage.ts';
+import { readTopic } from '../../harness/stage/topics.ts';
+import { type WorkloadId } from '../workloads.ts';
+import { committedRecords, launchDedup, untilCommitted } from './dedup-process.ts';
+import { fill, timesOf, type Filled } from './replay.ts';
+import { type RecordedBodies } from './record-bodies.ts';
 
-export type SenderId = 'single' | 'pair';
+type SenderId = 'single' | 'pair';
 
-export const SENDERS: Readonly<Record<SenderId, readonly string[]>> = { single: ['a'], pair: ['a', 'b'] };
+const SENDERS: Readonly<Record<SenderId, readonly string[]>> = { single: ['a'], pair: ['a', 'b'] };
 
 export interface Usage {
   readonly cpuSeconds: number;
@@ -29,7 +30,7 @@ export interface ThroughputRound {
   readonly pair: Usage;
 }
 
-export interface FilledLog {
+interface FilledLog {
   readonly senders: SenderId;
   readonly filled: Filled;
   readonly dir: TempDir;
@@ -38,12 +39,12 @@ export interface FilledLog {
 const CLUSTERS = 16;
 const INTERVAL_MS = 15_000;
 /** This share of the log warms up the compiler and the heap before the measurement starts. */
-const LEAD_IN_SHARE = 0.5;
+const WARM_UP_SHARE = 0.5;
 const DEDUPED = topicName(PREFIX, 'deduped');
 
 /** Fills a log with scrapes 15 s apart until each replica has sent at least `samples`. */
 export async function fillLog(
-  recording: Recording,
+  recording: RecordedBodies,
   {
     workload,
     senders,
@@ -122,7 +123,7 @@ type Running = Copy & { readonly peer: TandemPeer };
 async function measure(all: readonly Running[]): Promise<readonly Usage[]> {
   const reach = (share: number) =>
     all.map(({ peer, log, source }) => untilCommitted(peer, log, source.filled.records * share));
-  await Promise.all(reach(LEAD_IN_SHARE));
+  await Promise.all(reach(WARM_UP_SHARE));
   const before = await Promise.all(all.map(progressOf));
   const ends = reach(1);
   await Promise.race(ends);
@@ -131,7 +132,8 @@ async function measure(all: readonly Running[]): Promise<readonly Usage[]> {
   for (const { log, source } of all) await expectDeduped(log, elected(source));
   return all.map(({ source }, i) => {
     const [from, to] = [before[i], after[i]] as [Progress, Progress];
-    if (to.records === from.records) throw new Error('one log was at its end before another one was half way');
+    if (to.records === from.records)
+      throw new Error('one process finished before the other had warmed up; raise --samples');
     return {
       cpuSeconds: cpuSeconds(cpuBetween(from.cpu, to.cpu)),
       samples: (elected(source) * (to.records - from.records)) / source.filled.records,
@@ -155,14 +157,9 @@ function elected({ filled, senders }: FilledLog): number {
 
 async function expectDeduped(log: Log, samples: number): Promise<void> {
   let found = 0;
-  for (let partition = 0; partition < PARTITIONS; partition++) {
-    const { end } = await log.bounds(DEDUPED, partition);
-    for await (const { records } of log.read({ topic: DEDUPED, partition, from: 0, until: end })) {
-      for (const { headers } of records) {
-        const decoded = decodeDedupedHeaders(headers);
-        if (decoded.ok) found += decoded.headers.samples;
-      }
-    }
+  for await (const { record } of readTopic(log, DEDUPED)) {
+    const decoded = decodeDedupedHeaders(record.headers);
+    if (decoded.ok) found += decoded.headers.samples;
   }
-  if (found !== samples) throw new Error(`dedup let ${found} samples through, it should have been ${samples}`);
+  if (found !== samples) throw new Error(`dedup forwarded ${found} samples, expected ${samples}`);
 }

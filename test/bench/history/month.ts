@@ -36,11 +36,11 @@ export function* recordsOf(shape: MonthShape, endMs: number, topic: string): Gen
     for (let group = 0; group < shape.groups; group++) {
       const tickMs = atMs + Math.floor((GROUP_INTERVAL_MS * group) / shape.groups);
       const ofGroup = groupOf(shape, group, day);
-      for (const ending of round(tickMs)) {
-        const { instance } = ending;
+      for (const outcome of round(tickMs)) {
+        const { instance } = outcome;
         const sequence = (sequences.get(instance) ?? 0) + 1;
         sequences.set(instance, sequence);
-        const decision = { ...ofGroup, ...ending, writer: `life of ${instance}`, sequence };
+        const decision = { ...ofGroup, ...outcome, writer: `life of ${instance}`, sequence };
         const key = encoder.encode(`${decision.groupKey}:team/webhook/0`);
         batch.push({ topic, partition: group % shape.partitions, key, ...notificationDecisionRecord.encode(decision) });
       }
@@ -49,7 +49,7 @@ export function* recordsOf(shape: MonthShape, endMs: number, topic: string): Gen
   }
 }
 
-type Ending = Pick<
+type DecisionOutcome = Pick<
   NotificationDecision,
   | 'instance'
   | 'position'
@@ -67,33 +67,33 @@ type Ending = Pick<
 >;
 
 /** The first instance notifies. The others skip, and so does the first at its next tick. */
-function round(tickMs: number): readonly Ending[] {
-  const toldMs = tickMs + 50;
-  const skipped = (position: number, ofTickMs: number): Ending => ({
-    ...placeOf(position, ofTickMs),
+function round(tickMs: number): readonly DecisionOutcome[] {
+  const sentMs = tickMs + 50;
+  const skipped = (position: number, ofTickMs: number): DecisionOutcome => ({
+    ...turnOf(position, ofTickMs),
     decidedAtMs: ofTickMs + position * STEP_MS,
-    ...{ outcome: 'skipped', reason: 'unchanged', lastToldAtMs: toldMs },
+    ...{ outcome: 'skipped', reason: 'unchanged', lastToldAtMs: sentMs },
     ...{ detail: '', claimHolder: null, attempts: 0, answers: [] },
   });
-  const answer = { attempt: 1, atMs: toldMs, durationMs: 20, outcome: 'sent', reason: 'ok', message: '200 OK' };
-  const told: Ending = {
-    ...placeOf(0, tickMs),
-    decidedAtMs: toldMs,
+  const answer = { attempt: 1, atMs: sentMs, durationMs: 20, outcome: 'sent', reason: 'ok', message: '200 OK' };
+  const sent: DecisionOutcome = {
+    ...turnOf(0, tickMs),
+    decidedAtMs: sentMs,
     ...{ outcome: 'sent', reason: 'repeat interval elapsed', lastToldAtMs: tickMs - ROUND_MS },
     ...{ detail: '200 OK', claimHolder: INSTANCES[0], attempts: 1, answers: [answer] },
   };
-  return [told, skipped(1, tickMs), skipped(2, tickMs), skipped(0, tickMs + GROUP_INTERVAL_MS)];
+  return [sent, skipped(1, tickMs), skipped(2, tickMs), skipped(0, tickMs + GROUP_INTERVAL_MS)];
 }
 
-function placeOf(
+function turnOf(
   position: number,
   tickMs: number,
-): Pick<Ending, 'instance' | 'position' | 'waitedMs' | 'tickMs' | 'beganAtMs'> {
+): Pick<DecisionOutcome, 'instance' | 'position' | 'waitedMs' | 'tickMs' | 'beganAtMs'> {
   const instance = INSTANCES[position] ?? '';
   return { instance, position, waitedMs: position * STEP_MS, tickMs, beganAtMs: tickMs };
 }
 
-type OfGroup = Omit<NotificationDecision, keyof Ending | 'writer' | 'sequence'>;
+type OfGroup = Omit<NotificationDecision, keyof DecisionOutcome | 'writer' | 'sequence'>;
 
 function groupOf(shape: MonthShape, group: number, day: number): OfGroup {
   const alertname = `Alert${group}`;

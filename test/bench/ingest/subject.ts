@@ -1,9 +1,9 @@
 /** The requests and samples that arrived downstream of a subject. */
-export interface Tally {
+export interface ArrivalCounts {
   readonly requests: number;
   readonly samples: number;
   /** Additional requests that retention has deleted, so their samples cannot be counted. */
-  readonly forgottenRequests?: number;
+  readonly expiredRequests?: number;
 }
 
 export const SUBJECTS = ['tandem-kafka', 'tandem-embedded', 'vmagent-zstd', 'vmagent-snappy'] as const;
@@ -24,7 +24,7 @@ export interface SubjectDescription {
 export interface Subject {
   readonly description: SubjectDescription;
   readonly pids: readonly number[];
-  readonly behindPid?: number;
+  readonly brokerPid?: number;
   readonly writeUrls: readonly string[];
   /** Starts counting arrivals. */
   begin(): Promise<Arrival>;
@@ -35,5 +35,5 @@ export interface Arrival {
   /** Resolves when the subject is idle, without causing it any work. */
   idle(): Promise<void>;
   /** Counts the arrivals. Call it only after reading the subject's CPU. */
-  count(): Promise<Tally>;
+  count(): Promise<ArrivalCounts>;
 }

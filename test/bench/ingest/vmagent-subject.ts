@@ -1,10 +1,8 @@
 import { join } from 'node:path';
 import { acquireBinary, delay, freePort, httpOk, launch, programVersion, tempDir } from '@tandem/testing';
-import { pinned } from '../measure/pin.ts';
-import { launchNullSink, type NullSink } from '../sink/launch-null-sink.ts';
-import { type SinkCounts } from '../sink/counts.ts';
-import { readMetrics, type VmagentMetrics } from './vmagent-metrics.ts';
-import { type Arrival, type Subject, type Tally } from './subject.ts';
+import { pinned } from '../../harness/measure/machine.ts';
+import { launchNullSink, type NullSink, type SinkCounts } from '../../harness/servers/null-sink.ts';
+import { type Arrival, type Subject, type ArrivalCounts } from './subject.ts';
 
 /** vmagent flushes once a second whatever has waited for a second, so it is drained after this much silence. */
 const QUIET_MS = 2500;
@@ -12,7 +10,7 @@ const POLL_MS = 100;
 const DRAIN_TIMEOUT_MS = 60_000;
 
 /** The outgoing encoding: VictoriaMetrics' own protocol (zstd, the default) or Prometheus remote write (snappy). */
-export type VmagentVariant = 'zstd' | 'snappy';
+type VmagentVariant = 'zstd' | 'snappy';
 
 const VARIANT_FLAGS: Readonly<Record<VmagentVariant, readonly string[]>> = {
   zstd: [],
@@ -73,7 +71,7 @@ async function quiet(sink: NullSink): Promise<void> {
   let { requests } = await sink.counts();
   let since = performance.now();
   while (performance.now() - since < QUIET_MS) {
-    if (performance.now() > deadline) throw new Error('vmagent did not come to the end of its queue');
+    if (performance.now() > deadline) throw new Error('vmagent did not drain its queue');
     await delay(POLL_MS);
     const counts = await sink.counts();
     if (counts.requests !== requests) since = performance.now();
@@ -90,7 +88,7 @@ interface Reading {
  * The sink counts the samples if it can decode them. Otherwise vmagent's row count is used, provided that every block
  * reached the sink.
  */
-function tallyOf(before: Reading, after: Reading): Tally {
+function tallyOf(before: Reading, after: Reading): ArrivalCounts {
   const requests = after.metrics.requestsRead - before.metrics.requestsRead;
   if (after.sunk.opaqueRequests === before.sunk.opaqueRequests) {
     return { requests, samples: after.sunk.samples - before.sunk.samples };
@@ -99,7 +97,36 @@ function tallyOf(before: Reading, after: Reading): Tally {
   const made = after.metrics.blocksMade - before.metrics.blocksMade;
   const came = after.sunk.requests - before.sunk.requests;
   if (sent !== made || came !== sent) {
-    throw new Error(`vmagent made ${made} blocks, sent ${sent}, and ${came} came to the sink`);
+    throw new Error(`vmagent made ${made} blocks, sent ${sent}, and ${came} reached the sink`);
   }
   return { requests, samples: after.metrics.rowsInBlocks - before.metrics.rowsInBlocks };
+}
+
+interface VmagentMetrics {
+  readonly requestsRead: number;
+  /** Blocks added to the queue. */
+  readonly blocksMade: number;
+  readonly rowsInBlocks: number;
+  /** Blocks accepted by the remote end. */
+  readonly blocksSent: number;
+}
+
+async function readMetrics(url: string): Promise<VmagentMetrics> {
+  const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(10_000) });
+  const text = await response.text();
+  return {
+    requestsRead: valueOf(text, 'vmagent_http_requests_total{path="/api/v1/write"'),
+    blocksMade: valueOf(text, 'vmagent_remotewrite_block_size_rows_count', 0),
+    rowsInBlocks: valueOf(text, 'vmagent_remotewrite_block_size_rows_sum', 0),
+    blocksSent: valueOf(text, 'vmagent_remotewrite_blocks_sent_total'),
+  };
+}
+
+/** A missing metric throws unless `absent` is given. Histograms only appear with their first observation. */
+function valueOf(text: string, prefix: string, absent?: number): number {
+  const line = text.split('\n').find((each) => each.startsWith(prefix));
+  if (line === undefined && absent !== undefined) return absent;
+  const value = Number(line?.slice(line.lastIndexOf(' ') + 1) ?? Number.NaN);
+  if (Number.isNaN(value)) throw new Error(`cannot find ${prefix} among the metrics of vmagent`);
+  return value;
 }

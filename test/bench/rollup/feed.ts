@@ -1,12 +1,12 @@
-import { REQUEST_HEADERS } from '@tandem/remote-write';
 import { delay } from '@tandem/testing';
+import { postOrThrow } from '../../harness/load/write-request.ts';
 
 import { type Scrapes } from './scrapes.ts';
 
 /** If sending lags by more than this many scrapes, intervals miss samples. */
-export const MOST_BEHIND = 2;
+export const MAX_LAG_SCRAPES = 2;
 const WATCHED_MS = 1000;
-const LANES = 8;
+const SHARDS = 8;
 
 /**
  * Sends scrapes to several programs in real time by remote write 1.0. Past scrapes are sent at once. All methods
@@ -31,7 +31,7 @@ export class Feed {
   }
 
   async untilOnTime(): Promise<void> {
-    while (this.#onTime.size < LANES) await this.waitUntil(Date.now() + WATCHED_MS);
+    while (this.#onTime.size < SHARDS) await this.waitUntil(Date.now() + WATCHED_MS);
   }
 
   async waitUntil(timeMs: number): Promise<void> {
@@ -44,31 +44,25 @@ export class Feed {
   }
 
   async #run(): Promise<void> {
-    await Promise.all(Array.from({ length: LANES }, (_, lane) => this.#runLane(lane)));
+    await Promise.all(Array.from({ length: SHARDS }, (_, shard) => this.#runShard(shard)));
   }
 
   /** Each shard sends its bodies sequentially, so that every series stays in order. */
-  async #runLane(lane: number): Promise<void> {
+  async #runShard(shard: number): Promise<void> {
     const { scrapeMs } = this.#scrapes.shape;
     for (let scrape = 0; ; scrape++) {
       const beginsMs = this.#fromMs + scrape * scrapeMs;
-      for (let body = lane; body < this.#scrapes.bodies; body += LANES) {
+      for (let body = shard; body < this.#scrapes.bodies; body += SHARDS) {
         const aheadMs = beginsMs + this.#scrapes.offsetMs(body) - Date.now();
-        if (aheadMs > 0) this.#onTime.add(lane);
-        if (this.#onTime.has(lane) && aheadMs < -MOST_BEHIND * scrapeMs) {
+        if (aheadMs > 0) this.#onTime.add(shard);
+        if (this.#onTime.has(shard) && aheadMs < -MAX_LAG_SCRAPES * scrapeMs) {
           throw new Error(`samples are sent ${Math.round(-aheadMs / 1000)} s late: the machine is too slow for them`);
         }
         if (aheadMs > 0) await delay(aheadMs);
         if (this.#over.signal.aborted) return;
         const { value } = this.#scrapes.body(body, scrape, beginsMs);
-        await Promise.all(this.#urls.map((url) => post(url, value)));
+        await Promise.all(this.#urls.map((url) => postOrThrow(url, value)));
       }
     }
   }
-}
-
-async function post(url: string, body: Uint8Array): Promise<void> {
-  const response = await fetch(url, { method: 'POST', headers: REQUEST_HEADERS.v1, body: Uint8Array.from(body) });
-  const text = await response.text();
-  if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text.trim().slice(0, 200)}`);
 }

@@ -1,15 +1,7 @@
-import { isBody } from '@tandem/records';
-import { decode, decompress, type DecodedSeries } from '@tandem/remote-write';
-import { topicName, type Log } from '@tandem/log';
-
-import { PARTITIONS, PREFIX } from '../bodies/samples-record.ts';
-import { type Stretch } from './deduped-log.ts';
+import { decodeBody } from '../../harness/data/decode-body.ts';
 import { type RateRule } from './rules.ts';
-import { type TandemWork } from './run-tandem.ts';
 import { type Scrapes } from './scrapes.ts';
 
-const ROLLUPS = topicName(PREFIX, 'rollups');
-const MAX_BYTES = 64 * 1_048_576;
 /** Each program adds floats in a different order. */
 const TOLERANCE = 1e-9;
 
@@ -52,43 +44,13 @@ export interface Expected {
   readonly evaluations: number;
 }
 
-/** Checks that `rollups` holds every evaluation with a full window exactly once, with the right values. */
-export async function expectRecorded(
-  log: Log,
-  { scrapes, times, stretch }: TandemWork & { readonly stretch: Stretch },
-  rules: readonly RateRule[],
-): Promise<void> {
-  const fullMs = stretch.fromMs + times.rangeMs;
-  const endMs = stretch.fromMs + stretch.scrapes * scrapes.shape.scrapeMs;
-  const recorded = (await recordedSeries(log)).flatMap(({ labels: pairs, samples }) => {
-    const { __name__: name = '', ...labels } = Object.fromEntries(pairs.map((label) => [label.name, label.value]));
-    return samples
-      .filter(({ timestampMs }) => timestampMs >= fullMs && timestampMs <= endMs)
-      .map(({ value }) => ({ name, labels, value }));
-  });
-  expectValues('tandem', recorded, {
-    scrapes,
-    rules: rules.map((rule) => ({ name: rule.record, rule })),
-    evaluations: (endMs - fullMs) / times.intervalMs + 1,
-  });
-}
-
-async function recordedSeries(log: Log): Promise<readonly DecodedSeries[]> {
-  const series: DecodedSeries[] = [];
-  for (let partition = 0; partition < PARTITIONS; partition++) {
-    const { end } = await log.bounds(ROLLUPS, partition);
-    for await (const { records } of log.read({ topic: ROLLUPS, partition, from: 0, until: end })) {
-      for (const { headers, value } of records) {
-        if (isBody(headers) && value !== null) series.push(...seriesOf(value));
-      }
-    }
-  }
-  return series;
-}
-
-function seriesOf(value: Uint8Array): readonly DecodedSeries[] {
-  const inflated = decompress(value, MAX_BYTES);
-  const decoded = inflated.ok ? decode('v1', inflated.data) : inflated;
-  if (!decoded.ok) throw new Error(`what was recorded cannot be read: ${decoded.problem.message}`);
-  return decoded.series;
+/** Returns the values in remote write 1.0 bodies within an inclusive time range. */
+export function valuesIn(bodies: readonly Uint8Array[], fromMs: number, toMs: number): readonly RecordedValue[] {
+  return bodies
+    .flatMap((body) => decodeBody('v1', body))
+    .flatMap(({ labels: { __name__: name = '', ...labels }, samples }) =>
+      samples
+        .filter(({ timestampMs }) => timestampMs >= fromMs && timestampMs <= toMs)
+        .map(({ value }) => ({ name, labels, value })),
+    );
 }

@@ -24,7 +24,7 @@ const GROUPINGS: readonly (readonly string[])[] = [
   ['cluster', 'job', 'namespace'],
 ];
 
-export const MOST_RULES = METRICS.length * GROUPINGS.length;
+export const MAX_RULES = METRICS.length * GROUPINGS.length;
 
 /** A sum of rates, which all three programs can compute. */
 export interface RateRule {
@@ -58,12 +58,12 @@ export function rulesOf(count: number, { intervalMs }: RuleTimes): readonly Rate
 
 /** Formats the rules as a Prometheus rule file, with `offsetMs` as the query offset. */
 export function ruleFile(rules: readonly RateRule[], { intervalMs, rangeMs }: RuleTimes, offsetMs = 0): string {
-  const inWords = rules.map(({ metric, by, record }) => ({
+  const entries = rules.map(({ metric, by, record }) => ({
     record,
     expr: `sum by (${by.join(', ')}) (rate(${metric}[${rangeMs}ms]))`,
   }));
   return JSON.stringify({
-    groups: [{ name: 'bench', interval: `${intervalMs}ms`, query_offset: `${offsetMs}ms`, rules: inWords }],
+    groups: [{ name: 'bench', interval: `${intervalMs}ms`, query_offset: `${offsetMs}ms`, rules: entries }],
   });
 }
 
@@ -72,6 +72,6 @@ export function ruleFile(rules: readonly RateRule[], { intervalMs, rangeMs }: Ru
  */
 export function streamAggregation(rules: readonly RateRule[], { intervalMs }: RuleTimes): string {
   const interval = `${intervalMs / 1000}s`;
-  const inWords = rules.map(({ metric, by }) => ({ match: metric, interval, by, outputs: ['rate_sum'] }));
-  return JSON.stringify(inWords.length > 0 ? inWords : [{ match: 'nothing', interval, outputs: ['rate_sum'] }]);
+  const entries = rules.map(({ metric, by }) => ({ match: metric, interval, by, outputs: ['rate_sum'] }));
+  return JSON.stringify(entries.length > 0 ? entries : [{ match: 'nothing', interval, outputs: ['rate_sum'] }]);
 }

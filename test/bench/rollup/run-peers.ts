@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { decode } from '@tandem/remote-write';
 import { delay, launchPrometheus, launchVmagent, tempDir, until, type Peer } from '@tandem/testing';
 
-import { startRecorder, type Recorder } from '../dedup/recorder.ts';
-import { anonymousMemoryOf, cpuOf, cpuSeconds } from '../measure/process-usage.ts';
-import { Feed, MOST_BEHIND } from './feed.ts';
-import { expectValues, type Expected, type RecordedValue } from './recorded.ts';
+import { BodyRecorder } from '../../harness/servers/recorder.ts';
+import { anonymousMemoryOf, cpuOf, cpuSeconds } from '../../harness/measure/process-usage.ts';
+import { queryMatrix } from '../../harness/stage/query.ts';
+import { Feed, MAX_LAG_SCRAPES } from './feed.ts';
+import { type Expected, expectValues, type RecordedValue, valuesIn } from './recorded.ts';
 import { ruleFile, rulesOf, streamAggregation, type RateRule, type RuleTimes } from './rules.ts';
 import { type Scrapes } from './scrapes.ts';
 
@@ -25,7 +25,7 @@ export interface PeerRun {
   readonly memoryBytes: number;
 }
 
-export interface PeersOptions {
+interface PeersOptions {
   readonly scrapes: Scrapes;
   readonly times: RuleTimes;
   /** The rule counts to measure. */
@@ -44,7 +44,7 @@ export async function runPeers(options: PeersOptions): Promise<{
   readonly runs: readonly PeerRun[];
 }> {
   const dir = tempDir('bench-rollup-peers');
-  const recorder = await startRecorder();
+  const recorder = await new BodyRecorder().start();
   const peers: Peer[] = [];
   try {
     await writeRules(dir.path, [], options);
@@ -74,7 +74,7 @@ export async function runPeers(options: PeersOptions): Promise<{
 interface Running {
   readonly prometheus: Peer;
   readonly vmagent: Peer;
-  readonly recorder: Recorder;
+  readonly recorder: BodyRecorder;
   readonly dir: string;
 }
 
@@ -96,7 +96,7 @@ async function measureAll(running: Running, options: PeersOptions): Promise<read
       const idling = ((idleSeconds[index] ?? 0) * intervals * times.intervalMs) / IDLE_MS;
       runs.push({ ...run, cpuSeconds: run.cpuSeconds - idling });
       const perMillion = ((run.cpuSeconds - idling) / run.samples) * 1e6;
-      options.report(`${run.peer}, ${count} rules: ${perMillion.toFixed(2)} CPU s a million samples`);
+      options.report(`${run.peer}, ${count} rules: ${perMillion.toFixed(2)} CPU s per million samples`);
     }
   }
   await feed.stop();
@@ -123,11 +123,11 @@ async function measure(
   const memory = await Promise.all(PEERS.map((peer) => anonymousMemoryOf(running[peer].process.pid)));
   const expected = { scrapes, evaluations: intervals, withinMs: times.intervalMs };
   const named = (name: 'record' | 'output'): Expected['rules'] => rules.map((rule) => ({ name: rule[name], rule }));
-  const ofVmagent = (): readonly RecordedValue[] => sentBy(running.recorder, fromMs, toMs);
-  await untilRight('vmagent', ofVmagent, { ...expected, rules: named('output') });
+  const ofVmagent = (): readonly RecordedValue[] => valuesIn(running.recorder.bodies(SINK), fromMs + 1, toMs);
+  await untilCorrect('vmagent', ofVmagent, { ...expected, rules: named('output') });
   const ofPrometheus = (): Promise<readonly RecordedValue[]> =>
     recordedBy(running.prometheus, toMs - fromMs, toMs - offsetOf(scrapes));
-  if (rules.length > 0) await untilRight('prometheus', ofPrometheus, { ...expected, rules: named('record') });
+  if (rules.length > 0) await untilCorrect('prometheus', ofPrometheus, { ...expected, rules: named('record') });
   const samples = (scrapes.shape.series * (toMs - fromMs)) / scrapes.shape.scrapeMs;
   return PEERS.map((peer, index) => ({
     ...{ peer, rules: rules.length, samples },
@@ -149,7 +149,7 @@ function nextInterval({ intervalMs }: RuleTimes, afterMs: number): number {
 
 /** Returns Prometheus' query offset, which allows for late samples. */
 function offsetOf({ shape }: Scrapes): number {
-  return MOST_BEHIND * shape.scrapeMs;
+  return MAX_LAG_SCRAPES * shape.scrapeMs;
 }
 
 async function writeRules(
@@ -167,39 +167,15 @@ async function reload(url: string): Promise<void> {
   if (!response.ok) throw new Error(`${url} cannot read its rules: ${text.trim()}`);
 }
 
-function sentBy(recorder: Recorder, fromMs: number, toMs: number): readonly RecordedValue[] {
-  return recorder.bodies(SINK).flatMap((body) => {
-    const decoded = decode('v1', body);
-    if (!decoded.ok) throw new Error(`vmagent sent what cannot be read: ${decoded.problem.message}`);
-    return decoded.series.flatMap(({ labels: pairs, samples }) => {
-      const { __name__: name = '', ...labels } = Object.fromEntries(pairs.map((label) => [label.name, label.value]));
-      return samples
-        .filter(({ timestampMs }) => timestampMs > fromMs && timestampMs <= toMs)
-        .map(({ value }) => ({ name, labels, value }));
-    });
-  });
-}
-
-interface Matrix {
-  readonly data: {
-    readonly result: readonly {
-      readonly metric: Readonly<Record<string, string>>;
-      readonly values: readonly (readonly [number, string])[];
-    }[];
-  };
-}
-
 async function recordedBy({ url }: Peer, rangeMs: number, toMs: number): Promise<readonly RecordedValue[]> {
-  const query = encodeURIComponent(`{__name__=~".+:rate"}[${rangeMs}ms]`);
-  const response = await fetch(`${url}/api/v1/query?query=${query}&time=${toMs / 1000}`);
-  const { data } = (await response.json()) as Matrix;
-  return data.result.flatMap(({ metric: { __name__: name = '', ...labels }, values }) =>
+  const result = await queryMatrix(url, `{__name__=~".+:rate"}[${rangeMs}ms]`, toMs);
+  return result.flatMap(({ metric: { __name__: name = '', ...labels }, values }) =>
     values.map(([, value]) => ({ name, labels, value: Number(value) })),
   );
 }
 
 /** Retries, because the last values may still be in flight. */
-async function untilRight(
+async function untilCorrect(
   peer: RollupPeerId,
   recorded: () => readonly RecordedValue[] | Promise<readonly RecordedValue[]>,
   expected: Expected & { readonly withinMs: number },

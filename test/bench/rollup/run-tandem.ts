@@ -1,16 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-
-import { rollupProgressRecord } from '@tandem/records';
+import { clusterKey, encodeDedupedHeaders, encodeWatermark, isBody } from '@tandem/records';
 import { type Protocol } from '@tandem/remote-write';
-import { lastRecordBefore, topicName, type Log } from '@tandem/log';
+import { type Log, type OutgoingRecord, topicName } from '@tandem/log';
 import { delay, launchTandem, tempDir, until, type TandemPeer } from '@tandem/testing';
-
-import { openLogOf } from '../dedup/dedup-process.ts';
-import { PARTITIONS, PREFIX } from '../bodies/samples-record.ts';
-import { anonymousMemoryOf, cpuBetween, cpuOf, cpuSeconds } from '../measure/process-usage.ts';
-import { appendScrapes, DEDUPED, type Stretch } from './deduped-log.ts';
-import { expectRecorded } from './recorded.ts';
+import { openLogOf, PARTITIONS, PREFIX } from '../log.ts';
+import { anonymousMemoryOf, cpuBetween, cpuOf, cpuSeconds } from '../../harness/measure/process-usage.ts';
+import { committedOffsets, committedTotal, readTopic, RollupProgress } from '../../harness/stage/topics.ts';
+import { expectValues, valuesIn } from './recorded.ts';
 import { ruleFile, type RateRule, type RuleTimes } from './rules.ts';
 import { type Scrapes } from './scrapes.ts';
 
@@ -24,14 +21,14 @@ export interface TandemRun {
   readonly memoryBytes: number;
 }
 
-export interface TandemWork {
+interface TandemWork {
   readonly scrapes: Scrapes;
   readonly times: RuleTimes;
   readonly intervals: number;
 }
 
 /** These intervals fill the windows and warm up the compiler. */
-const LEAD_IN_INTERVALS = 6;
+const WARM_UP_INTERVALS = 6;
 const SETTLE_MS = 2000;
 const IDLE_MS = 1000;
 const TIMEOUT_MS = 300_000;
@@ -40,8 +37,8 @@ const CONFIG = `stream: { driver: embedded, partitions: ${PARTITIONS} }
 storage: { path: data }
 rollup: { rule_files: [${RULE_FILE}] }
 `;
+const GROUP = `${PREFIX}rollup`;
 const ROLLUPS = topicName(PREFIX, 'rollups');
-const NEVER = new AbortController().signal;
 
 /** Runs `tandem rollup` through past scrapes at full speed. Throws if a recorded value is wrong. */
 export async function runTandem(work: TandemWork, rules: readonly RateRule[]): Promise<TandemRun> {
@@ -54,11 +51,11 @@ export async function runTandem(work: TandemWork, rules: readonly RateRule[]): P
     try {
       // New rules start at the end of the log, so they must be running before anything is appended.
       await untilPlaced(peer, log);
-      const length = ((LEAD_IN_INTERVALS + intervals) * times.intervalMs) / scrapes.shape.scrapeMs;
+      const length = ((WARM_UP_INTERVALS + intervals) * times.intervalMs) / scrapes.shape.scrapeMs;
       const endMs = Math.floor(Date.now() / times.intervalMs) * times.intervalMs;
-      const stretch = { fromMs: endMs - length * scrapes.shape.scrapeMs, scrapes: length };
-      const measured = await measure(peer, log, { ...work, stretch });
-      await expectRecorded(log, { ...work, stretch }, rules);
+      const range = { fromMs: endMs - length * scrapes.shape.scrapeMs, scrapes: length };
+      const measured = await measure(peer, log, { ...work, range });
+      await expectRecorded(log, { ...work, range }, rules);
       return { protocol: scrapes.protocol, rules: rules.length, ...measured };
     } finally {
       await peer.stop();
@@ -72,24 +69,24 @@ export async function runTandem(work: TandemWork, rules: readonly RateRule[]): P
 async function measure(
   peer: TandemPeer,
   log: Log,
-  { scrapes, intervals, stretch }: TandemWork & { readonly stretch: Stretch },
+  { scrapes, intervals, range }: TandemWork & { readonly range: ScrapeRange },
 ): Promise<Pick<TandemRun, 'samples' | 'cpuSeconds' | 'memoryBytes'>> {
   const { pid } = peer.process;
-  const records = stretch.scrapes * (scrapes.bodies + PARTITIONS);
-  const filled = appendScrapes(log, scrapes, stretch);
-  const leadIn = (records * LEAD_IN_INTERVALS) / (LEAD_IN_INTERVALS + intervals);
-  await Promise.race([untilRead(peer, log, leadIn), failureOf(filled)]);
-  const before = { cpu: await cpuOf(pid), atMs: performance.now(), records: await read(log) };
+  const records = range.scrapes * (scrapes.bodies + PARTITIONS);
+  const filled = appendScrapes(log, scrapes, range);
+  const warmUp = (records * WARM_UP_INTERVALS) / (WARM_UP_INTERVALS + intervals);
+  await Promise.race([untilRead(peer, log, warmUp), failureOf(filled)]);
+  const before = { cpu: await cpuOf(pid), atMs: performance.now(), records: await committedTotal(log, GROUP, DEDUPED) };
   await filled;
   await untilRead(peer, log, records);
-  await untilRecorded(peer, log, stretch.fromMs + stretch.scrapes * scrapes.shape.scrapeMs);
+  await untilRecorded(peer, log, range.fromMs + range.scrapes * scrapes.shape.scrapeMs);
   const after = { cpu: await cpuOf(pid), atMs: performance.now() };
   await delay(IDLE_MS);
   const idle = { cpu: await cpuOf(pid), atMs: performance.now() };
   const idleShare = cpuSeconds(cpuBetween(after.cpu, idle.cpu)) / (idle.atMs - after.atMs);
   await delay(SETTLE_MS);
   return {
-    samples: (scrapes.shape.series * stretch.scrapes * (records - before.records)) / records,
+    samples: (scrapes.shape.series * range.scrapes * (records - before.records)) / records,
     cpuSeconds: cpuSeconds(cpuBetween(before.cpu, after.cpu)) - idleShare * (after.atMs - before.atMs),
     memoryBytes: await anonymousMemoryOf(pid),
   };
@@ -102,43 +99,99 @@ function failureOf(work: Promise<unknown>): Promise<never> {
   });
 }
 
-function positionsOf(log: Log): Promise<readonly (number | undefined)[]> {
-  const partitions = Array.from({ length: PARTITIONS }, (_, partition) => partition);
-  return Promise.all(partitions.map((partition) => log.committed(`${PREFIX}rollup`, DEDUPED, partition)));
-}
-
-async function read(log: Log): Promise<number> {
-  return (await positionsOf(log)).reduce((sum: number, position) => sum + (position ?? 0), 0);
-}
-
 function untilPlaced(peer: TandemPeer, log: Log): Promise<unknown> {
-  const isPlaced = async (): Promise<boolean> => (await positionsOf(log)).every((position) => position !== undefined);
-  return until(isPlaced, { what: 'the positions of roll-ups', ...patienceWith(peer) });
+  const isPlaced = async (): Promise<boolean> =>
+    (await committedOffsets(log, GROUP, DEDUPED)).every((position) => position !== undefined);
+  return until(isPlaced, { what: 'the positions of roll-ups', ...waitOptions(peer) });
 }
 
 function untilRead(peer: TandemPeer, log: Log, records: number): Promise<unknown> {
-  return until(async () => (await read(log)) >= records, { what: `${records} records read`, ...patienceWith(peer) });
+  return until(async () => (await committedTotal(log, GROUP, DEDUPED)) >= records, {
+    what: `${records} records read`,
+    ...waitOptions(peer),
+  });
 }
 
 /** Waits until every partition of `rollups` has the evaluation at `timeMs`. */
 function untilRecorded(peer: TandemPeer, log: Log, timeMs: number): Promise<unknown> {
-  const recordedMs = async (partition: number): Promise<number> => {
-    const { end } = await log.bounds(ROLLUPS, partition);
-    const last = await lastRecordBefore(log, { topic: ROLLUPS, partition, signal: NEVER }, end);
-    const progress = last === undefined ? undefined : rollupProgressRecord.decode(last);
-    return progress?.ok === true ? Math.min(...Object.values(progress.value.groups)) : -Infinity;
-  };
-  const all = (): Promise<readonly number[]> =>
-    Promise.all(Array.from({ length: PARTITIONS }, (_, partition) => recordedMs(partition)));
-  const isThere = async (): Promise<boolean> => (await all()).every((ms) => ms >= timeMs);
-  return until(isThere, { what: 'everything recorded', ...patienceWith(peer) });
+  const progress = new RollupProgress(log, PREFIX);
+  const isThere = async (): Promise<boolean> => (await progress.recordedMs()) >= timeMs;
+  return until(isThere, { what: 'everything recorded', ...waitOptions(peer) });
 }
 
-function patienceWith({ process }: TandemPeer): Omit<Parameters<typeof until>[1], 'what'> {
+function waitOptions({ process }: TandemPeer): Omit<Parameters<typeof until>[1], 'what'> {
   return {
     timeoutMs: TIMEOUT_MS,
     intervalMs: 5,
     detail: () => process.output.tail(),
-    giveUp: () => (process.running ? undefined : 'it has ended'),
+    giveUp: () => (process.running ? undefined : 'the process has exited'),
+  };
+}
+
+/** Checks that `rollups` holds every evaluation with a full window exactly once, with the right values. */
+async function expectRecorded(
+  log: Log,
+  { scrapes, times, range }: TandemWork & { readonly range: ScrapeRange },
+  rules: readonly RateRule[],
+): Promise<void> {
+  const fullMs = range.fromMs + times.rangeMs;
+  const endMs = range.fromMs + range.scrapes * scrapes.shape.scrapeMs;
+  const bodies: Uint8Array[] = [];
+  for await (const { record } of readTopic(log, ROLLUPS)) {
+    if (isBody(record.headers) && record.value !== null) bodies.push(record.value);
+  }
+  const recorded = valuesIn(bodies, fullMs, endMs);
+  expectValues('tandem', recorded, {
+    scrapes,
+    rules: rules.map((rule) => ({ name: rule.record, rule })),
+    evaluations: (endMs - fullMs) / times.intervalMs + 1,
+  });
+}
+
+const TENANT = 'anonymous';
+
+const DEDUPED = topicName(PREFIX, 'deduped');
+
+interface ScrapeRange {
+  readonly fromMs: number;
+  readonly scrapes: number;
+}
+
+/** Appends scrapes as dedup would, each followed by a watermark in every partition. */
+async function appendScrapes(log: Log, scrapes: Scrapes, { fromMs, scrapes: count }: ScrapeRange): Promise<void> {
+  const { scrapeMs } = scrapes.shape;
+  for (let scrape = 0; scrape < count; scrape++) {
+    const beginsMs = fromMs + scrape * scrapeMs;
+    const bodies = Array.from({ length: scrapes.bodies }, (_, index) =>
+      recordOf(index, scrapes.body(index, scrape, beginsMs), scrapes.protocol),
+    );
+    const headers = encodeWatermark(beginsMs + scrapeMs);
+    const marks = Array.from({ length: PARTITIONS }, (_, partition) => ({
+      ...{ topic: DEDUPED, partition, key: null, value: null, headers },
+    }));
+    await log.append([...bodies, ...marks]);
+  }
+}
+
+/** A body goes to the same partition in every scrape. */
+function recordOf(index: number, body: ReturnType<Scrapes['body']>, protocol: Scrapes['protocol']): OutgoingRecord {
+  const { value, samples, minTimestampMs, maxTimestampMs } = body;
+  const cluster = `bench-${index}`;
+  return {
+    topic: DEDUPED,
+    partition: index % PARTITIONS,
+    key: clusterKey(TENANT, cluster),
+    value,
+    headers: encodeDedupedHeaders({
+      tenant: TENANT,
+      pair: { cluster, replica: 'a' },
+      epoch: 1,
+      protocol: protocol === 'v1' ? '1.0' : '2.0',
+      samples,
+      span: { minTimestampMs, maxTimestampMs },
+      receivedAtMs: maxTimestampMs,
+      sourcePartition: index % PARTITIONS,
+      sourceOffset: 0,
+    }),
   };
 }

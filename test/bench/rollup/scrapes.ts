@@ -1,9 +1,9 @@
 import { encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
 
-import { TimedBody, type StampedBody } from '../dedup/timed-body.ts';
+import { TimedBody, type EncodedBody } from '../../harness/data/timed-body.ts';
 import { METRICS, type RateRule } from './rules.ts';
 
-export interface ScrapeShape {
+interface ScrapeShape {
   readonly series: number;
   readonly scrapeMs: number;
 }
@@ -48,11 +48,11 @@ export class Scrapes {
   }
 
   /** Returns one body of scrape number `scrape`. It is valid until the next call. */
-  body(index: number, scrape: number, beginsMs: number): StampedBody {
+  body(index: number, scrape: number, beginsMs: number): EncodedBody {
     const body = this.#bodies[index];
     if (body === undefined) throw new RangeError(`a scrape has no body ${index}`);
     body.setValues((place) => FIRST_VALUE + scrape * stepOf(index * SERIES_PER_BODY + place));
-    return body.stamp(() => beginsMs + this.offsetMs(index));
+    return body.withTimestamps(() => beginsMs + this.offsetMs(index));
   }
 
   /** Samples lie in the middle of a scrape interval, so that none is near an evaluation boundary. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { beyondPeerAndLog } from '../ingest/latency/report.ts';
-import { growthOf } from '../ingest/memory/report.ts';
-import { type IngestRun } from '../ingest/result.ts';
-import { fifthsOf } from '../measure/memory-watch.ts';
+import { beyondPeerAndLog } from '../ingest/latency.ts';
+import { growthOf } from '../ingest/memory.ts';
+import { fifthsOf } from '../../harness/measure/process-usage.ts';
+import { type IngestRun } from '../ingest/run.ts';
 
 const workload = '1.0/500';
 const latency = (p99: number) => ({ p50: 1, p99, max: p99 });
@@ -27,15 +27,15 @@ describe('latency beyond that of vmagent and the log', () => {
     }),
   };
 
-  test("is compared within a round and can be negative", () => {
+  test('is compared within a round and can be negative', () => {
     expect(beyondPeerAndLog(result, 'tandem-kafka', workload)).toEqual({ median: 0, min: -1, max: 1 });
   });
 
-  test("uses the sync time for the embedded log", () => {
+  test('uses the sync time for the embedded log', () => {
     expect(beyondPeerAndLog(result, 'tandem-embedded', workload)?.median).toBe(5);
   });
 
-  test("is undefined for vmagent itself and without a vmagent run", () => {
+  test('is undefined for vmagent itself and without a vmagent run', () => {
     expect(beyondPeerAndLog(result, 'vmagent-zstd', workload)).toBeUndefined();
     expect(
       beyondPeerAndLog({ ...result, runs: [runOf(1, 'tandem-kafka', 12)] }, 'tandem-kafka', workload),
@@ -44,13 +44,13 @@ describe('latency beyond that of vmagent and the log', () => {
 });
 
 describe('memory over time', () => {
-  test("is summarised in fifths, and growth ignores the first", () => {
+  test('is summarised in fifths, and growth ignores the first', () => {
     const fifthsBytes = fifthsOf([10, 60, 100, 100, 101, 103, 110, 110, 120, 140]);
     expect(fifthsBytes).toEqual([35, 100, 102, 110, 130]);
     expect(growthOf({ fifthsBytes })).toBe(30);
   });
 
-  test("needs at least five readings", () => {
+  test('needs at least five readings', () => {
     expect(() => fifthsOf([1, 2])).toThrow(RangeError);
   });
 });

@@ -2,13 +2,13 @@ import { describe, expect, test } from '@jest/globals';
 import { decode, decompress } from '@tandem/remote-write';
 
 import { expectValues, type RecordedValue } from '../rollup/recorded.ts';
-import { MOST_RULES, rulesOf } from '../rollup/rules.ts';
+import { MAX_RULES, rulesOf } from '../rollup/rules.ts';
 import { Scrapes } from '../rollup/scrapes.ts';
 
 const NOW = 1_764_000_000_000;
 const SCRAPE_MS = 15_000;
 const scrapes = new Scrapes('v1', { series: 4000, scrapeMs: SCRAPE_MS });
-const rules = rulesOf(MOST_RULES, { intervalMs: 60_000, rangeMs: 300_000 });
+const rules = rulesOf(MAX_RULES, { intervalMs: 60_000, rangeMs: 300_000 });
 
 function valuesAt(scrape: number): ReadonlyMap<string, number> {
   const values = new Map<string, number>();
@@ -41,16 +41,16 @@ function recorded(): readonly RecordedValue[] {
   return [...sums.values()];
 }
 
-describe("the expected rule values", () => {
+describe('the expected rule values', () => {
   const expected = { scrapes, rules: rules.map((rule) => ({ name: rule.record, rule })), evaluations: 1 };
   const right = recorded();
 
-  test("match the rates computed from the scrapes", () => {
-    expect(new Set(right.map(({ name }) => name)).size).toBe(MOST_RULES);
+  test('match the rates computed from the scrapes', () => {
+    expect(new Set(right.map(({ name }) => name)).size).toBe(MAX_RULES);
     expect(() => expectValues('it', right, expected)).not.toThrow();
   });
 
-  test("reveal a wrong or missing value", () => {
+  test('reveal a wrong or missing value', () => {
     const [first, ...others] = right;
     if (first === undefined) throw new Error('no rule has recorded anything');
     expect(() => expectValues('it', others, expected)).toThrow(`values of ${first.name}`);

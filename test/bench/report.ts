@@ -1,0 +1,53 @@
+import { machineText } from '@tandem/testing';
+import { writeSections } from '../harness/report/page.ts';
+import { ResultFiles } from '../harness/report/result-files.ts';
+import { type AlertsResult, renderAlerts } from './alerts/benchmark.ts';
+import { type DedupResult, renderDedup } from './dedup/benchmark.ts';
+import { type HistoryResult, renderHistory } from './history/benchmark.ts';
+import { type IngestGrowthResult, renderIngestGrowth } from './ingest/growth.ts';
+import { type IngestLatencyResult, renderIngestLatency } from './ingest/latency.ts';
+import { type IngestMemoryResult, renderIngestMemory } from './ingest/memory.ts';
+import { type IngestResult, renderIngest } from './ingest/cost.ts';
+import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
+
+interface Results {
+  readonly ingest: IngestResult;
+  readonly 'ingest-latency': IngestLatencyResult;
+  readonly 'ingest-growth': IngestGrowthResult;
+  readonly 'ingest-memory': IngestMemoryResult;
+  readonly dedup: DedupResult;
+  readonly alerts: AlertsResult;
+  readonly history: HistoryResult;
+  readonly rollup: RollupResult;
+}
+
+export const RESULTS = new ResultFiles<Results>('bench');
+
+export function writeResult(result: Results[keyof Results]): void {
+  RESULTS.write(result.benchmark, result);
+}
+
+/** Writes one section of docs/benchmarks.md for each stored result. */
+export function renderBenchmarks(): Promise<void> {
+  return writeSections({
+    Ingest: section('ingest', renderIngest),
+    'Ingest latency': section('ingest-latency', renderIngestLatency),
+    'Ingest scaling': section('ingest-growth', renderIngestGrowth),
+    'Ingest memory': section('ingest-memory', renderIngestMemory),
+    Dedup: section('dedup', renderDedup),
+    Alerts: section('alerts', renderAlerts),
+    'Notification history': section('history', renderHistory),
+    'Roll-ups': section('rollup', renderRollup),
+  });
+}
+
+function section<Name extends keyof Results>(
+  name: Name,
+  render: (result: Results[Name]) => readonly string[],
+): readonly string[] {
+  const result = RESULTS.read(name);
+  if (result === undefined) return [];
+  const { measuredAt, memoryBytes, pinned } = result.environment;
+  const machine = `${machineText(result.environment)}, ${(memoryBytes / 2 ** 30).toFixed(0)} GiB`;
+  return [...render(result), `Measured on ${measuredAt.slice(0, 10)}: ${machine}, ${pinned ? '' : 'not '}pinned.`];
+}

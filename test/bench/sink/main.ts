@@ -1,3 +1,0 @@
-import { serveNullSink } from './null-sink.ts';
-
-serveNullSink(Number(process.argv[2]));

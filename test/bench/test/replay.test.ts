@@ -1,0 +1,25 @@
+import { describe, expect, it } from '@jest/globals';
+import { encode } from '@tandem/remote-write';
+import { timesOf } from '../dedup/replay.ts';
+import { TimedBody } from '../../harness/data/timed-body.ts';
+
+const NOW = 1_764_000_000_000;
+const series = [
+  { labels: [{ name: '__name__', value: 'a' }], samples: [{ value: 1, timestampMs: NOW }] },
+  { labels: [{ name: '__name__', value: 'b' }], samples: [{ value: NaN, timestampMs: NOW + 700, stale: true }] },
+];
+
+describe('the times of a recording', () => {
+  const bodies = [new TimedBody('v1', encode('v1', series))];
+  const recorded = { intervalMs: 1000, scrapes: 1 };
+
+  it('are scaled to the requested interval', () => {
+    const timeOf = timesOf(bodies, recorded, { fromMs: 0, intervalMs: 15_000 }, 0);
+    expect([NOW, NOW + 700].map(timeOf)).toEqual([0, 10_500]);
+  });
+
+  it('do not overlap between repetitions', () => {
+    const at = (index: number) => timesOf(bodies, recorded, { fromMs: 0, intervalMs: 15_000 }, index);
+    expect(at(1)(NOW)).toBeGreaterThan(at(0)(NOW + 700));
+  });
+});

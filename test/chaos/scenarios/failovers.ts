@@ -1,0 +1,212 @@
+import { expect } from '@jest/globals';
+import { delay, type KafkaProcess, redisCommand, type RedisServer, until } from '@tandem/testing';
+import { type ChaosRun, rounds, type RunOptions, withRun } from '../run.ts';
+import { untilShared } from './membership.ts';
+import { type BackendSource } from '../../harness/stage/backend.ts';
+import { settleAll } from '../../harness/stage/cleanup.ts';
+
+const PAIRS = ['c0', 'c1'];
+
+/** Only the stopped replica's cluster may have a second election, and only after the failover timeout. */
+export async function expectOneFailover(source: BackendSource): Promise<void> {
+  const size = { ingest: 1, dedup: 1, forward: 1 };
+  const clusters = ['c0', 'c1'];
+  const failoverTimeoutMs = 5000;
+  let failover: Failover | undefined;
+  const result = await withRun({ title: 'failover', source, size, clusters, failoverTimeoutMs }, async (run) => {
+    failover = await failOver(run, 'c0');
+  });
+  expect(result.findings).toEqual([]);
+  const elections = result.elections.map(({ cluster, epoch, replica }) => `${cluster} ${epoch} ${replica}`);
+  const [other] = elections.filter((one) => one.startsWith('c1'));
+  expect(elections.toSorted()).toEqual([`c0 1 ${failover?.before ?? ''}`, `c0 2 ${failover?.after ?? ''}`, other]);
+  const second = result.elections.find(({ epoch }) => epoch === 2);
+  expect(second?.silenceMs).toBeGreaterThanOrEqual(failoverTimeoutMs);
+}
+
+export async function expectFailoversAmidRebalances(source: BackendSource): Promise<void> {
+  const size = { ingest: 1, dedup: 3, forward: 1 };
+  const { failovers, elections } = await failOversAmid(
+    { title: 'rebalances', source, size, clusters: PAIRS },
+    rebalance,
+  );
+  const firsts = failovers.map(({ cluster, before }) => `${cluster} 1 ${before}`);
+  const seconds = failovers.map(({ cluster, after }) => `${cluster} 2 ${after}`);
+  expect(elections.toSorted()).toEqual([...firsts, ...seconds].toSorted());
+}
+
+/** Expects every cluster to fail over without loss while Kafka or Redis is disrupted. */
+export async function expectFailoversAmid(options: RunOptions, disturb: Disturbance): Promise<void> {
+  const { failovers, elections } = await failOversAmid(options, disturb);
+  // Extra elections are allowed, because a sender that waits for the broker can be silent for the failover timeout.
+  for (const { cluster, before, after } of failovers) {
+    expect(after).not.toBe(before);
+    expect(elections).toEqual(expect.arrayContaining([expect.stringMatching(`^${cluster} \\d+ ${after}$`)]));
+  }
+}
+
+async function failOversAmid(
+  options: RunOptions,
+  disturb: Disturbance,
+): Promise<{ readonly failovers: readonly Failover[]; readonly elections: readonly string[] }> {
+  let failovers: readonly Failover[] = [];
+  const result = await withRun(options, async (run) => {
+    failovers = await failOverAmid(run, disturb);
+  });
+  expect(result.findings).toEqual([]);
+  expect(failovers).not.toEqual([]);
+  return {
+    failovers,
+    elections: result.elections.map(({ cluster, epoch, replica }) => `${cluster} ${epoch} ${replica}`),
+  };
+}
+
+const PROGRESS = 60;
+const AMID_PROGRESS = 40;
+const KILLS = 3;
+
+interface Failover {
+  readonly cluster: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+/** Stops the elected replica and kills dedup repeatedly around the election. Then the replica returns. */
+async function failOver(run: ChaosRun, cluster: string): Promise<Failover> {
+  const { load } = run;
+  await load.progress(PROGRESS);
+  const before = await electedReplica(run, cluster);
+  await load.crashReplica(cluster, before);
+  run.note(`replica ${before} of ${cluster} stopped`);
+  const after = await killUntilElected(run, cluster, before);
+  run.note(`replica ${after} of ${cluster} elected`);
+  await load.progress(PROGRESS);
+  load.startReplica(cluster, before);
+  run.note(`replica ${before} of ${cluster} is back`);
+  await load.progress(PROGRESS);
+  return { cluster, before, after };
+}
+
+async function killUntilElected(run: ChaosRun, cluster: string, before: string): Promise<string> {
+  const { fleet, random } = run;
+  const dedup = fleet.first('dedup');
+  for (let kill = 0; kill < KILLS * rounds(); kill++) {
+    await delay(random.between(0, 2000));
+    await dedup.kill();
+    dedup.start();
+    await dedup.ready();
+    const elected = await electedReplica(run, cluster);
+    run.note(`${dedup.name} killed, then ${elected} elected`);
+  }
+  return electedReplica(run, cluster, (replica) => replica !== before);
+}
+
+/** This many requests between two disturbances are enough to elect a standby. */
+const STEP_PROGRESS = 20;
+const MAX_PAUSE_MS = 1500;
+
+/** A repeatable disruption that resolves when it is over. */
+type Disturbance = (run: ChaosRun) => Promise<void>;
+
+/**
+ * Stops each cluster's elected replica in turn. The pipeline is disturbed until a successor is elected and once more
+ * during the catch-up. Then the replica returns.
+ */
+async function failOverAmid(run: ChaosRun, disturb: Disturbance): Promise<readonly Failover[]> {
+  const failovers: Failover[] = [];
+  await run.load.progress(AMID_PROGRESS);
+  for (let round = 0; round < rounds(); round++) {
+    for (const cluster of run.options.clusters) failovers.push(await failOverOne(run, cluster, disturb));
+  }
+  return failovers;
+}
+
+async function failOverOne(run: ChaosRun, cluster: string, disturb: Disturbance): Promise<Failover> {
+  const { load } = run;
+  const before = await electedReplica(run, cluster);
+  await load.crashReplica(cluster, before);
+  run.note(`replica ${before} of ${cluster} stopped`);
+  const waiting = { isOver: false };
+  const election = electedReplica(run, cluster, (replica) => replica !== before).finally(() => {
+    waiting.isOver = true;
+  });
+  const [after] = await settleAll([election, disturbUntilOver(run, disturb, waiting)]);
+  run.note(`replica ${after} of ${cluster} elected`);
+  await disturb(run);
+  load.startReplica(cluster, before);
+  run.note(`replica ${before} of ${cluster} is back`);
+  await load.progress(AMID_PROGRESS);
+  return { cluster, before, after };
+}
+
+async function disturbUntilOver(
+  run: ChaosRun,
+  disturb: Disturbance,
+  waiting: { readonly isOver: boolean },
+): Promise<void> {
+  do await disturb(run);
+  while (!waiting.isOver);
+}
+
+/** Waits until any dedup member reports a matching elected replica, and returns it. */
+function electedReplica(
+  run: ChaosRun,
+  cluster: string,
+  isWanted: (replica: string) => boolean = () => true,
+): Promise<string> {
+  return until(
+    async () => {
+      const members = run.fleet.of('dedup').filter(({ running }) => running);
+      // A member that is leaving or joining does not respond.
+      const statuses = await Promise.allSettled(members.map((member) => member.status()));
+      const clusters = statuses.flatMap((status) => (status.status === 'fulfilled' ? status.value.clusters : []));
+      return clusters
+        .filter((status) => status.cluster === cluster)
+        .map(({ elected }) => elected?.replica ?? '')
+        .find((replica) => replica !== '' && isWanted(replica));
+    },
+    { what: `a replica of ${cluster} elected`, intervalMs: 100, detail: () => run.describe() },
+  );
+}
+
+/** Stops or restarts a random dedup member other than the first. */
+const rebalance: Disturbance = async (run) => {
+  const [, ...others] = run.fleet.of('dedup');
+  const member = run.random.pick(others);
+  if (member.running) {
+    await member.stop();
+    run.note(`${member.name} left`);
+  } else {
+    member.start();
+    await member.ready();
+    run.note(`${member.name} joined`);
+  }
+  await letLoadFlow(run);
+};
+
+export function brokerRestart(kafka: KafkaProcess): Disturbance {
+  return async (run) => {
+    await kafka.kill();
+    await delay(run.random.between(0, MAX_PAUSE_MS));
+    await kafka.restart();
+    run.note(`broker killed and back, partitions held after ${await untilShared(run.fleet.of('dedup'))} ms`);
+    await letLoadFlow(run);
+  };
+}
+
+export function leaseStoreLoss(redis: RedisServer): Disturbance {
+  return async (run) => {
+    await redis.kill();
+    await letLoadFlow(run);
+    await redis.start();
+    await letLoadFlow(run);
+    await redisCommand(redis.address, 'FLUSHALL');
+    run.note('Redis killed, back and emptied');
+    await letLoadFlow(run);
+  };
+}
+
+async function letLoadFlow({ load, random }: ChaosRun): Promise<void> {
+  await load.progress(STEP_PROGRESS);
+  await delay(random.between(0, MAX_PAUSE_MS));
+}

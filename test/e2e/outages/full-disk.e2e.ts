@@ -1,0 +1,98 @@
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import {
+  launchTandem,
+  seenBy,
+  smallFileSystem,
+  type TandemPeer,
+  tempDir,
+  until,
+  withSmallFileSystem,
+} from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+
+import { Recorder } from '../../harness/servers/recorder.ts';
+import { type WriteResponse, write } from '../../harness/load/write-request.ts';
+import { MIB } from '../../harness/measure/process-usage.ts';
+import { forwardTo } from '../../harness/stage/pipeline.ts';
+
+const CLUSTERS = ['c1', 'c2', 'c3'];
+const REFUSALS = 10;
+
+const describeWith = await requires(smallFileSystem);
+
+describeWith('tandem up whose disk is full', () => {
+  const folder = tempDir('full-disk');
+  const data = join(folder.path, 'data');
+  let target: Recorder;
+  let tandem: TandemPeer;
+
+  beforeAll(async () => {
+    await mkdir(data);
+    target = await new Recorder().start();
+    tandem = await launchTandem({
+      command: 'up',
+      dir: folder.path,
+      runWith: withSmallFileSystem(data, 24 * MIB),
+      config: `
+storage: { path: data }
+${forwardTo({ recorder: target })}
+`,
+    });
+  });
+  afterAll(async () => {
+    await tandem.stop();
+    await Promise.all([target.stop(), folder.remove()]);
+  });
+
+  test('senders get 503 until there is space, and exactly the acknowledged samples come out in order', async () => {
+    const ballast = join(seenBy(tandem.process.pid, data), 'ballast');
+    await writeFile(ballast, Buffer.alloc(16 * MIB));
+    const senders = CLUSTERS.map((cluster) => new Sender(tandem.url, cluster));
+    await Promise.all(senders.map((sender) => sender.sendUntil(({ refused }) => refused.length === REFUSALS)));
+    for (const { status, headers, text } of senders.flatMap(({ refused }) => refused)) {
+      expect({ status, text }).toEqual({ status: 503, text: 'the log cannot take the request now: full\n' });
+      expect(Number(headers.get('retry-after'))).toBeGreaterThan(0);
+    }
+
+    await rm(ballast);
+    const enough = senders.map(({ acknowledgedMs }) => acknowledgedMs.length + 20);
+    await Promise.all(
+      senders.map((sender, i) => sender.sendUntil(({ acknowledgedMs }) => acknowledgedMs.length === enough[i])),
+    );
+    for (const { cluster, acknowledgedMs } of senders) {
+      const arrivedMs = (): readonly number[] =>
+        [...target.samples(cluster).values()].flat().map(({ timestampMs }) => timestampMs);
+      const last = acknowledgedMs.at(-1) ?? 0;
+      await until(() => arrivedMs().includes(last), { what: `the last sample of ${cluster}` });
+      // Forward resends requests whose offset it could not commit.
+      expect([...new Set(arrivedMs())]).toEqual(acknowledgedMs);
+    }
+  });
+});
+
+/** Sends one sample at a time and never retries. */
+class Sender {
+  readonly cluster: string;
+  readonly acknowledgedMs: number[] = [];
+  readonly refused: WriteResponse[] = [];
+  readonly #url: string;
+  #nextMs = Date.now();
+
+  constructor(url: string, cluster: string) {
+    this.#url = url;
+    this.cluster = cluster;
+  }
+
+  async sendUntil(isEnough: (sender: Sender) => boolean): Promise<void> {
+    while (!isEnough(this)) {
+      const timeMs = this.#nextMs++;
+      const sample = { metric: 'bulky', cluster: this.cluster, replica: 'a', timestampsMs: [timeMs], noise: 5 };
+      const answer = await write(this.#url, sample);
+      if (answer.status === 204) this.acknowledgedMs.push(timeMs);
+      else this.refused.push(answer);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+const MAX_EXAMPLES = 5;
+
+/**
+ * Collects a judge's violations by kind. It keeps only a few examples, because a whole scrape would bury the cause.
+ */
+export class Findings {
+  readonly #byKind = new Map<string, { count: number; readonly examples: string[] }>();
+
+  add(kind: string, example: string): void {
+    const found = this.#byKind.get(kind) ?? { count: 0, examples: [] };
+    this.#byKind.set(kind, found);
+    found.count++;
+    if (found.examples.length < MAX_EXAMPLES) found.examples.push(example);
+  }
+
+  get lines(): readonly string[] {
+    return Array.from(
+      this.#byKind,
+      ([kind, { count, examples }]) => `${kind}: ${count} times, first ${examples.join('; ')}`,
+    );
+  }
+}

@@ -1,0 +1,70 @@
+import { type IncomingMessage, type ServerResponse } from 'node:http';
+
+import { protocolOf } from '@tandem/remote-write';
+import { type Random } from '@tandem/testing';
+
+import { sampleKey, samplesOf, type TracedSample } from '../data/traced-samples.ts';
+import { LoopbackServer, readBody } from './loopback-server.ts';
+
+/** This share of requests gets a 503, and the same share is accepted without a response. */
+const FAILURE_RATE = 1 / 80;
+
+/** A request that the target accepted, whether or not the sender got the response. */
+export interface Delivery {
+  readonly samples: readonly TracedSample[];
+  /** The arrival time on the monotonic clock. */
+  readonly atMs?: number;
+}
+
+/** A remote-write target that records requests in order of arrival and sometimes fails. */
+export class FlakyReceiver extends LoopbackServer {
+  readonly #random: Random;
+  readonly #deliveries: Delivery[] = [];
+  readonly #keys = new Set<string>();
+  readonly #problems: string[] = [];
+
+  constructor(random: Random) {
+    super();
+    this.#random = random;
+  }
+
+  protected async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const status = await this.#take(request);
+    if (status === 0) request.socket.destroy();
+    else response.writeHead(status).end();
+  }
+
+  get deliveries(): readonly Delivery[] {
+    return this.#deliveries;
+  }
+
+  /** Errors of malformed requests. */
+  get problems(): readonly string[] {
+    return this.#problems;
+  }
+
+  has(sample: TracedSample): boolean {
+    return this.#keys.has(sampleKey(sample));
+  }
+
+  /** Returns the response status, or 0 to drop the connection. */
+  async #take(request: IncomingMessage): Promise<number> {
+    const received = await readBody(request);
+    if (this.#random.chance(FAILURE_RATE)) return 503;
+    const protocol = protocolOf(request.headers['content-type']);
+    if (!protocol.ok) return this.#problem(protocol.problem.message);
+    try {
+      const samples = samplesOf(protocol.protocol, received);
+      this.#deliveries.push({ samples, atMs: performance.now() });
+      for (const sample of samples) this.#keys.add(sampleKey(sample));
+    } catch (error) {
+      return this.#problem(String(error));
+    }
+    return this.#random.chance(FAILURE_RATE) ? 0 : 204;
+  }
+
+  #problem(problem: string): number {
+    this.#problems.push(problem);
+    return 400;
+  }
+}

@@ -1,0 +1,35 @@
+import { join } from 'node:path';
+import { freePort, httpOk, launch, ROOT } from '@tandem/testing';
+import { pinned } from '../measure/machine.ts';
+
+export interface SinkCounts {
+  readonly requests: number;
+  readonly bytes: number;
+  /** Samples are counted only in snappy bodies. */
+  readonly samples: number;
+  /** Requests in other encodings. */
+  readonly opaqueRequests: number;
+}
+
+const PROGRAM = join(ROOT, 'test/dist/harness/servers/null-sink-main.js');
+
+export interface NullSink {
+  readonly writeUrl: string;
+  counts(): Promise<SinkCounts>;
+  stop(): Promise<void>;
+}
+
+/** Starts a null sink in its own process on the load core. */
+export async function launchNullSink(): Promise<NullSink> {
+  const port = await freePort();
+  const url = `http://127.0.0.1:${port}`;
+  const command = await pinned('load', { command: process.execPath, args: [PROGRAM, String(port)] });
+  const sink = await launch({ name: 'null-sink', ...command, ready: () => httpOk(url) });
+  return {
+    writeUrl: `${url}/api/v1/write`,
+    counts: async () => (await (await fetch(url)).json()) as SinkCounts,
+    stop: async () => {
+      await sink.stop();
+    },
+  };
+}

@@ -1,0 +1,65 @@
+import {
+  acquireBinary,
+  acquireKafka,
+  describeMachine,
+  type Machine,
+  machineText,
+  programVersion,
+} from '@tandem/testing';
+import { table, violations } from '../../harness/report/markdown.ts';
+import { ResultFiles } from '../../harness/report/result-files.ts';
+import { type AlertsPlan, GROUP_INTERVAL_MS, PLANS } from './plan.ts';
+import { type AlertsOutcome, runAlerts } from './run.ts';
+
+interface AlertsResults {
+  readonly machine: Machine;
+  readonly alertmanager: string;
+  readonly measuredAt: string;
+  readonly outcomes: readonly AlertsOutcome[];
+}
+
+const RESULTS = new ResultFiles<{ alerts: AlertsResults }>('long');
+
+/** Runs all plans concurrently, stores the results and returns the violations. */
+export async function runWebhookPlans(report: (message: string) => void): Promise<readonly string[]> {
+  const alertmanager = await programVersion(await acquireBinary({ binary: 'alertmanager' }));
+  const broker = await acquireKafka();
+  let outcomes: readonly AlertsOutcome[];
+  try {
+    outcomes = await Promise.all(
+      PLANS.map(async (plan) => {
+        const outcome = await runAlerts(plan, broker.brokers);
+        report(`${plan.id}: ${JSON.stringify(outcome)}`);
+        return outcome;
+      }),
+    );
+  } finally {
+    await broker.stop();
+  }
+  RESULTS.write('alerts', { machine: describeMachine(), alertmanager, measuredAt: new Date().toISOString(), outcomes });
+  return outcomes.flatMap(({ id, findings }) => findings.map((finding) => `${id}: ${finding}`));
+}
+
+export function renderWebhooks(): readonly string[] {
+  const results = RESULTS.read('alerts');
+  if (results === undefined) return [];
+  const { machine, alertmanager, measuredAt, outcomes } = results;
+  const rows = PLANS.flatMap((plan) =>
+    outcomes.filter(({ id }) => id === plan.id).map((outcome) => rowOf(plan, outcome)),
+  );
+  return [
+    `Three instances of \`tandem alerts\` on Kafka and three clustered Alertmanagers each receive one alert. They use their
+defaults and \`group_interval: ${GROUP_INTERVAL_MS / 60_000}m\`. The webhook counts requests until every instance has had
+two more turns after the first success. The delay runs from the earliest possible success to the first 200.`,
+    table(['the webhook', 'program', 'requests', 'concurrent', 'senders', 'successes', 'delay'], rows),
+    `Tandem must succeed exactly once, with one request at a time and within two group intervals, and its notification log
+must list every request. ${violations(outcomes)}`,
+    `Measured on ${measuredAt.slice(0, 10)}: ${machineText(machine)}, Alertmanager ${alertmanager}.`,
+  ];
+}
+
+function rowOf({ fault, program }: AlertsPlan, outcome: AlertsOutcome): readonly string[] {
+  const { requests, atOnce, senders, taken, toldAfterMs } = outcome;
+  const after = `${(toldAfterMs / 1000).toFixed(1)} s`;
+  return [fault.title, program, ...[requests, atOnce, senders, taken].map(String), after];
+}

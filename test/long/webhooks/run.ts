@@ -1,0 +1,107 @@
+import {
+  attemptsOf,
+  delay,
+  postAlert,
+  fetchDecisions,
+  until,
+  Webhook,
+  type ShownDecision,
+  type WebhookDelivery,
+} from '@tandem/testing';
+
+import { type AlertsPlan, type Cluster, GROUP_INTERVAL_MS, startCluster } from './plan.ts';
+
+export interface AlertsOutcome {
+  readonly id: string;
+  readonly requests: number;
+  /** Requests answered with 200. */
+  readonly taken: number;
+  /** The most requests in flight at once. */
+  readonly atOnce: number;
+  /** The number of instances that sent a request. */
+  readonly senders: number;
+  /** The time from the end of the fault to the first 200. */
+  readonly toldAfterMs: number;
+  /** Requests in the notification log, which only Tandem has. */
+  readonly requestsByLog?: number;
+  /** Only Tandem is checked for violations. */
+  readonly findings: readonly string[];
+}
+
+/** The time allowed for the last decisions to reach the log. */
+const SETTLED_MS = 30_000;
+
+/**
+ * Posts an alert to three instances and watches the webhook until each has had two more turns after the first success.
+ */
+export async function runAlerts(
+  { id, fault, program }: AlertsPlan,
+  brokers: readonly string[],
+): Promise<AlertsOutcome> {
+  const webhook = await Webhook.start();
+  let cluster: Cluster | undefined;
+  try {
+    const groupInterval = `${GROUP_INTERVAL_MS}ms`;
+    cluster = await startCluster(program, { brokers, webhookUrl: webhook.url, groupInterval });
+    const firstMs = (): number => webhook.about(id)[0]?.atMs ?? Date.now();
+    webhook.behave(() => fault.answer(Date.now() - firstMs()));
+    await Promise.all(cluster.instances.map((instance) => postAlert(instance, id)));
+    await webhook.waitForDeliveries(id, 1);
+    const taken = (): readonly WebhookDelivery[] => webhook.about(id).filter((one) => one.answered() === 200);
+    await until(() => taken().length > 0, {
+      what: `${id} to be notified`,
+      timeoutMs: fault.forMs + 5 * GROUP_INTERVAL_MS,
+    });
+    const toldAfterMs = Date.now() - firstMs() - fault.forMs;
+    await delay(2.5 * GROUP_INTERVAL_MS);
+    const seen = { id, ...figuresOf(webhook.about(id)), taken: taken().length, toldAfterMs };
+    if (program !== 'tandem') return { ...seen, findings: [] };
+    const requestsByLog = attemptsOf(await settledDecisions(cluster, id, seen.requests));
+    return { ...seen, requestsByLog, findings: findingsOf({ ...seen, requestsByLog }) };
+  } finally {
+    await cluster?.stop();
+    await webhook.stop();
+  }
+}
+
+function figuresOf(deliveries: readonly WebhookDelivery[]): Pick<AlertsOutcome, 'requests' | 'atOnce' | 'senders'> {
+  return {
+    requests: deliveries.length,
+    atOnce: 1 + Math.max(...deliveries.map(({ beside }) => beside)),
+    senders: new Set(deliveries.map(({ sender }) => sender)).size,
+  };
+}
+
+/** Returns the decisions once they account for all requests, or after a timeout. */
+async function settledDecisions(
+  { instances }: Cluster,
+  alertname: string,
+  requests: number,
+): Promise<readonly ShownDecision[]> {
+  const [instance = { url: '' }] = instances;
+  const endMs = Date.now() + SETTLED_MS;
+  return until(
+    async () => {
+      const decisions = await fetchDecisions(instance, alertname);
+      return (attemptsOf(decisions) === requests || Date.now() > endMs) && decisions;
+    },
+    { what: `decisions about ${alertname}`, timeoutMs: 2 * SETTLED_MS, intervalMs: 1000 },
+  );
+}
+
+function findingsOf({
+  requests,
+  taken,
+  atOnce,
+  requestsByLog = 0,
+  toldAfterMs,
+}: Omit<AlertsOutcome, 'findings'>): readonly string[] {
+  return [
+    ...(taken === 1 ? [] : [`the webhook was notified ${taken} times`]),
+    ...(atOnce === 1 ? [] : [`${atOnce} requests were in flight at once`]),
+    ...(requestsByLog === requests ? [] : [`the log lists ${requestsByLog} requests, the webhook got ${requests}`]),
+    ...(toldAfterMs <= 2 * GROUP_INTERVAL_MS
+      ? []
+      : [`the webhook was notified ${toldAfterMs} ms after the fault ended`]),
+  ];
+}
