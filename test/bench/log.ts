@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { clusterKey, encodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 import { type Log, type OutgoingRecord, partitionOf, topicName, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
+import { clusterKey, encodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 
 export const PARTITIONS = 8;
 

@@ -9,9 +9,9 @@ import { benchLatency } from './ingest/latency.ts';
 import { benchMemory } from './ingest/memory.ts';
 import { type Selection } from './ingest/run.ts';
 import { SUBJECTS } from './ingest/subject.ts';
-import { WORKLOADS } from './workloads.ts';
 import { renderBenchmarks, RESULTS, writeResult } from './report.ts';
 import { benchRollup } from './rollup/benchmark.ts';
+import { WORKLOADS } from './workloads.ts';
 
 /** Each part of the ingest benchmark has its own result file. */
 const INGEST_PARTS = { cost: benchIngest, latency: benchLatency, growth: benchGrowth, memory: benchMemory };

@@ -4,10 +4,10 @@ import { ResultFiles } from '../harness/report/result-files.ts';
 import { type AlertsResult, renderAlerts } from './alerts/benchmark.ts';
 import { type DedupResult, renderDedup } from './dedup/benchmark.ts';
 import { type HistoryResult, renderHistory } from './history/benchmark.ts';
+import { type IngestResult, renderIngest } from './ingest/cost.ts';
 import { type IngestGrowthResult, renderIngestGrowth } from './ingest/growth.ts';
 import { type IngestLatencyResult, renderIngestLatency } from './ingest/latency.ts';
 import { type IngestMemoryResult, renderIngestMemory } from './ingest/memory.ts';
-import { type IngestResult, renderIngest } from './ingest/cost.ts';
 import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
 
 interface Results {

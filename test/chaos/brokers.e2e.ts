@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
-import { openKafkaLog } from '@tandem/log/kafka';
 import { type Log } from '@tandem/log';
+import { openKafkaLog } from '@tandem/log/kafka';
 import { KafkaCluster, kafkaProcess, redisServer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
-import { expectToSurviveBrokers } from './scenarios/broker-failures.ts';
 import { RUN_TIMEOUT_MS } from './run.ts';
+import { expectToSurviveBrokers } from './scenarios/broker-failures.ts';
 
 const describeWith = await requires(kafkaProcess, redisServer);
 

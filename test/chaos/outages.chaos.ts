@@ -9,13 +9,12 @@ import {
   startRedisServer,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
+import { KafkaAndRedis } from '../harness/stage/backend.ts';
 import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
 import { RUN_TIMEOUT_MS, withRun } from './run.ts';
 import { brokerRestart, expectFailoversAmid, leaseStoreLoss } from './scenarios/failovers.ts';
-import { restartLeaseStore, rollUpAmidOutages } from './scenarios/outages.ts';
-import { KafkaAndRedis } from '../harness/stage/backend.ts';
 import { expectFillsAmidKills } from './scenarios/fills.ts';
+import { restartLeaseStore, rollUpAmidOutages } from './scenarios/outages.ts';
 
 const SIZE = { ingest: 2, dedup: 1, forward: 1 };
 const CLUSTERS = ['c0', 'c1'];

@@ -1,13 +1,12 @@
 // The entry point of `npm run long`.
 import { parseArgs } from 'node:util';
 import { writeSections } from '../harness/report/page.ts';
-
-import { renderWebhooks, runWebhookPlans } from './webhooks/report.ts';
-import { describePrograms, renderPairs, storeOutcome } from './pairs/report.ts';
 import { type Outcome, outcomeOf } from './pairs/outcome.ts';
 import { FAULTS, INTERVALS, type Plan, plansOf } from './pairs/plan.ts';
+import { describePrograms, renderPairs, storeOutcome } from './pairs/report.ts';
 import { runPair } from './pairs/run.ts';
 import { launchStage, type Stage } from './pairs/setup.ts';
+import { renderWebhooks, runWebhookPlans } from './webhooks/report.ts';
 
 const USAGE = `usage: npm run long -- [render|alerts] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
 

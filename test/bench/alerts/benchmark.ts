@@ -1,10 +1,10 @@
 import { describeEnvironment, type Environment, pin } from '../../harness/measure/machine.ts';
 import { MIB } from '../../harness/measure/process-usage.ts';
+import { summarize, type Summary } from '../../harness/measure/statistics.ts';
+import { formatSummary, settingsItem, table } from '../../harness/report/markdown.ts';
 import { type AlertsLoad, type AlertsRun, runAlerts } from './run.ts';
 import { ALERTS_SUBJECTS, type AlertsSubjectId } from './subject.ts';
 import { type AlertsShape } from './workload.ts';
-import { summarize, type Summary } from '../../harness/measure/statistics.ts';
-import { formatSummary, settingsItem, table } from '../../harness/report/markdown.ts';
 
 /** The contents of `results/alerts.json`. */
 export interface AlertsResult {

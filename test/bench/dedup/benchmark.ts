@@ -1,13 +1,13 @@
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
 import { MIB } from '../../harness/measure/process-usage.ts';
-import { type CatchUpRun, runCatchUp } from './catch-up.ts';
-import { type MemoryRun, runMemory } from './memory.ts';
-import { bodyCost, type BodyCost } from './body-cost.ts';
-import { fillLog, runRound, type ThroughputRound, type Usage } from './throughput.ts';
-import { WORKLOADS, type WorkloadId } from '../workloads.ts';
-import { recordBodies, type RecordedBodies } from './record-bodies.ts';
 import { summarize } from '../../harness/measure/statistics.ts';
 import { formatSummary, table } from '../../harness/report/markdown.ts';
+import { WORKLOADS, type WorkloadId } from '../workloads.ts';
+import { bodyCost, type BodyCost } from './body-cost.ts';
+import { type CatchUpRun, runCatchUp } from './catch-up.ts';
+import { type MemoryRun, runMemory } from './memory.ts';
+import { recordBodies, type RecordedBodies } from './record-bodies.ts';
+import { fillLog, runRound, type ThroughputRound, type Usage } from './throughput.ts';
 
 interface DedupRound extends ThroughputRound {
   readonly body: BodyCost;
@@ -77,8 +77,8 @@ async function measureRounds(
   workload: WorkloadId,
   { rounds, samplesPerRun: samples, report }: DedupBenchOptions,
 ): Promise<readonly DedupRound[]> {
-  const single = await fillLog(recording, { workload, senders: 'single', samples });
-  const pair = await fillLog(recording, { workload, senders: 'pair', samples });
+  const single = await fillLog(recording, workload, 'single', samples);
+  const pair = await fillLog(recording, workload, 'pair', samples);
   const found: DedupRound[] = [];
   try {
     for (let round = 1; round <= rounds; round++) {

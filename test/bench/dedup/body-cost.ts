@@ -1,5 +1,5 @@
-import { compress, inflate, patchBlock, rewrite, type Protocol, type Rewritten } from '@tandem/remote-write';
 import { SeriesTable } from '@tandem/prometheus/series';
+import { compress, inflate, patchBlock, rewrite, type Protocol, type Rewritten } from '@tandem/remote-write';
 import { summarize } from '../../harness/measure/statistics.ts';
 import { WORKLOADS, type WorkloadId } from '../workloads.ts';
 import { type RecordedBodies } from './record-bodies.ts';

@@ -3,8 +3,8 @@ import { cpuBetween, cpuOf, cpuSeconds } from '../../harness/measure/process-usa
 import { metric } from '../../harness/stage/tandem-api.ts';
 import { type WorkloadId } from '../workloads.ts';
 import { untilCommitted, withDedup } from './dedup-process.ts';
-import { fill, timesOf } from './replay.ts';
 import { type RecordedBodies } from './record-bodies.ts';
+import { fill, timesOf } from './replay.ts';
 
 /** A failover of all clusters at once. */
 export interface CatchUpRun {

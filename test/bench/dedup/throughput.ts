@@ -1,15 +1,15 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeDedupedHeaders } from '@tandem/records';
 import { topicName, type Log } from '@tandem/log';
+import { decodeDedupedHeaders } from '@tandem/records';
 import { tempDir, type TandemPeer, type TempDir } from '@tandem/testing';
-import { openLogOf, PREFIX } from '../log.ts';
 import { cpuBetween, cpuOf, cpuSeconds, type CpuUsage } from '../../harness/measure/process-usage.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
+import { openLogOf, PREFIX } from '../log.ts';
 import { type WorkloadId } from '../workloads.ts';
 import { committedRecords, launchDedup, untilCommitted } from './dedup-process.ts';
-import { fill, timesOf, type Filled } from './replay.ts';
 import { type RecordedBodies } from './record-bodies.ts';
+import { fill, timesOf, type Filled } from './replay.ts';
 
 type SenderId = 'single' | 'pair';
 
@@ -45,11 +45,9 @@ const DEDUPED = topicName(PREFIX, 'deduped');
 /** Fills a log with scrapes 15 s apart until each replica has sent at least `samples`. */
 export async function fillLog(
   recording: RecordedBodies,
-  {
-    workload,
-    senders,
-    samples,
-  }: { readonly workload: WorkloadId; readonly senders: SenderId; readonly samples: number },
+  workload: WorkloadId,
+  senders: SenderId,
+  samples: number,
 ): Promise<FilledLog> {
   const dir = tempDir('bench-dedup');
   const bodies = recording.bodies(workload);

@@ -1,12 +1,12 @@
-import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
-import { decisionsOf, type MonthShape, recordsOf } from './month.ts';
 import { join } from 'node:path';
-import { openEmbeddedLog } from '@tandem/log/embedded';
 import { topicName, topicSettings } from '@tandem/log';
+import { openEmbeddedLog } from '@tandem/log/embedded';
 import { type AlertsPeer, delay, launchAlerts, tempDir } from '@tandem/testing';
+import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
 import { anonymousMemoryOf, cpuOf, cpuSeconds, MIB } from '../../harness/measure/process-usage.ts';
 import { summarize } from '../../harness/measure/statistics.ts';
 import { table } from '../../harness/report/markdown.ts';
+import { decisionsOf, type MonthShape, recordsOf } from './month.ts';
 
 /** The first three times are counted from the start of the process. */
 interface MeasuredStart {

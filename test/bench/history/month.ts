@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
-
-import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
 import { type OutgoingRecord } from '@tandem/log';
+import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
 
 /** The history of a three-instance cluster whose groups fire continuously. */
 export interface MonthShape {

@@ -1,5 +1,9 @@
+import { type KafkaProcess } from '@tandem/testing';
 import { type BodyShape, makeBodies, shapeOf } from '../../harness/load/bodies.ts';
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
+import { summarize } from '../../harness/measure/statistics.ts';
+import { cell, mebibytes, settingsItem, table } from '../../harness/report/markdown.ts';
+import { bodiesOf, WORKLOADS, type Workload } from '../workloads.ts';
 import {
   brokerCpuPerMillion,
   CONNECTIONS,
@@ -16,11 +20,7 @@ import {
   withSubjects,
 } from './run.ts';
 import { type Subject, type SubjectDescription } from './subject.ts';
-import { type KafkaProcess } from '@tandem/testing';
-import { summarize } from '../../harness/measure/statistics.ts';
-import { cell, mebibytes, settingsItem, table } from '../../harness/report/markdown.ts';
 import { BROKER_JVM, withBroker } from './tandem-subject.ts';
-import { bodiesOf, WORKLOADS, type Workload } from '../workloads.ts';
 
 /** The contents of `results/ingest.json`. */
 export interface IngestResult {

@@ -1,6 +1,8 @@
+import { delay, type KafkaProcess } from '@tandem/testing';
 import { AVAILABLE_CORES, describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
-import { type Subject, type SubjectDescription } from './subject.ts';
-import { tandemOnKafka, withBroker } from './tandem-subject.ts';
+import { anonymousMemoryOf, cpuSeconds, MIB, watchMemory } from '../../harness/measure/process-usage.ts';
+import { cell, table } from '../../harness/report/markdown.ts';
+import { mainWorkload, type Workload } from '../workloads.ts';
 import {
   brokerCpuPerMillion,
   CONNECTIONS,
@@ -17,10 +19,8 @@ import {
   send,
   withSubjects,
 } from './run.ts';
-import { mainWorkload, type Workload } from '../workloads.ts';
-import { delay, type KafkaProcess } from '@tandem/testing';
-import { anonymousMemoryOf, cpuSeconds, MIB, watchMemory } from '../../harness/measure/process-usage.ts';
-import { cell, table } from '../../harness/report/markdown.ts';
+import { type Subject, type SubjectDescription } from './subject.ts';
+import { tandemOnKafka, withBroker } from './tandem-subject.ts';
 
 interface ProcessesRun extends IngestRun {
   readonly processes: number;
@@ -96,7 +96,7 @@ function growProcesses(
       for (const subject of rotated(subjects, round)) {
         const processes = subject.pids.length;
         const samples = options.samplesPerRun * processes;
-        const result = await runOnce(subject, { ...options, workload, samples, place: 'anywhere' });
+        const result = await runOnce(subject, { ...options, workload, samples, affinity: 'anywhere' });
         options.report(`${round === 0 ? 'warm-up' : `round ${round}`}: ${processes} × ${describeRun(result)}`);
         if (round > 0) runs.push({ round, processes, ...result });
       }

@@ -1,3 +1,8 @@
+import { type Log } from '@tandem/log';
+import { openKafkaLog } from '@tandem/log/kafka';
+import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
+import { createTopics, type KafkaProcess } from '@tandem/testing';
+import { type Body, type BodySpec, makeBodies } from '../../harness/load/bodies.ts';
 import {
   type Channel,
   type ChannelEvents,
@@ -7,13 +12,10 @@ import {
 } from '../../harness/load/generator/loop.ts';
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
 import { type Percentiles, summarize, type Summary } from '../../harness/measure/statistics.ts';
-import { type Subject, type SubjectDescription, type SubjectId } from './subject.ts';
-import { openKafkaLog } from '@tandem/log/kafka';
-import { type Log } from '@tandem/log';
-import { createTopics, type KafkaProcess } from '@tandem/testing';
-import { type Body, type BodySpec, makeBodies } from '../../harness/load/bodies.ts';
 import { syncDisk, timeSyncs } from '../../harness/measure/sync-time.ts';
-import { kafkaConfiguration, logArrival, withBroker } from './tandem-subject.ts';
+import { cell, formatSummary, table } from '../../harness/report/markdown.ts';
+import { samplesRecord, SAMPLES_TOPIC } from '../log.ts';
+import { bodiesOf, WORKLOADS, type Workload } from '../workloads.ts';
 import {
   CONNECTIONS,
   describeRun,
@@ -26,10 +28,8 @@ import {
   startersOf,
   withSubjects,
 } from './run.ts';
-import { bodiesOf, WORKLOADS, type Workload } from '../workloads.ts';
-import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
-import { cell, formatSummary, table } from '../../harness/report/markdown.ts';
-import { samplesRecord, SAMPLES_TOPIC } from '../log.ts';
+import { type Subject, type SubjectDescription, type SubjectId } from './subject.ts';
+import { kafkaConfiguration, logArrival, withBroker } from './tandem-subject.ts';
 
 interface EqualLoad {
   readonly workload: string;
@@ -80,7 +80,7 @@ export async function benchLatency(options: IngestBenchOptions): Promise<IngestL
     const log = await openKafkaLog({ brokers: broker.brokers, clientId: 'bench-produce' });
     try {
       const found: Measured[] = [];
-      for (const workload of workloads) found.push(await measureWorkload({ broker, log }, workload, measuring));
+      for (const workload of workloads) found.push(await measureWorkload(broker, log, workload, measuring));
       return found;
     } finally {
       await log.close();
@@ -106,11 +106,7 @@ interface Measured {
   readonly logs: readonly LogRun[];
 }
 
-function measureWorkload(
-  { broker, log }: { readonly broker: KafkaProcess; readonly log: Log },
-  workload: Workload,
-  options: Measuring,
-): Promise<Measured> {
+function measureWorkload(broker: KafkaProcess, log: Log, workload: Workload, options: Measuring): Promise<Measured> {
   return withSubjects(startersOf(broker, workload, options.select.subjects), async (subjects) => {
     const load = await findLoad(subjects, workload, options);
     const { requestsPerSecond } = load;

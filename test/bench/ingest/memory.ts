@@ -1,7 +1,7 @@
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
-import { type Subject, type SubjectDescription } from './subject.ts';
 import { fifthsOf, MIB, watchMemory } from '../../harness/measure/process-usage.ts';
-import { tandemEmbedded, tandemOnKafka, withBroker } from './tandem-subject.ts';
+import { mebibytes, table } from '../../harness/report/markdown.ts';
+import { mainWorkload, type Workload } from '../workloads.ts';
 import {
   CONNECTIONS,
   expectArrived,
@@ -12,8 +12,8 @@ import {
   type Starter,
   withSubjects,
 } from './run.ts';
-import { mainWorkload, type Workload } from '../workloads.ts';
-import { mebibytes, table } from '../../harness/report/markdown.ts';
+import { type Subject, type SubjectDescription } from './subject.ts';
+import { tandemEmbedded, tandemOnKafka, withBroker } from './tandem-subject.ts';
 
 interface MemoryRun {
   readonly subject: string;

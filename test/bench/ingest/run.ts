@@ -1,7 +1,7 @@
+import { type KafkaProcess } from '@tandem/testing';
 import { bodyFileOf, type BodySpec } from '../../harness/load/bodies.ts';
-import { type ArrivalCounts, type Subject, type SubjectId, SUBJECTS } from './subject.ts';
-import { bodiesOf, type Workload, type WorkloadId } from '../workloads.ts';
-import { type LoadPlace, type LoadResult, runLoad } from '../../harness/load/generator/run-load.ts';
+import { type Pace } from '../../harness/load/generator/loop.ts';
+import { type CpuAffinity, type LoadResult, runLoad } from '../../harness/load/generator/run-load.ts';
 import {
   cpuBetween,
   cpuOf,
@@ -11,8 +11,8 @@ import {
   resetPeakMemory,
 } from '../../harness/measure/process-usage.ts';
 import { syncDisk } from '../../harness/measure/sync-time.ts';
-import { type KafkaProcess } from '@tandem/testing';
-import { type Pace } from '../../harness/load/generator/loop.ts';
+import { bodiesOf, type Workload, type WorkloadId } from '../workloads.ts';
+import { type ArrivalCounts, type Subject, type SubjectId, SUBJECTS } from './subject.ts';
 import { tandemEmbedded, tandemOnKafka } from './tandem-subject.ts';
 import { startVmagent } from './vmagent-subject.ts';
 
@@ -45,7 +45,7 @@ export function originOfNow(): Origin {
 interface LoadOptions extends Origin {
   readonly workload: Workload;
   /** By default the load generator has its own core. */
-  readonly place?: LoadPlace;
+  readonly affinity?: CpuAffinity;
 }
 
 interface RunOptions extends LoadOptions {
@@ -118,7 +118,7 @@ export async function send(subject: Subject, options: LoadOptions, pace: Pace): 
     pace,
     connections: CONNECTIONS,
   };
-  return runLoad(job, options.place);
+  return runLoad(job, options.affinity);
 }
 
 /**

@@ -1,10 +1,10 @@
+import { loadavg } from 'node:os';
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
+import { table } from '../../harness/report/markdown.ts';
 import { MAX_RULES, METRICS, rulesOf, type RuleTimes } from './rules.ts';
 import { type PeerRun, type RollupPeerId, runPeers } from './run-peers.ts';
 import { runTandem, type TandemRun } from './run-tandem.ts';
-import { loadavg } from 'node:os';
 import { Scrapes } from './scrapes.ts';
-import { table } from '../../harness/report/markdown.ts';
 
 interface RollupPace extends RuleTimes {
   readonly scrapeMs: number;

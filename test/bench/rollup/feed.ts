@@ -1,6 +1,5 @@
 import { delay } from '@tandem/testing';
 import { postOrThrow } from '../../harness/load/write-request.ts';
-
 import { type Scrapes } from './scrapes.ts';
 
 /** If sending lags by more than this many scrapes, intervals miss samples. */

@@ -1,10 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-
 import { delay, launchPrometheus, launchVmagent, tempDir, until, type Peer } from '@tandem/testing';
-
-import { BodyRecorder } from '../../harness/servers/recorder.ts';
 import { anonymousMemoryOf, cpuOf, cpuSeconds } from '../../harness/measure/process-usage.ts';
+import { BodyRecorder } from '../../harness/servers/recorder.ts';
 import { queryMatrix } from '../../harness/stage/query.ts';
 import { Feed, MAX_LAG_SCRAPES } from './feed.ts';
 import { type Expected, expectValues, type RecordedValue, valuesIn } from './recorded.ts';

@@ -1,5 +1,4 @@
 import { encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
-
 import { TimedBody, type EncodedBody } from '../../harness/data/timed-body.ts';
 import { METRICS, type RateRule } from './rules.ts';
 
@@ -38,7 +37,7 @@ export class Scrapes {
     this.protocol = protocol;
     this.shape = shape;
     this.#bodies = Array.from({ length: shape.series / SERIES_PER_BODY }, (_, body) => {
-      const series = Array.from({ length: SERIES_PER_BODY }, (__, place) => seriesOf(body * SERIES_PER_BODY + place));
+      const series = Array.from({ length: SERIES_PER_BODY }, (__, slot) => seriesOf(body * SERIES_PER_BODY + slot));
       return new TimedBody(protocol, encode(protocol, series));
     });
   }
@@ -51,7 +50,7 @@ export class Scrapes {
   body(index: number, scrape: number, beginsMs: number): EncodedBody {
     const body = this.#bodies[index];
     if (body === undefined) throw new RangeError(`a scrape has no body ${index}`);
-    body.setValues((place) => FIRST_VALUE + scrape * stepOf(index * SERIES_PER_BODY + place));
+    body.setValues((slot) => FIRST_VALUE + scrape * stepOf(index * SERIES_PER_BODY + slot));
     return body.withTimestamps(() => beginsMs + this.offsetMs(index));
   }
 
@@ -93,11 +92,11 @@ function seriesOf(series: number): SeriesInput {
 }
 
 function labelsOf(series: number): Readonly<Record<string, string>> {
-  const place = series % SERIES_PER_POD;
+  const slot = series % SERIES_PER_POD;
   const pod = Math.floor(series / SERIES_PER_POD);
   const service = pick(SERVICES, pod);
   return {
-    __name__: pick(METRICS, place),
+    __name__: pick(METRICS, slot),
     cluster: `prod-eu-west-1-${Math.floor(pod / PODS_PER_BODY) % CLUSTERS}`,
     container: service,
     endpoint: 'metrics',
@@ -105,12 +104,12 @@ function labelsOf(series: number): Readonly<Record<string, string>> {
     job: service,
     namespace: pick(NAMESPACES, pod),
     node: `ip-10-0-7-${pod % NODES}.eu-west-1.compute.internal`,
-    path: `/api/v1/items/${Math.floor(place / METRICS.length)}`,
+    path: `/api/v1/items/${Math.floor(slot / METRICS.length)}`,
     pod: `${service}-${(pod * 2_654_435_761).toString(16).slice(-9)}-${pod.toString(36).padStart(5, 'x')}`,
     prometheus: 'monitoring/k8s',
   };
 }
 
-function pick(texts: readonly string[], place: number): string {
-  return texts[place % texts.length] ?? '';
+function pick(texts: readonly string[], slot: number): string {
+  return texts[slot % texts.length] ?? '';
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { fifthsOf } from '../../harness/measure/process-usage.ts';
 import { beyondPeerAndLog } from '../ingest/latency.ts';
 import { growthOf } from '../ingest/memory.ts';
-import { fifthsOf } from '../../harness/measure/process-usage.ts';
 import { type IngestRun } from '../ingest/run.ts';
 
 const workload = '1.0/500';

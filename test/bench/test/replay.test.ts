@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { encode } from '@tandem/remote-write';
-import { timesOf } from '../dedup/replay.ts';
 import { TimedBody } from '../../harness/data/timed-body.ts';
+import { timesOf } from '../dedup/replay.ts';
 
 const NOW = 1_764_000_000_000;
 const series = [

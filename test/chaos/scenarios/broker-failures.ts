@@ -1,8 +1,8 @@
 import { expect } from '@jest/globals';
 import { acquireRedis, type KafkaCluster, type KafkaProcess } from '@tandem/testing';
 import { PositionWatch } from '../../harness/judge/log/position-watch.ts';
-import { type AuditResult, type ChaosRun, type RunOptions, TARGET, withRun } from '../run.ts';
 import { KafkaAndRedis } from '../../harness/stage/backend.ts';
+import { type AuditResult, type ChaosRun, type RunOptions, TARGET, withRun } from '../run.ts';
 
 const FAILURES = {
   'is paused': { begin: (node: KafkaProcess) => node.pause(), end: (node: KafkaProcess) => node.resume() },

@@ -1,9 +1,8 @@
 import { expect } from '@jest/globals';
 import { delay } from '@tandem/testing';
 import { type BackendSource } from '../../harness/stage/backend.ts';
-
-import { type ChaosRun, rounds, type RunOptions, withRun } from '../run.ts';
 import { type Service, SERVICES } from '../../harness/stage/instance.ts';
+import { type ChaosRun, rounds, type RunOptions, withRun } from '../run.ts';
 
 const KILLS_OF_EACH = 3;
 /** The longest pause between kills. Kafka notices a dead member only after its session timeout. */

@@ -1,9 +1,9 @@
 import { expect } from '@jest/globals';
-import { type ChaosRun, rounds, withRun } from '../run.ts';
-import { type Instance, type Service } from '../../harness/stage/instance.ts';
 import { until } from '@tandem/testing';
 import { type BackendSource, PARTITIONS } from '../../harness/stage/backend.ts';
+import { type Instance, type Service } from '../../harness/stage/instance.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
+import { type ChaosRun, rounds, withRun } from '../run.ts';
 
 /** Requests between two changes. */
 const PROGRESS = 60;

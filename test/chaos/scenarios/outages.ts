@@ -1,7 +1,7 @@
 import { type LeaseStore } from '@tandem/leases';
 import { delay, type KafkaProcess, redisCommand, type RedisServer, until } from '@tandem/testing';
-import { type ChaosRun, rounds } from '../run.ts';
 import { RollupProgress } from '../../harness/stage/topics.ts';
+import { type ChaosRun, rounds } from '../run.ts';
 import { untilShared } from './membership.ts';
 
 const PROGRESS = 60;

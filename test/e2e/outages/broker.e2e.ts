@@ -17,14 +17,13 @@ import {
   until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
-import { type LoggedSamples, loggedSamples } from '../../harness/stage/topics.ts';
-import { scrapedSamples } from '../../harness/stage/query.ts';
 import { countOf, within } from '../../harness/data/samples.ts';
 import { compare, NO_DIFFERENCE } from '../../harness/judge/compare.ts';
-import { metric, readiness } from '../../harness/stage/tandem-api.ts';
 import { type WriteResponse, bodyOf, post, write } from '../../harness/load/write-request.ts';
 import { anonymousMemoryOf, MIB } from '../../harness/measure/process-usage.ts';
+import { scrapedSamples } from '../../harness/stage/query.ts';
+import { metric, readiness } from '../../harness/stage/tandem-api.ts';
+import { type LoggedSamples, loggedSamples } from '../../harness/stage/topics.ts';
 
 const QUICK_TIMEOUT = '--stream.kafka.request-timeout=3s';
 /** The short session of other test brokers is for quick restarts; it can fence a broker on a busy machine. */

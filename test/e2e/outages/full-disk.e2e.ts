@@ -1,6 +1,5 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   launchTandem,
@@ -12,10 +11,9 @@ import {
   withSmallFileSystem,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { type WriteResponse, write } from '../../harness/load/write-request.ts';
 import { MIB } from '../../harness/measure/process-usage.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 
 const CLUSTERS = ['c1', 'c2', 'c3'];

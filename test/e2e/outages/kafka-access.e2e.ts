@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openKafkaLog } from '@tandem/log/kafka';
 import {
@@ -19,7 +18,6 @@ import {
   withKafkaAdmin,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
 import { SteadySender } from '../../harness/load/steady-sender.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';

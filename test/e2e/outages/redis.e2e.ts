@@ -1,13 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { launchTandem, type RedisServer, redisServer, startRedisServer, type TandemPeer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { countOf } from '../../harness/data/samples.ts';
-import { clusterStatus, dedupStatus, metric, readiness } from '../../harness/stage/tandem-api.ts';
-import { redisConfig } from '../../harness/stage/backend.ts';
 import { write } from '../../harness/load/write-request.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
+import { redisConfig } from '../../harness/stage/backend.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
+import { clusterStatus, dedupStatus, metric, readiness } from '../../harness/stage/tandem-api.ts';
 
 const NOW = Date.now();
 const good = { metric: 'good', cluster: 'team1', replica: 'a' };

@@ -16,7 +16,8 @@ import {
   victoriaMetrics,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
+import { kafkaConfig, redisConfig, writeConfig } from '../../harness/stage/backend.ts';
+import { dedupStatus, metric } from '../../harness/stage/tandem-api.ts';
 import {
   describeFailovers,
   launchSurroundings,
@@ -26,8 +27,6 @@ import {
   type Stage,
   type Surroundings,
 } from './failover-scenario.ts';
-import { kafkaConfig, redisConfig, writeConfig } from '../../harness/stage/backend.ts';
-import { dedupStatus, metric } from '../../harness/stage/tandem-api.ts';
 
 const describeWith = await requires(kafka, redis, prometheus, nodeExporter, victoriaMetrics);
 

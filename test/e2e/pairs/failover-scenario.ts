@@ -1,3 +1,4 @@
+import { afterAll, beforeAll, describe, expect } from '@jest/globals';
 import {
   launchNodeExporter,
   launchVictoriaMetrics,
@@ -8,14 +9,13 @@ import {
   untilPasses,
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { completeUntil, countOf, type Samples, scrapeTimes, type Span, within } from '../../harness/data/samples.ts';
-import { scrapedSamples, storedLabels, storedSamples } from '../../harness/stage/query.ts';
-import { afterAll, beforeAll, describe, expect } from '@jest/globals';
 import { compare, NO_DIFFERENCE, seamFaults, SPACING_MS } from '../../harness/judge/compare.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { FAST_QUEUE, launchReplica, type PrometheusKind } from '../../harness/stage/prometheus.ts';
-import { describePhases } from './phases.ts';
+import { scrapedSamples, storedLabels, storedSamples } from '../../harness/stage/query.ts';
 import { clusterStatus, dedupStatus, metric, untilElected, untilSeen } from '../../harness/stage/tandem-api.ts';
+import { describePhases } from './phases.ts';
 
 /** A failover takes seconds, but a replica that waits for the CPU does not count as dead. */
 const FAILOVER_TIMEOUT_MS = 8000;

@@ -1,6 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   launchPrometheus,
@@ -17,12 +16,11 @@ import {
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
-import { getJson } from '../../harness/stage/query.ts';
-import { differences, type Recorded, recordedOf } from '../../harness/judge/recorded-rules.ts';
 import { type Span } from '../../harness/data/samples.ts';
+import { differences, type Recorded, recordedOf } from '../../harness/judge/recorded-rules.ts';
 import { STEP_MS, SteppingTargets } from '../../harness/servers/stepping-targets.ts';
 import { FAST_DISCOVERY } from '../../harness/stage/prometheus.ts';
+import { getJson } from '../../harness/stage/query.ts';
 import { clusterStatus } from '../../harness/stage/tandem-api.ts';
 
 const WINDOW_MS = 3 * STEP_MS;

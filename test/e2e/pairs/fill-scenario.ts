@@ -8,15 +8,14 @@ import {
   untilPasses,
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
-
-import { GuardedTarget, READERS } from '../../harness/servers/guarded-target.ts';
-import { scrapedSamples, storedSamples } from '../../harness/stage/query.ts';
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { type Sample, type Samples, type Span, within } from '../../harness/data/samples.ts';
 import { compare, NO_DIFFERENCE, seamFaults, SPACING_MS, widestMs } from '../../harness/judge/compare.ts';
+import { GuardedTarget, READERS } from '../../harness/servers/guarded-target.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { FAST_QUEUE, launchReplica, type PrometheusKind } from '../../harness/stage/prometheus.ts';
-import { describePhases } from './phases.ts';
+import { scrapedSamples, storedSamples } from '../../harness/stage/query.ts';
 import { clusterStatus, metric, untilElected, untilSeen } from '../../harness/stage/tandem-api.ts';
+import { describePhases } from './phases.ts';
 
 /** One pair writes as three clusters: with default fills, with `fill_up: any`, and without fills. */
 const FILLED = 'filled';

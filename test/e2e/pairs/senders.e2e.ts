@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   launchPrometheus,
@@ -13,10 +12,9 @@ import {
   until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { countOf } from '../../harness/data/samples.ts';
 import { expectSameCopy } from '../../harness/judge/same-copy.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 
 const OBSERVE_MS = 2500;

@@ -1,14 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { compress, encode } from '@tandem/remote-write';
 import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
-
-import { Recorder } from '../../harness/servers/recorder.ts';
-import { metric } from '../../harness/stage/tandem-api.ts';
 import { post } from '../../harness/load/write-request.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
+import { metric } from '../../harness/stage/tandem-api.ts';
 
 const TENANT = 'new-team';
 const SENT_MS = Date.now();

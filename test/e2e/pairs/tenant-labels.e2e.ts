@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { type ClusterStatus } from '@tandem/tandem';
 import {
   launchNodeExporter,
   launchTandem,
@@ -14,12 +14,10 @@ import {
   until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-import { type ClusterStatus } from '@tandem/tandem';
-
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { within } from '../../harness/data/samples.ts';
 import { seamFaults, SPACING_MS } from '../../harness/judge/compare.ts';
 import { expectSameCopy } from '../../harness/judge/same-copy.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { launchReplica } from '../../harness/stage/prometheus.ts';
 import { dedupStatus } from '../../harness/stage/tandem-api.ts';

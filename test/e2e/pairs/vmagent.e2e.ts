@@ -12,11 +12,10 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { expectSameCopy } from '../../harness/judge/same-copy.ts';
-
 import { Recorder } from '../../harness/servers/recorder.ts';
-import { clusterStatus, untilElected } from '../../harness/stage/tandem-api.ts';
 import { writeConfig } from '../../harness/stage/backend.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
+import { clusterStatus, untilElected } from '../../harness/stage/tandem-api.ts';
 
 const CLUSTER = 'agents';
 const OBSERVE_MS = 3000;

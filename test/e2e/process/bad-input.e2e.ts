@@ -1,14 +1,12 @@
 import { connect, type Socket } from 'node:net';
-
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { compress } from '@tandem/remote-write';
 import { launchTandem, type TandemPeer, until } from '@tandem/testing';
-
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { countOf } from '../../harness/data/samples.ts';
-import { metric } from '../../harness/stage/tandem-api.ts';
 import { bodyOf, post, write } from '../../harness/load/write-request.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
+import { metric } from '../../harness/stage/tandem-api.ts';
 
 const MAX_BODY_BYTES = 64 * 1024;
 const NOW = Date.now();

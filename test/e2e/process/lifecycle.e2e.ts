@@ -1,10 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { launchSink, launchTandem, runTandem, type TandemPeer, until } from '@tandem/testing';
-
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { countOf } from '../../harness/data/samples.ts';
 import { write } from '../../harness/load/write-request.ts';
 import { HangingServer } from '../../harness/servers/loopback-server.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 
 const NOW = Date.now();

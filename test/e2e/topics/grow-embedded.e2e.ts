@@ -1,13 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
-
-import { describeGrowth } from './grow-scenario.ts';
-import { Recorder } from '../../harness/servers/recorder.ts';
 import { type Sample } from '../../harness/data/samples.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
+import { describeGrowth } from './grow-scenario.ts';
 
 /** The rule's window is longer than repartitioning takes. */
 const WINDOW_S = 20;

@@ -1,12 +1,11 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import { acquireKafka, kafka, type Kafka } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-
 import { Recorder } from '../../harness/servers/recorder.ts';
-import { describeRenewal, SPREAD_BEFORE } from './renew-scenario.ts';
 import { kafkaBackend } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { forwardTo, launchPipeline, type Pipeline } from '../../harness/stage/pipeline.ts';
+import { describeRenewal, SPREAD_BEFORE } from './renew-scenario.ts';
 
 const describeWith = await requires(kafka);
 

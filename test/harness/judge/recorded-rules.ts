@@ -1,5 +1,5 @@
-import { queryMatrix } from '../stage/query.ts';
 import { seriesKey, type Span } from '../data/samples.ts';
+import { queryMatrix } from '../stage/query.ts';
 
 /** The global server puts this job name on series that have none. */
 const FEDERATE = 'federate';

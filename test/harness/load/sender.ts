@@ -2,7 +2,6 @@ import { compress, encode, REQUEST_HEADERS, type Protocol, type SeriesInput } fr
 import { delay, type Random } from '@tandem/testing';
 import { type Pool } from 'undici';
 import { REPLICA_LABEL } from '../data/samples.ts';
-
 import { seriesName, type TracedSample, type Source } from '../data/traced-samples.ts';
 import { type SentLedger } from './ledger.ts';
 

@@ -1,7 +1,5 @@
 import { type IncomingMessage, type ServerResponse } from 'node:http';
-
 import { protocolOf, WRITTEN_HEADERS } from '@tandem/remote-write';
-
 import { type Recording } from '../data/recording.ts';
 import { shiftTimestamps } from '../data/timed-body.ts';
 import { LoopbackServer, readBody } from './loopback-server.ts';

@@ -1,9 +1,10 @@
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type LeaseStore } from '@tandem/leases';
 import { openRedisLeaseStore } from '@tandem/leases/redis';
+import { type Log } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { openKafkaLog } from '@tandem/log/kafka';
-import { type Log } from '@tandem/log';
 import {
   acquireKafka,
   acquireRedis,
@@ -14,7 +15,6 @@ import {
   type TempDir,
   uniquePrefix,
 } from '@tandem/testing';
-import { writeFile } from 'node:fs/promises';
 
 export const PARTITIONS = 4;
 const TOPIC_PREFIX = 'chaos.';

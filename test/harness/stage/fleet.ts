@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-
 import { settleAll } from './cleanup.ts';
 import { Instance, type InstanceOptions, type Service, SERVICES } from './instance.ts';
 

@@ -1,6 +1,5 @@
 import { appendFileSync } from 'node:fs';
 import { type DedupStatus } from '@tandem/tandem';
-
 import { launchTandem, type TandemPeer } from '@tandem/testing';
 import { dedupStatus } from './tandem-api.ts';
 

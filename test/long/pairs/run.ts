@@ -1,10 +1,10 @@
 import { delay, until } from '@tandem/testing';
 import { Recording } from '../../harness/data/recording.ts';
-import { type Pair, Replica, type Stage, untilReplicaElected } from './setup.ts';
 import { newestStoredMs } from '../../harness/judge/store/copies.ts';
 import { CLOCK_SERIES, ClockTarget } from '../../harness/servers/clock-target.ts';
 import { clusterStatus } from '../../harness/stage/tandem-api.ts';
 import { type Fault, PAUSE_MS, type Plan } from './plan.ts';
+import { type Pair, Replica, type Stage, untilReplicaElected } from './setup.ts';
 
 export interface PairRun {
   readonly pair: Pair;

@@ -1,7 +1,6 @@
-import { launchVictoriaMetrics, type PrometheusPeer, type VictoriaMetricsPeer } from '@tandem/testing';
-import { type Plan, UPDATE_TIMEOUT_MS } from './plan.ts';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { launchVictoriaMetrics, type PrometheusPeer, type VictoriaMetricsPeer } from '@tandem/testing';
 import { type Recording } from '../../harness/data/recording.ts';
 import { type ClockTarget } from '../../harness/servers/clock-target.ts';
 import { RecordingProxy } from '../../harness/servers/recording-proxy.ts';
@@ -11,6 +10,7 @@ import { type Instance } from '../../harness/stage/instance.ts';
 import { forwardTo, launchPipeline } from '../../harness/stage/pipeline.ts';
 import { launchReplica } from '../../harness/stage/prometheus.ts';
 import { untilElected } from '../../harness/stage/tandem-api.ts';
+import { type Plan, UPDATE_TIMEOUT_MS } from './plan.ts';
 
 /** Three Tandem processes on Kafka and Redis, and a store. All pairs share them, each as its own cluster. */
 export interface Stage {

@@ -8,7 +8,6 @@ import {
   type ShownDecision,
   type WebhookDelivery,
 } from '@tandem/testing';
-
 import { type AlertsPlan, type Cluster, GROUP_INTERVAL_MS, startCluster } from './plan.ts';
 
 export interface AlertsOutcome {

@@ -1,8 +1,7 @@
 import { type DedupedHeaders } from '@tandem/records';
-
 import { type TracedSample } from '../../data/traced-samples.ts';
-import { type LogContents, type BodyRecord } from './contents.ts';
 import { type Findings } from '../findings.ts';
+import { type LogContents, type BodyRecord } from './contents.ts';
 import { type Expectation, type ExpectedElection, type ExpectedRecord } from './oracle.ts';
 
 /** Checks that `deduped`, `elections` and `clusters` hold exactly the oracle's records, once and in order. */

@@ -1,9 +1,8 @@
 import { type DedupedHeaders } from '@tandem/records';
-
 import { type TracedSample } from '../../data/traced-samples.ts';
 import { type Delivery } from '../../servers/flaky-receiver.ts';
-import { type BodyRecord } from './contents.ts';
 import { type Findings } from '../findings.ts';
+import { type BodyRecord } from './contents.ts';
 
 interface DeliverySummary {
   /** The number of times a partition went back to an earlier record. */
@@ -42,7 +41,9 @@ export function auditDelivery(
     last.set(partition, index);
     next.set(partition, Math.max(wanted, index + 1));
   }
-  auditArrival(byFirst, next, findings);
+  for (const [first, { partition, index }] of byFirst) {
+    if (index >= (next.get(partition) ?? 0)) findings.add('never delivered', `${first}, partition ${partition}`);
+  }
   return { rewinds };
 }
 
@@ -67,17 +68,6 @@ export function longestRepeatMs(
     arrivals.set(record.partition, times);
   }
   return Math.round(longestMs);
-}
-
-/** `next` holds the first undelivered index of each partition. */
-function auditArrival(
-  byFirst: ReadonlyMap<string, Indexed>,
-  next: ReadonlyMap<number, number>,
-  findings: Findings,
-): void {
-  for (const [first, { partition, index }] of byFirst) {
-    if (index >= (next.get(partition) ?? 0)) findings.add('never delivered', `${first}, partition ${partition}`);
-  }
 }
 
 function indexOf(deduped: readonly BodyRecord<DedupedHeaders>[]): ReadonlyMap<string, Indexed> {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LogContents } from './contents.ts';
-import { type Findings } from '../findings.ts';
 import { type TracedSample } from '../../data/traced-samples.ts';
+import { type Findings } from '../findings.ts';
+import { type LogContents } from './contents.ts';
 
 /** This is the shortest allowed interval, so that every fault hits an evaluation. */
 export const EVALUATION_INTERVAL_MS = 1000;
@@ -41,7 +41,7 @@ export function auditRollups(
   for (const [timeMs, values] of expected) {
     for (const [series, value] of values) {
       const key = `${series}@${timeMs}`;
-      auditValues({ key, value, got: recorded.get(key) ?? [] }, findings);
+      auditValues(key, value, recorded.get(key) ?? [], findings);
       recorded.delete(key);
     }
   }
@@ -49,10 +49,7 @@ export function auditRollups(
   return expected.length;
 }
 
-function auditValues(
-  { key, value, got }: { readonly key: string; readonly value: number; readonly got: readonly number[] },
-  findings: Findings,
-): void {
+function auditValues(key: string, value: number, got: readonly number[], findings: Findings): void {
   if (got.length === 0) findings.add('evaluation missing in rollups', key);
   if (got.length > 1) findings.add('evaluation more than once in rollups', `${key}: ${got.join(', ')}`);
   const other = got.find((one) => !Object.is(one, value));

@@ -1,3 +1,4 @@
+import { type Log, type TopicId, topicName } from '@tandem/log';
 import {
   type Cluster,
   clusterRecord,
@@ -18,8 +19,6 @@ import {
   shardRecord,
   watermarkOf,
 } from '@tandem/records';
-import { type Log, type TopicId, topicName } from '@tandem/log';
-
 import { samplesOf, type TracedSample } from '../../data/traced-samples.ts';
 import { type PartitionRecord, readTopic } from '../../stage/topics.ts';
 

@@ -1,6 +1,6 @@
-import { kindOf } from '../../servers/clock-target.ts';
 import { type RecordedRequest, type Recording } from '../../data/recording.ts';
 import { type Sample, type Samples, seriesKey } from '../../data/samples.ts';
+import { kindOf } from '../../servers/clock-target.ts';
 import { exportSeries } from '../../stage/query.ts';
 
 /**

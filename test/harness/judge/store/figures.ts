@@ -1,6 +1,6 @@
 import { type Sample, type Samples } from '../../data/samples.ts';
-import { clip, metricOf } from './copies.ts';
 import { kindOf } from '../../servers/clock-target.ts';
+import { clip, metricOf } from './copies.ts';
 
 /** Half an interval, minus an allowance for late scrapes. */
 const TWICE = 0.45;

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { type Protocol } from '@tandem/remote-write';
-import { type Percentiles } from '../../measure/statistics.ts';
 import { ROOT, runToEnd } from '@tandem/testing';
 import { pinned } from '../../measure/machine.ts';
+import { type Percentiles } from '../../measure/statistics.ts';
 import { type Pace } from './loop.ts';
 
 /** A load generator's job, passed as JSON on its command line. */
@@ -34,12 +34,12 @@ const PROGRAM = join(ROOT, 'test/dist/harness/load/generator/main.js');
 /** A run that exceeds its planned duration by this much is stuck. */
 const TIMEOUT_MS = 120_000;
 
-export type LoadPlace = 'own-core' | 'anywhere';
+export type CpuAffinity = 'own-core' | 'anywhere';
 
 /** Runs the load generator in its own process. Throws unless every request gets a 2xx. */
-export async function runLoad(job: LoadJob, place: LoadPlace = 'own-core'): Promise<LoadResult> {
+export async function runLoad(job: LoadJob, affinity: CpuAffinity = 'own-core'): Promise<LoadResult> {
   const program = { command: process.execPath, args: [PROGRAM, JSON.stringify(job)] };
-  const command = place === 'own-core' ? await pinned('load', program) : program;
+  const command = affinity === 'own-core' ? await pinned('load', program) : program;
   const { until } = job.pace;
   const timeoutMs = TIMEOUT_MS + ('seconds' in until ? until.seconds * 1000 : 0);
   const { exit, output } = await runToEnd({ name: 'load', ...command, timeoutMs });

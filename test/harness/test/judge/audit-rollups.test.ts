@@ -1,9 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-
+import { type TracedSample } from '../../data/traced-samples.ts';
+import { Findings } from '../../judge/findings.ts';
 import { auditRollups } from '../../judge/log/audit-rollups.ts';
 import { type LogContents, type BodyRecord } from '../../judge/log/contents.ts';
-import { Findings } from '../../judge/findings.ts';
-import { type TracedSample } from '../../data/traced-samples.ts';
 
 type Rollups = LogContents['rollups'];
 type Record = Rollups[number];

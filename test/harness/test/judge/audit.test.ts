@@ -1,14 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { type DedupedHeaders, type SamplesHeaders } from '@tandem/records';
-
+import { type TracedSample } from '../../data/traced-samples.ts';
+import { Findings } from '../../judge/findings.ts';
 import { auditDeduped } from '../../judge/log/audit-deduped.ts';
 import { auditDelivery } from '../../judge/log/audit-delivery.ts';
 import { auditSamples } from '../../judge/log/audit-samples.ts';
 import { type LogContents, type BodyRecord } from '../../judge/log/contents.ts';
-import { Findings } from '../../judge/findings.ts';
 import { Oracle } from '../../judge/log/oracle.ts';
 import { SentLedger } from '../../load/ledger.ts';
-import { type TracedSample } from '../../data/traced-samples.ts';
 
 const FAILOVER_TIMEOUT_MS = 3000;
 const COMMON = { tenant: 'anonymous', protocol: '1.0', samples: 1, receivedAtMs: 0 } as const;

@@ -1,9 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Sample, type Samples } from '../../data/samples.ts';
-
+import { copyOf } from '../../judge/store/copies.ts';
 import { figuresOf, type Measure } from '../../judge/store/figures.ts';
 import { judgeStore, type StoreCase } from '../../judge/store/judge.ts';
-import { copyOf } from '../../judge/store/copies.ts';
 
 const KEY = JSON.stringify({ __name__: 'load_steady_total', cluster: 'c' });
 const RESETTING = JSON.stringify({ __name__: 'load_resetting_total', cluster: 'c' });

@@ -1,6 +1,6 @@
+import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { decompress, scan, type Protocol } from '@tandem/remote-write';
-import { join } from 'node:path';
 import { tempDir } from '@tandem/testing';
 import { type BodySpec, makeBodies, readBodies, SCRAPE_INTERVAL_MS, shapeOf, writeBodies } from '../../load/bodies.ts';
 
