@@ -2,15 +2,15 @@ import { checkOrder, type KeyRun, named } from './check-samples.ts';
 import { type Findings } from './findings.ts';
 import { type Cluster, type World } from './world.ts';
 
-/** What is still on its way when the world ends, or before every replica is heard, is not looked for. */
+/** The check skips this much at both ends of a run, where replicas are starting or samples are still in flight. */
 const EDGE_MS = 15_000;
 
-/** Whether a clock of a cluster is ever far ahead. Its samples then cannot all be in order, so they have a check of their own. */
+/** Checks whether a clock is ever far ahead. Such a cluster's output cannot be fully ordered and has its own check. */
 export function hasWrongClock({ replicas }: Cluster): boolean {
   return replicas.some(({ clockOffsetMs, clockJump }) => clockOffsetMs > 60_000 || clockJump !== undefined);
 }
 
-/** Nothing comes out twice, and every scrape that some replica stamped right has a neighbour that came out. */
+/** K1: No sample is emitted twice, and every correctly timestamped scrape has an emitted sample near it. */
 export function checkWrongClock(
   { key, cluster, entries, outs }: Omit<KeyRun, 'views'>,
   { durationMs }: World,

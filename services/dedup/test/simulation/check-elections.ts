@@ -14,7 +14,6 @@ const COUNTED = {
 
 const { failoverTimeoutMs } = SETTINGS.elections;
 
-/** What a cluster's elections are checked with. */
 export interface ElectionRun {
   readonly key: string;
   readonly cluster: Cluster;
@@ -23,7 +22,7 @@ export interface ElectionRun {
   readonly elections: readonly Election[];
 }
 
-/** The elections are those that follow from who was heard when; and each of them has its reason (I5). */
+/** Checks that the elections match the model and that every failover was justified. */
 export function checkElections(run: ElectionRun, world: World, findings: Findings): void {
   const { key, elections, reigns } = run;
   const decided = elections.map(({ epoch, replica, sourceOffset, electedAtMs, previousReceivedAtMs }) =>
@@ -48,7 +47,7 @@ function since(timestampMs: number | null): number | null {
   return timestampMs === null ? null : timestampMs - T0;
 }
 
-/** I5: the one before was silent for the failover timeout, the one that is elected was heard not long ago. */
+/** Checks that the previous replica was silent for the failover timeout and that its successor was seen recently. */
 function checkHeard(
   run: ElectionRun,
   { replica, offset, electedAtMs, epoch, forerunner }: Reign,
@@ -65,12 +64,12 @@ function checkHeard(
   const leastMs = Math.min(...cluster.targets.map(({ intervalMs }) => intervalMs));
   const circumstances = `${cluster.replicas.length} replicas, scraping every ${leastMs / 1000} s`;
   findings.count(`elected by its first record in a failover timeout: ${circumstances}`);
-  // A pause counts half a timeout at most; of two replicas, the one elected was heard since the other was.
+  // A pause counts for at most half a timeout, so in a pair the successor must have been seen during the silence.
   if (cluster.replicas.length > 2 || heardAtMs > silentSinceMs) return;
   findings.violate('I5', key, `epoch ${epoch}: ${replica} was not heard since ${previous} was`);
 }
 
-/** Where ingest was away for everybody and nothing else happened, nobody is failed over from. */
+/** Checks that neither a calm world nor an outage of ingest causes a failover. */
 function checkOutage(
   { key }: ElectionRun,
   { epoch, replica }: Reign,

@@ -7,14 +7,12 @@ import { reportsOf, type Entry } from './records.ts';
 import { HOLD_MS, SKEW_MS, type Candidate, type ReignView } from './seam-view.ts';
 import { faultsOf, type Cluster, type Replica, type World } from './world.ts';
 
-/** A target counts as down for a replica for at most so long after a report (two intervals of 60 s, and the skew). */
+/** A target counts as down for at most two 60 s intervals plus the skew after a report. */
 const DOWN_MS = 130_000;
-/** A marker is held until the standby is so far past it, and one interval. */
 const PATIENCE_MS = 30_000;
 
 const FAILOVER_MS = SETTINGS.elections.failoverTimeoutMs;
 
-/** The target of a series. */
 function targetOf(series: string): string {
   return series.slice(series.indexOf('{') + 1, -1);
 }
@@ -23,18 +21,17 @@ function intervalOf({ targets }: Cluster, series: string): number {
   return targets.find(({ name }) => name === targetOf(series))?.intervalMs ?? Infinity;
 }
 
-/** What the checks of SPEC "Fills" need of one reign. */
+/** One term of a cluster that has exactly two replicas. */
 interface FillView {
   readonly run: KeyRun;
   readonly world: World;
   readonly view: ReignView;
   readonly elected: Replica;
-  /** The only other replica of the cluster. */
   readonly standby: Replica;
   readonly findings: Findings;
 }
 
-/** D2, D3 and D5: what can be filled is. */
+/** D2, D3, D5: Every gap that can be filled is filled. */
 export function checkFills(run: KeyRun, world: World, findings: Findings): void {
   for (const view of run.views) {
     checkFilledSources(run, view, findings);
@@ -57,7 +54,7 @@ function bySeries(outs: readonly Out[]): ReadonlyMap<string, readonly Out[]> {
   return found;
 }
 
-/** What is filled was sent by another replica than the elected one, or is an end; of `up` nothing is. */
+/** Checks that a fill emits only stale markers and samples that were really sent, and never `up`. */
 function checkFilledSources({ key, entries }: KeyRun, view: ReignView, findings: Findings): void {
   const byOffset = new Map(entries.map((entry) => [entry.offset, entry]));
   for (const out of view.outs) {
@@ -75,9 +72,9 @@ function checkFilledSources({ key, entries }: KeyRun, view: ReignView, findings:
   }
 }
 
-/** D2: where the standby had a sample that would have narrowed a gap, and in time, it is there. */
+/** D2: A gap is filled if the standby delivered a suitable sample in time. */
 function checkGaps(fills: FillView, series: string, outs: readonly Out[]): void {
-  // A counter may be held back where clocks differ.
+  // Only gauges are checked, because a counter may be held back when clocks differ.
   if (!series.startsWith('temperature')) return;
   for (const [i, after] of outs.entries()) {
     const before = outs[i - 1];
@@ -100,7 +97,7 @@ function checkGap(fills: FillView, series: string, gap: Gap): void {
   } else if (isAtFill) findings.count('gaps at fills beyond 1.5 intervals: nobody had a sample in time');
 }
 
-/** How far scrapes of either replica may be off their beat, ms. */
+/** Returns the combined scrape jitter of both replicas, ms. */
 function slackOf({ elected, standby }: FillView): number {
   return elected.jitterMs + standby.jitterMs;
 }
@@ -111,7 +108,7 @@ function checkNarrow(fills: FillView, series: string, { before, after }: Gap): v
   const widthMs = after.stampMs - before.stampMs;
   const halves = Math.ceil((widthMs - slackOf(fills)) / (intervalMs / 2));
   findings.count(`gaps at fills, up to ${halves / 2} intervals`);
-  // A replica that was paused scrapes off its beat when it wakes: two of its own are as near as it has sent them.
+  // A paused replica scrapes off schedule when it resumes, so two of its own samples may be arbitrarily close.
   const isOfOne = (before.fill === undefined) === (after.fill === undefined);
   if (isOfOne || widthMs >= intervalMs / 2 - slackOf(fills)) return;
   if (isLate(run, after)) findings.count('samples behind a fill, nearer than half an interval: their shard was late');
@@ -120,7 +117,7 @@ function checkNarrow(fills: FillView, series: string, { before, after }: Gap): v
   else findings.violate('D2', run.key, `too narrow: ${named(before)} → ${named(after)}`);
 }
 
-/** Whether a replica has sent two samples of a series before: from one alone nobody knows how far apart they are. */
+/** Checks whether a replica had already sent two samples of the series, which dedup needs to learn the interval. */
 function isPaceKnown({ entries }: KeyRun, series: string, { sourceOffset }: Out): boolean {
   const sent = new Map<string, number>();
   for (const { replica, samples, offset } of entries) {
@@ -131,7 +128,9 @@ function isPaceKnown({ entries }: KeyRun, series: string, { sourceOffset }: Out)
   return [...sent.values()].some((count) => count > 1);
 }
 
-/** Whether a sample came in a record that was held up beyond the skew: another shard of its sender may have closed the fill. */
+/**
+ * Checks whether a sample was delayed beyond the skew. Another shard of the queue may have closed the fill by then.
+ */
 function isLate({ entries }: KeyRun, { series, sourceOffset }: Out): boolean {
   const entry = entries.find(({ offset }) => offset === sourceOffset);
   if (entry === undefined) return false;
@@ -143,10 +142,7 @@ interface Gap {
   readonly after: Out;
 }
 
-/**
- * A sample of either replica that would have narrowed a gap, and came in time: before what is behind the gap, or within the
- * skew of it where that is the elected replica's and waits.
- */
+/** Finds a sample of either replica that would have narrowed the gap and arrived in time. */
 function fittingSample(
   fills: FillView,
   series: string,
@@ -168,7 +164,7 @@ function fittingSample(
   return undefined;
 }
 
-/** Records that may have had something for a gap. */
+/** Returns the records before the one that ends the gap. If that one had to wait, the standby gets one more skew. */
 function entriesInTime({ run, standby, elected }: FillView, { before, after }: Gap): readonly Entry[] {
   const behind = run.entries.find(({ offset }) => offset === after.sourceOffset);
   const waits = behind?.replica === elected && before.fill !== undefined;
@@ -178,7 +174,7 @@ function entriesInTime({ run, standby, elected }: FillView, { before, after }: G
   });
 }
 
-/** Whether the target was down for the elected replica alone, and that was known in time. */
+/** Checks whether the target was down for the elected replica alone, and dedup could know that in time. */
 function isFillable(fills: FillView, series: string, { before, after }: Gap): boolean {
   const { run, elected, standby, view } = fills;
   const isReport = ({ series: up }: Sample): boolean => up === `up{${targetOf(series)}}`;
@@ -187,7 +183,7 @@ function isFillable(fills: FillView, series: string, { before, after }: Gap): bo
     (entry) =>
       entry.replica === elected &&
       entry.offset < after.sourceOffset &&
-      // What has waited for its first barrier, in a shard, goes on as it came.
+      // Records that waited for a shard's first barrier are not filled.
       entry.offset >= view.reign.offset &&
       entry.offset > view.seamEndOffset &&
       reportsOf(entry).some(
@@ -203,7 +199,7 @@ function isFillable(fills: FillView, series: string, { before, after }: Gap): bo
           isReport(sample) && sample.stampMs > before.stampMs - DOWN_MS && sample.stampMs < after.stampMs + DOWN_MS,
       ),
   );
-  // Whose series were in another record than its `up`, or who forgot them, is known to have none a while later.
+  // Without a stale marker at or after the report, dedup learns only later that the series is absent.
   const said = run.entries.some(
     ({ replica, offset, samples }) =>
       replica === elected &&
@@ -214,7 +210,7 @@ function isFillable(fills: FillView, series: string, { before, after }: Gap): bo
   return !ofStandby && said && isAlone(fills);
 }
 
-/** Whether the standby was heard shortly before a time, and was well. Whoever was heard before the place was given up is forgotten. */
+/** Checks whether the standby was healthy and recently seen. Records from before a vacancy do not count. */
 function isHeard({ run, standby, view: { reign } }: FillView, atMs: number): boolean {
   const faults = [...faultsOf(standby, 'pause'), ...faultsOf(standby, 'cut'), ...faultsOf(standby, 'crash')];
   if (faults.some(({ fromMs, untilMs }) => fromMs < atMs + DOWN_MS && untilMs > atMs - DOWN_MS)) return false;
@@ -223,12 +219,12 @@ function isHeard({ run, standby, view: { reign } }: FillView, atMs: number): boo
   return heard.some((entry) => entry.atMs <= atMs && entry.atMs > atMs - 100_000);
 }
 
-/** Whether so few targets are lost that looking back is affordable at any time. */
+/** Checks whether so few targets are lost that the look-back budget cannot run out. */
 function isAlone({ elected, run }: FillView): boolean {
   return faultsOf(elected, 'lost-target').length <= 4 && run.cluster.targets.length <= 3;
 }
 
-/** D3: a marker that came with the report of its target does not go on while the standby has the series. */
+/** D3: A stale marker that arrives with its target's report is not emitted while the standby has the series. */
 function checkMarkers(fills: FillView, outs: readonly Out[]): void {
   for (const [i, out] of outs.entries()) {
     const before = outs[i - 1];
@@ -240,7 +236,7 @@ function checkMarkers(fills: FillView, outs: readonly Out[]): void {
   }
 }
 
-/** Whether the record of a marker reports the target, too, while no seam is open. */
+/** Checks whether a marker's record also reports its target down, outside any seam. */
 function isReportedWith({ run, elected, view }: FillView, { series, sourceOffset }: Out): boolean {
   const entry = run.entries.find(({ offset }) => offset === sourceOffset);
   if (entry?.replica !== elected || entry.offset <= view.seamEndOffset || view.reign.epoch === 0) return false;
@@ -248,7 +244,7 @@ function isReportedWith({ run, elected, view }: FillView, { series, sourceOffset
   return reportsOf(entry).some(({ series: reported }) => reported === up);
 }
 
-/** Whether the standby has a sample of a series within an interval and a half. */
+/** Checks whether the standby has a sample of the series within the next 1.5 intervals. */
 function goesOnAtStandby({ run, standby }: FillView, { series, stampMs }: Out): boolean {
   const untilMs = stampMs + 1.5 * intervalOf(run.cluster, series);
   const isNext = (sample: Sample): boolean =>
@@ -256,7 +252,7 @@ function goesOnAtStandby({ run, standby }: FillView, { series, stampMs }: Out): 
   return run.entries.some(({ replica, samples }) => replica === standby && samples.some(isNext));
 }
 
-/** D5: a marker that did not go on is followed by something. */
+/** D5: A held marker is eventually emitted or superseded. */
 function checkHeld({ run, world, view, standby, findings }: FillView): void {
   const goesOnMs = Math.max(...run.entries.filter(({ replica }) => replica === standby).map(({ atMs }) => atMs));
   for (const { sample, entry } of view.candidates) {
@@ -272,7 +268,7 @@ function checkHeld({ run, world, view, standby, findings }: FillView): void {
   }
 }
 
-/** Why a sample of the elected replica may not have come out: its target was filled. */
+/** Returns the fill rule that explains why a sample of the elected replica was not emitted, if there is one. */
 export function verdictOfFill({ sample, entry }: Candidate, view: ReignView): string | undefined {
   const { outs } = view;
   const { series, stampMs, stale } = sample;
@@ -287,17 +283,17 @@ export function verdictOfFill({ sample, entry }: Candidate, view: ReignView): st
   return verdictBehind({ sample, entry }, last, after);
 }
 
-/** The same of a series of which nothing was filled. */
+/** Handles a series that has no filled samples. */
 function verdictUnfilled(candidate: Candidate, view: ReignView, own: readonly Out[]): string | undefined {
   const { series, stampMs, stale } = candidate.sample;
   const after = own.find((out) => out.stampMs > stampMs);
   if (!stale) return after === undefined && returns(view, candidate, own.at(-1)) ? 'waits for a fill' : undefined;
   if (series.startsWith('up{')) return undefined;
-  // Held, and then the elected replica had it again; or held when another one was elected, or the log ended (D5).
+  // The marker was still held at an election or at the end of the log, or else the series came back (D5).
   return after === undefined ? 'a marker that is held' : 'a marker that came to nothing';
 }
 
-/** Whether a series comes back as the log ends, whose end the elected replica has sent and that is held (D10). */
+/** Checks whether a series with a held marker returns just as the log ends (D10). */
 function returns(view: ReignView, { sample: { series, stampMs }, entry }: Candidate, last: Out | undefined): boolean {
   const isEnd = ({ sample }: Candidate): boolean =>
     sample.series === series &&
@@ -307,15 +303,15 @@ function returns(view: ReignView, { sample: { series, stampMs }, entry }: Candid
   return isAtEndOfLog(entry, view) && view.candidates.some(isEnd);
 }
 
-/** Whether what waits since a record may wait on: nobody else was elected, and the cluster is not vacant. */
+/** Checks whether a record's samples may still be waiting, because no timeout, election or vacancy has followed. */
 function isAtEndOfLog({ atMs }: Entry, { reign, lastOfFillMs }: ReignView): boolean {
   return reign.untilOffset === Infinity && reign.isGivenUp !== true && lastOfFillMs < atMs + SKEW_MS;
 }
 
-/** Why a sample did not come out that is newer than one that was filled. */
+/** Handles a sample that is newer than a filled one. */
 function verdictBehind({ sample, entry }: Candidate, last: Out, after: Out | undefined): string | undefined {
   const { series, stampMs, value } = sample;
-  // With nothing behind it nobody has sent anything that was nearer.
+  // If no sample follows, the limit is half an interval.
   const halfMs = intervalOf(entry.cluster, series) / 2 + 2 * entry.replica.jitterMs;
   const nearMs = after === undefined ? halfMs : after.stampMs - stampMs;
   if (stampMs - last.stampMs <= Math.max(1000, nearMs)) return 'too near to what was filled';

@@ -5,13 +5,12 @@ import { keyTextOf } from './output.ts';
 import { type ClusterReigns } from './reigns.ts';
 import { type Cluster } from './world.ts';
 
-/** What a cluster is checked with. */
 export interface ForgottenRun extends Pick<ClusterReigns, 'isForgotten' | 'timesForgotten'> {
   readonly key: string;
   readonly cluster: Cluster;
 }
 
-/** E29: what stands of a cluster in `clusters`, in the end: a record, or nothing where it is forgotten. */
+/** E29: At the end, a cluster has a record in `clusters` unless it is forgotten. */
 export function checkForgotten(
   storage: SimulatedStorage,
   { cluster, key, isForgotten, timesForgotten }: ForgottenRun,
@@ -27,7 +26,7 @@ export function checkForgotten(
   );
 }
 
-/** Whether the newest record of a key is one that stands for something; `undefined`: there never was one. */
+/** Returns whether a key's newest record in `clusters` has a value, or `undefined` if the key was never written. */
 export function standsIn(storage: SimulatedStorage, partition: number, key: string): boolean | undefined {
   const newest = storage.records(TOPICS.clusters, partition).findLast((record) => keyTextOf(record.key) === key);
   return newest === undefined ? undefined : newest.value !== null;

@@ -7,15 +7,15 @@ import { keyOf } from './records.ts';
 import { isBeside, type Reign, type Successions } from './reigns.ts';
 import { faultsOf, type Cluster, type Replica, type World } from './world.ts';
 
-/** Samples so far behind or ahead make a replica worse by the margin, ms (SPEC, E22). */
+/** A replica whose samples are this far behind or ahead trails by the margin (E22). */
 const BAD_MS = 60_000;
-/** Four evaluations, the windows at both ends, the cadence of the one that succeeds; ms. */
+/** A handover may take four evaluations, a window at each end, and the time to the successor's next record. */
 const NOTICED_AFTER_MS = 120_000;
 
-/** When it is known how many samples a replica sends, ms: the decayed sum of its advances comes to six minutes. */
+/** Density is known after this long, when the decayed sum of advances reaches six minutes. */
 const PARTIAL_AFTER_MS = 570_000;
 
-/** The records by which replicas were succeeded for a reason, of all clusters of a world elected beside one in its partition. */
+/** Collects the service's elections for all clusters that are elected in the same topic and partition. */
 export function successionsBeside(cluster: Cluster, world: World, { elections }: Output): Successions {
   const beside = world.clusters.filter((each) => each.partition === cluster.partition && isBeside(each, cluster));
   const all = beside.flatMap((each) => elections.get(keyTextOf(keyOf(each))) ?? []);
@@ -24,7 +24,7 @@ export function successionsBeside(cluster: Cluster, world: World, { elections }:
   return { handovers: offsetsOf('score'), failovers: offsetsOf('failover') };
 }
 
-/** E22, E24: whoever does badly for long is succeeded, nobody else is, and nobody twice. */
+/** E22, E24: Only replicas that stay unhealthy are replaced, and at most one within the cool-down. */
 export function checkHandovers(run: ElectionRun, world: World, findings: Findings): void {
   const { key, cluster, reigns } = run;
   const handovers = reigns.filter(({ reason }) => reason === 'score');
@@ -51,7 +51,7 @@ function electedAt(reigns: readonly Reign[], atMs: number): Reign | undefined {
   return reigns.findLast(({ electedAtMs }) => electedAtMs <= atMs);
 }
 
-/** From when on a replica's samples are too far behind or ahead; `Infinity`: never. */
+/** Returns the time from which a replica is measurably unhealthy, or `Infinity`. */
 function badFromMs(replica: Replica): number {
   if (replica.clockOffsetMs >= BAD_MS) return replica.startsAtMs;
   const [missing] = faultsOf(replica, 'missing-target');

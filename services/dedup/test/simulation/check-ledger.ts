@@ -6,13 +6,12 @@ import { type TallyRow } from '../../src/ledger/tally.ts';
 import { type Findings } from './findings.ts';
 import { type Output } from './output.ts';
 
-/** The two runs of a world. */
 export interface Runs {
   readonly smooth: SimulatedStorage;
   readonly rough: SimulatedStorage;
 }
 
-/** L1, L2: both runs have counted the same, and what came in is what came out and what did not. */
+/** L1, L2: Both runs have the same ledger, and it balances. */
 export async function checkLedger({ smooth, rough }: Runs, output: Output, findings: Findings): Promise<void> {
   const [expected, found] = [await ledgerOf(smooth), await ledgerOf(rough)];
   for (const [i, row] of expected.entries()) {

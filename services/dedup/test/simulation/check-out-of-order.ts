@@ -5,10 +5,10 @@ import { type Sample } from './prometheus.ts';
 import { type ReignView } from './seam-view.ts';
 
 /**
- * O1, O2, O4: what the elected replica sends out of order goes on once, and says so, where its tenant takes it, and not
- * where it does not. At a seam, and of what lies in another epoch's time, nothing of it does.
+ * O1, O2, O4: The elected replica's out-of-order samples are emitted once and marked, but only if the cluster allows
+ * them. Samples at a seam or in another epoch's time are exempt.
  *
- * @param all everything that came out, out of order too
+ * @param all the whole output, including out-of-order samples
  */
 export function checkOutOfOrder(
   { key, cluster, entries, views }: KeyRun,
@@ -33,15 +33,17 @@ export function checkOutOfOrder(
   if (takes) for (const view of views) checkTaken({ key, cluster, entries, view, seen }, findings);
 }
 
-/** What is wrong with a sample that goes on out of order. @param endMs the newest end of its series so far */
+/** Returns an error if a sample is wrongly marked as out of order. `endMs` is its series' newest stale marker. */
 function troubleOf(out: Out, entries: KeyRun['entries'], endMs = -Infinity): string | undefined {
   const own = entries.find(({ offset }) => offset === out.sourceOffset);
   const isLate = own?.samples.some((sample) => isSame(sample, out) && sample.late === true) === true;
-  // A seam may have ended a series that one of the successor's shards was late with: what it sends then is behind the end.
+  // A seam may end a series that the successor delivers late, and the late samples are then older than the marker.
   return isLate || out.stampMs <= endMs || isHeldUp(out, entries) ? undefined : 'is said to be out of order';
 }
 
-/** Whether a request was held up on its way until its sender had died, which had sent nothing of it before. */
+/**
+ * Checks whether a sample's first delivery was overtaken by newer ones, as when a delayed request outlives its sender.
+ */
 function isHeldUp(out: Out, entries: KeyRun['entries']): boolean {
   const own = entries.find(({ offset }) => offset === out.sourceOffset);
   const before = entries.filter(({ offset, replica }) => offset < out.sourceOffset && replica === own?.replica);
@@ -55,11 +57,10 @@ function isSame(sample: Pick<Sample, 'series' | 'stampMs'>, other: Pick<Sample, 
 
 interface Taken extends Pick<KeyRun, 'key' | 'cluster' | 'entries'> {
   readonly view: ReignView;
-  /** What came out, by name. */
   readonly seen: ReadonlySet<string>;
 }
 
-/** What comes behind the seam, and behind all that other epochs have let through of its series, has come out. */
+/** Checks that out-of-order samples are emitted once they are past the seam and past the output of earlier epochs. */
 function checkTaken({ key, entries, view, seen }: Taken, findings: Findings): void {
   const { reign, seamEndOffset } = view;
   for (const { replica, offset, samples } of entries) {
@@ -72,10 +73,10 @@ function checkTaken({ key, entries, view, seen }: Taken, findings: Findings): vo
   }
 }
 
-/** Whether a sample is out of an order that the epoch has begun. */
+/** Checks whether a sample is out of order within this term's own output. */
 function isOfItsTime({ series, stampMs, late }: Sample, { before, outs }: ReignView): boolean {
   if (late !== true || stampMs <= (before.get(series)?.stampMs ?? -Infinity)) return false;
-  // What is older than the first sample of its series that went on has no order to be out of.
+  // A sample that precedes the series' first emitted sample does not count.
   const first = outs.find((out) => out.series === series);
   return first !== undefined && stampMs > first.stampMs;
 }

@@ -15,7 +15,7 @@ import {
 } from './seam-view.ts';
 import { type Cluster } from './world.ts';
 
-/** What comes out of one key, to be held against the invariants. */
+/** The input and output of one record key. */
 export interface KeyRun {
   readonly key: string;
   readonly cluster: Cluster;
@@ -24,12 +24,11 @@ export interface KeyRun {
   readonly views: readonly ReignView[];
 }
 
-/** A sample in words. */
 export function named({ series, stampMs }: Pick<Sample, 'series' | 'stampMs'>): string {
   return `${series}@${stampMs / 1000}`;
 }
 
-/** S1: per series strictly ascending, epochs one after the other, the labels the sender's but for the replica. */
+/** S1: Timestamps ascend strictly per series, epochs never decrease, and only the replica label is removed. */
 export function checkOrder(run: KeyRun, findings: Findings): void {
   const { key, cluster, outs } = run;
   const last = new Map<string, Out>();
@@ -50,7 +49,7 @@ export function checkOrder(run: KeyRun, findings: Findings): void {
   }
 }
 
-/** S6: no second end, but in an epoch without a forerunner: behind a vacancy there is no seam that knows of the first one. */
+/** S6: A series ends only once. After a vacancy it may end again, because no seam knows of the first marker. */
 function checkSecondEnd(
   { key, views }: KeyRun,
   { before, out }: { readonly before: Out | undefined; readonly out: Out },
@@ -62,7 +61,7 @@ function checkSecondEnd(
   if (!isBehindVacancy) findings.violate('S6', key, `${named(out)} ends what has ended`);
 }
 
-/** Nothing comes out that the elected replica has not sent in the record it is said to be from; but ends of series. */
+/** Checks that each emitted sample is in the elected replica's record that it names, or is an orphan's marker. */
 export function checkSources({ key, entries, views }: KeyRun, findings: Findings): void {
   const byOffset = new Map(entries.map((entry) => [entry.offset, entry]));
   for (const view of views) {
@@ -83,7 +82,7 @@ function isSame(sample: Sample, out: Out): boolean {
   return series === out.series && stampMs === out.stampMs && stale === out.stale && (stale || value === out.value);
 }
 
-/** A stale marker nobody sent: one interval behind the last sample of a series, once the successor is well past that. */
+/** Checks that an orphan's marker is one interval after the last sample, and that the successor was well past it. */
 function checkMarker(key: string, view: ReignView, out: Out, findings: Findings): void {
   const known = view.known.get(out.series);
   if (!out.stale || known === undefined || known.last.stale) {
@@ -104,7 +103,7 @@ function checkMarker(key: string, view: ReignView, out: Out, findings: Findings)
   if (isLate) findings.count('orphans marked though the successor had them, more than the skew late');
 }
 
-/** S2 and the accounting: what the elected replica has sent has come out, or there is a reason it may not. */
+/** S2: Every sample of the elected replica is emitted, or a rule explains why it is not. */
 export function checkNothingLost({ key, cluster, entries, views }: KeyRun, findings: Findings): void {
   for (const view of views) {
     const account = new Account(view);
@@ -125,15 +124,14 @@ export function checkNothingLost({ key, cluster, entries, views }: KeyRun, findi
   }
 }
 
-/** Holds every sample a replica has sent in its reign against what came out in it. */
+/** Explains what happened to each sample that the elected replica sent in one term. */
 class Account {
   readonly #view: ReignView;
   readonly #outs = new Map<string, Out[]>();
-  /** Times of the samples held back, by series: one that is sent again is held back again. */
+  /** The timestamps of held-back samples, by series. Their retries are held back too. */
   readonly #held = new Map<string, Set<number>>();
-  /** Counters that have fallen since the forerunner's end. */
+  /** The counters that have fallen since the previous replica stopped. */
   readonly #fallen = new Set<string>();
-  /** Newest sample of each series so far. */
   readonly #newest = new Map<string, Sample>();
 
   constructor(view: ReignView) {
@@ -156,7 +154,7 @@ class Account {
     return entry.offset <= this.#view.seamEndOffset ? this.#atSeam(sample, newest) : 'lost';
   }
 
-  /** Takes note of a sample; the newest of its series before it. */
+  /** Records a sample and returns its series' newest sample before it. */
   #note(sample: Sample, { atMs }: Entry): Sample | undefined {
     const { series, stampMs } = sample;
     const newest = this.#newest.get(series);
@@ -203,7 +201,6 @@ function isBelow(series: string, value: number, last: Out): boolean {
   return isCounter(series) && !last.stale && value < last.value;
 }
 
-/** Whether a series is a counter, by its name. */
 export function isCounter(series: string): boolean {
   return series.includes('_total{');
 }

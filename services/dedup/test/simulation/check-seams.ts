@@ -11,15 +11,15 @@ interface SeriesSeam {
   readonly series: string;
   readonly view: ReignView;
   readonly known: Known;
-  /** First sample of the successor that came out. */
+  /** The successor's first emitted sample. */
   readonly first: Out | undefined;
   readonly successor: Replica;
-  /** By how much the successor's clock is ahead of the forerunner's, ms. */
+  /** The lead of the successor's clock over the previous replica's. */
   readonly aheadMs: number;
   readonly intervalMs: number;
 }
 
-/** All checks of one key. */
+/** Runs the checks of samples, fills and seams for one key. */
 export function checkKey(run: KeyRun, world: World, findings: Findings): void {
   checkOrder(run, findings);
   checkSources(run, findings);
@@ -52,7 +52,7 @@ function seamsOf({ key, cluster, views }: KeyRun): readonly SeriesSeam[] {
   });
 }
 
-/** S3: half an interval to one and a half, and one more for each sample held back. */
+/** S3: A seam is 0.5 to 1.5 intervals wide, plus one for each held-back sample. */
 function checkWidth(seam: SeriesSeam, world: World, findings: Findings): void {
   const { key, series, known, first, intervalMs, aheadMs } = seam;
   const { last } = known;
@@ -71,13 +71,16 @@ function checkWidth(seam: SeriesSeam, world: World, findings: Findings): void {
   if (widthMs > mostMs) findings.violate('S3', key, `too wide: ${detail}`);
 }
 
-/** Half of the target's true interval, less the jitter. After a pause, a few scrapes off the grid may be all that a seam sees. */
+/**
+ * Returns half the true interval, less jitter. After a pause the seam may have seen only off-schedule scrapes, so the
+ * observed interval is used.
+ */
 function leastWidthMs({ known, intervalMs }: SeriesSeam, { scenario }: World): number {
   const isOnGrid = known.intervalMs !== undefined && scenario !== 'pause' && scenario !== 'mixed';
   return isOnGrid ? intervalMs / 2 - 10 : (known.intervalMs ?? 0) / 2;
 }
 
-/** Whether a sample reached the log while the seam was open. */
+/** Checks whether a sample reached the log while the seam was open. */
 function isInTime({ sourceOffset }: Out, { candidates, seamEndOffset }: ReignView): boolean {
   return sourceOffset <= seamEndOffset && candidates.some(({ entry }) => entry.offset === sourceOffset);
 }
@@ -88,7 +91,7 @@ function aheadText(aheadMs: number): string {
   return most === undefined ? 'more than 20 s ahead' : `up to ${most} s ahead`;
 }
 
-/** Samples of a counter that were held back, each counted once. */
+/** Counts the distinct samples of a counter that were held back. */
 function heldOf({ series, view, known, first }: SeriesSeam): number {
   if (!isCounter(series)) return 0;
   const fromMs = known.last.stampMs + (known.intervalMs ?? 0) / 2;
@@ -102,7 +105,7 @@ function heldOf({ series, view, known, first }: SeriesSeam): number {
   return new Set(held.map(({ sample }) => sample.stampMs)).size;
 }
 
-/** Whether the successor has scraped the series all around the seam, and everything of it has reached the log in time. */
+/** Checks whether the successor scraped and delivered the series without interruption around the seam. */
 function isSteady({ series, known, first, successor, intervalMs, view }: SeriesSeam, world: World): boolean {
   if (series.startsWith('visitor') || series.startsWith('sensor')) return false;
   const fromMs = known.last.stampMs - successor.clockOffsetMs - 2 * intervalMs;
@@ -114,12 +117,12 @@ function isSteady({ series, known, first, successor, intervalMs, view }: SeriesS
     ...faultsOf(successor, 'pause'),
     ...faultsOf(successor, 'lost-target').filter((fault) => fault.target === target),
   ];
-  // What a crash loses is what was not sent before it.
+  // A crash also loses earlier samples that were still queued.
   if (stops.some((stop) => stop.fromMs - 60_000 < untilMs && stop.untilMs > fromMs)) return false;
   return view.candidates.some(({ sample }) => sample.series === series && sample.stampMs > known.last.stampMs);
 }
 
-/** S5: a counter falls only where the successor's own does, or after two samples below. */
+/** S5: A counter falls only if the successor's own fell, or after it was held back for two samples and 30 s. */
 function checkCounter(seam: SeriesSeam, findings: Findings): void {
   const { key, series, known, first } = seam;
   const { last } = known;
@@ -137,7 +140,7 @@ function checkCounter(seam: SeriesSeam, findings: Findings): void {
   }
 }
 
-/** Whether the successor's own counter had a higher value just before, or has fallen since the forerunner's end. */
+/** Checks whether the successor's own counter fell at this sample or since the previous replica stopped. */
 function hasFallen({ series, view }: SeriesSeam, first: Out): boolean {
   const own = view.candidates.filter(({ sample }) => sample.series === series && !sample.stale);
   own.sort((x, y) => x.sample.stampMs - y.sample.stampMs);
@@ -149,7 +152,7 @@ function hasFallen({ series, view }: SeriesSeam, first: Out): boolean {
   });
 }
 
-/** S6: a series that the successor does not have gets its end. */
+/** S6: A series that the successor lacks gets a stale marker. */
 function checkEnd({ key, series, known, first, view }: SeriesSeam, findings: Findings): void {
   if (known.last.stale || first !== undefined) return;
   if (showsEnd(view, known, lastEndsOffset(view)))

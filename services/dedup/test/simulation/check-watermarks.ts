@@ -7,31 +7,28 @@ import { keyTextOf, samplesOf, type Out } from './output.ts';
 import { keyOf, type Entry } from './records.ts';
 import { type World } from './world.ts';
 
-/** How far apart the samples of one scrape may reach the log (SPEC "Watermarks", W2). */
 const SKEW_MS = 10_000;
-/** What a watermark may stay behind beside its delay, ms: the slowest steady scrape, its sending, and a second. */
+/** A watermark may trail by this much beyond its delay, for the slowest steady scrape, its delivery and one second. */
 const SLACK_MS = 25_000;
 const DELAY_MS = SETTINGS.watermark.delayMs;
 
-/** What was let through of a key so far. */
+/** The progress of one key's output. */
 interface Passed {
-  /** Newest sample of each series, ms since the world began. */
+  /** The newest sample of each series, in world time. */
   readonly series: Map<string, number>;
   highMs: number;
 }
 
-/** Whether an election took so long to reach a key that it was not waited for (W2). */
+/** Reports whether an election reached a key only after the watermark had stopped waiting for it (W2). */
 export type CameLate = (key: string, epoch: number) => boolean;
 
-/** What a run's watermarks are checked with. */
 export interface WatermarkRun {
   readonly world: World;
   readonly history: readonly Entry[];
-  /** Where some do, nobody promises that the watermark follows. Default: none did. */
   readonly cameLate?: CameLate;
 }
 
-/** W1, W2 and W4 over everything a run has written. */
+/** Checks W1, W2 and W4. Pass `cameLate` only if some elections were late, because it turns off the check of W4. */
 export function checkWatermarks(
   storage: SimulatedStorage,
   { world, history, cameLate }: WatermarkRun,
@@ -44,13 +41,13 @@ export function checkWatermarks(
       if (isWatermark(record.headers)) check.watermark((watermarkOf(record.headers) ?? NaN) - T0);
       else check.samples(keyTextOf(record.key), samplesOf(record), watermarkOf(record.headers));
     }
-    // A seam holds the watermark back until it is known which series have ended.
+    // A seam holds the watermark back until its orphans are known.
     const hasSeams = storage.records(TOPICS.deduped, partition).some(({ headers }) => Number(headers['epoch']) > 1);
     if (world.scenario === 'calm' && !hasSeams && cameLate === undefined) check.progress();
   }
 }
 
-/** The watermarks and samples of one partition, in their order. */
+/** Checks one partition's watermarks and samples in log order. */
 class PartitionCheck {
   readonly #history: readonly Entry[];
   readonly #findings: Findings;
@@ -66,7 +63,7 @@ class PartitionCheck {
     this.#entries = new Map(history.map((entry) => [entry.offset, entry]));
   }
 
-  /** W1: they ascend. */
+  /** W1: Watermarks ascend. */
   watermark(watermarkMs: number): void {
     this.#findings.count('watermarks');
     if (!(watermarkMs > this.#watermarkMs)) {
@@ -90,7 +87,7 @@ class PartitionCheck {
     }
   }
 
-  /** W2: what is late was late when it reached the log, or fills what the replica before had missed. */
+  /** W2: A late sample must have one of the permitted causes. */
   #late(key: string, out: Out, { series, highMs }: Passed): void {
     const entry = this.#entries.get(out.sourceOffset);
     const sample = entry?.samples.find((each) => each.series === out.series && each.stampMs === out.stampMs);
@@ -109,7 +106,7 @@ class PartitionCheck {
     }
   }
 
-  /** W4: where nothing is wrong, the watermark follows. */
+  /** W4: Without faults, the watermark keeps up. */
   progress(): void {
     const endMs = this.#history.at(-1)?.atMs ?? 0;
     const keys = new Set(this.#history.map(({ cluster }) => keyTextOf(keyOf(cluster))));

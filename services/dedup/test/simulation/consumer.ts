@@ -11,25 +11,25 @@ import { PacedLog, type Pace } from './paced-log.ts';
 import { type Random } from './random.ts';
 import { TENANT, type World } from './world.ts';
 
-/** How the records are consumed; nothing of it may matter for what comes out. */
+/** Describes how the log is consumed, which must not affect the output. All lists except `deaths` are cycled. */
 export interface Consumer {
   readonly name: string;
-  /** Records per read, in turn. */
+  /** The number of records per read. */
   readonly batches: readonly [number, ...number[]];
-  /** What becomes of the n-th instance: the step it dies at, and how. */
+  /** The step at which each successive instance dies, and how. */
   readonly deaths: readonly { readonly atStep: number; readonly how: Fate }[];
-  /** Records that reach the log before the consumer has caught up, in turn. */
+  /** The number of records that are appended each time the consumer has caught up. */
   readonly chunks: readonly [number, ...number[]];
-  /** Which questions to the lease store find it away, in turn. */
+  /** Whether the lease store is unavailable, per call. */
   readonly leaseAway: readonly [boolean, ...boolean[]];
   readonly pace: Pace;
   readonly commitBytes: number;
   readonly replayWindowMs: number;
-  /** Which instances, in turn, come with a configuration of before: the settings in the log are in force. */
+  /** Whether an instance starts with an outdated configuration, which the settings in the log must override. */
   readonly misconfigured: readonly [boolean, ...boolean[]];
 }
 
-/** Reads everything that is there in large batches and never dies. */
+/** This consumer reads large batches and never fails. */
 export const SMOOTH: Consumer = {
   name: 'smooth',
   batches: [1000],
@@ -42,7 +42,6 @@ export const SMOOTH: Consumer = {
   misconfigured: [false],
 };
 
-/** A consumer with troubles. */
 export function roughConsumer(random: Random): Consumer {
   const top = random.pick([5, 40, 200]);
   return {
@@ -65,21 +64,20 @@ export function roughConsumer(random: Random): Consumer {
   };
 }
 
-/** How long an instance may not come on, ms of CPU time. */
+/** An instance is stuck after this much CPU time without progress. */
 const STUCK_AFTER_MS = 30_000;
 
-/** A record on its way into the log. */
 export interface Fed {
-  /** Default: `samples`. */
+  /** The default is `samples`. */
   readonly topic?: string;
   readonly partition: number;
   readonly record: Appended;
 }
 
 /**
- * Has a consumer process everything; instance after instance, until one has come to the end.
+ * Starts one instance after another until the whole history is processed.
  *
- * @param storage what is in the log already; default: nothing
+ * @param storage the initial contents of the log
  */
 export async function consume(
   world: World,
@@ -127,7 +125,7 @@ function settingsOf(
   return { ...SETTINGS, outOfOrder, elections, commitBytes, replayWindowMs, spread };
 }
 
-/** Runs one instance until it dies, or has processed everything; whether it has. */
+/** Runs one instance. Returns `true` if it finished the history and `false` if it died. */
 async function runLife(feed: Feed, log: SimulatedLog, { world, life, leases, consumer }: Life): Promise<boolean> {
   const settings = settingsOf(world, consumer);
   const isWrong = consumer.misconfigured[life % consumer.misconfigured.length] === true;
@@ -165,7 +163,7 @@ class Feed {
     this.#chunks = chunks;
   }
 
-  /** Appends the next chunk; whether there was one. */
+  /** Appends the next chunk and returns whether there was one. */
   next(): boolean {
     const size = this.#chunks[this.#turn++ % this.#chunks.length] ?? Infinity;
     const chunk = this.#history.slice(this.#next, this.#next + size);
@@ -175,7 +173,6 @@ class Feed {
   }
 }
 
-/** A store that is away at times. */
 class FlakyLeases extends ScriptedLeases {
   readonly #turns: readonly boolean[];
   #asked = 0;
@@ -205,7 +202,7 @@ class FlakyLeases extends ScriptedLeases {
   }
 }
 
-/** Waits as long as something changes: how long all of it takes is the machine's. */
+/** Waits for a condition as long as the status keeps changing, so a slow machine does not fail the run. */
 async function until(holds: () => boolean, status: () => string): Promise<void> {
   let known = status();
   let patience = new Patience();
@@ -220,13 +217,13 @@ async function until(holds: () => boolean, status: () => string): Promise<void> 
   }
 }
 
-/** Time in which an instance could have come on: that of its own process, which a busy machine may keep waiting. */
+/** Measures CPU time, because a busy machine may leave the process unscheduled. */
 class Patience {
   readonly #beganMs = performance.now();
   readonly #used = process.cpuUsage();
 
   get isOver(): boolean {
-    // The cheap question first: it is asked at each turn of the event loop.
+    // The cheap check comes first, because this runs at every turn of the event loop.
     if (performance.now() < this.#beganMs + STUCK_AFTER_MS) return false;
     const { user, system } = process.cpuUsage(this.#used);
     return (user + system) / 1000 >= STUCK_AFTER_MS;

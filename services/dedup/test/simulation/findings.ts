@@ -1,28 +1,26 @@
-/** An invariant that does not hold. */
 export interface Violation {
   readonly invariant: string;
-  /** Record key of the cluster. */
+  /** The cluster's record key. */
   readonly cluster: string;
   readonly detail: string;
 }
 
-/** How wide a seam of a series is. */
 export interface SeamWidth {
-  /** Scenario, and how far the successor's clock is ahead. */
+  /** The scenario and the lead of the successor's clock. */
   readonly label: string;
-  /** In scrape intervals. */
+  /** The width in scrape intervals. */
   readonly intervals: number;
 }
 
 const MAX_LINES = 10;
 
-/** What the checks of one run have found. */
+/** Collects the violations and statistics of one world. */
 export class Findings {
   readonly violations: Violation[] = [];
   readonly widths: SeamWidth[] = [];
   readonly counts = new Map<string, number>();
 
-  /** What does not hold, in words. */
+  /** Formats the first violations. */
   lines(): readonly string[] {
     const told = this.violations.slice(0, MAX_LINES);
     return [

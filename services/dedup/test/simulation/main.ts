@@ -9,7 +9,7 @@ import { traceOfSpread } from './spread/trace-spread.ts';
 import { traceOf } from './trace.ts';
 import { type World } from './world.ts';
 
-/** Seeds whose whole trace is printed; of others only which invariants did not hold. */
+/** This many failing seeds print a full trace. Later ones print only their first violation. */
 const MAX_TRACES = 3;
 const PROGRESS_EVERY_MS = 10_000;
 
@@ -17,11 +17,10 @@ interface Wanted {
   readonly runs: number;
   readonly seed: number;
   readonly minutes: number;
-  /** Worlds with spread clusters. */
   readonly spread: boolean;
 }
 
-// The simulated log listens for the end of a claim anew at each wait.
+// The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
 process.exitCode = await main(wantedOf(process.argv.slice(2)));
 
@@ -31,7 +30,7 @@ function wantedOf(argv: readonly string[]): Wanted {
   const { values } = parseArgs({ args: [...argv], options: { runs: text, seed: text, minutes: text, spread } });
   const { seed } = values;
   return {
-    // A seed alone is one run, to be looked at.
+    // A seed without `--runs` replays one world.
     runs: numberOf('runs', values.runs ?? (seed === undefined ? '500' : '1')),
     seed: numberOf('seed', seed ?? '1'),
     minutes: numberOf('minutes', values.minutes ?? '1440'),
@@ -81,7 +80,6 @@ async function played(seed: number, spread: boolean): Promise<Played> {
 interface Played {
   readonly world: World;
   readonly findings: Findings;
-  /** The run in words. */
   readonly trace: () => string;
 }
 

@@ -10,7 +10,7 @@ import {
   type World,
 } from './world.ts';
 
-/** What may happen in a world, as often as it is to. */
+/** A scenario's probability is proportional to how often it is listed. */
 export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
   'calm',
   'outage',
@@ -32,14 +32,14 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
   'mixed',
   'mixed',
 ];
-/** Worlds in which nothing is lost or late but by what they are made for. */
+/** These scenarios have no losses or delays besides their own fault. */
 const QUIET: readonly Scenario[] = ['calm', 'outage', 'lagging', 'clock-ahead', 'clock-jump', 'partial'];
 
-/** Makes the world of a seed. */
+/** Generates a world. Changing the order or number of random draws changes the world of every seed. */
 export function makeWorld(seed: number, random: Random): World {
   const drawn = random.pick(SCENARIOS);
   const scenario = rareScenario(seed) ?? drawn;
-  // How many samples a replica sends is known after minutes.
+  // Some scenarios need longer, for example because density is known only after minutes.
   const durationMs = random.int(240, 480) * 1000 + (LONGER[scenario] ?? 0);
   const partitions = random.int(1, 2);
   const plan = { scenario, durationMs };
@@ -55,15 +55,15 @@ export function makeWorld(seed: number, random: Random): World {
   return { seed, scenario, durationMs, partitions, clusters, outages, idleTimeoutMs, forgetAfterMs };
 }
 
-/** Where clusters give their places up soon they are forgotten soon. */
+/** Worlds with a short idle timeout also forget clusters quickly. */
 export function forgetAfterOf(idleTimeoutMs: number): number {
   return idleTimeoutMs < 1_800_000 ? 2 * idleTimeoutMs : 86_400_000;
 }
 
-/** By how much worlds are longer in which something takes its time, ms. */
+/** The extra duration of slow scenarios, ms. */
 const LONGER: Readonly<Partial<Record<Scenario, number>>> = { partial: 500_000, visiting: 500_000 };
 
-/** Worlds that are long, or that ask for other settings: of a few seeds. */
+/** Reserves a few seeds for scenarios that are long or need other settings. */
 function rareScenario(seed: number): Scenario | undefined {
   if (seed % 40 === 33) return 'partial';
   if (seed % 20 === 17) return 'clock-jump';
@@ -72,19 +72,17 @@ function rareScenario(seed: number): Scenario | undefined {
   return seed % 20 === 14 ? 'out-of-order' : undefined;
 }
 
-/** What all clusters of a world have in common. */
+/** The parameters that all clusters of a world share. */
 export interface Plan {
   readonly scenario: Scenario;
   readonly durationMs: number;
 }
 
-/** When ingest is away for everybody. */
 export function outagesOf(random: Random, { durationMs }: Plan): readonly Stretch[] {
   const fromMs = random.int(60_000, durationMs - 120_000);
   return [{ fromMs, untilMs: fromMs + random.int(5, 90) * 1000 }];
 }
 
-/** A cluster, with what happens to its replicas. */
 export function clusterOf(
   random: Random,
   plan: Plan,
@@ -92,7 +90,7 @@ export function clusterOf(
 ): Cluster {
   const { scenario } = plan;
   const isPartial = scenario === 'partial';
-  // They are long: few samples make them short to play.
+  // Long worlds have fewer samples so that they run quickly.
   const isLong = LONGER[scenario] !== undefined;
   const steady = isLong
     ? ([5000] as const)
@@ -102,7 +100,7 @@ export function clusterOf(
   const targets = Array.from({ length: random.int(1, 3) + (isPartial ? 1 : 0) }, (_, i) =>
     targetOf(random, plan, {
       name: `${name}-t${i}`,
-      // The first one is scraped often, or the cluster is silent for longer than the failover timeout by nature.
+      // The first target is scraped often, or a healthy replica would be silent beyond the failover timeout.
       intervalMs:
         isLong || (i === 0 && scenario !== 'slow')
           ? random.pick(steady)
@@ -143,7 +141,7 @@ function gauge(salt: number): SeriesTruth {
   return { name: 'temperature', kind: 'gauge', valueAt: (ms) => Math.round(Math.sin(ms / 7000 + salt) * 1e6) / 1000 };
 }
 
-/** Grows all the time; now and then the target restarts and it begins at zero. */
+/** Creates a counter that grows steadily and occasionally resets to zero. */
 function counter(random: Random, durationMs: number): SeriesTruth {
   const resets = [-random.int(10_000, 3_600_000)];
   while (random.chance(0.35)) resets.push(random.int(0, durationMs));
@@ -201,7 +199,7 @@ function troublesOf(
   return plan.scenario === 'clock-jump' && replica.index === 1 ? { faults, clockJump: jumpOf(random) } : { faults };
 }
 
-/** Of the second replica, which may be elected or a standby, and of a lone sender. */
+/** Clock jumps affect non-HA senders and the second replica, which may be elected or a standby. */
 function jumpOf(random: Random): NonNullable<Replica['clockJump']> {
   const fromMs = random.int(30_000, 120_000);
   return {
@@ -238,7 +236,7 @@ function faultsFor(
     crash: { kind: 'crash', fromMs, untilMs: scenario.startsWith('crash') ? Infinity : untilMs },
     pause: { kind: 'pause', fromMs, untilMs, scrapesAtOnce: random.chance(0.5) },
     cut: { kind: 'cut', fromMs, untilMs },
-    // Some never had it.
+    // A negative start means that the replica never reached the target.
     'lost-target': { kind: 'lost-target', fromMs: random.int(-60_000, fromMs), untilMs: Infinity, target },
     'missing-target': { kind: 'missing-target', fromMs: 0, untilMs: Infinity, target },
     'slow-link': { kind: 'slow-link', fromMs: Math.round(fromMs / 4), untilMs: Infinity, factor: 2.5 },
@@ -250,13 +248,13 @@ function faultsFor(
   return index === 0 ? KINDS[scenario].map((kind) => fault[kind]) : [];
 }
 
-/** All targets but the first one, from the beginning or from a little later on. */
+/** Hides all targets except the first, from the start or soon after. */
 function missingTargets(random: Random, targets: readonly Target[]): readonly Fault[] {
   const fromMs = random.pick([0, 0, 20_000]);
   return targets.slice(1).map(({ name: target }) => ({ kind: 'missing-target', fromMs, untilMs: Infinity, target }));
 }
 
-/** Targets that are lost and found again: mostly by the replica that is elected first, at times by others as well. */
+/** Makes targets fail and recover, mostly for the first replica and sometimes for the others too. */
 function flakyTargets(
   random: Random,
   durationMs: number,
@@ -266,7 +264,7 @@ function flakyTargets(
   if (index > 0 && random.chance(0.6)) return faults;
   for (const { name, intervalMs } of targets) {
     for (let at = random.int(20_000, 150_000); at < durationMs; at += random.int(60_000, 200_000)) {
-      // One scrape, a few, or many.
+      // The failure lasts for one scrape, a few, or many.
       const fromMs = at;
       at += random.pick([intervalMs, 3 * intervalMs, random.int(1000, 120_000)]);
       faults.push({ kind: 'lost-target', fromMs, untilMs: at, target: name });
@@ -276,7 +274,7 @@ function flakyTargets(
   return faults;
 }
 
-/** The replicas of a cluster that goes twice, for longer than it is known or not; who is last to go is last to come back. */
+/** Makes a cluster disappear twice, sometimes long enough to be forgotten. Replicas return in the order they left. */
 function visitors(random: Random, { durationMs }: Plan, replicas: readonly Replica[]): readonly Replica[] {
   const goesAtMs = [random.int(30, 120) * 1000, random.int(durationMs / 2_000, durationMs / 2_000 + 90) * 1000];
   const away = goesAtMs.map((fromMs): Stretch => ({ fromMs, untilMs: fromMs + random.int(60, 280) * 1000 }));
@@ -289,7 +287,7 @@ function visitors(random: Random, { durationMs }: Plan, replicas: readonly Repli
   });
 }
 
-/** What happens to the replica that is elected first. */
+/** The faults of the first replica, by scenario. */
 const KINDS: Readonly<Record<Exclude<Scenario, 'mixed' | 'flaky-target' | 'partial'>, readonly Fault['kind'][]>> = {
   calm: [],
   outage: [],

@@ -4,11 +4,11 @@ import { type DedupSettings } from '../../src/index.ts';
 import { TOPICS } from '../pipeline.ts';
 import { type SimulatedStorage } from '../simulated-log.ts';
 
-/** When the configuration of instances that are set up wrong was read, Unix ms: long before that of the others. */
+/** Outdated instances read their configuration before the active settings were read, Unix ms. */
 const READ_EARLIER_MS = 1;
 const READ_MS = 2;
 
-/** Settings under which everything would come out differently, in an instance that was not told of the present ones. */
+/** Returns outdated settings that would change the whole output if they were applied. */
 export function wronglyConfigured(settings: DedupSettings): {
   readonly settings: DedupSettings;
   readonly now: () => number;
@@ -20,7 +20,7 @@ export function wronglyConfigured(settings: DedupSettings): {
   };
 }
 
-/** Has a log whose partitions are judged by settings already. */
+/** Stores active settings for every partition. */
 export function begunWith(storage: SimulatedStorage, settings: DedupSettings): void {
   const begun = { settings, ...settingsDocument(settings), instance: 'd', readAtMs: READ_MS, fromOffset: 0 };
   for (let partition = 0; partition < storage.partitions; partition++) {

@@ -4,38 +4,34 @@ import { decode, decompress } from '@tandem/remote-write';
 import { T0, TOPICS } from '../pipeline.ts';
 import { type SimulatedStorage } from '../simulated-log.ts';
 
-/** A sample that came out. */
 export interface Out {
-  /** `name{target}`. */
+  /** The series as `name{target}`. */
   readonly series: string;
-  /** ms since the world began. */
+  /** The timestamp in world time. */
   readonly stampMs: number;
   readonly value: number;
   readonly stale: boolean;
-  /** 0: of no pair. */
+  /** The epoch, or 0 for a non-HA sample. */
   readonly epoch: number;
   readonly sourceOffset: number;
-  /** Filled: offset at which the fill's term began. */
+  /** The offset of the fill's term, if a fill emitted the sample. */
   readonly fill: number | undefined;
-  /** Whether its record says that it is out of order. */
+  /** Whether its record has the `out-of-order` header. */
   readonly outOfOrder: boolean;
-  /** All labels, as they went on. */
   readonly labels: string;
 }
 
-/** What came out of a run, by record key. */
+/** The output of a run, by record key. */
 export interface Output {
   readonly samples: ReadonlyMap<string, readonly Out[]>;
   readonly elections: ReadonlyMap<string, readonly Election[]>;
   readonly rejects: number;
 }
 
-/** The text of a key. */
 export function keyTextOf(key: Uint8Array | null): string {
   return Buffer.from(key ?? []).toString('utf8');
 }
 
-/** Reads what a run has written. */
 export function outputOf(storage: SimulatedStorage): Output {
   const samples = new Map<string, Out[]>();
   const elections = new Map<string, Election[]>();
@@ -58,7 +54,7 @@ export function outputOf(storage: SimulatedStorage): Output {
   return { samples, elections, rejects };
 }
 
-/** The samples of a record of `deduped`, in order. */
+/** Decodes a record of `deduped`. */
 export function samplesOf(record: ReturnType<SimulatedStorage['records']>[number]): readonly Out[] {
   const headers = decodeDedupedHeaders(record.headers);
   if (!headers.ok || record.value === null) throw new Error(headers.ok ? 'no value' : headers.problem);
@@ -77,14 +73,13 @@ export function samplesOf(record: ReturnType<SimulatedStorage['records']>[number
   });
 }
 
-/** Labels as one text. */
 export function labelText(labels: readonly { readonly name: string; readonly value: string }[]): string {
   return labels.map(({ name, value }) => `${name}="${value}"`).join(',');
 }
 
 /**
- * What a topic holds by key, in order: without offsets, which the holes between transactions decide, and without
- * watermarks and `high-ts`, which are of the whole partition (S4).
+ * Returns a topic's records by key, for comparing runs (S4). It omits offsets, which depend on transaction boundaries,
+ * and watermarks and `high-ts`, which depend on the whole partition.
  */
 export function bytesByKey(storage: SimulatedStorage, topic: string): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, string[]>();

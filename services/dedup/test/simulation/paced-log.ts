@@ -4,15 +4,15 @@ import { type ReadRequest, type RecordBatch } from '@tandem/log';
 
 import { SimulatedLog, type ClientOptions, type SimulatedStorage } from '../simulated-log.ts';
 
-/** How many turns of the event loop the batches of a read take, in turn. */
+/** The number of event-loop turns that each batch of a read takes. The lists are cycled. */
 export interface Pace {
-  /** Of the records that are to be processed. */
+  /** The pace of live reads. */
   readonly work: readonly [number, ...number[]];
-  /** Of what is read beside them: take-over, seams, look-backs. */
+  /** The pace of takeovers, catch-ups and look-backs. */
   readonly beside: readonly [number, ...number[]];
 }
 
-/** A log whose reads take their time, so that what is read beside the work meets it now here, now there. */
+/** Delays reads so that catch-ups join the live position at varying offsets. */
 export class PacedLog extends SimulatedLog {
   readonly #pace: Pace;
 

@@ -2,33 +2,31 @@ import { type Random } from './random.ts';
 import { Shard, type Arrival } from './shard.ts';
 import { faultsOf, stretchAt, type Replica, type SeriesTruth, type Stretch, type Target } from './world.ts';
 
-/** A sample as a replica has stored it. */
+/** A sample as a replica stores it. */
 export interface Sample {
-  /** `name{target}`. */
+  /** The series as `name{target}`. */
   readonly series: string;
-  /** What the replica's clock said, ms since the world began. */
+  /** The timestamp in world time, by the replica's clock. */
   readonly stampMs: number;
   readonly value: number;
   readonly stale: boolean;
-  /** When it was really scraped. */
+  /** The true time of the scrape. */
   readonly realMs: number;
-  /** Older than others of its series that were stored before. */
+  /** This is set if the sample is out of order. */
   readonly late?: true;
 }
 
-/** What one replica has scraped and sent in its life, or lives. */
 export interface History {
   readonly scraped: readonly Sample[];
   readonly arrivals: readonly Arrival[];
 }
 
-/** When the world ends, and when ingest is away for everybody. */
 export interface Surroundings {
   readonly durationMs: number;
   readonly outages: readonly Stretch[];
 }
 
-/** Lives a replica's life: scrapes, queues, requests. */
+/** Simulates a replica's scrapes and queues across restarts, and returns the requests that reach ingest. */
 export function live(replica: Replica, targets: readonly Target[], around: Surroundings, random: Random): History {
   const scraped: Sample[] = [];
   const arrivals: Arrival[] = [];
@@ -46,13 +44,13 @@ export function live(replica: Replica, targets: readonly Target[], around: Surro
   return { scraped, arrivals };
 }
 
-/** When what would have arrived at a time does, over the way the replica has. */
+/** Delays an arrival time if the replica has a slow link. */
 function slowedDown(replica: Replica, atMs: number): number {
   const [link] = faultsOf(replica, 'slow-link');
   return link === undefined || atMs < link.fromMs ? atMs : link.fromMs + Math.round((atMs - link.fromMs) * link.factor);
 }
 
-/** From a start to the crash that ends it. */
+/** Returns the periods from each start to the next crash. */
 function livesOf(replica: Replica): readonly Stretch[] {
   const lives: Stretch[] = [];
   let fromMs = replica.startsAtMs;
@@ -67,7 +65,7 @@ function shardOf(series: string): number {
   return Buffer.from(series).reduce((sum, byte) => (Math.imul(sum, 31) + byte) >>> 0, 7);
 }
 
-/** All samples of a target in one life of a replica; what was there a scrape before and is not any more gets a marker. */
+/** Scrapes a target for one process lifetime. A series that disappears gets a stale marker. */
 function scrape(replica: Replica, target: Target, life: Stretch, random: Random): readonly Sample[] {
   const samples: Sample[] = [];
   const present = new Set<string>();
@@ -94,7 +92,7 @@ function clockAt({ clockOffsetMs, clockJump }: Replica, realMs: number): number 
   return realMs + clockOffsetMs + (stretchAt(clockJump === undefined ? [] : [clockJump], realMs)?.aheadMs ?? 0);
 }
 
-/** Whether a replica knows of a target at a time, and reaches it. */
+/** Returns a function that reports whether the replica has discovered the target and can reach it. */
 function visibilityOf(replica: Replica, { name }: Target): (realMs: number) => { reached: boolean; known: boolean } {
   const lost = faultsOf(replica, 'lost-target').filter(({ target }) => target === name);
   const missing = faultsOf(replica, 'missing-target').filter(({ target }) => target === name);
@@ -105,14 +103,13 @@ function visibilityOf(replica: Replica, { name }: Target): (realMs: number) => {
 }
 
 interface LateScrape {
-  /** Which scrape it is. */
   readonly n: number;
   readonly realMs: number;
   readonly target: Target;
   readonly replica: Replica;
 }
 
-/** At every other scrape the newest; at every fourth two before it that were not there yet. */
+/** Returns a current sample at every second scrape, and also the two skipped ones at every fourth. */
 function lateSamples(truth: SeriesTruth, series: string, scraped: LateScrape): readonly Sample[] {
   const { n, realMs, target, replica } = scraped;
   if (n % 2 === 1) return [];

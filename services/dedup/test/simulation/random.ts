@@ -1,4 +1,4 @@
-/** Random numbers that are a function of a seed (mulberry32): a world and its run can be made again from it. */
+/** A seeded random number generator (mulberry32). */
 export class Random {
   #state: number;
 
@@ -6,7 +6,7 @@ export class Random {
     this.#state = Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b) >>> 0;
   }
 
-  /** From 0 (inclusive) to 1 (exclusive). */
+  /** Returns a number in [0, 1). */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let t = this.#state;
@@ -15,7 +15,7 @@ export class Random {
     return ((t ^ (t >>> 14)) >>> 0) / 4_294_967_296;
   }
 
-  /** A whole number, both ends included. */
+  /** Returns an integer in [min, max]. */
   int(min: number, max: number): number {
     return min + Math.floor(this.next() * (max - min + 1));
   }
@@ -28,7 +28,7 @@ export class Random {
     return from[this.int(0, from.length - 1)] ?? from[0];
   }
 
-  /** An independent stream of numbers: what is drawn from it changes nothing here. */
+  /** Returns an independent generator, whose draws do not affect this one. */
   fork(): Random {
     return new Random(this.int(0, 0xffffffff));
   }

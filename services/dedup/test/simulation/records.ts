@@ -8,11 +8,11 @@ import { Random } from './random.ts';
 import { type Arrival } from './shard.ts';
 import { TENANT, type Cluster, type Replica, type World } from './world.ts';
 
-/** A record of `samples`, with what is known of it in the world. */
+/** A record of `samples` together with the ground truth about it. */
 export interface Entry extends Arrival {
-  /** Which part of its spread cluster it holds. */
+  /** The shard of a spread cluster. In contrast, `shard` is the shard of the sender's queue. */
   readonly ofShard?: number;
-  /** Reports of targets that are down, where they are not (all) among its own samples: those of the request it is a part of. */
+  /** The down reports of the whole request, if the record is only a part of it. */
   readonly reports?: readonly Sample[];
   readonly partition: number;
   readonly offset: number;
@@ -22,14 +22,14 @@ export interface Entry extends Arrival {
   readonly record: Appended;
 }
 
-/** Everything that reached the log, in the order of its append times; offsets are by partition. */
+/** Returns all records that reach the log, ordered by append time. */
 export function historyOf(world: World): readonly Entry[] {
   const random = new Random(world.seed ^ 0x5eed);
   const sent: Omit<Entry, 'offset' | 'record'>[] = [];
   for (const cluster of world.clusters) {
     for (const replica of cluster.replicas) {
       const { arrivals } = live(replica, cluster.targets, world, random.fork());
-      // The world ends for everybody at once: what would have come later does not count as silence of the others.
+      // All senders stop together. Otherwise late arrivals would make the other replicas look silent.
       for (const arrival of arrivals) {
         if (arrival.atMs < world.durationMs) sent.push({ ...arrival, partition: cluster.partition, cluster, replica });
       }
@@ -44,13 +44,12 @@ export function historyOf(world: World): readonly Entry[] {
   });
 }
 
-/** The key of a cluster's records, or of those of one of its shards. */
 export function keyOf({ name, partition }: Cluster, ofShard?: number): Uint8Array {
   if (name !== undefined && ofShard !== undefined) return shardKey(TENANT, name, ofShard);
   return name === undefined ? unpairedKey(TENANT, partition) : clusterKey(TENANT, name);
 }
 
-/** The labels a series goes on with, in the order of their names. */
+/** Returns the sorted labels that a series must have in the output. */
 export function labelsOf(cluster: Cluster, series: string): readonly { name: string; value: string }[] {
   const [, name = '', job = ''] = /^(.*)\{(.*)\}$/.exec(series) ?? [];
   const own = cluster.name === undefined ? [] : [{ name: 'cluster', value: cluster.name }];
@@ -62,7 +61,7 @@ export function labelsOf(cluster: Cluster, series: string): readonly { name: str
   ];
 }
 
-/** The record ingest makes of a request, or of the part of it that is of one shard. */
+/** Builds the record that ingest would write for a request, or for one shard's part of it. */
 export function recordOf(entry: Omit<Entry, 'offset' | 'record'>): Appended {
   const { atMs, cluster, replica, samples, ofShard, reports } = entry;
   const { protocol } = replica;
@@ -86,19 +85,17 @@ export function recordOf(entry: Omit<Entry, 'offset' | 'record'>): Appended {
   };
 }
 
-/** What a record reports: samples of `up` that are 0. */
+/** Returns the `up` samples with the value 0 that a record reports. */
 export function reportsOf({ samples, reports = samples }: Pick<Entry, 'samples' | 'reports'>): readonly Sample[] {
   return reports.filter(({ series, value }) => series.startsWith('up{') && value === 0);
 }
 
-/** What ingest finds in a body. */
 function downTargetsOf(protocol: 'v1' | 'v2', body: Uint8Array): readonly string[] {
   const scanned = scan(protocol, body, { clusterLabel: 'cluster', replicaLabel: '__replica__' });
   if (!scanned.ok) throw new Error(scanned.problem.message);
   return scanned.summary.downTargets;
 }
 
-/** The series of a request, as a replica sends them. */
 export function bodyOf(cluster: Cluster, replica: Replica, samples: readonly Sample[]): readonly SeriesInput[] {
   const body: { labels: SeriesInput['labels']; samples: SeriesInput['samples'][number][] }[] = [];
   const entries = new Map<string, (typeof body)[number]>();

@@ -3,63 +3,58 @@ import { type Entry } from './records.ts';
 import { Steps } from './steps.ts';
 import { type Cluster } from './world.ts';
 
-/** Who was elected before; times in ms since the world began. */
 export interface Forerunner {
   readonly replica: string;
   readonly heardAtMs: number;
-  /** Its newest sample, where the log says it; `null`: it had none. */
+  /** Its newest sample if a barrier names it, or `null` if it had none. */
   readonly highMs?: number | null;
 }
 
-/** The time of one replica, from the record that elected it to the next one's; all times in ms since the world began. */
+/** The period from one election to the next. All times are world time. */
 export interface Reign {
   readonly epoch: number;
   readonly replica: string;
-  /** Offset of the record that elected it. */
+  /** The offset of the election. */
   readonly offset: number;
   readonly electedAtMs: number;
-  /** Offset of the record that elected the next one, or `Infinity`. */
+  /** The offset of the next election, or `Infinity`. */
   readonly untilOffset: number;
-  /** Whether its place was given up behind it, because the cluster was silent. */
+  /** Whether the term ended with a vacancy. */
   readonly isGivenUp?: boolean;
-  /** Why it was elected; the first one, and after the place was given up: as at a failover. */
+  /** A first election, including one after a vacancy, counts as `failover`. */
   readonly reason: 'failover' | 'lost-scrapes' | 'score';
-  /** The one before, and when its last record came; absent for the first one, and after the place was given up. */
+  /** This is `undefined` for the first term and after a vacancy. */
   readonly forerunner: Forerunner | undefined;
-  /** In a shard: offset of the first record that has waited for this election. */
+  /** The offset of a shard's first record that waited for this election. */
   readonly fromOffset?: number;
 }
 
 const FAILOVER_MS = SETTINGS.elections.failoverTimeoutMs;
 const SWEEP_MS = 60_000;
 
-/** Records by which replicas of any cluster of the partition were succeeded, offsets. */
+/** The offsets of the service's own elections. The model needs them because it does not compute scores. */
 export interface Successions {
-  /** A living replica was: they are taken as they are, and checked for what they are worth (`checkHandovers`). */
+  /** The model adopts these, and `checkHandovers` verifies them. */
   readonly handovers: ReadonlySet<number>;
-  /** A silent one was: taken as they are where it is not known here how many samples the one that asks has sent lately. */
+  /** The model adopts these only if the outcome depends on the candidate's density. */
   readonly failovers: ReadonlySet<number>;
 }
 
-/** What elections are followed by. */
 export interface ElectionRules extends Successions {
   readonly idleTimeoutMs: number;
   readonly forgetAfterMs: number;
 }
 
-/** The elections of a cluster. */
 export interface ClusterReigns {
   readonly reigns: readonly Reign[];
-  /** Whether nothing is to be known of it in the end. */
+  /** Whether the cluster is forgotten at the end. */
   readonly isForgotten: boolean;
-  /** How often it was forgotten. */
   readonly timesForgotten: number;
 }
 
 /**
- * Who is elected when in a cluster, by the words of the SPEC ("States and events", "Silence") and by who was heard when;
- * written without the code it is held against. Takes the records of all clusters in their order: one partition has one
- * clock, and one memory of what it has forgotten.
+ * Derives a cluster's elections from SPEC.md ("States and events", "Silence"), independently of the service. It needs
+ * the records of all clusters, because a partition shares its clock and its forgotten epoch.
  */
 export function reignsOf(history: readonly Entry[], cluster: Cluster, rules: ElectionRules): ClusterReigns {
   const forgotten: Forgotten = { epoch: 0 };
@@ -79,23 +74,22 @@ export function reignsOf(history: readonly Entry[], cluster: Cluster, rules: Ele
   return { reigns, isForgotten, timesForgotten };
 }
 
-/** Whether clusters are elected from the same topic. */
+/** Checks whether two clusters are elected from the same topic. */
 export function isBeside(one: Cluster, other: Cluster): boolean {
   return one.name !== undefined && (one.shards === undefined) === (other.shards === undefined);
 }
 
-/** The highest epoch of the clusters that were forgotten. */
+/** The highest epoch of the partition's forgotten clusters. */
 interface Forgotten {
   epoch: number;
 }
 
-/** What is forgotten at a mark was vacant before; whoever comes behind it has the later epoch. */
+/** Sweeps all clusters and raises the forgotten epoch. */
 function sweep(tables: Iterable<Elected>, nowMs: number, forgotten: Forgotten): void {
   const epochs = Array.from(tables, (table) => table.sweep(nowMs) ?? 0);
   forgotten.epoch = Math.max(forgotten.epoch, ...epochs);
 }
 
-/** The election of one cluster. */
 class Elected {
   readonly reigns: Reign[] = [];
   timesForgotten = 0;
@@ -104,7 +98,7 @@ class Elected {
   #heardElectedMs = 0;
   #heardMs = 0;
   #silentMs = 0;
-  /** Of its newest election; `undefined`: nothing is known of it. */
+  /** The latest epoch, or `undefined` if the cluster is unknown. */
   #epoch: number | undefined;
   readonly #rules: ElectionRules;
   readonly #forgotten: Readonly<Forgotten>;
@@ -118,7 +112,7 @@ class Elected {
     return this.#epoch === undefined;
   }
 
-  /** The epoch it had, where nothing is known of it from here on. */
+  /** Returns the cluster's epoch if this sweep forgets it. */
   sweep(nowMs: number): number | undefined {
     const { idleTimeoutMs, forgetAfterMs } = this.#rules;
     if (this.#replica !== undefined) {
@@ -153,7 +147,7 @@ class Elected {
     this.#silentMs = 0;
   }
 
-  /** Elects the replica of a record that is not the elected one's, if it is time. */
+  /** Elects the standby that sent the record, if an election is due. */
   #succeed(entry: Entry): void {
     const { name } = entry.replica;
     if (this.#replica === undefined) this.#elect(name, 'failover', entry);
@@ -162,7 +156,7 @@ class Elected {
     } else if (this.#rules.handovers.has(entry.offset)) this.#elect(name, 'score', entry);
   }
 
-  /** Whether a better one than the replica of a record is waited for. */
+  /** Checks whether the election waits for a better standby. */
   #isOutdone({ replica: { name }, atMs, offset }: Entry): boolean {
     if (this.#steps.wasAway(name, atMs)) return !this.#rules.failovers.has(offset);
     return this.#steps.isOutdone(name, this.#replica, atMs - FAILOVER_MS / 2);

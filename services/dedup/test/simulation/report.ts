@@ -1,10 +1,10 @@
 import { type Findings, type SeamWidth } from './findings.ts';
 import { type Scenario } from './world.ts';
 
-/** Upper ends of the classes of seam widths, in scrape intervals. */
+/** The upper bounds of the seam width buckets, in scrape intervals. */
 const CLASSES = [0.5, 0.75, 1, 1.25, 1.5, 2.5, 3.5, Infinity];
 
-/** What many runs have shown. */
+/** Summarises the findings of many worlds. */
 export class Report {
   runs = 0;
   readonly failed: number[] = [];
@@ -24,7 +24,6 @@ export class Report {
     for (const width of widths) this.#addWidth(width);
   }
 
-  /** The tables at the end of a run. */
   text(): string {
     return [
       `${this.runs} runs, ${this.failed.length} failed${this.failed.length > 0 ? `: ${this.failed.join(' ')}` : ''}`,
@@ -45,7 +44,7 @@ export class Report {
 }
 
 function histogram(label: string, widths: readonly number[]): string {
-  // What is off by the jitter of scrapes belongs to the class below.
+  // A width that exceeds a bound only by scrape jitter stays in the lower bucket.
   const classOf = (width: number): number => CLASSES.findIndex((end) => width <= end + 0.001);
   const cells = CLASSES.map((_, i) => widths.filter((width) => classOf(width) === i).length);
   const most = widths.reduce((high, width) => Math.max(high, width), 0);

@@ -4,57 +4,55 @@ import { type Entry } from './records.ts';
 import { type Reign } from './reigns.ts';
 import { type Out } from './output.ts';
 
-/** How far apart the samples of one scrape may reach the log (SPEC "Seams"). */
+/** The samples of one scrape may reach the log this far apart. */
 export const SKEW_MS = 10_000;
-/** A counter that seems to fall is held back for so long, and for two samples. */
+/** A counter that seems to fall is held back for this long and for two samples. */
 export const HOLD_MS = 30_000;
-/** How far past its next sample the successor is when a series counts as one it does not have. */
+/** A replica must be this far past an expected sample before it counts as lacking the series. */
 export const PATIENCE_MS = 30_000;
-/** The longest interval a series is taken to have. */
+/** Scrape intervals are capped at this value. */
 const LONGEST_MS = 60_000;
-/** A replica is heard as long as its newest record is not older. */
+/** A replica is live while its newest record is younger than this. */
 const HEARD_MS = 130_000;
-/** A forerunner's samples end so long before its last record at most. */
+/** The previous replica's end is at most this long before its last record. */
 const LONGEST_LAG_MS = 3_600_000;
-/** Of log time, SPEC "Health and score". */
 const WINDOW_MS = 15_000;
 
-/** What the epochs before have let through of a series, as far as a seam looks back. */
+/** A series that earlier epochs emitted within the seam window. */
 export interface Known {
   readonly last: Out;
-  /** Its interval as the SPEC has it; `undefined`: no source has sent two samples of it. */
+  /** The interval as SPEC.md defines it, or `undefined` if no source sent two samples. */
   readonly intervalMs: number | undefined;
 }
 
-/** A sample of the elected replica, and the record it came in. */
+/** A sample of the elected replica and its record. */
 export interface Candidate {
   readonly entry: Entry;
   readonly sample: Sample;
 }
 
-/** A reign with everything about it: what the elected replica had sent, what came out, what came out before. */
+/** A term with its input, its output and the output of earlier terms. */
 export interface ReignView {
   readonly reign: Reign;
-  /** Samples of its records: those of its time, and those that are read again. */
+  /** The elected replica's samples, including those that the seam re-reads. */
   readonly candidates: readonly Candidate[];
   readonly outs: readonly Out[];
-  /** Newest sample of each series before this epoch, however old. */
+  /** The newest sample of each series before this epoch, however old. */
   readonly before: ReadonlyMap<string, Out>;
-  /** What the seam has to know of the forerunner; empty for a first reign. */
+  /** The series that the seam must continue. This is empty for a first term. */
   readonly known: ReadonlyMap<string, Known>;
-  /** Samples not after this are not begun with: of series the forerunner did not have. */
+  /** A series that the previous replica lacked starts only after this time. */
   readonly floorMs: number;
-  /** Distance a series is taken to have whose own is not known. */
+  /** The interval that is assumed for a series whose own is unknown. */
   readonly longestMs: number;
-  /** Offset of the last record that its seam judges; `-1`: it has none, `Infinity`: there was none from its end on. */
+  /** The offset of the seam's last record. It is -1 without a seam and `Infinity` if the seam never closed. */
   readonly seamEndOffset: number;
-  /** When the last record of its cluster came in its time. */
+  /** The time of the cluster's last record in this term. */
   readonly lastMs: number;
-  /** The same of the elected replica and whichever other one it is filled from: those it is not are not heard by its fills. */
+  /** Like `lastMs`, but only for the elected replica and the filling standby, because a fill reads no others. */
   readonly lastOfFillMs: number;
 }
 
-/** The view of each reign of a cluster. */
 export function viewsOf(
   reigns: readonly Reign[],
   entries: readonly Entry[],
@@ -81,7 +79,7 @@ export function viewsOf(
   });
 }
 
-/** Of several that may be filled from it is the one that has fallen silent first; none that is not heard any more. */
+/** If several live standbys could be filling, this assumes the one that stopped first. */
 function lastOfFillMs({ replica, untilOffset }: Reign, entries: readonly Entry[]): number {
   const heard = new Map<string, number>();
   for (const entry of entries) if (entry.offset < untilOffset) heard.set(entry.replica.name, entry.atMs);
@@ -92,10 +90,7 @@ function lastOfFillMs({ replica, untilOffset }: Reign, entries: readonly Entry[]
   return others.length === 0 ? own : Math.max(own, Math.min(...others));
 }
 
-/**
- * Where the forerunner's samples end: its last record, or its newest sample where that is older, by an hour at most. What
- * it sent in its last window of log time says how far its samples are behind.
- */
+/** Returns the previous replica's end (SPEC.md, "Seams"). Its lag is taken from its last health window. */
 function forerunnerEndMs({ forerunner, offset }: Reign, entries: readonly Entry[]): number {
   if (forerunner === undefined) return Infinity;
   const { replica, heardAtMs } = forerunner;
@@ -132,8 +127,8 @@ function newestMs({ samples }: Entry): number {
 }
 
 /**
- * Whether the successor of a seam has shown by the record at an offset that it does not have a series: it is two intervals
- * and the patience past it, or one and a half at the last record of the seam.
+ * Checks whether a series is an orphan by the given offset. The successor must be two intervals and the grace period
+ * past it, or 1.5 intervals at the seam's last record.
  */
 export function showsEnd(view: ReignView, known: Known, atOffset: number): boolean {
   const distanceMs = markerDistanceMs(view, known);
@@ -142,7 +137,9 @@ export function showsEnd(view: ReignView, known: Known, atOffset: number): boole
   return view.candidates.some(({ entry, sample }) => entry.offset <= atOffset && sample.stampMs >= dueMs);
 }
 
-/** Offset of the last record of a seam at which ends are written: the first past a multiple of 15 s, or the last of all. */
+/**
+ * Returns the last offset at which the seam could write stale markers, which it does every 15 s and when it closes.
+ */
 export function lastEndsOffset({ reign, candidates, seamEndOffset }: ReignView): number {
   if (seamEndOffset < Infinity) return seamEndOffset;
   let window = windowOf(reign.electedAtMs);
@@ -155,7 +152,7 @@ export function lastEndsOffset({ reign, candidates, seamEndOffset }: ReignView):
   return offset;
 }
 
-/** The interval by which a series that ends is marked, SPEC "Seams". */
+/** Returns the distance from an orphan's last sample to its stale marker. */
 export function markerDistanceMs({ longestMs }: ReignView, { intervalMs }: Known): number {
   return intervalMs ?? (longestMs === 0 ? LONGEST_MS : longestMs);
 }

@@ -2,32 +2,31 @@ import { type Sample, type Surroundings } from './prometheus.ts';
 import { type Random } from './random.ts';
 import { faultsOf, stretchAt, type Replica, type Stretch } from './world.ts';
 
-/** A request as it reached the log; bodies that are sent again have the same samples. */
+/** A request as it reaches the log. Retries have the same samples. */
 export interface Arrival {
   readonly atMs: number;
   readonly shard: number;
-  /** 1: sent for the first time. */
+  /** The attempt, counted from 1. */
   readonly attempt: number;
   readonly samples: readonly Sample[];
 }
 
-/** What a shard sends with. */
 export interface ShardOptions {
   readonly replica: Replica;
   readonly shard: number;
-  /** From the start of the process to its crash. */
+  /** The period from the start of the process to its crash. */
   readonly life: Stretch;
   readonly around: Surroundings;
   readonly random: Random;
 }
 
-/** Time from a scrape to the queue. */
+/** The time from a scrape to the queue. */
 const TO_QUEUE_MS = 20;
 const MAX_BACKOFF_MS = 5000;
-/** No more answers to one request than this are lost. */
+/** At most this many responses to one request are lost. */
 const MAX_LOST = 3;
 
-/** A shard of a remote-write queue: its series in order, one request at a time, sent until it is answered. */
+/** A shard of a remote-write queue. It sends one request at a time and retries until it gets a response. */
 export class Shard {
   readonly #options: ShardOptions;
   readonly #arrivals: Arrival[] = [];
@@ -50,7 +49,7 @@ export class Shard {
     return this.#arrivals;
   }
 
-  /** The next batch: full, or what has come until the deadline. */
+  /** Collects a batch until it is full or its deadline passes. */
   #batch(queue: readonly Sample[], from: number, freeMs: number): { untilIndex: number; sendMs: number } {
     const { replica, random } = this.#options;
     const readyMs = (index: number): number => (queue[index]?.realMs ?? Infinity) + TO_QUEUE_MS;
@@ -61,7 +60,7 @@ export class Shard {
     return { untilIndex, sendMs: isFull ? Math.max(freeMs, readyMs(untilIndex - 1)) : dueMs };
   }
 
-  /** When the answer is there; `undefined`: the process died before. */
+  /** Returns the time of the response, or `undefined` if the process dies first. */
   #deliver(samples: readonly Sample[], sendMs: number): number | undefined {
     const { replica, random, life } = this.#options;
     let atMs = sendMs;
@@ -84,7 +83,7 @@ export class Shard {
     }
   }
 
-  /** The request is lost, or its answer; it may have been held up somewhere and reach the log long after. */
+  /** Loses the request or its response. The request may also reach the log much later. */
   #loseAnswer(arrival: Omit<Arrival, 'shard'>): void {
     const { random } = this.#options;
     if (random.chance(0.2)) return;

@@ -18,7 +18,6 @@ import { reignsOf, type Reign } from './reigns.ts';
 import { viewsOf } from './seam-view.ts';
 import { type Cluster, type World } from './world.ts';
 
-/** A world, what happened in it and what came out. */
 export interface Simulation {
   readonly world: World;
   readonly history: readonly Entry[];
@@ -27,7 +26,7 @@ export interface Simulation {
   readonly findings: Findings;
 }
 
-/** Makes the world of a seed, has it consumed in two ways, and checks what came out. */
+/** Generates a world, runs a smooth and a rough consumer on it, and checks the output. */
 export async function simulate(seed: number): Promise<Simulation> {
   const random = new Random(seed);
   const world = makeWorld(seed, random.fork());
@@ -67,7 +66,7 @@ async function consumeOrReport(
   }
 }
 
-/** S4: the same bytes by key, whatever the consumer. */
+/** S4: Every consumer writes the same bytes for each key. */
 export function checkSameBytes(
   smooth: SimulatedStorage,
   rough: SimulatedStorage,
@@ -125,7 +124,7 @@ function checkCluster({ world, history, output, findings, storage }: Checked, cl
   findings.count('samples out', all.length);
 }
 
-/** A sender of no pair is let through for ever, as epoch 0. */
+/** A non-HA sender is modelled as one endless term with epoch 0. */
 function loneReign({ replica, atMs }: Entry): Reign {
   return {
     epoch: 0,

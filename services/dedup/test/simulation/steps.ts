@@ -6,51 +6,49 @@ const WINDOWS = 20;
 const ENOUGH_WINDOWS = 8;
 const LEAST_HOLE_MS = 1500;
 const HOLE_STEPS = 1.5;
-/** Samples so far from the log, behind or ahead, are as good as others; */
+/** A lag within this bound does not lower the score. */
 const NEAR_MS = 30_000;
-/** by so much further than the elected one's, they make a replica one that is passed over. */
+/** This much additional lag makes a replica trail by the margin. */
 const WORSE_MS = 30_000;
 const FAR_MS = NEAR_MS + WORSE_MS;
-/** Who was away for so long has sent fewer samples than others, */
+/** A replica that was down this long has a lower density than the others. */
 const AWAY_MS = 60_000;
-/** and for so long they are compared. */
+/** The lower density persists for this long. */
 const COMPARED_MS = 600_000;
 
-/** What is known of the samples of a replica, from record to record. */
 interface Stepping {
   readonly replica: string;
-  /** Newest sample, ms since the world began. */
+  /** The newest sample. */
   highMs: number;
   heardMs: number;
-  /** When it was heard again after it had been away. */
+  /** The time at which it last returned from being down. */
   backMs: number;
-  /** Widest step of the window that is open; 0: there was none. */
+  /** The widest step of the current window, or 0. */
   openMs: number;
   widestMs: readonly number[];
-  /** Least distance from a record's newest sample to its time, in the window that is open, or else the one before. */
+  /** The smallest lag of the current window. `lagMs` holds that of the previous one. */
   openLagMs: number | undefined;
   lagMs: number;
 }
 
-/** A replica as it stood before a record. */
+/** A replica's state before the current record. */
 interface Standing extends Pick<Stepping, 'replica' | 'highMs' | 'heardMs' | 'lagMs'> {
-  /** Widest step of the newest windows; 0: there was none. */
+  /** The widest step of the two newest windows, or 0. */
   readonly newestMs: number;
-  /** `Infinity`: not enough is known. */
+  /** This is `Infinity` until enough windows are known. */
   readonly usualMs: number;
 }
 
-/** Who has lost scrapes that another has, by the words of the SPEC ("Lost scrapes"); all times in ms since the world began. */
+/** Models lag and lost scrapes (SPEC.md, "Health and score"). All times are world time. */
 export class Steps {
   #replicas: Stepping[] = [];
   #heardMs = -Infinity;
 
-  /** Forgets everybody: the cluster begins anew. */
   clear(): void {
     this.#replicas = [];
   }
 
-  /** Takes a record; who is to succeed the elected replica whose record it is, if anybody. */
+  /** Observes a record. If it shows that the elected replica lost scrapes, returns the standby that covers them. */
   hear(entry: Entry, elected: string | undefined, heardElectedMs: number): string | undefined {
     const { atMs, samples } = entry;
     const before = this.#replicas.map(standingOf);
@@ -68,10 +66,7 @@ export class Steps {
     return covering;
   }
 
-  /**
-   * Whether a replica that was just heard is far from the log, and another standby that was heard since a time is not ("Candidates",
-   * E22): that one is waited for.
-   */
+  /** Checks whether a replica has a large lag while another standby, seen since `sinceMs`, does not (E22, E26). */
   isOutdone(replica: string, elected: string | undefined, sinceMs: number): boolean {
     const isFar = (each: Stepping): boolean => Math.abs(each.openLagMs ?? each.lagMs) >= FAR_MS;
     return (
@@ -82,7 +77,7 @@ export class Steps {
     );
   }
 
-  /** Whether a replica was away lately, so that it may be outdone by how many samples it has sent. */
+  /** Checks whether a replica was down recently, so that it may be outdone on density. */
   wasAway(replica: string, nowMs: number): boolean {
     return nowMs - this.#of(replica).backMs < COMPARED_MS;
   }
@@ -99,7 +94,7 @@ export class Steps {
       (other) =>
         other.replica !== replica &&
         other.heardMs >= heardElectedMs &&
-        // E22: with a score that is worse by the margin.
+        // The standby must not trail by the margin (E22).
         Math.abs(other.lagMs) < Math.max(NEAR_MS, ownLagMs) + WORSE_MS &&
         other.highMs - Math.max(0, -other.lagMs) >= highMs + usualMs / 2 &&
         other.newestMs < leastHoleMs(other.usualMs) &&

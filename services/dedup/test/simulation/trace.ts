@@ -7,12 +7,12 @@ import { reignsOf, type Reign } from './reigns.ts';
 import { type Simulation } from './simulation.ts';
 import { type Cluster, type Replica, type World } from './world.ts';
 
-/** Lines of a trace; longer ones are cut in their middle. */
+/** The maximum number of event lines per key. */
 const MAX_EVENTS = 400;
 
 /**
- * A run in words: its world, which invariants do not hold, and, of the clusters they do not hold for, what reached the
- * log in order and what came of each record. Times are seconds since the world began.
+ * Formats a run's world and violations, and the records and output of the affected clusters. Times are seconds since
+ * the world began.
  */
 export function traceOf(simulation: Simulation): string {
   const { world, findings, consumer } = simulation;
@@ -25,7 +25,6 @@ export function traceOf(simulation: Simulation): string {
   return lines.join('\n');
 }
 
-/** A world in words. */
 export function worldLines(world: World): readonly string[] {
   return [
     `seed ${world.seed}: ${world.scenario}, ${world.durationMs / 1000} s, ${world.partitions} partitions, idle timeout ${world.idleTimeoutMs / 1000} s, forgotten after ${world.forgetAfterMs / 1000} s`,
@@ -51,7 +50,6 @@ function replicaLine({ name, phases, faults, ...settings }: Replica): string {
   return `    ${name}: ${told.join(', ')}, phases ${[...phases.values()].join(' ')}; ${happens.join(', ') || 'nothing happens'}`;
 }
 
-/** What happened to a key. */
 export interface KeyEvents {
   readonly key: string;
   readonly entries: readonly Entry[];
@@ -68,7 +66,7 @@ function eventsOf({ world, history, output }: Simulation, cluster: Cluster): Key
   return { key, entries, reigns, outs: output.samples.get(key) ?? [] };
 }
 
-/** Records one by one, in the time around what is wrong. */
+/** Lists the records of the series that the violations mention. */
 export function eventLines({ key, entries, reigns, outs }: KeyEvents, findings: Findings): readonly string[] {
   const concerned = findings.violations
     .filter((violation) => violation.cluster === key)
@@ -78,7 +76,7 @@ export function eventLines({ key, entries, reigns, outs }: KeyEvents, findings: 
   const lines = entries.flatMap((entry) => entryLines(entry, { reigns, outs, wanted }));
   const surplus = lines.length - MAX_EVENTS;
   if (surplus <= 0) return lines;
-  // Around the seams is where it happens.
+  // Most failures are near a seam, so the excerpt is centred on the first one.
   const at = lines.findIndex((line) => line.includes('is elected with epoch 2'));
   const from = Math.max(0, Math.min(at - MAX_EVENTS / 2, surplus));
   return [`  … ${from} lines`, ...lines.slice(from, from + MAX_EVENTS), `  … ${surplus - from} lines`];

@@ -6,15 +6,13 @@ import { type Entry } from '../records.ts';
 import { type Reign } from '../reigns.ts';
 import { type Sent } from './ingest.ts';
 
-/** A barrier, and where it stands in its partition. */
 export interface PlacedBarrier {
   readonly barrier: Barrier;
   readonly offset: number;
-  /** ms since the world began. */
+  /** The append time in world time. */
   readonly atMs: number;
 }
 
-/** The barriers of a shard, in their order. */
 export function barriersOf(
   storage: SimulatedStorage,
   { cluster, shard, partition }: { readonly cluster: string; readonly shard: number; readonly partition: number },
@@ -30,7 +28,7 @@ export function barriersOf(
     .filter(({ barrier }) => barrier.cluster === cluster && barrier.shard === shard);
 }
 
-/** The records of a run with the places they have come to among its barriers. */
+/** Assigns each sent record the offset that it got in this run, which depends on where the barriers landed. */
 export function placesOf(storage: SimulatedStorage, sent: readonly Sent[]): readonly Entry[] {
   const next = new Map<number, number>();
   const offsets = Array.from({ length: storage.partitions }, (_, partition) =>
@@ -47,10 +45,9 @@ export function placesOf(storage: SimulatedStorage, sent: readonly Sent[]): read
 }
 
 /**
- * Who is followed when in a shard, by its barriers and the words of the SPEC ("Spread clusters"); written without the code
- * it is held against.
+ * Derives a shard's terms from its barriers and SPEC.md ("Spread clusters"), independently of the service.
  *
- * @param entries the shard's records, in their order
+ * @param entries the shard's records in log order
  */
 export function reignsOfShard(barriers: readonly PlacedBarrier[], entries: readonly Entry[]): readonly Reign[] {
   const reigns: Reign[] = [];
@@ -83,7 +80,6 @@ export function reignsOfShard(barriers: readonly PlacedBarrier[], entries: reado
   return reigns;
 }
 
-/** From where records wait behind an end: what has waited since one goes on waiting where the cluster is forgotten. */
 function waitingFrom({ reason }: Barrier, at: { readonly offset: number; readonly waitsFrom: number }): number {
   return reason === 'forgotten' ? at.waitsFrom : at.offset;
 }

@@ -3,7 +3,7 @@ import { type Out } from '../output.ts';
 import { type Cluster } from '../world.ts';
 import { type ShardRun } from './check-shards.ts';
 
-/** Where a series went over to the standby, or back. */
+/** A switch of one series to the standby or back. */
 interface Crossing {
   readonly target: string;
   readonly fromMs: number;
@@ -11,8 +11,8 @@ interface Crossing {
 }
 
 /**
- * P14: series of a target that leave one replica with the same scrape go on with the same one of the other. Told of only: shards
- * of the senders may be seconds apart, and counters may be held back.
+ * P14: A target's series that leave one replica at the same scrape continue at the same scrape of the other.
+ * Deviations are only counted, because queue shards may be seconds apart and counters may be held back.
  */
 export function checkFillPlaces({ name = '' }: Cluster, shards: readonly ShardRun[], findings: Findings): void {
   const places = new Map<string, { readonly toMs: Set<number>; readonly shards: Set<number> }>();

@@ -17,10 +17,9 @@ import { checkFillPlaces } from './check-fill-places.ts';
 import { barriersOf, reignsOfShard, type PlacedBarrier } from './barriers.ts';
 import { type SpreadWorld } from './spread-world.ts';
 
-/** How long a key is waited for. */
+/** The watermark waits this long for a silent key. */
 const PATIENCE_MS = SETTINGS.watermark.timeoutMs;
 
-/** A shard after a run. */
 export interface ShardRun {
   readonly key: string;
   readonly cluster: Cluster;
@@ -31,7 +30,6 @@ export interface ShardRun {
   readonly views: readonly ReignView[];
 }
 
-/** What a run is looked at with. */
 export interface RunOfWorld {
   readonly world: SpreadWorld;
   readonly storage: SimulatedStorage;
@@ -39,7 +37,6 @@ export interface RunOfWorld {
   readonly output: Output;
 }
 
-/** The shards of a spread cluster after a run. */
 export function shardRuns(cluster: Cluster, { storage, entries, output }: RunOfWorld): readonly ShardRun[] {
   const { name = '', shards = 1 } = cluster;
   return Array.from({ length: shards }, (_, shard) => {
@@ -54,7 +51,7 @@ export function shardRuns(cluster: Cluster, { storage, entries, output }: RunOfW
   });
 }
 
-/** S1 to S3, S5, S6 and that nothing is lost, shard by shard (P3, P4); and that all shards follow the same elections. */
+/** P3, P4: Each shard passes the checks of an ordinary cluster, and all shards follow the same elections. */
 export function checkShards(cluster: Cluster, run: RunOfWorld, findings: Findings): void {
   const shards = shardRuns(cluster, run);
   const epochs = new Set(run.output.elections.get(`${TENANT}/${cluster.name ?? ''}`)?.map(({ epoch }) => epoch));
@@ -72,7 +69,7 @@ export function checkShards(cluster: Cluster, run: RunOfWorld, findings: Finding
   checkFillPlaces(cluster, shards, findings);
 }
 
-/** P1, P6: every election has its barrier, once, in the order of the epochs; and nobody was let through before the first. */
+/** P1, P6: Each election has exactly one barrier, in epoch order, and nothing is emitted without one. */
 function checkBarriers(shard: ShardRun, { output, storage }: RunOfWorld, findings: Findings): void {
   const { key, cluster, barriers, views } = shard;
   const elections = output.elections.get(`${TENANT}/${cluster.name ?? ''}`) ?? [];
@@ -92,7 +89,7 @@ function checkBarriers(shard: ShardRun, { output, storage }: RunOfWorld, finding
   if (stray !== undefined) findings.violate('P2', key, `samples come out under epoch ${stray.epoch}`);
 }
 
-/** Whether its elector has forgotten the cluster, and nothing of the shard has come since it was vacant. */
+/** Checks whether the cluster is forgotten and the shard has received nothing since the vacancy. */
 function isForgotten({ barriers, entries }: ShardRun): boolean {
   const last = barriers.at(-1);
   const end = barriers.findLast(({ barrier }) => barrier.reason === 'idle');
@@ -101,8 +98,8 @@ function isForgotten({ barriers, entries }: ShardRun): boolean {
 }
 
 /**
- * P4: where the series of a target end with the same scrape of the forerunner, they go on with the same scrape of the
- * successor, whatever shards they are in. Only of series that every scrape has, and no seam holds back.
+ * P4: A target's series that end at the same scrape continue at the same scrape of the successor, in all shards. This
+ * covers only series that are in every scrape and are never held back.
  */
 function checkSamePlace(cluster: Cluster, shards: readonly ShardRun[], findings: Findings): void {
   const epochs = new Set(shards.flatMap(({ reigns }) => reigns.map(({ epoch }) => epoch)));
@@ -121,7 +118,7 @@ function checkSamePlace(cluster: Cluster, shards: readonly ShardRun[], findings:
   }
 }
 
-/** Whether a replica fails to scrape a target at times: there are samples of some series only. */
+/** Checks whether a replica ever fails to scrape the target, in which case some scrapes lack series. */
 function loses({ replicas }: Cluster, name: string, target: string): boolean {
   const replica = replicas.find((each) => each.name === name);
   return replica !== undefined && faultsOf(replica, 'lost-target').some((fault) => fault.target === target);
@@ -134,7 +131,7 @@ interface Cut {
   readonly firstMs: number;
 }
 
-/** Where the steady series of a target went from one epoch to another in a shard. */
+/** Returns where a target's steady series switched to the given epoch in one shard. */
 function cutsOf({ cluster, views }: ShardRun, epoch: number, target: string): readonly Cut[] {
   const view = views.find(({ reign }) => reign.epoch === epoch);
   if (view?.reign.forerunner === undefined || loses(cluster, view.reign.replica, target)) return [];
@@ -143,7 +140,7 @@ function cutsOf({ cluster, views }: ShardRun, epoch: number, target: string): re
     const first = view.outs.find((out) => out.series === series);
     const isMarked = known?.last.stale === true || first?.stale === true;
     if (known?.intervalMs === undefined || first === undefined || isMarked) return [];
-    // All of the scrapes in between have reached the log, in time.
+    // All scrapes up to the switch must have arrived while the seam was open.
     const scraped = view.candidates.filter(({ sample }) => sample.series === series);
     const inTime = scraped.every(
       ({ entry, sample }) => entry.offset <= view.seamEndOffset || sample.stampMs > first.stampMs,
@@ -153,8 +150,7 @@ function cutsOf({ cluster, views }: ShardRun, epoch: number, target: string): re
 }
 
 /**
- * Which barriers came when their shard was not waited for any more: what had waited for one, or for another replica than the
- * one followed until then, is late (W2).
+ * Finds the barriers that arrived after the watermark had stopped waiting. Their epochs may emit late samples (W2).
  */
 export function lateBarriers(run: RunOfWorld): CameLate | undefined {
   const late = new Set<string>();

@@ -1,17 +1,15 @@
 import { type Entry } from '../records.ts';
 import { type ReignView } from '../seam-view.ts';
 
-/** How long what is behind a hole waits for an election (SPEC "Spread clusters", P15). */
+/** A shard waits this long for an election after a hole (P15). */
 const DOUBT_MS = 5000;
-/** Steps below this are no holes. */
 const LEAST_HOLE_MS = 1500;
 
 /**
- * From where the records of a shard's replica have waited until another one was elected, or the log ended: they are behind a
- * hole in its samples, and nothing of them came out.
+ * Returns the offset from which a shard was in doubt until the next election or the end of the log, or `Infinity`.
+ * Those records follow a hole and were never emitted.
  *
- * @param entries the shard's records, in their order
- * @returns an offset; `Infinity`: none waited
+ * @param entries the shard's records in log order
  */
 export function heldFromOffset({ reign, outs, lastMs }: ReignView, entries: readonly Entry[]): number {
   const lastOut = Math.max(-Infinity, ...outs.map(({ sourceOffset }) => sourceOffset));

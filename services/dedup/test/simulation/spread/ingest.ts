@@ -11,29 +11,28 @@ import { type Arrival } from '../shard.ts';
 import { TENANT, type Cluster, type Replica } from '../world.ts';
 import { type IngestInstance, type SpreadWorld } from './spread-world.ts';
 
-/** A record that reached the log; where in its partition is not known before its barriers are. */
+/** A record whose offset is still unknown, because it depends on the barriers. */
 export type Sent = Omit<Entry, 'offset'>;
 
-/** A heartbeat that reached the log: its samples are the oldest and the newest one it tells of. */
+/** A heartbeat in the log. Its `samples` are only the oldest and the newest that it covers. */
 export type Beat = Entry;
 
-/** Everything that reached the log in a world with spread clusters. */
+/** The input of a world with spread clusters. Each list is in log order. */
 export interface SpreadHistory {
-  /** Records of `samples`, in their order. */
+  /** The records of `samples`. */
   readonly sent: readonly Sent[];
-  /** Records of `heartbeats`, in their order; offsets are by partition. */
+  /** The records of `heartbeats`. */
   readonly beats: readonly Beat[];
-  /** Both, in their order. */
+  /** The records of both topics. */
   readonly fed: readonly Fed[];
 }
 
-/** A request as it reached an instance of ingest. */
 interface Request extends Arrival {
   readonly cluster: Cluster;
   readonly replica: Replica;
 }
 
-/** Plays a world's senders and ingest. */
+/** Simulates a world's senders and ingest instances. */
 export function spreadHistoryOf(world: SpreadWorld): SpreadHistory {
   const random = new Random(world.seed ^ 0x5eed);
   const requests = world.clusters.flatMap((cluster) =>
@@ -60,8 +59,8 @@ function requestsOf(cluster: Cluster, replica: Replica, world: SpreadWorld, rand
 }
 
 /**
- * The records each instance appends. One that is killed may have appended a part of a request, which the sender then sends
- * again, before its next one.
+ * Returns the records that each instance appends. A killed instance may append only part of a request, which the
+ * sender then retries before its next one.
  */
 function shareOut(requests: readonly Request[], world: SpreadWorld, random: Random): readonly (readonly Sent[])[] {
   const shards = new ShardsOfSeries();
@@ -84,7 +83,7 @@ function shareOut(requests: readonly Request[], world: SpreadWorld, random: Rand
   return shares.map((share) => share.sort((x, y) => x.atMs - y.atMs));
 }
 
-/** When the next request of the same shard of a sender's queue comes, for each. */
+/** Returns, for each request, the arrival time of the next one from the same queue shard. */
 function nextOfQueue(requests: readonly Request[], endMs: number): readonly number[] {
   const next = new Map<string, number>();
   return requests
@@ -98,7 +97,7 @@ function nextOfQueue(requests: readonly Request[], endMs: number): readonly numb
     .toReversed();
 }
 
-/** The records of a request, one for each shard it has samples of. */
+/** Splits a request into one record for each shard that gets samples. */
 function partsOf(request: Request, partitions: number, shards: ShardsOfSeries): readonly Sent[] {
   const { cluster, replica } = request;
   if (cluster.shards === undefined) {
@@ -110,7 +109,7 @@ function partsOf(request: Request, partitions: number, shards: ShardsOfSeries): 
     const shard = shards.of(cluster, replica, sample);
     byShard.set(shard, [...(byShard.get(shard) ?? []), sample]);
   }
-  // Ingest names them in each record of the request.
+  // Ingest lists the down targets in each record of the request.
   const reports = reportsOf(request);
   return [...byShard]
     .sort(([a], [b]) => a - b)
@@ -121,7 +120,7 @@ function partsOf(request: Request, partitions: number, shards: ShardsOfSeries): 
     });
 }
 
-/** Which shard a series is in, as ingest splits it. */
+/** Caches the shard that ingest assigns to each series. */
 class ShardsOfSeries {
   readonly #known = new Map<string, number>();
 
@@ -145,7 +144,7 @@ class ShardsOfSeries {
 
 type Telling = Omit<Beat, 'offset' | 'record' | 'partition'> & { readonly count: number };
 
-/** What an instance tells, second by second, of what it has appended. */
+/** Returns the heartbeats that an instance sends for its records. */
 function tellingsOf(
   ingest: IngestInstance,
   share: readonly Sent[],

@@ -23,7 +23,7 @@ import { checkShards, lateBarriers, type RunOfWorld } from './check-shards.ts';
 import { spreadHistoryOf, type Beat, type SpreadHistory } from './ingest.ts';
 import { makeSpreadWorld, type SpreadWorld } from './spread-world.ts';
 
-/** A world with spread clusters, what happened in it and what came out: of the level run where that fails, else of the rough one. */
+/** The result for one world. `run` is the level run if that failed, and otherwise the rough one. */
 export interface SpreadSimulation {
   readonly world: SpreadWorld;
   readonly history: SpreadHistory;
@@ -32,13 +32,13 @@ export interface SpreadSimulation {
   readonly findings: Findings;
 }
 
-/** Keeps pace with the senders: barriers come within a second of what they are made of. */
+/** This consumer keeps up with the senders, so barriers follow their heartbeats within a second. */
 const LEVEL: Consumer = { ...SMOOTH, name: 'level', chunks: [30] };
 
 /**
- * Makes the world of a seed, has it consumed by instances that keep pace and by some that do not, and checks what came out of
- * both. Elections are the same in both. Where in a shard a barrier comes depends on who was how fast; so the log of the rough
- * run, barriers and all, is read once more, by somebody who elects nobody: the same has to come out (P5).
+ * Generates a world, runs a level and a rough consumer on it, and checks both. Their elections must match, but the
+ * offsets of barriers depend on speed. The rough run's log is therefore replayed with its barriers and without
+ * heartbeats, and must give the same bytes (P5).
  */
 export async function simulateSpread(seed: number): Promise<SpreadSimulation> {
   const random = new Random(seed ^ 0x5b4ead);
@@ -79,7 +79,7 @@ async function consumeOrReport(
   }
 }
 
-/** Elections of spread clusters do not depend on who was how fast. */
+/** Checks that the elections of spread clusters do not depend on the consumer's speed. */
 function checkSameElections(
   { clusters }: SpreadWorld,
   { level, rough }: { readonly level: SimulatedStorage; readonly rough: SimulatedStorage },
@@ -93,7 +93,7 @@ function checkSameElections(
   }
 }
 
-/** The records of `samples` of a run, barriers included, each at its place. */
+/** Copies `samples`, including barriers, with the same offsets. */
 function samplesOf(storage: SimulatedStorage): SimulatedStorage {
   const copy = new SimulatedStorage(storage.partitions);
   for (let partition = 0; partition < storage.partitions; partition++) {
@@ -119,7 +119,7 @@ function checkRun(run: RunOfWorld, { beats }: SpreadHistory, findings: Findings)
   }
 }
 
-/** The elections of a spread cluster follow from its heartbeats as others do from their records. */
+/** Checks a spread cluster's elections against its heartbeats. */
 function checkElected(
   cluster: Cluster,
   { world, storage, output }: RunOfWorld,
@@ -136,7 +136,7 @@ function checkElected(
   findings.count('heartbeats', entries.length);
 }
 
-/** A cluster that is not spread, in the same partitions. */
+/** Checks an ordinary cluster that shares its partition with shards. */
 function checkCluster(cluster: Cluster, { world, storage, entries, output }: RunOfWorld, findings: Findings): void {
   const key = keyTextOf(keyOf(cluster));
   const own = entries.filter((entry) => entry.cluster === cluster);

@@ -5,13 +5,13 @@ import { describe, expect, test } from '@jest/globals';
 import { simulateSpread } from './simulate-spread.ts';
 import { traceOfSpread } from './trace-spread.ts';
 
-/** Seeds of each kind of trouble; `npm run simulate -- --spread` plays new ones. */
+/** These seeds cover each kind of fault. Use `npm run simulate -- --spread` to try others. */
 const SEEDS = [1, 3, 7, 11, 14, 24, 61, 71, 300_016, 300_028, 4027];
 
-// The simulated log listens for the end of a claim anew at each wait.
+// The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
 
-/** What is wrong in the world of a seed, in words; nothing: an empty text. */
+/** Returns the trace of a failing seed, or an empty string. */
 async function troubleOf(seed: number): Promise<string> {
   const simulation = await simulateSpread(seed);
   return simulation.findings.violations.length === 0 ? '' : traceOfSpread(simulation);
@@ -19,7 +19,7 @@ async function troubleOf(seed: number): Promise<string> {
 
 describe('a simulated world with spread clusters', () => {
   test.each(SEEDS)(
-    'of seed %i comes out once, in order, without a gap, with one election for all shards',
+    'with seed %i emits samples once, in order and without gaps, with one election for all shards',
     async (seed) => {
       expect(await troubleOf(seed)).toBe('');
     },

@@ -5,26 +5,24 @@ import { clusterOf, forgetAfterOf, outagesOf, SCENARIOS, type Plan } from '../ma
 import { type Random } from '../random.ts';
 import { TENANT, type Cluster, type World } from '../world.ts';
 
-/** An instance of ingest: it splits requests into shards, and tells once a second what it has appended. */
+/** An ingest instance, which splits requests into shards and sends heartbeats once a second. */
 export interface IngestInstance {
-  /** When in a second it tells, ms. */
+  /** The offset of its heartbeats within each second. */
   readonly phaseMs: number;
-  /** How long a heartbeat takes to the log, at most, ms. */
+  /** The longest time that a heartbeat takes to reach the log. */
   readonly maxDelayMs: number;
-  /** How likely a heartbeat cannot be appended, and is told with the next one. */
+  /** The probability that a heartbeat fails and is merged into the next one. */
   readonly failures: number;
-  /** How likely it is in the log though it seems to have failed, and is told again as it was. */
+  /** The probability that a heartbeat is appended but seems to fail, so its records are reported again. */
   readonly repeats: number;
-  /** When it is killed, ms since the world began: what it has not told is never told. */
+  /** The world times at which it is killed. Unsent heartbeats are then lost. */
   readonly killedAtMs: readonly number[];
 }
 
-/** A world in which clusters are spread over the partitions. */
 export interface SpreadWorld extends World {
   readonly ingests: readonly IngestInstance[];
 }
 
-/** Makes the world of a seed. */
 export function makeSpreadWorld(seed: number, random: Random): SpreadWorld {
   const drawn = random.pick(SCENARIOS);
   const isVisiting = seed % 20 === 7;
@@ -44,7 +42,7 @@ export function makeSpreadWorld(seed: number, random: Random): SpreadWorld {
   return { seed, scenario, durationMs, partitions, clusters, outages, idleTimeoutMs, forgetAfterMs, ingests };
 }
 
-/** Its elections are in the partition of its name, whatever its shards' are. */
+/** The cluster's own key determines the partition of its elections. */
 function spreadOver(cluster: Cluster, shards: number, partitions: number): Cluster {
   return { ...cluster, shards, partition: partitionOf(clusterKey(TENANT, cluster.name ?? ''), partitions) };
 }

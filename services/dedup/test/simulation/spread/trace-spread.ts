@@ -2,7 +2,7 @@ import { eventLines, worldLines } from '../trace.ts';
 import { shardRuns } from './check-shards.ts';
 import { type SpreadSimulation } from './simulate-spread.ts';
 
-/** A run in words, as `traceOf` tells one without spread clusters: its world, what does not hold, and where that was. */
+/** Formats a run like `traceOf`, and adds the ingest instances and barriers. */
 export function traceOfSpread({ world, consumer, run, history, findings }: SpreadSimulation): string {
   const lines = [
     ...worldLines(world),
