@@ -102,7 +102,7 @@ async function played(
 function cameOut(storage: SimulatedStorage, shard: number, name: string): readonly string[] {
   return (outputOf(storage).samples.get(shardId('t', 'c', shard)) ?? [])
     .filter(({ series }) => series === `${name}{node}`)
-    .map(({ stampMs, stale, fill }) => `${stampMs / 1000}${stale ? '!' : ''}${fill === undefined ? '' : '+'}`);
+    .map(({ timestampMs, stale, fill }) => `${timestampMs / 1000}${stale ? '!' : ''}${fill === undefined ? '' : '+'}`);
 }
 
 const FILLED = '10 20 30 42+ 52+ 62+ 72+ 82+ 92+ 100 110'.split(' ');

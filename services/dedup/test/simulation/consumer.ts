@@ -1,15 +1,15 @@
 import { type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/leases';
-
 import { clusterId } from '@tandem/records';
-
 import { type DedupSettings } from '../../src/index.ts';
 import { instanceOf, isSettled, SETTINGS, TOPICS } from '../pipeline.ts';
 import { ScriptedLeases } from '../scripted-leases.ts';
-import { SimulatedStorage, type Appended, type Fate, type SimulatedLog } from '../simulated-log.ts';
-import { begunWith, wronglyConfigured } from './other-settings.ts';
-import { PacedLog, type Pace } from './paced-log.ts';
-import { type Random } from './random.ts';
-import { TENANT, type World } from './world.ts';
+import { type Appended, type ClientOptions, type Fate, SimulatedLog, SimulatedStorage } from '../simulated-log.ts';
+import { type Random } from './world/random.ts';
+import { TENANT, type World } from './world/world.ts';
+import { settingsDocument } from '../../src/settings/settings-document.ts';
+import { activeSettingsOutput } from '../../src/settings/settings-records.ts';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type ReadRequest, type RecordBatch } from '@tandem/log';
 
 /** Describes how the log is consumed, which must not affect the output. All lists except `deaths` are cycled. */
 export interface Consumer {
@@ -67,7 +67,7 @@ export function roughConsumer(random: Random): Consumer {
 /** An instance is stuck after this much CPU time without progress. */
 const STUCK_AFTER_MS = 30_000;
 
-export interface Fed {
+export interface InputRecord {
   /** The default is `samples`. */
   readonly topic?: string;
   readonly partition: number;
@@ -81,11 +81,11 @@ export interface Fed {
  */
 export async function consume(
   world: World,
-  history: readonly Fed[],
+  history: readonly InputRecord[],
   consumer: Consumer,
   storage = new SimulatedStorage(world.partitions),
 ): Promise<SimulatedStorage> {
-  begunWith(storage, settingsOf(world, consumer));
+  storeInitialSettings(storage, settingsOf(world, consumer));
   const feed = new Feed(storage, history, consumer.chunks);
   const leases = new FlakyLeases(consumer.leaseAway);
   feed.next();
@@ -96,16 +96,9 @@ export async function consume(
       batchRecords: (n) => consumer.batches[n % consumer.batches.length] ?? 1,
       fate: (n) => (n === death?.atStep ? death.how : 'lives'),
     });
-    ended = await runLife(feed, log, { world, life, leases, consumer });
+    ended = await runInstance(feed, log, world, life, leases, consumer);
   }
   return storage;
-}
-
-interface Life {
-  readonly world: World;
-  readonly life: number;
-  readonly leases: LeaseStore;
-  readonly consumer: Consumer;
 }
 
 function settingsOf(
@@ -116,8 +109,8 @@ function settingsOf(
   const spread = clusters.flatMap(({ name: cluster, shards }) =>
     cluster === undefined || shards === undefined ? [] : [{ tenant: TENANT, cluster, shards }],
   );
-  const overrides = clusters.flatMap(({ name, takesOutOfOrder }) =>
-    name === undefined || takesOutOfOrder !== true
+  const overrides = clusters.flatMap(({ name, allowsOutOfOrder }) =>
+    name === undefined || allowsOutOfOrder !== true
       ? []
       : [{ tenant: TENANT, cluster: clusterId(TENANT, name), rule: 'pass' as const }],
   );
@@ -126,10 +119,17 @@ function settingsOf(
 }
 
 /** Runs one instance. Returns `true` if it finished the history and `false` if it died. */
-async function runLife(feed: Feed, log: SimulatedLog, { world, life, leases, consumer }: Life): Promise<boolean> {
+async function runInstance(
+  feed: Feed,
+  log: SimulatedLog,
+  world: World,
+  life: number,
+  leases: LeaseStore,
+  consumer: Consumer,
+): Promise<boolean> {
   const settings = settingsOf(world, consumer);
   const isWrong = consumer.misconfigured[life % consumer.misconfigured.length] === true;
-  const configured = isWrong ? wronglyConfigured(settings) : { settings };
+  const configured = isWrong ? outdatedConfig(settings) : { settings };
   const service = instanceOf({ log, leases, ...configured, instance: `d${life}` });
   await service.start(new AbortController().signal);
   const done = (): boolean => isSettled(feed.storage, service);
@@ -152,12 +152,12 @@ async function runLife(feed: Feed, log: SimulatedLog, { world, life, leases, con
 /** Appends the history chunk by chunk. */
 class Feed {
   readonly storage: SimulatedStorage;
-  readonly #history: readonly Fed[];
+  readonly #history: readonly InputRecord[];
   readonly #chunks: readonly number[];
   #next = 0;
   #turn = 0;
 
-  constructor(storage: SimulatedStorage, history: readonly Fed[], chunks: readonly number[]) {
+  constructor(storage: SimulatedStorage, history: readonly InputRecord[], chunks: readonly number[]) {
     this.storage = storage;
     this.#history = history;
     this.#chunks = chunks;
@@ -205,20 +205,20 @@ class FlakyLeases extends ScriptedLeases {
 /** Waits for a condition as long as the status keeps changing, so a slow machine does not fail the run. */
 async function until(holds: () => boolean, status: () => string): Promise<void> {
   let known = status();
-  let patience = new Patience();
+  let deadline = new CpuDeadline();
   while (!holds()) {
-    if (patience.isOver) {
+    if (deadline.isOver) {
       const now = status();
       if (now === known) throw new Error(`stuck: the consumer does not come on, ${now}`);
       known = now;
-      patience = new Patience();
+      deadline = new CpuDeadline();
     }
     await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
 /** Measures CPU time, because a busy machine may leave the process unscheduled. */
-class Patience {
+class CpuDeadline {
   readonly #beganMs = performance.now();
   readonly #used = process.cpuUsage();
 
@@ -227,5 +227,59 @@ class Patience {
     if (performance.now() < this.#beganMs + STUCK_AFTER_MS) return false;
     const { user, system } = process.cpuUsage(this.#used);
     return (user + system) / 1000 >= STUCK_AFTER_MS;
+  }
+}
+
+/** Outdated instances read their configuration before the active settings were read, Unix ms. */
+const READ_EARLIER_MS = 1;
+const READ_MS = 2;
+
+/** Returns outdated settings that would change the whole output if they were applied. */
+function outdatedConfig(settings: DedupSettings): {
+  readonly settings: DedupSettings;
+  readonly now: () => number;
+} {
+  const elections = { ...settings.elections, failoverTimeoutMs: 77_000, idleTimeoutMs: 80_000 };
+  return {
+    settings: { ...settings, elections, seamWindowMs: 11_000, replicaLabel: 'job' },
+    now: () => READ_EARLIER_MS,
+  };
+}
+
+/** Stores active settings for every partition. */
+function storeInitialSettings(storage: SimulatedStorage, settings: DedupSettings): void {
+  const initial = { settings, ...settingsDocument(settings), instance: 'd', readAtMs: READ_MS, fromOffset: 0 };
+  for (let partition = 0; partition < storage.partitions; partition++) {
+    for (const scope of ['samples', 'heartbeats'] as const) {
+      const { key, value, headers = {} } = activeSettingsOutput(TOPICS, [initial], { of: scope, partition });
+      storage.append(TOPICS.clusters, partition, [{ key, value, headers, timestampMs: 0 }]);
+    }
+  }
+}
+
+/** The number of event-loop turns that each batch of a read takes. The lists are cycled. */
+interface Pace {
+  /** The pace of live reads. */
+  readonly work: readonly [number, ...number[]];
+  /** The pace of takeovers, catch-ups and look-backs. */
+  readonly beside: readonly [number, ...number[]];
+}
+
+/** Delays reads so that catch-ups join the live position at varying offsets. */
+class PacedLog extends SimulatedLog {
+  readonly #pace: Pace;
+
+  constructor(storage: SimulatedStorage, options: ClientOptions & { readonly pace: Pace }) {
+    super(storage, options);
+    this.#pace = options.pace;
+  }
+
+  override async *read(request: ReadRequest): AsyncIterable<RecordBatch> {
+    const turns = request.until === undefined ? this.#pace.work : this.#pace.beside;
+    let n = 0;
+    for await (const batch of super.read(request)) {
+      for (let left = turns[n++ % turns.length] ?? 0; left > 0; left--) await nextTurn();
+      yield batch;
+    }
   }
 }

@@ -1,19 +1,18 @@
 import { setMaxListeners } from 'node:events';
 import { parseArgs } from 'node:util';
 
-import { type Findings } from './findings.ts';
+import { type Findings } from './checks/findings.ts';
 import { Report } from './report.ts';
 import { simulate } from './simulation.ts';
-import { simulateSpread } from './spread/simulate-spread.ts';
-import { traceOfSpread } from './spread/trace-spread.ts';
+import { simulateSpread, traceOfSpread } from './spread/simulate-spread.ts';
 import { traceOf } from './trace.ts';
-import { type World } from './world.ts';
+import { type World } from './world/world.ts';
 
 /** This many failing seeds print a full trace. Later ones print only their first violation. */
 const MAX_TRACES = 3;
 const PROGRESS_EVERY_MS = 10_000;
 
-interface Wanted {
+interface Options {
   readonly runs: number;
   readonly seed: number;
   readonly minutes: number;
@@ -22,9 +21,9 @@ interface Wanted {
 
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
-process.exitCode = await main(wantedOf(process.argv.slice(2)));
+process.exitCode = await main(parseOptions(process.argv.slice(2)));
 
-function wantedOf(argv: readonly string[]): Wanted {
+function parseOptions(argv: readonly string[]): Options {
   const text = { type: 'string' } as const;
   const spread = { type: 'boolean', default: false } as const;
   const { values } = parseArgs({ args: [...argv], options: { runs: text, seed: text, minutes: text, spread } });
@@ -44,22 +43,22 @@ function numberOf(name: string, text: string): number {
   return value;
 }
 
-async function main({ runs, seed, minutes, spread }: Wanted): Promise<number> {
+async function main({ runs, seed, minutes, spread }: Options): Promise<number> {
   const report = new Report();
   const beganMs = performance.now();
-  let toldMs = beganMs;
+  let printedMs = beganMs;
   for (let n = 0; n < runs && performance.now() - beganMs < minutes * 60_000; n++) {
     await runSeed(seed + n, spread, report);
-    if (performance.now() - toldMs < PROGRESS_EVERY_MS) continue;
-    toldMs = performance.now();
-    print(`${report.runs} of ${runs} runs, ${report.failed.length} failed, ${seconds(toldMs - beganMs)}`);
+    if (performance.now() - printedMs < PROGRESS_EVERY_MS) continue;
+    printedMs = performance.now();
+    print(`${report.runs} of ${runs} runs, ${report.failed.length} failed, ${seconds(printedMs - beganMs)}`);
   }
   print(`${report.text()}\n${seconds(performance.now() - beganMs)}, seeds from ${seed} on`);
   return report.failed.length === 0 ? 0 : 1;
 }
 
 async function runSeed(seed: number, spread: boolean, report: Report): Promise<void> {
-  const { findings, world, trace } = await played(seed, spread);
+  const { findings, world, trace } = await runWorld(seed, spread);
   report.add(seed, world.scenario, findings);
   const [first] = findings.violations;
   if (first === undefined) return;
@@ -68,7 +67,7 @@ async function runSeed(seed: number, spread: boolean, report: Report): Promise<v
   else print(`seed ${seed}, ${world.scenario}: ${first.invariant} ${first.cluster}: ${first.detail}`);
 }
 
-async function played(seed: number, spread: boolean): Promise<Played> {
+async function runWorld(seed: number, spread: boolean): Promise<WorldResult> {
   if (spread) {
     const simulation = await simulateSpread(seed);
     return { ...simulation, trace: () => traceOfSpread(simulation) };
@@ -77,7 +76,7 @@ async function played(seed: number, spread: boolean): Promise<Played> {
   return { ...simulation, trace: () => traceOf(simulation) };
 }
 
-interface Played {
+interface WorldResult {
   readonly world: World;
   readonly findings: Findings;
   readonly trace: () => string;

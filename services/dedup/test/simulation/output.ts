@@ -4,11 +4,11 @@ import { decode, decompress } from '@tandem/remote-write';
 import { T0, TOPICS } from '../pipeline.ts';
 import { type SimulatedStorage } from '../simulated-log.ts';
 
-export interface Out {
+export interface EmittedSample {
   /** The series as `name{target}`. */
   readonly series: string;
   /** The timestamp in world time. */
-  readonly stampMs: number;
+  readonly timestampMs: number;
   readonly value: number;
   readonly stale: boolean;
   /** The epoch, or 0 for a non-HA sample. */
@@ -23,7 +23,7 @@ export interface Out {
 
 /** The output of a run, by record key. */
 export interface Output {
-  readonly samples: ReadonlyMap<string, readonly Out[]>;
+  readonly samples: ReadonlyMap<string, readonly EmittedSample[]>;
   readonly elections: ReadonlyMap<string, readonly Election[]>;
   readonly rejects: number;
 }
@@ -33,7 +33,7 @@ export function keyTextOf(key: Uint8Array | null): string {
 }
 
 export function outputOf(storage: SimulatedStorage): Output {
-  const samples = new Map<string, Out[]>();
+  const samples = new Map<string, EmittedSample[]>();
   const elections = new Map<string, Election[]>();
   let rejects = 0;
   for (let partition = 0; partition < storage.partitions; partition++) {
@@ -55,7 +55,7 @@ export function outputOf(storage: SimulatedStorage): Output {
 }
 
 /** Decodes a record of `deduped`. */
-export function samplesOf(record: ReturnType<SimulatedStorage['records']>[number]): readonly Out[] {
+export function samplesOf(record: ReturnType<SimulatedStorage['records']>[number]): readonly EmittedSample[] {
   const headers = decodeDedupedHeaders(record.headers);
   if (!headers.ok || record.value === null) throw new Error(headers.ok ? 'no value' : headers.problem);
   const { protocol, epoch = 0, sourceOffset, fill, outOfOrder = false } = headers.headers;
@@ -67,7 +67,7 @@ export function samplesOf(record: ReturnType<SimulatedStorage['records']>[number
     const series = `${valueOf('__name__')}{${valueOf('job')}}`;
     const text = labelText(labels);
     return samples.map(({ timestampMs, value, stale }) => ({
-      ...{ series, stampMs: timestampMs - T0, value, stale, epoch, sourceOffset, fill, outOfOrder },
+      ...{ series, timestampMs: timestampMs - T0, value, stale, epoch, sourceOffset, fill, outOfOrder },
       labels: text,
     }));
   });

@@ -1,8 +1,8 @@
-import { type Findings, type SeamWidth } from './findings.ts';
-import { type Scenario } from './world.ts';
+import { type Findings, type SeamWidth } from './checks/findings.ts';
+import { type Scenario } from './world/world.ts';
 
 /** The upper bounds of the seam width buckets, in scrape intervals. */
-const CLASSES = [0.5, 0.75, 1, 1.25, 1.5, 2.5, 3.5, Infinity];
+const BUCKETS = [0.5, 0.75, 1, 1.25, 1.5, 2.5, 3.5, Infinity];
 
 /** Summarises the findings of many worlds. */
 export class Report {
@@ -31,7 +31,7 @@ export class Report {
       ...table('runs in which an invariant does not hold', this.#invariants),
       ...table('counted', this.#counts),
       'width of the seams of series both replicas scraped steadily, in scrape intervals',
-      `  ${'up to'.padEnd(34)}${CLASSES.map((end) => String(end).padStart(9)).join('')}      most`,
+      `  ${'up to'.padEnd(34)}${BUCKETS.map((end) => String(end).padStart(9)).join('')}      most`,
       ...[...this.#widths].sort(byName).map(([label, widths]) => histogram(label, widths)),
     ].join('\n');
   }
@@ -45,8 +45,8 @@ export class Report {
 
 function histogram(label: string, widths: readonly number[]): string {
   // A width that exceeds a bound only by scrape jitter stays in the lower bucket.
-  const classOf = (width: number): number => CLASSES.findIndex((end) => width <= end + 0.001);
-  const cells = CLASSES.map((_, i) => widths.filter((width) => classOf(width) === i).length);
+  const bucketOf = (width: number): number => BUCKETS.findIndex((end) => width <= end + 0.001);
+  const cells = BUCKETS.map((_, i) => widths.filter((width) => bucketOf(width) === i).length);
   const most = widths.reduce((high, width) => Math.max(high, width), 0);
   return `  ${label.padEnd(34)}${cells.map((cell) => String(cell).padStart(9)).join('')}${most.toFixed(3).padStart(10)}`;
 }

@@ -12,14 +12,14 @@ const SEEDS = [1, 2, 3, 4, 5, 8, 9, 11, 13, 15, 16, 17, 18, 19, 20, 22, 24, 25, 
 setMaxListeners(0);
 
 /** Returns the trace of a failing seed, or an empty string. */
-async function troubleOf(seed: number): Promise<string> {
+async function failureTrace(seed: number): Promise<string> {
   const simulation = await simulate(seed);
   return simulation.findings.violations.length === 0 ? '' : traceOf(simulation);
 }
 
 describe('a simulated world', () => {
   test.each(SEEDS)('with seed %i emits samples once, in order and without gaps for every consumer', async (seed) => {
-    expect(await troubleOf(seed)).toBe('');
+    expect(await failureTrace(seed)).toBe('');
   });
 
   test('is reproducible from its seed', async () => {

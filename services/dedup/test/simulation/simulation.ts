@@ -1,22 +1,20 @@
 import { TOPICS } from '../pipeline.ts';
 import { type SimulatedStorage } from '../simulated-log.ts';
-import { checkWrongClock, hasWrongClock } from './check-clocks.ts';
-import { checkLedger } from './check-ledger.ts';
-import { checkElections } from './check-elections.ts';
-import { checkForgotten } from './check-forgotten.ts';
-import { checkHandovers, successionsBeside } from './check-handovers.ts';
-import { checkKey } from './check-seams.ts';
-import { checkOutOfOrder } from './check-out-of-order.ts';
-import { checkWatermarks } from './check-watermarks.ts';
-import { consume, roughConsumer, SMOOTH, type Consumer } from './consumer.ts';
-import { Findings } from './findings.ts';
-import { makeWorld } from './make-world.ts';
+import { checkWrongClock, hasWrongClock } from './checks/samples.ts';
+import { checkLedger } from './checks/ledger.ts';
+import { checkElections, checkForgotten, checkHandovers } from './checks/elections.ts';
+import { checkKey } from './checks/seams.ts';
+import { checkOutOfOrder } from './checks/out-of-order.ts';
+import { checkWatermarks } from './checks/watermarks.ts';
+import { consume, type Consumer, type InputRecord, roughConsumer, SMOOTH } from './consumer.ts';
+import { Findings } from './checks/findings.ts';
+import { makeWorld } from './world/make-world.ts';
 import { bytesByKey, keyTextOf, outputOf, type Output } from './output.ts';
-import { Random } from './random.ts';
-import { historyOf, keyOf, type Entry } from './records.ts';
-import { reignsOf, type Reign } from './reigns.ts';
-import { viewsOf } from './seam-view.ts';
-import { type Cluster, type World } from './world.ts';
+import { Random } from './world/random.ts';
+import { historyOf, keyOf, type Entry } from './world/records.ts';
+import { successionsOf, type Term, termsOf } from './model/terms.ts';
+import { viewsOf } from './model/term-view.ts';
+import { type Cluster, type World } from './world/world.ts';
 
 export interface Simulation {
   readonly world: World;
@@ -33,15 +31,15 @@ export async function simulate(seed: number): Promise<Simulation> {
   const consumer = roughConsumer(random.fork());
   const history = historyOf(world);
   const findings = new Findings();
-  const smooth = await consumeOrReport(world, history, { consumer: SMOOTH, findings });
-  const rough = await consumeOrReport(world, history, { consumer, findings });
+  const smooth = await consumeOrReport(world, history, SMOOTH, findings);
+  const rough = await consumeOrReport(world, history, consumer, findings);
   if (rough === undefined || smooth === undefined) {
     return { world, history, consumer, output: NOTHING, findings };
   }
-  checkSameBytes(smooth, rough, { topics: [TOPICS.deduped, TOPICS.elections], findings });
-  for (const storage of [smooth, rough]) checkWatermarks(storage, { world, history }, findings);
+  checkSameBytes(smooth, rough, [TOPICS.deduped, TOPICS.elections], findings);
+  for (const storage of [smooth, rough]) checkWatermarks(storage, world, history, findings);
   const output = outputOf(rough);
-  await checkLedger({ smooth, rough }, output, findings);
+  await checkLedger(smooth, rough, output, findings);
   if (output.rejects > 0) findings.violate('S2', '', `${output.rejects} records were rejected`);
   for (const cluster of world.clusters) checkCluster({ world, history, output, findings, storage: rough }, cluster);
   return { world, history, consumer, output, findings };
@@ -49,10 +47,12 @@ export async function simulate(seed: number): Promise<Simulation> {
 
 const NOTHING: Output = { samples: new Map(), elections: new Map(), rejects: 0 };
 
-async function consumeOrReport(
+/** Runs a consumer, and reports an exception as a violation. */
+export async function consumeOrReport(
   world: World,
-  history: readonly Entry[],
-  { consumer, findings }: { readonly consumer: Consumer; readonly findings: Findings },
+  history: readonly InputRecord[],
+  consumer: Consumer,
+  findings: Findings,
 ): Promise<SimulatedStorage | undefined> {
   try {
     return await consume(world, history, consumer);
@@ -70,7 +70,8 @@ async function consumeOrReport(
 export function checkSameBytes(
   smooth: SimulatedStorage,
   rough: SimulatedStorage,
-  { topics, findings }: { readonly topics: readonly string[]; readonly findings: Findings },
+  topics: readonly string[],
+  findings: Findings,
 ): void {
   for (const topic of topics) {
     const expected = bytesByKey(smooth, topic);
@@ -102,22 +103,22 @@ function checkCluster({ world, history, output, findings, storage }: Checked, cl
   const entries = history.filter((entry) => entry.cluster === cluster);
   const all = output.samples.get(key) ?? [];
   if (hasWrongClock(cluster)) {
-    checkWrongClock({ key, cluster, entries, outs: all }, world, findings);
+    checkWrongClock({ key, cluster, entries, emitted: all }, world, findings);
     return;
   }
-  const outs = all.filter(({ outOfOrder }) => !outOfOrder);
+  const emitted = all.filter(({ outOfOrder }) => !outOfOrder);
   const elections = output.elections.get(key) ?? [];
   const paired = cluster.name !== undefined;
-  const successions = successionsBeside(cluster, world, output);
-  const { reigns, ...forgotten } = paired
-    ? reignsOf(history, cluster, { ...world, ...successions })
-    : { reigns: entries.slice(0, 1).map(loneReign), isForgotten: false, timesForgotten: 0 };
-  const run = { key, cluster, entries, outs, views: viewsOf(reigns, entries, outs) };
+  const successions = successionsOf(cluster, world, output);
+  const { terms, ...forgotten } = paired
+    ? termsOf(history, cluster, { ...world, ...successions })
+    : { terms: entries.slice(0, 1).map(nonHaTerm), isForgotten: false, timesForgotten: 0 };
+  const run = { key, cluster, entries, emitted, views: viewsOf(terms, entries, emitted) };
   checkKey(run, world, findings);
   checkOutOfOrder(run, all, findings);
   if (paired) {
-    checkElections({ key, cluster, entries, reigns, elections }, world, findings);
-    checkHandovers({ key, cluster, entries, reigns, elections }, world, findings);
+    checkElections({ key, cluster, entries, terms, elections }, world, findings);
+    checkHandovers({ key, cluster, entries, terms, elections }, world, findings);
     checkForgotten(storage, { key, cluster, ...forgotten }, findings);
   }
   findings.count('records', entries.length);
@@ -125,7 +126,7 @@ function checkCluster({ world, history, output, findings, storage }: Checked, cl
 }
 
 /** A non-HA sender is modelled as one endless term with epoch 0. */
-function loneReign({ replica, atMs }: Entry): Reign {
+function nonHaTerm({ replica, atMs }: Entry): Term {
   return {
     epoch: 0,
     replica: replica.name,
@@ -133,6 +134,6 @@ function loneReign({ replica, atMs }: Entry): Reign {
     electedAtMs: atMs,
     untilOffset: Infinity,
     reason: 'failover',
-    forerunner: undefined,
+    previous: undefined,
   };
 }

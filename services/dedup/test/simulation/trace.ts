@@ -1,11 +1,10 @@
-import { successionsBeside } from './check-handovers.ts';
-import { named } from './check-samples.ts';
-import { type Findings } from './findings.ts';
-import { keyTextOf, type Out } from './output.ts';
-import { keyOf, type Entry } from './records.ts';
-import { reignsOf, type Reign } from './reigns.ts';
+import { type Findings } from './checks/findings.ts';
+import { keyTextOf, type EmittedSample } from './output.ts';
+import { keyOf, type Entry } from './world/records.ts';
+import { successionsOf, type Term, termsOf } from './model/terms.ts';
 import { type Simulation } from './simulation.ts';
-import { type Cluster, type Replica, type World } from './world.ts';
+import { sampleText } from './world/prometheus.ts';
+import { type Cluster, type Replica, type World } from './world/world.ts';
 
 /** The maximum number of event lines per key. */
 const MAX_EVENTS = 400;
@@ -17,10 +16,10 @@ const MAX_EVENTS = 400;
 export function traceOf(simulation: Simulation): string {
   const { world, findings, consumer } = simulation;
   const lines = [...worldLines(world), `  consumer ${JSON.stringify(consumer)}`, ...findings.lines()];
-  const concerned = new Set(findings.violations.map(({ cluster }) => cluster));
+  const affected = new Set(findings.violations.map(({ cluster }) => cluster));
   for (const cluster of world.clusters) {
     const key = keyTextOf(keyOf(cluster));
-    if (concerned.has(key)) lines.push(`events of ${key}:`, ...eventLines(eventsOf(simulation, cluster), findings));
+    if (affected.has(key)) lines.push(`events of ${key}:`, ...eventLines(eventsOf(simulation, cluster), findings));
   }
   return lines.join('\n');
 }
@@ -46,34 +45,34 @@ function replicaLine({ name, phases, faults, ...settings }: Replica): string {
   const happens = faults.map(({ kind, fromMs, untilMs, ...more }) =>
     [kind, `${fromMs / 1000}–${untilMs / 1000}`, ...Object.values(more).map(String)].join(' '),
   );
-  const told = Object.entries(settings).map(([setting, value]) => `${setting} ${JSON.stringify(value)}`);
-  return `    ${name}: ${told.join(', ')}, phases ${[...phases.values()].join(' ')}; ${happens.join(', ') || 'nothing happens'}`;
+  const shown = Object.entries(settings).map(([setting, value]) => `${setting} ${JSON.stringify(value)}`);
+  return `    ${name}: ${shown.join(', ')}, phases ${[...phases.values()].join(' ')}; ${happens.join(', ') || 'nothing happens'}`;
 }
 
-export interface KeyEvents {
+interface KeyEvents {
   readonly key: string;
   readonly entries: readonly Entry[];
-  readonly reigns: readonly Reign[];
-  readonly outs: readonly Out[];
+  readonly terms: readonly Term[];
+  readonly emitted: readonly EmittedSample[];
 }
 
 function eventsOf({ world, history, output }: Simulation, cluster: Cluster): KeyEvents {
   const key = keyTextOf(keyOf(cluster));
   const entries = history.filter((entry) => entry.cluster === cluster);
-  const successions = successionsBeside(cluster, world, output);
-  const { reigns } =
-    cluster.name === undefined ? { reigns: [] } : reignsOf(history, cluster, { ...world, ...successions });
-  return { key, entries, reigns, outs: output.samples.get(key) ?? [] };
+  const successions = successionsOf(cluster, world, output);
+  const { terms } =
+    cluster.name === undefined ? { terms: [] } : termsOf(history, cluster, { ...world, ...successions });
+  return { key, entries, terms, emitted: output.samples.get(key) ?? [] };
 }
 
 /** Lists the records of the series that the violations mention. */
-export function eventLines({ key, entries, reigns, outs }: KeyEvents, findings: Findings): readonly string[] {
-  const concerned = findings.violations
+export function eventLines({ key, entries, terms, emitted }: KeyEvents, findings: Findings): readonly string[] {
+  const affected = findings.violations
     .filter((violation) => violation.cluster === key)
     .flatMap(({ detail }) => detail.match(/\w+\{[^}]*\}/g) ?? []);
-  const series = new Set(concerned);
+  const series = new Set(affected);
   const wanted = (name: string): boolean => series.size === 0 || series.has(name);
-  const lines = entries.flatMap((entry) => entryLines(entry, { reigns, outs, wanted }));
+  const lines = entries.flatMap((entry) => entryLines(entry, terms, emitted, wanted));
   const surplus = lines.length - MAX_EVENTS;
   if (surplus <= 0) return lines;
   // Most failures are near a seam, so the excerpt is centred on the first one.
@@ -82,28 +81,27 @@ export function eventLines({ key, entries, reigns, outs }: KeyEvents, findings: 
   return [`  … ${from} lines`, ...lines.slice(from, from + MAX_EVENTS), `  … ${surplus - from} lines`];
 }
 
-interface Telling {
-  readonly reigns: readonly Reign[];
-  readonly outs: readonly Out[];
-  readonly wanted: (series: string) => boolean;
-}
-
-function entryLines(entry: Entry, { reigns, outs, wanted }: Telling): readonly string[] {
+function entryLines(
+  entry: Entry,
+  terms: readonly Term[],
+  emitted: readonly EmittedSample[],
+  wanted: (series: string) => boolean,
+): readonly string[] {
   const { offset, atMs, replica, shard, attempt } = entry;
   const samples = entry.samples.filter(({ series }) => wanted(series));
-  const came = outs.filter((out) => out.sourceOffset === offset && wanted(out.series));
-  const elected = reigns.filter((reign) => reign.offset === offset);
+  const came = emitted.filter((out) => out.sourceOffset === offset && wanted(out.series));
+  const elected = terms.filter((term) => term.offset === offset);
   if (samples.length + came.length + elected.length === 0) return [];
   const head = `  ${offset} at ${atMs / 1000} ${replica.name}/${shard}${attempt > 1 ? ` again (${attempt})` : ''}`;
   return [
     ...elected.map(({ epoch }) => `${head}: ${replica.name} is elected with epoch ${epoch}`),
-    `${head}: ${samples.map((sample) => `${named(sample)}=${valueText(sample)}`).join(' ')}`,
+    `${head}: ${samples.map((sample) => `${sampleText(sample)}=${valueText(sample)}`).join(' ')}`,
     ...(came.length === 0 ? [] : [`      out in epoch ${came[0]?.epoch ?? 0}: ${came.map(outText).join(' ')}`]),
   ];
 }
 
-function outText(out: Out): string {
-  return `${named(out)}${out.stale ? '=stale' : ''}`;
+function outText(out: EmittedSample): string {
+  return `${sampleText(out)}${out.stale ? '=stale' : ''}`;
 }
 
 function valueText({ value, stale }: { readonly value: number; readonly stale: boolean }): string {

@@ -2,11 +2,11 @@ import { barrierRecord, type Barrier } from '@tandem/records';
 
 import { T0, TOPICS } from '../../pipeline.ts';
 import { type SimulatedStorage } from '../../simulated-log.ts';
-import { type Entry } from '../records.ts';
-import { type Reign } from '../reigns.ts';
-import { type Sent } from './ingest.ts';
+import { type Entry } from '../world/records.ts';
+import { type Term } from '../model/terms.ts';
+import { type SentRecord } from './ingest.ts';
 
-export interface PlacedBarrier {
+export interface BarrierEntry {
   readonly barrier: Barrier;
   readonly offset: number;
   /** The append time in world time. */
@@ -16,7 +16,7 @@ export interface PlacedBarrier {
 export function barriersOf(
   storage: SimulatedStorage,
   { cluster, shard, partition }: { readonly cluster: string; readonly shard: number; readonly partition: number },
-): readonly PlacedBarrier[] {
+): readonly BarrierEntry[] {
   return storage
     .records(TOPICS.samples, partition)
     .filter(({ headers }) => barrierRecord.is(headers))
@@ -29,7 +29,7 @@ export function barriersOf(
 }
 
 /** Assigns each sent record the offset that it got in this run, which depends on where the barriers landed. */
-export function placesOf(storage: SimulatedStorage, sent: readonly Sent[]): readonly Entry[] {
+export function assignOffsets(storage: SimulatedStorage, sent: readonly SentRecord[]): readonly Entry[] {
   const next = new Map<number, number>();
   const offsets = Array.from({ length: storage.partitions }, (_, partition) =>
     storage
@@ -49,44 +49,41 @@ export function placesOf(storage: SimulatedStorage, sent: readonly Sent[]): read
  *
  * @param entries the shard's records in log order
  */
-export function reignsOfShard(barriers: readonly PlacedBarrier[], entries: readonly Entry[]): readonly Reign[] {
-  const reigns: Reign[] = [];
+export function termsOfShard(barriers: readonly BarrierEntry[], entries: readonly Entry[]): readonly Term[] {
+  const terms: Term[] = [];
   let waitsFrom = 0;
   let isFollowing = false;
   for (const { barrier, offset, atMs } of barriers) {
     const { epoch, replica, reason } = barrier;
-    const last = reigns.at(-1);
-    if (last !== undefined && isFollowing) reigns.splice(-1, 1, { ...last, untilOffset: offset });
+    const last = terms.at(-1);
+    if (last !== undefined && isFollowing) terms.splice(-1, 1, { ...last, untilOffset: offset });
     if (replica === null) {
       isFollowing = false;
-      waitsFrom = waitingFrom(barrier, { offset, waitsFrom });
+      // Records that have waited since the vacancy keep waiting when the cluster is forgotten.
+      if (reason !== 'forgotten') waitsFrom = offset;
       continue;
     }
     const from = isFollowing
       ? undefined
       : entries.find((entry) => entry.offset > waitsFrom - 1 && entry.offset < offset);
-    reigns.push({
+    terms.push({
       epoch,
       replica,
       offset,
       electedAtMs: atMs,
       untilOffset: Infinity,
       reason: reason === 'lost-scrapes' || reason === 'score' ? reason : 'failover',
-      forerunner: isFollowing ? forerunnerOf(barrier) : undefined,
+      previous: isFollowing ? previousOf(barrier) : undefined,
       ...(from === undefined ? {} : { fromOffset: from.offset }),
     });
     isFollowing = true;
   }
-  return reigns;
+  return terms;
 }
 
-function waitingFrom({ reason }: Barrier, at: { readonly offset: number; readonly waitsFrom: number }): number {
-  return reason === 'forgotten' ? at.waitsFrom : at.offset;
-}
-
-function forerunnerOf(barrier: Barrier): Reign['forerunner'] {
+function previousOf(barrier: Barrier): Term['previous'] {
   const { previousReplica, previousReceivedAtMs, previousHighTimestampMs } = barrier;
   if (previousReplica === null || previousReceivedAtMs === null) return undefined;
   const highMs = previousHighTimestampMs === null ? null : previousHighTimestampMs - T0;
-  return { replica: previousReplica, heardAtMs: previousReceivedAtMs - T0, highMs };
+  return { replica: previousReplica, seenAtMs: previousReceivedAtMs - T0, highMs };
 }

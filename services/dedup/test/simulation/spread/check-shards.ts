@@ -1,91 +1,89 @@
 import { shardKey } from '@tandem/records';
 import { partitionOf } from '@tandem/log';
-
 import { SETTINGS } from '../../pipeline.ts';
 import { type SimulatedStorage } from '../../simulated-log.ts';
-import { checkWrongClock, hasWrongClock } from '../check-clocks.ts';
-import { checkKey } from '../check-seams.ts';
-import { type CameLate } from '../check-watermarks.ts';
-import { standsIn } from '../check-forgotten.ts';
-import { type Findings } from '../findings.ts';
-import { keyTextOf, type Output } from '../output.ts';
-import { type Entry } from '../records.ts';
-import { type Reign } from '../reigns.ts';
-import { viewsOf, type ReignView } from '../seam-view.ts';
-import { faultsOf, TENANT, type Cluster } from '../world.ts';
-import { checkFillPlaces } from './check-fill-places.ts';
-import { barriersOf, reignsOfShard, type PlacedBarrier } from './barriers.ts';
+import { checkWrongClock, hasWrongClock } from '../checks/samples.ts';
+import { checkKey } from '../checks/seams.ts';
+import { type CameLate } from '../checks/watermarks.ts';
+import { isStored } from '../checks/elections.ts';
+import { type Findings } from '../checks/findings.ts';
+import { type EmittedSample, keyTextOf, type Output } from '../output.ts';
+import { type Entry } from '../world/records.ts';
+import { type Term } from '../model/terms.ts';
+import { viewsOf, type TermView } from '../model/term-view.ts';
+import { type Cluster, faultsOf, TENANT } from '../world/world.ts';
+import { barriersOf, termsOfShard, type BarrierEntry } from './barriers.ts';
 import { type SpreadWorld } from './spread-world.ts';
 
 /** The watermark waits this long for a silent key. */
-const PATIENCE_MS = SETTINGS.watermark.timeoutMs;
+const WATERMARK_TIMEOUT_MS = SETTINGS.watermark.timeoutMs;
 
-export interface ShardRun {
+interface ShardRun {
   readonly key: string;
   readonly cluster: Cluster;
   readonly shard: number;
-  readonly barriers: readonly PlacedBarrier[];
+  readonly barriers: readonly BarrierEntry[];
   readonly entries: readonly Entry[];
-  readonly reigns: readonly Reign[];
-  readonly views: readonly ReignView[];
+  readonly terms: readonly Term[];
+  readonly views: readonly TermView[];
 }
 
-export interface RunOfWorld {
+export interface SpreadRun {
   readonly world: SpreadWorld;
   readonly storage: SimulatedStorage;
   readonly entries: readonly Entry[];
   readonly output: Output;
 }
 
-export function shardRuns(cluster: Cluster, { storage, entries, output }: RunOfWorld): readonly ShardRun[] {
+export function shardRuns(cluster: Cluster, { storage, entries, output }: SpreadRun): readonly ShardRun[] {
   const { name = '', shards = 1 } = cluster;
   return Array.from({ length: shards }, (_, shard) => {
     const bytes = shardKey(TENANT, name, shard);
     const key = keyTextOf(bytes);
     const partition = partitionOf(bytes, storage.partitions);
-    const own = entries.filter((entry) => entry.cluster === cluster && entry.ofShard === shard);
+    const own = entries.filter((entry) => entry.cluster === cluster && entry.clusterShard === shard);
     const barriers = barriersOf(storage, { cluster: name, shard, partition });
-    const reigns = reignsOfShard(barriers, own);
-    const views = viewsOf(reigns, own, output.samples.get(key) ?? []);
-    return { key, cluster, shard, barriers, entries: own, reigns, views };
+    const terms = termsOfShard(barriers, own);
+    const views = viewsOf(terms, own, output.samples.get(key) ?? []);
+    return { key, cluster, shard, barriers, entries: own, terms, views };
   });
 }
 
 /** P3, P4: Each shard passes the checks of an ordinary cluster, and all shards follow the same elections. */
-export function checkShards(cluster: Cluster, run: RunOfWorld, findings: Findings): void {
+export function checkShards(cluster: Cluster, run: SpreadRun, findings: Findings): void {
   const shards = shardRuns(cluster, run);
   const epochs = new Set(run.output.elections.get(`${TENANT}/${cluster.name ?? ''}`)?.map(({ epoch }) => epoch));
   for (const shard of shards) {
-    const outs = run.output.samples.get(shard.key) ?? [];
+    const emitted = run.output.samples.get(shard.key) ?? [];
     const check = hasWrongClock(cluster) ? checkWrongClock : checkKey;
-    check({ ...shard, outs }, run.world, findings);
+    check({ ...shard, emitted }, run.world, findings);
     checkBarriers(shard, run, findings);
     findings.count('records of shards', shard.entries.length);
-    findings.count('samples out of shards', outs.length);
+    findings.count('samples out of shards', emitted.length);
   }
   findings.count('elections of spread clusters', epochs.size);
   if (hasWrongClock(cluster)) return;
-  checkSamePlace(cluster, shards, findings);
-  checkFillPlaces(cluster, shards, findings);
+  checkSameScrape(cluster, shards, findings);
+  countFillSwitches(cluster, shards, findings);
 }
 
 /** P1, P6: Each election has exactly one barrier, in epoch order, and nothing is emitted without one. */
-function checkBarriers(shard: ShardRun, { output, storage }: RunOfWorld, findings: Findings): void {
+function checkBarriers(shard: ShardRun, { output, storage }: SpreadRun, findings: Findings): void {
   const { key, cluster, barriers, views } = shard;
   const elections = output.elections.get(`${TENANT}/${cluster.name ?? ''}`) ?? [];
   const decided = elections.map(({ epoch, replica, reason }) => `${epoch} ${replica} ${reason}`);
-  const told = barriers
+  const delivered = barriers
     .filter(({ barrier }) => barrier.replica !== null)
     .map(({ barrier: { epoch, replica, reason } }) => `${epoch} ${replica ?? ''} ${reason}`);
-  if (told.join() !== decided.join()) {
-    findings.violate('P1', key, `the barriers are ${told.join(', ')}, the elections ${decided.join(', ')}`);
+  if (delivered.join() !== decided.join()) {
+    findings.violate('P1', key, `the barriers are ${delivered.join(', ')}, the elections ${decided.join(', ')}`);
   }
-  if (isForgotten(shard) && standsIn(storage, partitionOf(Buffer.from(key), storage.partitions), key) !== false) {
+  if (isForgotten(shard) && isStored(storage, partitionOf(Buffer.from(key), storage.partitions), key) !== false) {
     findings.violate('P11', key, 'it is forgotten, and stands in clusters');
   }
-  const outs = output.samples.get(key) ?? [];
-  const known = new Set(views.map(({ reign }) => reign.epoch));
-  const stray = outs.find(({ epoch }) => !known.has(epoch));
+  const emitted = output.samples.get(key) ?? [];
+  const known = new Set(views.map(({ term }) => term.epoch));
+  const stray = emitted.find(({ epoch }) => !known.has(epoch));
   if (stray !== undefined) findings.violate('P2', key, `samples come out under epoch ${stray.epoch}`);
 }
 
@@ -101,8 +99,8 @@ function isForgotten({ barriers, entries }: ShardRun): boolean {
  * P4: A target's series that end at the same scrape continue at the same scrape of the successor, in all shards. This
  * covers only series that are in every scrape and are never held back.
  */
-function checkSamePlace(cluster: Cluster, shards: readonly ShardRun[], findings: Findings): void {
-  const epochs = new Set(shards.flatMap(({ reigns }) => reigns.map(({ epoch }) => epoch)));
+function checkSameScrape(cluster: Cluster, shards: readonly ShardRun[], findings: Findings): void {
+  const epochs = new Set(shards.flatMap(({ terms }) => terms.map(({ epoch }) => epoch)));
   for (const epoch of epochs) {
     for (const { name } of cluster.targets) {
       const cuts = shards.flatMap((shard) => cutsOf(shard, epoch, name));
@@ -133,35 +131,77 @@ interface Cut {
 
 /** Returns where a target's steady series switched to the given epoch in one shard. */
 function cutsOf({ cluster, views }: ShardRun, epoch: number, target: string): readonly Cut[] {
-  const view = views.find(({ reign }) => reign.epoch === epoch);
-  if (view?.reign.forerunner === undefined || loses(cluster, view.reign.replica, target)) return [];
+  const view = views.find(({ term }) => term.epoch === epoch);
+  if (view?.term.previous === undefined || loses(cluster, view.term.replica, target)) return [];
   return [`up{${target}}`, `temperature{${target}}`].flatMap((series) => {
     const known = view.known.get(series);
-    const first = view.outs.find((out) => out.series === series);
+    const first = view.emitted.find((out) => out.series === series);
     const isMarked = known?.last.stale === true || first?.stale === true;
     if (known?.intervalMs === undefined || first === undefined || isMarked) return [];
     // All scrapes up to the switch must have arrived while the seam was open.
     const scraped = view.candidates.filter(({ sample }) => sample.series === series);
     const inTime = scraped.every(
-      ({ entry, sample }) => entry.offset <= view.seamEndOffset || sample.stampMs > first.stampMs,
+      ({ entry, sample }) => entry.offset <= view.seamEndOffset || sample.timestampMs > first.timestampMs,
     );
-    return inTime ? [{ series, lastMs: known.last.stampMs, intervalMs: known.intervalMs, firstMs: first.stampMs }] : [];
+    return inTime
+      ? [{ series, lastMs: known.last.timestampMs, intervalMs: known.intervalMs, firstMs: first.timestampMs }]
+      : [];
   });
 }
 
 /**
  * Finds the barriers that arrived after the watermark had stopped waiting. Their epochs may emit late samples (W2).
  */
-export function lateBarriers(run: RunOfWorld): CameLate | undefined {
+export function lateBarriers(run: SpreadRun): CameLate | undefined {
   const late = new Set<string>();
   const spread = run.world.clusters.filter(({ shards }) => shards !== undefined);
-  for (const { key, entries, reigns } of spread.flatMap((cluster) => shardRuns(cluster, run))) {
-    for (const reign of reigns) {
-      const { epoch, offset, electedAtMs, forerunner, fromOffset } = reign;
-      const heard = entries.filter((entry) => entry.offset < offset && entry.replica.name === forerunner?.replica);
-      const since = fromOffset === undefined ? heard.at(-1) : entries.find((entry) => entry.offset === fromOffset);
-      if (electedAtMs - (since?.atMs ?? -Infinity) >= PATIENCE_MS) late.add(`${key} ${epoch}`);
+  for (const { key, entries, terms } of spread.flatMap((cluster) => shardRuns(cluster, run))) {
+    for (const term of terms) {
+      const { epoch, offset, electedAtMs, previous, fromOffset } = term;
+      const seen = entries.filter((entry) => entry.offset < offset && entry.replica.name === previous?.replica);
+      const since = fromOffset === undefined ? seen.at(-1) : entries.find((entry) => entry.offset === fromOffset);
+      if (electedAtMs - (since?.atMs ?? -Infinity) >= WATERMARK_TIMEOUT_MS) late.add(`${key} ${epoch}`);
     }
   }
   return late.size === 0 ? undefined : (key, epoch) => late.has(`${key} ${epoch}`);
+}
+
+/** A switch of one series to the standby or back. */
+interface Crossing {
+  readonly target: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/**
+ * P14: A target's series that leave one replica at the same scrape continue at the same scrape of the other.
+ * Deviations are only counted, because queue shards may be seconds apart and counters may be held back.
+ */
+function countFillSwitches({ name = '' }: Cluster, shards: readonly ShardRun[], findings: Findings): void {
+  const places = new Map<string, { readonly toMs: Set<number>; readonly shards: Set<number> }>();
+  for (const { shard, views } of shards) {
+    for (const { target, fromMs, toMs } of views.flatMap(({ emitted }) => crossingsOf(emitted))) {
+      const place = `${name} ${target} ${fromMs}`;
+      const known = places.get(place) ?? { toMs: new Set(), shards: new Set() };
+      known.toMs.add(toMs);
+      known.shards.add(shard);
+      places.set(place, known);
+    }
+  }
+  for (const { toMs, shards: involved } of places.values()) {
+    const where = toMs.size === 1 ? 'one scrape' : 'different scrapes';
+    if (involved.size > 1) findings.count(`targets that are filled, over in several shards at ${where}`);
+  }
+}
+
+function crossingsOf(emitted: readonly EmittedSample[]): readonly Crossing[] {
+  const last = new Map<string, EmittedSample>();
+  return emitted.flatMap((out) => {
+    const before = last.get(out.series);
+    last.set(out.series, out);
+    const isCrossing = before !== undefined && (before.fill === undefined) !== (out.fill === undefined);
+    if (!isCrossing || before.stale || out.stale) return [];
+    const target = out.series.slice(out.series.indexOf('{'));
+    return [{ target, fromMs: before.timestampMs, toMs: out.timestampMs }];
+  });
 }

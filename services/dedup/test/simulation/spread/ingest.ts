@@ -3,28 +3,27 @@ import { encode, split } from '@tandem/remote-write';
 import { partitionOf } from '@tandem/log';
 
 import { T0, TOPICS } from '../../pipeline.ts';
-import { type Fed } from '../consumer.ts';
-import { live, type Sample } from '../prometheus.ts';
-import { Random } from '../random.ts';
-import { bodyOf, recordOf, reportsOf, type Entry } from '../records.ts';
-import { type Arrival } from '../shard.ts';
-import { TENANT, type Cluster, type Replica } from '../world.ts';
+import { type InputRecord } from '../consumer.ts';
+import { type Arrival, type Sample, simulateReplica } from '../world/prometheus.ts';
+import { Random } from '../world/random.ts';
+import { bodyOf, recordOf, reportsOf, type Entry } from '../world/records.ts';
+import { TENANT, type Cluster, type Replica } from '../world/world.ts';
 import { type IngestInstance, type SpreadWorld } from './spread-world.ts';
 
 /** A record whose offset is still unknown, because it depends on the barriers. */
-export type Sent = Omit<Entry, 'offset'>;
+export type SentRecord = Omit<Entry, 'offset'>;
 
 /** A heartbeat in the log. Its `samples` are only the oldest and the newest that it covers. */
-export type Beat = Entry;
+export type Heartbeat = Entry;
 
 /** The input of a world with spread clusters. Each list is in log order. */
 export interface SpreadHistory {
   /** The records of `samples`. */
-  readonly sent: readonly Sent[];
+  readonly sent: readonly SentRecord[];
   /** The records of `heartbeats`. */
-  readonly beats: readonly Beat[];
+  readonly heartbeatRecords: readonly Heartbeat[];
   /** The records of both topics. */
-  readonly fed: readonly Fed[];
+  readonly input: readonly InputRecord[];
 }
 
 interface Request extends Arrival {
@@ -39,22 +38,22 @@ export function spreadHistoryOf(world: SpreadWorld): SpreadHistory {
     cluster.replicas.flatMap((replica) => requestsOf(cluster, replica, world, random.fork())),
   );
   requests.sort((x, y) => x.atMs - y.atMs);
-  const shares = shareOut(requests, world, random);
+  const shares = distribute(requests, world, random);
   const sent = shares.flat().sort((x, y) => x.atMs - y.atMs);
-  const told = world.ingests.flatMap((ingest, i) => tellingsOf(ingest, shares[i] ?? [], world, random.fork()));
-  const beats = placed(
-    told.filter(({ atMs }) => atMs < world.durationMs).sort((x, y) => x.atMs - y.atMs),
+  const heartbeats = world.ingests.flatMap((ingest, i) => heartbeatsOf(ingest, shares[i] ?? [], world, random.fork()));
+  const heartbeatRecords = withOffsets(
+    heartbeats.filter(({ atMs }) => atMs < world.durationMs).sort((x, y) => x.atMs - y.atMs),
     world,
   );
-  const fed = [
+  const input = [
     ...sent.map(({ atMs, partition, record }) => ({ atMs, partition, record })),
-    ...beats.map(({ atMs, partition, record }) => ({ atMs, topic: TOPICS.heartbeats, partition, record })),
+    ...heartbeatRecords.map(({ atMs, partition, record }) => ({ atMs, topic: TOPICS.heartbeats, partition, record })),
   ].sort((x, y) => x.atMs - y.atMs);
-  return { sent, beats, fed };
+  return { sent, heartbeatRecords, input };
 }
 
 function requestsOf(cluster: Cluster, replica: Replica, world: SpreadWorld, random: Random): readonly Request[] {
-  const { arrivals } = live(replica, cluster.targets, world, random);
+  const arrivals = simulateReplica(replica, cluster.targets, world, random);
   return arrivals.filter(({ atMs }) => atMs < world.durationMs).map((arrival) => ({ ...arrival, cluster, replica }));
 }
 
@@ -62,9 +61,13 @@ function requestsOf(cluster: Cluster, replica: Replica, world: SpreadWorld, rand
  * Returns the records that each instance appends. A killed instance may append only part of a request, which the
  * sender then retries before its next one.
  */
-function shareOut(requests: readonly Request[], world: SpreadWorld, random: Random): readonly (readonly Sent[])[] {
+function distribute(
+  requests: readonly Request[],
+  world: SpreadWorld,
+  random: Random,
+): readonly (readonly SentRecord[])[] {
   const shards = new ShardsOfSeries();
-  const shares = world.ingests.map(() => [] as Sent[]);
+  const shares = world.ingests.map(() => [] as SentRecord[]);
   const nextMs = nextOfQueue(requests, world.durationMs);
   for (const [i, request] of requests.entries()) {
     const index = random.int(0, world.ingests.length - 1);
@@ -98,7 +101,7 @@ function nextOfQueue(requests: readonly Request[], endMs: number): readonly numb
 }
 
 /** Splits a request into one record for each shard that gets samples. */
-function partsOf(request: Request, partitions: number, shards: ShardsOfSeries): readonly Sent[] {
+function partsOf(request: Request, partitions: number, shards: ShardsOfSeries): readonly SentRecord[] {
   const { cluster, replica } = request;
   if (cluster.shards === undefined) {
     const sent = { ...request, partition: cluster.partition };
@@ -113,9 +116,9 @@ function partsOf(request: Request, partitions: number, shards: ShardsOfSeries): 
   const reports = reportsOf(request);
   return [...byShard]
     .sort(([a], [b]) => a - b)
-    .map(([ofShard, samples]) => {
-      const partition = partitionOf(shardKey(TENANT, cluster.name ?? '', ofShard), partitions);
-      const sent = { ...request, partition, ofShard, samples, reports };
+    .map(([clusterShard, samples]) => {
+      const partition = partitionOf(shardKey(TENANT, cluster.name ?? '', clusterShard), partitions);
+      const sent = { ...request, partition, clusterShard, samples, reports };
       return { ...sent, record: recordOf(sent) };
     });
 }
@@ -142,41 +145,41 @@ class ShardsOfSeries {
   }
 }
 
-type Telling = Omit<Beat, 'offset' | 'record' | 'partition'> & { readonly count: number };
+type PendingHeartbeat = Omit<Heartbeat, 'offset' | 'record' | 'partition'> & { readonly count: number };
 
 /** Returns the heartbeats that an instance sends for its records. */
-function tellingsOf(
+function heartbeatsOf(
   ingest: IngestInstance,
-  share: readonly Sent[],
+  share: readonly SentRecord[],
   world: SpreadWorld,
   random: Random,
-): readonly Telling[] {
-  const told: Telling[] = [];
-  let open: Sent[] = [];
+): readonly PendingHeartbeat[] {
+  const heartbeats: PendingHeartbeat[] = [];
+  let open: SentRecord[] = [];
   let next = 0;
   let latestMs = 0;
   for (let fromMs = ingest.phaseMs - 1000; fromMs < world.durationMs; fromMs += 1000) {
     const untilMs = fromMs + 1000;
     const end = endOf(share, next, untilMs);
-    open.push(...share.slice(next, end).filter(({ ofShard }) => ofShard !== undefined));
+    open.push(...share.slice(next, end).filter(({ clusterShard }) => clusterShard !== undefined));
     next = end;
     open = open.filter(({ atMs }) => !ingest.killedAtMs.some((killedMs) => killedMs >= atMs && killedMs < untilMs));
     if (open.length === 0 || random.chance(ingest.failures)) continue;
     latestMs = Math.max(latestMs, untilMs + random.int(0, ingest.maxDelayMs));
-    told.push(...byReplica(open).map((records) => tellingOf(records, latestMs)));
+    heartbeats.push(...byReplica(open).map((records) => heartbeatOf(records, latestMs)));
     if (!random.chance(ingest.repeats)) open = [];
   }
-  return told;
+  return heartbeats;
 }
 
-function endOf(share: readonly Sent[], from: number, untilMs: number): number {
+function endOf(share: readonly SentRecord[], from: number, untilMs: number): number {
   let end = from;
   while (end < share.length && (share[end]?.atMs ?? Infinity) < untilMs) end++;
   return end;
 }
 
-function byReplica(sent: readonly Sent[]): readonly (readonly [Sent, ...Sent[]])[] {
-  const found = new Map<Replica, [Sent, ...Sent[]]>();
+function byReplica(sent: readonly SentRecord[]): readonly (readonly [SentRecord, ...SentRecord[]])[] {
+  const found = new Map<Replica, [SentRecord, ...SentRecord[]]>();
   for (const each of sent) {
     const known = found.get(each.replica);
     if (known === undefined) found.set(each.replica, [each]);
@@ -185,26 +188,26 @@ function byReplica(sent: readonly Sent[]): readonly (readonly [Sent, ...Sent[]])
   return [...found.values()];
 }
 
-function tellingOf(records: readonly [Sent, ...Sent[]], atMs: number): Telling {
+function heartbeatOf(records: readonly [SentRecord, ...SentRecord[]], atMs: number): PendingHeartbeat {
   const [{ cluster, replica }] = records;
-  const samples = records.flatMap((record) => record.samples).sort((x, y) => x.stampMs - y.stampMs);
+  const samples = records.flatMap((record) => record.samples).sort((x, y) => x.timestampMs - y.timestampMs);
   const ends = [samples[0], samples.at(-1)].filter((sample) => sample !== undefined);
   return { atMs, shard: 0, attempt: 1, cluster, replica, samples: ends, count: samples.length };
 }
 
-function placed(told: readonly Telling[], { partitions }: SpreadWorld): readonly Beat[] {
+function withOffsets(heartbeats: readonly PendingHeartbeat[], { partitions }: SpreadWorld): readonly Heartbeat[] {
   const ends: number[] = [];
-  return told.map(({ count, ...telling }) => {
-    const key = clusterKey(TENANT, telling.cluster.name ?? '');
+  return heartbeats.map(({ count, ...heartbeat }) => {
+    const key = clusterKey(TENANT, heartbeat.cluster.name ?? '');
     const partition = partitionOf(key, partitions);
     const offset = ends[partition] ?? 0;
     ends[partition] = offset + 1;
-    const record = { timestampMs: T0 + telling.atMs, key, ...encodedBeat(telling, count) };
-    return { ...telling, partition, offset, record };
+    const record = { timestampMs: T0 + heartbeat.atMs, key, ...encodeHeartbeat(heartbeat, count) };
+    return { ...heartbeat, partition, offset, record };
   });
 }
 
-function encodedBeat({ cluster, replica, samples, atMs }: Omit<Telling, 'count'>, count: number) {
+function encodeHeartbeat({ cluster, replica, samples, atMs }: Omit<PendingHeartbeat, 'count'>, count: number) {
   const [first, last] = [samples[0], samples.at(-1)];
   return heartbeatRecord.encode({
     tenant: TENANT,
@@ -214,8 +217,8 @@ function encodedBeat({ cluster, replica, samples, atMs }: Omit<Telling, 'count'>
     samples: count,
     upSamples: 0,
     downSamples: 0,
-    minTimestampMs: first === undefined ? null : T0 + first.stampMs,
-    maxTimestampMs: last === undefined ? null : T0 + last.stampMs,
+    minTimestampMs: first === undefined ? null : T0 + first.timestampMs,
+    maxTimestampMs: last === undefined ? null : T0 + last.timestampMs,
     receivedFromMs: T0 + atMs,
     receivedUntilMs: T0 + atMs,
     perShard: [],

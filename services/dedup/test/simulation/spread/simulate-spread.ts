@@ -1,34 +1,32 @@
 import { isDeepStrictEqual } from 'node:util';
-
 import { TOPICS } from '../../pipeline.ts';
 import { SimulatedStorage } from '../../simulated-log.ts';
-import { checkWrongClock, hasWrongClock } from '../check-clocks.ts';
-import { checkElections } from '../check-elections.ts';
-import { checkForgotten } from '../check-forgotten.ts';
-import { checkHandovers, successionsBeside } from '../check-handovers.ts';
-import { checkLedger } from '../check-ledger.ts';
-import { checkKey } from '../check-seams.ts';
-import { checkWatermarks } from '../check-watermarks.ts';
+import { checkWrongClock, hasWrongClock } from '../checks/samples.ts';
+import { checkElections, checkForgotten, checkHandovers } from '../checks/elections.ts';
+import { checkLedger } from '../checks/ledger.ts';
+import { checkKey } from '../checks/seams.ts';
+import { checkWatermarks } from '../checks/watermarks.ts';
 import { consume, roughConsumer, SMOOTH, type Consumer } from '../consumer.ts';
-import { Findings } from '../findings.ts';
+import { Findings } from '../checks/findings.ts';
 import { bytesByKey, keyTextOf, outputOf } from '../output.ts';
-import { Random } from '../random.ts';
-import { keyOf } from '../records.ts';
-import { reignsOf } from '../reigns.ts';
-import { viewsOf } from '../seam-view.ts';
-import { checkSameBytes } from '../simulation.ts';
-import { type Cluster } from '../world.ts';
-import { placesOf } from './barriers.ts';
-import { checkShards, lateBarriers, type RunOfWorld } from './check-shards.ts';
-import { spreadHistoryOf, type Beat, type SpreadHistory } from './ingest.ts';
+import { Random } from '../world/random.ts';
+import { keyOf } from '../world/records.ts';
+import { successionsOf, termsOf } from '../model/terms.ts';
+import { viewsOf } from '../model/term-view.ts';
+import { checkSameBytes, consumeOrReport } from '../simulation.ts';
+import { type Cluster } from '../world/world.ts';
+import { assignOffsets } from './barriers.ts';
+import { checkShards, lateBarriers, shardRuns, type SpreadRun } from './check-shards.ts';
+import { spreadHistoryOf, type Heartbeat, type SpreadHistory } from './ingest.ts';
 import { makeSpreadWorld, type SpreadWorld } from './spread-world.ts';
+import { eventLines, worldLines } from '../trace.ts';
 
 /** The result for one world. `run` is the level run if that failed, and otherwise the rough one. */
-export interface SpreadSimulation {
+interface SpreadSimulation {
   readonly world: SpreadWorld;
   readonly history: SpreadHistory;
   readonly consumer: Consumer;
-  readonly run: RunOfWorld | undefined;
+  readonly run: SpreadRun | undefined;
   readonly findings: Findings;
 }
 
@@ -46,43 +44,30 @@ export async function simulateSpread(seed: number): Promise<SpreadSimulation> {
   const consumer = roughConsumer(random.fork());
   const history = spreadHistoryOf(world);
   const findings = new Findings();
-  const level = await consumeOrReport(world, history, { consumer: LEVEL, findings });
-  const rough = await consumeOrReport(world, history, { consumer, findings });
+  const level = await consumeOrReport(world, history.input, LEVEL, findings);
+  const rough = await consumeOrReport(world, history.input, consumer, findings);
   if (level === undefined || rough === undefined) return { world, history, consumer, run: undefined, findings };
-  checkSameElections(world, { level, rough }, findings);
-  const again = await consume(world, [], SMOOTH, samplesOf(rough));
-  checkSameBytes(again, rough, { topics: [TOPICS.deduped], findings });
+  checkSameElections(world, level, rough, findings);
+  const again = await consume(world, [], SMOOTH, copySamplesTopic(rough));
+  checkSameBytes(again, rough, [TOPICS.deduped], findings);
   const ofLevel = runOf(world, history, level);
   checkRun(ofLevel, history, findings);
   const failing = findings.violations.length > 0 ? ofLevel : undefined;
   const run = runOf(world, history, rough);
   checkRun(run, history, findings);
-  await checkLedger({ smooth: again, rough }, run.output, findings);
+  await checkLedger(again, rough, run.output, findings);
   return { world, history, consumer, run: failing ?? run, findings };
 }
 
-function runOf(world: SpreadWorld, { sent }: SpreadHistory, storage: SimulatedStorage): RunOfWorld {
-  return { world, storage, entries: placesOf(storage, sent), output: outputOf(storage) };
-}
-
-async function consumeOrReport(
-  world: SpreadWorld,
-  { fed }: SpreadHistory,
-  { consumer, findings }: { readonly consumer: Consumer; readonly findings: Findings },
-): Promise<SimulatedStorage | undefined> {
-  try {
-    return await consume(world, fed, consumer);
-  } catch (error) {
-    const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    findings.violate('runs', '', `the ${consumer.name} consumer: ${detail}`);
-    return undefined;
-  }
+function runOf(world: SpreadWorld, { sent }: SpreadHistory, storage: SimulatedStorage): SpreadRun {
+  return { world, storage, entries: assignOffsets(storage, sent), output: outputOf(storage) };
 }
 
 /** Checks that the elections of spread clusters do not depend on the consumer's speed. */
 function checkSameElections(
   { clusters }: SpreadWorld,
-  { level, rough }: { readonly level: SimulatedStorage; readonly rough: SimulatedStorage },
+  level: SimulatedStorage,
+  rough: SimulatedStorage,
   findings: Findings,
 ): void {
   const [expected, found] = [bytesByKey(level, TOPICS.elections), bytesByKey(rough, TOPICS.elections)];
@@ -94,7 +79,7 @@ function checkSameElections(
 }
 
 /** Copies `samples`, including barriers, with the same offsets. */
-function samplesOf(storage: SimulatedStorage): SimulatedStorage {
+function copySamplesTopic(storage: SimulatedStorage): SimulatedStorage {
   const copy = new SimulatedStorage(storage.partitions);
   for (let partition = 0; partition < storage.partitions; partition++) {
     for (const { offset, ...record } of storage.records(TOPICS.samples, partition)) {
@@ -104,49 +89,71 @@ function samplesOf(storage: SimulatedStorage): SimulatedStorage {
   return copy;
 }
 
-function checkRun(run: RunOfWorld, { beats }: SpreadHistory, findings: Findings): void {
+function checkRun(run: SpreadRun, { heartbeatRecords }: SpreadHistory, findings: Findings): void {
   const { world, storage, entries, output } = run;
   if (output.rejects > 0) findings.violate('S2', '', `${output.rejects} records were rejected`);
-  const cameLate = lateBarriers(run);
-  checkWatermarks(storage, { world, history: entries, ...(cameLate === undefined ? {} : { cameLate }) }, findings);
+  checkWatermarks(storage, world, entries, findings, lateBarriers(run));
   for (const cluster of world.clusters) {
     if (cluster.shards === undefined) {
       checkCluster(cluster, run, findings);
       continue;
     }
     checkShards(cluster, run, findings);
-    if (!hasWrongClock(cluster)) checkElected(cluster, run, { beats, findings });
+    if (!hasWrongClock(cluster)) checkElected(cluster, run, heartbeatRecords, findings);
   }
 }
 
 /** Checks a spread cluster's elections against its heartbeats. */
 function checkElected(
   cluster: Cluster,
-  { world, storage, output }: RunOfWorld,
-  { beats, findings }: { readonly beats: readonly Beat[]; readonly findings: Findings },
+  { world, storage, output }: SpreadRun,
+  heartbeatRecords: readonly Heartbeat[],
+  findings: Findings,
 ): void {
   const key = keyTextOf(keyOf(cluster));
   const elections = output.elections.get(key) ?? [];
-  const successions = successionsBeside(cluster, world, output);
-  const { reigns, ...forgotten } = reignsOf(beats, cluster, { ...world, ...successions });
-  const entries = beats.filter((beat) => beat.cluster === cluster);
-  checkElections({ key, cluster, entries, reigns, elections }, world, findings);
-  checkHandovers({ key, cluster, entries, reigns, elections }, world, findings);
+  const successions = successionsOf(cluster, world, output);
+  const { terms, ...forgotten } = termsOf(heartbeatRecords, cluster, { ...world, ...successions });
+  const entries = heartbeatRecords.filter((beat) => beat.cluster === cluster);
+  checkElections({ key, cluster, entries, terms, elections }, world, findings);
+  checkHandovers({ key, cluster, entries, terms, elections }, world, findings);
   checkForgotten(storage, { key, cluster, ...forgotten }, findings);
   findings.count('heartbeats', entries.length);
 }
 
 /** Checks an ordinary cluster that shares its partition with shards. */
-function checkCluster(cluster: Cluster, { world, storage, entries, output }: RunOfWorld, findings: Findings): void {
+function checkCluster(cluster: Cluster, { world, storage, entries, output }: SpreadRun, findings: Findings): void {
   const key = keyTextOf(keyOf(cluster));
   const own = entries.filter((entry) => entry.cluster === cluster);
-  const outs = output.samples.get(key) ?? [];
+  const emitted = output.samples.get(key) ?? [];
   if (hasWrongClock(cluster)) {
-    checkWrongClock({ key, cluster, entries: own, outs }, world, findings);
+    checkWrongClock({ key, cluster, entries: own, emitted }, world, findings);
     return;
   }
-  const successions = successionsBeside(cluster, world, output);
-  const { reigns, ...forgotten } = reignsOf(entries, cluster, { ...world, ...successions });
+  const successions = successionsOf(cluster, world, output);
+  const { terms, ...forgotten } = termsOf(entries, cluster, { ...world, ...successions });
   checkForgotten(storage, { key, cluster, ...forgotten }, findings);
-  checkKey({ key, cluster, entries: own, outs, views: viewsOf(reigns, own, outs) }, world, findings);
+  checkKey({ key, cluster, entries: own, emitted, views: viewsOf(terms, own, emitted) }, world, findings);
+}
+
+/** Formats a run like `traceOf`, and adds the ingest instances and barriers. */
+export function traceOfSpread({ world, consumer, run, history, findings }: SpreadSimulation): string {
+  const lines = [
+    ...worldLines(world),
+    ...world.ingests.map((ingest) => `  ingest ${JSON.stringify(ingest)}`),
+    `  ${history.sent.length} records, ${history.heartbeatRecords.length} heartbeats, consumer ${JSON.stringify(consumer)}`,
+    ...findings.lines(),
+  ];
+  if (run === undefined) return lines.join('\n');
+  const affected = new Set(findings.violations.map(({ cluster }) => cluster));
+  const shards = world.clusters.filter(({ shards }) => shards !== undefined).flatMap((each) => shardRuns(each, run));
+  for (const { key, entries, terms, barriers } of shards) {
+    if (!affected.has(key)) continue;
+    const emitted = run.output.samples.get(key) ?? [];
+    lines.push(`barriers of ${key}:`);
+    for (const { barrier, offset, atMs } of barriers)
+      lines.push(`  ${offset} at ${atMs / 1000} ${JSON.stringify(barrier)}`);
+    lines.push(`events of ${key}:`, ...eventLines({ key, entries, terms, emitted }, findings));
+  }
+  return lines.join('\n');
 }

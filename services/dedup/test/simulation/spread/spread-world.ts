@@ -1,9 +1,9 @@
 import { clusterKey } from '@tandem/records';
 import { partitionOf } from '@tandem/log';
 
-import { clusterOf, forgetAfterOf, outagesOf, SCENARIOS, type Plan } from '../make-world.ts';
-import { type Random } from '../random.ts';
-import { TENANT, type Cluster, type World } from '../world.ts';
+import { clusterOf, forgetAfterOf, outagesOf, SCENARIOS, type Plan } from '../world/make-world.ts';
+import { type Random } from '../world/random.ts';
+import { TENANT, type Cluster, type World } from '../world/world.ts';
 
 /** An ingest instance, which splits requests into shards and sends heartbeats once a second. */
 export interface IngestInstance {
@@ -48,12 +48,12 @@ function spreadOver(cluster: Cluster, shards: number, partitions: number): Clust
 }
 
 function ingestOf(random: Random, { scenario, durationMs }: Plan): IngestInstance {
-  const isWell = scenario === 'calm' || scenario === 'outage' || random.chance(0.4);
+  const isHealthy = scenario === 'calm' || scenario === 'outage' || random.chance(0.4);
   return {
     phaseMs: random.int(0, 999),
-    maxDelayMs: isWell ? 50 : random.pick([200, 3000]),
-    failures: isWell ? 0 : random.pick([0, 0.1]),
-    repeats: isWell ? 0 : random.pick([0, 0.05]),
-    killedAtMs: isWell ? [] : Array.from({ length: random.int(0, 5) }, () => random.int(10_000, durationMs)),
+    maxDelayMs: isHealthy ? 50 : random.pick([200, 3000]),
+    failures: isHealthy ? 0 : random.pick([0, 0.1]),
+    repeats: isHealthy ? 0 : random.pick([0, 0.05]),
+    killedAtMs: isHealthy ? [] : Array.from({ length: random.int(0, 5) }, () => random.int(10_000, durationMs)),
   };
 }

@@ -1,5 +1,5 @@
 /** A range of world time, which is ms since the world began. `untilMs` is exclusive and may be `Infinity`. */
-export interface Stretch {
+export interface TimeRange {
   readonly fromMs: number;
   readonly untilMs: number;
 }
@@ -22,24 +22,24 @@ export interface Target {
 /** A fault of one replica. */
 export type Fault =
   /** The process dies and loses unsent samples. It returns with an empty disk, or never. */
-  | ({ readonly kind: 'crash' } & Stretch)
+  | ({ readonly kind: 'crash' } & TimeRange)
   /** The process is frozen and then resumes. */
-  | ({ readonly kind: 'pause'; readonly scrapesAtOnce: boolean } & Stretch)
+  | ({ readonly kind: 'pause'; readonly scrapesAtOnce: boolean } & TimeRange)
   /** The replica cannot reach ingest. It keeps scraping and sends the backlog afterwards. */
-  | ({ readonly kind: 'cut' } & Stretch)
+  | ({ readonly kind: 'cut' } & TimeRange)
   /** The replica cannot reach a target, so it sends stale markers and an `up` of 0. */
-  | ({ readonly kind: 'lost-target'; readonly target: string } & Stretch)
+  | ({ readonly kind: 'lost-target'; readonly target: string } & TimeRange)
   /** The replica has not discovered a target, so it neither scrapes it nor reports it down. */
-  | ({ readonly kind: 'missing-target'; readonly target: string } & Stretch)
+  | ({ readonly kind: 'missing-target'; readonly target: string } & TimeRange)
   /** Delivery slows down by this factor, so the replica lags more and more. */
-  | ({ readonly kind: 'slow-link'; readonly factor: number } & Stretch);
+  | ({ readonly kind: 'slow-link'; readonly factor: number } & TimeRange);
 
 /** A Prometheus server. Traces print these field names. */
 export interface Replica {
   readonly name: string;
   readonly clockOffsetMs: number;
   /** The clock is further ahead during this range. */
-  readonly clockJump?: Stretch & { readonly aheadMs: number };
+  readonly clockJump?: TimeRange & { readonly aheadMs: number };
   readonly startsAtMs: number;
   /** The scrape offset within the interval by target name, ms. */
   readonly phases: ReadonlyMap<string, number>;
@@ -64,7 +64,7 @@ export interface Cluster {
   /** The number of shards, if the cluster is spread. */
   readonly shards?: number;
   /** Whether `out_of_order` is `pass`. */
-  readonly takesOutOfOrder?: boolean;
+  readonly allowsOutOfOrder?: boolean;
   readonly targets: readonly Target[];
   readonly replicas: readonly Replica[];
 }
@@ -98,14 +98,14 @@ export interface World {
   readonly partitions: number;
   readonly clusters: readonly Cluster[];
   /** The periods in which ingest is unavailable to all senders. */
-  readonly outages: readonly Stretch[];
+  readonly outages: readonly TimeRange[];
   readonly idleTimeoutMs: number;
   readonly forgetAfterMs: number;
 }
 
 export const TENANT = 't';
 
-export function stretchAt<S extends Stretch>(stretches: readonly S[], ms: number): S | undefined {
+export function rangeAt<S extends TimeRange>(stretches: readonly S[], ms: number): S | undefined {
   return stretches.find(({ fromMs, untilMs }) => ms >= fromMs && ms < untilMs);
 }
 
@@ -114,4 +114,8 @@ export function faultsOf<K extends Fault['kind']>(
   kind: K,
 ): readonly Extract<Fault, { readonly kind: K }>[] {
   return faults.filter((fault): fault is Extract<Fault, { readonly kind: K }> => fault.kind === kind);
+}
+
+export function isCounter(series: string): boolean {
+  return series.includes('_total{');
 }

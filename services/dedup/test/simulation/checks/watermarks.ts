@@ -1,19 +1,19 @@
 import { isWatermark, watermarkOf } from '@tandem/records';
 
-import { SETTINGS, T0, TOPICS } from '../pipeline.ts';
-import { type SimulatedStorage } from '../simulated-log.ts';
+import { SETTINGS, T0, TOPICS } from '../../pipeline.ts';
+import { type SimulatedStorage } from '../../simulated-log.ts';
 import { type Findings } from './findings.ts';
-import { keyTextOf, samplesOf, type Out } from './output.ts';
-import { keyOf, type Entry } from './records.ts';
-import { type World } from './world.ts';
+import { keyTextOf, samplesOf, type EmittedSample } from '../output.ts';
+import { keyOf, type Entry } from '../world/records.ts';
+import { SKEW_MS } from '../model/term-view.ts';
+import { type World } from '../world/world.ts';
 
-const SKEW_MS = 10_000;
 /** A watermark may trail by this much beyond its delay, for the slowest steady scrape, its delivery and one second. */
 const SLACK_MS = 25_000;
 const DELAY_MS = SETTINGS.watermark.delayMs;
 
 /** The progress of one key's output. */
-interface Passed {
+interface KeyProgress {
   /** The newest sample of each series, in world time. */
   readonly series: Map<string, number>;
   highMs: number;
@@ -22,17 +22,13 @@ interface Passed {
 /** Reports whether an election reached a key only after the watermark had stopped waiting for it (W2). */
 export type CameLate = (key: string, epoch: number) => boolean;
 
-export interface WatermarkRun {
-  readonly world: World;
-  readonly history: readonly Entry[];
-  readonly cameLate?: CameLate;
-}
-
 /** Checks W1, W2 and W4. Pass `cameLate` only if some elections were late, because it turns off the check of W4. */
 export function checkWatermarks(
   storage: SimulatedStorage,
-  { world, history, cameLate }: WatermarkRun,
+  world: World,
+  history: readonly Entry[],
   findings: Findings,
+  cameLate?: CameLate,
 ): void {
   for (let partition = 0; partition < storage.partitions; partition++) {
     const ofPartition = history.filter((entry) => entry.partition === partition);
@@ -53,7 +49,7 @@ class PartitionCheck {
   readonly #findings: Findings;
   readonly #cameLate: CameLate;
   readonly #entries: ReadonlyMap<number, Entry>;
-  readonly #passed = new Map<string, Passed>();
+  readonly #passed = new Map<string, KeyProgress>();
   #watermarkMs = -Infinity;
 
   constructor(history: readonly Entry[], cameLate: CameLate, findings: Findings) {
@@ -72,25 +68,25 @@ class PartitionCheck {
     this.#watermarkMs = watermarkMs;
   }
 
-  samples(key: string, outs: readonly Out[], named: number | undefined): void {
-    const beforeMs = named === undefined ? -Infinity : named - T0;
+  samples(key: string, emitted: readonly EmittedSample[], headerMs: number | undefined): void {
+    const beforeMs = headerMs === undefined ? -Infinity : headerMs - T0;
     if (beforeMs !== this.#watermarkMs) {
       this.#findings.violate('W1', key, `a record names the watermark ${beforeMs}, behind ${this.#watermarkMs}`);
     }
     const passed = this.#passed.get(key) ?? { series: new Map<string, number>(), highMs: -Infinity };
     this.#passed.set(key, passed);
-    const inOrder = outs.filter(({ outOfOrder }) => !outOfOrder);
-    for (const out of inOrder) if (out.stampMs <= this.#watermarkMs) this.#late(key, out, passed);
-    for (const { series, stampMs } of inOrder) {
-      passed.series.set(series, stampMs);
-      passed.highMs = Math.max(passed.highMs, stampMs);
+    const inOrder = emitted.filter(({ outOfOrder }) => !outOfOrder);
+    for (const out of inOrder) if (out.timestampMs <= this.#watermarkMs) this.#late(key, out, passed);
+    for (const { series, timestampMs } of inOrder) {
+      passed.series.set(series, timestampMs);
+      passed.highMs = Math.max(passed.highMs, timestampMs);
     }
   }
 
   /** W2: A late sample must have one of the permitted causes. */
-  #late(key: string, out: Out, { series, highMs }: Passed): void {
+  #late(key: string, out: EmittedSample, { series, highMs }: KeyProgress): void {
     const entry = this.#entries.get(out.sourceOffset);
-    const sample = entry?.samples.find((each) => each.series === out.series && each.stampMs === out.stampMs);
+    const sample = entry?.samples.find((each) => each.series === out.series && each.timestampMs === out.timestampMs);
     if (entry !== undefined && sample !== undefined && entry.atMs - sample.realMs > SKEW_MS) {
       this.#findings.count('late samples, that reached the log late');
     } else if (out.epoch > 1 && (series.get(out.series) ?? -Infinity) < highMs - DELAY_MS) {
@@ -101,7 +97,7 @@ class PartitionCheck {
       this.#findings.count('late samples, of shards that were told late who is elected');
     } else {
       const where = `record ${out.sourceOffset}, epoch ${out.epoch}`;
-      const detail = `${out.series}@${out.stampMs / 1000} of ${where} comes after the watermark ${this.#watermarkMs / 1000}`;
+      const detail = `${out.series}@${out.timestampMs / 1000} of ${where} comes after the watermark ${this.#watermarkMs / 1000}`;
       this.#findings.violate('W2', key, detail);
     }
   }

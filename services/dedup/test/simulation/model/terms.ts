@@ -1,17 +1,20 @@
-import { SETTINGS, T0 } from '../pipeline.ts';
-import { type Entry } from './records.ts';
-import { Steps } from './steps.ts';
-import { type Cluster } from './world.ts';
+import { type Election } from '@tandem/records';
 
-export interface Forerunner {
+import { SETTINGS, T0 } from '../../pipeline.ts';
+import { keyTextOf, type Output } from '../output.ts';
+import { type Entry, keyOf } from '../world/records.ts';
+import { HealthModel } from './health.ts';
+import { type Cluster, type World } from '../world/world.ts';
+
+interface PreviousReplica {
   readonly replica: string;
-  readonly heardAtMs: number;
+  readonly seenAtMs: number;
   /** Its newest sample if a barrier names it, or `null` if it had none. */
   readonly highMs?: number | null;
 }
 
 /** The period from one election to the next. All times are world time. */
-export interface Reign {
+export interface Term {
   readonly epoch: number;
   readonly replica: string;
   /** The offset of the election. */
@@ -20,11 +23,11 @@ export interface Reign {
   /** The offset of the next election, or `Infinity`. */
   readonly untilOffset: number;
   /** Whether the term ended with a vacancy. */
-  readonly isGivenUp?: boolean;
+  readonly endsVacant?: boolean;
   /** A first election, including one after a vacancy, counts as `failover`. */
   readonly reason: 'failover' | 'lost-scrapes' | 'score';
   /** This is `undefined` for the first term and after a vacancy. */
-  readonly forerunner: Forerunner | undefined;
+  readonly previous: PreviousReplica | undefined;
   /** The offset of a shard's first record that waited for this election. */
   readonly fromOffset?: number;
 }
@@ -40,13 +43,13 @@ export interface Successions {
   readonly failovers: ReadonlySet<number>;
 }
 
-export interface ElectionRules extends Successions {
+interface ElectionRules extends Successions {
   readonly idleTimeoutMs: number;
   readonly forgetAfterMs: number;
 }
 
-export interface ClusterReigns {
-  readonly reigns: readonly Reign[];
+export interface ClusterTerms {
+  readonly terms: readonly Term[];
   /** Whether the cluster is forgotten at the end. */
   readonly isForgotten: boolean;
   readonly timesForgotten: number;
@@ -56,26 +59,26 @@ export interface ClusterReigns {
  * Derives a cluster's elections from SPEC.md ("States and events", "Silence"), independently of the service. It needs
  * the records of all clusters, because a partition shares its clock and its forgotten epoch.
  */
-export function reignsOf(history: readonly Entry[], cluster: Cluster, rules: ElectionRules): ClusterReigns {
+export function termsOf(history: readonly Entry[], cluster: Cluster, rules: ElectionRules): ClusterTerms {
   const forgotten: Forgotten = { epoch: 0 };
-  const tables = new Map<Cluster, Elected>();
+  const tables = new Map<Cluster, ElectionModel>();
   let minute = NaN;
   for (const entry of history) {
     if (entry.partition !== cluster.partition) continue;
     const before = minute;
     minute = Math.floor((T0 + entry.atMs) / SWEEP_MS);
     if (minute > before) sweep(tables.values(), entry.atMs, forgotten);
-    if (!isBeside(entry.cluster, cluster)) continue;
-    const table = tables.get(entry.cluster) ?? new Elected(rules, forgotten);
+    if (!sharesElectionTopic(entry.cluster, cluster)) continue;
+    const table = tables.get(entry.cluster) ?? new ElectionModel(rules, forgotten);
     tables.set(entry.cluster, table);
-    table.hear(entry);
+    table.observe(entry);
   }
-  const { reigns = [], isForgotten = false, timesForgotten = 0 } = tables.get(cluster) ?? {};
-  return { reigns, isForgotten, timesForgotten };
+  const { terms = [], isForgotten = false, timesForgotten = 0 } = tables.get(cluster) ?? {};
+  return { terms, isForgotten, timesForgotten };
 }
 
 /** Checks whether two clusters are elected from the same topic. */
-export function isBeside(one: Cluster, other: Cluster): boolean {
+function sharesElectionTopic(one: Cluster, other: Cluster): boolean {
   return one.name !== undefined && (one.shards === undefined) === (other.shards === undefined);
 }
 
@@ -85,18 +88,18 @@ interface Forgotten {
 }
 
 /** Sweeps all clusters and raises the forgotten epoch. */
-function sweep(tables: Iterable<Elected>, nowMs: number, forgotten: Forgotten): void {
+function sweep(tables: Iterable<ElectionModel>, nowMs: number, forgotten: Forgotten): void {
   const epochs = Array.from(tables, (table) => table.sweep(nowMs) ?? 0);
   forgotten.epoch = Math.max(forgotten.epoch, ...epochs);
 }
 
-class Elected {
-  readonly reigns: Reign[] = [];
+class ElectionModel {
+  readonly terms: Term[] = [];
   timesForgotten = 0;
-  readonly #steps = new Steps();
+  readonly #health = new HealthModel();
   #replica: string | undefined;
-  #heardElectedMs = 0;
-  #heardMs = 0;
+  #seenElectedMs = 0;
+  #seenMs = 0;
   #silentMs = 0;
   /** The latest epoch, or `undefined` if the cluster is unknown. */
   #epoch: number | undefined;
@@ -116,34 +119,34 @@ class Elected {
   sweep(nowMs: number): number | undefined {
     const { idleTimeoutMs, forgetAfterMs } = this.#rules;
     if (this.#replica !== undefined) {
-      if (nowMs - this.#heardElectedMs >= idleTimeoutMs) this.#giveUp();
+      if (nowMs - this.#seenElectedMs >= idleTimeoutMs) this.#vacate();
       return undefined;
     }
-    if (nowMs - this.#heardMs < forgetAfterMs) return undefined;
+    if (nowMs - this.#seenMs < forgetAfterMs) return undefined;
     const epoch = this.#epoch;
     if (epoch !== undefined) this.timesForgotten++;
     this.#epoch = undefined;
     return epoch;
   }
 
-  #giveUp(): void {
+  #vacate(): void {
     this.#replica = undefined;
-    const last = this.reigns.pop();
-    if (last !== undefined) this.reigns.push({ ...last, isGivenUp: true });
+    const last = this.terms.pop();
+    if (last !== undefined) this.terms.push({ ...last, endsVacant: true });
   }
 
-  hear(entry: Entry): void {
+  observe(entry: Entry): void {
     const { replica, atMs } = entry;
     const { name } = replica;
-    if (name !== this.#replica) this.#silentMs += Math.min(atMs - this.#heardMs, FAILOVER_MS / 2);
-    this.#heardMs = atMs;
+    if (name !== this.#replica) this.#silentMs += Math.min(atMs - this.#seenMs, FAILOVER_MS / 2);
+    this.#seenMs = atMs;
     const isVacant = this.#replica === undefined;
-    if (isVacant) this.#steps.clear();
-    const covering = this.#steps.hear(entry, this.#replica, this.#heardElectedMs);
+    if (isVacant) this.#health.clear();
+    const covering = this.#health.observe(entry, this.#replica, this.#seenElectedMs);
     if (covering !== undefined) this.#elect(covering, 'lost-scrapes', entry);
     else if (name !== this.#replica) this.#succeed(entry);
     if (name !== this.#replica && covering === undefined) return;
-    this.#heardElectedMs = atMs;
+    this.#seenElectedMs = atMs;
     this.#silentMs = 0;
   }
 
@@ -158,18 +161,29 @@ class Elected {
 
   /** Checks whether the election waits for a better standby. */
   #isOutdone({ replica: { name }, atMs, offset }: Entry): boolean {
-    if (this.#steps.wasAway(name, atMs)) return !this.#rules.failovers.has(offset);
-    return this.#steps.isOutdone(name, this.#replica, atMs - FAILOVER_MS / 2);
+    if (this.#health.wasDown(name, atMs)) return !this.#rules.failovers.has(offset);
+    return this.#health.isOutdone(name, this.#replica, atMs - FAILOVER_MS / 2);
   }
 
-  #elect(replica: string, reason: Reign['reason'], { offset, atMs: electedAtMs }: Entry): void {
-    const previous = this.#replica;
-    const forerunner = previous === undefined ? undefined : { replica: previous, heardAtMs: this.#heardElectedMs };
-    const last = this.reigns.pop();
-    if (last !== undefined) this.reigns.push({ ...last, untilOffset: offset });
+  #elect(replica: string, reason: Term['reason'], { offset, atMs: electedAtMs }: Entry): void {
+    const elected = this.#replica;
+    const previous = elected === undefined ? undefined : { replica: elected, seenAtMs: this.#seenElectedMs };
+    const last = this.terms.pop();
+    if (last !== undefined) this.terms.push({ ...last, untilOffset: offset });
     const epoch = (this.#epoch ?? this.#forgotten.epoch) + 1;
     this.#epoch = epoch;
-    this.reigns.push({ epoch, replica, offset, electedAtMs, untilOffset: Infinity, reason, forerunner });
+    this.terms.push({ epoch, replica, offset, electedAtMs, untilOffset: Infinity, reason, previous });
     this.#replica = replica;
   }
+}
+
+/** Collects the service's elections for all clusters that are elected in the same topic and partition. */
+export function successionsOf(cluster: Cluster, world: World, { elections }: Output): Successions {
+  const beside = world.clusters.filter(
+    (each) => each.partition === cluster.partition && sharesElectionTopic(each, cluster),
+  );
+  const all = beside.flatMap((each) => elections.get(keyTextOf(keyOf(each))) ?? []);
+  const offsetsOf = (wanted: Election['reason']): ReadonlySet<number> =>
+    new Set(all.filter(({ reason }) => reason === wanted).map(({ sourceOffset }) => sourceOffset));
+  return { handovers: offsetsOf('score'), failovers: offsetsOf('failover') };
 }

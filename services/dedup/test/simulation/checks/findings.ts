@@ -1,4 +1,4 @@
-export interface Violation {
+interface Violation {
   readonly invariant: string;
   /** The cluster's record key. */
   readonly cluster: string;
@@ -22,10 +22,10 @@ export class Findings {
 
   /** Formats the first violations. */
   lines(): readonly string[] {
-    const told = this.violations.slice(0, MAX_LINES);
+    const shown = this.violations.slice(0, MAX_LINES);
     return [
       `${this.violations.length} violations:`,
-      ...told.map(({ invariant, cluster, detail }) => `  ${invariant} ${cluster}: ${detail}`),
+      ...shown.map(({ invariant, cluster, detail }) => `  ${invariant} ${cluster}: ${detail}`),
     ];
   }
 

@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { ledgerOf } from '../ledger.ts';
-import { type SimulatedStorage } from '../simulated-log.ts';
-import { type TallyRow } from '../../src/ledger/tally.ts';
+import { ledgerOf } from '../../ledger.ts';
+import { type SimulatedStorage } from '../../simulated-log.ts';
+import { type TallyRow } from '../../../src/ledger/tally.ts';
 import { type Findings } from './findings.ts';
-import { type Output } from './output.ts';
-
-export interface Runs {
-  readonly smooth: SimulatedStorage;
-  readonly rough: SimulatedStorage;
-}
+import { type Output } from '../output.ts';
 
 /** L1, L2: Both runs have the same ledger, and it balances. */
-export async function checkLedger({ smooth, rough }: Runs, output: Output, findings: Findings): Promise<void> {
+export async function checkLedger(
+  smooth: SimulatedStorage,
+  rough: SimulatedStorage,
+  output: Output,
+  findings: Findings,
+): Promise<void> {
   const [expected, found] = [await ledgerOf(smooth), await ledgerOf(rough)];
   for (const [i, row] of expected.entries()) {
     if (isDeepStrictEqual(row, found[i])) continue;

@@ -5,7 +5,7 @@ import {
   type Replica,
   type Scenario,
   type SeriesTruth,
-  type Stretch,
+  type TimeRange,
   type Target,
   type World,
 } from './world.ts';
@@ -40,14 +40,14 @@ export function makeWorld(seed: number, random: Random): World {
   const drawn = random.pick(SCENARIOS);
   const scenario = rareScenario(seed) ?? drawn;
   // Some scenarios need longer, for example because density is known only after minutes.
-  const durationMs = random.int(240, 480) * 1000 + (LONGER[scenario] ?? 0);
+  const durationMs = random.int(240, 480) * 1000 + (EXTRA_DURATION_MS[scenario] ?? 0);
   const partitions = random.int(1, 2);
   const plan = { scenario, durationMs };
   const drawnClusters = random.int(1, 3);
   const clusters = Array.from({ length: scenario === 'partial' ? 1 : drawnClusters }, (_, i) =>
     clusterOf(random.fork(), plan, { name: `c${i}`, partition: i % partitions }),
   );
-  if (random.chance(0.5)) clusters.push(loneSender(random.fork(), plan, random.int(0, partitions - 1)));
+  if (random.chance(0.5)) clusters.push(nonHaSender(random.fork(), plan, random.int(0, partitions - 1)));
   const outages = scenario === 'outage' || (scenario === 'mixed' && random.chance(0.5)) ? outagesOf(random, plan) : [];
   const drawnMs = random.pick([1_800_000, 1_800_000, 100_000, 45_000]);
   const idleTimeoutMs = scenario === 'visiting' ? 45_000 : drawnMs;
@@ -61,7 +61,7 @@ export function forgetAfterOf(idleTimeoutMs: number): number {
 }
 
 /** The extra duration of slow scenarios, ms. */
-const LONGER: Readonly<Partial<Record<Scenario, number>>> = { partial: 500_000, visiting: 500_000 };
+const EXTRA_DURATION_MS: Readonly<Partial<Record<Scenario, number>>> = { partial: 500_000, visiting: 500_000 };
 
 /** Reserves a few seeds for scenarios that are long or need other settings. */
 function rareScenario(seed: number): Scenario | undefined {
@@ -78,7 +78,7 @@ export interface Plan {
   readonly durationMs: number;
 }
 
-export function outagesOf(random: Random, { durationMs }: Plan): readonly Stretch[] {
+export function outagesOf(random: Random, { durationMs }: Plan): readonly TimeRange[] {
   const fromMs = random.int(60_000, durationMs - 120_000);
   return [{ fromMs, untilMs: fromMs + random.int(5, 90) * 1000 }];
 }
@@ -91,7 +91,7 @@ export function clusterOf(
   const { scenario } = plan;
   const isPartial = scenario === 'partial';
   // Long worlds have fewer samples so that they run quickly.
-  const isLong = LONGER[scenario] !== undefined;
+  const isLong = EXTRA_DURATION_MS[scenario] !== undefined;
   const steady = isLong
     ? ([5000] as const)
     : QUIET.includes(scenario)
@@ -108,17 +108,23 @@ export function clusterOf(
     }),
   );
   const replicas = Array.from({ length: random.chance(0.2) ? 3 : 2 }, (_, i) =>
-    replicaOf(random.fork(), plan, { index: i, targets }),
+    replicaOf(random.fork(), plan, i, targets),
   );
   if (scenario === 'visiting') return { name, partition, targets, replicas: visitors(random, plan, replicas) };
-  return { name, partition, targets, replicas, ...(scenario === 'out-of-order' && random.chance(0.5) ? TAKES : {}) };
+  return {
+    name,
+    partition,
+    targets,
+    replicas,
+    ...(scenario === 'out-of-order' && random.chance(0.5) ? ALLOWS_OUT_OF_ORDER : {}),
+  };
 }
 
-const TAKES: Pick<Cluster, 'takesOutOfOrder'> = { takesOutOfOrder: true };
+const ALLOWS_OUT_OF_ORDER: Pick<Cluster, 'allowsOutOfOrder'> = { allowsOutOfOrder: true };
 
-function loneSender(random: Random, plan: Plan, partition: number): Cluster {
+function nonHaSender(random: Random, plan: Plan, partition: number): Cluster {
   const targets = [targetOf(random, plan, { name: 'lone', intervalMs: random.pick([5000, 15_000]) })];
-  return { name: undefined, partition, targets, replicas: [replicaOf(random, plan, { index: 1, targets })] };
+  return { name: undefined, partition, targets, replicas: [replicaOf(random, plan, 1, targets)] };
 }
 
 function targetOf(
@@ -154,7 +160,7 @@ function counter(random: Random, durationMs: number): SeriesTruth {
 }
 
 function visitor(random: Random, durationMs: number): SeriesTruth {
-  const visits: Stretch[] = [];
+  const visits: TimeRange[] = [];
   for (let at = random.int(-60_000, 60_000); at < durationMs;) {
     const untilMs = at + random.int(10_000, 150_000);
     visits.push({ fromMs: at, untilMs });
@@ -164,11 +170,7 @@ function visitor(random: Random, durationMs: number): SeriesTruth {
   return { name: 'visitor', kind: 'visitor', valueAt: (ms) => (isThere(ms) ? Math.round(ms / 10) : undefined) };
 }
 
-function replicaOf(
-  random: Random,
-  plan: Plan,
-  { index, targets }: { readonly index: number; readonly targets: readonly Target[] },
-): Replica {
+function replicaOf(random: Random, plan: Plan, index: number, targets: readonly Target[]): Replica {
   const { scenario } = plan;
   const quiet = QUIET.includes(scenario);
   return {
@@ -185,18 +187,19 @@ function replicaOf(
     lostAnswers: quiet || random.chance(0.5) ? 0 : random.pick([0.01, 0.05, 0.2]),
     requestTimeoutMs: random.pick([2000, 5000, 30_000]),
     maxLatencyMs: quiet ? 300 : random.pick([50, 500, 4000]),
-    ...troublesOf(random, plan, { index, targets }),
+    ...faultsAndClockJump(random, plan, index, targets),
   };
 }
 
-function troublesOf(
+function faultsAndClockJump(
   random: Random,
   plan: Plan,
-  replica: { readonly index: number; readonly targets: readonly Target[] },
+  index: number,
+  targets: readonly Target[],
 ): Pick<Replica, 'faults' | 'clockJump'> {
-  if (plan.scenario === 'in-turns') return { faults: crashesInTurn(plan, replica.index) };
-  const faults = faultsFor(random, plan, replica);
-  return plan.scenario === 'clock-jump' && replica.index === 1 ? { faults, clockJump: jumpOf(random) } : { faults };
+  if (plan.scenario === 'in-turns') return { faults: crashesInTurn(plan, index) };
+  const faults = faultsFor(random, plan, index, targets);
+  return plan.scenario === 'clock-jump' && index === 1 ? { faults, clockJump: jumpOf(random) } : { faults };
 }
 
 /** Clock jumps affect non-HA senders and the second replica, which may be elected or a standby. */
@@ -227,7 +230,8 @@ function offsetOf(random: Random, scenario: Scenario): number {
 function faultsFor(
   random: Random,
   { scenario, durationMs }: Plan,
-  { index, targets }: { readonly index: number; readonly targets: readonly Target[] },
+  index: number,
+  targets: readonly Target[],
 ): readonly Fault[] {
   const fromMs = random.int(60_000, durationMs - 100_000);
   const untilMs = fromMs + random.int(2, 100) * 1000;
@@ -244,7 +248,7 @@ function faultsFor(
   if (scenario === 'mixed')
     return random.chance(0.6) ? [fault[random.pick<Fault['kind']>(['crash', 'pause', 'cut', 'lost-target'])]] : [];
   if (scenario === 'partial') return index === 0 ? missingTargets(random, targets) : [];
-  if (scenario === 'flaky-target') return flakyTargets(random, durationMs, { index, targets });
+  if (scenario === 'flaky-target') return flakyTargets(random, durationMs, index, targets);
   return index === 0 ? KINDS[scenario].map((kind) => fault[kind]) : [];
 }
 
@@ -255,11 +259,7 @@ function missingTargets(random: Random, targets: readonly Target[]): readonly Fa
 }
 
 /** Makes targets fail and recover, mostly for the first replica and sometimes for the others too. */
-function flakyTargets(
-  random: Random,
-  durationMs: number,
-  { index, targets }: { readonly index: number; readonly targets: readonly Target[] },
-): readonly Fault[] {
+function flakyTargets(random: Random, durationMs: number, index: number, targets: readonly Target[]): readonly Fault[] {
   const faults: Fault[] = [];
   if (index > 0 && random.chance(0.6)) return faults;
   for (const { name, intervalMs } of targets) {
@@ -277,7 +277,7 @@ function flakyTargets(
 /** Makes a cluster disappear twice, sometimes long enough to be forgotten. Replicas return in the order they left. */
 function visitors(random: Random, { durationMs }: Plan, replicas: readonly Replica[]): readonly Replica[] {
   const goesAtMs = [random.int(30, 120) * 1000, random.int(durationMs / 2_000, durationMs / 2_000 + 90) * 1000];
-  const away = goesAtMs.map((fromMs): Stretch => ({ fromMs, untilMs: fromMs + random.int(60, 280) * 1000 }));
+  const away = goesAtMs.map((fromMs): TimeRange => ({ fromMs, untilMs: fromMs + random.int(60, 280) * 1000 }));
   return replicas.map((replica, index) => {
     const laterMs = index * random.pick([0, 2000, 40_000]);
     const faults = away.map(({ fromMs, untilMs }): Fault => {

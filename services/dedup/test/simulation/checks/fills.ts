@@ -1,15 +1,13 @@
-import { SETTINGS } from '../pipeline.ts';
-import { isCounter, named, type KeyRun } from './check-samples.ts';
+import { SETTINGS } from '../../pipeline.ts';
 import { type Findings } from './findings.ts';
-import { type Out } from './output.ts';
-import { type Sample } from './prometheus.ts';
-import { reportsOf, type Entry } from './records.ts';
-import { HOLD_MS, SKEW_MS, type Candidate, type ReignView } from './seam-view.ts';
-import { faultsOf, type Cluster, type Replica, type World } from './world.ts';
+import { type EmittedSample } from '../output.ts';
+import { type Sample, sampleText } from '../world/prometheus.ts';
+import { reportsOf, type Entry } from '../world/records.ts';
+import { type Candidate, GRACE_MS, HOLD_MS, type KeyRun, SKEW_MS, type TermView } from '../model/term-view.ts';
+import { type Cluster, faultsOf, isCounter, type Replica, type World } from '../world/world.ts';
 
 /** A target counts as down for at most two 60 s intervals plus the skew after a report. */
 const DOWN_MS = 130_000;
-const PATIENCE_MS = 30_000;
 
 const FAILOVER_MS = SETTINGS.elections.failoverTimeoutMs;
 
@@ -25,7 +23,7 @@ function intervalOf({ targets }: Cluster, series: string): number {
 interface FillView {
   readonly run: KeyRun;
   readonly world: World;
-  readonly view: ReignView;
+  readonly view: TermView;
   readonly elected: Replica;
   readonly standby: Replica;
   readonly findings: Findings;
@@ -36,48 +34,51 @@ export function checkFills(run: KeyRun, world: World, findings: Findings): void 
   for (const view of run.views) {
     checkFilledSources(run, view, findings);
     const { replicas } = run.cluster;
-    const elected = replicas.find(({ name }) => name === view.reign.replica);
-    const standby = replicas.find(({ name }) => name !== view.reign.replica);
+    const elected = replicas.find(({ name }) => name === view.term.replica);
+    const standby = replicas.find(({ name }) => name !== view.term.replica);
     if (elected === undefined || standby === undefined || replicas.length > 2) continue;
     const fills: FillView = { run, world, view, elected, standby, findings };
-    for (const [series, outs] of bySeries(view.outs)) {
-      checkGaps(fills, series, outs);
-      checkMarkers(fills, outs);
+    for (const [series, emitted] of bySeries(view.emitted)) {
+      checkGaps(fills, series, emitted);
+      checkMarkers(fills, emitted);
     }
     checkHeld(fills);
   }
 }
 
-function bySeries(outs: readonly Out[]): ReadonlyMap<string, readonly Out[]> {
-  const found = new Map<string, Out[]>();
-  for (const out of outs) found.set(out.series, [...(found.get(out.series) ?? []), out]);
+function bySeries(emitted: readonly EmittedSample[]): ReadonlyMap<string, readonly EmittedSample[]> {
+  const found = new Map<string, EmittedSample[]>();
+  for (const out of emitted) found.set(out.series, [...(found.get(out.series) ?? []), out]);
   return found;
 }
 
 /** Checks that a fill emits only stale markers and samples that were really sent, and never `up`. */
-function checkFilledSources({ key, entries }: KeyRun, view: ReignView, findings: Findings): void {
+function checkFilledSources({ key, entries }: KeyRun, view: TermView, findings: Findings): void {
   const byOffset = new Map(entries.map((entry) => [entry.offset, entry]));
-  for (const out of view.outs) {
+  for (const out of view.emitted) {
     if (out.fill === undefined) continue;
     const entry = byOffset.get(out.sourceOffset);
     const isSent = entry?.samples.some(
-      ({ series, stampMs, stale, value }) =>
-        series === out.series && stampMs === out.stampMs && stale === out.stale && (stale || value === out.value),
+      ({ series, timestampMs, stale, value }) =>
+        series === out.series &&
+        timestampMs === out.timestampMs &&
+        stale === out.stale &&
+        (stale || value === out.value),
     );
-    const isOther = entry?.replica.name !== view.reign.replica;
+    const isOther = entry?.replica.name !== view.term.replica;
     if (out.stale) findings.count('ends written by fills');
     else findings.count(isOther ? 'samples filled' : 'samples of the elected replica that waited for a fill');
     const isGood = out.series.startsWith('up{') ? false : out.stale || isSent === true;
-    if (!isGood) findings.violate('D1', key, `${named(out)} of record ${out.sourceOffset} fills nothing`);
+    if (!isGood) findings.violate('D1', key, `${sampleText(out)} of record ${out.sourceOffset} fills nothing`);
   }
 }
 
 /** D2: A gap is filled if the standby delivered a suitable sample in time. */
-function checkGaps(fills: FillView, series: string, outs: readonly Out[]): void {
+function checkGaps(fills: FillView, series: string, emitted: readonly EmittedSample[]): void {
   // Only gauges are checked, because a counter may be held back when clocks differ.
   if (!series.startsWith('temperature')) return;
-  for (const [i, after] of outs.entries()) {
-    const before = outs[i - 1];
+  for (const [i, after] of emitted.entries()) {
+    const before = emitted[i - 1];
     if (before !== undefined && !before.stale && !after.stale) checkGap(fills, series, { before, after });
   }
 }
@@ -87,13 +88,13 @@ function checkGap(fills: FillView, series: string, gap: Gap): void {
   const { before, after } = gap;
   const isAtFill = before.fill !== undefined || after.fill !== undefined;
   if (isAtFill) checkNarrow(fills, series, gap);
-  const widthMs = after.stampMs - before.stampMs;
+  const widthMs = after.timestampMs - before.timestampMs;
   if (widthMs <= 1.5 * intervalOf(run.cluster, series) + slackOf(fills)) return;
   if (!isAtFill && !isFillable(fills, series, gap)) return;
   const fitting = fittingSample(fills, series, gap);
   if (fitting !== undefined && fitting.entry.offset > view.seamEndOffset) {
-    const where = `${named(fitting.sample)} of record ${fitting.entry.offset}`;
-    findings.violate('D2', run.key, `${named(before)} → ${named(after)} is not filled with ${where}`);
+    const where = `${sampleText(fitting.sample)} of record ${fitting.entry.offset}`;
+    findings.violate('D2', run.key, `${sampleText(before)} → ${sampleText(after)} is not filled with ${where}`);
   } else if (isAtFill) findings.count('gaps at fills beyond 1.5 intervals: nobody had a sample in time');
 }
 
@@ -105,20 +106,20 @@ function slackOf({ elected, standby }: FillView): number {
 function checkNarrow(fills: FillView, series: string, { before, after }: Gap): void {
   const { run, findings } = fills;
   const intervalMs = intervalOf(run.cluster, series);
-  const widthMs = after.stampMs - before.stampMs;
+  const widthMs = after.timestampMs - before.timestampMs;
   const halves = Math.ceil((widthMs - slackOf(fills)) / (intervalMs / 2));
   findings.count(`gaps at fills, up to ${halves / 2} intervals`);
   // A paused replica scrapes off schedule when it resumes, so two of its own samples may be arbitrarily close.
-  const isOfOne = (before.fill === undefined) === (after.fill === undefined);
-  if (isOfOne || widthMs >= intervalMs / 2 - slackOf(fills)) return;
+  const isSameReplica = (before.fill === undefined) === (after.fill === undefined);
+  if (isSameReplica || widthMs >= intervalMs / 2 - slackOf(fills)) return;
   if (isLate(run, after)) findings.count('samples behind a fill, nearer than half an interval: their shard was late');
-  else if (!isPaceKnown(run, series, after))
+  else if (!isIntervalKnown(run, series, after))
     findings.count('samples behind a fill, nearer than half an interval: nobody had shown it');
-  else findings.violate('D2', run.key, `too narrow: ${named(before)} → ${named(after)}`);
+  else findings.violate('D2', run.key, `too narrow: ${sampleText(before)} → ${sampleText(after)}`);
 }
 
 /** Checks whether a replica had already sent two samples of the series, which dedup needs to learn the interval. */
-function isPaceKnown({ entries }: KeyRun, series: string, { sourceOffset }: Out): boolean {
+function isIntervalKnown({ entries }: KeyRun, series: string, { sourceOffset }: EmittedSample): boolean {
   const sent = new Map<string, number>();
   for (const { replica, samples, offset } of entries) {
     if (offset >= sourceOffset) break;
@@ -131,15 +132,15 @@ function isPaceKnown({ entries }: KeyRun, series: string, { sourceOffset }: Out)
 /**
  * Checks whether a sample was delayed beyond the skew. Another shard of the queue may have closed the fill by then.
  */
-function isLate({ entries }: KeyRun, { series, sourceOffset }: Out): boolean {
+function isLate({ entries }: KeyRun, { series, sourceOffset }: EmittedSample): boolean {
   const entry = entries.find(({ offset }) => offset === sourceOffset);
   if (entry === undefined) return false;
   return entry.samples.some((each) => each.series === series && entry.atMs - each.realMs > SKEW_MS);
 }
 
 interface Gap {
-  readonly before: Out;
-  readonly after: Out;
+  readonly before: EmittedSample;
+  readonly after: EmittedSample;
 }
 
 /** Finds a sample of either replica that would have narrowed the gap and arrived in time. */
@@ -156,8 +157,8 @@ function fittingSample(
       (each) =>
         each.series === series &&
         !each.stale &&
-        each.stampMs >= before.stampMs + halfMs + jitterMs &&
-        each.stampMs <= after.stampMs - halfMs - jitterMs,
+        each.timestampMs >= before.timestampMs + halfMs + jitterMs &&
+        each.timestampMs <= after.timestampMs - halfMs - jitterMs,
     );
     if (sample !== undefined) return { sample, entry };
   }
@@ -166,11 +167,11 @@ function fittingSample(
 
 /** Returns the records before the one that ends the gap. If that one had to wait, the standby gets one more skew. */
 function entriesInTime({ run, standby, elected }: FillView, { before, after }: Gap): readonly Entry[] {
-  const behind = run.entries.find(({ offset }) => offset === after.sourceOffset);
-  const waits = behind?.replica === elected && before.fill !== undefined;
+  const closing = run.entries.find(({ offset }) => offset === after.sourceOffset);
+  const waits = closing?.replica === elected && before.fill !== undefined;
   return run.entries.filter(({ replica, offset, atMs }) => {
     if (offset < after.sourceOffset) return replica === elected || replica === standby;
-    return waits && replica === standby && atMs < behind.atMs + SKEW_MS;
+    return waits && replica === standby && atMs < closing.atMs + SKEW_MS;
   });
 }
 
@@ -184,109 +185,116 @@ function isFillable(fills: FillView, series: string, { before, after }: Gap): bo
       entry.replica === elected &&
       entry.offset < after.sourceOffset &&
       // Records that waited for a shard's first barrier are not filled.
-      entry.offset >= view.reign.offset &&
+      entry.offset >= view.term.offset &&
       entry.offset > view.seamEndOffset &&
       reportsOf(entry).some(
-        (sample) => isReport(sample) && sample.stampMs > before.stampMs && sample.stampMs < after.stampMs,
+        (sample) =>
+          isReport(sample) && sample.timestampMs > before.timestampMs && sample.timestampMs < after.timestampMs,
       ),
   );
-  if (ofElected === undefined || !isHeard(fills, ofElected.atMs)) return false;
+  if (ofElected === undefined || !isSeen(fills, ofElected.atMs)) return false;
   const ofStandby = reports.some(
     (entry) =>
       entry.replica === standby &&
       reportsOf(entry).some(
         (sample) =>
-          isReport(sample) && sample.stampMs > before.stampMs - DOWN_MS && sample.stampMs < after.stampMs + DOWN_MS,
+          isReport(sample) &&
+          sample.timestampMs > before.timestampMs - DOWN_MS &&
+          sample.timestampMs < after.timestampMs + DOWN_MS,
       ),
   );
   // Without a stale marker at or after the report, dedup learns only later that the series is absent.
-  const said = run.entries.some(
+  const hasMarker = run.entries.some(
     ({ replica, offset, samples }) =>
       replica === elected &&
       offset >= ofElected.offset &&
       offset < after.sourceOffset &&
-      samples.some((sample) => sample.series === series && sample.stale && sample.stampMs > before.stampMs),
+      samples.some((sample) => sample.series === series && sample.stale && sample.timestampMs > before.timestampMs),
   );
-  return !ofStandby && said && isAlone(fills);
+  return !ofStandby && hasMarker && isWithinBudget(fills);
 }
 
 /** Checks whether the standby was healthy and recently seen. Records from before a vacancy do not count. */
-function isHeard({ run, standby, view: { reign } }: FillView, atMs: number): boolean {
+function isSeen({ run, standby, view: { term } }: FillView, atMs: number): boolean {
   const faults = [...faultsOf(standby, 'pause'), ...faultsOf(standby, 'cut'), ...faultsOf(standby, 'crash')];
   if (faults.some(({ fromMs, untilMs }) => fromMs < atMs + DOWN_MS && untilMs > atMs - DOWN_MS)) return false;
-  const from = reign.forerunner === undefined ? reign.offset : 0;
-  const heard = run.entries.filter(({ replica, offset }) => replica === standby && offset >= from);
-  return heard.some((entry) => entry.atMs <= atMs && entry.atMs > atMs - 100_000);
+  const from = term.previous === undefined ? term.offset : 0;
+  const seen = run.entries.filter(({ replica, offset }) => replica === standby && offset >= from);
+  return seen.some((entry) => entry.atMs <= atMs && entry.atMs > atMs - 100_000);
 }
 
 /** Checks whether so few targets are lost that the look-back budget cannot run out. */
-function isAlone({ elected, run }: FillView): boolean {
+function isWithinBudget({ elected, run }: FillView): boolean {
   return faultsOf(elected, 'lost-target').length <= 4 && run.cluster.targets.length <= 3;
 }
 
 /** D3: A stale marker that arrives with its target's report is not emitted while the standby has the series. */
-function checkMarkers(fills: FillView, outs: readonly Out[]): void {
-  for (const [i, out] of outs.entries()) {
-    const before = outs[i - 1];
+function checkMarkers(fills: FillView, emitted: readonly EmittedSample[]): void {
+  for (const [i, out] of emitted.entries()) {
+    const before = emitted[i - 1];
     if (!out.stale || out.fill !== undefined || before === undefined || before.stale) continue;
-    if (!isReportedWith(fills, out) || !goesOnAtStandby(fills, out)) continue;
-    const gap = { before, after: { ...out, sourceOffset: Infinity, stampMs: out.stampMs + 1 } };
+    if (!isReportedWith(fills, out) || !standbyContinues(fills, out)) continue;
+    const gap = { before, after: { ...out, sourceOffset: Infinity, timestampMs: out.timestampMs + 1 } };
     if (!isFillable(fills, out.series, gap)) continue;
-    fills.findings.violate('D3', fills.run.key, `${named(out)} ends a series that the standby has`);
+    fills.findings.violate('D3', fills.run.key, `${sampleText(out)} ends a series that the standby has`);
   }
 }
 
 /** Checks whether a marker's record also reports its target down, outside any seam. */
-function isReportedWith({ run, elected, view }: FillView, { series, sourceOffset }: Out): boolean {
+function isReportedWith({ run, elected, view }: FillView, { series, sourceOffset }: EmittedSample): boolean {
   const entry = run.entries.find(({ offset }) => offset === sourceOffset);
-  if (entry?.replica !== elected || entry.offset <= view.seamEndOffset || view.reign.epoch === 0) return false;
+  if (entry?.replica !== elected || entry.offset <= view.seamEndOffset || view.term.epoch === 0) return false;
   const up = `up{${targetOf(series)}}`;
   return reportsOf(entry).some(({ series: reported }) => reported === up);
 }
 
 /** Checks whether the standby has a sample of the series within the next 1.5 intervals. */
-function goesOnAtStandby({ run, standby }: FillView, { series, stampMs }: Out): boolean {
-  const untilMs = stampMs + 1.5 * intervalOf(run.cluster, series);
+function standbyContinues({ run, standby }: FillView, { series, timestampMs }: EmittedSample): boolean {
+  const untilMs = timestampMs + 1.5 * intervalOf(run.cluster, series);
   const isNext = (sample: Sample): boolean =>
-    sample.series === series && !sample.stale && sample.stampMs > stampMs && sample.stampMs < untilMs;
+    sample.series === series && !sample.stale && sample.timestampMs > timestampMs && sample.timestampMs < untilMs;
   return run.entries.some(({ replica, samples }) => replica === standby && samples.some(isNext));
 }
 
 /** D5: A held marker is eventually emitted or superseded. */
 function checkHeld({ run, world, view, standby, findings }: FillView): void {
-  const goesOnMs = Math.max(...run.entries.filter(({ replica }) => replica === standby).map(({ atMs }) => atMs));
+  const standbyLastMs = Math.max(...run.entries.filter(({ replica }) => replica === standby).map(({ atMs }) => atMs));
   for (const { sample, entry } of view.candidates) {
-    const { series, stale, stampMs } = sample;
-    if (!stale || entry.offset < view.reign.offset || view.reign.epoch === 0) continue;
+    const { series, stale, timestampMs } = sample;
+    if (!stale || entry.offset < view.term.offset || view.term.epoch === 0) continue;
     const intervalMs = intervalOf(run.cluster, series);
-    const dueMs = entry.atMs + 2 * intervalMs + PATIENCE_MS + 60_000;
-    if (dueMs > Math.min(world.durationMs, goesOnMs, view.reign.untilOffset === Infinity ? Infinity : 0)) continue;
-    const before = view.outs.findLast((out) => out.series === series && out.stampMs < stampMs - intervalMs / 2);
-    const isFollowed = run.outs.some((out) => out.series === series && out.stampMs > stampMs - intervalMs / 2);
+    const dueMs = entry.atMs + 2 * intervalMs + GRACE_MS + 60_000;
+    if (dueMs > Math.min(world.durationMs, standbyLastMs, view.term.untilOffset === Infinity ? Infinity : 0)) continue;
+    const before = view.emitted.findLast(
+      (out) => out.series === series && out.timestampMs < timestampMs - intervalMs / 2,
+    );
+    const isFollowed = run.emitted.some(
+      (out) => out.series === series && out.timestampMs > timestampMs - intervalMs / 2,
+    );
     if (before === undefined || before.stale || isFollowed) continue;
-    findings.violate('D5', run.key, `${named(sample)} was held for ever`);
+    findings.violate('D5', run.key, `${sampleText(sample)} was held for ever`);
   }
 }
 
 /** Returns the fill rule that explains why a sample of the elected replica was not emitted, if there is one. */
-export function verdictOfFill({ sample, entry }: Candidate, view: ReignView): string | undefined {
-  const { outs } = view;
-  const { series, stampMs, stale } = sample;
-  const own = outs.filter((out) => out.series === series);
+export function verdictOfFill({ sample, entry }: Candidate, view: TermView): string | undefined {
+  const { emitted } = view;
+  const { series, timestampMs, stale } = sample;
+  const own = emitted.filter((out) => out.series === series);
   const filled = own.filter((out) => out.fill !== undefined);
-  const after = own.find((out) => out.stampMs > stampMs);
+  const after = own.find((out) => out.timestampMs > timestampMs);
   if (filled.length === 0) return verdictUnfilled({ sample, entry }, view, own);
   if (stale) return 'a marker of a series that is filled';
   if (after === undefined && isAtEndOfLog(entry, view)) return 'waits for a fill';
-  const last = filled.findLast((out) => out.stampMs < stampMs);
+  const last = filled.findLast((out) => out.timestampMs < timestampMs);
   if (last === undefined) return 'older than what was filled';
-  return verdictBehind({ sample, entry }, last, after);
+  return verdictAfterFill({ sample, entry }, last, after);
 }
 
 /** Handles a series that has no filled samples. */
-function verdictUnfilled(candidate: Candidate, view: ReignView, own: readonly Out[]): string | undefined {
-  const { series, stampMs, stale } = candidate.sample;
-  const after = own.find((out) => out.stampMs > stampMs);
+function verdictUnfilled(candidate: Candidate, view: TermView, own: readonly EmittedSample[]): string | undefined {
+  const { series, timestampMs, stale } = candidate.sample;
+  const after = own.find((out) => out.timestampMs > timestampMs);
   if (!stale) return after === undefined && returns(view, candidate, own.at(-1)) ? 'waits for a fill' : undefined;
   if (series.startsWith('up{')) return undefined;
   // The marker was still held at an election or at the end of the log, or else the series came back (D5).
@@ -294,28 +302,36 @@ function verdictUnfilled(candidate: Candidate, view: ReignView, own: readonly Ou
 }
 
 /** Checks whether a series with a held marker returns just as the log ends (D10). */
-function returns(view: ReignView, { sample: { series, stampMs }, entry }: Candidate, last: Out | undefined): boolean {
+function returns(
+  view: TermView,
+  { sample: { series, timestampMs }, entry }: Candidate,
+  last: EmittedSample | undefined,
+): boolean {
   const isEnd = ({ sample }: Candidate): boolean =>
     sample.series === series &&
     sample.stale &&
-    sample.stampMs < stampMs &&
-    sample.stampMs > (last?.stampMs ?? -Infinity);
+    sample.timestampMs < timestampMs &&
+    sample.timestampMs > (last?.timestampMs ?? -Infinity);
   return isAtEndOfLog(entry, view) && view.candidates.some(isEnd);
 }
 
 /** Checks whether a record's samples may still be waiting, because no timeout, election or vacancy has followed. */
-function isAtEndOfLog({ atMs }: Entry, { reign, lastOfFillMs }: ReignView): boolean {
-  return reign.untilOffset === Infinity && reign.isGivenUp !== true && lastOfFillMs < atMs + SKEW_MS;
+function isAtEndOfLog({ atMs }: Entry, { term, lastOfFillMs }: TermView): boolean {
+  return term.untilOffset === Infinity && term.endsVacant !== true && lastOfFillMs < atMs + SKEW_MS;
 }
 
 /** Handles a sample that is newer than a filled one. */
-function verdictBehind({ sample, entry }: Candidate, last: Out, after: Out | undefined): string | undefined {
-  const { series, stampMs, value } = sample;
+function verdictAfterFill(
+  { sample, entry }: Candidate,
+  last: EmittedSample,
+  after: EmittedSample | undefined,
+): string | undefined {
+  const { series, timestampMs, value } = sample;
   // If no sample follows, the limit is half an interval.
   const halfMs = intervalOf(entry.cluster, series) / 2 + 2 * entry.replica.jitterMs;
-  const nearMs = after === undefined ? halfMs : after.stampMs - stampMs;
-  if (stampMs - last.stampMs <= Math.max(1000, nearMs)) return 'too near to what was filled';
+  const nearMs = after === undefined ? halfMs : after.timestampMs - timestampMs;
+  if (timestampMs - last.timestampMs <= Math.max(1000, nearMs)) return 'too near to what was filled';
   if (after?.fill !== undefined) return 'older than what was filled';
   const seemsToFall = isCounter(series) && value < last.value;
-  return seemsToFall && stampMs < last.stampMs + HOLD_MS + 4 * FAILOVER_MS ? 'held back' : undefined;
+  return seemsToFall && timestampMs < last.timestampMs + HOLD_MS + 4 * FAILOVER_MS ? 'held back' : undefined;
 }

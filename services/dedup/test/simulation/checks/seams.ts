@@ -1,18 +1,26 @@
-import { checkFills } from './check-fills.ts';
+import { checkFills } from './fills.ts';
 import { type Findings } from './findings.ts';
-import { type Out } from './output.ts';
-import { checkNothingLost, checkOrder, checkSources, isCounter, named, type KeyRun } from './check-samples.ts';
-import { lastEndsOffset, showsEnd, HOLD_MS, type Known, type ReignView } from './seam-view.ts';
-import { faultsOf, type Replica, type World } from './world.ts';
+import { type EmittedSample } from '../output.ts';
+import { checkNothingLost, checkOrder, checkSources } from './samples.ts';
+import {
+  HOLD_MS,
+  isOrphanAt,
+  type KeyRun,
+  type KnownSeries,
+  lastMarkerOffset,
+  type TermView,
+} from '../model/term-view.ts';
+import { sampleText } from '../world/prometheus.ts';
+import { faultsOf, isCounter, type Replica, type World } from '../world/world.ts';
 
 /** One series at one seam. */
 interface SeriesSeam {
   readonly key: string;
   readonly series: string;
-  readonly view: ReignView;
-  readonly known: Known;
+  readonly view: TermView;
+  readonly known: KnownSeries;
   /** The successor's first emitted sample. */
-  readonly first: Out | undefined;
+  readonly first: EmittedSample | undefined;
   readonly successor: Replica;
   /** The lead of the successor's clock over the previous replica's. */
   readonly aheadMs: number;
@@ -40,13 +48,13 @@ function seamsOf({ key, cluster, views }: KeyRun): readonly SeriesSeam[] {
     ),
   );
   return views.flatMap((view) => {
-    const successor = replicaOf(view.reign.replica);
-    const forerunner = replicaOf(view.reign.forerunner?.replica ?? '');
-    if (successor === undefined || forerunner === undefined) return [];
+    const successor = replicaOf(view.term.replica);
+    const previous = replicaOf(view.term.previous?.replica ?? '');
+    if (successor === undefined || previous === undefined) return [];
     return Array.from(view.known, ([series, known]) => ({
       ...{ key, series, view, known, successor },
-      first: view.outs.find((out) => out.series === series),
-      aheadMs: successor.clockOffsetMs - forerunner.clockOffsetMs,
+      first: view.emitted.find((out) => out.series === series),
+      aheadMs: successor.clockOffsetMs - previous.clockOffsetMs,
       intervalMs: intervals.get(series) ?? 0,
     }));
   });
@@ -57,8 +65,8 @@ function checkWidth(seam: SeriesSeam, world: World, findings: Findings): void {
   const { key, series, known, first, intervalMs, aheadMs } = seam;
   const { last } = known;
   if (last.stale || first === undefined) return;
-  const widthMs = first.stampMs - last.stampMs;
-  const detail = `${named(last)} → ${named(first)}, ${widthMs / 1000} s at an interval of ${intervalMs / 1000} s`;
+  const widthMs = first.timestampMs - last.timestampMs;
+  const detail = `${sampleText(last)} → ${sampleText(first)}, ${widthMs / 1000} s at an interval of ${intervalMs / 1000} s`;
   if (!isInTime(first, seam.view)) {
     findings.count('series continued after their seam was over');
     return;
@@ -81,7 +89,7 @@ function leastWidthMs({ known, intervalMs }: SeriesSeam, { scenario }: World): n
 }
 
 /** Checks whether a sample reached the log while the seam was open. */
-function isInTime({ sourceOffset }: Out, { candidates, seamEndOffset }: ReignView): boolean {
+function isInTime({ sourceOffset }: EmittedSample, { candidates, seamEndOffset }: TermView): boolean {
   return sourceOffset <= seamEndOffset && candidates.some(({ entry }) => entry.offset === sourceOffset);
 }
 
@@ -94,22 +102,22 @@ function aheadText(aheadMs: number): string {
 /** Counts the distinct samples of a counter that were held back. */
 function heldOf({ series, view, known, first }: SeriesSeam): number {
   if (!isCounter(series)) return 0;
-  const fromMs = known.last.stampMs + (known.intervalMs ?? 0) / 2;
+  const fromMs = known.last.timestampMs + (known.intervalMs ?? 0) / 2;
   const held = view.candidates.filter(
     ({ sample }) =>
       sample.series === series &&
-      sample.stampMs >= fromMs &&
-      sample.stampMs < (first?.stampMs ?? -Infinity) &&
+      sample.timestampMs >= fromMs &&
+      sample.timestampMs < (first?.timestampMs ?? -Infinity) &&
       sample.value < known.last.value,
   );
-  return new Set(held.map(({ sample }) => sample.stampMs)).size;
+  return new Set(held.map(({ sample }) => sample.timestampMs)).size;
 }
 
 /** Checks whether the successor scraped and delivered the series without interruption around the seam. */
 function isSteady({ series, known, first, successor, intervalMs, view }: SeriesSeam, world: World): boolean {
   if (series.startsWith('visitor') || series.startsWith('sensor')) return false;
-  const fromMs = known.last.stampMs - successor.clockOffsetMs - 2 * intervalMs;
-  const untilMs = (first?.stampMs ?? Infinity) - successor.clockOffsetMs + intervalMs;
+  const fromMs = known.last.timestampMs - successor.clockOffsetMs - 2 * intervalMs;
+  const untilMs = (first?.timestampMs ?? Infinity) - successor.clockOffsetMs + intervalMs;
   if (fromMs < successor.startsAtMs || untilMs > world.durationMs) return false;
   const target = series.slice(series.indexOf('{') + 1, -1);
   const stops = [
@@ -119,7 +127,7 @@ function isSteady({ series, known, first, successor, intervalMs, view }: SeriesS
   ];
   // A crash also loses earlier samples that were still queued.
   if (stops.some((stop) => stop.fromMs - 60_000 < untilMs && stop.untilMs > fromMs)) return false;
-  return view.candidates.some(({ sample }) => sample.series === series && sample.stampMs > known.last.stampMs);
+  return view.candidates.some(({ sample }) => sample.series === series && sample.timestampMs > known.last.timestampMs);
 }
 
 /** S5: A counter falls only if the successor's own fell, or after it was held back for two samples and 30 s. */
@@ -132,29 +140,30 @@ function checkCounter(seam: SeriesSeam, findings: Findings): void {
   const held = heldOf(seam);
   const ahead = `${seam.aheadMs / 1000} s ahead, every ${seam.intervalMs / 1000} s`;
   if (hasFallen(seam, first)) findings.count('counters that fell at seams with the successor’s own');
-  else if (held >= 2 && first.stampMs >= last.stampMs + HOLD_MS) {
+  else if (held >= 2 && first.timestampMs >= last.timestampMs + HOLD_MS) {
     findings.count(`counters that fell after half a minute, ${ahead}`);
   } else {
-    const values = `${named(last)} = ${last.value} → ${named(first)} = ${first.value}`;
+    const values = `${sampleText(last)} = ${last.value} → ${sampleText(first)} = ${first.value}`;
     findings.violate('S5', key, `a counter falls: ${values}, ${ahead}, ${held} held back`);
   }
 }
 
 /** Checks whether the successor's own counter fell at this sample or since the previous replica stopped. */
-function hasFallen({ series, view }: SeriesSeam, first: Out): boolean {
+function hasFallen({ series, view }: SeriesSeam, first: EmittedSample): boolean {
   const own = view.candidates.filter(({ sample }) => sample.series === series && !sample.stale);
-  own.sort((x, y) => x.sample.stampMs - y.sample.stampMs);
-  const goneAtMs = view.reign.forerunner?.heardAtMs ?? 0;
+  own.sort((x, y) => x.sample.timestampMs - y.sample.timestampMs);
+  const goneAtMs = view.term.previous?.seenAtMs ?? 0;
   return own.some(({ entry, sample }, i) => {
     const before = own[i - 1];
-    if (before === undefined || sample.stampMs > first.stampMs || before.sample.value <= sample.value) return false;
-    return sample.stampMs === first.stampMs || entry.atMs > goneAtMs;
+    if (before === undefined || sample.timestampMs > first.timestampMs || before.sample.value <= sample.value)
+      return false;
+    return sample.timestampMs === first.timestampMs || entry.atMs > goneAtMs;
   });
 }
 
 /** S6: A series that the successor lacks gets a stale marker. */
 function checkEnd({ key, series, known, first, view }: SeriesSeam, findings: Findings): void {
   if (known.last.stale || first !== undefined) return;
-  if (showsEnd(view, known, lastEndsOffset(view)))
-    findings.violate('S6', key, `${series} has no end, its last sample is ${named(known.last)}`);
+  if (isOrphanAt(view, known, lastMarkerOffset(view)))
+    findings.violate('S6', key, `${series} has no end, its last sample is ${sampleText(known.last)}`);
 }

@@ -1,17 +1,16 @@
 import { clusterKey, encodeSamplesHeaders, shardKey, unpairedKey } from '@tandem/records';
 import { compress, encode, scan, type SeriesInput } from '@tandem/remote-write';
 
-import { T0 } from '../pipeline.ts';
-import { type Appended } from '../simulated-log.ts';
-import { live, type Sample } from './prometheus.ts';
+import { T0 } from '../../pipeline.ts';
+import { type Appended } from '../../simulated-log.ts';
+import { type Arrival, type Sample, simulateReplica } from './prometheus.ts';
 import { Random } from './random.ts';
-import { type Arrival } from './shard.ts';
 import { TENANT, type Cluster, type Replica, type World } from './world.ts';
 
 /** A record of `samples` together with the ground truth about it. */
 export interface Entry extends Arrival {
   /** The shard of a spread cluster. In contrast, `shard` is the shard of the sender's queue. */
-  readonly ofShard?: number;
+  readonly clusterShard?: number;
   /** The down reports of the whole request, if the record is only a part of it. */
   readonly reports?: readonly Sample[];
   readonly partition: number;
@@ -28,7 +27,7 @@ export function historyOf(world: World): readonly Entry[] {
   const sent: Omit<Entry, 'offset' | 'record'>[] = [];
   for (const cluster of world.clusters) {
     for (const replica of cluster.replicas) {
-      const { arrivals } = live(replica, cluster.targets, world, random.fork());
+      const arrivals = simulateReplica(replica, cluster.targets, world, random.fork());
       // All senders stop together. Otherwise late arrivals would make the other replicas look silent.
       for (const arrival of arrivals) {
         if (arrival.atMs < world.durationMs) sent.push({ ...arrival, partition: cluster.partition, cluster, replica });
@@ -44,8 +43,8 @@ export function historyOf(world: World): readonly Entry[] {
   });
 }
 
-export function keyOf({ name, partition }: Cluster, ofShard?: number): Uint8Array {
-  if (name !== undefined && ofShard !== undefined) return shardKey(TENANT, name, ofShard);
+export function keyOf({ name, partition }: Cluster, clusterShard?: number): Uint8Array {
+  if (name !== undefined && clusterShard !== undefined) return shardKey(TENANT, name, clusterShard);
   return name === undefined ? unpairedKey(TENANT, partition) : clusterKey(TENANT, name);
 }
 
@@ -63,19 +62,19 @@ export function labelsOf(cluster: Cluster, series: string): readonly { name: str
 
 /** Builds the record that ingest would write for a request, or for one shard's part of it. */
 export function recordOf(entry: Omit<Entry, 'offset' | 'record'>): Appended {
-  const { atMs, cluster, replica, samples, ofShard, reports } = entry;
+  const { atMs, cluster, replica, samples, clusterShard, reports } = entry;
   const { protocol } = replica;
-  const times = samples.map(({ stampMs }) => T0 + stampMs);
+  const times = samples.map(({ timestampMs }) => T0 + timestampMs);
   const wire = protocol === '1.0' ? 'v1' : 'v2';
   const body = encode(wire, bodyOf(cluster, replica, samples));
   return {
     timestampMs: T0 + atMs,
-    key: keyOf(cluster, ofShard),
+    key: keyOf(cluster, clusterShard),
     value: compress(body),
     headers: encodeSamplesHeaders({
       tenant: TENANT,
       ...(cluster.name === undefined ? {} : { pair: { cluster: cluster.name, replica: replica.name } }),
-      ...(ofShard === undefined ? {} : { shard: ofShard }),
+      ...(clusterShard === undefined ? {} : { shard: clusterShard }),
       protocol,
       samples: samples.length,
       span: { minTimestampMs: Math.min(...times), maxTimestampMs: Math.max(...times) },
@@ -99,7 +98,7 @@ function downTargetsOf(protocol: 'v1' | 'v2', body: Uint8Array): readonly string
 export function bodyOf(cluster: Cluster, replica: Replica, samples: readonly Sample[]): readonly SeriesInput[] {
   const body: { labels: SeriesInput['labels']; samples: SeriesInput['samples'][number][] }[] = [];
   const entries = new Map<string, (typeof body)[number]>();
-  for (const { series, value, stale, stampMs } of samples) {
+  for (const { series, value, stale, timestampMs } of samples) {
     let entry = replica.entryPerSample ? undefined : entries.get(series);
     if (entry === undefined) {
       const own = cluster.name === undefined ? [] : [{ name: '__replica__', value: replica.name }];
@@ -107,7 +106,7 @@ export function bodyOf(cluster: Cluster, replica: Replica, samples: readonly Sam
       entries.set(series, entry);
       body.push(entry);
     }
-    entry.samples.push({ value, stale, timestampMs: T0 + stampMs });
+    entry.samples.push({ value, stale, timestampMs: T0 + timestampMs });
   }
   return body;
 }
