@@ -46,7 +46,7 @@ export class RemoteWriteClient {
     this.#headers = { ...validateHeaders(options.headers ?? {}), 'user-agent': options.userAgent ?? 'tandem' };
     this.#pool = new Pool(url.origin, {
       connections: options.maxConnections ?? DEFAULT_CONNECTIONS,
-      // The deadline of a request covers both.
+      // These timeouts are off, because one deadline covers the whole request.
       headersTimeout: 0,
       bodyTimeout: 0,
       connect: connectOptions(options.tls ?? {}, this.#timeoutMs),
@@ -94,7 +94,7 @@ export class RemoteWriteClient {
     return {
       status: response.statusCode,
       retryAfter: Array.isArray(retryAfter) ? retryAfter[0] : retryAfter,
-      text: oneLine(await readStart(response.body)),
+      text: oneLine(await readBodyPrefix(response.body)),
     };
   }
 
@@ -106,7 +106,7 @@ export class RemoteWriteClient {
 }
 
 /** Returns the start of a response body. An oversized body is abandoned along with its connection. */
-async function readStart(body: Dispatcher.ResponseData['body']): Promise<string> {
+async function readBodyPrefix(body: Dispatcher.ResponseData['body']): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of body as AsyncIterable<Buffer>) {
@@ -123,7 +123,7 @@ function oneLine(text: string): string {
   return line.length > MAX_MESSAGE_CHARS ? `${line.slice(0, MAX_MESSAGE_CHARS)}…` : line;
 }
 
-/** Undici's errors never contain headers. An AggregateError over several addresses has no message of its own. */
+/** Undici's errors never contain headers, so they are safe to log. An AggregateError over several addresses has no message of its own. */
 function causeOf(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return error.errors.map(causeOf).join(', ');
   return error instanceof Error ? error.message : String(error);

@@ -16,7 +16,7 @@ import { type ConfiguredSettings } from '../settings/partition-settings.ts';
 import { type DedupTopics, type WorkSettings } from '../settings/settings.ts';
 import { type ClusterStatus, clusterStatuses } from './cluster-status.ts';
 import { DedupObserver } from './observer.ts';
-import { PartitionRunner } from './partition-runner.ts';
+import { CommitLoop } from './commit-loop.ts';
 import { type ClaimState, type TakeOverOptions } from './restore-elections.ts';
 import { SettingsPublisher } from './settings-sync.ts';
 
@@ -62,7 +62,7 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
   protected readonly context: WorkerContext;
   protected readonly claim: Claim;
   protected readonly observer: DedupObserver;
-  protected readonly runner: PartitionRunner;
+  protected readonly runner: CommitLoop;
   readonly #scope: SettingsScope;
   readonly #watches: SenderWatches;
   readonly #publisher: SettingsPublisher;
@@ -77,7 +77,7 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
     this.#position = claim.position;
     this.observer = new DedupObserver(context.metrics, context.logger, context.limit);
     this.#watches = new SenderWatches((name, report) => this.observer.verdictChanged(name, report));
-    this.runner = new PartitionRunner({
+    this.runner = new CommitLoop({
       ...context,
       claim,
       onCommit: (transaction) => this.beforeCommit?.(transaction),

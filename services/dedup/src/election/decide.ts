@@ -9,7 +9,7 @@ import {
 import { newReplicaState, observeRecord } from './observe-record.ts';
 import { type ScoreDetail } from './score.ts';
 import { type ElectionSettings } from './settings.ts';
-import { coveringStandby, newestSampleMs, successionOf } from './succession.ts';
+import { coveringStandby, newestSampleMs, successionOf } from './failover-rules.ts';
 
 /** The fields of a record that an election uses. */
 export interface RecordInput extends ObservedRecord {

@@ -5,7 +5,7 @@ import { type OffsetRange, type ReadRecord, readReplicas, type ReplicaSlice } fr
 import { keyText, type ReplicaRecord } from '../core/records.ts';
 import { type Transaction } from '../core/transaction.ts';
 import { isFarAhead, ON_TIME_MS } from '../election/clock-ahead.ts';
-import { type SampleJudge } from '../filter/order-tracker.ts';
+import { type SampleJudge } from '../filter/repeat-tracker.ts';
 import { type WatermarkHold } from '../filter/watermark.ts';
 import { previousEndMs, isEndOfReading, type OpenSeam } from './open-seam.ts';
 import { SeamTable, SEND_SKEW_MS } from './seam-table.ts';

@@ -9,7 +9,7 @@ import { tallyKeyOf, type SampleDrop, type TallyCount } from '../ledger/tally.ts
 import { type OutOfOrderRule, OutOfOrderRules, type OutOfOrderSettings } from '../settings/output-settings.ts';
 import { BodyRewriter, type BodyRewrite, type RewrittenBody, type Unreadable } from './body-rewriter.ts';
 import { type OutputOptions, writeDeduped } from './deduped-output.ts';
-import { OrderTracker, type SampleJudge } from './order-tracker.ts';
+import { RepeatTracker, type SampleJudge } from './repeat-tracker.ts';
 
 interface FilterOptions extends OutputOptions {
   /** Receives the evidence for sender verdicts. */
@@ -86,7 +86,7 @@ export class RecordFilter {
     const table = state.index.table(key);
     table.setEpoch(epoch ?? 0);
     const { replicaLabel, outOfOrder } = state.activeSettings.at(record.offset);
-    const order = new OrderTracker({
+    const order = new RepeatTracker({
       table,
       judge: context.judge,
       rule: this.#ruleOf(outOfOrder, context),
@@ -203,7 +203,7 @@ interface Counted {
   readonly inOrder: RewrittenBody;
   /** This is absent if no samples are emitted out of order. */
   readonly outOfOrder?: RewrittenBody;
-  readonly order: OrderTracker;
+  readonly order: RepeatTracker;
 }
 
 function emittedOf(emitted: number, { readAgain = false, fill }: FilterContext): TallyCount {

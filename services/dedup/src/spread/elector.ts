@@ -11,7 +11,7 @@ import { MAX_SHARDS } from '@tandem/prometheus/series';
 import { type LogRecord } from '@tandem/log';
 import { type ClaimContext } from '../claim/claim-worker.ts';
 import { handleCommand } from '../claim/operator-commands.ts';
-import { type RecordProcessor } from '../claim/partition-runner.ts';
+import { type RecordProcessor } from '../claim/commit-loop.ts';
 import { SettingsKeeper } from '../claim/settings-sync.ts';
 import {
   clusterOutput,

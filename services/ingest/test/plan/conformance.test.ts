@@ -26,8 +26,8 @@ describe('HA tracker conformance in ingest', () => {
     ['row 18a: a replica label alone', { replica: 'a' }, [undefined]],
     ['row 18b: a cluster label alone', { cluster: 'c' }, [undefined]],
     ['row 18c: both labels', { cluster: 'c', replica: 'a' }, [{ cluster: 'c', replica: 'a' }]],
-    ['§1.3, 1: an empty replica label', { cluster: 'c', replica: '' }, [undefined]],
-    ['§1.3, 1: an empty cluster label', { cluster: '', replica: 'a' }, [undefined]],
+    ['18: an empty replica label', { cluster: 'c', replica: '' }, [undefined]],
+    ['18: an empty cluster label', { cluster: '', replica: 'a' }, [undefined]],
   ])('%s determines whether a series is paired', (_, labels, pairs) => {
     expect(pairsOf(planned([labels]))).toEqual(pairs);
   });

@@ -3,7 +3,7 @@ const RANGE_FUNCTIONS =
     ' ',
   );
 const AGGREGATIONS = 'sum avg min max count group stddev stdvar'.split(' ');
-const VALUE_FUNCTIONS = 'abs ceil floor exp ln log2 log10 sqrt sgn'.split(' ');
+const MATH_FUNCTIONS = 'abs ceil floor exp ln log2 log10 sqrt sgn'.split(' ');
 
 /** Rules over every function and operator of the language. */
 export const EXPRESSIONS: readonly string[] = [
@@ -18,7 +18,7 @@ export const EXPRESSIONS: readonly string[] = [
     `${name} without (instance) (rate(requests_total[5m]))`,
     `max by (seed) (${name} by (job, seed) (temperature))`,
   ]),
-  ...VALUE_FUNCTIONS.flatMap((name) => [`${name}(temperature)`, `sum by (seed) (${name}(temperature))`]),
+  ...MATH_FUNCTIONS.flatMap((name) => [`${name}(temperature)`, `sum by (seed) (${name}(temperature))`]),
   'quantile_over_time(0.9, temperature[5m])',
   'predict_linear(temperature[5m], 600)',
   'round(temperature, 0.5)',

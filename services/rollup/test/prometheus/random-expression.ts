@@ -3,7 +3,7 @@ const RANGE_FUNCTIONS = (
   'rate increase irate delta idelta sum_over_time avg_over_time min_over_time max_over_time count_over_time ' +
   'last_over_time present_over_time changes resets'
 ).split(' ');
-const VALUE_FUNCTIONS = 'abs ceil floor sgn sqrt sort timestamp'.split(' ');
+const MATH_FUNCTIONS = 'abs ceil floor sgn sqrt sort timestamp'.split(' ');
 const AGGREGATIONS = 'sum avg min max count group'.split(' ');
 const ARITHMETIC = ['+', '-', '*', '/', '%'];
 const COMPARISONS = ['==', '!=', '>', '<', '>=', '<='];
@@ -28,7 +28,7 @@ export class RandomExpression {
       () => this.#leaf(),
       () => `${this.#oneOf(AGGREGATIONS)} ${this.#grouping()} (${below()})`,
       () => `${this.#oneOf(AGGREGATIONS)} ${this.#grouping()} (${below()})`,
-      () => `${this.#oneOf(VALUE_FUNCTIONS)}(${below()})`,
+      () => `${this.#oneOf(MATH_FUNCTIONS)}(${below()})`,
       () => `(${below()}) ${this.#operator()} ${this.#number()}`,
       () => `${this.#number()} ${this.#operator()} (${below()})`,
       () => `(${below()}) ${this.#operator()} ${this.#matching()} (${below()})`,

@@ -28,11 +28,11 @@ export type AlertsReload = { readonly ok: true } | { readonly ok: false; readonl
 /**
  * Holds the active alertmanager.yml and its integrations. Reloads run in sequence, and a failed one changes nothing.
  */
-export class AlertsConfiguration {
+export class ActiveAlertsConfig {
   readonly #options: AlertsConfigurationOptions;
   readonly #metrics;
   #integrations: Integrations;
-  #last: Promise<unknown> = Promise.resolve();
+  #reloadQueue: Promise<unknown> = Promise.resolve();
   readonly #closing = new Set<Promise<void>>();
   readonly initial: AlertsConfig;
 
@@ -42,8 +42,8 @@ export class AlertsConfiguration {
     this.#metrics = options.metrics.instruments(CONFIGURATION_METRICS);
     try {
       const file = options.read();
-      this.#integrations = this.#create(file);
-      this.initial = this.#take(file);
+      this.#integrations = this.#createIntegrations(file);
+      this.initial = this.#activate(file);
     } catch (cause) {
       throw new TandemError('TANDEM_ALERTS_CONFIG', 'error loading configuration file', { cause });
     }
@@ -51,8 +51,8 @@ export class AlertsConfiguration {
 
   /** Reloads the file and applies it to the service. Never rejects. */
   reload(service: Pick<AlertsService, 'reload'>): Promise<AlertsReload> {
-    const next = this.#last.then(() => this.#reload(service));
-    this.#last = next;
+    const next = this.#reloadQueue.then(() => this.#reload(service));
+    this.#reloadQueue = next;
     return next;
   }
 
@@ -67,8 +67,8 @@ export class AlertsConfiguration {
     try {
       const config = read();
       const before = this.#integrations;
-      this.#integrations = this.#create(config);
-      service.reload(this.#take(config));
+      this.#integrations = this.#createIntegrations(config);
+      service.reload(this.#activate(config));
       this.#retire(before);
       logger.info({ file }, 'Completed loading of configuration file');
       return { ok: true };
@@ -86,15 +86,15 @@ export class AlertsConfiguration {
     this.#closing.add(closing);
   }
 
-  #create({ config }: AlertsConfigFile): Integrations {
+  #createIntegrations({ config }: AlertsConfigFile): Integrations {
     const { externalUrl, version } = this.#options;
     return createIntegrations(config, { externalUrl, version, environment: process.env });
   }
 
-  #take({ config, hash, warnings }: AlertsConfigFile): AlertsConfig {
+  #activate({ config, hash, warnings }: AlertsConfigFile): AlertsConfig {
     const { logger, now, retentionMs } = this.#options;
-    const odd = intervalWarnings(buildRoutes(routeSpec(config.route)), retentionMs);
-    for (const warning of [...warnings, ...odd]) logger.warn({ warning }, 'configuration');
+    const routeWarnings = intervalWarnings(buildRoutes(routeSpec(config.route)), retentionMs);
+    for (const warning of [...warnings, ...routeWarnings]) logger.warn({ warning }, 'configuration');
     this.#options.onIntegrations(this.#integrations.byReceiver);
     this.#metrics.hash.set(hash);
     this.#metrics.lastReloadSuccessful.set(1);

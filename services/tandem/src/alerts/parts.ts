@@ -23,7 +23,7 @@ import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 import { throttleLogger, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import type { LogHealth } from '../log/health.ts';
-import { AlertsConfiguration, type AlertsReload } from './active-config.ts';
+import { ActiveAlertsConfig, type AlertsReload } from './active-config.ts';
 import type { AlertsConfigFile } from './config-file.ts';
 
 export const ALERTS_TOPICS = ['alerts', 'silences', 'nflog', 'notifications', 'members'] as const;
@@ -106,8 +106,8 @@ export function createAlertsParts(options: AlertsPartsOptions): AlertsParts {
 function configurationOf(
   { file, read, web, settings, logger, metrics }: AlertsPartsOptions,
   notifications: NotificationMetrics,
-): AlertsConfiguration {
-  return new AlertsConfiguration({
+): ActiveAlertsConfig {
+  return new ActiveAlertsConfig({
     file,
     read,
     externalUrl: web.externalUrl,
@@ -151,7 +151,7 @@ function decisionsOf({ log, topicPrefix, settings, instance, logger, metrics }: 
 
 function serviceOf(
   options: AlertsPartsOptions,
-  configuration: AlertsConfiguration,
+  configuration: ActiveAlertsConfig,
   observers: readonly AlertsObserver[],
 ): AlertsService {
   const { log, topicPrefix, settings, instance, importInto, logger, metrics } = options;

@@ -8,7 +8,7 @@ import { CommandExit } from '../common/command-exit.ts';
 import { loadConfig } from '../config/load.ts';
 import { readRules } from '../config/rollup-settings.ts';
 import { tandemSchema } from '../config/schema.ts';
-import { openSecurity } from '../security/tenant-security.ts';
+import { openSecurity } from '../security/tenant-auth.ts';
 
 /** Runs `tandem check config`, which also checks the files that the configuration refers to. */
 export async function checkConfig(file: string | undefined, argv: readonly string[], print: boolean): Promise<number> {

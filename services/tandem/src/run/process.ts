@@ -14,7 +14,7 @@ import { followSpread, layoutWatch } from '../log/active-layout.ts';
 import { openLeases, openLog, topicOptions } from '../log/drivers.ts';
 import { LogHealth } from '../log/health.ts';
 import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
-import { openSecurity } from '../security/tenant-security.ts';
+import { openSecurity } from '../security/tenant-auth.ts';
 import { RunningConfig } from './reload.ts';
 import type { BuiltServices, ProcessOptions } from './service-parts.ts';
 import { createServices } from './services.ts';

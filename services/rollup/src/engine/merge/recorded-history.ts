@@ -39,28 +39,28 @@ export class RecordedHistory {
 
   /** Loads samples that were recorded before the first evaluation. They must be in time order. */
   restore(window: RecordedWindow, labels: readonly Label[], samples: readonly RecordedSample[]): void {
-    const kept = this.#windows.find((one) => one.window === window);
-    if (kept === undefined) return;
-    const series = seriesIdOf(kept.stage, labels);
-    for (const sample of samples) take(kept.stage, series, sample);
-    if (samples.at(-1)?.value !== 'stale') kept.present.set(labelsKey(labels), series);
+    const state = this.#windows.find((one) => one.window === window);
+    if (state === undefined) return;
+    const series = seriesIdOf(state.stage, labels);
+    for (const sample of samples) appendSample(state.stage, series, sample);
+    if (samples.at(-1)?.value !== 'stale') state.present.set(labelsKey(labels), series);
   }
 
   /** Adds the output of the current evaluation, which that evaluation's own rules also read. */
   add(inputs: Inputs): void {
-    for (const kept of this.#windows) {
-      const elements = recordedNow(kept.window, inputs);
+    for (const state of this.#windows) {
+      const elements = recordedNow(state.window, inputs);
       // A failed rule records nothing, not even stale markers, so its series stay as they were.
       if (elements === undefined) continue;
-      replace(kept, elements, inputs.timeMs);
-      kept.stage.sweep(inputs.timeMs);
+      appendAndMarkStale(state, elements, inputs.timeMs);
+      state.stage.sweep(inputs.timeMs);
     }
   }
 
   /** Evaluates a leaf at the time last added. Returns `undefined` if the leaf does not read recorded series. */
   evaluate(leaf: Leaf, timeMs: number): readonly GroupPartial[] | undefined {
-    const kept = this.#windows.find(({ leaves }) => leaves.has(leaf));
-    return kept?.stage.evaluate(timeMs, new Set([leaf])).flatMap(({ groups }) => groups);
+    const state = this.#windows.find(({ leaves }) => leaves.has(leaf));
+    return state?.stage.evaluate(timeMs, new Set([leaf])).flatMap(({ groups }) => groups);
   }
 }
 
@@ -73,17 +73,18 @@ function recordedNow({ program }: RecordedWindow, inputs: Inputs): readonly Elem
   }
 }
 
-function replace(kept: WindowState, elements: readonly Element[], timeMs: number): void {
-  const { stage, present } = kept;
-  const now = new Map<string, number>();
+function appendAndMarkStale(state: WindowState, elements: readonly Element[], timeMs: number): void {
+  const { stage, present } = state;
+  const currentSeries = new Map<string, number>();
   for (const { labels, value } of elements) {
     const key = labelsKey(labels);
     const series = present.get(key) ?? seriesIdOf(stage, labels);
-    now.set(key, series);
-    take(stage, series, { timeMs, value });
+    currentSeries.set(key, series);
+    appendSample(stage, series, { timeMs, value });
   }
-  for (const [key, series] of present) if (!now.has(key)) take(stage, series, { timeMs, value: 'stale' });
-  kept.present = now;
+  for (const [key, series] of present)
+    if (!currentSeries.has(key)) appendSample(stage, series, { timeMs, value: 'stale' });
+  state.present = currentSeries;
 }
 
 function seriesIdOf(stage: SourceStage, labels: readonly Label[]): number {
@@ -91,7 +92,7 @@ function seriesIdOf(stage: SourceStage, labels: readonly Label[]): number {
   return stage.find(high, low) ?? stage.open(high, low, labels);
 }
 
-function take(stage: SourceStage, series: number, { timeMs, value }: RecordedSample): void {
+function appendSample(stage: SourceStage, series: number, { timeMs, value }: RecordedSample): void {
   if (series === UNSELECTED) return;
   if (value === 'stale') stage.end(series, timeMs);
   else if (typeof value === 'number') stage.add(series, timeMs, value);

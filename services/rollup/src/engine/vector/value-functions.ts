@@ -18,9 +18,9 @@ const HISTOGRAM_FUNCTIONS: ReadonlyMap<string, (histogram: FloatHistogram) => nu
 
 /** Looks up a function that maps one value at a time. */
 export function mapperOf(name: string): ValueMapper | undefined {
-  const map = VALUE_FUNCTIONS.get(name) ?? DATE_FUNCTIONS.get(name);
+  const map = MATH_FUNCTIONS.get(name) ?? DATE_FUNCTIONS.get(name);
   if (map !== undefined) return (value) => (typeof value === 'number' ? map(value) : undefined);
-  const scaled = SCALED_FUNCTIONS.get(name);
+  const scaled = PARAMETERIZED_FUNCTIONS.get(name);
   if (scaled !== undefined) {
     return (value, [first = 1, second = 0]) => (typeof value === 'number' ? scaled(value, first, second) : undefined);
   }
@@ -32,7 +32,7 @@ const { PI } = Math;
 const DAY_MS = 86_400_000;
 
 /** PromQL's unary math functions. */
-const VALUE_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<string, (value: number) => number>([
+const MATH_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<string, (value: number) => number>([
   ['abs', Math.abs],
   ['acos', Math.acos],
   ['acosh', Math.acosh],
@@ -73,14 +73,16 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, (seconds: number) => number> = 
 );
 
 /** Functions with scalar parameters. Returning `undefined` drops the element. */
-const SCALED_FUNCTIONS: ReadonlyMap<string, (value: number, first: number, second: number) => number | undefined> =
-  new Map<string, (value: number, first: number, second: number) => number | undefined>([
-    ['clamp', (value, least, most) => (most < least ? undefined : Math.max(least, Math.min(most, value)))],
-    ['clamp_min', (value, least) => Math.max(least, value)],
-    ['clamp_max', (value, most) => Math.min(most, value)],
-    // Prometheus multiplies by the inverse, and doing the same gives identical rounding.
-    ['round', (value, nearest) => Math.floor(value * (1 / nearest) + 0.5) / (1 / nearest)],
-  ]);
+const PARAMETERIZED_FUNCTIONS: ReadonlyMap<
+  string,
+  (value: number, first: number, second: number) => number | undefined
+> = new Map<string, (value: number, first: number, second: number) => number | undefined>([
+  ['clamp', (value, min, max) => (max < min ? undefined : Math.max(min, Math.min(max, value)))],
+  ['clamp_min', (value, min) => Math.max(min, value)],
+  ['clamp_max', (value, max) => Math.min(max, value)],
+  // Prometheus multiplies by the inverse, and doing the same gives identical rounding.
+  ['round', (value, nearest) => Math.floor(value * (1 / nearest) + 0.5) / (1 / nearest)],
+]);
 
 function startOfDay(date: Date): number {
   return Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate());

@@ -10,7 +10,7 @@ import {
 } from '@tandem/prometheus/histogram';
 
 import { isSameHistogram, type Value } from '../value.ts';
-import { extrapolationFactor, RANGE_FUNCTIONS } from './float-functions.ts';
+import { extrapolationFactor, RANGE_FUNCTIONS } from './float-range-functions.ts';
 import { type WindowSamples } from './sample-store.ts';
 import { type HistogramPoint, type TimeRange } from './samples.ts';
 

@@ -15,7 +15,7 @@ export interface SampleJudge {
   takeFindings?(): TallyCount;
 }
 
-interface OrderTrackerOptions {
+interface RepeatTrackerOptions {
   readonly table: SeriesTable;
   /** The judge runs first, so that samples it holds back are not recorded as emitted. */
   readonly judge: SampleJudge | undefined;
@@ -26,8 +26,8 @@ interface OrderTrackerOptions {
 }
 
 /** Keeps the samples of one record that are newer than the last in their series, and classifies the rest. */
-export class OrderTracker implements SeriesTracker {
-  readonly #options: OrderTrackerOptions;
+export class RepeatTracker implements SeriesTracker {
+  readonly #options: RepeatTrackerOptions;
   #asked = 0;
   /** The number of samples that the judge rejected. */
   refused = 0;
@@ -40,7 +40,7 @@ export class OrderTracker implements SeriesTracker {
   /** The batch path is disabled if there is a judge, which needs to see each item. */
   readonly advanceAll: SeriesTracker['advanceAll'];
 
-  constructor(options: OrderTrackerOptions) {
+  constructor(options: RepeatTrackerOptions) {
     this.#options = options;
     this.advanceAll = options.judge === undefined ? this.#advanceAll.bind(this) : undefined;
   }

@@ -8,7 +8,7 @@ import { tempDir } from '@tandem/testing';
 import { hashSync } from 'bcryptjs';
 
 import { configFromText } from '../../src/config/load.ts';
-import { TenantSecurity } from '../../src/security/tenant-security.ts';
+import { TenantSecurity } from '../../src/security/tenant-auth.ts';
 import { WebSecurity } from '../../src/security/web-security.ts';
 
 const folder = tempDir('credentials');

@@ -83,7 +83,7 @@ describe('a running process', () => {
       const { host, lines } = await running();
       host.emit(event, new Error('a defect'));
       expect(host.exits).toEqual([1]);
-      expect(lines.join('\n')).toContain('run-until-signal.test');
+      expect(lines.join('\n')).toContain('signals.test');
     },
   );
 

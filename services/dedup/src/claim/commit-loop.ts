@@ -50,7 +50,7 @@ const TURN_MS = 10;
  * transaction commits while the next one fills. The run ends with the claim, or rejects when a commit fails. The
  * partition's next owner repeats any uncommitted work.
  */
-export class PartitionRunner {
+export class CommitLoop {
   readonly #options: RunnerOptions;
   readonly #failed = new AbortController();
   readonly #signal: AbortSignal;
