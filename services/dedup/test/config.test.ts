@@ -125,9 +125,9 @@ describe('configuration', () => {
     const labelsOf = labelsOfTenants(config);
     const general = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
     expect(['b', 'c', 'constructor', 'd', 'other', undefined].map(labelsOf)).toEqual([
-      { clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica', general },
-      { clusterLabel: 'cluster', replicaLabel: 'prometheus_replica', general },
-      { clusterLabel: 'zone', replicaLabel: '__replica__', general },
+      { clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica', defaults: general },
+      { clusterLabel: 'cluster', replicaLabel: 'prometheus_replica', defaults: general },
+      { clusterLabel: 'zone', replicaLabel: '__replica__', defaults: general },
       general,
       general,
       general,

@@ -84,7 +84,7 @@ describe('notes about senders that lack a label', () => {
   });
 });
 
-const OWN = { clusterLabel: 'zone', replicaLabel: 'prometheus', general: LABELS };
+const OWN = { clusterLabel: 'zone', replicaLabel: 'prometheus', defaults: LABELS };
 const GENERAL: SeriesSpec = { cluster: 'prod', replica: 'a' };
 
 /** Returns the warnings logged for requests at the given times. */

@@ -165,7 +165,7 @@ describe('answering a write request', () => {
   it('accepts but warns about default labels if the tenant overrides them', async () => {
     const warnings: LogFields[] = [];
     const { write, log, reload } = setup({ ...NO_LOGGER, warn: (fields) => warnings.push(fields) });
-    const own = { clusterLabel: 'zone', replicaLabel: 'prometheus', general: LABELS };
+    const own = { clusterLabel: 'zone', replicaLabel: 'prometheus', defaults: LABELS };
     reload({ ...SETTINGS, labelsOf: (tenant) => (tenant === 'team1' ? own : LABELS) });
     for (const tenant of ['team1', 'team2']) {
       expect(await write(body(PAIR), { 'x-scope-orgid': tenant })).toMatchObject({ status: 204 });

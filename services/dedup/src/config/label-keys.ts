@@ -36,7 +36,7 @@ export type LabelsOf = (tenant?: string) => TenantLabels;
 export function labelsOfTenants(config: LabelConfig): LabelsOf {
   const general: HaLabels = { clusterLabel: config.cluster_label, replicaLabel: config.replica_label };
   const tenants = new Map<string | undefined, TenantLabels>(
-    ownLabels(config).map(({ tenant, ...own }) => [tenant, { ...own, general }]),
+    ownLabels(config).map(({ tenant, ...own }) => [tenant, { ...own, defaults: general } satisfies TenantLabels]),
   );
   return (tenant) => tenants.get(tenant) ?? general;
 }
