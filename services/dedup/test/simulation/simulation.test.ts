@@ -6,7 +6,7 @@ import { simulate } from './simulation.ts';
 import { traceOf } from './trace.ts';
 
 /** These seeds cover each kind of fault. Use `npm run simulate` to try others. */
-const SEEDS = [1, 2, 3, 4, 5, 8, 9, 11, 13, 15, 16, 17, 18, 19, 20, 22, 24, 25, 27, 30, 41, 46, 60, 94, 200_056];
+const SEEDS = [1, 2, 3, 4, 5, 8, 9, 11, 13, 15, 16, 17, 18, 19, 20, 22, 24, 25, 27, 30, 41, 46, 60, 94, 122, 200_056];
 
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);

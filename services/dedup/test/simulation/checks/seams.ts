@@ -100,14 +100,14 @@ function aheadText(aheadMs: number): string {
 }
 
 /** Counts the distinct samples of a counter that were held back. */
-function heldOf({ series, view, known, first }: SeriesSeam): number {
+function heldOf({ series, view, known, first }: SeriesSeam, untilMs = first?.timestampMs ?? -Infinity): number {
   if (!isCounter(series)) return 0;
   const fromMs = known.last.timestampMs + (known.intervalMs ?? 0) / 2;
   const held = view.candidates.filter(
     ({ sample }) =>
       sample.series === series &&
       sample.timestampMs >= fromMs &&
-      sample.timestampMs < (first?.timestampMs ?? -Infinity) &&
+      sample.timestampMs < untilMs &&
       sample.value < known.last.value,
   );
   return new Set(held.map(({ sample }) => sample.timestampMs)).size;
@@ -162,8 +162,11 @@ function hasFallen({ series, view }: SeriesSeam, first: EmittedSample): boolean 
 }
 
 /** S6: A series that the successor lacks gets a stale marker. */
-function checkEnd({ key, series, known, first, view }: SeriesSeam, findings: Findings): void {
+function checkEnd(seam: SeriesSeam, findings: Findings): void {
+  const { key, series, known, first, view } = seam;
   if (known.last.stale || first !== undefined) return;
+  // The successor does have a counter that is still held back, which a slow scrape allows for two samples.
+  if ([1, 2].includes(heldOf(seam, Infinity))) return;
   if (isOrphanAt(view, known, lastMarkerOffset(view)))
     findings.violate('S6', key, `${series} has no end, its last sample is ${sampleText(known.last)}`);
 }
