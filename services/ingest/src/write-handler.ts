@@ -178,7 +178,7 @@ export class WriteHandler {
     }
     const reason =
       error.reason === 'full' ? 'log-full' : error.reason === 'unknown-topic' ? 'log-unknown-topic' : 'log-unavailable';
-    return this.#refused(refuse(503, reason, `the log cannot take the request now: ${error.reason}`), protocol);
+    return this.#refused(refuse(503, reason, `the log cannot accept the request right now: ${error.reason}`), protocol);
   }
 
   #refused(refusal: Refusal, protocol: Protocol, written: typeof NOTHING_WRITTEN = NOTHING_WRITTEN): HttpResponse {
@@ -219,5 +219,5 @@ function tenantOf(
 ): { readonly ok: true; readonly tenant: string } | Refusal {
   if (header === undefined || header === '') return { ok: true, tenant: defaultTenant };
   if (isValidTenant(header)) return { ok: true, tenant: header };
-  return refuse(400, 'invalid-tenant', `the tenant may have ${TENANT_RULE}`);
+  return refuse(400, 'invalid-tenant', `invalid tenant name: expected ${TENANT_RULE}`);
 }

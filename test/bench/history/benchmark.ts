@@ -93,7 +93,7 @@ async function measureStart(launch: () => Promise<AlertsPeer>): Promise<Measured
     const listeningMs = since();
     const watch = watchProcess(peer);
     const [tickingMs, completeMs] = await Promise.all([
-      peer.process.waitForLine(/alerts are read to the end of the log/, { timeoutMs: TIMEOUT_MS }).then(since),
+      peer.process.waitForLine(/loaded alerts from the log/, { timeoutMs: TIMEOUT_MS }).then(since),
       peer.process
         .waitFor(async () => (await ask(peer, '?limit=1')).complete, { what: 'all decisions', timeoutMs: TIMEOUT_MS })
         .then(since),

@@ -84,7 +84,7 @@ stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_pref
     const answer = await write(ingest.url, REQUEST);
     expect(answer.status).toBe(503);
     expect(Number(answer.headers.get('retry-after'))).toBeGreaterThan(0);
-    expect(answer.text).toContain('the log cannot take the request now');
+    expect(answer.text).toContain('the log cannot accept the request right now');
   });
 
   test('it accepts requests once the broker is up', async () => {

@@ -51,7 +51,7 @@ ${forwardTo({ recorder: target })}
     const senders = CLUSTERS.map((cluster) => new Sender(tandem.url, cluster));
     await Promise.all(senders.map((sender) => sender.sendUntil(({ refused }) => refused.length === REFUSALS)));
     for (const { status, headers, text } of senders.flatMap(({ refused }) => refused)) {
-      expect({ status, text }).toEqual({ status: 503, text: 'the log cannot take the request now: full\n' });
+      expect({ status, text }).toEqual({ status: 503, text: 'the log cannot accept the request right now: full\n' });
       expect(Number(headers.get('retry-after'))).toBeGreaterThan(0);
     }
 

@@ -151,13 +151,13 @@ ${forwardTo({ recorder: target })}
     const acl = aclsOf('forward').filter(({ resourceName }) => resourceName === 'tandem.deduped');
     const url = urlOf('forward');
     await withKafkaAdmin(broker.brokers, (admin) => admin.deleteAcls({ filters: acl }));
-    await until(async () => (await readiness(url)).text.includes('an ACL of the topic is missing'), {
+    await until(async () => (await readiness(url)).text.includes('a topic ACL is missing'), {
       what: 'the reason in /-/ready',
     });
     await until(async () => (await metric(url, 'tandem_log_lasting_errors_total', { operation: 'read' })) > 0, {
       what: 'the metric',
     });
-    await peers.get('forward')?.process.waitForLine(/level=warn.*an ACL of the topic is missing/iu);
+    await peers.get('forward')?.process.waitForLine(/level=warn.*a topic ACL is missing/iu);
     await withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl }));
     expect(await until(async () => (await readiness(url)).status === 200, { what: 'readiness' })).toBe(true);
   });

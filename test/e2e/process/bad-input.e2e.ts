@@ -48,7 +48,7 @@ const REFUSALS: readonly {
     title: 'an invalid tenant name',
     headers: { 'x-scope-orgid': '../../etc' },
     status: 400,
-    says: /the tenant may have/,
+    says: /invalid tenant name: expected/,
   },
   { title: 'an empty body', body: new Uint8Array(), status: 400, says: /snappy/ },
   { title: 'corrupt snappy', body: Uint8Array.of(16, 0xff, 0xff, 0xff, 0x01), status: 400, says: /snappy/ },
@@ -56,7 +56,7 @@ const REFUSALS: readonly {
     title: 'snappy in the stream format',
     body: Uint8Array.of(0xff, 0x06, 0x00, 0x00, 0x73, 0x4e, 0x61, 0x50, 0x70, 0x59),
     status: 400,
-    says: /stream format of snappy/,
+    says: /snappy stream format/,
   },
   {
     title: 'a declared length of 4 GiB less a byte',

@@ -32,7 +32,7 @@ describeWith('Kafka topics that are closed for repartitioning', () => {
     await fleet.add('dedup');
     await fleet.add('forward');
     const grown = await growing;
-    expect(grown.output).toContain('elections wait for topics that are open');
+    expect(grown.output).toContain('pending elections need the samples topic');
     expect(grown).toMatchObject({ exit: { code: 0 } });
     await sender.stop();
     const arrived = () => target.samples('big').get('{"__name__":"steady"}') ?? [];

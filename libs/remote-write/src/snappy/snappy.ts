@@ -32,7 +32,7 @@ export function declaredLength(block: Uint8Array): number | undefined {
 /** Validates a block's header and size before anything is allocated. */
 function checkBlock(block: Uint8Array, maxBytes: number): Failure | { readonly ok: true; readonly length: number } {
   if (isStream(block))
-    return failure('framed-snappy', 'the body is in the stream format of snappy, not the block format');
+    return failure('framed-snappy', 'the body uses the snappy stream format instead of the block format');
   const length = declaredLength(block);
   if (length === undefined)
     return failure('corrupt-snappy', 'the body does not begin with the length of a snappy block');

@@ -115,7 +115,7 @@ class Alerts implements AlertsService {
     // If dispatching began on partial state, regroup now that all of it is known.
     if (this.#dispatcher !== undefined) this.#routing = createRouting(this.#routing);
     this.#restartDispatcher();
-    this.#options.logger.info({ alerts: this.#stores.state.alerts.size }, 'alerts are read to the end of the log');
+    this.#options.logger.info({ alerts: this.#stores.state.alerts.size }, 'loaded alerts from the log');
   }
 
   async #readLog(): Promise<void> {

@@ -97,7 +97,7 @@ async function flushPendingElections(options: LayoutOptions, view: LagLog): Prom
   const due = await retryWhileUnavailable(signal, () => endOffsets(view, elector.topic));
   const areThrough = (): Promise<boolean> => retryWhileUnavailable(signal, () => hasRead(view, elector, due));
   if (await areThrough()) return;
-  report('elections wait for topics that are open: ingestion resumes until they are written');
+  report('pending elections need the samples topic: ingestion resumes until they are written');
   await retryWhileUnavailable(signal, () => sealSamples(options, false));
   const untilMs = performance.now() + OPEN_MS;
   while (!(await areThrough()) && performance.now() < untilMs) await delay(ELECTION_POLL_MS, undefined, { signal });

@@ -24,13 +24,13 @@ const EXTRA_CODES = [
   {
     code: 29,
     type: 'TOPIC_AUTHORIZATION_FAILED',
-    message: 'Not authorized: an ACL of the topic is missing',
+    message: 'Not authorized: a topic ACL is missing',
     retriable: false,
   },
   {
     code: 30,
     type: 'GROUP_AUTHORIZATION_FAILED',
-    message: 'Not authorized: an ACL of the group is missing',
+    message: 'Not authorized: a group ACL is missing',
     retriable: false,
   },
   { code: 89, type: 'THROTTLING_QUOTA_EXCEEDED', message: 'The throttling quota was exceeded', retriable: true },
