@@ -90,8 +90,8 @@ function verdict({ before, next, ticks }: TargetWhy, timeMs: number): string {
       next === undefined ? '' : `; the first decision is ${after(next, timeMs)}: ${summarizeDecision(next)}`;
     return `nothing was decided yet: the group did not exist or had not ticked (group_wait)${first}`;
   }
-  const now = holding.decidedAtMs >= ticks.beforeMs ? 'decided' : 'still held';
-  const words = `${holding.instance} ${now} since ${formatTime(holding.decidedAtMs)}: ${summarizeDecision(holding)}`;
+  const now = holding.decidedAtMs >= ticks.beforeMs ? 'decided at' : 'has not changed its decision since';
+  const words = `${holding.instance} ${now} ${formatTime(holding.decidedAtMs)}: ${summarizeDecision(holding)}`;
   return holding.decidedAtMs >= ticks.beforeMs ? words : `${words}; ${tick}, and nothing new was decided until then`;
 }
 

@@ -193,7 +193,7 @@ describe('tandem nflog', () => {
       await append(at(-232), at(-227, unchanged(T - 232 * MINUTE)), at(8, { reason: 'repeat interval elapsed' }));
       const text = await why();
       expect(text).toContain(
-        'a still held since 2026-02-28T23:25:00.000Z: not sent: the same notification was sent at 2026-02-28T23:20:00.000Z, ' +
+        'a has not changed its decision since 2026-02-28T23:25:00.000Z: not sent: the same notification was sent at 2026-02-28T23:20:00.000Z, ' +
           'and repeats after 2026-03-01T03:20:00.000Z; ' +
           'the group ticks at 2026-03-01T03:10:00.000Z and 2026-03-01T03:15:00.000Z, and nothing new was decided until then',
       );

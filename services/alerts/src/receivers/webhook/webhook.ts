@@ -19,7 +19,7 @@ export class Webhook implements Integration {
   readonly #url: TextSource;
   readonly #payload: (notification: Notification) => string;
 
-  /** @throws Error for an unsupported configuration (see `unsendableReceivers`) */
+  /** @throws Error for an unsupported configuration (see `unsupportedReceivers`) */
   constructor(config: WebhookConfig, index: number, externalUrl: string, context: ClientContext) {
     this.index = index;
     this.sendResolved = config.send_resolved;
