@@ -23,7 +23,7 @@ const TAKEN_OVER_MS = INTERVAL_MS + 3 * STEP_MS + 30_000;
 
 const describeWith = await requires(kafkaProcess);
 
-describeWith("three instances of tandem alerts on Kafka", () => {
+describeWith('three instances of tandem alerts on Kafka', () => {
   let kafka: KafkaProcess;
   let webhook: Webhook;
   let fleet: AlertsFleet;
@@ -57,7 +57,7 @@ describeWith("three instances of tandem alerts on Kafka", () => {
   const answered = (deliveries: readonly WebhookDelivery[], status: number): readonly WebhookDelivery[] =>
     deliveries.filter((delivery) => delivery.answered() === status);
 
-  test("an alert posted to one or all instances is notified, and so is its resolution", async () => {
+  test('an alert posted to one or all instances is notified, and so is its resolution', async () => {
     await postAlert(fleet.of('b'), 'PostedToOne');
     await Promise.all(fleet.instances.map((instance) => postAlert(instance, 'PostedToAll')));
     await Promise.all([webhook.waitForDeliveries('PostedToOne', 1), webhook.waitForDeliveries('PostedToAll', 1)]);
@@ -66,14 +66,14 @@ describeWith("three instances of tandem alerts on Kafka", () => {
     expect(statuses('PostedToOne')).toEqual(['firing', 'resolved']);
   });
 
-  test("the next instance notifies if the first is killed before sending", async () => {
+  test('the next instance notifies if the first is killed before sending', async () => {
     await postAlert(fleet.of('b'), 'KilledBefore');
     await fleet.of('a').process.kill();
     const [first] = await webhook.waitForDeliveries('KilledBefore', 1);
     expect(first?.sender).not.toBe('a');
   });
 
-  test("another instance takes over after the deadline if the sender is killed mid-request", async () => {
+  test('another instance takes over after the deadline if the sender is killed mid-request', async () => {
     let release = (): void => undefined;
     const thinking = new Promise<number>((resolve) => (release = () => resolve(200)));
     behave('KilledDuring', ({ sender }) => (sender === 'a' ? thinking : 200));
@@ -86,7 +86,7 @@ describeWith("three instances of tandem alerts on Kafka", () => {
     expect(second?.sender).not.toBe('a');
   });
 
-  test("no instance repeats a notification before the deadline if the sender is killed right after sending", async () => {
+  test('no instance repeats a notification before the deadline if the sender is killed right after sending', async () => {
     await postAlert(fleet.of('b'), 'KilledAfter');
     const [first] = await webhook.waitForDeliveries('KilledAfter', 1);
     await fleet.of(first?.sender ?? '').process.kill();
@@ -94,7 +94,7 @@ describeWith("three instances of tandem alerts on Kafka", () => {
     expect(webhook.about('KilledAfter')).toHaveLength(1);
   });
 
-  test("a webhook slower than the peer timeout is notified by only one instance", async () => {
+  test('a webhook slower than the peer timeout is notified by only one instance', async () => {
     behave('Slow', () => delay(3 * STEP_MS).then(() => 200));
     await postAlert(fleet.of('a'), 'Slow');
     await webhook.waitForDeliveries('Slow', 1);
@@ -102,7 +102,7 @@ describeWith("three instances of tandem alerts on Kafka", () => {
     expect(webhook.about('Slow')).toHaveLength(1);
   });
 
-  test("a failing webhook is retried by one instance at a time until it recovers", async () => {
+  test('a failing webhook is retried by one instance at a time until it recovers', async () => {
     // It recovers between two ticks: a success at the very deadline of a flush is rightly sent again.
     const endMs = Date.now() + 2.5 * INTERVAL_MS;
     behave('Failing', () => delay(SLOW_ANSWER_MS).then(() => (Date.now() < endMs ? 500 : 200)));
@@ -111,7 +111,7 @@ describeWith("three instances of tandem alerts on Kafka", () => {
     expect(webhook.about('Failing').filter(({ beside }) => beside > 0)).toEqual([]);
   });
 
-  test("a restart of all instances repeats no notification, and the resolution is still sent", async () => {
+  test('a restart of all instances repeats no notification, and the resolution is still sent', async () => {
     await postAlert(fleet.of('a'), 'Restarted');
     await webhook.waitForDeliveries('Restarted', 1);
     await delay(STEP_MS);
@@ -131,7 +131,7 @@ describeWith("three instances of tandem alerts on Kafka", () => {
     expect(end?.status).toBe('resolved');
   });
 
-  test("each instance notifies at most once while the broker is down, and only one notifies once it is back", async () => {
+  test('each instance notifies at most once while the broker is down, and only one notifies once it is back', async () => {
     await kafka.kill();
     await postAlert(fleet.of('a'), 'WithoutBroker');
     await webhook.waitForDeliveries('WithoutBroker', 1, 90_000);
