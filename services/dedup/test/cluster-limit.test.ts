@@ -12,7 +12,7 @@ function limit() {
 }
 
 describe('clusters over the limit', () => {
-  test('are named in the log and for a minute in the status', () => {
+  test("are logged and appear in the status for a minute", () => {
     const { at, lines, limit: clusters } = limit();
     clusters.refused({ tenant: 't', cluster: 'c' });
     expect(lines).toEqual([{ tenant: 't', cluster: 'c' }]);
@@ -25,7 +25,7 @@ describe('clusters over the limit', () => {
     expect(clusters.degraded).toEqual([]);
   });
 
-  test('are named for ten tenants at most, the last ones', () => {
+  test("appear for the ten most recent tenants only", () => {
     const { limit: clusters } = limit();
     for (let i = 0; i < 100; i++) clusters.refused({ tenant: `t${i % 20}`, cluster: `c${i}` });
     expect(clusters.degraded).toHaveLength(10);

@@ -10,7 +10,7 @@ import { recordOf, SETTINGS, TOPICS } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 
 test.each([1, 3])(
-  'max_clusters holds for a tenant whose clusters come at once to all partitions of %i instances',
+  "max_clusters holds when clusters arrive in all partitions of %i instances at once",
   async (count) => {
     const storage = new MemoryLogStorage();
     const log = new MemoryLog(storage);

@@ -6,7 +6,7 @@ import { dedupSection, dedupSettings, labelsOfTenants, replicaLabelsOfTenants } 
 const ENVIRONMENT = { prefix: 'tandem.', spread: [], maxDecodedBytes: 1000, maxRecordBytes: 2000 };
 
 describe('configuration', () => {
-  test('the defaults are the HA tracker’s', () => {
+  test("the defaults match the HA tracker’s", () => {
     const config = dedupSection.parse(undefined);
     expect(config).toMatchObject({ cluster_label: 'cluster', replica_label: '__replica__', max_clusters: 100 });
     expect(dedupSettings(config, ENVIRONMENT)).toEqual({
@@ -77,18 +77,18 @@ describe('configuration', () => {
     ],
     [{ overrides: [{ cluster: 'c' }, { tenant: 't', cluster: 'c' }, { cluster: 'c' }] }, 'overrides.2.cluster', 'c is'],
     [{ replay_window: '0s' }, 'replay_window', 'a duration'],
-  ])('%j is refused, and the key is named', (config, key, message) => {
+  ])("rejects %j and names the key", (config, key, message) => {
     const issues = dedupSection.safeParse(config).error?.issues ?? [];
     expect(issues.map(({ path }) => path.join('.'))).toEqual([key]);
     expect(issues[0]?.message).toContain(message);
   });
 
-  test('the jitter may be all of the update timeout', () => {
+  test("the jitter may equal the update timeout", () => {
     const config = { update_timeout: '4s', update_timeout_jitter: '4s' };
     expect(dedupSection.safeParse(config).success).toBe(true);
   });
 
-  test('auto is 30 s until it is learned, within its bounds; an override goes before it, either way', () => {
+  test("auto starts at 30 s, and an override can turn it on or off", () => {
     const config = dedupSection.parse({
       failover_timeout: 'auto',
       overrides: [
@@ -113,7 +113,7 @@ describe('configuration', () => {
     ]);
   });
 
-  test('a tenant has the labels that it names, and the general ones for those it does not', () => {
+  test("a tenant uses the global labels unless it overrides them", () => {
     const config = dedupSection.parse({
       overrides: [
         { tenant: 'b', cluster_label: 'k8s_cluster', replica_label: 'prometheus_replica' },
@@ -138,7 +138,7 @@ describe('configuration', () => {
     ]);
   });
 
-  test('settings that go into the log have no key which instances of the version before do not know', () => {
+  test("the settings record has no keys unknown to the previous version", () => {
     const own = { tenant: 'b', cluster_label: 'k8s_cluster', replica_label: 'prometheus_replica' };
     const { json } = settingsDocument(dedupSettings(dedupSection.parse({ overrides: [own] }), ENVIRONMENT));
     expect(Object.keys(JSON.parse(json) as object)).toEqual([

@@ -1,14 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { emitted, instanceOf, recordOf, runToEnd, TOPICS, type Sent } from './pipeline.ts';
+import { emitted, instanceOf, recordOf, runToEnd, TOPICS, type TestRequest } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type Fate } from './simulated-log.ts';
 
-/** Rows of the HA tracker's conformance table (services/dedup/SPEC.md) that need the whole service. */
+/** These rows of the conformance table in SPEC.md need the whole service. */
 
-const of = (replica: string, at: number, seconds = at): Sent => ({ at, replica, samples: [['x', seconds]] });
+const request = (replica: string, at: number, seconds = at): TestRequest => ({ at, replica, samples: [['x', seconds]] });
 
-/** Instance after instance, each dying at the commit its fate says, until everything is committed. */
+/** Runs instances in turn, crashing each at the given step, until everything is committed. */
 async function run(storage: SimulatedStorage, fates: readonly (readonly [number, Fate])[] = []): Promise<void> {
   for (let life = 0, ended = false; !ended; life++) {
     const [dieAt = Infinity, how = 'lives'] = fates[life] ?? [];
@@ -17,22 +17,22 @@ async function run(storage: SimulatedStorage, fates: readonly (readonly [number,
   }
 }
 
-function storageOf(sent: readonly Sent[]): SimulatedStorage {
+function storageOf(sent: readonly TestRequest[]): SimulatedStorage {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, sent.map(recordOf));
   return storage;
 }
 
-/** The elected replica dies after 30 s; the other one goes on, half an interval later. */
-const FAILOVER: readonly Sent[] = [
-  ...[0, 10, 20, 30].map((at) => of('a', at)),
-  ...[5, 15, 25, 35, 45, 55, 65, 75].map((at) => of('b', at)),
+/** The elected replica dies after 30 s. The standby scrapes half an interval later and keeps running. */
+const FAILOVER: readonly TestRequest[] = [
+  ...[0, 10, 20, 30].map((at) => request('a', at)),
+  ...[5, 15, 25, 35, 45, 55, 65, 75].map((at) => request('b', at)),
 ].sort((x, y) => x.at - y.at);
 
 const WHOLE = ['x@0', 'x@10', 'x@20', 'x@30', 'x@35', 'x@45', 'x@55', 'x@65', 'x@75'];
 
 describe('conformance with the HA tracker, end to end', () => {
-  test('row x3: read from the beginning twice more, the log gives the same', async () => {
+  test("row x3: replaying the log from the start gives the same output", async () => {
     const once = storageOf(FAILOVER);
     await run(once);
     expect(emitted(once)).toEqual(WHOLE);
@@ -43,14 +43,14 @@ describe('conformance with the HA tracker, end to end', () => {
     }
   });
 
-  test('row x4: an older batch that comes late once more is dropped, the last but one as well', async () => {
-    const storage = storageOf([of('a', 0), of('a', 10), of('a', 20), of('a', 21, 10), of('a', 22, 0), of('a', 30)]);
+  test("row x4: drops late retries of older batches", async () => {
+    const storage = storageOf([request('a', 0), request('a', 10), request('a', 20), request('a', 21, 10), request('a', 22, 0), request('a', 30)]);
     await run(storage);
     expect(emitted(storage)).toEqual(['x@0', 'x@10', 'x@20', 'x@30']);
   });
 
   test.each(['dies', 'dies-after'] as const)(
-    'row x8: one that %s at each of its commits around a catch-up is continued without loss or repeat',
+    "row x8: a crash (%s) at any step of a catch-up loses and repeats nothing",
     async (fate) => {
       for (let commit = 0; commit < 14; commit++) {
         const storage = storageOf(FAILOVER);

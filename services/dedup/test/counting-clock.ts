@@ -2,12 +2,12 @@ import { type Clock, SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
 
 const MS_PER_READING = 0.02;
 const TURNS_PER_MS = 4;
-/** Longer waits are back-offs and renewals, which do not shape transactions; they take real time. */
+/** Longer waits are backoffs and renewals. They do not affect transactions, so they use real time. */
 const LONGEST_COUNTED_MS = 5;
 
 /**
- * A clock that counts its readings and the turns of the event loop. Dedup ends a transaction by its clock, so with the
- * real one the speed of the machine would decide where commits fall, and a seed would not repeat a run.
+ * A clock that advances with each reading and event loop turn. Dedup ends transactions by its clock, so with a real
+ * clock the commit boundaries would depend on machine speed and a seed would not reproduce a run.
  */
 export class CountingClock implements Clock {
   #nowMs = 0;

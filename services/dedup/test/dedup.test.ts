@@ -15,12 +15,12 @@ import {
   T0,
   TOPICS,
   waitFor,
-  type Sent,
+  type TestRequest,
 } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { type Appended, SimulatedLog, SimulatedStorage } from './simulated-log.ts';
 
-const of = (replica: string, at: number, more: Partial<Sent> = {}): Sent => ({
+const request = (replica: string, at: number, more: Partial<TestRequest> = {}): TestRequest => ({
   at,
   replica,
   samples: [['x', at]],
@@ -35,8 +35,7 @@ function instanceOn(
   return [instanceOf({ log, leases: new ScriptedLeases(), ...more }), log];
 }
 
-/** What an instance made of records. */
-async function outcomeOf(records: readonly Appended[], settings: DedupSettings = SETTINGS) {
+async function runDedup(records: readonly Appended[], settings: DedupSettings = SETTINGS) {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, records);
   const metrics = createMetrics({ version: 'test', processMetrics: false });
@@ -49,16 +48,16 @@ async function outcomeOf(records: readonly Appended[], settings: DedupSettings =
 const withValue = (record: Appended, value: Uint8Array | null): Appended => ({ ...record, value });
 const garbage = Buffer.from('not snappy at all');
 
-/** A snappy block whose protobuf is good for one series and then breaks off. */
-function brokenOff(record: Appended): Appended {
+/** Appends a truncated series to the record's valid protobuf body. */
+function truncated(record: Appended): Appended {
   const inflated = decompress(record.value ?? garbage, 1_000_000);
   if (!inflated.ok) throw new Error(inflated.problem.message);
   return withValue(record, compress(Buffer.concat([inflated.data, Buffer.from([0x0a, 0x7f, 0x0a])])));
 }
 
-describe('what goes on', () => {
-  test('the elected replica’s samples, without the replica label, with headers that say where from', async () => {
-    const { storage, text } = await outcomeOf([of('a', 0), of('b', 1), of('a', 2)].map(recordOf));
+describe("output", () => {
+  test("has the elected replica’s samples, with source headers and no replica label", async () => {
+    const { storage, text } = await runDedup([request('a', 0), request('b', 1), request('a', 2)].map(recordOf));
     const [first, second] = bodiesOf(storage);
     expect(emitted(storage)).toEqual(['x@0', 'x@2']);
     expect(decodeDedupedHeaders(first?.headers ?? {})).toEqual({
@@ -83,15 +82,15 @@ describe('what goes on', () => {
     expect(text).toContain('tandem_dedup_emitted_samples_total 2');
   });
 
-  test('the body of a standby is never looked at', async () => {
-    const { storage } = await outcomeOf([recordOf(of('a', 0)), withValue(recordOf(of('b', 1)), garbage)]);
+  test("is unaffected by a corrupt standby body", async () => {
+    const { storage } = await runDedup([recordOf(request('a', 0)), withValue(recordOf(request('b', 1)), garbage)]);
     expect(storage.records(TOPICS.rejects)).toEqual([]);
     expect(emitted(storage)).toEqual(['x@0']);
   });
 
-  test('series of no pair as they are, bytes and all, less their repeats', async () => {
-    const unpaired: Sent = { at: 0, samples: [['u', 0]] };
-    const { storage, text } = await outcomeOf(
+  test("keeps non-HA records byte for byte and omits repeats", async () => {
+    const unpaired: TestRequest = { at: 0, samples: [['u', 0]] };
+    const { storage, text } = await runDedup(
       [unpaired, unpaired, { at: 1, samples: [['u', 1]] } as const].map(recordOf),
     );
     const [first] = bodiesOf(storage);
@@ -103,40 +102,40 @@ describe('what goes on', () => {
     expect(text).toContain('tandem_dedup_non_ha_samples_received_total{user="t"} 3');
   });
 
-  test('records of a replica whose name is too long, labels and all', async () => {
+  test("keeps all labels if the replica name is too long", async () => {
     const replica = 'r'.repeat(2049);
-    const { storage } = await outcomeOf([recordOf(of(replica, 0)), recordOf(of(replica, 1))]);
+    const { storage } = await runDedup([recordOf(request(replica, 0)), recordOf(request(replica, 1))]);
     const records = bodiesOf(storage);
     expect(records).toHaveLength(2);
     for (const record of records) expect(() => samplesOf(record)).toThrow('a replica label was left');
     expect(storage.records(TOPICS.elections)).toEqual([]);
   });
 
-  test('metadata alone', async () => {
+  test("includes metadata-only records", async () => {
     // WriteRequest.metadata (field 3): type counter, metric family name "m".
     const body = Buffer.from([0x1a, 0x05, 0x08, 0x01, 0x12, 0x01, 0x6d]);
     const record = withValue(recordOf({ at: 0, samples: [] }), compress(body));
-    const { storage } = await outcomeOf([record]);
+    const { storage } = await runDedup([record]);
     expect(Buffer.from(bodiesOf(storage)[0]?.value ?? [])).toEqual(Buffer.from(compress(body)));
   });
 
-  test('no repeat of series of no pair, however long their key was silent', async () => {
+  test("omits non-HA repeats even after a long silence", async () => {
     const hours = (n: number): number => n * 3600;
-    const sent: Sent[] = [{ at: 0, samples: [['u', 0]] }, of('a', hours(1)), { at: hours(2), samples: [['u', 0]] }];
-    const { storage, text } = await outcomeOf([...sent, { at: hours(2), samples: [['u', 1]] } as const].map(recordOf));
+    const sent: TestRequest[] = [{ at: 0, samples: [['u', 0]] }, request('a', hours(1)), { at: hours(2), samples: [['u', 0]] }];
+    const { storage, text } = await runDedup([...sent, { at: hours(2), samples: [['u', 1]] } as const].map(recordOf));
     expect(emitted(storage)).toEqual(['u@0', `x@${hours(1)}`, 'u@1']);
     expect(text).toContain('tandem_dedup_look_backs_total 1');
   });
 
-  test('series of the same labels of two tenants are two series', async () => {
-    const { storage } = await outcomeOf([of('a', 0), of('a', 0, { tenant: 'u' })].map(recordOf));
+  test("keeps identical series of two tenants separate", async () => {
+    const { storage } = await runDedup([request('a', 0), request('a', 0, { tenant: 'u' })].map(recordOf));
     expect(emitted(storage)).toEqual(['x@0', 'x@0']);
   });
 
-  test('a body over the limit in parts, each with its own counts', async () => {
+  test("splits an oversized body into records with their own sample counts", async () => {
     const names = Array.from({ length: 400 }, (_, i) => `series-${(i * 7919) % 1000}-${i ** 3}`);
-    const big = recordOf(of('a', 0, { samples: names.map((name) => [name, 0] as const) }));
-    const { storage } = await outcomeOf([big], { ...SETTINGS, maxRecordBytes: 2000 });
+    const big = recordOf(request('a', 0, { samples: names.map((name) => [name, 0] as const) }));
+    const { storage } = await runDedup([big], { ...SETTINGS, maxRecordBytes: 2000 });
     const records = bodiesOf(storage);
     expect(records.length).toBeGreaterThan(1);
     expect(Math.max(...records.map(({ value }) => value?.length ?? 0))).toBeLessThanOrEqual(2000);
@@ -146,15 +145,15 @@ describe('what goes on', () => {
   });
 });
 
-describe('what retention removed before it was read', () => {
-  test('is counted and told once, where from and where to', async () => {
+describe("records lost to retention", () => {
+  test("are counted and logged once with their offset range", async () => {
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [of('a', 0)].map(recordOf));
+    storage.append(TOPICS.samples, 0, [request('a', 0)].map(recordOf));
     await runToEnd(storage, ...instanceOn(storage));
     storage.append(
       TOPICS.samples,
       0,
-      [1, 2, 3, 4, 5].map((at) => recordOf(of('a', at))),
+      [1, 2, 3, 4, 5].map((at) => recordOf(request('a', at))),
     );
     storage.retain(TOPICS.samples, 0, 4);
     const metrics = createMetrics({ version: 'test', processMetrics: false });
@@ -168,16 +167,16 @@ describe('what retention removed before it was read', () => {
     ]);
   });
 
-  test('is nothing where the processing kept up', async () => {
-    const { text } = await outcomeOf([of('a', 0), of('a', 1)].map(recordOf));
+  test("stay at zero when dedup keeps up", async () => {
+    const { text } = await runDedup([request('a', 0), request('a', 1)].map(recordOf));
     expect(text).toContain('tandem_dedup_lost_to_retention_records_total 0');
   });
 });
 
 describe('elections', () => {
-  test('row 8c: they are written down with their interval and reason', async () => {
-    const { storage, text } = await outcomeOf(
-      [of('a', 0), of('b', 15), of('b', 30, { samples: [['x', 25]] })].map(recordOf),
+  test("row 8c: are recorded with their interval and reason", async () => {
+    const { storage, text } = await runDedup(
+      [request('a', 0), request('b', 15), request('b', 30, { samples: [['x', 25]] })].map(recordOf),
     );
     const elections = storage.records(TOPICS.elections).map((record) => electionRecord.decode(record));
     expect(elections).toMatchObject([
@@ -200,7 +199,7 @@ describe('elections', () => {
 
   test('row 22: only the elected replica has the status metric', async () => {
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [of('a', 0), of('b', 15), of('b', 30)].map(recordOf));
+    storage.append(TOPICS.samples, 0, [request('a', 0), request('b', 15), request('b', 30)].map(recordOf));
     const metrics = createMetrics({ version: 'test', processMetrics: false });
     const log = new SimulatedLog(storage);
     const service = instanceOf({ log, leases: new ScriptedLeases(), metrics });
@@ -212,28 +211,28 @@ describe('elections', () => {
     expect(await metrics.render()).not.toContain('replica="b"');
   });
 
-  test('row 21: a cluster that gave its place up leaves no metrics behind, the others keep theirs', async () => {
-    const { text } = await outcomeOf([of('a', 0), of('b', 1), of('a', 3600, { cluster: 'd' })].map(recordOf));
+  test("row 21: only an idle cluster’s metrics are removed", async () => {
+    const { text } = await runDedup([request('a', 0), request('b', 1), request('a', 3600, { cluster: 'd' })].map(recordOf));
     const clusters = new Set(Array.from(text.matchAll(/cluster="([^"]+)"/gu), ([, cluster]) => cluster));
     expect([...clusters]).toEqual(['d']);
   });
 
-  test('row 28d: one cluster more than the limit goes no further', async () => {
+  test("row 28d: a cluster over the limit is dropped", async () => {
     const settings = { ...SETTINGS, elections: { ...SETTINGS.elections, maxClusters: 1 } };
-    const { storage, text } = await outcomeOf([of('a', 0), of('a', 1, { cluster: 'd' })].map(recordOf), settings);
+    const { storage, text } = await runDedup([request('a', 0), request('a', 1, { cluster: 'd' })].map(recordOf), settings);
     expect(emitted(storage)).toEqual(['x@0']);
     expect(text).toContain('tandem_dedup_dropped_samples_total{reason="too-many-clusters"} 1');
     expect(text).toContain('tandem_dedup_discarded_samples_total{user="t",reason="too-many-clusters"} 1');
   });
 });
 
-describe('a tenant over its limit of clusters', () => {
+describe("a tenant over its cluster limit", () => {
   test('is named in the status and in the log', async () => {
     const settings = { ...SETTINGS, elections: { ...SETTINGS.elections, maxClusters: 1 } };
     const lines: LogFields[] = [];
     const logger: Logger = { ...NO_LOGGER, warn: (fields) => lines.push(fields) };
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [of('a', 0), of('a', 1, { cluster: 'd' })].map(recordOf));
+    storage.append(TOPICS.samples, 0, [request('a', 0), request('a', 1, { cluster: 'd' })].map(recordOf));
     const [service] = instanceOn(storage, { settings, logger });
     await service.start(new AbortController().signal);
     await waitFor(() => storage.drained(TOPICS.samples) && lines.length > 0, 'everything to be committed');
@@ -245,15 +244,15 @@ describe('a tenant over its limit of clusters', () => {
   });
 });
 
-describe('what cannot be processed', () => {
+describe("invalid records", () => {
   test.each([
-    ['bad headers', { ...recordOf(of('a', 1)), headers: { version: '9' } }, 'bad-headers'],
-    ['no value', withValue(recordOf(of('a', 1)), null), 'no-value'],
-    ['no snappy', withValue(recordOf(of('a', 1)), garbage), 'corrupt-snappy'],
-    ['no protobuf', withValue(recordOf(of('a', 1)), compress(Buffer.from([0xff, 0xff, 0xff]))), 'malformed'],
-    ['too much inside', withValue(recordOf(of('a', 1)), compress(Buffer.alloc(1_000_001))), 'too-large'],
-  ])('%s: goes to rejects with the reason, and the stream goes on', async (_what, record, reason) => {
-    const { storage, text } = await outcomeOf([recordOf(of('a', 0)), record, recordOf(of('a', 2))]);
+    ['bad headers', { ...recordOf(request('a', 1)), headers: { version: '9' } }, 'bad-headers'],
+    ['no value', withValue(recordOf(request('a', 1)), null), 'no-value'],
+    ['invalid snappy', withValue(recordOf(request('a', 1)), garbage), 'corrupt-snappy'],
+    ['invalid protobuf', withValue(recordOf(request('a', 1)), compress(Buffer.from([0xff, 0xff, 0xff]))), 'malformed'],
+    ['too large when decompressed', withValue(recordOf(request('a', 1)), compress(Buffer.alloc(1_000_001))), 'too-large'],
+  ])("%s: the record is rejected with a reason and processing continues", async (_what, record, reason) => {
+    const { storage, text } = await runDedup([recordOf(request('a', 0)), record, recordOf(request('a', 2))]);
     expect(emitted(storage)).toEqual(['x@0', 'x@2']);
     const [reject] = storage.records(TOPICS.rejects);
     expect(rejectRecord.decode({ value: reject?.value ?? null, headers: reject?.headers ?? {} })).toMatchObject({
@@ -269,26 +268,26 @@ describe('what cannot be processed', () => {
     expect(text).toContain(`tandem_dedup_rejected_records_total{reason="${reason}"} 1`);
   });
 
-  test('samples of a body that breaks off are not taken for repeats when they come again', async () => {
-    const { storage } = await outcomeOf([recordOf(of('a', 0)), brokenOff(recordOf(of('a', 1))), recordOf(of('a', 1))]);
+  test("samples from a truncated body do not count as repeats when resent", async () => {
+    const { storage } = await runDedup([recordOf(request('a', 0)), truncated(recordOf(request('a', 1))), recordOf(request('a', 1))]);
     expect(emitted(storage)).toEqual(['x@0', 'x@1']);
     expect(storage.records(TOPICS.rejects)).toHaveLength(1);
   });
 
-  test('a single series over the limit is rejected, and comes through when it is smaller', async () => {
+  test("an oversized series is rejected and the next record is emitted", async () => {
     const name = Array.from({ length: 3000 }, (_, i) => (i ** 3).toString(36)).join('');
-    const huge = recordOf(of('a', 0, { samples: [[name, 0]] }));
+    const huge = recordOf(request('a', 0, { samples: [[name, 0]] }));
     const body = encode('v1', [
       { labels: [{ name: '__name__', value: name }], samples: [{ value: 1, timestampMs: T0 }] },
     ]);
     expect(compress(body).length).toBeGreaterThan(5000);
-    const { storage, text } = await outcomeOf([huge, recordOf(of('a', 1))], { ...SETTINGS, maxRecordBytes: 5000 });
+    const { storage, text } = await runDedup([huge, recordOf(request('a', 1))], { ...SETTINGS, maxRecordBytes: 5000 });
     expect(emitted(storage)).toEqual(['x@1']);
     expect(text).toContain('tandem_dedup_rejected_records_total{reason="too-large"} 1');
   });
 });
 
-/** A service that runs while the test looks at it. */
+/** Starts an instance, waits for it to drain the log and leaves it running. */
 async function running(storage: SimulatedStorage, leases: ScriptedLeases, logger: Logger = NO_LOGGER) {
   const log = new SimulatedLog(storage);
   const service: DedupService = instanceOf({ log, leases, logger });
@@ -299,20 +298,20 @@ async function running(storage: SimulatedStorage, leases: ScriptedLeases, logger
 }
 
 describe('the service', () => {
-  test('it starts when the log can be reached', async () => {
+  test("starts once the log is reachable", async () => {
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [recordOf(of('a', 0))]);
+    storage.append(TOPICS.samples, 0, [recordOf(request('a', 0))]);
     const [service, log] = instanceOn(storage);
     log.outage = 2;
     await runToEnd(storage, service, log);
     expect([emitted(storage), log.outage]).toEqual([['x@0'], 0]);
   });
 
-  const WELL = { score: 1, freshness: 1, completeness: 1, targetsUp: 1, lagMs: 0 };
+  const HEALTHY = { score: 1, freshness: 1, completeness: 1, targetsUp: 1, lagMs: 0 };
 
-  test('it says who is elected, since when, and whom it heard', async () => {
+  test("reports the elected replica, its election time and all replicas seen", async () => {
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [of('a', 0), of('b', 1), of('a', 2)].map(recordOf));
+    storage.append(TOPICS.samples, 0, [request('a', 0), request('b', 1), request('a', 2)].map(recordOf));
     const { service } = await running(storage, new ScriptedLeases());
     expect(service.readiness()).toBeUndefined();
     expect(service.status()).toEqual({
@@ -330,8 +329,8 @@ describe('the service', () => {
           epoch: 1,
           elected: { replica: 'a', sinceMs: T0, receivedAtMs: T0 + 2000, pinned: false, failoverTimeoutMs: 30_000 },
           replicas: [
-            { replica: 'a', lastRecordMs: T0 + 2000, highTimestampMs: T0 + 2000, ...WELL },
-            { replica: 'b', lastRecordMs: T0 + 1000, highTimestampMs: T0 + 1000, ...WELL },
+            { replica: 'a', lastRecordMs: T0 + 2000, highTimestampMs: T0 + 2000, ...HEALTHY },
+            { replica: 'b', lastRecordMs: T0 + 1000, highTimestampMs: T0 + 1000, ...HEALTHY },
           ],
         },
       ],
@@ -340,48 +339,48 @@ describe('the service', () => {
     expect(service.readiness()).toBe('dedup has stopped');
   });
 
-  test('the stream goes on while the lease store is away, and the lease is written when it is back', async () => {
+  test("keeps processing during a lease store outage and writes the lease afterwards", async () => {
     const storage = new SimulatedStorage();
     const leases = new ScriptedLeases();
-    leases.away = true;
-    storage.append(TOPICS.samples, 0, [recordOf(of('a', 0))]);
+    leases.unavailable = true;
+    storage.append(TOPICS.samples, 0, [recordOf(request('a', 0))]);
     const { service, settled } = await running(storage, leases);
     await waitFor(() => service.status().degraded.length > 0, 'degraded');
     expect(service.status().degraded).toEqual(['the lease store cannot be reached']);
-    storage.append(TOPICS.samples, 0, [of('b', 25), of('b', 40), of('a', 41)].map(recordOf));
+    storage.append(TOPICS.samples, 0, [request('b', 25), request('b', 40), request('a', 41)].map(recordOf));
     await settled();
     await waitFor(() => emitted(storage).length === 3, 'the seam');
     expect(emitted(storage)).toEqual(['x@0', 'x@25', 'x@40']);
-    leases.away = false;
+    leases.unavailable = false;
     await waitFor(() => leases.leases.get('t/c')?.epoch === 2, 'the lease');
     expect(leases.leases.get('t/c')).toMatchObject({ replica: 'b', owner: 'd1', receivedAtMs: T0 + 40_000 });
     await service.stop();
   });
 
-  test('a lease that went to another owner ends the claim, which is then taken anew from the log', async () => {
+  test("restarts the claim when a lease goes to another owner", async () => {
     const storage = new SimulatedStorage();
     const leases = new ScriptedLeases();
-    storage.append(TOPICS.samples, 0, [recordOf(of('a', 0))]);
+    storage.append(TOPICS.samples, 0, [recordOf(request('a', 0))]);
     const { log, service, settled } = await running(storage, leases);
     await waitFor(() => leases.leases.size === 1, 'the lease');
     const taken = { ...leases.leases.get('t/c'), owner: 'd2' } as NonNullable<ReturnType<typeof leases.leases.get>>;
     leases.answer = (verb) =>
       verb === 'renew' ? { outcome: 'refused', reason: 'not-owner', current: taken } : undefined;
-    storage.append(TOPICS.samples, 0, [recordOf(of('a', 25))]);
+    storage.append(TOPICS.samples, 0, [recordOf(request('a', 25))]);
     await waitFor(() => log.errors.length > 0, 'the claim to end');
     expect(String(log.errors[0])).toContain('a lease went to "d2"');
-    storage.append(TOPICS.samples, 0, [of('b', 26), of('a', 27)].map(recordOf));
+    storage.append(TOPICS.samples, 0, [request('b', 26), request('a', 27)].map(recordOf));
     await settled();
     expect(emitted(storage)).toEqual(['x@0', 'x@25', 'x@27']);
-    expect(leases.asked.filter((asked) => asked.startsWith('acquire'))).toHaveLength(2);
+    expect(leases.calls.filter((calls) => calls.startsWith('acquire'))).toHaveLength(2);
     await service.stop();
   });
 
-  test('elections of another replica are logged', async () => {
+  test("logs a change of elected replica", async () => {
     const lines: (readonly [LogFields, string])[] = [];
     const logger: Logger = { ...NO_LOGGER, info: (fields, message) => lines.push([fields, message]) };
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [of('a', 0), of('b', 15), of('b', 30)].map(recordOf));
+    storage.append(TOPICS.samples, 0, [request('a', 0), request('b', 15), request('b', 30)].map(recordOf));
     const { service } = await running(storage, new ScriptedLeases(), logger);
     await service.stop();
     expect(lines.filter(([, message]) => message === 'another replica elected')).toEqual([

@@ -16,7 +16,7 @@ const PARTITIONS = 4;
 const CLUSTERS = ['c0', 'c1', 'c2', 'c3', 'c4', 'c5'];
 const TOPICS = dedupTopics(PREFIX);
 
-/** One request of a replica: five series at one time. */
+/** Returns a request with one sample for each of five series. */
 function request(cluster: string, replica: string, second: number): OutgoingRecord {
   const timestampMs = T0 + second * 1000;
   const series = Array.from({ length: 5 }, (_, i) => ({
@@ -100,11 +100,11 @@ describe('dedup on the embedded log', () => {
     await dir.remove();
   });
 
-  test('instances that come, go and break off share the partitions; each sample comes out once and in order', async () => {
+  test("emits each sample once and in order while instances join, leave and crash", async () => {
     let second = 0;
     const send = async (seconds: number): Promise<void> => {
       for (const last = second + seconds; second < last; second++) {
-        // The first replica is elected; every tenth request of it is sent again, as after a lost answer.
+        // Replica a is elected and retries every tenth request, as it would after a lost response.
         const again = second % 10 === 9 ? [second - 1] : [];
         for (const at of [...again, second]) await log.append(CLUSTERS.map((cluster) => request(cluster, 'a', at)));
         await log.append(CLUSTERS.map((cluster) => request(cluster, 'b', second)));
@@ -112,14 +112,14 @@ describe('dedup on the embedded log', () => {
     };
     const first = await instance('d1');
     await send(30);
-    const second2 = await instance('d2');
+    const secondInstance = await instance('d2');
     await send(30);
-    // Broken off: its log goes away under it, in the middle of whatever it was doing.
+    // Closing the log under the running instance simulates a crash.
     await first.log.close();
     await send(30);
     const third = await instance('d3');
     await send(30);
-    await second2.service.stop();
+    await secondInstance.service.stop();
     await send(30);
     await until(drained, { what: 'everything to be committed' });
     await third.service.stop();

@@ -15,7 +15,7 @@ import {
   SETTINGS,
   TOPICS,
   type Sample,
-  type Sent,
+  type TestRequest,
 } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { expectedOutput } from './seam-model.ts';
@@ -23,9 +23,8 @@ import { SimulatedLog, SimulatedStorage, type Fate } from './simulated-log.ts';
 
 const SERIES = ['s0', 's1', 's2'];
 
-/** One step of the senders. */
 const step = fc.record({
-  /** Seconds since the step before; now and then a failover timeout, or an hour of nobody. */
+  /** Seconds since the previous step. Some waits exceed the failover or idle timeout. */
   wait: fc.oneof(
     { weight: 5, arbitrary: fc.integer({ min: 0, max: 8 }) },
     { weight: 3, arbitrary: fc.integer({ min: 9, max: 31 }) },
@@ -34,15 +33,15 @@ const step = fc.record({
   replica: fc.constantFrom('a', 'a', 'bb', undefined),
   cluster: fc.constantFrom('c', 'c', 'c', 'd'),
   protocol: fc.constantFrom('1.0' as const, '2.0' as const),
-  /** How old the samples are, seconds: mostly new, sometimes a backlog. */
+  /** The age of the samples in seconds. Large values simulate a backlog. */
   age: fc.oneof({ weight: 5, arbitrary: fc.integer({ min: 0, max: 5 }) }, fc.constantFrom(60, 300, 4000)),
   series: fc.subarray(SERIES, { minLength: 1 }),
-  /** Sends the request so many steps back once more, instead of a new one. */
+  /** If set, the step retries the request from this many steps earlier. */
   again: fc.option(fc.integer({ min: 1, max: 20 }), { nil: undefined, freq: 3 }),
 });
 
-const requests: fc.Arbitrary<readonly Sent[]> = fc.array(step, { minLength: 1, maxLength: 60 }).map((steps) => {
-  const sent: Sent[] = [];
+const requests: fc.Arbitrary<readonly TestRequest[]> = fc.array(step, { minLength: 1, maxLength: 60 }).map((steps) => {
+  const sent: TestRequest[] = [];
   let at = 0;
   for (const { wait, again, age, series, replica, cluster, protocol } of steps) {
     at += wait;
@@ -62,8 +61,8 @@ interface Run {
   readonly settings?: DedupSettings;
 }
 
-/** Runs instance after instance, each dying at the step its fate says, until everything is committed. */
-async function run(sent: readonly Sent[], { batches, fates, settings = SETTINGS }: Run): Promise<SimulatedStorage> {
+/** Runs instances in turn, crashing each at the given step, until everything is committed. */
+async function run(sent: readonly TestRequest[], { batches, fates, settings = SETTINGS }: Run): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, sent.map(recordOf));
   for (let life = 0, ended = false; !ended; life++) {
@@ -81,12 +80,11 @@ function sumOf(rows: readonly TallyRow[], column: 'samples' | 'emitted' | 'caugh
   return rows.reduce((sum, row) => sum + row[column], 0);
 }
 
-/** Configurations an instance may have. */
 const configured: fc.Arbitrary<DedupSettings> = fc
   .record({
     failoverTimeoutMs: fc.constantFrom(22_000, 30_000, 60_000),
     updateTimeoutMs: fc.constantFrom(5000, 15_000),
-    // Forgotten twice as late: the longest silences here are longer than the first, some than both.
+    // Clusters are forgotten after twice this time. Some generated silences exceed both timeouts.
     idleTimeoutMs: fc.constantFrom(120_000, 1_800_000),
     seamWindowMs: fc.constantFrom(20_000, 120_000),
     replicaLabel: fc.constantFrom('__replica__', '__replica__', 'job'),
@@ -108,19 +106,19 @@ const configured: fc.Arbitrary<DedupSettings> = fc
     outOfOrder: { rule, overrides: [] },
   }));
 
-interface SettledLife {
+interface ConfiguredInstance {
   readonly settings: DedupSettings;
   readonly dieAt: number;
   readonly how: Fate;
-  /** Requests that are in the log when it begins. */
+  /** The number of requests appended before the instance starts. */
   readonly chunk: number;
 }
 
-/** Runs instances with configurations of their own one after the other, each with some more of the requests. */
+/** Runs differently configured instances in turn, appending more requests before each. */
 async function runConfigured(
-  sent: readonly Sent[],
+  sent: readonly TestRequest[],
   batches: readonly number[],
-  lives: readonly SettledLife[],
+  lives: readonly ConfiguredInstance[],
 ): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
   let next = 0;
@@ -140,18 +138,17 @@ async function runConfigured(
   return storage;
 }
 
-/** What a partition began with. */
 function firstSettings(storage: SimulatedStorage): Settings {
   const [first] = storage.records(TOPICS.commands).map((record) => settingsRecord.decode(record));
-  if (first?.ok !== true || first.value.outcome !== 'first') throw new Error('nothing was begun with');
+  if (first?.ok !== true || first.value.outcome !== 'first') throw new Error('no initial settings were recorded');
   return first.value;
 }
 
-/** Runs the log of another run once more, smoothly, from its beginning, with what that began with. */
-async function runAgain(rough: SimulatedStorage): Promise<SimulatedStorage> {
+/** Replays another run's log with its initial settings and no crashes. */
+async function runAgain(withCrashes: SimulatedStorage): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
-  storage.append(TOPICS.samples, 0, rough.records(TOPICS.samples));
-  const { json, readAtMs } = firstSettings(rough);
+  storage.append(TOPICS.samples, 0, withCrashes.records(TOPICS.samples));
+  const { json, readAtMs } = firstSettings(withCrashes);
   const decisions = readSettings(json);
   if (typeof decisions === 'string') throw new Error(decisions);
   const log = new SimulatedLog(storage, { batchRecords: () => 1000 });
@@ -162,8 +159,8 @@ async function runAgain(rough: SimulatedStorage): Promise<SimulatedStorage> {
 }
 
 /**
- * What a topic holds by key, in order: without offsets, which the holes between transactions decide, and without
- * watermarks and `high-ts`, which are of the whole partition (S4).
+ * Returns a topic's records by key. It omits offsets, which depend on transaction boundaries, and the partition-wide
+ * watermarks and `high-ts`.
  */
 function contents(storage: SimulatedStorage, topic: string): unknown {
   const byKey: Record<string, unknown[]> = {};
@@ -182,7 +179,7 @@ const fates = fc.array(fc.tuple(fc.integer({ min: 0, max: 8 }), fc.constantFrom<
 });
 
 describe('exactly once', () => {
-  test('S1, S2: what the elected replicas sent comes out once and in order, seams included, whatever dies when', async () => {
+  test("S1, S2: every sample is emitted once and in order across failovers and crashes", async () => {
     await fc.assert(
       fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
         const storage = await run(sent, { batches: sizes, fates: deaths });
@@ -192,29 +189,29 @@ describe('exactly once', () => {
     );
   });
 
-  test('S4: outputs and elections are the same bytes, whatever the batches and the crashes', async () => {
+  test("S4: outputs and elections are the same bytes regardless of batching and crashes", async () => {
     await fc.assert(
       fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
-        const smooth = await run(sent, { batches: [1000], fates: [] });
-        const rough = await run(sent, { batches: sizes, fates: deaths });
+        const baseline = await run(sent, { batches: [1000], fates: [] });
+        const withCrashes = await run(sent, { batches: sizes, fates: deaths });
         for (const topic of [TOPICS.deduped, TOPICS.elections]) {
-          expect(contents(rough, topic)).toEqual(contents(smooth, topic));
+          expect(contents(withCrashes, topic)).toEqual(contents(baseline, topic));
         }
       }),
       { numRuns: 200 },
     );
   });
 
-  test('L1, L2: the ledger has every sample once, whatever the batches and the crashes', async () => {
+  test("L1, L2: the ledger has every sample once regardless of batching and crashes", async () => {
     await fc.assert(
       fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
-        const smooth = await run(sent, { batches: [1000], fates: [] });
-        const rough = await run(sent, { batches: sizes, fates: deaths });
-        expect(await ledgerOf(rough)).toEqual(await ledgerOf(smooth));
-        const rows = await ledgerOf(rough);
+        const baseline = await run(sent, { batches: [1000], fates: [] });
+        const withCrashes = await run(sent, { batches: sizes, fates: deaths });
+        expect(await ledgerOf(withCrashes)).toEqual(await ledgerOf(baseline));
+        const rows = await ledgerOf(withCrashes);
         const samples = sent.reduce((sum, request) => sum + request.samples.length, 0);
         expect(sumOf(rows, 'samples')).toBe(samples);
-        const { length: out } = [...emittedByCluster(rough).values()].flat();
+        const { length: out } = [...emittedByCluster(withCrashes).values()].flat();
         expect(sumOf(rows, 'emitted')).toBe(out);
         const dropped = rows.flatMap((row) => Object.values(row.dropped)).reduce((sum, count) => sum + count, 0);
         expect(out - sumOf(rows, 'caughtUp') - sumOf(rows, 'filled') - sumOf(rows, 'markers') + dropped).toBe(samples);
@@ -223,7 +220,7 @@ describe('exactly once', () => {
     );
   });
 
-  test('C6: replaying the log decides the same, whatever configurations its instances had and wherever they died', async () => {
+  test("C6: a replay gives the same result regardless of instance configurations and crashes", async () => {
     const life = fc.record({
       settings: configured,
       dieAt: fc.integer({ min: 1, max: 12 }),
@@ -233,24 +230,24 @@ describe('exactly once', () => {
     const someLives = fc.array(life, { minLength: 1, maxLength: 6 });
     await fc.assert(
       fc.asyncProperty(requests, batches, someLives, async (sent, sizes, lives) => {
-        const rough = await runConfigured(sent, sizes, lives);
-        const smooth = await runAgain(rough);
+        const withCrashes = await runConfigured(sent, sizes, lives);
+        const baseline = await runAgain(withCrashes);
         for (const topic of [TOPICS.deduped, TOPICS.elections]) {
-          expect(contents(rough, topic)).toEqual(contents(smooth, topic));
+          expect(contents(withCrashes, topic)).toEqual(contents(baseline, topic));
         }
       }),
       { numRuns: 200 },
     );
   });
 
-  test('O1, O3, S4: with samples out of order that go on, it is the same bytes too, and nothing comes out twice', async () => {
+  test("O1, O3, S4: passing out-of-order samples keeps the output deterministic and free of repeats", async () => {
     const settings: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
     await fc.assert(
       fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
-        const smooth = await run(sent, { batches: [1000], fates: [], settings });
-        const rough = await run(sent, { batches: sizes, fates: deaths, settings });
-        expect(contents(rough, TOPICS.deduped)).toEqual(contents(smooth, TOPICS.deduped));
-        for (const samples of emittedByCluster(rough).values()) expect(new Set(samples).size).toBe(samples.length);
+        const baseline = await run(sent, { batches: [1000], fates: [], settings });
+        const withCrashes = await run(sent, { batches: sizes, fates: deaths, settings });
+        expect(contents(withCrashes, TOPICS.deduped)).toEqual(contents(baseline, TOPICS.deduped));
+        for (const samples of emittedByCluster(withCrashes).values()) expect(new Set(samples).size).toBe(samples.length);
       }),
       { numRuns: 200 },
     );

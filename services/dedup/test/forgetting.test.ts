@@ -2,22 +2,22 @@ import { describe, expect, test } from '@jest/globals';
 import { clusterKey, electionRecord, forgottenRecord } from '@tandem/records';
 import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
 
-import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, TOPICS, type Sent } from './pipeline.ts';
+import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, TOPICS, type TestRequest } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type ClientOptions } from './simulated-log.ts';
 
 const elections = { ...SETTINGS.elections, idleTimeoutMs: 60_000, forgetAfterMs: 180_000 };
 const settings = { ...SETTINGS, commitBytes: 400, elections };
 
-const scrape = (replica: string, at: number, cluster = 'c'): Sent => ({
+const scrape = (replica: string, at: number, cluster = 'c'): TestRequest => ({
   at: at + 1,
   replica,
   cluster,
   samples: [['s', at]],
 });
 
-/** Replica a dies at 50 s and b takes over; both are silent from 100 s on, and only another cluster goes on. */
-function silenced(): readonly Sent[] {
+/** Replica a dies at 50 s and b takes over. After 100 s only another cluster sends. */
+function silenced(): readonly TestRequest[] {
   const pair = Array.from({ length: 10 }, (_, i) => [
     ...(i < 5 ? [scrape('a', i * 10)] : []),
     scrape('b', i * 10 + 3),
@@ -25,22 +25,22 @@ function silenced(): readonly Sent[] {
   return [...pair, ...[200, 250, 300, 350].map((at) => scrape('x', at, 'd'))];
 }
 
-/** …and comes back. */
-const returned = (): readonly Sent[] => [...silenced(), scrape('b', 400), scrape('a', 405), scrape('b', 410)];
+/** The silent cluster returns at 400 s. */
+const returned = (): readonly TestRequest[] => [...silenced(), scrape('b', 400), scrape('a', 405), scrape('b', 410)];
 
 const ALL = [0, 10, 20, 30, 40, 53, 63, 73, 83, 93].map((at) => `s@${at}`);
 
-/** Has instances process records, one after the other has died; the last one comes to the end. */
-async function consumed(sent: readonly Sent[], lives: readonly ClientOptions[]) {
+/** Processes the requests with one instance after another. */
+async function runInstances(sent: readonly TestRequest[], lives: readonly ClientOptions[]) {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, sent.map(recordOf));
   const metrics = createMetrics({ version: 'test', processMetrics: false });
-  for (const life of lives.slice(0, -1)) await lived(storage, life);
-  const service = await lived(storage, lives.at(-1) ?? {}, metrics);
+  for (const life of lives.slice(0, -1)) await runInstance(storage, life);
+  const service = await runInstance(storage, lives.at(-1) ?? {}, metrics);
   return { storage, service, rendered: await metrics.render() };
 }
 
-async function lived(storage: SimulatedStorage, life: ClientOptions, metrics?: Metrics) {
+async function runInstance(storage: SimulatedStorage, life: ClientOptions, metrics?: Metrics) {
   const log = new SimulatedLog(storage, life);
   const service = instanceOf({
     log,
@@ -69,9 +69,9 @@ function forgottenEpoch(storage: SimulatedStorage): number | undefined {
   return decoded?.ok === true ? decoded.value.epoch : undefined;
 }
 
-describe('a cluster that is silent for long', () => {
-  test('E29: is known no more: no record, no status, no metric of it', async () => {
-    const { storage, rendered } = await consumed(silenced(), [{}]);
+describe("a long-silent cluster", () => {
+  test("E29: has its stored state and metrics deleted", async () => {
+    const { storage, rendered } = await runInstances(silenced(), [{}]);
     expect(newest(storage, clusterKey('t', 'c'))?.value).toBeNull();
     expect(forgottenEpoch(storage)).toBe(2);
     expect(rendered).toContain('tandem_dedup_clusters_forgotten_total 1');
@@ -79,8 +79,8 @@ describe('a cluster that is silent for long', () => {
     expect(emittedByCluster(storage).get('t/c')).toEqual(ALL);
   });
 
-  test('E30: returns with a later epoch than it ever had', async () => {
-    const { storage } = await consumed(returned(), [{}]);
+  test("E30: returns with a higher epoch", async () => {
+    const { storage } = await runInstances(returned(), [{}]);
     expect(electionsOf(storage)).toEqual([
       ['c', 1],
       ['c', 2],
@@ -90,29 +90,29 @@ describe('a cluster that is silent for long', () => {
     expect(emittedByCluster(storage).get('t/c')).toEqual([...ALL, 's@400', 's@410']);
   });
 
-  test('S4, E30: and so it does wherever instances die, also where its seam was not read when it was forgotten', async () => {
+  test("S4, E30: is forgotten identically across crashes, even with an unfinished catch-up", async () => {
     for (let atStep = 0; atStep < 8; atStep++) {
       const dying: ClientOptions = { fate: (n) => (n === atStep ? 'dies-after' : 'lives') };
       for (const batchRecords of [undefined, () => 100]) {
         const life = batchRecords === undefined ? dying : { ...dying, batchRecords };
-        const { storage } = await consumed(returned(), [life, dying, {}]);
+        const { storage } = await runInstances(returned(), [life, dying, {}]);
         expect(electionsOf(storage).at(-1)).toEqual(['c', 3]);
         expect(emittedByCluster(storage).get('t/c')).toEqual([...ALL, 's@400', 's@410']);
-        const gone = await consumed(silenced(), [life, dying, {}]);
+        const gone = await runInstances(silenced(), [life, dying, {}]);
         expect(newest(gone.storage, clusterKey('t', 'c'))?.value).toBeNull();
         expect(emittedByCluster(gone.storage).get('t/c')).toEqual(ALL);
       }
     }
   });
 
-  test('makes room for others: many clusters that come and go leave what one leaves', async () => {
+  test("leaves no state behind under heavy cluster churn", async () => {
     const guests = Array.from({ length: 300 }, (_, i) => scrape('a', i * 30, `guest-${i}`));
     const host = [...guests, scrape('a', 9300, 'host'), scrape('a', 9400, 'host'), scrape('a', 9500, 'host')];
-    const { storage } = await consumed(host, [{}]);
+    const { storage } = await runInstances(host, [{}]);
     const kept = new Map(
       storage.records(TOPICS.clusters).map(({ key, value }) => [Buffer.from(key ?? []).toString(), value]),
     );
-    const standing = [...kept].filter(([, value]) => value !== null).map(([key]) => key);
-    expect(standing.toSorted()).toEqual(['//forgotten', '//settings', 't/host']);
+    const liveKeys = [...kept].filter(([, value]) => value !== null).map(([key]) => key);
+    expect(liveKeys.toSorted()).toEqual(['//forgotten', '//settings', 't/host']);
   });
 });

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { judgeRemainder } from '../src/catch-up/catch-up.ts';
 import { type ReplicaSlice } from '../src/catch-up/replica-reader.ts';
 
-/** Slices of a MB, with none of the wanted records. */
+/** Yields 1 MiB slices without matching records. */
 async function* slices(count: number, read: () => void): AsyncGenerator<ReplicaSlice> {
   for (let i = 0; i < count; i++) {
     read();
@@ -14,7 +14,7 @@ async function* slices(count: number, read: () => void): AsyncGenerator<ReplicaS
 test.each([
   [3, 3, 100],
   [100, 4, 40],
-])('of a last stretch of %d MB a step reads %d, and comes to offset %d', async (count, expected, reached) => {
+])("with %d MiB remaining, a step reads %d MiB and reaches offset %d", async (count, expected, reached) => {
   let reads = 0;
   const rest = slices(count, () => reads++);
   expect(await judgeRemainder(rest, 100, () => Promise.resolve())).toBe(reached);

@@ -25,7 +25,7 @@ function purged(afterMs: number) {
 }
 
 describe('leases that expired long ago', () => {
-  test('E29: are removed within an hour, and later ones then', async () => {
+  test("E29: are removed by the hourly purge", async () => {
     const { clock, store, purge, clusters } = purged(2 * HOUR);
     await store.acquire(claim('t/c'), 1000);
     await store.acquire(claim('t/d'), 2 * HOUR);
@@ -41,7 +41,7 @@ describe('leases that expired long ago', () => {
     await purge.stop();
   });
 
-  test('stay where clusters are never forgotten, and after the end', async () => {
+  test("are kept if forgetting is disabled or the purge has stopped", async () => {
     const { clock, store, purge, clusters } = purged(0);
     await store.acquire(claim('t/c'), 1000);
     clock.advance(100 * HOUR);
@@ -50,7 +50,7 @@ describe('leases that expired long ago', () => {
     expect(clusters()).toEqual(['t/c']);
   });
 
-  test('are removed later where the store is away meanwhile', async () => {
+  test("are removed after a store outage ends", async () => {
     const { clock, store, purge, clusters } = purged(HOUR);
     await store.acquire(claim('t/c'), 1000);
     store.server.unavailable = true;

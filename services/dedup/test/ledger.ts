@@ -5,7 +5,6 @@ import { Tally, type TallyRow } from '../src/ledger/tally.ts';
 import { TOPICS } from './pipeline.ts';
 import { SimulatedLog, type SimulatedStorage } from './simulated-log.ts';
 
-/** Rows that are in the ledger, as they were written. */
 export function writtenRows(storage: SimulatedStorage, partition = 0): readonly TallyRow[] {
   return storage.records(TOPICS.ledger, partition).map((record) => {
     const decoded = ledgerRowRecord.decode(record);
@@ -14,7 +13,7 @@ export function writtenRows(storage: SimulatedStorage, partition = 0): readonly 
   });
 }
 
-/** Everything that was counted: the ledger, and what is not in it yet; summed up, in order. */
+/** Returns the sorted totals of the `ledger` topic and the tallies not yet written to it. */
 export async function ledgerOf(storage: SimulatedStorage): Promise<readonly TallyRow[]> {
   const total = new Tally();
   for (let partition = 0; partition < storage.partitions; partition++) {
@@ -28,7 +27,7 @@ export async function ledgerOf(storage: SimulatedStorage): Promise<readonly Tall
   return total.rows.map(plain).toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
 }
 
-/** Without what a reader has put around it, and where it was written. */
+/** Strips the decoder's prototype and the source position. */
 function plain(row: TallyRow): TallyRow {
   const { tenant, cluster, replica, minuteMs, epoch, records, samples } = row;
   const { emitted, caughtUp, filled, markers, held, dropped, widestSeamMs } = row;

@@ -10,16 +10,16 @@ import {
 } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
-import { emitted, instanceOf, isSettled, recordOf, runToEnd, T0, TOPICS, waitFor, type Sent } from './pipeline.ts';
+import { emitted, instanceOf, isSettled, recordOf, runToEnd, T0, TOPICS, waitFor, type TestRequest } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type Appended } from './simulated-log.ts';
 
-const of = (replica: string, at: number): Appended => recordOf({ at, replica, samples: [['x', at]] } satisfies Sent);
+const request = (replica: string, at: number): Appended => recordOf({ at, replica, samples: [['x', at]] } satisfies TestRequest);
 
 function command(at: number, kind: string, replica: string | null): Appended {
-  const onItsWay = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
+  const pending = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
   const whole = { id: `${kind}@${at}`, tenant: 't', cluster: 'c', command: kind, replica, by: 'me', why: 'test' };
-  const { value, headers } = commandRecord.encode({ ...whole, atMs: T0, ...onItsWay });
+  const { value, headers } = commandRecord.encode({ ...whole, atMs: T0, ...pending });
   return {
     timestampMs: T0 + at * 1000,
     key: clusterKey('t', 'c'),
@@ -28,8 +28,8 @@ function command(at: number, kind: string, replica: string | null): Appended {
   };
 }
 
-/** What one instance after the other makes of records, each of them a new one. */
-async function outcomeOf(...lives: readonly (readonly Appended[])[]) {
+/** Processes each group of records with a new instance. */
+async function runDedup(...lives: readonly (readonly Appended[])[]) {
   const storage = new SimulatedStorage();
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   for (const records of lives) {
@@ -49,29 +49,29 @@ async function outcomeOf(...lives: readonly (readonly Appended[])[]) {
   return { storage, outcomes };
 }
 
-describe('commands of an operator', () => {
-  test('a failover by hand has a seam like any other: nothing missing, nothing twice', async () => {
+describe("operator commands", () => {
+  test("a manual failover loses and repeats nothing", async () => {
     const pairs = (from: number, to: number): readonly Appended[] =>
-      Array.from({ length: to - from }, (_, i) => [of('a', from + i), of('b', from + i + 0.5)]).flat();
-    const { storage, outcomes } = await outcomeOf([...pairs(0, 5), command(5, 'failover', 'b'), ...pairs(5, 8)]);
+      Array.from({ length: to - from }, (_, i) => [request('a', from + i), request('b', from + i + 0.5)]).flat();
+    const { storage, outcomes } = await runDedup([...pairs(0, 5), command(5, 'failover', 'b'), ...pairs(5, 8)]);
     expect(outcomes).toEqual([{ id: 'failover@5', outcome: 'elected', epoch: 2, sourceOffset: 10 }]);
     expect(emitted(storage)).toEqual([0, 1, 2, 3, 4, 4.5, 5.5, 6.5, 7.5].map((second) => `x@${second}`));
     const elections = storage.records(TOPICS.elections).map((record) => electionRecord.decode(record));
     expect(elections.at(-1)).toMatchObject({ value: { reason: 'operator', previousReplica: 'a', replica: 'b' } });
   });
 
-  test('a pin outlives the instance that obeyed it', async () => {
-    const silence = Array.from({ length: 10 }, (_, i) => of('b', 10 + i * 10));
-    const { storage, outcomes } = await outcomeOf([of('a', 0), command(1, 'pin', 'a')], silence, [
+  test("a pin survives a restart", async () => {
+    const silence = Array.from({ length: 10 }, (_, i) => request('b', 10 + i * 10));
+    const { storage, outcomes } = await runDedup([request('a', 0), command(1, 'pin', 'a')], silence, [
       command(120, 'release', null),
-      of('b', 121),
+      request('b', 121),
     ]);
     expect(outcomes.map(({ outcome }) => outcome)).toEqual(['pinned', 'released']);
     expect(storage.records(TOPICS.elections)).toHaveLength(2);
     expect(emitted(storage).slice(0, 2)).toEqual(['x@0', 'x@10']);
   });
 
-  test('a pinned replica that falls silent is told of: nobody takes over', async () => {
+  test("a silent pinned replica is reported and not replaced", async () => {
     const storage = new SimulatedStorage();
     const log = new SimulatedLog(storage);
     const service = instanceOf({ log, leases: new ScriptedLeases() });
@@ -81,28 +81,28 @@ describe('commands of an operator', () => {
       return service.status().degraded;
     };
     await service.start(new AbortController().signal);
-    expect(await degradedAfter(of('a', 0), command(1, 'pin', 'a'), of('b', 29))).toEqual([]);
-    expect(await degradedAfter(of('b', 31))).toEqual([
+    expect(await degradedAfter(request('a', 0), command(1, 'pin', 'a'), request('b', 29))).toEqual([]);
+    expect(await degradedAfter(request('b', 31))).toEqual([
       'no samples are emitted for cluster "c" of tenant "t": "a" is silent but pinned (tandem ha release)',
     ]);
-    expect(await degradedAfter(of('a', 32))).toEqual([]);
+    expect(await degradedAfter(request('a', 32))).toEqual([]);
     await service.stop();
   });
 
-  test('what is refused is written down too', async () => {
-    const { outcomes } = await outcomeOf([command(0, 'pin', 'a'), of('a', 1), command(2, 'failover', 'a')]);
+  test("commands without effect are recorded too", async () => {
+    const { outcomes } = await runDedup([command(0, 'pin', 'a'), request('a', 1), command(2, 'failover', 'a')]);
     expect(outcomes).toMatchObject([
       { outcome: 'no-cluster', epoch: null },
       { outcome: 'unchanged', epoch: 1 },
     ]);
   });
 
-  test('a command that cannot be read goes to rejects, and the stream goes on', async () => {
-    const { storage } = await outcomeOf([
-      of('a', 0),
+  test("an unreadable command is rejected and processing continues", async () => {
+    const { storage } = await runDedup([
+      request('a', 0),
       command(1, 'explode', 'a'),
       { ...command(1, 'pin', 'a'), value: Buffer.from('garbage') },
-      of('a', 2),
+      request('a', 2),
     ]);
     const reasons = storage.records(TOPICS.rejects).map((record) => rejectRecord.decode(record));
     expect(reasons).toMatchObject([{ value: { reason: 'bad-command' } }, { value: { reason: 'bad-command' } }]);

@@ -22,24 +22,24 @@ function options() {
   return { pauses, clock, logger: NO_LOGGER, signal: new AbortController().signal };
 }
 
-describe('an outage of the log', () => {
-  const away = new LogError('unavailable', 'cannot reach the log');
+describe("retryWhileUnavailable", () => {
+  const unavailable = new LogError('unavailable', 'cannot reach the log');
 
-  test('is waited out, with pauses that grow up to 5 s', async () => {
+  test("retries with a backoff of up to 5 s", async () => {
     const { pauses, ...more } = options();
-    await expect(retryWhileUnavailable(failing(away, 8), more)).resolves.toBe('done');
+    await expect(retryWhileUnavailable(failing(unavailable, 8), more)).resolves.toBe('done');
     expect(pauses).toEqual([100, 200, 400, 800, 1600, 3200, 5000, 5000]);
   });
 
-  test('is waited for until the signal', async () => {
+  test("stops when the signal aborts", async () => {
     const stop = new AbortController();
     const clock = { now: () => 0, schedule: () => () => undefined };
-    const waiting = retryWhileUnavailable(failing(away, Infinity), { ...options(), clock, signal: stop.signal });
+    const waiting = retryWhileUnavailable(failing(unavailable, Infinity), { ...options(), clock, signal: stop.signal });
     stop.abort(new Error('not wanted any more'));
     await expect(waiting).rejects.toThrow('not wanted any more');
   });
 
-  test('is something else than what waiting does not cure', async () => {
+  test("does not retry other errors", async () => {
     const { pauses, ...more } = options();
     await expect(retryWhileUnavailable(failing(new LogError('misconfigured', 'no'), 1), more)).rejects.toThrow('no');
     expect(pauses).toEqual([]);

@@ -45,34 +45,34 @@ export const SETTINGS: DedupSettings = {
   leaseTtlMs: 60_000,
 };
 
-/** One sample: the name of its series, and its time in seconds from T0. The value says who sent it. */
+/** A series name and a time in seconds from T0. */
 export type Sample = readonly [series: string, seconds: number];
 
-/** A request, in the words of a test. Times are seconds from T0. */
-export interface Sent {
+/** A remote write request. Times are in seconds from T0. */
+export interface TestRequest {
   readonly at: number;
   readonly tenant?: string;
-  /** Absent: series of no pair. */
+  /** Non-HA requests have no replica. */
   readonly replica?: string;
-  /** What the tenant calls the label of it, as the record then says; by default as everybody. */
+  /** The tenant's own replica label, which is also written to the record's headers. */
   readonly replicaLabel?: string;
   readonly cluster?: string;
   readonly samples: readonly Sample[];
   readonly protocol?: BodyProtocol;
 }
 
-/** The value of a sample: says who sent it. */
+/** Returns a sample value that identifies the replica by the length of its name. */
 export function valueOf(replica: string | undefined, seconds: number): number {
   return (replica ?? '').length * 1000 + seconds;
 }
 
-/** `up of db` names the series `up` of a target. */
+/** `up of db` stands for the `up` series of target `db`. */
 function isUp(series: string): boolean {
   return series.startsWith('up of ');
 }
 
-/** The record ingest would write for a request. */
-export function recordOf({ at, replica, replicaLabel, samples, ...more }: Sent): Appended {
+/** Returns the record that ingest would write for a request. */
+export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRequest): Appended {
   const { tenant = 't', cluster = 'c', protocol = '1.0' } = more;
   const labels = (name: string) => [
     { name: '__name__', value: isUp(name) ? 'up' : name },
@@ -112,7 +112,7 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: Sent):
   };
 }
 
-/** The samples of a record of `deduped`: `series@seconds`, in order. */
+/** Returns the samples of a `deduped` record as `series@seconds`. */
 export function samplesOf(record: LogRecord): readonly string[] {
   const headers = decodeDedupedHeaders(record.headers);
   if (!headers.ok || record.value === null) throw new Error(headers.ok ? 'no value' : headers.problem);
@@ -126,12 +126,12 @@ export function samplesOf(record: LogRecord): readonly string[] {
   });
 }
 
-/** The records of `deduped` that hold samples, in order: all but watermarks. */
+/** Returns all `deduped` records except watermarks. */
 export function bodiesOf(storage: SimulatedStorage, partition = 0): readonly LogRecord[] {
   return storage.records(TOPICS.deduped, partition).filter(({ headers }) => !isWatermark(headers));
 }
 
-/** The watermarks of `deduped`, in order, in seconds from T0. */
+/** Returns the watermarks in `deduped`, in seconds from T0. */
 export function watermarksOf(storage: SimulatedStorage, partition = 0): readonly number[] {
   return storage
     .records(TOPICS.deduped, partition)
@@ -139,12 +139,12 @@ export function watermarksOf(storage: SimulatedStorage, partition = 0): readonly
     .map(({ headers }) => ((watermarkOf(headers) ?? NaN) - T0) / 1000);
 }
 
-/** Everything in `deduped`, in order. */
+/** Returns all samples in `deduped` as `series@seconds`. */
 export function emitted(storage: SimulatedStorage, partition = 0): readonly string[] {
   return bodiesOf(storage, partition).flatMap(samplesOf);
 }
 
-/** Everything in `deduped` by cluster, in order; series of no pair under the empty name. */
+/** Groups the emitted samples by cluster. Non-HA series use the empty string as their key. */
 export function emittedByCluster(storage: SimulatedStorage): ReadonlyMap<string, readonly string[]> {
   const output = new Map<string, string[]>();
   for (const record of bodiesOf(storage)) {
@@ -155,7 +155,6 @@ export function emittedByCluster(storage: SimulatedStorage): ReadonlyMap<string,
   return output;
 }
 
-/** What an instance is made with beside the log. */
 export interface InstanceOptions {
   readonly log: SimulatedLog;
   readonly leases: LeaseStore;
@@ -163,15 +162,14 @@ export interface InstanceOptions {
   readonly instance?: string;
   readonly metrics?: Metrics;
   readonly logger?: Logger;
-  /** Its wall clock, Unix ms. */
+  /** The wall clock, in Unix ms. */
   readonly now?: () => number;
 }
 
-/** A clock that never stands still: what is read or made later is later. It is behind the records of all tests. */
+/** The default wall clock increases with every reading and stays before all test records. */
 let ticks = 0;
 const tick = (): number => T0 - 1_000_000 + ticks++;
 
-/** An instance of the service. */
 export function instanceOf({
   log,
   leases,
@@ -192,16 +190,16 @@ export function instanceOf({
   });
 }
 
-/** Waits until a condition holds, looking again at each turn of the event loop. */
+/** Polls a condition on every turn of the event loop. */
 export async function waitFor(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
   const deadline = performance.now() + 90_000;
   while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error(`waited in vain for ${what}`);
+    if (performance.now() > deadline) throw new Error(`timed out waiting for ${what}`);
     await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
-/** Whether an instance that holds everything has committed everything there is. */
+/** Returns whether the instance owns all partitions and has committed all their records. */
 export function isSettled(storage: SimulatedStorage, service: DedupService): boolean {
   const { partitions, electors } = service.status();
   return (
@@ -213,7 +211,7 @@ export function isSettled(storage: SimulatedStorage, service: DedupService): boo
   );
 }
 
-/** Runs an instance until everything is committed (or it dies), then stops it; whether everything is. */
+/** Runs an instance until it commits everything or crashes, then stops it. Returns false after a crash. */
 export async function runToEnd(storage: SimulatedStorage, service: DedupService, log: SimulatedLog): Promise<boolean> {
   await service.start(new AbortController().signal);
   const done = (): boolean => isSettled(storage, service);

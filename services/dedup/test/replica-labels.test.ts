@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { decode, decompress } from '@tandem/remote-write';
 
-import { bodiesOf, emitted, instanceOf, recordOf, runToEnd, SETTINGS, TOPICS, type Sent } from './pipeline.ts';
+import { bodiesOf, emitted, instanceOf, recordOf, runToEnd, SETTINGS, TOPICS, type TestRequest } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from './simulated-log.ts';
 
-/** A scrape of a replica of a tenant that has a replica label of its own. */
-const of = (replica: string, at: number): Sent => ({
+/** Returns a scrape from a tenant with its own replica label. */
+const request = (replica: string, at: number): TestRequest => ({
   at,
   tenant: 'own',
   replica,
@@ -14,7 +14,7 @@ const of = (replica: string, at: number): Sent => ({
   samples: [['x', at]],
 });
 
-async function processed(sent: readonly Sent[], settings = SETTINGS): Promise<SimulatedStorage> {
+async function processed(sent: readonly TestRequest[], settings = SETTINGS): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, sent.map(recordOf));
   const log = new SimulatedLog(storage);
@@ -22,7 +22,7 @@ async function processed(sent: readonly Sent[], settings = SETTINGS): Promise<Si
   return storage;
 }
 
-/** The names of the labels of each record that came out. */
+/** Returns the label names of each output record. */
 function labelsIn(storage: SimulatedStorage): readonly (readonly string[])[] {
   return bodiesOf(storage).map(({ value }) => {
     const body = decompress(value ?? new Uint8Array(), 1_000_000);
@@ -33,28 +33,28 @@ function labelsIn(storage: SimulatedStorage): readonly (readonly string[])[] {
 }
 
 describe('a record that names its replica label', () => {
-  test('has that one removed, whatever the settings say, and the others theirs', async () => {
-    const storage = await processed([{ at: 0, tenant: 'general', replica: 'a', samples: [['x', 0]] }, of('a', 1)]);
+  test("has that label removed, while other records use the global label", async () => {
+    const storage = await processed([{ at: 0, tenant: 'general', replica: 'a', samples: [['x', 0]] }, request('a', 1)]);
     expect(labelsIn(storage)).toEqual([
       ['__name__', 'cluster'],
       ['__name__', 'cluster'],
     ]);
   });
 
-  test('keeps the general one, which is anybody’s label there: two series stay two', async () => {
-    const samples: Sent['samples'] = [
+  test("keeps the global replica label as an ordinary label", async () => {
+    const samples: TestRequest['samples'] = [
       ['x', 1],
       ['y', 1],
     ];
-    const storage = await processed([{ ...of('a', 1), samples }], { ...SETTINGS, replicaLabel: '__name__' });
+    const storage = await processed([{ ...request('a', 1), samples }], { ...SETTINGS, replicaLabel: '__name__' });
     expect(emitted(storage)).toEqual(['x@1', 'y@1']);
   });
 
-  test('has its series go on where they ended at a failover', async () => {
-    const sent: Sent[] = [];
+  test("has its series continued across a failover", async () => {
+    const sent: TestRequest[] = [];
     for (let at = 0; at < 120; at += 10) {
-      if (at < 50) sent.push(of('a', at));
-      sent.push(of('b', at + 3));
+      if (at < 50) sent.push(request('a', at));
+      sent.push(request('b', at + 3));
     }
     const storage = await processed(sent);
     const times = [0, 10, 20, 30, 40, 53, 63, 73, 83, 93, 103, 113];

@@ -5,10 +5,10 @@ import { type LogRecord } from '@tandem/log';
 import { T0 } from './pipeline.ts';
 import { type Appended } from './simulated-log.ts';
 
-/** A sample: its metric, its target, seconds from T0, and its value; `stale`: a marker. */
+/** Times are in seconds from T0, and `stale` stands for a stale marker. */
 type Sample = readonly [metric: string, target: string, seconds: number, value: number | 'stale'];
 
-/** What a scrape of a target writes, as Prometheus does. */
+/** Returns the samples that Prometheus writes for one scrape. */
 export function scrape(target: string, seconds: number, reached: boolean): readonly Sample[] {
   const value = reached ? seconds : 'stale';
   return [
@@ -18,7 +18,7 @@ export function scrape(target: string, seconds: number, reached: boolean): reado
   ];
 }
 
-/** The record ingest would write. */
+/** Returns the record that ingest would write. */
 export function recordOf(at: number, replica: string, samples: readonly Sample[]): Appended {
   const body = encode(
     'v2',
@@ -52,8 +52,8 @@ export function recordOf(at: number, replica: string, samples: readonly Sample[]
   };
 }
 
-/** `metric{target}@seconds` of what came out, with the replica it is of; a marker ends with `!`. */
-export function outOf(record: LogRecord): readonly string[] {
+/** Formats samples as `metric@seconds replica`. `!` marks a stale marker and `+` a fill record. */
+export function formatOutput(record: LogRecord): readonly string[] {
   const headers = decodeDedupedHeaders(record.headers);
   if (!headers.ok || record.value === null) throw new Error(headers.ok ? 'no value' : headers.problem);
   const body = decompress(record.value, 1_000_000);
@@ -69,7 +69,7 @@ export function outOf(record: LogRecord): readonly string[] {
   });
 }
 
-/** Two replicas scrape every 15 s, b 6 s after a; a cannot reach the target from scrape to scrape. */
+/** Returns the records of two replicas that scrape every 15 s, b 6 s after a. `fails` selects a's failed scrapes. */
 export function pairLog(
   scrapes: number,
   fails: (scrape: number) => boolean,
@@ -78,7 +78,7 @@ export function pairLog(
   const gone = { a: false, b: false };
   const taken = (replica: 'a' | 'b', seconds: number, reached: boolean): Appended => {
     const all = scrape('t1', seconds, reached);
-    // A marker is written once.
+    // Prometheus writes stale markers only for the first failed scrape.
     const written = !reached && gone[replica] ? all.filter(([metric]) => metric === 'up') : all;
     gone[replica] = !reached;
     return recordOf(seconds + 1, replica, written);

@@ -1,25 +1,24 @@
 import { LeaseStoreError, type Lease, type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/leases';
 
-/** A lease store that does as it is told: it grants everything, is away, or answers what a test says. */
+/** A fake lease store that grants every request unless a test overrides it. */
 export class ScriptedLeases implements LeaseStore {
-  /** `verb cluster epoch`, in the order asked. */
-  readonly asked: string[] = [];
+  /** The calls so far, as `verb cluster epoch`. */
+  readonly calls: string[] = [];
   readonly leases = new Map<string, Lease>();
-  /** Whether the store cannot be reached. */
-  away = false;
-  /** Answers in place of granting; `undefined` grants. */
+  unavailable = false;
+  /** Overrides the outcome of a call. Returning `undefined` grants the lease. */
   answer: (verb: string, claim: LeaseClaim) => LeaseOutcome | undefined = () => undefined;
 
   acquire(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#ask('acquire', claim, ttlMs);
+    return this.#call('acquire', claim, ttlMs);
   }
 
   renew(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#ask('renew', claim, ttlMs);
+    return this.#call('renew', claim, ttlMs);
   }
 
   handOver(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#ask('handOver', claim, ttlMs);
+    return this.#call('handOver', claim, ttlMs);
   }
 
   purge(): Promise<number> {
@@ -42,10 +41,10 @@ export class ScriptedLeases implements LeaseStore {
     return Promise.resolve();
   }
 
-  async #ask(verb: string, claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
+  async #call(verb: string, claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
     await Promise.resolve();
-    this.asked.push(`${verb} ${claim.cluster} ${claim.epoch}`);
-    if (this.away) throw new LeaseStoreError('cannot reach the lease store');
+    this.calls.push(`${verb} ${claim.cluster} ${claim.epoch}`);
+    if (this.unavailable) throw new LeaseStoreError('cannot reach the lease store');
     const answer = this.answer(verb, claim);
     if (answer !== undefined) return answer;
     const lease = { ...claim, expiresAtMs: claim.receivedAtMs + ttlMs };

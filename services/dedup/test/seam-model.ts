@@ -3,13 +3,12 @@ import { ElectionTable } from '../src/election/election-table.ts';
 import { SeamTable } from '../src/failover/seam-table.ts';
 import { clusterId } from '@tandem/records';
 
-import { SETTINGS, T0, valueOf, type Sent } from './pipeline.ts';
+import { SETTINGS, T0, valueOf, type TestRequest } from './pipeline.ts';
 
-/** No seam looks back farther than this and its window. */
+/** A seam looks back at most this far plus the seam window. */
 const HOUR_MS = 3_600_000;
 
-/** A sample that came out, in the words of a test. */
-interface Out {
+interface EmittedSample {
   readonly series: string;
   readonly timestampMs: number;
   readonly value: number;
@@ -24,14 +23,14 @@ interface OpenSeam {
   readonly untilMs: number;
 }
 
-/** What is to come out of one cluster, records one after the other, as if everything were at hand at any time. */
+/** A reference model of one cluster's output that keeps every record in memory. */
 class ClusterModel {
-  readonly out: Out[][] = [];
-  readonly #records: { readonly sent: Sent; readonly nowMs: number }[] = [];
+  readonly out: EmittedSample[][] = [];
+  readonly #records: { readonly sent: TestRequest; readonly nowMs: number }[] = [];
   readonly #last = new Map<string, number>();
   #seam: OpenSeam | undefined;
 
-  heard(sent: Sent, nowMs: number): void {
+  observe(sent: TestRequest, nowMs: number): void {
     this.#records.push({ sent, nowMs });
   }
 
@@ -40,7 +39,7 @@ class ClusterModel {
     const table = new SeamTable();
     for (const { series, timestampMs, value, epoch: of } of this.out.flat()) {
       table.begin(of);
-      if (timestampMs >= sinceMs) table.note(...nameOf(series), timestampMs, sampleOf(value));
+      if (timestampMs >= sinceMs) table.note(...fingerprintOf(series), timestampMs, sampleOf(value));
     }
     const ends = new MarkerSchedule(times.nowMs);
     this.#seam = { table, ends, epoch, sinceMs, untilMs: times.nowMs + SETTINGS.seamWindowMs };
@@ -53,13 +52,13 @@ class ClusterModel {
     this.#seam = undefined;
   }
 
-  accept(sent: Sent, epoch: number, nowMs: number, readAgain = false): void {
+  accept(sent: TestRequest, epoch: number, nowMs: number, readAgain = false): void {
     const seam = this.#seam;
-    const passed: Out[] = [];
+    const passed: EmittedSample[] = [];
     for (const [series, seconds] of sent.samples) {
       const timestampMs = T0 + seconds * 1000;
       const value = valueOf(sent.replica, seconds);
-      if (seam?.table.admits(...nameOf(series), timestampMs, sampleOf(value)) === false) continue;
+      if (seam?.table.admits(...fingerprintOf(series), timestampMs, sampleOf(value)) === false) continue;
       if (this.#advance(series, timestampMs)) passed.push({ series, timestampMs, value, epoch });
     }
     this.#put(passed);
@@ -77,7 +76,7 @@ class ClusterModel {
     for (const record of [...this.out]) {
       const old = record[0]?.epoch ?? epoch;
       if (old >= seam.epoch || Math.max(...record.map(({ timestampMs }) => timestampMs)) < seam.sinceMs) continue;
-      const markers: Out[] = [];
+      const markers: EmittedSample[] = [];
       for (const { series } of record) {
         const timestampMs = waiting.get(series);
         if (timestampMs === undefined) continue;
@@ -88,7 +87,7 @@ class ClusterModel {
     }
   }
 
-  #put(record: Out[]): void {
+  #put(record: EmittedSample[]): void {
     if (record.length > 0) this.out.push(record);
   }
 
@@ -99,8 +98,8 @@ class ClusterModel {
   }
 }
 
-/** Series are named s0, s1 …; their fingerprint here is their number. */
-function nameOf(series: string): readonly [number, number] {
+/** Series are named s0, s1 and so on, and the number serves as the fingerprint. */
+function fingerprintOf(series: string): readonly [number, number] {
   return [Number(series.slice(1)), 1];
 }
 
@@ -108,8 +107,8 @@ function sampleOf(value: number) {
   return { value, stale: Number.isNaN(value), monotonic: false };
 }
 
-/** `series@seconds`, by the name of the cluster; series of no pair under the empty name. */
-export function expectedOutput(sent: readonly Sent[]): ReadonlyMap<string, readonly string[]> {
+/** Returns the expected `series@seconds` by cluster. Non-HA series use the empty string as their key. */
+export function expectedOutput(sent: readonly TestRequest[]): ReadonlyMap<string, readonly string[]> {
   const table = new ElectionTable(SETTINGS.elections);
   const models = new Map<string, ClusterModel>();
   const modelOf = (name: string): ClusterModel => {
@@ -130,7 +129,7 @@ export function expectedOutput(sent: readonly Sent[]): ReadonlyMap<string, reado
     const times = samples.map(([, seconds]) => T0 + seconds * 1000);
     const span = { minTimestampMs: Math.min(...times), maxTimestampMs: Math.max(...times) };
     const model = modelOf(id);
-    model.heard(each, timestampMs);
+    model.observe(each, timestampMs);
     const { verdict, effect, state } = table.judge({ tenant: 't', cluster: id, replica, timestampMs, ...span });
     if (verdict !== 'accept') continue;
     if (effect?.kind === 'elect' && effect.election.previous !== undefined) {

@@ -3,15 +3,15 @@ import { clusterRecord, HEADER, isSettings, settingsKey, settingsRecord } from '
 
 import { type DedupSettings } from '../src/index.ts';
 import { settingsDocument } from '../src/settings/settings-document.ts';
-import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, T0, TOPICS, type Sent } from './pipeline.ts';
+import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, T0, TOPICS, type TestRequest } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type Appended, type ClientOptions } from './simulated-log.ts';
 
 const FILLED: DedupSettings = { ...SETTINGS, fill: { enabled: true, up: 'leader' } };
 const TARGET = '0123456789abcdef';
 
-/** A record of a replica every 15 s; `b` reports a target as down. */
-function beat(replica: string, at: number): Appended {
+/** Returns a replica's record. Replica `b` always reports a target down. */
+function scrape(replica: string, at: number): Appended {
   const record = recordOf({ at, replica, samples: [['x', at - 1]] });
   return replica === 'b' ? { ...record, headers: { ...record.headers, [HEADER.downTargets]: TARGET } } : record;
 }
@@ -19,16 +19,16 @@ function beat(replica: string, at: number): Appended {
 function settingsAt(at: number, settings: DedupSettings): Appended {
   const timestampMs = T0 + at * 1000;
   const offered = { instance: 'x', readAtMs: timestampMs, ...settingsDocument(settings) };
-  const onTheWay = { outcome: null, sourcePartition: null, fromOffset: null };
-  return { timestampMs, key: settingsKey(), ...settingsRecord.encode({ ...offered, ...onTheWay }) };
+  const pending = { outcome: null, sourcePartition: null, fromOffset: null };
+  return { timestampMs, key: settingsKey(), ...settingsRecord.encode({ ...offered, ...pending }) };
 }
 
-/** `a` falls silent after a minute, `b` succeeds it; seconds from T0 of that, and of when the first fill was opened. */
+/** Fails over from `a` to `b` after a minute. Returns the times of the election and the first fill, in seconds. */
 async function run(changed: DedupSettings): Promise<readonly [elected: number, filled: number | undefined]> {
   const steps = Array.from({ length: 24 }, (_, i) => i * 15);
   const records = [
-    ...steps.filter((at) => at <= 60).map((at) => beat('a', at)),
-    ...steps.flatMap((at) => [beat('b', at + 3), beat('c', at + 6)]),
+    ...steps.filter((at) => at <= 60).map((at) => scrape('a', at)),
+    ...steps.flatMap((at) => [scrape('b', at + 3), scrape('c', at + 6)]),
     settingsAt(100, changed),
   ].toSorted((one, other) => one.timestampMs - other.timestampMs);
   const storage = new SimulatedStorage();
@@ -46,7 +46,7 @@ async function run(changed: DedupSettings): Promise<readonly [elected: number, f
 
 describe('a seam that is open while the seam window changes', () => {
   test.each([20_000, 120_000, 250_000])(
-    'C6: is over for fills when it is over for itself, by the window of its election (then %i ms)',
+    "C6: blocks fills for the window active at its election (new window: %i ms)",
     async (seamWindowMs) => {
       const [elected, filled] = await run({ ...FILLED, seamWindowMs });
       expect(elected).toBeLessThan(100);
@@ -56,24 +56,26 @@ describe('a seam that is open while the seam window changes', () => {
   );
 });
 
-describe('a seam whose end is passed by the clock of another cluster', () => {
-  const ofBoth = (at: number): Sent['samples'] => [
+describe("a seam that expires because another cluster advances the clock", () => {
+  const ofBoth = (at: number): TestRequest['samples'] => [
     ['x', at],
     ['only-a', at],
   ];
-  /** `b` is elected at 74 s, its seam is open for 20 s; the other cluster is at 95 s when `b`’s next record comes, with 92 s. */
-  const records: readonly Sent[] = [
-    ...[0, 10, 20, 30, 40].map((at): Sent => ({ at: at + 1, replica: 'a', samples: ofBoth(at) })),
-    ...[3, 13, 23, 33, 43, 53, 63, 73, 83].map((at): Sent => ({ at: at + 1, replica: 'b', samples: [['x', at]] })),
+  /**
+   * `b` is elected at 74 s with a 20 s seam window. Another cluster moves the clock to 95 s before b's record at 92 s.
+   */
+  const records: readonly TestRequest[] = [
+    ...[0, 10, 20, 30, 40].map((at): TestRequest => ({ at: at + 1, replica: 'a', samples: ofBoth(at) })),
+    ...[3, 13, 23, 33, 43, 53, 63, 73, 83].map((at): TestRequest => ({ at: at + 1, replica: 'b', samples: [['x', at]] })),
   ].toSorted((one, other) => one.at - other.at);
-  const backwards: readonly Sent[] = [
+  const backwards: readonly TestRequest[] = [
     { at: 95, replica: 'y', cluster: 'd', samples: [['x', 95]] },
     { at: 92, replica: 'b', samples: [['x', 85]] },
     { at: 104, replica: 'b', samples: [['x', 103]] },
   ];
 
   test.each([[[]], [[3]], [[9]], [[14]], [[3, 4]]])(
-    'E9: is over for itself, too, wherever instances die (%j)',
+    "E9: closes at its next record regardless of crashes (%j)",
     async (deaths: readonly number[]) => {
       const storage = new SimulatedStorage();
       storage.append(TOPICS.samples, 0, [...records, ...backwards].map(recordOf));

@@ -1,35 +1,34 @@
 import { describe, expect, test } from '@jest/globals';
 import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { instanceOf, recordOf, TOPICS, waitFor, type Sample, type Sent } from './pipeline.ts';
+import { instanceOf, recordOf, TOPICS, waitFor, type Sample, type TestRequest } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from './simulated-log.ts';
 
-/** A record of 40 samples, made a second before it is received. */
-function sent(replica: string, at: number, madeAt = at - 1, series = 40): Sent {
+/** Returns a request, by default with 40 samples taken a second before it arrives. */
+function sent(replica: string, at: number, madeAt = at - 1, series = 40): TestRequest {
   return { at, replica, samples: Array.from({ length: series }, (_, i): Sample => [`s${i}`, madeAt]) };
 }
 
-/** A Prometheus with remote write, in the words of a test. */
 interface Prometheus {
   readonly replica: string;
   readonly protocol: '1.0' | '2.0';
   readonly shards: number;
-  /** Spreads its targets over the interval, as a host's name does. */
+  /** Seeds the scrape offsets, as the hostname does in Prometheus. */
   readonly host?: number;
   /** Every third request is sent again. */
   readonly retries?: boolean;
 }
 
-/** Twelve targets scraped every 15 s, each at a moment of its own; a shard of the queue sends every 5 s what is its. */
-function prometheus({ replica, protocol, shards, host = 1, retries = false }: Prometheus): readonly Sent[] {
-  const requests: Sent[] = [];
+/** Simulates twelve targets scraped every 15 s at different offsets. Each remote write shard flushes every 5 s. */
+function prometheus({ replica, protocol, shards, host = 1, retries = false }: Prometheus): readonly TestRequest[] {
+  const requests: TestRequest[] = [];
   for (let at = 5; at < 450; at += 5) {
     const scraped = scrapedBefore(at, host);
     for (let shard = 0; shard < shards; shard++) {
       const samples = scraped.filter((_, series) => series % shards === shard).flat();
       if (samples.length === 0) continue;
-      // Shards are not in step: the later ones come up to 4 s later, behind the next of others.
+      // Shards are delayed by up to 4 s, so requests arrive out of order.
       const request = { at: at + ((shard * 7) % 9) / 2, replica, protocol, samples };
       requests.push(request);
       if (retries && (at / 5 + shard) % 3 === 0) requests.push({ ...request, at: request.at + 0.5 });
@@ -38,7 +37,7 @@ function prometheus({ replica, protocol, shards, host = 1, retries = false }: Pr
   return requests;
 }
 
-/** Of each series of a host, four a target, the sample scraped in the 5 s before, if there is one. */
+/** Returns each series' sample from the last 5 s, if any. A target has four series. */
 function scrapedBefore(at: number, host: number): readonly (readonly Sample[])[] {
   return Array.from({ length: 48 }, (_, series) => {
     const target = Math.floor(series / 4);
@@ -48,7 +47,7 @@ function scrapedBefore(at: number, host: number): readonly (readonly Sample[])[]
   });
 }
 
-async function outcomeOf(records: readonly Sent[]) {
+async function runDedup(records: readonly TestRequest[]) {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, records.toSorted((a, b) => a.at - b.at).map(recordOf));
   const warnings: (readonly [LogFields, string])[] = [];
@@ -67,16 +66,16 @@ async function outcomeOf(records: readonly Sent[]) {
 
 const steps = Array.from({ length: 30 }, (_, i) => i * 15);
 
-describe('what is said of senders', () => {
-  test('a pair that is set up right is ok, and nobody is told', async () => {
-    const { verdicts, warnings, text } = await outcomeOf(steps.flatMap((at) => [sent('a', at), sent('b', at + 5)]));
+describe("sender verdicts", () => {
+  test("a correctly configured pair is ok and causes no warning", async () => {
+    const { verdicts, warnings, text } = await runDedup(steps.flatMap((at) => [sent('a', at), sent('b', at + 5)]));
     expect(verdicts).toEqual({ a: 'ok', b: 'ok' });
     expect(warnings).toEqual([]);
     expect(text).toContain('tandem_dedup_sender_verdict{user="t",cluster="c",replica="a",verdict="ok"} 1');
   });
 
-  test('a replica without another one is named, once', async () => {
-    const { verdicts, warnings } = await outcomeOf(steps.map((at) => sent('a', at)));
+  test("a replica without a peer is reported once", async () => {
+    const { verdicts, warnings } = await runDedup(steps.map((at) => sent('a', at)));
     expect(verdicts).toEqual({ a: 'alone' });
     expect(warnings).toEqual([
       [
@@ -86,33 +85,33 @@ describe('what is said of senders', () => {
     ]);
   });
 
-  test('two senders of one name are named by their repeats', async () => {
-    const { verdicts } = await outcomeOf(
+  test("a shared replica name is detected from repeats", async () => {
+    const { verdicts } = await runDedup(
       steps.flatMap((at) => [sent('a', at), sent('a', at + 5, at - 1, 39), sent('b', at + 6)]),
     );
     expect(verdicts).toEqual({ a: 'shared', b: 'ok' });
   });
 
-  test('two senders of one name are named though their clocks differ, where one reaches back behind the other', async () => {
-    const { verdicts } = await outcomeOf(
+  test("a shared replica name is detected from out-of-order samples when clocks differ", async () => {
+    const { verdicts } = await runDedup(
       steps.flatMap((at) => [sent('a', at), sent('a', at + 5, at - 4), sent('b', at + 6)]),
     );
     expect(verdicts).toMatchObject({ a: 'shared' });
   });
 
   test.each(['1.0', '2.0'] as const)(
-    'V2: a queue of %s with many shards, whose requests come out of order and again, is one sender',
+    "V2: a sharded %s queue with reordering and retries counts as one sender",
     async (protocol) => {
-      const { verdicts } = await outcomeOf(prometheus({ replica: 'a', protocol, shards: 6, retries: true }));
+      const { verdicts } = await runDedup(prometheus({ replica: 'a', protocol, shards: 6, retries: true }));
       expect(verdicts).toEqual({ a: 'alone' });
     },
   );
 
   test.each(['1.0', '2.0'] as const)(
-    'V2: two of %s with one replica name, each with a beat of its own, are two',
+    "V2: two %s senders with one name are detected from their scrape offsets",
     async (protocol) => {
       for (const shards of [1, 6]) {
-        const { verdicts } = await outcomeOf([
+        const { verdicts } = await runDedup([
           ...prometheus({ replica: 'a', protocol, shards, host: 1 }),
           ...prometheus({ replica: 'a', protocol, shards, host: 2 }),
           ...prometheus({ replica: 'b', protocol, shards, host: 3 }),
@@ -122,23 +121,23 @@ describe('what is said of senders', () => {
     },
   );
 
-  test('a clock that is ahead is named with by how much', async () => {
-    const { verdicts, warnings } = await outcomeOf(steps.flatMap((at) => [sent('a', at), sent('b', at + 5, at + 25)]));
+  test("a clock that is ahead is reported with its offset", async () => {
+    const { verdicts, warnings } = await runDedup(steps.flatMap((at) => [sent('a', at), sent('b', at + 5, at + 25)]));
     expect(verdicts).toEqual({ a: 'ok', b: 'clock-ahead' });
     expect(warnings[0]?.[0]).toMatchObject({ replica: 'b', ahead_ms: 21_000 });
   });
 });
 
 describe('a standby with targets of its own', () => {
-  const scrape = (replica: string, at: number, targets: readonly string[]): Sent => ({
+  const scrape = (replica: string, at: number, targets: readonly string[]): TestRequest => ({
     at,
     replica,
     samples: targets.map((target) => [`up of ${target}`, at]),
   });
 
-  test('is named with the remedy, where two shards share a cluster label', async () => {
+  test("is reported with a remedy when two shards share a cluster label", async () => {
     const shards = Object.entries({ a0: 'db', b0: 'db', a1: 'web', b1: 'web' });
-    const { verdicts, warnings } = await outcomeOf(
+    const { verdicts, warnings } = await runDedup(
       steps.flatMap((at) => shards.map(([replica, target], i) => scrape(replica, at + i, [target]))),
     );
     expect(verdicts).toEqual({ a0: 'ok', b0: 'ok', a1: 'other-targets', b1: 'other-targets' });
@@ -148,9 +147,9 @@ describe('a standby with targets of its own', () => {
   test.each([
     ['the elected replica discovers them a minute later', (at: number) => at >= 120, (at: number) => at >= 60],
     ['they lived for one scrape', () => false, (at: number) => at === 60],
-  ])('is ok where %s', async (_, ofElected, ofStandby) => {
+  ])("is ok when %s", async (_, ofElected, ofStandby) => {
     const targets = (hasPod: boolean): string[] => (hasPod ? ['db', 'pod'] : ['db']);
-    const { verdicts } = await outcomeOf(
+    const { verdicts } = await runDedup(
       steps.flatMap((at) => [scrape('a', at, targets(ofElected(at))), scrape('b', at + 5, targets(ofStandby(at)))]),
     );
     expect(verdicts).toEqual({ a: 'ok', b: 'ok' });

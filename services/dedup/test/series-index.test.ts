@@ -5,15 +5,15 @@ import { SeriesIndex } from '../src/filter/series-index.ts';
 
 const HOUR = 3_600_000;
 
-describe('the index of series', () => {
-  test('a key begins with the floor of the whole, and has its own once it was looked up', () => {
+describe("SeriesIndex", () => {
+  test("uses the shared floor for a key until it has been looked up", () => {
     const index = new SeriesIndex(1000);
     expect(index.floorMs('k')).toBe(1000);
     index.replace('k', new SeriesTable(), 200);
     expect([index.floorMs('k'), index.floorMs('other')]).toEqual([200, 1000]);
   });
 
-  test('series of different keys are different series', () => {
+  test("keeps the series of different keys separate", () => {
     const index = new SeriesIndex(-Infinity);
     expect(index.table('a').advance(1, 2, 10)).toBe(true);
     expect(index.table('b').advance(1, 2, 10)).toBe(true);
@@ -22,7 +22,7 @@ describe('the index of series', () => {
     expect(index.memoryBytes).toBeGreaterThan(0);
   });
 
-  test('keys that fell silent are forgotten, and what they may have known is looked up from then on', () => {
+  test("evicts idle keys and raises the floor", () => {
     const index = new SeriesIndex(-Infinity);
     for (const [key, heardMs] of [
       ['gone', 10 * HOUR],
@@ -39,13 +39,13 @@ describe('the index of series', () => {
     expect(index.memoryBytes).toBe(bytes / 3);
   });
 
-  test('a key of few series takes little memory', () => {
+  test("uses little memory for a key with few series", () => {
     const index = new SeriesIndex(-Infinity);
     for (let i = 0; i < 1000; i++) index.table(`k${i}`).advance(i, 1, 1000);
     expect(index.memoryBytes).toBeLessThan(1000 * 300);
   });
 
-  test('series long silent are forgotten when there are many, and the floor tells up to when', () => {
+  test("evicts idle series from a large table and raises its floor", () => {
     const index = new SeriesIndex(-Infinity);
     const table = index.table('k');
     for (let i = 0; i < 15_000; i++) table.advance(i, 1, 1000);

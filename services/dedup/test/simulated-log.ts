@@ -11,13 +11,13 @@ import {
   type RecordBatch,
 } from '@tandem/log';
 
-/** What an instance's next step on the log meets: nothing, its death, or its death after the commit took effect. */
+/** The outcome of an instance's step on the log. With `dies-after`, it crashes after the commit takes effect. */
 export type Fate = 'lives' | 'dies' | 'dies-after';
 
-/** A record as a test puts it into the log, with the append time of its choice. */
+/** A record with an append time chosen by the test. */
 export type Appended = Omit<LogRecord, 'offset'>;
 
-/** The storage: partitions of records with chosen append times, committed positions, one holder per partition. */
+/** The records, committed positions and partition owners that all simulated clients share. */
 export class SimulatedStorage {
   readonly partitions: number;
   readonly #records = new Map<string, LogRecord[]>();
@@ -30,7 +30,7 @@ export class SimulatedStorage {
     this.partitions = partitions;
   }
 
-  /** All records of a partition; offsets leave a hole after every transaction, as Kafka's do. */
+  /** Returns all records of a partition. Transactions leave gaps in the offsets, as in Kafka. */
   records(topic: string, partition = 0): LogRecord[] {
     const name = `${topic}/${partition}`;
     let records = this.#records.get(name);
@@ -38,7 +38,7 @@ export class SimulatedStorage {
     return records;
   }
 
-  /** Newest append time of all partitions. */
+  /** The newest append time across all partitions. */
   get newestMs(): number {
     return Math.max(0, ...Array.from(this.#records.values(), (records) => records.at(-1)?.timestampMs ?? 0));
   }
@@ -62,7 +62,7 @@ export class SimulatedStorage {
     this.#starts.set(`${topic}/${partition}`, fromOffset);
   }
 
-  /** First offset that retention has left. */
+  /** Returns the first retained offset. */
   start(topic: string, partition: number): number {
     return this.#starts.get(`${topic}/${partition}`) ?? 0;
   }
@@ -71,7 +71,7 @@ export class SimulatedStorage {
     return this.#positions.get(`${topic}/${partition}`) ?? 0;
   }
 
-  /** Whether everything of a topic's partitions is committed. */
+  /** Returns whether all partitions of a topic are fully committed. */
   drained(topic: string): boolean {
     return Array.from({ length: this.partitions }, (_, p) => this.position(topic, p) >= this.end(topic, p)).every(
       Boolean,
@@ -84,11 +84,11 @@ export class SimulatedStorage {
     return token;
   }
 
-  commit({ topic: from, partition, token }: Held, next: number, outputs: readonly OutgoingRecord[]): void {
+  commit({ topic: from, partition, token }: Ownership, next: number, outputs: readonly OutgoingRecord[]): void {
     if (this.#holders.get(`${from}/${partition}`) !== token) throw new LogError('fenced', 'cannot commit: fenced');
     this.#positions.set(`${from}/${partition}`, next);
     const input = this.records(from, partition);
-    // Append times of outputs follow those of the input, as if it had been processed at once; transactions leave holes.
+    // Outputs take the append time of their input, as if processing were instant. Each transaction skips an offset.
     outputs.forEach(({ topic, partition: target, key, value, headers = {} }, i) => {
       const source =
         recordAt(input, Number(headers['source-offset'])) ??
@@ -120,22 +120,20 @@ export class SimulatedStorage {
   }
 }
 
-/** A partition that is held. */
-interface Held {
+interface Ownership {
   readonly topic: string;
   readonly partition: number;
   readonly token: object;
 }
 
-/** What one client of the storage is like. */
 export interface ClientOptions {
-  /** Records of the n-th batch read. */
+  /** Returns the size of the nth batch. */
   readonly batchRecords?: (n: number) => number;
-  /** What the n-th step (batch read, or commit) meets. */
+  /** Returns the outcome of the nth step, which is a batch read, a commit or an append. */
   readonly fate?: (n: number) => Fate;
 }
 
-/** The log as one instance sees it; it can be killed at every step, and nothing it does afterwards has an effect. */
+/** One instance's log client. It can crash at any step, after which its calls have no effect. */
 export class SimulatedLog implements Log {
   readonly #storage: SimulatedStorage;
   readonly #options: ClientOptions;
@@ -144,7 +142,7 @@ export class SimulatedLog implements Log {
   #steps = 0;
   #batches = 0;
   commits = 0;
-  /** So many questions for the number of partitions fail. */
+  /** The number of upcoming `partitions` calls that fail. */
   outage = 0;
 
   constructor(storage: SimulatedStorage, options: ClientOptions = {}) {
@@ -175,7 +173,7 @@ export class SimulatedLog implements Log {
       await Promise.resolve();
       const batch = this.#batch(request, next);
       if (batch.records.length > 0) {
-        // Only reads of work are steps: what is read besides depends on where the instances before have died.
+        // Only live reads count as steps, because bounded reads depend on where earlier instances crashed.
         if (until === undefined) this.#step();
         next = batch.nextOffset;
         yield batch;
@@ -263,7 +261,7 @@ export class SimulatedLog implements Log {
   committed(): Promise<undefined> {
     return Promise.reject(new Error('not simulated'));
   }
-  /** Appended at the time of the newest record there is. */
+  /** Appends records at the newest append time in the storage. */
   append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
     this.#step();
     const positions = records.map(({ topic, partition, key, value, headers = {} }) => {
@@ -289,7 +287,7 @@ export class SimulatedLog implements Log {
   }
 }
 
-/** Index of the first record that is not below an offset: they are in the order of their offsets. */
+/** Returns the index of the first record at or after an offset. */
 function indexFrom(records: readonly LogRecord[], offset: number): number {
   let [low, high] = [0, records.length];
   while (low < high) {

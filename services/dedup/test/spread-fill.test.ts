@@ -10,10 +10,10 @@ import { SimulatedLog, SimulatedStorage, type Appended, type ClientOptions } fro
 import { outputOf } from './simulation/output.ts';
 
 const SPREAD = { ...SETTINGS, spread: [{ tenant: 't', cluster: 'c', shards: 2 }] };
-/** Which series of the target is in which shard: what says that it is down is in the first one only. */
+/** The target's series by shard. Only the first shard has `up`. */
 const SERIES = [['up', 'requests'], ['temperature']] as const;
 
-/** A scrape of one replica, as the records that ingest makes of its request. */
+/** Returns the shard records that ingest would write for one scrape. */
 function scraped(replica: string, at: number, reached: boolean): readonly Appended[] {
   return SERIES.map((names, shard) => {
     const samples = names.map((name) => {
@@ -61,7 +61,7 @@ function bodyOf({ replica, at, samples }: Omit<Scraped, 'shard'>): Uint8Array {
   );
 }
 
-/** The election of a replica, in both shards. */
+/** Returns an election's barriers for both shards. */
 function elected(replica: string | null, epoch: number, at: number): readonly Appended[] {
   return SERIES.map((_, shard) => ({
     timestampMs: T0 + at * 1000,
@@ -74,8 +74,8 @@ function elected(replica: string | null, epoch: number, at: number): readonly Ap
   }));
 }
 
-/** `a` cannot scrape the target from 40 to 90 s; `b`, two seconds later each time, can. */
-const STORY: readonly Appended[] = [
+/** `a` cannot scrape the target from 40 to 90 s. `b` scrapes two seconds later and always succeeds. */
+const SCENARIO: readonly Appended[] = [
   ...elected('a', 1, 0),
   ...Array.from({ length: 20 }, (_, i) => 10 * (i + 1)).flatMap((at) => [
     ...scraped('a', at, at < 40 || at > 90),
@@ -98,8 +98,8 @@ async function played(
   return storage;
 }
 
-/** What came out of a series: seconds, `!` behind an end, `+` behind what is filled. */
-function cameOut(storage: SimulatedStorage, shard: number, name: string): readonly string[] {
+/** Returns a series' emitted times in seconds. `!` marks a stale marker and `+` a filled sample. */
+function emittedTimes(storage: SimulatedStorage, shard: number, name: string): readonly string[] {
   return (outputOf(storage).samples.get(shardId('t', 'c', shard)) ?? [])
     .filter(({ series }) => series === `${name}{node}`)
     .map(({ timestampMs, stale, fill }) => `${timestampMs / 1000}${stale ? '!' : ''}${fill === undefined ? '' : '+'}`);
@@ -110,32 +110,32 @@ const FILLED = '10 20 30 42+ 52+ 62+ 72+ 82+ 92+ 100 110'.split(' ');
 beforeAll(() => setMaxListeners(0));
 
 describe('a spread cluster whose elected replica cannot scrape a target', () => {
-  test('is filled in all shards, over at one scrape and back at one, no series ends (P11, P12, D3)', async () => {
-    const storage = await played(STORY);
-    expect(cameOut(storage, 0, 'requests').slice(0, FILLED.length)).toEqual(FILLED);
-    expect(cameOut(storage, 1, 'temperature').slice(0, FILLED.length)).toEqual(FILLED);
-    expect(cameOut(storage, 0, 'up')).toEqual(Array.from({ length: 20 }, (_, i) => `${10 * (i + 1)}`));
+  test("P11, P12, D3: is filled and handed back at the same scrapes in all shards, without markers", async () => {
+    const storage = await played(SCENARIO);
+    expect(emittedTimes(storage, 0, 'requests').slice(0, FILLED.length)).toEqual(FILLED);
+    expect(emittedTimes(storage, 1, 'temperature').slice(0, FILLED.length)).toEqual(FILLED);
+    expect(emittedTimes(storage, 0, 'up')).toEqual(Array.from({ length: 20 }, (_, i) => `${10 * (i + 1)}`));
   });
 
-  test('comes out the same wherever instances die (P12, P13)', async () => {
+  test("P12, P13: has the same output regardless of crashes", async () => {
     const bytesOf = (storage: SimulatedStorage): readonly string[] =>
       bodiesOf(storage).map(({ headers, value }) => {
         const own = Object.entries(headers).filter(([name]) => name !== 'high-ts' && name !== 'watermark');
         return `${JSON.stringify(own)} ${Buffer.from(value ?? []).toString('base64')}`;
       });
     const byKey = (lines: readonly string[]): readonly string[] => lines.toSorted();
-    const expected = byKey(bytesOf(await played(STORY)));
+    const expected = byKey(bytesOf(await played(SCENARIO)));
     for (let at = 0; at < 24; at += 1) {
       const dying: ClientOptions = { batchRecords: () => 3, fate: (n) => (n === at ? 'dies' : 'lives') };
       const again: ClientOptions = { batchRecords: () => 2, fate: (n) => (n === 3 ? 'dies-after' : 'lives') };
-      expect(byKey(bytesOf(await played(STORY, [dying, again, {}])))).toEqual(expected);
+      expect(byKey(bytesOf(await played(SCENARIO, [dying, again, {}])))).toEqual(expected);
     }
   });
 
-  test('says of each of its shards whom it follows, and what is filled in it', async () => {
+  test("reports each shard’s elected replica and fill", async () => {
     const storage = new SimulatedStorage();
-    const story = STORY.filter(({ timestampMs }) => timestampMs < T0 + 70_000);
-    storage.append(TOPICS.samples, 0, [...story, ...scraped('a', 70, false)]);
+    const scenario = SCENARIO.filter(({ timestampMs }) => timestampMs < T0 + 70_000);
+    storage.append(TOPICS.samples, 0, [...scenario, ...scraped('a', 70, false)]);
     const log = new SimulatedLog(storage);
     const service = instanceOf({ log, leases: new ScriptedLeases(), settings: SPREAD });
     await service.start(new AbortController().signal);
@@ -149,13 +149,13 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
     await service.stop();
   });
 
-  test('is filled from the same replica in all shards, whoever was heard first (P12)', async () => {
+  test("P12: is filled from the same standby in all shards regardless of arrival order", async () => {
     const third = (at: number): readonly Appended[] => scraped('c', at, true);
     const records = [
       ...elected('a', 1, 0),
       ...[10, 20, 30].flatMap((at) => [
         ...scraped('a', at, true),
-        // Of the two standbys the one is heard first in one shard, the other one in the other.
+        // The two shards see the standbys in opposite order.
         ...[scraped('b', at + 2, true)[0], third(at + 2)[1], third(at + 2)[0], scraped('b', at + 2, true)[1]],
       ]),
       ...[40, 50, 60, 70].flatMap((at) => [
@@ -166,20 +166,20 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
     ].filter((record) => record !== undefined);
     const storage = await played(records);
     const filled = ['10', '20', '30', '42+', '52+', '62+', '72+'];
-    expect(cameOut(storage, 0, 'requests')).toEqual(filled);
-    expect(cameOut(storage, 1, 'temperature')).toEqual(filled);
+    expect(emittedTimes(storage, 0, 'requests')).toEqual(filled);
+    expect(emittedTimes(storage, 1, 'temperature')).toEqual(filled);
   });
 
-  test('ends its fills with the epoch: what is vacant is not filled', async () => {
-    const story = STORY.filter(({ timestampMs }) => timestampMs < T0 + 70_000);
+  test("stops filling when it turns vacant", async () => {
+    const scenario = SCENARIO.filter(({ timestampMs }) => timestampMs < T0 + 70_000);
     const after = [...elected(null, 1, 70), ...scraped('b', 72, true), ...scraped('b', 82, true)];
-    const storage = await played([...story, ...after]);
-    expect(cameOut(storage, 1, 'temperature')).toEqual(['10', '20', '30', '42+', '52+', '62+']);
+    const storage = await played([...scenario, ...after]);
+    expect(emittedTimes(storage, 1, 'temperature')).toEqual(['10', '20', '30', '42+', '52+', '62+']);
   });
 
-  test('is written down at least every update timeout, with what is known of its targets (P13)', async () => {
+  test("P13: stores its target state at least every update timeout", async () => {
     // A transaction keeps only the newest state of a shard, so each record gets a transaction of its own.
-    const storage = await played(STORY, [{ batchRecords: () => 1 }], { ...SPREAD, commitBytes: 1 });
+    const storage = await played(SCENARIO, [{ batchRecords: () => 1 }], { ...SPREAD, commitBytes: 1 });
     const written = storage
       .records(TOPICS.clusters, 0)
       .filter(({ headers }) => shardRecord.is(headers))

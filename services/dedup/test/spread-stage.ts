@@ -26,34 +26,31 @@ import {
   TOPICS,
   waitFor,
   type InstanceOptions,
-  type Sent,
+  type TestRequest,
 } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type Appended } from './simulated-log.ts';
 
-/** Partitions of a stage. */
 export const PARTITIONS = 4;
-/** The spread cluster of a stage, `t/c`. */
 export const SPREAD_SETTINGS: DedupSettings = { ...SETTINGS, spread: [{ tenant: 't', cluster: 'c', shards: 4 }] };
 
-/** A heartbeat, in the words of a test. Times are seconds from T0. */
-export interface Beat {
+/** Times are in seconds from T0. */
+export interface TestHeartbeat {
   readonly at: number;
   readonly replica: string;
   readonly shards?: number;
-  /** Samples of the second before. Default: one. */
+  /** The time range of the samples, or null for no samples. Default: the preceding second. */
   readonly span?: SampleSpan | null;
   readonly cluster?: string;
 }
 
-/** A record of a shard, as ingest writes it. */
-export function shardRecordOf(sent: Sent & { readonly shard: number }): Appended {
+/** Returns the record that ingest would write for a shard. */
+export function shardRecordOf(sent: TestRequest & { readonly shard: number }): Appended {
   const { shard, cluster = 'c' } = sent;
   const record = recordOf({ ...sent, cluster });
   return { ...record, key: shardKey('t', cluster, shard), headers: { ...record.headers, [HEADER.shard]: `${shard}` } };
 }
 
-/** The partition of a shard of the stage's cluster. */
 export function partitionOfShard(shard: number, cluster = 'c'): number {
   return partitionOf(shardKey('t', cluster, shard), PARTITIONS);
 }
@@ -65,8 +62,8 @@ export const NEIGHBOUR =
     (name) => partitionOf(clusterKey('t', name), PARTITIONS) === HOME,
   ) ?? '';
 
-/** An instance of the service, what it reads and what it writes. Records are appended while it runs. */
-export class SpreadStage {
+/** Runs dedup with the spread cluster `t/c` on a simulated log, to which tests append while it runs. */
+export class SpreadHarness {
   readonly storage = new SimulatedStorage(PARTITIONS);
   readonly leases = new ScriptedLeases();
   readonly #settings: DedupSettings;
@@ -84,7 +81,7 @@ export class SpreadStage {
     return this.#service;
   }
 
-  /** Starts an instance, by default with the settings of the stage; one that runs is killed. */
+  /** Kills any running instance and starts a new one. */
   async start(settings = this.#settings, more: Pick<InstanceOptions, 'now'> = {}): Promise<void> {
     await this.stop();
     this.#log = new SimulatedLog(this.storage);
@@ -106,16 +103,14 @@ export class SpreadStage {
     return waitFor(() => isSettled(this.storage, this.service), 'everything to be committed');
   }
 
-  /** Appends records of shards. */
-  send(...sent: readonly (Sent & { readonly shard: number })[]): void {
+  send(...sent: readonly (TestRequest & { readonly shard: number })[]): void {
     for (const each of sent) {
       this.storage.append(TOPICS.samples, partitionOfShard(each.shard), [shardRecordOf(each)]);
     }
   }
 
-  /** Appends heartbeats. */
-  beat(...beats: readonly Beat[]): void {
-    for (const { at, replica, shards = 4, cluster = 'c', ...rest } of beats) {
+  heartbeat(...heartbeats: readonly TestHeartbeat[]): void {
+    for (const { at, replica, shards = 4, cluster = 'c', ...rest } of heartbeats) {
       const second = { minTimestampMs: T0 + (at - 1) * 1000, maxTimestampMs: T0 + at * 1000 };
       const span = rest.span === undefined ? second : rest.span;
       const { value, headers } = heartbeatRecord.encode({
@@ -137,20 +132,20 @@ export class SpreadStage {
     }
   }
 
-  /** Appends an operator's command, where commands of a spread cluster go. */
+  /** Appends an operator command to the cluster's `heartbeats` partition. */
   command(at: number, command: Command['command'], replica: string | null): void {
-    const onItsWay = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
+    const pending = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
     const { value, headers } = commandRecord.encode({
       ...{ id: `c${at}`, tenant: 't', cluster: 'c', command, replica, by: 'me', why: '', atMs: T0 + at * 1000 },
-      ...onItsWay,
+      ...pending,
     });
     const withKind = { ...headers, [HEADER.kind]: COMMAND_KIND };
     const record = { timestampMs: T0 + at * 1000, key: clusterKey('t', 'c'), value, headers: withKind };
     this.storage.append(TOPICS.heartbeats, HOME, [record]);
   }
 
-  /** What came out of a shard: `series@seconds`, in order. */
-  out(shard: number): readonly string[] {
+  /** Returns a shard's emitted samples as `series@seconds`. */
+  emitted(shard: number): readonly string[] {
     const key = Buffer.from(shardKey('t', 'c', shard)).toString();
     return this.storage
       .records(TOPICS.deduped, partitionOfShard(shard))
@@ -158,7 +153,6 @@ export class SpreadStage {
       .flatMap(samplesOf);
   }
 
-  /** The barriers of a shard, in order. */
   barriers(shard: number, cluster = 'c'): readonly Barrier[] {
     return this.storage
       .records(TOPICS.samples, partitionOfShard(shard, cluster))
@@ -167,7 +161,7 @@ export class SpreadStage {
       .filter((barrier) => barrier.shard === shard && barrier.cluster === cluster);
   }
 
-  /** All elections, wherever they were written. */
+  /** The elections from all partitions. */
   get elections(): readonly Election[] {
     return Array.from({ length: PARTITIONS }, (_, partition) => this.storage.records(TOPICS.elections, partition))
       .flat()

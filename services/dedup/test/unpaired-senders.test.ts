@@ -6,14 +6,14 @@ import { emitted, instanceOf, isSettled, recordOf, T0, TOPICS, waitFor } from '.
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type Appended } from './simulated-log.ts';
 
-/** What ingest says of a sender; `at` is seconds from T0. */
-function noteAt(at: number, over: Partial<Sender> = {}): Appended {
+/** Returns the sender record that ingest would write. `at` is in seconds from T0. */
+function senderRecordAt(at: number, over: Partial<Sender> = {}): Appended {
   const timestampMs = T0 + at * 1000;
   const sender = { tenant: 't', cluster: 'c', replica: null, sinceMs: timestampMs, heardAtMs: timestampMs, ...over };
   return { timestampMs, key: tenantKey('t'), ...senderRecord.encode(sender) };
 }
 
-/** Seconds from T0 of what `clusters` says of senders: since when, and when they were heard last. */
+/** Returns the first and last seen times of the senders in `clusters`, in seconds from T0. */
 function stored(storage: SimulatedStorage): readonly string[] {
   const seconds = (ms: number): number => (ms - T0) / 1000;
   return storage.records(TOPICS.clusters).flatMap((record) => {
@@ -23,8 +23,8 @@ function stored(storage: SimulatedStorage): readonly string[] {
   });
 }
 
-/** Processes what was appended, and says what is told of senders meanwhile. */
-async function told(storage: SimulatedStorage) {
+/** Processes the log with a new instance and returns its sender status and metrics. */
+async function senderReport(storage: SimulatedStorage) {
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const service = instanceOf({ log: new SimulatedLog(storage), leases: new ScriptedLeases(), metrics });
   await service.start(new AbortController().signal);
@@ -36,10 +36,10 @@ async function told(storage: SimulatedStorage) {
 }
 
 describe('senders that lack a label', () => {
-  test('V3: stand in the status and the metrics, with what they lack, over a take-over', async () => {
+  test("V3: appear in the status and metrics and survive a takeover", async () => {
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [noteAt(0), noteAt(60), noteAt(61, { cluster: null, replica: 'a' })]);
-    const { senders, text } = await told(storage);
+    storage.append(TOPICS.samples, 0, [senderRecordAt(0), senderRecordAt(60), senderRecordAt(61, { cluster: null, replica: 'a' })]);
+    const { senders, text } = await senderReport(storage);
     expect(senders).toMatchObject([
       {
         tenant: 't',
@@ -53,31 +53,31 @@ describe('senders that lack a label', () => {
     ]);
     expect(text).toContain('{user="t",cluster="c",replica="",verdict="replica-label-missing"} 1');
     expect(text).toContain('{user="t",cluster="",replica="a",verdict="cluster-label-missing"} 1');
-    expect((await told(storage)).senders).toHaveLength(2);
+    expect((await senderReport(storage)).senders).toHaveLength(2);
   });
 
-  test('V4: are written to clusters, and forgotten there when they are silent', async () => {
+  test("V4: are stored in clusters and deleted when silent", async () => {
     const storage = new SimulatedStorage();
-    for (const record of [0, 60, 299, 301].map((at) => noteAt(at))) {
+    for (const record of [0, 60, 299, 301].map((at) => senderRecordAt(at))) {
       storage.append(TOPICS.samples, 0, [record]);
-      expect((await told(storage)).senders).toHaveLength(1);
+      expect((await senderReport(storage)).senders).toHaveLength(1);
     }
     storage.append(TOPICS.samples, 0, [recordOf({ at: 1260, samples: [['x', 1260]] })]);
-    expect((await told(storage)).senders).toEqual([]);
+    expect((await senderReport(storage)).senders).toEqual([]);
     expect(stored(storage)).toEqual(['0 to 0', '0 to 301', 'forgotten']);
   });
 
-  test('V1: change nothing of what comes out', async () => {
+  test("V1: do not affect the output", async () => {
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [recordOf({ at: 0, replica: 'a', samples: [['x', 0]] }), noteAt(1)]);
-    await told(storage);
+    storage.append(TOPICS.samples, 0, [recordOf({ at: 0, replica: 'a', samples: [['x', 0]] }), senderRecordAt(1)]);
+    await senderReport(storage);
     expect(emitted(storage)).toEqual(['x@0']);
   });
 
-  test('what lacks both labels, or none, goes to rejects', async () => {
+  test("are rejected unless exactly one label is missing", async () => {
     const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [noteAt(0, { cluster: null }), noteAt(1, { replica: 'a' })]);
-    expect((await told(storage)).senders).toEqual([]);
+    storage.append(TOPICS.samples, 0, [senderRecordAt(0, { cluster: null }), senderRecordAt(1, { replica: 'a' })]);
+    expect((await senderReport(storage)).senders).toEqual([]);
     const reasons = storage.records(TOPICS.rejects).map((record) => rejectRecord.decode(record));
     expect(reasons).toMatchObject([{ value: { reason: 'bad-sender' } }, { value: { reason: 'bad-sender' } }]);
   });

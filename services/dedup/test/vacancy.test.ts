@@ -1,25 +1,25 @@
 import { describe, expect, test } from '@jest/globals';
 import { clusterRecord } from '@tandem/records';
 
-import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, TOPICS, type Sent } from './pipeline.ts';
+import { emittedByCluster, instanceOf, recordOf, runToEnd, SETTINGS, TOPICS, type TestRequest } from './pipeline.ts';
 import { ScriptedLeases } from './scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type ClientOptions } from './simulated-log.ts';
 
 const settings = { ...SETTINGS, commitBytes: 400, elections: { ...SETTINGS.elections, idleTimeoutMs: 60_000 } };
 
-/** a dies at 50 s and b takes over; then both are silent, and only another cluster goes on. */
-function silenced(): readonly Sent[] {
-  const scrape = (replica: string, at: number): Sent => ({ at: at + 1, replica, samples: [['s', at]] });
+/** Replica a dies at 50 s and b takes over. After 100 s only another cluster sends. */
+function silenced(): readonly TestRequest[] {
+  const scrape = (replica: string, at: number): TestRequest => ({ at: at + 1, replica, samples: [['s', at]] });
   const pair = Array.from({ length: 10 }, (_, i) => [
     ...(i < 5 ? [scrape('a', i * 10)] : []),
     scrape('b', i * 10 + 3),
   ]).flat();
-  const others = [200, 210].map((at): Sent => ({ at, replica: 'x', cluster: 'd', samples: [['s', at]] }));
+  const others = [200, 210].map((at): TestRequest => ({ at, replica: 'x', cluster: 'd', samples: [['s', at]] }));
   return [...pair, ...others];
 }
 
-/** Has instances process records, one after the other has died; the last one comes to the end. */
-async function consumed(sent: readonly Sent[], lives: readonly ClientOptions[]): Promise<SimulatedStorage> {
+/** Processes the requests with one instance after another. */
+async function runInstances(sent: readonly TestRequest[], lives: readonly ClientOptions[]): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, sent.map(recordOf));
   for (const life of lives) {
@@ -30,7 +30,7 @@ async function consumed(sent: readonly Sent[], lives: readonly ClientOptions[]):
   return storage;
 }
 
-/** The newest record of a cluster. */
+/** Returns the cluster's latest stored state. */
 function stored(storage: SimulatedStorage, cluster: string) {
   const records = storage.records(TOPICS.clusters).flatMap((record) => {
     const decoded = clusterRecord.decode(record);
@@ -39,26 +39,26 @@ function stored(storage: SimulatedStorage, cluster: string) {
   return records.at(-1);
 }
 
-test('of what is heard of a cluster before it has a place, nothing is kept', async () => {
-  const early: Sent = { at: 0, replica: 'z', samples: [] };
-  const first: Sent = { at: 1, replica: 'a', samples: [['s', 1]] };
-  const storage = await consumed([early, first], [{}]);
+test("replicas seen before a cluster gets a slot are not stored", async () => {
+  const early: TestRequest = { at: 0, replica: 'z', samples: [] };
+  const first: TestRequest = { at: 1, replica: 'a', samples: [['s', 1]] };
+  const storage = await runInstances([early, first], [{}]);
   expect(stored(storage, 'c')?.watch?.replicas.map(({ replica }) => replica)).toEqual(['a']);
 });
 
-describe('a cluster that turns vacant before its seam was read', () => {
+describe("a cluster that turns vacant before its catch-up finishes", () => {
   const expected = [0, 10, 20, 30, 40, 53, 63, 73, 83, 93].map((at) => `s@${at}`);
 
-  test('comes out to its end, and nothing of it has to be read again', async () => {
-    const storage = await consumed(silenced(), [{ batchRecords: () => 100 }]);
+  test("emits all its samples and leaves no open seam", async () => {
+    const storage = await runInstances(silenced(), [{ batchRecords: () => 100 }]);
     expect(emittedByCluster(storage).get('t/c')).toEqual(expected);
     expect(stored(storage, 'c')).toMatchObject({ replica: null, seams: [] });
   });
 
-  test('S4: and so it does wherever instances die', async () => {
+  test("S4: has the same result regardless of crashes", async () => {
     for (let atStep = 0; atStep < 8; atStep++) {
       const dying: ClientOptions = { fate: (n) => (n === atStep ? 'dies-after' : 'lives') };
-      const storage = await consumed(silenced(), [dying, dying, {}]);
+      const storage = await runInstances(silenced(), [dying, dying, {}]);
       expect(emittedByCluster(storage).get('t/c')).toEqual(expected);
       expect(stored(storage, 'c')).toMatchObject({ replica: null, seams: [] });
     }

@@ -84,7 +84,7 @@ export const electionKeys = {
     .describe('The maximum number of replicas per cluster. Samples from further replicas are dropped.'),
   idle_timeout: duration()
     .prefault('30m')
-    .describe('The time after which a silent cluster and its replicas release their slots.'),
+    .describe('The log time after which a cluster whose elected replica is silent releases its max_clusters slot.'),
   forget_after: duration()
     .prefault('24h')
     .describe(

@@ -1,17 +1,17 @@
 import { ElectionTable } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 
-/** Short words for verdicts, as in the conformance table. */
-export type Word = 'ok' | 'dup' | 'many' | 'crowded' | 'empty';
+/** A verdict, abbreviated as in the conformance table. */
+export type ShortVerdict = 'ok' | 'dup' | 'many' | 'crowded' | 'empty';
 
-const WORDS = {
+const SHORT_VERDICTS = {
   'too-many-clusters': 'many',
   'too-many-replicas': 'crowded',
   standby: 'dup',
   'no-samples': 'empty',
 } as const;
 
-/** Settings with no jitter and no limit, all times in seconds. */
+/** Returns settings without jitter or a cluster limit. Timeouts are in seconds. */
 export function settingsOf(
   updateTimeout: number,
   failoverTimeout: number,
@@ -27,7 +27,7 @@ export function settingsOf(
   };
 }
 
-/** An ordered log of records, written as the conformance table writes them. Times are seconds from 0. */
+/** Drives an election table in the notation of the conformance table. Times are in seconds. */
 export class ClusterLog {
   readonly table: ElectionTable;
 
@@ -35,8 +35,8 @@ export class ClusterLog {
     this.table = table ?? new ElectionTable(settings);
   }
 
-  /** Judges a record of `[tenant/]cluster/replica`; its samples are `sampleTime` (the append time by default). */
-  check(seconds: number, name: string, sampleTime = seconds): Word {
+  /** Judges a record from `[tenant/]cluster/replica`. */
+  check(seconds: number, name: string, sampleTime = seconds): ShortVerdict {
     const [replica = '', cluster = '', tenant = 'user'] = name.split('/').reverse();
     const timestampMs = seconds * 1000;
     this.table.advance(timestampMs);
@@ -48,17 +48,17 @@ export class ClusterLog {
       minTimestampMs: sampleTime * 1000,
       maxTimestampMs: sampleTime * 1000,
     });
-    return decision.verdict === 'drop' ? WORDS[decision.reason] : 'ok';
+    return decision.verdict === 'drop' ? SHORT_VERDICTS[decision.reason] : 'ok';
   }
 
-  /** The elected replica and its receivedAt in seconds, `r1@0.5`; `none` where nobody is. */
+  /** Returns the elected replica and its receivedAt, such as `r1@0.5`, or `none`. */
   elected(name: string): string {
     const [cluster = '', tenant = 'user'] = name.split('/').reverse();
     const state = this.table.get(`${tenant}/${cluster}`);
     return state?.kind === 'elected' ? `${state.replica}@${state.receivedAtMs / 1000}` : 'none';
   }
 
-  /** The receivedAt that was announced last, in seconds. */
+  /** Returns the last announced receivedAt. */
   announced(name: string): number | undefined {
     const [cluster = '', tenant = 'user'] = name.split('/').reverse();
     const state = this.table.get(`${tenant}/${cluster}`);

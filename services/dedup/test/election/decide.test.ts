@@ -24,7 +24,7 @@ function elected(replica: string, seconds: number): ElectedState {
 }
 
 describe('decide', () => {
-  test('E2: the first record elects its replica, whose interval begins with time itself', () => {
+  test("E2: the first record elects its replica, with no lower bound on its interval", () => {
     expect(decide(undefined, record('a', 100), SETTINGS)).toMatchObject({
       verdict: 'accept',
       reason: 'first-seen',
@@ -33,7 +33,7 @@ describe('decide', () => {
     });
   });
 
-  test('E3: a late record of the elected replica is accepted and stamps receivedAt', () => {
+  test("E3: a late record from the elected replica is accepted and updates receivedAt", () => {
     const decision = decide(elected('a', 100), record('a', 1000), SETTINGS);
     expect(decision).toMatchObject({
       verdict: 'accept',
@@ -43,7 +43,7 @@ describe('decide', () => {
     expect(decision.effect).toEqual({ kind: 'announce' });
   });
 
-  test('E4, E5: the edge is the failover timeout, inclusive', () => {
+  test("E4, E5: fails over exactly at the failover timeout", () => {
     const { state } = decide(elected('a', 100), record('b', 115), SETTINGS);
     expect(decide(state, record('b', 129.999), SETTINGS)).toMatchObject({ verdict: 'drop', reason: 'standby' });
     expect(decide(state, record('b', 130), SETTINGS)).toMatchObject({
@@ -54,15 +54,15 @@ describe('decide', () => {
     });
   });
 
-  test('E13: an interval never begins before the one it follows', () => {
-    const heardB = decide(elected('a', 100), record('b', 115), SETTINGS).state;
-    const second = decide(heardB, record('b', 130), SETTINGS).state;
-    const heardA = decide(second, record('a', 150), SETTINGS).state;
-    const third = decide(heardA, record('a', 200, { minTimestampMs: 0 }), SETTINGS);
+  test("E13: an interval never starts before the previous interval", () => {
+    const afterB = decide(elected('a', 100), record('b', 115), SETTINGS).state;
+    const second = decide(afterB, record('b', 130), SETTINGS).state;
+    const afterA = decide(second, record('a', 150), SETTINGS).state;
+    const third = decide(afterA, record('a', 200, { minTimestampMs: 0 }), SETTINGS);
     expect(third.state).toMatchObject({ epoch: 3, replica: 'a', fromTimestampMs: 125_000 });
   });
 
-  test('E16: a record without samples elects nobody', () => {
+  test("E16: a record without samples causes no election", () => {
     expect(decide(undefined, withoutSamples('a', 100), SETTINGS)).toEqual({
       verdict: 'drop',
       reason: 'no-samples',
@@ -75,7 +75,7 @@ describe('decide', () => {
     });
   });
 
-  test('the standby is remembered with what it last sent', () => {
+  test("tracks the standby’s latest record", () => {
     const { state } = decide(elected('a', 100), record('b', 101), SETTINGS);
     expect(state).toMatchObject({
       replicas: [
@@ -85,7 +85,7 @@ describe('decide', () => {
     });
   });
 
-  test('E14: a replica beyond the limit is no event, until another one has been silent for the failover timeout', () => {
+  test("E14: ignores a replica over the limit until another is silent for the failover timeout", () => {
     let state = decide(undefined, record('elected', 100), SETTINGS).state;
     for (let i = 1; i < 16; i++) state = decide(state, record(`r${i}`, 100 + i), SETTINGS).state;
     const refused = decide(state, record('further', 118), SETTINGS);
@@ -99,10 +99,10 @@ describe('decide', () => {
     expect(names).not.toContain('r1');
   });
 
-  test('E14: names that come and go keep no living replica out', () => {
+  test("E14: churning replica names do not lock out live replicas", () => {
     let state: ReturnType<typeof decide>['state'];
     const reasons = new Set<string>();
-    // A replica whose name changes with each restart, every 15 s: two live, and nine names a place's time.
+    // Two replicas are stable, and a third restarts under a new name every 15 s.
     for (let at = 0; at < 1200; at += 15) {
       for (const replica of ['a', 'b', `pod-${at}`]) {
         const { state: after, reason } = decide(state, record(replica, 100 + at), SETTINGS);
@@ -114,7 +114,7 @@ describe('decide', () => {
     expect(state?.kind === 'elected' ? state.replicas.length : 0).toBeLessThanOrEqual(16);
   });
 
-  test('E14: a replica an operator named has its place even in a full cluster', () => {
+  test("E14: a replica elected by an operator gets a slot even in a full cluster", () => {
     let state: ReturnType<typeof decide>['state'] = elected('elected', 100);
     for (let i = 1; i < 16; i++) state = decide(state, record(`r${i}`, 100 + i), SETTINGS).state;
     state = applyOperatorCommand(state, { kind: 'failover', replica: 'named' }, 120_000).state;
@@ -128,7 +128,7 @@ describe('decide', () => {
     ]);
   });
 
-  test('a sweep leaves unknown clusters as they are, and vacant ones until they are forgotten', () => {
+  test("a sweep ignores unknown clusters and keeps vacant clusters until forget_after", () => {
     const vacant = { kind: 'vacant', epoch: 3, fromTimestampMs: 5, heardAtMs: 1000 } as const;
     const sweptAt = (timestampMs: number, settings = SETTINGS) =>
       decide(vacant, { kind: 'sweep', timestampMs }, settings);
@@ -153,7 +153,7 @@ describe('ElectionTable', () => {
     expect(table.nowMs).toBe(100_000);
   });
 
-  test('E18: what was heard after the last announcement is recalled from the records', () => {
+  test("E18: recovers activity since the last announcement from the records", () => {
     const table = new ElectionTable(SETTINGS);
     table.restore({ tenant: 'user', cluster: 'user/c', state: elected('a', 100) });
     table.recall(judged('a', 109));

@@ -7,7 +7,9 @@ import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/elec
 
 const SETTINGS: ElectionSettings = { ...DEFAULT_ELECTION_SETTINGS, maxClusters: 2, idleTimeoutMs: 90_000 };
 
-/** Records of two tenants, three clusters, three replicas; steps of time that also go back, and long silences. */
+/**
+ * Generates records for two tenants, three clusters and three replicas, with backward time steps and long silences.
+ */
 const records: fc.Arbitrary<readonly JudgedRecord[]> = fc
   .array(
     fc.record({
@@ -56,7 +58,7 @@ describe('elections', () => {
     );
   });
 
-  test('E5: nobody is succeeded before the failover timeout', () => {
+  test("E5: no failover happens before the failover timeout", () => {
     fc.assert(
       fc.property(records, (log) => {
         for (const { effect } of run(new ElectionTable(SETTINGS), log)) {
@@ -68,7 +70,7 @@ describe('elections', () => {
     );
   });
 
-  test('E7, E13: epochs count up by one and intervals tile', () => {
+  test("E7, E13: epochs increase by one and intervals are contiguous", () => {
     fc.assert(
       fc.property(records, (log) => {
         const last = new Map<string, { epoch: number; from: number | null }>();
@@ -85,7 +87,7 @@ describe('elections', () => {
     );
   });
 
-  test('E8: a table restored from its states anywhere in the log goes on as if nothing had happened', () => {
+  test("E8: a table restored at any offset makes the same decisions", () => {
     fc.assert(
       fc.property(records, fc.nat(80), (log, cut) => {
         const whole = new ElectionTable(SETTINGS);
@@ -101,7 +103,7 @@ describe('elections', () => {
     );
   });
 
-  test('E10: update timeout and jitter change no verdict and no election', () => {
+  test("E10: update timeout and jitter do not affect verdicts or elections", () => {
     fc.assert(
       fc.property(records, fc.nat(60_000), fc.nat(60_000), (log, updateTimeoutMs, updateTimeoutJitterMs) => {
         const other = new ElectionTable({ ...SETTINGS, updateTimeoutMs, updateTimeoutJitterMs });
@@ -130,17 +132,17 @@ describe('elections', () => {
         const table = new ElectionTable(SETTINGS);
         for (const record of log) {
           run(table, [record]);
-          const places = [...table.entries()].filter(
+          const slots = [...table.entries()].filter(
             ({ tenant, state }) => tenant === record.tenant && state.kind === 'elected',
           );
-          expect(places.length).toBeLessThanOrEqual(SETTINGS.maxClusters);
-          expect(table.occupied(record.tenant)).toBe(places.length);
+          expect(slots.length).toBeLessThanOrEqual(SETTINGS.maxClusters);
+          expect(table.occupied(record.tenant)).toBe(slots.length);
         }
       }),
     );
   });
 
-  test('E18: what is announced is never as old as update timeout and jitter', () => {
+  test("E18: the announcement lags by less than the update timeout plus jitter", () => {
     const boundMs = SETTINGS.updateTimeoutMs + SETTINGS.updateTimeoutJitterMs;
     fc.assert(
       fc.property(records, (log) => {
@@ -154,7 +156,7 @@ describe('elections', () => {
     );
   });
 
-  test('E17: jitter stays within its bound, is the same every time, and spreads', () => {
+  test("E17: jitter is bounded, deterministic and evenly distributed", () => {
     fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 1e6 }), fc.nat(60_000), (cluster, epoch, maxMs) => {
         const jitter = jitterMs(cluster, epoch, maxMs);
@@ -170,7 +172,7 @@ describe('elections', () => {
   });
 });
 
-/** The log with its clock made monotonic: what every record of it sees as now. */
+/** Makes the append times monotonic, as the table's clock does. */
 function clamp(log: readonly JudgedRecord[]): readonly JudgedRecord[] {
   let nowMs = -Infinity;
   return log.map((record) => ({ ...record, timestampMs: (nowMs = Math.max(nowMs, record.timestampMs)) }));

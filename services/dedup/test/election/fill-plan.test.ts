@@ -8,11 +8,11 @@ const T = 1_700_000_000_000;
 const X = '00000000000000aa';
 const Y = '00000000000000bb';
 
-/** Seconds, replica, targets its record reports down. */
-type Heard = readonly [at: number, replica: string, ...down: string[]];
+/** A record's time in seconds, its replica and the targets it reports down. */
+type SeenRecord = readonly [at: number, replica: string, ...down: string[]];
 
-/** Shows a plan records one after the other; the steps it takes at those of the elected replica, a. */
-function stepsOf(plan: FillPlan, records: readonly Heard[], more: Partial<FillInput> = {}): readonly FillStep[] {
+/** Feeds records to a plan and returns its steps. Replica `a` is elected. */
+function stepsOf(plan: FillPlan, records: readonly SeenRecord[], more: Partial<FillInput> = {}): readonly FillStep[] {
   return records.flatMap(([at, replica, ...downTargets], offset) => {
     const timestampMs = T + at * 1000;
     plan.observe({ replica, timestampMs, maxTimestampMs: timestampMs, downTargets });
@@ -26,36 +26,36 @@ function stepsOf(plan: FillPlan, records: readonly Heard[], more: Partial<FillIn
 const kinds = (steps: readonly FillStep[]): readonly string[] =>
   steps.map(({ kind, standby, targets }) => [kind, standby, ...targets].join(' '));
 
-/** Both heard, then a reports X down every 15 s. */
-const LOSES_X: readonly Heard[] = [
+/** Both replicas send a record, then `a` reports X down. */
+const LOSES_X: readonly SeenRecord[] = [
   [0, 'b'],
   [1, 'a'],
   [16, 'a', X],
 ];
 
-describe('the plan of a cluster', () => {
-  test('a target that is down for the elected replica alone opens a fill, at that record', () => {
+describe("FillPlan", () => {
+  test("opens a fill at the record that reports a target down only for the elected replica", () => {
     expect(stepsOf(new FillPlan(), LOSES_X)).toEqual([
       { kind: 'open', offset: 2, atMs: T + 16_000, epoch: 1, elected: 'a', standby: 'b', targets: [X] },
     ]);
   });
 
-  test.each<[string, readonly Heard[], Partial<FillInput>]>([
+  test.each<[string, readonly SeenRecord[], Partial<FillInput>]>([
     ['fills are off, or a seam is open', LOSES_X, { mayFill: false }],
-    ['nobody else was heard', [[1, 'a', X]], {}],
-    ['the other one was not heard lately', [[0, 'b'], [130, 'a', X]], {}], // prettier-ignore
-    ['it is down for the other one too', [[0, 'b', X], [1, 'a', X]], {}], // prettier-ignore
-  ])('nothing opens while %s', (_, records, more) => {
+    ['no standby was seen', [[1, 'a', X]], {}],
+    ['the standby was not seen recently', [[0, 'b'], [130, 'a', X]], {}], // prettier-ignore
+    ['the target is also down for the standby', [[0, 'b', X], [1, 'a', X]], {}], // prettier-ignore
+  ])("opens no fill while %s", (_, records, more) => {
     expect(stepsOf(new FillPlan(), records, more)).toEqual([]);
   });
 
-  test('the record that closes a fill may open the next one with what else it reports', () => {
-    const records: readonly Heard[] = [...LOSES_X, [31, 'a', X], [46, 'b'], [71, 'b'], [72, 'a', Y]];
+  test("can close a fill and open the next with one record", () => {
+    const records: readonly SeenRecord[] = [...LOSES_X, [31, 'a', X], [46, 'b'], [71, 'b'], [72, 'a', Y]];
     expect(kinds(stepsOf(new FillPlan(), records))).toEqual([`open b ${X}`, `open b ${Y}`]);
   });
 
-  test('D9, sticky: the first standby without it, whoever else has it later', () => {
-    const records: readonly Heard[] = [
+  test("D9: sticks to the first standby that can scrape the target", () => {
+    const records: readonly SeenRecord[] = [
       [0, 'b', X],
       [1, 'c'],
       [2, 'd'],
@@ -66,7 +66,7 @@ describe('the plan of a cluster', () => {
     expect(kinds(stepsOf(new FillPlan(), records))).toEqual([`open c ${X}`, `extend c ${Y}`]);
   });
 
-  test('P12: of two standbys the first one by name, whoever was heard first', () => {
+  test("P12: picks the first standby by name, regardless of arrival order", () => {
     for (const [first, second] of [
       ['b', 'c'],
       ['c', 'b'],
@@ -76,29 +76,29 @@ describe('the plan of a cluster', () => {
     }
   });
 
-  test('a standby that reported it wakes the fill two intervals and the skew after its last report', () => {
-    const down = [0, 15, 30].flatMap((at): Heard[] => [
+  test("uses a recovered standby two intervals plus the skew after its last down report", () => {
+    const down = [0, 15, 30].flatMap((at): SeenRecord[] => [
       [at, 'b', X],
       [at + 1, 'a', X],
     ]);
-    const later = [45, 60, 75].flatMap((at): Heard[] => [
+    const later = [45, 60, 75].flatMap((at): SeenRecord[] => [
       [at, 'b'],
       [at + 1, 'a', X],
     ]);
     const steps = stepsOf(new FillPlan(), [...down, ...later]);
-    // 30 s, two intervals of 15 s, the skew of 10 s: at 75 s the standby is past that.
+    // The record at 75 s is the standby's first after 30 s + 2 * 15 s + 10 s of skew.
     expect(steps.map(({ kind, atMs }) => [kind, (atMs - T) / 1000])).toEqual([['open', 76]]);
   });
 
-  test.each<[string, readonly Heard[], Partial<FillInput>]>([
-    ['the elected replica has it again', [[31, 'a', X], [46, 'b'], [72, 'a']], {}], // prettier-ignore
-    ['the standby lost it too', [[31, 'b', X], [32, 'a', X]], {}], // prettier-ignore
+  test.each<[string, readonly SeenRecord[], Partial<FillInput>]>([
+    ['the elected replica recovers', [[31, 'a', X], [46, 'b'], [72, 'a']], {}], // prettier-ignore
+    ['the standby also loses the target', [[31, 'b', X], [32, 'a', X]], {}], // prettier-ignore
     ['the standby is silent', [[135, 'a', X]], {}],
-  ])('it closes when %s', (_, records, more) => {
+  ])("closes the fill when %s", (_, records, more) => {
     expect(kinds(stepsOf(new FillPlan(), [...LOSES_X, ...records], more))).toEqual([`open b ${X}`, 'close b']);
   });
 
-  test('it closes when fills are switched off, and ends with the epoch', () => {
+  test("closes the fill when fills are disabled or the epoch ends", () => {
     const plan = new FillPlan();
     stepsOf(plan, LOSES_X);
     expect(kinds(stepsOf(plan, [[17, 'a', X]], { mayFill: false }))).toEqual(['close b']);
@@ -108,32 +108,32 @@ describe('the plan of a cluster', () => {
     expect(plan.open).toBeUndefined();
   });
 
-  test('a term ends after five minutes, and the next one begins with what is down then', () => {
-    const records: Heard[] = [...LOSES_X];
+  test("starts a new term after five minutes with the targets that are still down", () => {
+    const records: SeenRecord[] = [...LOSES_X];
     for (let at = 31; at <= 331; at += 15) records.push([at - 1, 'b'], [at, 'a', X]);
     const steps = stepsOf(new FillPlan(), records);
     expect(kinds(steps)).toEqual([`open b ${X}`, `open b ${X}`]);
     expect((steps[1]?.atMs ?? 0) - (steps[0]?.atMs ?? 0)).toBe(FILL_TERM_MS);
   });
 
-  test('D8: however targets fall, looking back is affordable four times at once and then once in 30 s', () => {
-    const records: Heard[] = [[0, 'b']];
+  test("D8: limits look-backs to a burst of four, then one every 30 s", () => {
+    const records: SeenRecord[] = [[0, 'b']];
     for (let at = 1; at <= 61; at++) records.push([at, 'a', at.toString(16).padStart(16, '0')]);
     const steps = stepsOf(new FillPlan(), records);
     expect(steps.map(({ atMs }) => (atMs - T) / 1000)).toEqual([1, 2, 3, 4, 31, 61]);
     expect(steps.at(-1)?.targets).toHaveLength(30);
   });
 
-  test('D6: a plan that was written down and read again decides as the one that was not', () => {
-    const heard = fc.tuple(
+  test("D6: makes the same decisions after it is stored and restored", () => {
+    const entry = fc.tuple(
       fc.integer({ min: 0, max: 40 }),
       fc.constantFrom('a', 'a', 'b', 'c'),
       fc.subarray([X, Y, '00000000000000cc']),
     );
     fc.assert(
-      fc.property(fc.array(heard, { maxLength: 60 }), fc.nat(60), (entries, cut) => {
+      fc.property(fc.array(entry, { maxLength: 60 }), fc.nat(60), (entries, cut) => {
         let at = 0;
-        const records = entries.map(([pause, replica, down]): Heard => [(at += pause), replica, ...down]);
+        const records = entries.map(([pause, replica, down]): SeenRecord => [(at += pause), replica, ...down]);
         const whole = new FillPlan();
         const steps = [...stepsOf(whole, records.slice(0, cut))];
         const open = steps.slice(
@@ -151,15 +151,15 @@ describe('the plan of a cluster', () => {
   });
 });
 
-describe('the watch over targets', () => {
-  test('D9: reports beyond the bound are passed over, and said', () => {
+describe("TargetWatch", () => {
+  test("D9: ignores and counts reports over the limit", () => {
     const watch = new TargetWatch();
     const downTargets = Array.from({ length: 600 }, (_, i) => i.toString(16).padStart(16, '0'));
     expect(watch.observe({ replica: 'a', timestampMs: T, maxTimestampMs: T, downTargets })).toBe(88);
     expect(watch.size).toBe(512);
   });
 
-  test('D9: of more than 16 replicas the one heard longest ago is forgotten, with its reports', () => {
+  test("D9: evicts the least recently seen of 17 replicas along with its reports", () => {
     const watch = new TargetWatch();
     for (let i = 0; i <= 16; i++) {
       const timestampMs = T + i;
@@ -169,7 +169,7 @@ describe('the watch over targets', () => {
     expect(watch.size).toBe(16);
   });
 
-  test('a record without samples says that its replica is there, and nothing of targets', () => {
+  test("does not count a replica as alive from a record without samples", () => {
     const watch = new TargetWatch();
     watch.observe({ replica: 'b', timestampMs: T, downTargets: [] });
     expect(watch.isAlive('b', T)).toBe(false);

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { Fill } from './fill.ts';
+import { FillHarness } from './fill.ts';
 
-test('D1: whatever the two replicas send, in whatever order, a series goes on in ascending order', () => {
+test("D1: a series is emitted in ascending order for any input from both replicas", () => {
   const event = fc.record({
     by: fc.constantFrom('elected', 'standby', 'down'),
     at: fc.integer({ min: 0, max: 200 }),
@@ -12,14 +12,14 @@ test('D1: whatever the two replicas send, in whatever order, a series goes on in
   });
   fc.assert(
     fc.property(fc.array(event, { maxLength: 80 }), (events) => {
-      const fill = new Fill();
+      const fill = new FillHarness();
       let last = -Infinity;
       for (const { by, at, value, monotonic } of events) {
         if (by === 'down') fill.down(at);
-        const goesOn =
+        const isEmitted =
           by === 'standby' ? fill.standby(at, value, { monotonic }) : by === 'elected' && fill.elected(at, value);
-        // The table of last samples tells what of the elected replica is a repeat; it holds the standby back by itself.
-        if (goesOn !== true || (by === 'elected' && at <= last)) continue;
+        // The record filter removes the elected replica's repeats, but the fill table must remove the standby's.
+        if (isEmitted !== true || (by === 'elected' && at <= last)) continue;
         expect(at).toBeGreaterThan(last);
         last = at;
       }

@@ -1,54 +1,54 @@
 import { describe, expect, test } from '@jest/globals';
 
 import { type FillEnds } from '../../src/fill/fill-markers.ts';
-import { Fill, sampleOf, TARGET, type Value } from './fill.ts';
+import { FillHarness, sampleOf, TARGET, type Value } from './fill.ts';
 
-/** Both scraped every 15 s; the elected replica's marker came at 45 s. */
-const lost = (): Fill => {
-  const fill = new Fill().before(0, 15, 30);
+/** Both replicas scrape every 15 s, and the elected replica sent a stale marker at 45 s. */
+const lost = (): FillHarness => {
+  const fill = new FillHarness().before(0, 15, 30);
   expect(fill.elected(45, 'stale')).toBe(false);
   return fill;
 };
 
 describe('a series of a filled target', () => {
-  test('of one sample and its end is as fast as these are apart: the end came with the scrape that failed', () => {
-    const fill = new Fill().before(30);
+  test("infers its interval from a single sample and the failed scrape’s stale marker", () => {
+    const fill = new FillHarness().before(30);
     expect(fill.down(45).elected(45, 'stale')).toBe(false);
     expect(fill.standby(36)).toBe(false);
     expect(fill.standby(51)).toBe(true);
   });
 
-  test('that only the standby had ends no later than the skew before the elected replica’s newest: another shard may bring it', () => {
+  test("if abandoned, ends at least the send skew before the elected replica’s newest sample", () => {
     const fill = lost();
     expect(fill.standby(51)).toBe(true);
     fill.table.markers.leaderReached(68_000);
     expect(fill.table.markers.takeAbandoned()).toEqual([{ high: 1, low: 1, timestampMs: 58_000 }]);
   });
 
-  test('that only the standby had, whose clock is ahead, ends right behind its last sample', () => {
+  test("if abandoned, ends right after its last sample when the standby’s clock is ahead", () => {
     const fill = lost();
     expect(fill.standby(51)).toBe(true);
     fill.table.markers.leaderReached(50_000);
     expect(fill.table.markers.takeAbandoned()).toEqual([{ high: 1, low: 1, timestampMs: 51_001 }]);
   });
 
-  test('of which nothing is known does not begin with what is older than what was looked back at: it may have ended there', () => {
-    const fill = new Fill('leader', 60).down(90);
+  test("if unknown, does not start before the look-back window, where it may have ended", () => {
+    const fill = new FillHarness('leader', 60).down(90);
     expect(fill.standby(55)).toBe(false);
     expect(fill.standby(65, 'stale')).toBe(false);
     expect(fill.standby(75)).toBe(true);
   });
 
-  test('D2: is known to be scraped once a minute by a sample, too, that was too old to begin with', () => {
-    const fill = new Fill();
+  test("D2: infers a one-minute interval from a sample that was too old to emit", () => {
+    const fill = new FillHarness();
     fill.table.historyLoader('elected')(1, 2, 100_000, sampleOf(1));
     fill.down(101);
     expect([fill.standby(50), fill.standby(110)]).toEqual([false, true]);
     expect([fill.elected(139), fill.elected(199)]).toEqual([false, true]);
   });
 
-  test('is not taken for faster because its end was written, by somebody else’s clock, shortly before it came back', () => {
-    const fill = new Fill().before(0, 15, 30);
+  test("does not infer a shorter interval from a stale marker written by another clock", () => {
+    const fill = new FillHarness().before(0, 15, 30);
     fill.table.historyLoader('elected')(1, 1, 36_000, sampleOf('stale'));
     fill.before(45, 60);
     expect(fill.down(75).elected(75, 'stale')).toBe(false);
@@ -56,33 +56,33 @@ describe('a series of a filled target', () => {
     expect(fill.standby(81)).toBe(true);
   });
 
-  test('D4: scraped once a minute, is not taken for slower where a scrape was filled between the two that are known', () => {
+  test("D4: does not infer an interval above one minute across a filled scrape", () => {
     const backAt = (seconds: number): boolean => {
-      const fill = new Fill().before(0);
+      const fill = new FillHarness().before(0);
       fill.table.historyLoader('standby')(1, 1, 75_000, sampleOf(75));
       return fill.elected(seconds);
     };
     expect([backAt(104), backAt(105), backAt(120)]).toEqual([false, true, true]);
   });
 
-  test('goes on as ever while the elected replica has it, and the standby’s samples wait', () => {
-    const fill = new Fill().before(0, 15, 30);
+  test("defers the standby’s samples while the elected replica still has it", () => {
+    const fill = new FillHarness().before(0, 15, 30);
     expect(fill.standby(36)).toBe('waits');
     expect(fill.standby(51)).toBe('waits');
     expect(fill.elected(45)).toBe(true);
-    // What has been waiting is older now.
+    // The first deferred sample is now older than the last emitted one.
     expect(fill.standby(36)).toBe(false);
     expect(fill.standby(51)).toBe('waits');
   });
 
-  test('D2, D3: its marker is held, and the standby goes on from half an interval behind the last sample on', () => {
+  test("D2, D3: holds its stale marker and switches to the standby after half an interval", () => {
     const fill = lost();
     expect([fill.standby(37.4), fill.standby(37.5), fill.standby(52.5)]).toEqual([false, true, true]);
     expect(fill.table.markers.takeCounts()).toEqual({ held: 1, suppressed: 1 });
     expect(fill.table.markers.takeHeld()).toEqual([]);
   });
 
-  test('D4: is handed back half an interval behind what the standby sent; until then the standby’s wait', () => {
+  test("D4: is handed back half an interval after the standby’s last emitted sample", () => {
     const fill = lost();
     fill.standby(54);
     expect(fill.elected(60)).toBe(false);
@@ -91,9 +91,9 @@ describe('a series of a filled target', () => {
     expect(fill.standby(69)).toBe(false);
   });
 
-  describe('that the elected replica has again, while the standby’s samples are late,', () => {
-    /** The elected replica is back at 90 s; what went on ends at 51 s. */
-    const late = (): Fill => {
+  describe("when the elected replica recovers and the standby is late", () => {
+    /** The elected replica recovers at 90 s, and the last emitted sample is at 51 s. */
+    const late = (): FillHarness => {
       const fill = lost();
       fill.table.advance(60_000);
       expect(fill.standby(51)).toBe(true);
@@ -102,9 +102,9 @@ describe('a series of a filled target', () => {
       expect(fill.table.waits.takeAdded()).toBe(1);
       return fill;
     };
-    const isWaiting = (fill: Fill): boolean => fill.table.waits.has(1, 1, 90_000);
+    const isWaiting = (fill: FillHarness): boolean => fill.table.waits.has(1, 1, 90_000);
 
-    test('D2: waits for them, and goes on behind those that fill the gap', () => {
+    test("D2: waits for the standby’s samples to fill the gap", () => {
       const fill = late();
       expect([fill.standby(66), isWaiting(fill)]).toEqual([true, true]);
       expect(fill.table.waits.takeOver()).toBe(false);
@@ -113,23 +113,23 @@ describe('a series of a filled target', () => {
       expect([fill.returned(90), fill.elected(105)]).toEqual([true, true]);
     });
 
-    test('D4: goes on before what the standby scraped later, where that has nothing for the gap', () => {
+    test("D4: stops waiting when the standby skips past the gap", () => {
       const fill = late();
       expect([fill.standby(96), isWaiting(fill)]).toEqual(['waits', false]);
       expect(fill.table.waits.takeOver()).toBe(true);
       expect([fill.returned(90), fill.standby(96)]).toEqual([true, 'waits']);
     });
 
-    test('D5: of what the standby sent behind it the elected replica’s end is the only one', () => {
+    test("D5: uses only the elected replica’s stale marker if both send one", () => {
       const fill = late();
       expect([fill.standby(81), fill.standby(96, 'stale')]).toEqual([true, 'waits']);
       expect(fill.table.waits.takeOver()).toBe(true);
-      // Held, and newer than the standby's: it is the one that goes on.
+      // The elected replica's marker is newer than the standby's, so it is held and emitted later.
       expect([fill.returned(90), fill.elected(105, 'stale'), fill.standby(96, 'stale')]).toEqual([true, false, false]);
       expect(fill.table.markers.takeHeld()).toHaveLength(1);
     });
 
-    test('D10: waits for no longer than the skew', () => {
+    test("D10: waits no longer than the send skew", () => {
       const fill = late();
       fill.table.advance(101_999);
       expect(isWaiting(fill)).toBe(true);
@@ -138,7 +138,7 @@ describe('a series of a filled target', () => {
       expect(fill.standby(81)).toBe(false);
     });
 
-    test('D10: what comes behind a sample that waits does so too, and is judged in its order', () => {
+    test("D10: queues later samples and processes them in order", () => {
       const fill = late();
       expect([fill.elected(105), fill.elected(120, 'stale')]).toEqual([false, false]);
       expect(fill.returned(90)).toBe(false);
@@ -149,7 +149,7 @@ describe('a series of a filled target', () => {
       expect(fill.standby(126)).toBe(true);
     });
 
-    test('D10: what is older than the first that waits is judged as if nothing waited', () => {
+    test("D10: does not queue a sample older than the first waiting sample", () => {
       const fill = late();
       expect(fill.elected(72)).toBe(true);
       expect([fill.table.waits.takeAdded(), fill.table.waits.has(1, 1, 72_000), isWaiting(fill)]).toEqual([
@@ -159,7 +159,7 @@ describe('a series of a filled target', () => {
       ]);
     });
 
-    test('D10: a sample that is sent again while it waits changes nothing', () => {
+    test("D10: ignores a retry of a waiting sample", () => {
       const fill = late();
       expect(fill.elected(90)).toBe(false);
       fill.table.waits.endAll();
@@ -168,14 +168,14 @@ describe('a series of a filled target', () => {
     });
   });
 
-  test('D2: a scrape that was missed between two others is waited for, too', () => {
+  test("D2: also waits for a single missed scrape", () => {
     const fill = lost();
     expect(fill.elected(60)).toBe(false);
     expect([fill.standby(51), fill.table.waits.has(1, 1, 60_000)]).toEqual([true, false]);
     expect(fill.returned(60)).toBe(true);
   });
 
-  test('a second failure is filled as the first one was, with what was waiting', () => {
+  test("fills a second failure from the deferred samples", () => {
     const fill = lost();
     fill.standby(54);
     expect(fill.elected(60)).toBe(false);
@@ -184,14 +184,14 @@ describe('a series of a filled target', () => {
     expect(fill.standby(69)).toBe(true);
   });
 
-  test('D5: the standby’s own marker takes the place of one that is held', () => {
+  test("D5: replaces a held stale marker with the standby’s", () => {
     const fill = lost();
     expect(fill.standby(51, 'stale')).toBe(true);
     expect(fill.standby(52, 'stale')).toBe(false);
     expect(fill.table.markers.takeHeld()).toEqual([]);
   });
 
-  test('D5: one that is held ends its series where the standby ended it before: sent again later, it is a repeat', () => {
+  test("D5: emits the held stale marker once if the standby’s is older", () => {
     const fill = lost();
     expect(fill.standby(44, 'stale')).toBe(false);
     expect(fill.table.markers.takeOrphans()).toEqual([{ high: 1, low: 1, timestampMs: 45_000 }]);
@@ -199,7 +199,7 @@ describe('a series of a filled target', () => {
     expect(fill.standby(60)).toBe(true);
   });
 
-  test('D5: a marker that is held goes on where the standby is an interval and 30 s past it without the series', () => {
+  test("D5: emits the held stale marker once the standby is an interval plus 30 s past it", () => {
     const fill = lost();
     fill.table.markers.standbyReached(89_999);
     expect(fill.table.markers.takeOrphans()).toEqual([]);
@@ -208,7 +208,7 @@ describe('a series of a filled target', () => {
     expect(fill.table.markers.takeOrphans()).toEqual([]);
   });
 
-  test('what only the standby had ends when the fill does, one interval behind its last sample', () => {
+  test("if abandoned, ends with the fill, one interval after its last sample", () => {
     const fill = lost();
     fill.standby(51);
     fill.table.markers.leaderReached(76_000);
@@ -216,8 +216,8 @@ describe('a series of a filled target', () => {
     expect(fill.table.markers.takeAbandoned()).toEqual([]);
   });
 
-  test('D5: that has ended is not ended again by the elected replica, in the next term either', () => {
-    const fill = new Fill();
+  test("D5: gets no second stale marker from the elected replica in the next term", () => {
+    const fill = new FillHarness();
     fill.table.historyLoader('standby')(1, 1, 36_000, sampleOf('stale'));
     expect(fill.elected(45, 'stale')).toBe(false);
     expect(fill.table.markers.takeHeld()).toEqual([]);
@@ -225,24 +225,24 @@ describe('a series of a filled target', () => {
     expect(fill.table.markers.takeHeld()).toHaveLength(1);
   });
 
-  test('D5: a second end that was held back is held back again when it is sent again', () => {
-    const fill = new Fill();
+  test("D5: suppresses a retry of a second stale marker", () => {
+    const fill = new FillHarness();
     fill.table.historyLoader('elected')(1, 1, 36_000, sampleOf('stale'));
     expect([fill.elected(60, 'stale'), fill.elected(60, 'stale')]).toEqual([false, false]);
   });
 
-  test('a marker that is sent again is held again, and says nothing new', () => {
+  test("holds a retried stale marker without counting it twice", () => {
     const fill = lost();
     expect(fill.elected(45, 'stale')).toBe(false);
     expect(fill.table.markers.takeCounts()).toEqual({ held: 1, suppressed: 0 });
   });
 
-  test('an end without a series that anybody knows goes on', () => {
-    expect(new Fill().elected(45, 'stale')).toBe(true);
+  test("if unknown, emits its stale marker", () => {
+    expect(new FillHarness().elected(45, 'stale')).toBe(true);
   });
 
-  test('without a marker, a report that is older than the skew does', () => {
-    const fill = new Fill().before(0, 15, 30);
+  test("is filled without a stale marker once a down report is older than the send skew", () => {
+    const fill = new FillHarness().before(0, 15, 30);
     fill.table.down([TARGET], 45_000, 46_000);
     fill.table.advance(55_999);
     expect(fill.standby(51)).toBe('waits');
@@ -251,29 +251,29 @@ describe('a series of a filled target', () => {
     expect(fill.standby(51)).toBe(true);
   });
 
-  test('a series the elected replica never had begins once a report has settled, but not with its end', () => {
-    const fill = new Fill();
+  test("if standby-only, starts once a down report settles, but not with a stale marker", () => {
+    const fill = new FillHarness();
     expect(fill.standby(51)).toBe('waits');
     fill.down(45);
     expect(fill.standby(50, 'stale')).toBe(false);
     expect(fill.standby(51)).toBe(true);
   });
 
-  test('D5: that only a report said to be gone ends with the fill as well, where the elected replica does not have it again', () => {
-    const fill = new Fill().before(0, 15, 30).down(45);
+  test("D5: if filled on a down report alone and not recovered, ends with the fill", () => {
+    const fill = new FillHarness().before(0, 15, 30).down(45);
     expect(fill.standby(51)).toBe(true);
     fill.table.markers.leaderReached(76_000);
     expect(fill.table.markers.takeAbandoned()).toEqual([{ high: 1, low: 1, timestampMs: 66_000 }]);
   });
 
-  test('the end of a series the elected replica never had waits as its samples do, and goes on behind them', () => {
-    const fill = new Fill();
+  test("if standby-only, defers its stale marker and emits it after its samples", () => {
+    const fill = new FillHarness();
     expect([fill.standby(51), fill.standby(58, 'stale')]).toEqual(['waits', 'waits']);
     fill.down(45);
     expect([fill.standby(51), fill.standby(58, 'stale')]).toEqual([true, true]);
   });
 
-  test('a counter does not fall for a clock that is ahead: two samples and 30 s', () => {
+  test("suppresses a counter decrease from clock skew for up to two samples and 30 s", () => {
     const fill = lost();
     const counter = { monotonic: true };
     expect([
@@ -284,8 +284,8 @@ describe('a series of a filled target', () => {
     ]).toEqual([false, false, true, true]);
   });
 
-  test('other targets, and what a scrape says of itself, are none of its business', () => {
-    const fill = new Fill().down(45);
+  test("does not affect other targets or scrape report series", () => {
+    const fill = new FillHarness().down(45);
     expect(fill.elected(45, 'stale', { targetLow: 12 })).toBe(true);
     expect(fill.standby(51, 1, { targetLow: 12 })).toBe(false);
     expect(fill.elected(45, 0, { report: 'up' })).toBe(true);
@@ -293,8 +293,8 @@ describe('a series of a filled target', () => {
     expect(fill.standby(51, 0.1, { report: 'scrape' })).toBe(false);
   });
 
-  test('with any, an up of 0 hands up over: the standby’s 1 goes on until the elected replica’s 1', () => {
-    const fill = new Fill('any');
+  test("with up set to any, uses the standby’s up until the elected replica recovers", () => {
+    const fill = new FillHarness('any');
     const up = { report: 'up' } as const;
     expect([fill.elected(30, 1, up), fill.elected(45, 0, up)]).toEqual([true, true]);
     expect([fill.standby(51, 1, up), fill.standby(66, 1, up), fill.elected(75, 0, up)]).toEqual([false, true, false]);
@@ -302,8 +302,8 @@ describe('a series of a filled target', () => {
   });
 });
 
-describe('behind the close of a fill', () => {
-  /** Series 1/1 ended at 51 s; 1/2 goes on. */
+describe("after a fill closes", () => {
+  /** Series 1/1 ended at 51 s, and series 1/2 is still active. */
   const closed = (): FillEnds => {
     const fill = lost();
     fill.table.historyLoader('elected')(1, 2, 45_000, sampleOf(1));
@@ -313,13 +313,13 @@ describe('behind the close of a fill', () => {
   const sent = (ends: FillEnds, low: number, at: number, value: Value = at): boolean =>
     ends.admits(1, low, at * 1000, sampleOf(value));
 
-  test('D5: a series that had ended has no second end, until it has begun again', () => {
+  test("D5: an ended series gets no second stale marker until it restarts", () => {
     const ends = closed();
     expect([sent(ends, 1, 50), sent(ends, 1, 60, 'stale'), ends.isOver(199_999)]).toEqual([true, false, false]);
     expect([sent(ends, 1, 75), ends.isOver(0), sent(ends, 1, 90, 'stale')]).toEqual([true, true, true]);
   });
 
-  test('D5: what ended before, of another target, has no second end in the next fill, nor behind it', () => {
+  test("D5: another target’s ended series gets no second stale marker during or after the next fill", () => {
     const fill = lost();
     fill.table.ends.add(1, 2, 40_000);
     fill.table.ends.add(1, 3, 40_000);
@@ -331,14 +331,14 @@ describe('behind the close of a fill', () => {
     expect([sent(ends, 2, 75, 'stale'), sent(ends, 3, 75, 'stale')]).toEqual([false, true]);
   });
 
-  test('a series that had ended before its target joined the fill, and began again in it, ends', () => {
-    const fill = new Fill();
+  test("a series that ended before the fill and restarted during it can end again", () => {
+    const fill = new FillHarness();
     fill.table.ends.add(1, 1, 30_000);
     expect(fill.elected(45)).toBe(true);
     expect(sent(fill.table.close(200_000), 1, 60, 'stale')).toBe(true);
   });
 
-  test('what had not ended ends, and the time is bounded', () => {
+  test("active series can end, and the suppression expires", () => {
     const ends = closed();
     expect([sent(ends, 2, 60, 'stale'), sent(ends, 3, 60, 'stale')]).toEqual([true, true]);
     expect(ends.isOver(200_000)).toBe(true);

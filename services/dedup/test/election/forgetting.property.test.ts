@@ -6,7 +6,7 @@ import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/elec
 
 const SETTINGS: ElectionSettings = { ...DEFAULT_ELECTION_SETTINGS, idleTimeoutMs: 60_000, forgetAfterMs: 180_000 };
 
-/** Records of clusters that come and go, with steps of time from seconds to longer than a cluster is remembered. */
+/** Generates records of short-lived clusters, with time steps from seconds to more than `forgetAfterMs`. */
 const records: fc.Arbitrary<readonly JudgedRecord[]> = fc
   .array(
     fc.record({
@@ -26,16 +26,14 @@ const records: fc.Arbitrary<readonly JudgedRecord[]> = fc
     });
   });
 
-type Shown = ReturnType<typeof show>;
+type StepResult = ReturnType<typeof applyRecord>;
 
-/** What a table says to a record: what it forgets and decides. */
-function show(table: ElectionTable, record: JudgedRecord) {
+function applyRecord(table: ElectionTable, record: JudgedRecord) {
   const silent = table.advance(record.timestampMs);
   const { effect, verdict, reason } = table.judge(record);
   return { silent, verdict, reason, election: effect?.kind === 'elect' ? effect.election : undefined };
 }
 
-/** What is written down of a table, read by another one. */
 function restored(table: ElectionTable): ElectionTable {
   const { forgottenEpoch } = table;
   const other = new ElectionTable(SETTINGS, { forgottenEpoch });
@@ -44,7 +42,7 @@ function restored(table: ElectionTable): ElectionTable {
   return other;
 }
 
-const isForgotten = ({ silent }: Shown): boolean => silent.some(({ kind }) => kind === 'forgotten');
+const isForgotten = ({ silent }: StepResult): boolean => silent.some(({ kind }) => kind === 'forgotten');
 
 describe('forgetting', () => {
   test('E7: no epoch of a cluster is used twice, however often it is forgotten', () => {
@@ -54,26 +52,26 @@ describe('forgetting', () => {
         const table = new ElectionTable(SETTINGS);
         const newest = new Map<string, number>();
         for (const record of log) {
-          const shown = show(table, record);
-          if (isForgotten(shown)) forgot++;
-          if (shown.election === undefined) continue;
-          expect(shown.election.epoch).toBeGreaterThan(newest.get(record.cluster) ?? 0);
-          newest.set(record.cluster, shown.election.epoch);
+          const result = applyRecord(table, record);
+          if (isForgotten(result)) forgot++;
+          if (result.election === undefined) continue;
+          expect(result.election.epoch).toBeGreaterThan(newest.get(record.cluster) ?? 0);
+          newest.set(record.cluster, result.election.epoch);
         }
       }),
     );
     expect(forgot).toBeGreaterThan(0);
   });
 
-  test('E8, E30: what is forgotten is the same wherever somebody else takes over', () => {
+  test("E8, E30: a takeover at any offset forgets the same clusters", () => {
     fc.assert(
       fc.property(records, fc.nat(120), (log, cut) => {
         const whole = new ElectionTable(SETTINGS);
         let parts = new ElectionTable(SETTINGS);
         log.forEach((record, i) => {
-          // Whoever takes over knows what was written down and recalled: here it is all of it.
+          // The new owner recovers the complete state.
           if (i === cut) parts = restored(parts);
-          expect(show(parts, record)).toEqual(show(whole, record));
+          expect(applyRecord(parts, record)).toEqual(applyRecord(whole, record));
         });
         expect([...parts.entries()]).toEqual([...whole.entries()]);
         expect(parts.forgottenEpoch).toBe(whole.forgottenEpoch);
@@ -81,19 +79,19 @@ describe('forgetting', () => {
     );
   });
 
-  test('E29: nothing is known of a cluster a minute after it was silent for the time, and of others as before', () => {
+  test("E29: silent clusters are forgotten in bounded time without changing any verdict", () => {
     fc.assert(
       fc.property(records, (log) => {
         const table = new ElectionTable(SETTINGS);
-        const forgetful = new ElectionTable({ ...SETTINGS, forgetAfterMs: 0 });
+        const neverForgets = new ElectionTable({ ...SETTINGS, forgetAfterMs: 0 });
         const elections = { some: 0, all: 0 };
         for (const record of log) {
-          const shown = show(table, record);
-          const never = show(forgetful, record);
-          // Forgetting decides nothing but the number of an election.
-          expect([shown.verdict, shown.reason]).toEqual([never.verdict, never.reason]);
-          expect(shown.election?.replica).toBe(never.election?.replica);
-          if (shown.election !== undefined) elections.some++;
+          const result = applyRecord(table, record);
+          const never = applyRecord(neverForgets, record);
+          // Forgetting affects only epoch numbers.
+          expect([result.verdict, result.reason]).toEqual([never.verdict, never.reason]);
+          expect(result.election?.replica).toBe(never.election?.replica);
+          if (result.election !== undefined) elections.some++;
           if (never.election !== undefined) elections.all++;
           for (const { state } of table.entries()) {
             const silentMs = table.nowMs - state.heardAtMs;
@@ -106,5 +104,5 @@ describe('forgetting', () => {
   });
 });
 
-/** A step may jump over marks: silent, vacant at one mark, forgotten at the next one that is met. */
+/** A cluster turns vacant at one sweep and is forgotten at a later one. Each may be delayed by the longest step. */
 const LONGEST_SILENCE_MS = SETTINGS.forgetAfterMs + 2 * 200_000;

@@ -2,76 +2,76 @@ import { describe, expect, test } from '@jest/globals';
 
 import { ElectionTable } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
-import { BEGIN_MS, elections, recordsOf, type Held, type Sender } from './senders.ts';
+import { START_MS, elections, recordsOf, type ElectionSummary, type Sender } from './senders.ts';
 
 const A: Sender = { replica: 'a', every: 5 };
 const B: Sender = { replica: 'b', every: 5, from: 2 };
 const HOUR = 3600;
 
-/** The elections among senders, the first one left out. */
-function run(senders: readonly Sender[], seconds: number, settings: Partial<ElectionSettings> = {}): readonly Held[] {
+/** Returns all elections after the first. */
+function run(senders: readonly Sender[], seconds: number, settings: Partial<ElectionSettings> = {}): readonly ElectionSummary[] {
   const table = new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, ...settings });
-  const held = elections(table, recordsOf(senders, seconds)).slice(1);
-  // Who jumps back by minutes has lost what lies between, too: lost-scrapes.test.ts.
-  return held.filter(([, , why]) => why !== 'lost-scrapes');
+  const results = elections(table, recordsOf(senders, seconds)).slice(1);
+  // A jump of several minutes also counts as lost scrapes, which lost-scrapes.test.ts covers.
+  return results.filter(([, , why]) => why !== 'lost-scrapes');
 }
 
-/** The only election, and that it was between these times. */
+/** Expects exactly one election, between the given times. */
 function expectOne(
-  held: readonly Held[],
+  results: readonly ElectionSummary[],
   [replica, why]: readonly [string, string],
   from: number,
   until: number,
 ): void {
-  expect(held.map(([, ...what]) => what)).toEqual([[replica, why]]);
-  expect(held[0]?.[0]).toBeGreaterThanOrEqual(from);
-  expect(held[0]?.[0]).toBeLessThanOrEqual(until);
+  expect(results.map(([, ...what]) => what)).toEqual([[replica, why]]);
+  expect(results[0]?.[0]).toBeGreaterThanOrEqual(from);
+  expect(results[0]?.[0]).toBeLessThanOrEqual(until);
 }
 
-/** Seconds behind from a time on, a little more with each second. */
+/** Returns a lag in seconds that grows steadily after `since`. */
 const fallingBehind = (since: number) => (at: number) => 1 + Math.max(0, at - since) / 2;
 
-describe('a living elected replica that does worse is succeeded', () => {
-  test('E22, E24: one that falls behind, when it has been for a minute, and once', () => {
-    // 60 s behind, half a minute more than is fresh by a quarter of what is stale: at 720 s.
+describe("a live elected replica is replaced", () => {
+  test("E22, E24: once, after it has lagged for a minute", () => {
+    // At 720 s the lag reaches 60 s, which lowers the freshness score by the handover margin.
     expectOne(run([{ ...A, lag: fallingBehind(600) }, B], HOUR), ['b', 'score lagging'], 720 + 45, 720 + 105);
   });
 
-  test('E22: one whose clock is far ahead, at once', () => {
+  test("E22: immediately when its clock is far ahead", () => {
     expectOne(run([{ ...A, lag: () => -90 }, B], HOUR), ['b', 'score clock-ahead'], 0, 15);
   });
 
-  test('E22: one that lost half of its targets, silently', () => {
+  test("E22: when it silently loses half of its targets", () => {
     const samples = (at: number) => (at < 1200 ? 100 : 50);
     expectOne(run([{ ...A, samples }, B], 2 * HOUR), ['b', 'score partial'], 1200 + 360, 1200 + 600);
   });
 
-  test('E22: one half of whose targets are down', () => {
+  test("E22: when half of its targets are down", () => {
     const up = (at: number) => [10, at < 600 ? 0 : 5] as const;
     expectOne(run([{ ...A, up }, B], HOUR), ['b', 'score targets-down'], 600 + 60, 600 + 300);
   });
 
-  test('E22, E25: one that sends the same request again and again', () => {
+  test("E22, E25: when it keeps retrying the same request", () => {
     const stuck = (at: number) => 1 + Math.max(0, at - 600);
     expectOne(run([{ ...A, lag: stuck }, B], HOUR), ['b', 'score lagging'], 660 + 45, 660 + 105);
   });
 
-  test('E23: whatever the scrape interval, up to two minutes', () => {
+  test("E23: at any scrape interval up to two minutes", () => {
     for (const every of [1, 15, 30, 60, 120]) {
       const half = (at: number) => (at < 2400 ? 100 : 50);
-      const held = run(
+      const results = run(
         [
           { ...A, every, samples: half },
           { ...B, every, from: every / 2 },
         ],
         2 * HOUR,
       );
-      expectOne(held, ['b', 'score partial'], 2400 + 120, 2400 + 900);
+      expectOne(results, ['b', 'score partial'], 2400 + 120, 2400 + 900);
     }
   });
 });
 
-test('E22: one that lost half of its targets after both sent a sample far ahead of the log', () => {
+test("E22: far-future samples from both replicas do not hide a later loss of targets", () => {
   const samples = (at: number) => (at < 1300 ? 100 : 50);
   const lag = (at: number) => (at === 1200 ? -590 : 1);
   expectOne(
@@ -88,25 +88,25 @@ test('E22: one that lost half of its targets after both sent a sample far ahead 
   );
 });
 
-test('E22: what a standby has once told of its targets fades, when it tells of them no more', () => {
+test("E22: a standby’s old down reports decay when it stops reporting targets", () => {
   const once = (at: number) => (at < 60 ? ([10, 10] as const) : ([0, 0] as const));
   const half = (at: number) => [10, at < 3600 ? 0 : 5] as const;
-  const held = run(
+  const results = run(
     [
       { ...A, up: half },
       { ...B, up: once },
     ],
     2 * HOUR,
   );
-  expectOne(held, ['b', 'score targets-down'], 3600 + 60, 3600 + 300);
+  expectOne(results, ['b', 'score targets-down'], 3600 + 60, 3600 + 300);
 });
 
-describe('a living elected replica is not succeeded', () => {
-  test('E25: by one that had a single sample far ahead of the log', () => {
+describe("a live elected replica is not replaced", () => {
+  test("E25: by a standby that sent a single far-future sample", () => {
     expect(run([A, { ...B, lag: (at) => (at === 1202 ? -590 : 1) }], 2 * HOUR)).toEqual([]);
   });
 
-  test('E25: by one that sends everything twice, the second time with sixty requests in between', () => {
+  test("E25: by a standby that repeats each request sixty requests later", () => {
     const once = recordsOf([A, B], HOUR);
     const again = recordsOf([B], HOUR - 300).map((record) => ({
       ...record,
@@ -127,13 +127,13 @@ describe('a living elected replica is not succeeded', () => {
     expect(run(behind.slice(0, 1), HOUR)).toEqual([]);
   });
 
-  test('E24: when what is better is not better by the margin', () => {
+  test("E24: when the standby’s lead is within the margin", () => {
     const samples = () => 80;
     const up = () => [10, 0] as const;
     expect(run([{ ...A, samples, up }, B], 2 * HOUR)).toEqual([]);
   });
 
-  test('E24: when the other one is no better', () => {
+  test("E24: when the standby is no better", () => {
     expect(
       run(
         [
@@ -166,41 +166,41 @@ describe('a living elected replica is not succeeded', () => {
     expect(elections(table, records.slice(10))).toEqual([]);
   });
 
-  test('E24: when it recovers before the cool-down of the last handover is over', () => {
-    // Each of them is bad for five minutes in turn.
+  test("E24: during the cool-down of the last handover", () => {
+    // The replicas take turns lagging for five minutes.
     const turn = (which: number) => (at: number) => (Math.floor(at / 300) % 2 === which ? 200 : 1);
-    const held = run(
+    const results = run(
       [
         { ...A, lag: turn(1) },
         { ...B, lag: turn(0) },
       ],
       HOUR,
     );
-    const times = held.map(([at]) => at);
+    const times = results.map(([at]) => at);
     for (const [i, at] of times.slice(1).entries()) expect(at - (times[i] ?? 0)).toBeGreaterThanOrEqual(600);
-    expect(held.length).toBeGreaterThan(1);
-    expect(held.length).toBeLessThanOrEqual(6);
+    expect(results.length).toBeGreaterThan(1);
+    expect(results.length).toBeLessThanOrEqual(6);
   });
 
-  test('E24: within the cool-down of a failover by hand', () => {
+  test("E24: during the cool-down of a manual failover", () => {
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const records = recordsOf([A, { ...B, lag: () => 300 }], HOUR);
     const name = { tenant: 'user', cluster: 'user/c' };
     elections(table, records.slice(0, 100));
     expect(table.applyOperatorCommand(name, { kind: 'failover', replica: 'b' }).outcome).toBe('elected');
-    const byHandMs = table.nowMs;
-    const held = elections(table, records.slice(100));
-    const sinceHand = (byHandMs - BEGIN_MS) / 1000;
-    expectOne(held, ['a', 'score lagging'], sinceHand + 600, sinceHand + 660);
+    const commandAtMs = table.nowMs;
+    const results = elections(table, records.slice(100));
+    const commandAt = (commandAtMs - START_MS) / 1000;
+    expectOne(results, ['a', 'score lagging'], commandAt + 600, commandAt + 660);
   });
 
-  test('E25: when the other one sends much twice', () => {
+  test("E25: when the standby sends every request twice", () => {
     const records = recordsOf([A, B], 2 * HOUR);
     const twice = records.flatMap((record) => (record.replica === 'b' ? [record, record] : [record]));
     expect(elections(new ElectionTable(DEFAULT_ELECTION_SETTINGS), twice)).toHaveLength(1);
   });
 
-  test('E21: when the other one has been dead since it did well', () => {
+  test("E21: when the better standby has since died", () => {
     expect(
       run(
         [
@@ -213,34 +213,34 @@ describe('a living elected replica is not succeeded', () => {
   });
 });
 
-describe('of several standbys', () => {
+describe("with several standbys", () => {
   const dead: Sender = { ...A, until: 600 };
   const lagging: Sender = { ...B, lag: () => 300 };
   const well: Sender = { replica: 'c', every: 5, from: 4 };
 
-  test('row x6, E26: the one that does well is elected when the elected one dies, whoever comes first', () => {
+  test("row x6, E26: a failover elects the healthy standby regardless of arrival order", () => {
     expectOne(run([dead, lagging, well], HOUR), ['c', 'failover'], 625, 640);
     expectOne(run([dead, { ...lagging, from: 4 }, { ...well, from: 2 }], HOUR), ['c', 'failover'], 625, 640);
   });
 
-  test('E26: a better one that is silent as well is not waited for', () => {
+  test("E26: a failover does not wait for a better standby that is also silent", () => {
     expectOne(run([dead, lagging, { ...well, until: 600 }], HOUR), ['b', 'failover'], 625, 640);
   });
 
-  test('E26: nobody is waited for longer than twice the failover timeout', () => {
-    // The better one has nothing but metadata to send: it cannot be elected.
+  test("E26: a failover waits at most twice the failover timeout", () => {
+    // The better standby sends only metadata, so it cannot be elected.
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const records = recordsOf([dead, lagging, well], 900).map((record) => {
-      if (record.replica !== 'c' || record.timestampMs < BEGIN_MS + 595_000) return record;
+      if (record.replica !== 'c' || record.timestampMs < START_MS + 595_000) return record;
       const { tenant, cluster, replica, timestampMs } = record;
       return { tenant, cluster, replica, timestampMs };
     });
     expectOne(elections(table, records).slice(1), ['b', 'failover'], 655, 670);
   });
 
-  test('E24, E26: the best of them succeeds a living one', () => {
+  test("E24, E26: a handover elects the best standby", () => {
     const worse: Sender = { ...B, from: 1, lag: () => 90 };
-    const held = run([{ ...A, lag: () => 500 }, worse, well], 900);
-    expectOne(held, ['c', 'score lagging'], 45, 120);
+    const results = run([{ ...A, lag: () => 500 }, worse, well], 900);
+    expectOne(results, ['c', 'score lagging'], 45, 120);
   });
 });

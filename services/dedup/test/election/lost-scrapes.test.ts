@@ -2,31 +2,31 @@ import { describe, expect, test } from '@jest/globals';
 
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
-import { BEGIN_MS, elections, recordsOf, type Held, type Sender } from './senders.ts';
+import { START_MS, elections, recordsOf, type ElectionSummary, type Sender } from './senders.ts';
 
 const HOUR = 3600;
 const HANDOVER = DEFAULT_ELECTION_SETTINGS.handover;
 
-/** A record of a replica whose clock is ahead. */
+/** Shifts the record's sample timestamps into the future. */
 function ahead(record: JudgedRecord, byMs: number): JudgedRecord {
   const { minTimestampMs = 0, maxTimestampMs = 0 } = record;
   return { ...record, minTimestampMs: minTimestampMs + byMs, maxTimestampMs: maxTimestampMs + byMs };
 }
 
 interface Options {
-  /** Senders beside `a` and `b`. */
+  /** Senders in addition to `a` and `b`. */
   readonly further?: readonly Sender[];
   readonly every?: number;
   readonly settings?: Partial<ElectionSettings>;
-  /** Changes the records before they are shown. */
+  /** Transforms the records before the table sees them. */
   readonly change?: (records: readonly JudgedRecord[]) => readonly JudgedRecord[];
 }
 
-/** Senders of one cluster, the records of `a` between two times lost; the elections, the first one left out. */
-function run(away: readonly [from: number, until: number], options: Options = {}): readonly Held[] {
+/** Drops the records of `a` during the outage and returns all elections after the first. */
+function run(outage: readonly [from: number, until: number], options: Options = {}): readonly ElectionSummary[] {
   const { every = 15, settings = {}, change, further = [] } = options;
   const senders: readonly Sender[] = [{ replica: 'a', every }, { replica: 'b', every, from: every / 3 }, ...further];
-  const records = recordsOf(senders, HOUR).filter((record) => record.replica !== 'a' || !isWithin(record, away));
+  const records = recordsOf(senders, HOUR).filter((record) => record.replica !== 'a' || !isWithin(record, outage));
   return elections(
     new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, ...settings }),
     change?.(records) ?? records,
@@ -34,10 +34,10 @@ function run(away: readonly [from: number, until: number], options: Options = {}
 }
 
 function isWithin({ timestampMs }: JudgedRecord, [from, until]: readonly [number, number]): boolean {
-  return timestampMs > BEGIN_MS + from * 1000 && timestampMs < BEGIN_MS + until * 1000;
+  return timestampMs > START_MS + from * 1000 && timestampMs < START_MS + until * 1000;
 }
 
-/** Its samples come, though late: nothing is lost. */
+/** Delays the records of `a` to the end of the range without losing any. */
 function delayed([from, until]: readonly [number, number]): (
   records: readonly JudgedRecord[],
 ) => readonly JudgedRecord[] {
@@ -45,19 +45,19 @@ function delayed([from, until]: readonly [number, number]): (
     records
       .map((record) =>
         record.replica === 'a' && isWithin(record, [from, until])
-          ? { ...record, timestampMs: BEGIN_MS + until * 1000 }
+          ? { ...record, timestampMs: START_MS + until * 1000 }
           : record,
       )
       .toSorted((one, other) => one.timestampMs - other.timestampMs);
 }
 
-describe('an elected replica that returns without scrapes a standby has', () => {
-  test('E28: is succeeded by it at its own record, which goes no further', () => {
-    // One scrape of a is lost: its records of 600 and 630 s are neighbours, less than the failover timeout apart.
+describe("an elected replica that lost scrapes", () => {
+  test("E28: is replaced at its first record after the gap", () => {
+    // Replica a loses the single scrape between 600 s and 630 s, which is too short a gap for a failover.
     expect(run([601, 629])).toEqual([[630, 'b', 'lost-scrapes']]);
   });
 
-  test('E28: whatever the scrape interval, and once', () => {
+  test("E28: is replaced once, at any scrape interval", () => {
     const settings = { failoverTimeoutMs: 200_000 };
     for (const every of [1, 15, 60]) {
       const [from, until] = [1200 + every / 2, 1200 + 2.5 * every];
@@ -65,7 +65,7 @@ describe('an elected replica that returns without scrapes a standby has', () => 
     }
   });
 
-  test('E28: a replica that was succeeded so is elected again when the other one loses scrapes, a minute later', () => {
+  test("E28: is re-elected when its successor loses scrapes a minute later", () => {
     const loses = (records: readonly JudgedRecord[]) =>
       records.filter((record) => record.replica !== 'b' || !isWithin(record, [691, 709]));
     expect(run([601, 629], { change: loses })).toEqual([
@@ -74,11 +74,11 @@ describe('an elected replica that returns without scrapes a standby has', () => 
     ]);
   });
 
-  test('E3: is not succeeded where its samples only came late', () => {
+  test("E3: is not replaced if its samples were only late", () => {
     expect(run([0, 0], { change: delayed([601, 629]) })).toEqual([]);
   });
 
-  test('E3: is not succeeded where nobody has them, nobody else is heard, or too little was seen', () => {
+  test("E3: is not replaced if no standby has the scrapes or there is too little history", () => {
     const bothLose = (records: readonly JudgedRecord[]) => records.filter((record) => !isWithin(record, [590, 629]));
     expect(run([601, 629], { change: bothLose })).toEqual([]);
     const alone = (records: readonly JudgedRecord[]) => records.filter(({ replica }) => replica === 'a');
@@ -86,7 +86,7 @@ describe('an elected replica that returns without scrapes a standby has', () => 
     expect(run([61, 89])).toEqual([]);
   });
 
-  test('E3: is not succeeded where handovers are off, or it is pinned', () => {
+  test("E3: is not replaced if handovers are off or it is pinned", () => {
     expect(run([601, 629], { settings: { handover: { ...HANDOVER, enabled: false } } })).toEqual([]);
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const senders: readonly Sender[] = [
@@ -101,19 +101,19 @@ describe('an elected replica that returns without scrapes a standby has', () => 
     expect(elections(table, records.slice(2))).toEqual([]);
   });
 
-  test('E28: is succeeded by the standby whose samples are closest to the log, not by one that is stamped ahead', () => {
+  test("E28: is replaced by the standby whose timestamps are closest to log time", () => {
     const further: readonly Sender[] = [{ replica: 'c', every: 15, from: 7, lag: () => -20 }];
     expect(run([601, 629], { further })).toEqual([[630, 'b', 'lost-scrapes']]);
   });
 
-  test('E28: is not succeeded by one that does worse by the margin, though it has them', () => {
+  test("E28: is not replaced by a standby that scores worse by the margin", () => {
     const behind = (records: readonly JudgedRecord[]): readonly JudgedRecord[] =>
       records.map((record) => (record.replica === 'b' ? { ...record, upSamples: 10, downSamples: 4 } : record));
     expect(run([601, 629], { change: behind })).toEqual([]);
   });
 
-  test('E28: is not succeeded by one that only seems to have them because it is stamped ahead', () => {
-    // Both are away from 590 s on; b is back 3 s after a, and 20 s ahead.
+  test("E28: is not replaced by a standby that covers the gap only because its clock is ahead", () => {
+    // Both replicas have an outage. Replica b returns after a, and its clock is 20 s ahead.
     const change = (records: readonly JudgedRecord[]): readonly JudgedRecord[] =>
       records
         .filter((record) => record.replica !== 'b' || !isWithin(record, [592, 640]))
@@ -122,7 +122,7 @@ describe('an elected replica that returns without scrapes a standby has', () => 
   });
 
   test.each([30, 60, 120])(
-    'E28: at most one election where the scrape interval is widened to %i s on both',
+    "E28: is replaced at most once when both scrape intervals grow to %i s",
     (every) => {
       const settings = { ...DEFAULT_ELECTION_SETTINGS, failoverTimeoutMs: 300_000 };
       for (let second = 600; second <= 600 + 2 * every; second += 7) {
@@ -132,13 +132,13 @@ describe('an elected replica that returns without scrapes a standby has', () => 
           { replica: 'b', every: 15, from: 5, until: second },
           { replica: 'b', every, from: second + every / 3 },
         ];
-        const held = elections(new ElectionTable(settings), recordsOf(senders, HOUR));
-        expect(held.length).toBeLessThanOrEqual(2);
+        const results = elections(new ElectionTable(settings), recordsOf(senders, HOUR));
+        expect(results.length).toBeLessThanOrEqual(2);
       }
     },
   );
 
-  test('the election says who it was and where its samples end; it lives on as a standby', () => {
+  test("is recorded in the election with its last sample time and becomes a standby", () => {
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const senders: readonly Sender[] = [
       { replica: 'a', every: 15 },
@@ -152,8 +152,8 @@ describe('an elected replica that returns without scrapes a standby has', () => 
       expect(verdict).toBe('drop');
       expect(effect.election.previous).toEqual({
         replica: 'a',
-        receivedAtMs: BEGIN_MS + 600_000,
-        highTimestampMs: BEGIN_MS + 599_000,
+        receivedAtMs: START_MS + 600_000,
+        highTimestampMs: START_MS + 599_000,
       });
     }
     const state = table.get('user/c');

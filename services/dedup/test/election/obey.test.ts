@@ -9,7 +9,7 @@ const failover = (replica: string): OperatorCommand => ({ kind: 'failover', repl
 const pin = (replica: string): OperatorCommand => ({ kind: 'pin', replica });
 const RELEASE: OperatorCommand = { kind: 'release' };
 
-/** A cluster in which a is elected and b its standby, at 1 s. */
+/** Returns a cluster at 1 s, with `a` elected and `b` as standby. */
 function pair(): ClusterLog {
   const log = new ClusterLog(settingsOf(15, 30));
   log.check(0, 'c/a');
@@ -17,7 +17,7 @@ function pair(): ClusterLog {
   return log;
 }
 
-describe('commands of an operator', () => {
+describe("applyOperatorCommand", () => {
   test('failover elects the other replica at once, with the next epoch', () => {
     const log = pair();
     expect(log.table.applyOperatorCommand(NAME, failover('b'))).toMatchObject({
@@ -28,7 +28,7 @@ describe('commands of an operator', () => {
     expect([log.check(2, 'c/a'), log.check(2, 'c/b')]).toEqual(['dup', 'ok']);
   });
 
-  test('E19: a pinned replica is succeeded by nobody until it is released', () => {
+  test("E19: a pinned replica is not replaced until it is released", () => {
     const log = pair();
     expect(log.table.applyOperatorCommand(NAME, pin('a'))).toMatchObject({
       outcome: 'pinned',
@@ -42,14 +42,14 @@ describe('commands of an operator', () => {
     expect(log.check(200, 'c/b')).toBe('ok');
   });
 
-  test('pin of another replica elects it', () => {
+  test("pinning a standby elects it", () => {
     expect(pair().table.applyOperatorCommand(NAME, pin('b'))).toMatchObject({
       outcome: 'pinned',
       state: { replica: 'b', pinned: true },
     });
   });
 
-  test('while one is pinned, another is refused', () => {
+  test("rejects another replica while one is pinned", () => {
     const log = pair();
     log.table.applyOperatorCommand(NAME, pin('a'));
     for (const command of [failover('b'), pin('b')]) {
@@ -61,8 +61,8 @@ describe('commands of an operator', () => {
   });
 
   test.each([
-    ['failover to the elected one', failover('a')],
-    ['release of nobody', RELEASE],
+    ['a failover to the elected replica', failover('a')],
+    ['a release without a pin', RELEASE],
   ])('%s changes nothing', (_name, command) => {
     const log = pair();
     const before = log.table.get('user/c');
@@ -75,14 +75,14 @@ describe('commands of an operator', () => {
     expect(log.table.applyOperatorCommand(NAME, pin('a')).outcome).toBe('unchanged');
   });
 
-  test('a cluster with nobody elected has nothing to command', () => {
+  test("rejects a command for a cluster with no elected replica", () => {
     expect(new ElectionTable(settingsOf(15, 30)).applyOperatorCommand(NAME, pin('a'))).toEqual({
       outcome: 'no-cluster',
       state: undefined,
     });
   });
 
-  test('E20: a replica nobody has heard is elected all the same, so that a restart cannot change the outcome', () => {
+  test("E20: elects an unseen replica, so that a restart cannot change the outcome", () => {
     expect(pair().table.applyOperatorCommand(NAME, failover('never-heard')).outcome).toBe('elected');
   });
 });

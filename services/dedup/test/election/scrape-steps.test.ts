@@ -6,7 +6,7 @@ import { ScrapeSteps, type SteppingRecord } from '../../src/spread/scrape-steps.
 
 const T = 1_700_000_000_000;
 
-/** A record with the scrapes of some seconds, as soon as the last of them is done. */
+/** Returns a record that covers a range of scrapes and arrives right after the last. */
 function sent(replica: string, fromS: number, untilS = fromS): SteppingRecord {
   return {
     replica,
@@ -16,13 +16,13 @@ function sent(replica: string, fromS: number, untilS = fromS): SteppingRecord {
   };
 }
 
-/** Has a replica send every 5 s from one time to another. */
+/** Sends a record every 5 s. */
 function steady(steps: ScrapeSteps, replica: string, fromS: number, untilS: number): void {
   for (let at = fromS; at < untilS; at += 5) steps.observe(sent(replica, at));
 }
 
-describe('steps of samples', () => {
-  test('show a hole from one and a half usual ones on, and nothing before enough were seen', () => {
+describe("ScrapeSteps", () => {
+  test("detects a gap of 1.5 regular steps once it has enough history", () => {
     for (const [untilS, nextS, isHole] of [
       [200, 202, false],
       [200, 203, true],
@@ -35,7 +35,7 @@ describe('steps of samples', () => {
     }
   });
 
-  test('are of samples, not of records: what is late is no hole, nor what is sent again', () => {
+  test("does not treat late or retried records as gaps", () => {
     const steps = new ScrapeSteps();
     steady(steps, 'a', 0, 200);
     expect(steps.observe({ ...sent('a', 200, 230), timestampMs: T + 260_000 })).toBe(false);
@@ -43,7 +43,7 @@ describe('steps of samples', () => {
     expect(steps.observe({ replica: 'a', timestampMs: T + 291_000 })).toBe(false);
   });
 
-  test('tell whether another replica was heard since', () => {
+  test("reports whether another replica was seen since a given time", () => {
     const steps = new ScrapeSteps();
     steps.observe(sent('a', 10));
     expect(steps.hasSeenAnother('a', T)).toBe(false);
@@ -53,14 +53,14 @@ describe('steps of samples', () => {
     expect([steps.heardAtMs('b'), steps.heardAtMs('c')]).toEqual([T + 8000, -Infinity]);
   });
 
-  test('are of sixteen replicas: the one heard longest ago goes', () => {
+  test("tracks sixteen replicas and evicts the least recently seen", () => {
     const steps = new ScrapeSteps();
     for (let i = 0; i < 17; i++) steps.observe(sent(`r${i}`, i));
     expect(steps.snapshot()).toHaveLength(16);
     expect(steps.heardAtMs('r0')).toBe(-Infinity);
   });
 
-  test('say the same when they are taken up by another instance (P13)', () => {
+  test("P13: gives the same results after a restore", () => {
     const record = fc.record({ replica: fc.constantFrom('a', 'b', 'c'), gapMs: fc.nat(2 * EVALUATION_INTERVAL_MS) });
     fc.assert(
       fc.property(fc.array(record, { maxLength: 80 }), fc.nat(80), (records, at) => {

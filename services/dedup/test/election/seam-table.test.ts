@@ -7,7 +7,7 @@ const gauge = (value: number): SeamSample => ({ value, stale: false, monotonic: 
 const counter = (value: number): SeamSample => ({ value, stale: false, monotonic: true });
 const MARKER: SeamSample = { value: NaN, stale: true, monotonic: false };
 
-/** A seam whose forerunner sent one series, 1/1, every 15 s; times in seconds. */
+/** Returns a seam whose previous replica sent these samples of series 1/1. Times are in seconds. */
 function seamOf(samples: readonly (readonly [number, SeamSample])[]): SeamTable {
   const table = new SeamTable();
   for (const [seconds, sample] of samples) table.note(1, 1, seconds * 1000, sample);
@@ -18,7 +18,7 @@ const admitted = (table: SeamTable, samples: readonly (readonly [number, SeamSam
   samples.filter(([seconds, sample]) => table.admits(1, 1, seconds * 1000, sample)).map(([seconds]) => seconds);
 
 describe('a known series', () => {
-  test('S2, S3: goes on half an interval after the last sample, not before', () => {
+  test("S2, S3: resumes no earlier than half an interval after its last sample", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(2)],
@@ -33,7 +33,7 @@ describe('a known series', () => {
     ).toEqual([22.5, 22.6]);
   });
 
-  test('what was held back before it went on is held back when it is sent again', () => {
+  test("drops retries of suppressed samples after it resumes", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(2)],
@@ -42,7 +42,7 @@ describe('a known series', () => {
     expect(admitted(table, sent)).toEqual([35, 35, 50, 40]);
   });
 
-  test('a scrape that was missed does not make the interval longer', () => {
+  test("does not infer a longer interval from a missed scrape", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(2)],
@@ -51,7 +51,7 @@ describe('a known series', () => {
     expect(admitted(table, [[52.5, gauge(0)]])).toEqual([52.5]);
   });
 
-  test('S2: scraped once a minute, is not taken for slower where a scrape was missed between the two that are known', () => {
+  test("S2: does not infer an interval above one minute", () => {
     const table = seamOf([
       [0, gauge(1)],
       [120, gauge(2)],
@@ -64,7 +64,7 @@ describe('a known series', () => {
     ).toEqual([150]);
   });
 
-  test('with one sample only, goes on right behind it', () => {
+  test("resumes immediately if it has only one sample", () => {
     expect(
       admitted(seamOf([[15, gauge(1)]]), [
         [15, gauge(0)],
@@ -73,7 +73,7 @@ describe('a known series', () => {
     ).toEqual([15.001]);
   });
 
-  test('S6: after a stale marker of the forerunner the successor goes on at once', () => {
+  test("S6: resumes immediately after the previous replica’s stale marker", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(1)],
@@ -82,7 +82,7 @@ describe('a known series', () => {
     expect(admitted(table, [[31, gauge(0)]])).toEqual([31]);
   });
 
-  test("the successor's stale marker ends it", () => {
+  test("ends with the successor’s stale marker", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(1)],
@@ -93,7 +93,7 @@ describe('a known series', () => {
   });
 });
 
-test('S6: a series whose end was written has no second one when the successor ends it, too', () => {
+test("S6: a marked orphan gets no second stale marker from the successor", () => {
   const table = seamOf([
     [0, gauge(1)],
     [15, gauge(1)],
@@ -110,7 +110,7 @@ test('S6: a series whose end was written has no second one when the successor en
   ).toEqual([20, 225, 240]);
 });
 
-test('S6: a counter that was held back is the successor’s to end, and ends once', () => {
+test("S6: a suppressed counter is not an orphan and ends with the successor’s stale marker", () => {
   const table = seamOf([
     [0, counter(100)],
     [60, counter(200)],
@@ -121,7 +121,7 @@ test('S6: a counter that was held back is the successor’s to end, and ends onc
   expect(admitted(table, [[240, MARKER]])).toEqual([240]);
 });
 
-test('S6: at the last record a series that was seen once may be a slow one', () => {
+test("S6: at the last record, a series seen only once is assumed to be slow", () => {
   const table = seamOf([[0, gauge(1)]]);
   for (const timestampMs of [0, 5000]) table.note(3, 3, timestampMs, gauge(1));
   table.admits(2, 2, 89_000, gauge(1));
@@ -130,7 +130,7 @@ test('S6: at the last record a series that was seen once may be a slow one', () 
   expect(table.takeOrphans(true).map(({ high }) => high)).toEqual([1]);
 });
 
-test('S6: at the last record a series ends that the successor would have sent by then', () => {
+test("S6: at the last record, a series ends if the successor should have sent it by then", () => {
   const table = seamOf([
     [0, gauge(1)],
     [60, gauge(1)],
@@ -144,15 +144,15 @@ test('S6: at the last record a series ends that the successor would have sent by
   expect(table.takeOrphans(true)).toEqual([]);
 });
 
-describe('a counter (S5)', () => {
-  const forerunner = [
+describe("S5: a counter", () => {
+  const previous = [
     [0, counter(100)],
     [15, counter(110)],
   ] as const;
 
-  test('is held back while it is below the last value, twice at most', () => {
+  test("is suppressed at most twice while it is below the last value", () => {
     expect(
-      admitted(seamOf(forerunner), [
+      admitted(seamOf(previous), [
         [10, counter(80)],
         [25, counter(90)],
         [40, counter(100)],
@@ -161,7 +161,7 @@ describe('a counter (S5)', () => {
     ).toEqual([55]);
   });
 
-  test('is held back for half a minute where scrapes are close, so that a clock may be ahead by that much', () => {
+  test("is suppressed for 30 s at short scrape intervals to allow for clock skew", () => {
     const table = seamOf([
       [0, counter(100)],
       [1, counter(101)],
@@ -170,9 +170,9 @@ describe('a counter (S5)', () => {
     expect(seen[0]).toBe(31);
   });
 
-  test('goes on where it has caught up', () => {
+  test("resumes once it reaches the last value", () => {
     expect(
-      admitted(seamOf(forerunner), [
+      admitted(seamOf(previous), [
         [10, counter(100)],
         [25, counter(109)],
         [40, counter(110)],
@@ -180,22 +180,22 @@ describe('a counter (S5)', () => {
     ).toEqual([40]);
   });
 
-  test("that was reset at the target is not held back: the successor's own fell too", () => {
+  test("is not suppressed if the successor also saw it reset", () => {
     expect(
-      admitted(seamOf(forerunner), [
+      admitted(seamOf(previous), [
         [10, counter(108)],
         [25, counter(3)],
       ]),
     ).toEqual([25]);
   });
 
-  test('is held back once, however often its request is sent again', () => {
-    const table = seamOf(forerunner);
+  test("is suppressed only once per sample, regardless of retries", () => {
+    const table = seamOf(previous);
     const seen = [25, 25, 25].map((second) => table.admits(1, 1, second * 1000, counter(90)));
     expect([...seen, table.admits(1, 1, 40_000, counter(120))]).toEqual([false, false, false, true]);
   });
 
-  test('goes on with its first sample where the successor’s own fell after the forerunner’s end, before that in its stamps', () => {
+  test("resumes if a successor with a slow clock saw it reset after the previous replica stopped", () => {
     const behind = [
       [60, counter(130)],
       [75, counter(3)],
@@ -206,17 +206,17 @@ describe('a counter (S5)', () => {
       [100, counter(100)],
       [115, counter(110)],
     ] as const;
-    // The successor's clock is behind: what it stamps 75 s was scraped after the forerunner's last one.
+    // The successor's clock is behind, so its sample at 75 s was scraped after the previous replica's last.
     const gone = seamOf(last);
     gone.markPreviousStopped();
     expect(admitted(gone, behind)).toEqual([125]);
-    // Without that the fall may be one the forerunner has shown as well, and the value an older one.
+    // Otherwise the previous replica may have seen the same reset, and the value may be outdated.
     expect(admitted(seamOf(last), behind)).toEqual([]);
   });
 
-  test('a request that comes late does not make the next one look like a counter that fell', () => {
+  test("does not mistake a late request for a reset", () => {
     expect(
-      admitted(seamOf(forerunner), [
+      admitted(seamOf(previous), [
         [25, counter(95)],
         [40, counter(99)],
         [25, counter(95)],
@@ -225,13 +225,13 @@ describe('a counter (S5)', () => {
     ).toEqual([55]);
   });
 
-  test('a gauge may fall', () => {
-    expect(admitted(seamOf(forerunner), [[25, gauge(1)]])).toEqual([25]);
+  test("does not prevent a gauge from decreasing", () => {
+    expect(admitted(seamOf(previous), [[25, gauge(1)]])).toEqual([25]);
   });
 });
 
-describe('a series the forerunner did not have', () => {
-  test('begins with what the forerunner could not have sent any more', () => {
+describe("a series unknown to the previous replica", () => {
+  test("starts with samples too recent for the previous replica to have sent", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(1)],
@@ -241,13 +241,13 @@ describe('a series the forerunner did not have', () => {
     expect([table.admits(2, 2, floor, gauge(0)), table.admits(2, 2, floor + 1, gauge(0))]).toEqual([false, true]);
   });
 
-  test('is not held up by an empty seam', () => {
+  test("starts immediately if the seam is empty", () => {
     expect(new SeamTable().admits(2, 2, 0, gauge(0))).toBe(true);
   });
 });
 
-describe('ends of series (S6)', () => {
-  test('a series the forerunner has ended has no second end', () => {
+describe("S6: stale markers", () => {
+  test("a series ended by the previous replica gets no second marker", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, MARKER],
@@ -261,15 +261,15 @@ describe('ends of series (S6)', () => {
     ).toEqual([37, 52]);
   });
 
-  test('a series does not begin with its end', () => {
+  test("a series does not start with a marker", () => {
     const table = seamOf([[0, gauge(1)]]);
     const seen = [22_000, 37_000, 52_000].map((ms, i) => table.admits(2, 2, ms, i === 1 ? gauge(1) : MARKER));
     expect(seen).toEqual([false, true, true]);
   });
 });
 
-describe('orphans (S6)', () => {
-  test('are marked one interval after their last sample, once, and not before the successor is well past', () => {
+describe("S6: orphans", () => {
+  test("get one marker an interval after their last sample, once the successor is well past it", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(1)],
@@ -282,7 +282,7 @@ describe('orphans (S6)', () => {
     expect(table.admits(1, 1, 80_000, gauge(0))).toBe(true);
   });
 
-  test('that had ended already are not marked again', () => {
+  test("get no marker if they have already ended", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, MARKER],
@@ -292,7 +292,7 @@ describe('orphans (S6)', () => {
   });
 });
 
-test('any number of series is kept apart', () => {
+test("tracks any number of series independently", () => {
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.tuple(fc.integer(), fc.integer()), { selector: String, maxLength: 500 }),
@@ -309,7 +309,7 @@ test('any number of series is kept apart', () => {
   );
 });
 
-test('S3: two replicas of one interval, whatever their phases: the seam is half to one and a half intervals wide', () => {
+test("S3: the seam is 0.5 to 1.5 intervals wide for any scrape offset", () => {
   const phases = fc.record({
     interval: fc.integer({ min: 2, max: 60 }),
     phase: fc.double({ min: 0, max: 0.999, noNaN: true }),
@@ -331,7 +331,7 @@ test('S3: two replicas of one interval, whatever their phases: the seam is half 
 });
 
 describe('a series that only the successor has', () => {
-  test('S6: is no orphan, however many there are', () => {
+  test("S6: is never an orphan, even in a large table", () => {
     const table = seamOf([
       [0, gauge(1)],
       [15, gauge(2)],
@@ -343,8 +343,8 @@ describe('a series that only the successor has', () => {
   });
 });
 
-describe('what a seam shows', () => {
-  test('is its widest distance and the counters that were held, each told once', () => {
+describe("takeFindings", () => {
+  test("reports the widest seam and the suppressed counters once", () => {
     const table = seamOf([
       [0, counter(100)],
       [15, counter(200)],

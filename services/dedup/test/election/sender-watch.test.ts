@@ -2,22 +2,22 @@ import { describe, expect, test } from '@jest/globals';
 
 import { SenderWatch, WATCH_WINDOW_MS, type Distances } from '../../src/senders/sender-watch.ts';
 
-interface Habit {
+interface SenderProfile {
   readonly replica: string;
-  /** How late its samples are received, ms. */
+  /** The delay between a sample and its receipt. */
   readonly delayMs?: number;
-  /** Samples of a record that repeat others. */
+  /** The number of repeated samples per record. */
   readonly repeats?: number;
 }
 
-/** A record of each sender every 15 s. */
+/** Feeds the watch a record from each sender every 15 s. */
 function watched(
   seconds: { readonly from: number; readonly to: number },
-  habits: readonly Habit[],
+  profiles: readonly SenderProfile[],
   watch = new SenderWatch(),
 ) {
   for (let at = seconds.from; at < seconds.to; at += 15) {
-    for (const { replica, delayMs = 500, repeats = 0 } of habits) {
+    for (const { replica, delayMs = 500, repeats = 0 } of profiles) {
       const timestampMs = at * 1000;
       const maxTimestampMs = timestampMs - delayMs;
       watch.observe({ replica, timestampMs, receivedAtMs: timestampMs, maxTimestampMs, samples: 100, sizeBytes: at });
@@ -30,27 +30,27 @@ function watched(
 const verdicts = (watch: SenderWatch) =>
   Object.fromEntries(watch.reports().map((each) => [each.replica, each.verdict]));
 
-describe('the watch of senders', () => {
-  test('says nothing before it has watched for a window', () => {
+describe("SenderWatch", () => {
+  test("reports nothing before a full window has passed", () => {
     expect(watched({ from: 0, to: WATCH_WINDOW_MS / 1000 - 15 }, [{ replica: 'a' }]).reports()).toEqual([]);
   });
 
-  test('a pair as it should be is ok', () => {
+  test("reports a healthy pair as ok", () => {
     const watch = watched({ from: 0, to: 400 }, [{ replica: 'a' }, { replica: 'b', delayMs: 4000 }]);
     expect(verdicts(watch)).toEqual({ a: 'ok', b: 'ok' });
   });
 
-  test('one replica of a cluster is alone', () => {
+  test("reports a single replica as alone", () => {
     expect(verdicts(watched({ from: 0, to: 400 }, [{ replica: 'a' }]))).toEqual({ a: 'alone' });
   });
 
-  test('a pair is alone when one has not been heard for two windows, and that one is not spoken of', () => {
+  test("omits a replica that was silent for two windows and reports its peer as alone", () => {
     const watch = watched({ from: 0, to: 100 }, [{ replica: 'a' }, { replica: 'b' }]);
     watched({ from: 100, to: 1000 }, [{ replica: 'a' }], watch);
     expect(verdicts(watch)).toEqual({ a: 'alone' });
   });
 
-  test('two senders of one name are seen by their repeats', () => {
+  test("detects a shared replica name from repeats", () => {
     const watch = watched({ from: 0, to: 400 }, [
       { replica: 'a', repeats: 10 },
       { replica: 'b', repeats: 9 },
@@ -58,7 +58,7 @@ describe('the watch of senders', () => {
     expect(verdicts(watch)).toEqual({ a: 'shared', b: 'ok' });
   });
 
-  test('V2: requests that are sent again make nobody shared', () => {
+  test("V2: does not mistake retries for a shared name", () => {
     const watch = new SenderWatch();
     for (let at = 0; at < 400; at += 15) {
       const record = { replica: 'a', receivedAtMs: at * 1000, maxTimestampMs: at * 1000, samples: 100, sizeBytes: at };
@@ -70,15 +70,15 @@ describe('the watch of senders', () => {
   });
 
   test.each<[string, Distances, string]>([
-    ['short and long by turns', [7000, 8000, 7000], 'shared'],
-    ['one that is hardly off', [4000, 11_000, 4010], 'shared'],
+    ['alternating short and long', [7000, 8000, 7000], 'shared'],
+    ['alternating with slight jitter', [4000, 11_000, 4010], 'shared'],
     ['even', [15_000, 15_000, 15_000], 'alone'],
-    ['even, stamped a few ms off', [15_002, 14_998, 15_001], 'alone'],
-    ['half, as by two that happen to be half an interval apart', [7500, 7500, 7500], 'alone'],
+    ['even with a few ms of jitter', [15_002, 14_998, 15_001], 'alone'],
+    ['two senders exactly half an interval apart', [7500, 7500, 7500], 'alone'],
     ['a scrape missed', [15_000, 30_000, 15_000], 'alone'],
     ['two scrapes missed', [45_000, 15_000, 45_000], 'alone'],
-    ['of all kinds, as of samples with times of their own', [7000, 8000, 3000], 'alone'],
-  ])('V2: distances of samples tell two beats: %s', (_what, distances, verdict) => {
+    ['irregular, as with explicit timestamps', [7000, 8000, 3000], 'alone'],
+  ])("V2: checks sample spacing for two senders: %s", (_what, distances, verdict) => {
     const watch = new SenderWatch();
     for (let at = 0; at < 400; at += 15) {
       const timestampMs = at * 1000;
@@ -100,7 +100,7 @@ describe('the watch of senders', () => {
     expect(verdicts(watch)).toEqual({ a: verdict });
   });
 
-  test('V2: a look that finds uneven distances once tells nothing, nor one of too few series', () => {
+  test("V2: ignores uneven spacing in a single check or in too few series", () => {
     const watch = new SenderWatch();
     const uneven: Distances = [7000, 8000, 7000];
     const even: Distances = [15_000, 15_000, 15_000];
@@ -124,7 +124,7 @@ describe('the watch of senders', () => {
     expect(verdicts(watch)).toEqual({ a: 'alone' });
   });
 
-  test('a clock that is ahead is named with how far', () => {
+  test("reports how far a clock is ahead", () => {
     const watch = watched({ from: 0, to: 400 }, [
       { replica: 'a', delayMs: 1000 },
       { replica: 'b', delayMs: -19_000 },
@@ -135,18 +135,18 @@ describe('the watch of senders', () => {
     ]);
   });
 
-  test('one that is alone and ahead of the log is ahead', () => {
+  test("compares a single replica’s clock with log time", () => {
     expect(verdicts(watched({ from: 0, to: 400 }, [{ replica: 'a', delayMs: -6000 }]))).toEqual({ a: 'clock-ahead' });
   });
 
-  test('after a long silence it begins anew', () => {
+  test("starts over after a long silence", () => {
     const watch = watched({ from: 0, to: 400 }, [{ replica: 'a' }]);
     watched({ from: 10_000, to: 10_100 }, [{ replica: 'a' }], watch);
     expect(watch.reports()).toEqual([]);
   });
 
-  test('more replicas than are worth watching are passed over', () => {
-    const habits = Array.from({ length: 40 }, (_, i) => ({ replica: `r${i}` }));
-    expect(watched({ from: 0, to: 400 }, habits).reports()).toHaveLength(16);
+  test("ignores replicas over the limit", () => {
+    const profiles = Array.from({ length: 40 }, (_, i) => ({ replica: `r${i}` }));
+    expect(watched({ from: 0, to: 400 }, profiles).reports()).toHaveLength(16);
   });
 });

@@ -41,25 +41,25 @@ const end = (epoch: number): ShardInput => ({ kind: 'barrier', epoch, electedAtM
 describe('a shard', () => {
   test.each<[string, ShardState, ShardInput, object]>([
     [
-      'waits for its first barrier, and knows from where',
+      'stores the offset while it waits for its first barrier',
       NEW_SHARD,
       record('a', 7),
       { verdict: 'drop', reason: 'unelected', state: waiting(0, 7) },
     ],
     [
-      'remembers the first record that waits',
+      'keeps the offset of the first waiting record',
       waiting(0, 7),
       record('b', 8),
       { verdict: 'drop', reason: 'unelected', state: waiting(0, 7) },
     ],
     [
-      'follows its first barrier from where records have waited',
+      'applies its first barrier from the first waiting record',
       waiting(0, 7),
       barrier(1, 'a'),
       { verdict: 'follow', state: following(1, 'a'), fromOffset: 7 },
     ],
     [
-      'follows a barrier nothing has waited for',
+      'applies a barrier with no waiting records',
       NEW_SHARD,
       barrier(3, 'a', 500),
       { verdict: 'follow', state: following(3, 'a') },
@@ -71,75 +71,75 @@ describe('a shard', () => {
       { verdict: 'accept', state: following(1, 'a') },
     ],
     [
-      'waits for the elector where its replica has lost scrapes',
+      'waits for the elector when its replica has lost scrapes',
       following(1, 'a'),
       record('a', 9, true),
       { verdict: 'drop', reason: 'unelected', state: doubting(1, 'a', 9) },
     ],
     [
-      'does not mind what another one has lost',
+      'ignores a standby’s lost scrapes',
       following(1, 'a'),
       record('b', 9, true),
       { verdict: 'drop', reason: 'standby', state: following(1, 'a') },
     ],
     [
-      'lets what its replica sends wait in a doubt, from the first record on',
+      'defers its replica’s records while in doubt',
       doubting(1, 'a', 9),
       record('a', 12, true),
       { verdict: 'drop', reason: 'unelected', state: doubting(1, 'a', 9) },
     ],
     [
-      'follows whoever is elected in a doubt, and continues what was let through before it',
+      'opens a seam for a replica elected while in doubt',
       doubting(1, 'a', 9),
       barrier(2, 'b', 500),
       { verdict: 'follow', state: following(2, 'b'), previous: { heardAtMs: 500, highMs: null } },
     ],
     [
-      'keeps what waits in a doubt where its epoch ends',
+      'keeps deferred records when its epoch ends',
       doubting(1, 'a', 9),
       end(1),
       { verdict: 'wait', state: waiting(1, 9) },
     ],
     [
-      'drops the other one',
+      'drops a standby’s record',
       following(1, 'a'),
       record('b', 9),
       { verdict: 'drop', reason: 'standby', state: following(1, 'a') },
     ],
     [
-      'continues the forerunner at the next epoch',
+      'opens a seam at the next epoch',
       following(1, 'a'),
       barrier(2, 'b', 500),
       { verdict: 'follow', state: following(2, 'b'), previous: { heardAtMs: 500, highMs: null } },
     ],
     [
-      'continues whom it followed also where it missed the end of that epoch',
+      'opens a seam even if it missed the end of its epoch',
       following(1, 'a'),
       barrier(3, 'b'),
       { verdict: 'follow', state: following(3, 'b'), previous: { heardAtMs: 1000, highMs: null } },
     ],
     ['waits when its epoch ends', following(2, 'b'), end(2), { verdict: 'wait', state: waiting(2) }],
     [
-      'keeps what waits when an epoch it never followed ends',
+      'keeps waiting records when an epoch it never followed ends',
       waiting(0, 7),
       end(2),
       { verdict: 'wait', state: waiting(2, 7) },
     ],
     [
-      'passes over a barrier of its own epoch',
+      'ignores a barrier of its current epoch',
       following(2, 'b'),
       barrier(2, 'a'),
       { verdict: 'void', state: following(2, 'b') },
     ],
     [
-      'passes over the end of an epoch before',
+      'ignores the end of an earlier epoch',
       following(2, 'b'),
       end(1),
       { verdict: 'void', state: following(2, 'b') },
     ],
-    ['passes over an end it has come to already', waiting(2), end(2), { verdict: 'void', state: waiting(2) }],
+    ['ignores a repeated end of an epoch', waiting(2), end(2), { verdict: 'void', state: waiting(2) }],
     [
-      'passes over an old barrier while it waits',
+      'ignores an old barrier while it waits',
       waiting(2, 9),
       barrier(2, 'b'),
       { verdict: 'void', state: waiting(2, 9) },
@@ -148,7 +148,7 @@ describe('a shard', () => {
     expect(decideShard(state, input)).toEqual(decision);
   });
 
-  test('is in doubt for as long as heartbeats may take, and no longer (P15)', () => {
+  test("P15: stays in doubt only as long as heartbeats may take", () => {
     const until = 2000 + DOUBT_MS;
     expect(withoutDoubt(doubting(1, 'a', 9), until - 1)).toBeUndefined();
     expect(withoutDoubt(doubting(1, 'a', 9), until)).toEqual(following(1, 'a'));
@@ -174,7 +174,7 @@ describe('a shard', () => {
     ),
   );
 
-  test('never goes back to an epoch before, and accepts one replica per epoch (P2, P6)', () => {
+  test("P2, P6: never returns to an earlier epoch and accepts one replica per epoch", () => {
     fc.assert(
       fc.property(fc.array(input), (inputs) => {
         const accepted = new Set<string>();
@@ -192,7 +192,7 @@ describe('a shard', () => {
     );
   });
 
-  test('never forgets from where records wait until a barrier takes them up (P3)', () => {
+  test("P3: keeps the offset of its waiting records until a barrier releases them", () => {
     fc.assert(
       fc.property(fc.array(input), (inputs) => {
         let state: ShardState = NEW_SHARD;

@@ -6,8 +6,8 @@ import { Watermark, type WatermarkHold } from '../../src/filter/watermark.ts';
 const SETTINGS = { delayMs: 70_000, timeoutMs: 120_000 };
 const NO_HOLDS = (): readonly WatermarkHold[] => [];
 
-/** A watermark and the words of the tests; times are seconds. */
-class Scene {
+/** Drives a watermark with times in seconds. */
+class WatermarkHarness {
   readonly #watermark: Watermark;
 
   constructor(current = -Infinity) {
@@ -38,83 +38,83 @@ const reading = (key: string, epoch: number): WatermarkHold => ({ kind: 'reading
 const ending = (key: string, from: number): WatermarkHold => ({ kind: 'ending', key, fromMs: from * 1000 });
 
 describe('the watermark of a partition', () => {
-  test('is the delay behind the newest sample of the key that is furthest behind', () => {
-    const scene = new Scene().passed('a', 500, 501).passed('b', 490, 501);
-    expect(scene.at(502)).toBe(420);
+  test("trails the slowest key’s newest sample by the delay", () => {
+    const harness = new WatermarkHarness().passed('a', 500, 501).passed('b', 490, 501);
+    expect(harness.at(502)).toBe(420);
   });
 
-  test('W1: does not go back for a key that appears, or comes back, with what is older', () => {
-    const scene = new Scene().passed('a', 500, 501);
-    expect(scene.at(502)).toBe(430);
-    scene.passed('late', 450, 503);
-    expect(scene.at(504)).toBeUndefined();
-    scene.passed('late', 502, 504).passed('a', 503, 505);
-    expect(scene.at(506)).toBe(432);
+  test("W1: does not move back when a key appears with older samples", () => {
+    const harness = new WatermarkHarness().passed('a', 500, 501);
+    expect(harness.at(502)).toBe(430);
+    harness.passed('late', 450, 503);
+    expect(harness.at(504)).toBeUndefined();
+    harness.passed('late', 502, 504).passed('a', 503, 505);
+    expect(harness.at(506)).toBe(432);
   });
 
-  test('follows at most once a second of log time', () => {
-    const scene = new Scene().passed('a', 500, 501);
-    expect(scene.at(502)).toBe(430);
-    scene.passed('a', 502, 502);
-    expect(scene.at(502.999)).toBeUndefined();
-    expect(scene.at(503)).toBe(432);
+  test("advances at most once per second of log time", () => {
+    const harness = new WatermarkHarness().passed('a', 500, 501);
+    expect(harness.at(502)).toBe(430);
+    harness.passed('a', 502, 502);
+    expect(harness.at(502.999)).toBeUndefined();
+    expect(harness.at(503)).toBe(432);
   });
 
-  test('a clock that is ahead counts as the log’s, and so does one sample of the far future', () => {
-    const scene = new Scene().passed('a', 9999, 501);
-    expect(scene.at(600)).toBe(431);
-    scene.passed('a', 599, 601);
-    expect(scene.at(602)).toBe(529);
+  test("clamps future timestamps to log time", () => {
+    const harness = new WatermarkHarness().passed('a', 9999, 501);
+    expect(harness.at(600)).toBe(431);
+    harness.passed('a', 599, 601);
+    expect(harness.at(602)).toBe(529);
   });
 
-  test('W3: while a seam is read again it stays where the epochs before have ended, whatever comes of it', () => {
-    const scene = new Scene().passed('a', 500, 501);
-    expect(scene.at(540, [reading('a', 2)])).toBe(430);
-    scene.passed('a', 520, 541, 2);
-    expect(scene.at(550, [reading('a', 2)])).toBeUndefined();
-    expect(scene.at(900, [reading('a', 2)])).toBeUndefined();
-    scene.passed('a', 545, 901, 2);
-    expect(scene.at(902)).toBe(475);
+  test("W3: stays at the end of the previous epoch during a catch-up", () => {
+    const harness = new WatermarkHarness().passed('a', 500, 501);
+    expect(harness.at(540, [reading('a', 2)])).toBe(430);
+    harness.passed('a', 520, 541, 2);
+    expect(harness.at(550, [reading('a', 2)])).toBeUndefined();
+    expect(harness.at(900, [reading('a', 2)])).toBeUndefined();
+    harness.passed('a', 545, 901, 2);
+    expect(harness.at(902)).toBe(475);
   });
 
-  test('W3: a seam of which it is not known where it began holds it altogether', () => {
-    const scene = new Scene().passed('b', 900, 901);
-    expect(scene.at(902, [reading('a', 2)])).toBeUndefined();
-    scene.passed('a', 850, 903, 2);
-    expect(scene.at(904, [reading('a', 2)])).toBeUndefined();
-    expect(scene.at(905)).toBe(780);
+  test("W3: does not advance during a catch-up with an unknown start", () => {
+    const harness = new WatermarkHarness().passed('b', 900, 901);
+    expect(harness.at(902, [reading('a', 2)])).toBeUndefined();
+    harness.passed('a', 850, 903, 2);
+    expect(harness.at(904, [reading('a', 2)])).toBeUndefined();
+    expect(harness.at(905)).toBe(780);
   });
 
-  test('W3: series that are still to be ended hold it, until their key is not waited for any more', () => {
-    const scene = new Scene().passed('a', 500, 501).passed('b', 500, 501);
-    expect(scene.at(502, [ending('a', 400)])).toBe(399.999);
+  test("W3: waits for pending stale markers until their key times out", () => {
+    const harness = new WatermarkHarness().passed('a', 500, 501).passed('b', 500, 501);
+    expect(harness.at(502, [ending('a', 400)])).toBe(399.999);
     for (let now = 510; now <= 630; now += 10) {
-      scene.passed('b', now, now);
-      expect(scene.at(now, [ending('a', 400)])).toBe(now < 630 ? undefined : 560);
+      harness.passed('b', now, now);
+      expect(harness.at(now, [ending('a', 400)])).toBe(now < 630 ? undefined : 560);
     }
   });
 
-  test('W4: a key that has fallen silent holds it for the patience, a pause of all does not count', () => {
-    const scene = new Scene().passed('a', 500, 500).passed('b', 500, 500);
-    expect(scene.at(500)).toBe(430);
-    scene.passed('b', 5000, 5000);
-    expect(scene.at(5001)).toBe(4331);
-    expect(scene.waitedFor).toBe(2);
+  test("W4: does not count a pause of all keys towards a silent key’s timeout", () => {
+    const harness = new WatermarkHarness().passed('a', 500, 500).passed('b', 500, 500);
+    expect(harness.at(500)).toBe(430);
+    harness.passed('b', 5000, 5000);
+    expect(harness.at(5001)).toBe(4331);
+    expect(harness.waitedFor).toBe(2);
   });
 
-  test('W4: one that is more than ten minutes behind is not waited for beyond that', () => {
-    const scene = new Scene().passed('a', 0, 5000).passed('b', 5000, 5000);
-    expect(scene.at(5000)).toBe(5000 - 600 - 70);
+  test("W4: is held back at most ten minutes by a lagging key", () => {
+    const harness = new WatermarkHarness().passed('a', 0, 5000).passed('b', 5000, 5000);
+    expect(harness.at(5000)).toBe(5000 - 600 - 70);
   });
 
-  test('one of which it is not known how far it has come is waited for', () => {
-    const scene = new Scene(100).expects('a').passed('b', 500, 500);
-    expect(scene.at(501)).toBeUndefined();
-    scene.passed('a', 499, 502);
-    expect(scene.at(503)).toBe(429);
+  test("waits for a key whose progress is unknown", () => {
+    const harness = new WatermarkHarness(100).expects('a').passed('b', 500, 500);
+    expect(harness.at(501)).toBeUndefined();
+    harness.passed('a', 499, 502);
+    expect(harness.at(503)).toBe(429);
   });
 
-  test('W1, W2, W4: ascends, stays behind everything that comes in time, and follows it', () => {
+  test("W1, W2, W4: increases, stays below all timely samples and keeps up with them", () => {
     const step = fc.record({
       wait: fc.integer({ min: 0, max: 15_000 }),
       key: fc.constantFrom('a', 'b', 'c'),
