@@ -1,19 +1,29 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { emitted, instanceOf, recordOf, runToEnd, TOPICS, type TestRequest } from './pipeline.ts';
-import { ScriptedLeases } from './scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type Fate } from './simulated-log.ts';
+import { emitted, createInstance, recordOf, runToEnd, TOPICS, type TestRequest } from './support/pipeline.ts';
+import { ScriptedLeases } from './support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage, type StepOutcome } from './support/simulated-log.ts';
 
 /** These rows of the conformance table in SPEC.md need the whole service. */
 
-const request = (replica: string, at: number, seconds = at): TestRequest => ({ at, replica, samples: [['x', seconds]] });
+const request = (replica: string, at: number, seconds = at): TestRequest => ({
+  at,
+  replica,
+  samples: [['x', seconds]],
+});
 
 /** Runs instances in turn, crashing each at the given step, until everything is committed. */
-async function run(storage: SimulatedStorage, fates: readonly (readonly [number, Fate])[] = []): Promise<void> {
-  for (let life = 0, ended = false; !ended; life++) {
-    const [dieAt = Infinity, how = 'lives'] = fates[life] ?? [];
-    const log = new SimulatedLog(storage, { batchRecords: () => 1, fate: (n) => (n === dieAt ? how : 'lives') });
-    ended = await runToEnd(storage, instanceOf({ log, leases: new ScriptedLeases() }), log);
+async function run(
+  storage: SimulatedStorage,
+  crashes: readonly (readonly [number, StepOutcome])[] = [],
+): Promise<void> {
+  for (let instance = 0, ended = false; !ended; instance++) {
+    const [crashAt = Infinity, how = 'lives'] = crashes[instance] ?? [];
+    const log = new SimulatedLog(storage, {
+      batchRecords: () => 1,
+      stepOutcome: (n) => (n === crashAt ? how : 'lives'),
+    });
+    ended = await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases() }), log);
   }
 }
 
@@ -32,7 +42,7 @@ const FAILOVER: readonly TestRequest[] = [
 const WHOLE = ['x@0', 'x@10', 'x@20', 'x@30', 'x@35', 'x@45', 'x@55', 'x@65', 'x@75'];
 
 describe('conformance with the HA tracker, end to end', () => {
-  test("row x3: replaying the log from the start gives the same output", async () => {
+  test('row x3: replaying the log from the start gives the same output', async () => {
     const once = storageOf(FAILOVER);
     await run(once);
     expect(emitted(once)).toEqual(WHOLE);
@@ -43,20 +53,27 @@ describe('conformance with the HA tracker, end to end', () => {
     }
   });
 
-  test("row x4: drops late retries of older batches", async () => {
-    const storage = storageOf([request('a', 0), request('a', 10), request('a', 20), request('a', 21, 10), request('a', 22, 0), request('a', 30)]);
+  test('row x4: drops late retries of older batches', async () => {
+    const storage = storageOf([
+      request('a', 0),
+      request('a', 10),
+      request('a', 20),
+      request('a', 21, 10),
+      request('a', 22, 0),
+      request('a', 30),
+    ]);
     await run(storage);
     expect(emitted(storage)).toEqual(['x@0', 'x@10', 'x@20', 'x@30']);
   });
 
   test.each(['dies', 'dies-after'] as const)(
-    "row x8: a crash (%s) at any step of a catch-up loses and repeats nothing",
-    async (fate) => {
+    'row x8: a crash (%s) at any step of a catch-up loses and repeats nothing',
+    async (stepOutcome) => {
       for (let commit = 0; commit < 14; commit++) {
         const storage = storageOf(FAILOVER);
         await run(storage, [
-          [commit, fate],
-          [1, fate],
+          [commit, stepOutcome],
+          [1, stepOutcome],
         ]);
         expect(emitted(storage)).toEqual(WHOLE);
       }

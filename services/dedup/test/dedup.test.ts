@@ -7,7 +7,7 @@ import { type DedupService, type DedupSettings } from '../src/index.ts';
 import {
   bodiesOf,
   emitted,
-  instanceOf,
+  createInstance,
   recordOf,
   runToEnd,
   samplesOf,
@@ -16,9 +16,9 @@ import {
   TOPICS,
   waitFor,
   type TestRequest,
-} from './pipeline.ts';
-import { ScriptedLeases } from './scripted-leases.ts';
-import { type Appended, SimulatedLog, SimulatedStorage } from './simulated-log.ts';
+} from './support/pipeline.ts';
+import { ScriptedLeases } from './support/scripted-leases.ts';
+import { type TestRecord, SimulatedLog, SimulatedStorage } from './support/simulated-log.ts';
 
 const request = (replica: string, at: number, more: Partial<TestRequest> = {}): TestRequest => ({
   at,
@@ -32,31 +32,31 @@ function instanceOn(
   more: { readonly metrics?: Metrics; readonly logger?: Logger; readonly settings?: DedupSettings } = {},
 ): [DedupService, SimulatedLog] {
   const log = new SimulatedLog(storage);
-  return [instanceOf({ log, leases: new ScriptedLeases(), ...more }), log];
+  return [createInstance({ log, leases: new ScriptedLeases(), ...more }), log];
 }
 
-async function runDedup(records: readonly Appended[], settings: DedupSettings = SETTINGS) {
+async function runDedup(records: readonly TestRecord[], settings: DedupSettings = SETTINGS) {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, records);
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const log = new SimulatedLog(storage);
-  const service = instanceOf({ log, leases: new ScriptedLeases(), metrics, settings });
+  const service = createInstance({ log, leases: new ScriptedLeases(), metrics, settings });
   await runToEnd(storage, service, log);
   return { storage, text: await metrics.render() };
 }
 
-const withValue = (record: Appended, value: Uint8Array | null): Appended => ({ ...record, value });
+const withValue = (record: TestRecord, value: Uint8Array | null): TestRecord => ({ ...record, value });
 const garbage = Buffer.from('not snappy at all');
 
 /** Appends a truncated series to the record's valid protobuf body. */
-function truncated(record: Appended): Appended {
+function truncated(record: TestRecord): TestRecord {
   const inflated = decompress(record.value ?? garbage, 1_000_000);
   if (!inflated.ok) throw new Error(inflated.problem.message);
   return withValue(record, compress(Buffer.concat([inflated.data, Buffer.from([0x0a, 0x7f, 0x0a])])));
 }
 
-describe("output", () => {
-  test("has the elected replica’s samples, with source headers and no replica label", async () => {
+describe('output', () => {
+  test('has the elected replica’s samples, with source headers and no replica label', async () => {
     const { storage, text } = await runDedup([request('a', 0), request('b', 1), request('a', 2)].map(recordOf));
     const [first, second] = bodiesOf(storage);
     expect(emitted(storage)).toEqual(['x@0', 'x@2']);
@@ -82,13 +82,13 @@ describe("output", () => {
     expect(text).toContain('tandem_dedup_emitted_samples_total 2');
   });
 
-  test("is unaffected by a corrupt standby body", async () => {
+  test('is unaffected by a corrupt standby body', async () => {
     const { storage } = await runDedup([recordOf(request('a', 0)), withValue(recordOf(request('b', 1)), garbage)]);
     expect(storage.records(TOPICS.rejects)).toEqual([]);
     expect(emitted(storage)).toEqual(['x@0']);
   });
 
-  test("keeps non-HA records byte for byte and omits repeats", async () => {
+  test('keeps non-HA records byte for byte and omits repeats', async () => {
     const unpaired: TestRequest = { at: 0, samples: [['u', 0]] };
     const { storage, text } = await runDedup(
       [unpaired, unpaired, { at: 1, samples: [['u', 1]] } as const].map(recordOf),
@@ -102,7 +102,7 @@ describe("output", () => {
     expect(text).toContain('tandem_dedup_non_ha_samples_received_total{user="t"} 3');
   });
 
-  test("keeps all labels if the replica name is too long", async () => {
+  test('keeps all labels if the replica name is too long', async () => {
     const replica = 'r'.repeat(2049);
     const { storage } = await runDedup([recordOf(request(replica, 0)), recordOf(request(replica, 1))]);
     const records = bodiesOf(storage);
@@ -111,7 +111,7 @@ describe("output", () => {
     expect(storage.records(TOPICS.elections)).toEqual([]);
   });
 
-  test("includes metadata-only records", async () => {
+  test('includes metadata-only records', async () => {
     // WriteRequest.metadata (field 3): type counter, metric family name "m".
     const body = Buffer.from([0x1a, 0x05, 0x08, 0x01, 0x12, 0x01, 0x6d]);
     const record = withValue(recordOf({ at: 0, samples: [] }), compress(body));
@@ -119,20 +119,24 @@ describe("output", () => {
     expect(Buffer.from(bodiesOf(storage)[0]?.value ?? [])).toEqual(Buffer.from(compress(body)));
   });
 
-  test("omits non-HA repeats even after a long silence", async () => {
+  test('omits non-HA repeats even after a long silence', async () => {
     const hours = (n: number): number => n * 3600;
-    const sent: TestRequest[] = [{ at: 0, samples: [['u', 0]] }, request('a', hours(1)), { at: hours(2), samples: [['u', 0]] }];
+    const sent: TestRequest[] = [
+      { at: 0, samples: [['u', 0]] },
+      request('a', hours(1)),
+      { at: hours(2), samples: [['u', 0]] },
+    ];
     const { storage, text } = await runDedup([...sent, { at: hours(2), samples: [['u', 1]] } as const].map(recordOf));
     expect(emitted(storage)).toEqual(['u@0', `x@${hours(1)}`, 'u@1']);
     expect(text).toContain('tandem_dedup_look_backs_total 1');
   });
 
-  test("keeps identical series of two tenants separate", async () => {
+  test('keeps identical series of two tenants separate', async () => {
     const { storage } = await runDedup([request('a', 0), request('a', 0, { tenant: 'u' })].map(recordOf));
     expect(emitted(storage)).toEqual(['x@0', 'x@0']);
   });
 
-  test("splits an oversized body into records with their own sample counts", async () => {
+  test('splits an oversized body into records with their own sample counts', async () => {
     const names = Array.from({ length: 400 }, (_, i) => `series-${(i * 7919) % 1000}-${i ** 3}`);
     const big = recordOf(request('a', 0, { samples: names.map((name) => [name, 0] as const) }));
     const { storage } = await runDedup([big], { ...SETTINGS, maxRecordBytes: 2000 });
@@ -145,8 +149,8 @@ describe("output", () => {
   });
 });
 
-describe("records lost to retention", () => {
-  test("are counted and logged once with their offset range", async () => {
+describe('records lost to retention', () => {
+  test('are counted and logged once with their offset range', async () => {
     const storage = new SimulatedStorage();
     storage.append(TOPICS.samples, 0, [request('a', 0)].map(recordOf));
     await runToEnd(storage, ...instanceOn(storage));
@@ -167,14 +171,14 @@ describe("records lost to retention", () => {
     ]);
   });
 
-  test("stay at zero when dedup keeps up", async () => {
+  test('stay at zero when dedup keeps up', async () => {
     const { text } = await runDedup([request('a', 0), request('a', 1)].map(recordOf));
     expect(text).toContain('tandem_dedup_lost_to_retention_records_total 0');
   });
 });
 
 describe('elections', () => {
-  test("row 8c: are recorded with their interval and reason", async () => {
+  test('row 8c: are recorded with their interval and reason', async () => {
     const { storage, text } = await runDedup(
       [request('a', 0), request('b', 15), request('b', 30, { samples: [['x', 25]] })].map(recordOf),
     );
@@ -202,7 +206,7 @@ describe('elections', () => {
     storage.append(TOPICS.samples, 0, [request('a', 0), request('b', 15), request('b', 30)].map(recordOf));
     const metrics = createMetrics({ version: 'test', processMetrics: false });
     const log = new SimulatedLog(storage);
-    const service = instanceOf({ log, leases: new ScriptedLeases(), metrics });
+    const service = createInstance({ log, leases: new ScriptedLeases(), metrics });
     await service.start(new AbortController().signal);
     await waitFor(() => storage.drained(TOPICS.samples), 'the end');
     const status = (await metrics.render()).match(/^tandem_ha_tracker_elected_replica_status\{.*$/gmu);
@@ -211,22 +215,27 @@ describe('elections', () => {
     expect(await metrics.render()).not.toContain('replica="b"');
   });
 
-  test("row 21: only an idle cluster’s metrics are removed", async () => {
-    const { text } = await runDedup([request('a', 0), request('b', 1), request('a', 3600, { cluster: 'd' })].map(recordOf));
+  test('row 21: only an idle cluster’s metrics are removed', async () => {
+    const { text } = await runDedup(
+      [request('a', 0), request('b', 1), request('a', 3600, { cluster: 'd' })].map(recordOf),
+    );
     const clusters = new Set(Array.from(text.matchAll(/cluster="([^"]+)"/gu), ([, cluster]) => cluster));
     expect([...clusters]).toEqual(['d']);
   });
 
-  test("row 28d: a cluster over the limit is dropped", async () => {
+  test('row 28d: a cluster over the limit is dropped', async () => {
     const settings = { ...SETTINGS, elections: { ...SETTINGS.elections, maxClusters: 1 } };
-    const { storage, text } = await runDedup([request('a', 0), request('a', 1, { cluster: 'd' })].map(recordOf), settings);
+    const { storage, text } = await runDedup(
+      [request('a', 0), request('a', 1, { cluster: 'd' })].map(recordOf),
+      settings,
+    );
     expect(emitted(storage)).toEqual(['x@0']);
     expect(text).toContain('tandem_dedup_dropped_samples_total{reason="too-many-clusters"} 1');
     expect(text).toContain('tandem_dedup_discarded_samples_total{user="t",reason="too-many-clusters"} 1');
   });
 });
 
-describe("a tenant over its cluster limit", () => {
+describe('a tenant over its cluster limit', () => {
   test('is named in the status and in the log', async () => {
     const settings = { ...SETTINGS, elections: { ...SETTINGS.elections, maxClusters: 1 } };
     const lines: LogFields[] = [];
@@ -244,14 +253,18 @@ describe("a tenant over its cluster limit", () => {
   });
 });
 
-describe("invalid records", () => {
+describe('invalid records', () => {
   test.each([
     ['bad headers', { ...recordOf(request('a', 1)), headers: { version: '9' } }, 'bad-headers'],
     ['no value', withValue(recordOf(request('a', 1)), null), 'no-value'],
     ['invalid snappy', withValue(recordOf(request('a', 1)), garbage), 'corrupt-snappy'],
     ['invalid protobuf', withValue(recordOf(request('a', 1)), compress(Buffer.from([0xff, 0xff, 0xff]))), 'malformed'],
-    ['too large when decompressed', withValue(recordOf(request('a', 1)), compress(Buffer.alloc(1_000_001))), 'too-large'],
-  ])("%s: the record is rejected with a reason and processing continues", async (_what, record, reason) => {
+    [
+      'too large when decompressed',
+      withValue(recordOf(request('a', 1)), compress(Buffer.alloc(1_000_001))),
+      'too-large',
+    ],
+  ])('%s: the record is rejected with a reason and processing continues', async (_what, record, reason) => {
     const { storage, text } = await runDedup([recordOf(request('a', 0)), record, recordOf(request('a', 2))]);
     expect(emitted(storage)).toEqual(['x@0', 'x@2']);
     const [reject] = storage.records(TOPICS.rejects);
@@ -268,13 +281,17 @@ describe("invalid records", () => {
     expect(text).toContain(`tandem_dedup_rejected_records_total{reason="${reason}"} 1`);
   });
 
-  test("samples from a truncated body do not count as repeats when resent", async () => {
-    const { storage } = await runDedup([recordOf(request('a', 0)), truncated(recordOf(request('a', 1))), recordOf(request('a', 1))]);
+  test('samples from a truncated body do not count as repeats when resent', async () => {
+    const { storage } = await runDedup([
+      recordOf(request('a', 0)),
+      truncated(recordOf(request('a', 1))),
+      recordOf(request('a', 1)),
+    ]);
     expect(emitted(storage)).toEqual(['x@0', 'x@1']);
     expect(storage.records(TOPICS.rejects)).toHaveLength(1);
   });
 
-  test("an oversized series is rejected and the next record is emitted", async () => {
+  test('an oversized series is rejected and the next record is emitted', async () => {
     const name = Array.from({ length: 3000 }, (_, i) => (i ** 3).toString(36)).join('');
     const huge = recordOf(request('a', 0, { samples: [[name, 0]] }));
     const body = encode('v1', [
@@ -284,110 +301,5 @@ describe("invalid records", () => {
     const { storage, text } = await runDedup([huge, recordOf(request('a', 1))], { ...SETTINGS, maxRecordBytes: 5000 });
     expect(emitted(storage)).toEqual(['x@1']);
     expect(text).toContain('tandem_dedup_rejected_records_total{reason="too-large"} 1');
-  });
-});
-
-/** Starts an instance, waits for it to drain the log and leaves it running. */
-async function running(storage: SimulatedStorage, leases: ScriptedLeases, logger: Logger = NO_LOGGER) {
-  const log = new SimulatedLog(storage);
-  const service: DedupService = instanceOf({ log, leases, logger });
-  await service.start(new AbortController().signal);
-  const settled = (): Promise<void> => waitFor(() => storage.drained(TOPICS.samples), 'everything to be committed');
-  await settled();
-  return { log, service, settled };
-}
-
-describe('the service', () => {
-  test("starts once the log is reachable", async () => {
-    const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [recordOf(request('a', 0))]);
-    const [service, log] = instanceOn(storage);
-    log.outage = 2;
-    await runToEnd(storage, service, log);
-    expect([emitted(storage), log.outage]).toEqual([['x@0'], 0]);
-  });
-
-  const HEALTHY = { score: 1, freshness: 1, completeness: 1, targetsUp: 1, lagMs: 0 };
-
-  test("reports the elected replica, its election time and all replicas seen", async () => {
-    const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [request('a', 0), request('b', 1), request('a', 2)].map(recordOf));
-    const { service } = await running(storage, new ScriptedLeases());
-    expect(service.readiness()).toBeUndefined();
-    expect(service.status()).toEqual({
-      instance: 'd1',
-      degraded: [],
-      senders: [],
-      shards: [],
-      partitions: [{ partition: 0, phase: 'running', position: 3, end: 3, catchingUp: 0 }],
-      electors: [],
-      clusters: [
-        {
-          tenant: 't',
-          cluster: 'c',
-          partition: 0,
-          epoch: 1,
-          elected: { replica: 'a', sinceMs: T0, receivedAtMs: T0 + 2000, pinned: false, failoverTimeoutMs: 30_000 },
-          replicas: [
-            { replica: 'a', lastRecordMs: T0 + 2000, highTimestampMs: T0 + 2000, ...HEALTHY },
-            { replica: 'b', lastRecordMs: T0 + 1000, highTimestampMs: T0 + 1000, ...HEALTHY },
-          ],
-        },
-      ],
-    });
-    await service.stop();
-    expect(service.readiness()).toBe('dedup has stopped');
-  });
-
-  test("keeps processing during a lease store outage and writes the lease afterwards", async () => {
-    const storage = new SimulatedStorage();
-    const leases = new ScriptedLeases();
-    leases.unavailable = true;
-    storage.append(TOPICS.samples, 0, [recordOf(request('a', 0))]);
-    const { service, settled } = await running(storage, leases);
-    await waitFor(() => service.status().degraded.length > 0, 'degraded');
-    expect(service.status().degraded).toEqual(['the lease store cannot be reached']);
-    storage.append(TOPICS.samples, 0, [request('b', 25), request('b', 40), request('a', 41)].map(recordOf));
-    await settled();
-    await waitFor(() => emitted(storage).length === 3, 'the seam');
-    expect(emitted(storage)).toEqual(['x@0', 'x@25', 'x@40']);
-    leases.unavailable = false;
-    await waitFor(() => leases.leases.get('t/c')?.epoch === 2, 'the lease');
-    expect(leases.leases.get('t/c')).toMatchObject({ replica: 'b', owner: 'd1', receivedAtMs: T0 + 40_000 });
-    await service.stop();
-  });
-
-  test("restarts the claim when a lease goes to another owner", async () => {
-    const storage = new SimulatedStorage();
-    const leases = new ScriptedLeases();
-    storage.append(TOPICS.samples, 0, [recordOf(request('a', 0))]);
-    const { log, service, settled } = await running(storage, leases);
-    await waitFor(() => leases.leases.size === 1, 'the lease');
-    const taken = { ...leases.leases.get('t/c'), owner: 'd2' } as NonNullable<ReturnType<typeof leases.leases.get>>;
-    leases.answer = (verb) =>
-      verb === 'renew' ? { outcome: 'refused', reason: 'not-owner', current: taken } : undefined;
-    storage.append(TOPICS.samples, 0, [recordOf(request('a', 25))]);
-    await waitFor(() => log.errors.length > 0, 'the claim to end');
-    expect(String(log.errors[0])).toContain('a lease went to "d2"');
-    storage.append(TOPICS.samples, 0, [request('b', 26), request('a', 27)].map(recordOf));
-    await settled();
-    expect(emitted(storage)).toEqual(['x@0', 'x@25', 'x@27']);
-    expect(leases.calls.filter((calls) => calls.startsWith('acquire'))).toHaveLength(2);
-    await service.stop();
-  });
-
-  test("logs a change of elected replica", async () => {
-    const lines: (readonly [LogFields, string])[] = [];
-    const logger: Logger = { ...NO_LOGGER, info: (fields, message) => lines.push([fields, message]) };
-    const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, [request('a', 0), request('b', 15), request('b', 30)].map(recordOf));
-    const { service } = await running(storage, new ScriptedLeases(), logger);
-    await service.stop();
-    expect(lines.filter(([, message]) => message === 'another replica elected')).toEqual([
-      [
-        { tenant: 't', cluster: 'c', replica: 'b', epoch: 2, previous: 'a', reason: 'failover' },
-        'another replica elected',
-      ],
-    ]);
   });
 });

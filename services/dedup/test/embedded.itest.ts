@@ -9,7 +9,7 @@ import { MemoryLeaseServer, MemoryLeaseStore } from '@tandem/leases/memory';
 import { tempDir, until, type TempDir } from '@tandem/testing';
 
 import { createDedup, dedupTopics, type DedupService } from '../src/index.ts';
-import { samplesOf, SETTINGS, T0 } from './pipeline.ts';
+import { samplesOf, SETTINGS, T0 } from './support/pipeline.ts';
 
 const PREFIX = 'tandem.';
 const PARTITIONS = 4;
@@ -100,7 +100,7 @@ describe('dedup on the embedded log', () => {
     await dir.remove();
   });
 
-  test("emits each sample once and in order while instances join, leave and crash", async () => {
+  test('emits each sample once and in order while instances join, leave and crash', async () => {
     let second = 0;
     const send = async (seconds: number): Promise<void> => {
       for (const last = second + seconds; second < last; second++) {

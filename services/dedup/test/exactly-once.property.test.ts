@@ -6,20 +6,20 @@ import { type DedupSettings } from '../src/index.ts';
 import { type TallyRow } from '../src/ledger/tally.ts';
 import { readSettings } from '../src/settings/settings-document.ts';
 
-import { ledgerOf } from './ledger.ts';
+import { ledgerOf } from './support/ledger.ts';
 import {
   emittedByCluster,
-  instanceOf,
+  createInstance,
   recordOf,
   runToEnd,
   SETTINGS,
   TOPICS,
   type Sample,
   type TestRequest,
-} from './pipeline.ts';
-import { ScriptedLeases } from './scripted-leases.ts';
-import { expectedOutput } from './seam-model.ts';
-import { SimulatedLog, SimulatedStorage, type Fate } from './simulated-log.ts';
+} from './support/pipeline.ts';
+import { ScriptedLeases } from './support/scripted-leases.ts';
+import { expectedOutput } from './support/seam-model.ts';
+import { SimulatedLog, SimulatedStorage, type StepOutcome } from './support/simulated-log.ts';
 
 const SERIES = ['s0', 's1', 's2'];
 
@@ -57,21 +57,24 @@ const requests: fc.Arbitrary<readonly TestRequest[]> = fc.array(step, { minLengt
 
 interface Run {
   readonly batches: readonly number[];
-  readonly fates: readonly (readonly [number, Fate])[];
+  readonly crashes: readonly (readonly [number, StepOutcome])[];
   readonly settings?: DedupSettings;
 }
 
 /** Runs instances in turn, crashing each at the given step, until everything is committed. */
-async function run(sent: readonly TestRequest[], { batches, fates, settings = SETTINGS }: Run): Promise<SimulatedStorage> {
+async function run(
+  sent: readonly TestRequest[],
+  { batches, crashes, settings = SETTINGS }: Run,
+): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
   storage.append(TOPICS.samples, 0, sent.map(recordOf));
-  for (let life = 0, ended = false; !ended; life++) {
-    const [dieAt = Infinity, how = 'lives'] = fates[life] ?? [];
+  for (let instance = 0, ended = false; !ended; instance++) {
+    const [crashAt = Infinity, how = 'lives'] = crashes[instance] ?? [];
     const log = new SimulatedLog(storage, {
       batchRecords: (n) => batches[n % batches.length] ?? 1,
-      fate: (n) => (n === dieAt ? how : 'lives'),
+      stepOutcome: (n) => (n === crashAt ? how : 'lives'),
     });
-    ended = await runToEnd(storage, instanceOf({ log, leases: new ScriptedLeases(), settings }), log);
+    ended = await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), settings }), log);
   }
   return storage;
 }
@@ -108,8 +111,8 @@ const configured: fc.Arbitrary<DedupSettings> = fc
 
 interface ConfiguredInstance {
   readonly settings: DedupSettings;
-  readonly dieAt: number;
-  readonly how: Fate;
+  readonly crashAt: number;
+  readonly how: StepOutcome;
   /** The number of requests appended before the instance starts. */
   readonly chunk: number;
 }
@@ -118,7 +121,7 @@ interface ConfiguredInstance {
 async function runConfigured(
   sent: readonly TestRequest[],
   batches: readonly number[],
-  lives: readonly ConfiguredInstance[],
+  instances: readonly ConfiguredInstance[],
 ): Promise<SimulatedStorage> {
   const storage = new SimulatedStorage();
   let next = 0;
@@ -126,14 +129,14 @@ async function runConfigured(
     storage.append(TOPICS.samples, 0, sent.slice(next, next + count).map(recordOf));
     next += count;
   };
-  for (let life = 0, ended = false; !ended || next < sent.length; life++) {
-    const { settings = SETTINGS, dieAt = Infinity, how = 'lives', chunk = Infinity } = lives[life] ?? {};
+  for (let instance = 0, ended = false; !ended || next < sent.length; instance++) {
+    const { settings = SETTINGS, crashAt = Infinity, how = 'lives', chunk = Infinity } = instances[instance] ?? {};
     append(chunk);
     const log = new SimulatedLog(storage, {
       batchRecords: (n) => batches[n % batches.length] ?? 1,
-      fate: (n) => (n === dieAt ? how : 'lives'),
+      stepOutcome: (n) => (n === crashAt ? how : 'lives'),
     });
-    ended = await runToEnd(storage, instanceOf({ log, leases: new ScriptedLeases(), settings }), log);
+    ended = await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), settings }), log);
   }
   return storage;
 }
@@ -153,7 +156,7 @@ async function runAgain(withCrashes: SimulatedStorage): Promise<SimulatedStorage
   if (typeof decisions === 'string') throw new Error(decisions);
   const log = new SimulatedLog(storage, { batchRecords: () => 1000 });
   const settings = { ...SETTINGS, ...decisions };
-  const service = instanceOf({ log, leases: new ScriptedLeases(), settings, now: () => readAtMs });
+  const service = createInstance({ log, leases: new ScriptedLeases(), settings, now: () => readAtMs });
   await runToEnd(storage, service, log);
   return storage;
 }
@@ -174,26 +177,26 @@ function contents(storage: SimulatedStorage, topic: string): unknown {
 }
 
 const batches = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
-const fates = fc.array(fc.tuple(fc.integer({ min: 0, max: 8 }), fc.constantFrom<Fate>('dies', 'dies-after')), {
+const crashes = fc.array(fc.tuple(fc.integer({ min: 0, max: 8 }), fc.constantFrom<StepOutcome>('dies', 'dies-after')), {
   maxLength: 6,
 });
 
 describe('exactly once', () => {
-  test("S1, S2: every sample is emitted once and in order across failovers and crashes", async () => {
+  test('S1, S2: every sample is emitted once and in order across failovers and crashes', async () => {
     await fc.assert(
-      fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
-        const storage = await run(sent, { batches: sizes, fates: deaths });
+      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+        const storage = await run(sent, { batches: sizes, crashes: crashPoints });
         expect(emittedByCluster(storage)).toEqual(expectedOutput(sent));
       }),
       { numRuns: 300 },
     );
   });
 
-  test("S4: outputs and elections are the same bytes regardless of batching and crashes", async () => {
+  test('S4: outputs and elections are the same bytes regardless of batching and crashes', async () => {
     await fc.assert(
-      fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
-        const baseline = await run(sent, { batches: [1000], fates: [] });
-        const withCrashes = await run(sent, { batches: sizes, fates: deaths });
+      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+        const baseline = await run(sent, { batches: [1000], crashes: [] });
+        const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints });
         for (const topic of [TOPICS.deduped, TOPICS.elections]) {
           expect(contents(withCrashes, topic)).toEqual(contents(baseline, topic));
         }
@@ -202,11 +205,11 @@ describe('exactly once', () => {
     );
   });
 
-  test("L1, L2: the ledger has every sample once regardless of batching and crashes", async () => {
+  test('L1, L2: the ledger has every sample once regardless of batching and crashes', async () => {
     await fc.assert(
-      fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
-        const baseline = await run(sent, { batches: [1000], fates: [] });
-        const withCrashes = await run(sent, { batches: sizes, fates: deaths });
+      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+        const baseline = await run(sent, { batches: [1000], crashes: [] });
+        const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints });
         expect(await ledgerOf(withCrashes)).toEqual(await ledgerOf(baseline));
         const rows = await ledgerOf(withCrashes);
         const samples = sent.reduce((sum, request) => sum + request.samples.length, 0);
@@ -220,17 +223,17 @@ describe('exactly once', () => {
     );
   });
 
-  test("C6: a replay gives the same result regardless of instance configurations and crashes", async () => {
-    const life = fc.record({
+  test('C6: a replay gives the same result regardless of instance configurations and crashes', async () => {
+    const instance = fc.record({
       settings: configured,
-      dieAt: fc.integer({ min: 1, max: 12 }),
-      how: fc.constantFrom<Fate>('dies', 'dies-after', 'lives'),
+      crashAt: fc.integer({ min: 1, max: 12 }),
+      how: fc.constantFrom<StepOutcome>('dies', 'dies-after', 'lives'),
       chunk: fc.integer({ min: 1, max: 30 }),
     });
-    const someLives = fc.array(life, { minLength: 1, maxLength: 6 });
+    const someInstances = fc.array(instance, { minLength: 1, maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(requests, batches, someLives, async (sent, sizes, lives) => {
-        const withCrashes = await runConfigured(sent, sizes, lives);
+      fc.asyncProperty(requests, batches, someInstances, async (sent, sizes, instances) => {
+        const withCrashes = await runConfigured(sent, sizes, instances);
         const baseline = await runAgain(withCrashes);
         for (const topic of [TOPICS.deduped, TOPICS.elections]) {
           expect(contents(withCrashes, topic)).toEqual(contents(baseline, topic));
@@ -240,14 +243,15 @@ describe('exactly once', () => {
     );
   });
 
-  test("O1, O3, S4: passing out-of-order samples keeps the output deterministic and free of repeats", async () => {
+  test('O1, O3, S4: passing out-of-order samples keeps the output deterministic and free of repeats', async () => {
     const settings: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
     await fc.assert(
-      fc.asyncProperty(requests, batches, fates, async (sent, sizes, deaths) => {
-        const baseline = await run(sent, { batches: [1000], fates: [], settings });
-        const withCrashes = await run(sent, { batches: sizes, fates: deaths, settings });
+      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+        const baseline = await run(sent, { batches: [1000], crashes: [], settings });
+        const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints, settings });
         expect(contents(withCrashes, TOPICS.deduped)).toEqual(contents(baseline, TOPICS.deduped));
-        for (const samples of emittedByCluster(withCrashes).values()) expect(new Set(samples).size).toBe(samples.length);
+        for (const samples of emittedByCluster(withCrashes).values())
+          expect(new Set(samples).size).toBe(samples.length);
       }),
       { numRuns: 200 },
     );

@@ -1,9 +1,15 @@
 import { type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/leases';
 import { clusterId } from '@tandem/records';
 import { type DedupSettings } from '../../src/index.ts';
-import { instanceOf, isSettled, SETTINGS, TOPICS } from '../pipeline.ts';
-import { ScriptedLeases } from '../scripted-leases.ts';
-import { type Appended, type ClientOptions, type Fate, SimulatedLog, SimulatedStorage } from '../simulated-log.ts';
+import { createInstance, isSettled, SETTINGS, TOPICS } from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import {
+  type TestRecord,
+  type ClientOptions,
+  type StepOutcome,
+  SimulatedLog,
+  SimulatedStorage,
+} from '../support/simulated-log.ts';
 import { type Random } from './world/random.ts';
 import { TENANT, type World } from './world/world.ts';
 import { settingsDocument } from '../../src/settings/settings-document.ts';
@@ -17,7 +23,7 @@ export interface Consumer {
   /** The number of records per read. */
   readonly batches: readonly [number, ...number[]];
   /** The step at which each successive instance dies, and how. */
-  readonly deaths: readonly { readonly atStep: number; readonly how: Fate }[];
+  readonly deaths: readonly { readonly atStep: number; readonly how: StepOutcome }[];
   /** The number of records that are appended each time the consumer has caught up. */
   readonly chunks: readonly [number, ...number[]];
   /** Whether the lease store is unavailable, per call. */
@@ -49,7 +55,7 @@ export function roughConsumer(random: Random): Consumer {
     batches: [random.int(1, top), ...Array.from({ length: 4 }, () => random.int(1, top))],
     deaths: Array.from({ length: random.int(0, 8) }, () => ({
       atStep: random.int(0, random.pick([4, 20, 60])),
-      how: random.pick<Fate>(['dies', 'dies-after']),
+      how: random.pick<StepOutcome>(['dies', 'dies-after']),
     })),
     chunks: random.pick<Consumer['chunks']>([[Infinity], [300, 1, 40, 500, 90], [100, 7, 250]]),
     leaseAway: [random.chance(0.3), random.chance(0.3), random.chance(0.5)],
@@ -71,7 +77,7 @@ export interface InputRecord {
   /** The default is `samples`. */
   readonly topic?: string;
   readonly partition: number;
-  readonly record: Appended;
+  readonly record: TestRecord;
 }
 
 /**
@@ -94,7 +100,7 @@ export async function consume(
     const log = new PacedLog(storage, {
       pace: consumer.pace,
       batchRecords: (n) => consumer.batches[n % consumer.batches.length] ?? 1,
-      fate: (n) => (n === death?.atStep ? death.how : 'lives'),
+      stepOutcome: (n) => (n === death?.atStep ? death.how : 'lives'),
     });
     ended = await runInstance(feed, log, world, life, leases, consumer);
   }
@@ -130,7 +136,7 @@ async function runInstance(
   const settings = settingsOf(world, consumer);
   const isWrong = consumer.misconfigured[life % consumer.misconfigured.length] === true;
   const configured = isWrong ? outdatedConfig(settings) : { settings };
-  const service = instanceOf({ log, leases, ...configured, instance: `d${life}` });
+  const service = createInstance({ log, leases, ...configured, instance: `d${life}` });
   await service.start(new AbortController().signal);
   const done = (): boolean => isSettled(feed.storage, service);
   try {
@@ -198,7 +204,7 @@ class FlakyLeases extends ScriptedLeases {
   }
 
   #turn(): void {
-    this.away = this.#turns[this.#asked++ % this.#turns.length] ?? false;
+    this.unavailable = this.#turns[this.#asked++ % this.#turns.length] ?? false;
   }
 }
 

@@ -1,5 +1,5 @@
-import { TOPICS } from '../pipeline.ts';
-import { type SimulatedStorage } from '../simulated-log.ts';
+import { TOPICS } from '../support/pipeline.ts';
+import { type SimulatedStorage } from '../support/simulated-log.ts';
 import { checkWrongClock, hasWrongClock } from './checks/samples.ts';
 import { checkLedger } from './checks/ledger.ts';
 import { checkElections, checkForgotten, checkHandovers } from './checks/elections.ts';

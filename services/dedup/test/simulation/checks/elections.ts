@@ -1,11 +1,11 @@
 import { type Election } from '@tandem/records';
-import { SETTINGS, T0, TOPICS } from '../../pipeline.ts';
+import { SETTINGS, T0, TOPICS } from '../../support/pipeline.ts';
 import { type Findings } from './findings.ts';
 import { type Entry } from '../world/records.ts';
 import { type ClusterTerms, type Term } from '../model/terms.ts';
 import { type Cluster, faultsOf, type Replica, type World } from '../world/world.ts';
 import { keyTextOf } from '../output.ts';
-import { type SimulatedStorage } from '../../simulated-log.ts';
+import { type SimulatedStorage } from '../../support/simulated-log.ts';
 
 const COUNTED = {
   failover: 'failovers',

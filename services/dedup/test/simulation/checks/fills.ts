@@ -1,4 +1,4 @@
-import { SETTINGS } from '../../pipeline.ts';
+import { SETTINGS } from '../../support/pipeline.ts';
 import { type Findings } from './findings.ts';
 import { type EmittedSample } from '../output.ts';
 import { type Sample, sampleText } from '../world/prometheus.ts';

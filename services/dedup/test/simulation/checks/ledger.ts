@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { ledgerOf } from '../../ledger.ts';
-import { type SimulatedStorage } from '../../simulated-log.ts';
+import { ledgerOf } from '../../support/ledger.ts';
+import { type SimulatedStorage } from '../../support/simulated-log.ts';
 import { type TallyRow } from '../../../src/ledger/tally.ts';
 import { type Findings } from './findings.ts';
 import { type Output } from '../output.ts';

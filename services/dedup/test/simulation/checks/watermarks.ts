@@ -1,7 +1,7 @@
 import { isWatermark, watermarkOf } from '@tandem/records';
 
-import { SETTINGS, T0, TOPICS } from '../../pipeline.ts';
-import { type SimulatedStorage } from '../../simulated-log.ts';
+import { SETTINGS, T0, TOPICS } from '../../support/pipeline.ts';
+import { type SimulatedStorage } from '../../support/simulated-log.ts';
 import { type Findings } from './findings.ts';
 import { keyTextOf, samplesOf, type EmittedSample } from '../output.ts';
 import { keyOf, type Entry } from '../world/records.ts';

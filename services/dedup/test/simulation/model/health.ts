@@ -1,4 +1,4 @@
-import { T0 } from '../../pipeline.ts';
+import { T0 } from '../../support/pipeline.ts';
 import { type Entry } from '../world/records.ts';
 
 const WINDOW_MS = 15_000;

@@ -1,4 +1,4 @@
-import { SETTINGS } from '../../pipeline.ts';
+import { SETTINGS } from '../../support/pipeline.ts';
 import { type Sample } from '../world/prometheus.ts';
 import { type Entry } from '../world/records.ts';
 import { type Term } from './terms.ts';

@@ -1,6 +1,6 @@
 import { type Election } from '@tandem/records';
 
-import { SETTINGS, T0 } from '../../pipeline.ts';
+import { SETTINGS, T0 } from '../../support/pipeline.ts';
 import { keyTextOf, type Output } from '../output.ts';
 import { type Entry, keyOf } from '../world/records.ts';
 import { HealthModel } from './health.ts';

@@ -1,7 +1,7 @@
 import { barrierRecord, type Barrier } from '@tandem/records';
 
-import { T0, TOPICS } from '../../pipeline.ts';
-import { type SimulatedStorage } from '../../simulated-log.ts';
+import { T0, TOPICS } from '../../support/pipeline.ts';
+import { type SimulatedStorage } from '../../support/simulated-log.ts';
 import { type Entry } from '../world/records.ts';
 import { type Term } from '../model/terms.ts';
 import { type SentRecord } from './ingest.ts';

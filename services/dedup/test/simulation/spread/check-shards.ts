@@ -1,7 +1,7 @@
 import { shardKey } from '@tandem/records';
 import { partitionOf } from '@tandem/log';
-import { SETTINGS } from '../../pipeline.ts';
-import { type SimulatedStorage } from '../../simulated-log.ts';
+import { SETTINGS } from '../../support/pipeline.ts';
+import { type SimulatedStorage } from '../../support/simulated-log.ts';
 import { checkWrongClock, hasWrongClock } from '../checks/samples.ts';
 import { checkKey } from '../checks/seams.ts';
 import { type CameLate } from '../checks/watermarks.ts';

@@ -2,7 +2,7 @@ import { clusterKey, heartbeatRecord, shardKey } from '@tandem/records';
 import { encode, split } from '@tandem/remote-write';
 import { partitionOf } from '@tandem/log';
 
-import { T0, TOPICS } from '../../pipeline.ts';
+import { T0, TOPICS } from '../../support/pipeline.ts';
 import { type InputRecord } from '../consumer.ts';
 import { type Arrival, type Sample, simulateReplica } from '../world/prometheus.ts';
 import { Random } from '../world/random.ts';

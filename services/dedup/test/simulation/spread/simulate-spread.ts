@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { TOPICS } from '../../pipeline.ts';
-import { SimulatedStorage } from '../../simulated-log.ts';
+import { TOPICS } from '../../support/pipeline.ts';
+import { SimulatedStorage } from '../../support/simulated-log.ts';
 import { checkWrongClock, hasWrongClock } from '../checks/samples.ts';
 import { checkElections, checkForgotten, checkHandovers } from '../checks/elections.ts';
 import { checkLedger } from '../checks/ledger.ts';

@@ -1,8 +1,8 @@
 import { clusterKey, encodeSamplesHeaders, shardKey, unpairedKey } from '@tandem/records';
 import { compress, encode, scan, type SeriesInput } from '@tandem/remote-write';
 
-import { T0 } from '../../pipeline.ts';
-import { type Appended } from '../../simulated-log.ts';
+import { T0 } from '../../support/pipeline.ts';
+import { type TestRecord } from '../../support/simulated-log.ts';
 import { type Arrival, type Sample, simulateReplica } from './prometheus.ts';
 import { Random } from './random.ts';
 import { TENANT, type Cluster, type Replica, type World } from './world.ts';
@@ -18,7 +18,7 @@ export interface Entry extends Arrival {
   readonly cluster: Cluster;
   readonly replica: Replica;
   readonly samples: readonly Sample[];
-  readonly record: Appended;
+  readonly record: TestRecord;
 }
 
 /** Returns all records that reach the log, ordered by append time. */
@@ -61,7 +61,7 @@ export function labelsOf(cluster: Cluster, series: string): readonly { name: str
 }
 
 /** Builds the record that ingest would write for a request, or for one shard's part of it. */
-export function recordOf(entry: Omit<Entry, 'offset' | 'record'>): Appended {
+export function recordOf(entry: Omit<Entry, 'offset' | 'record'>): TestRecord {
   const { atMs, cluster, replica, samples, clusterShard, reports } = entry;
   const { protocol } = replica;
   const times = samples.map(({ timestampMs }) => T0 + timestampMs);

@@ -1,0 +1,122 @@
+import { describe, expect, test } from '@jest/globals';
+import {
+  clusterKey,
+  COMMAND_KIND,
+  commandRecord,
+  electionRecord,
+  HEADER,
+  isSettings,
+  rejectRecord,
+} from '@tandem/records';
+import { createMetrics } from '@tandem/runtime/telemetry';
+
+import {
+  emitted,
+  createInstance,
+  isSettled,
+  recordOf,
+  runToEnd,
+  T0,
+  TOPICS,
+  waitFor,
+  type TestRequest,
+} from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
+
+const request = (replica: string, at: number): TestRecord =>
+  recordOf({ at, replica, samples: [['x', at]] } satisfies TestRequest);
+
+function command(at: number, kind: string, replica: string | null): TestRecord {
+  const pending = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
+  const whole = { id: `${kind}@${at}`, tenant: 't', cluster: 'c', command: kind, replica, by: 'me', why: 'test' };
+  const { value, headers } = commandRecord.encode({ ...whole, atMs: T0, ...pending });
+  return {
+    timestampMs: T0 + at * 1000,
+    key: clusterKey('t', 'c'),
+    value,
+    headers: { ...headers, [HEADER.kind]: COMMAND_KIND },
+  };
+}
+
+/** Processes each group of records with a new instance. */
+async function runDedup(...instances: readonly (readonly TestRecord[])[]) {
+  const storage = new SimulatedStorage();
+  const metrics = createMetrics({ version: 'test', processMetrics: false });
+  for (const records of instances) {
+    storage.append(TOPICS.samples, 0, records);
+    const log = new SimulatedLog(storage);
+    await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), metrics }), log);
+  }
+  const outcomes = storage
+    .records(TOPICS.commands)
+    .filter(({ headers }) => !isSettings(headers))
+    .map((record) => {
+      const decoded = commandRecord.decode(record);
+      if (!decoded.ok) throw new Error(decoded.problem);
+      const { id, outcome, epoch, sourceOffset } = decoded.value;
+      return { id, outcome, epoch, sourceOffset };
+    });
+  return { storage, outcomes };
+}
+
+describe('operator commands', () => {
+  test('a manual failover loses and repeats nothing', async () => {
+    const pairs = (from: number, to: number): readonly TestRecord[] =>
+      Array.from({ length: to - from }, (_, i) => [request('a', from + i), request('b', from + i + 0.5)]).flat();
+    const { storage, outcomes } = await runDedup([...pairs(0, 5), command(5, 'failover', 'b'), ...pairs(5, 8)]);
+    expect(outcomes).toEqual([{ id: 'failover@5', outcome: 'elected', epoch: 2, sourceOffset: 10 }]);
+    expect(emitted(storage)).toEqual([0, 1, 2, 3, 4, 4.5, 5.5, 6.5, 7.5].map((second) => `x@${second}`));
+    const elections = storage.records(TOPICS.elections).map((record) => electionRecord.decode(record));
+    expect(elections.at(-1)).toMatchObject({ value: { reason: 'operator', previousReplica: 'a', replica: 'b' } });
+  });
+
+  test('a pin survives a restart', async () => {
+    const silence = Array.from({ length: 10 }, (_, i) => request('b', 10 + i * 10));
+    const { storage, outcomes } = await runDedup([request('a', 0), command(1, 'pin', 'a')], silence, [
+      command(120, 'release', null),
+      request('b', 121),
+    ]);
+    expect(outcomes.map(({ outcome }) => outcome)).toEqual(['pinned', 'released']);
+    expect(storage.records(TOPICS.elections)).toHaveLength(2);
+    expect(emitted(storage).slice(0, 2)).toEqual(['x@0', 'x@10']);
+  });
+
+  test('a silent pinned replica is reported and not replaced', async () => {
+    const storage = new SimulatedStorage();
+    const log = new SimulatedLog(storage);
+    const service = createInstance({ log, leases: new ScriptedLeases() });
+    const degradedAfter = async (...records: readonly TestRecord[]): Promise<readonly string[]> => {
+      storage.append(TOPICS.samples, 0, records);
+      await waitFor(() => isSettled(storage, service), 'everything to be committed');
+      return service.status().degraded;
+    };
+    await service.start(new AbortController().signal);
+    expect(await degradedAfter(request('a', 0), command(1, 'pin', 'a'), request('b', 29))).toEqual([]);
+    expect(await degradedAfter(request('b', 31))).toEqual([
+      'no samples are emitted for cluster "c" of tenant "t": "a" is silent but pinned (tandem ha release)',
+    ]);
+    expect(await degradedAfter(request('a', 32))).toEqual([]);
+    await service.stop();
+  });
+
+  test('commands without effect are recorded too', async () => {
+    const { outcomes } = await runDedup([command(0, 'pin', 'a'), request('a', 1), command(2, 'failover', 'a')]);
+    expect(outcomes).toMatchObject([
+      { outcome: 'no-cluster', epoch: null },
+      { outcome: 'unchanged', epoch: 1 },
+    ]);
+  });
+
+  test('an unreadable command is rejected and processing continues', async () => {
+    const { storage } = await runDedup([
+      request('a', 0),
+      command(1, 'explode', 'a'),
+      { ...command(1, 'pin', 'a'), value: Buffer.from('garbage') },
+      request('a', 2),
+    ]);
+    const reasons = storage.records(TOPICS.rejects).map((record) => rejectRecord.decode(record));
+    expect(reasons).toMatchObject([{ value: { reason: 'bad-command' } }, { value: { reason: 'bad-command' } }]);
+    expect(emitted(storage)).toEqual(['x@0', 'x@2']);
+  });
+});

@@ -1,0 +1,154 @@
+import { describe, expect, test } from '@jest/globals';
+
+import { settingsDocument } from '../../src/settings/settings-document.ts';
+import { dedupSection, dedupSettings, labelsOfTenants, replicaLabelsOfTenants } from '../../src/index.ts';
+
+const ENVIRONMENT = { prefix: 'tandem.', spread: [], maxDecodedBytes: 1000, maxRecordBytes: 2000 };
+
+describe('configuration', () => {
+  test('the defaults match the HA tracker’s', () => {
+    const config = dedupSection.parse(undefined);
+    expect(config).toMatchObject({ cluster_label: 'cluster', replica_label: '__replica__', max_clusters: 100 });
+    expect(dedupSettings(config, ENVIRONMENT)).toEqual({
+      group: 'tandem.dedup',
+      elections: {
+        updateTimeoutMs: 15_000,
+        updateTimeoutJitterMs: 5_000,
+        failoverTimeoutMs: 30_000,
+        learned: null,
+        failoverSampleTimeoutMs: 0,
+        maxClusters: 100,
+        maxReplicas: 16,
+        idleTimeoutMs: 1_800_000,
+        forgetAfterMs: 86_400_000,
+        handover: { enabled: true, margin: 0.25, evaluations: 4, coolDownMs: 600_000 },
+      },
+      overrides: [],
+      fill: { enabled: true, up: 'leader' },
+      fillOverrides: [],
+      outOfOrder: { rule: 'drop', overrides: [] },
+      watermark: { delayMs: 70_000, timeoutMs: 120_000 },
+      replicaLabel: '__replica__',
+      replayWindowMs: 120_000,
+      seamWindowMs: 120_000,
+      commitIntervalMs: 100,
+      commitBytes: 4_194_304,
+      spread: [],
+      maxDecodedBytes: 1000,
+      maxRecordBytes: 2000,
+      leaseTtlMs: 60_000,
+    });
+  });
+
+  test.each([
+    [
+      { update_timeout: '4s', update_timeout_jitter: '2s', failover_timeout: '5s' },
+      'failover_timeout',
+      'at least 7000 ms',
+    ],
+    [
+      { overrides: [{}, { cluster: 'c', failover_timeout: '20s' }] },
+      'overrides.1.failover_timeout',
+      'at least 21000 ms',
+    ],
+    [{ overrides: [{ cluster: 'c', max_clusters: 5 }] }, 'overrides.0.max_clusters', 'for a tenant'],
+    [{ idle_timeout: '29s' }, 'idle_timeout', 'not be below the failover timeout'],
+    [{ failover_timeout: 'auto', idle_timeout: '4m' }, 'idle_timeout', 'not be below the failover timeout'],
+    [{ failover_timeout: 'auto', failover_timeout_max: '9s' }, 'failover_timeout_min', 'must not be above the maximum'],
+    [{ failover_timeout: 'automatic' }, 'failover_timeout', 'auto or a duration'],
+    [{ max_replicas: 0 }, 'max_replicas', 'at least 1'],
+    [{ handover_margin: 0 }, 'handover_margin', 'above 0'],
+    [{ max_clusters: -1 }, 'max_clusters', ''],
+    [{ cluster_label: 'replica', replica_label: 'replica' }, 'replica_label', 'must not be the cluster label'],
+    [
+      { update_timeout: '4s', update_timeout_jitter: '4001ms' },
+      'update_timeout_jitter',
+      'must not be above update_timeout',
+    ],
+    [{ cluster_label: '' }, 'cluster_label', ''],
+    [{ overrides: [{ replica_label: 'cluster' }] }, 'overrides.0.replica_label', 'must not be the cluster label'],
+    [{ overrides: [{ cluster_label: '__replica__' }] }, 'overrides.0.cluster_label', 'must not be the cluster label'],
+    [{ overrides: [{ cluster: 'c', replica_label: 'r' }] }, 'overrides.0.replica_label', 'for a tenant'],
+    [{ overrides: [{ cluster: 'c', cluster_label: 'k' }] }, 'overrides.0.cluster_label', 'for a tenant'],
+    [
+      { overrides: [{ tenant: 't', replica_label: 'r' }, {}, { tenant: 't', fill: false }] },
+      'overrides.2.tenant',
+      't is listed twice',
+    ],
+    [{ overrides: [{ cluster: 'c' }, { tenant: 't', cluster: 'c' }, { cluster: 'c' }] }, 'overrides.2.cluster', 'c is'],
+    [{ replay_window: '0s' }, 'replay_window', 'a duration'],
+  ])('rejects %j and names the key', (config, key, message) => {
+    const issues = dedupSection.safeParse(config).error?.issues ?? [];
+    expect(issues.map(({ path }) => path.join('.'))).toEqual([key]);
+    expect(issues[0]?.message).toContain(message);
+  });
+
+  test('the jitter may equal the update timeout', () => {
+    const config = { update_timeout: '4s', update_timeout_jitter: '4s' };
+    expect(dedupSection.safeParse(config).success).toBe(true);
+  });
+
+  test('auto starts at 30 s, and an override can turn it on or off', () => {
+    const config = dedupSection.parse({
+      failover_timeout: 'auto',
+      overrides: [
+        { cluster: 'c', failover_timeout: '40s', handover: false },
+        { tenant: 't', failover_timeout: 'auto' },
+      ],
+    });
+    const { elections, overrides } = dedupSettings(config, ENVIRONMENT);
+    const learned = { leastMs: 10_000, mostMs: 300_000 };
+    expect(elections).toMatchObject({ failoverTimeoutMs: 30_000, learned, handover: { enabled: true } });
+    expect(overrides).toEqual([
+      {
+        tenant: 'anonymous',
+        cluster: 'anonymous/c',
+        settings: {
+          failoverTimeoutMs: 40_000,
+          learned: null,
+          handover: { ...elections.handover, enabled: false },
+        },
+      },
+      { tenant: 't', settings: { failoverTimeoutMs: 30_000, learned } },
+    ]);
+  });
+
+  test('a tenant uses the global labels unless it overrides them', () => {
+    const config = dedupSection.parse({
+      overrides: [
+        { tenant: 'b', cluster_label: 'k8s_cluster', replica_label: 'prometheus_replica' },
+        { tenant: 'c', replica_label: 'prometheus_replica' },
+        { tenant: 'constructor', cluster_label: 'zone' },
+        { tenant: 'd', failover_timeout: '40s' },
+      ],
+    });
+    const labelsOf = labelsOfTenants(config);
+    const general = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
+    expect(['b', 'c', 'constructor', 'd', 'other', undefined].map(labelsOf)).toEqual([
+      { clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica', defaults: general },
+      { clusterLabel: 'cluster', replicaLabel: 'prometheus_replica', defaults: general },
+      { clusterLabel: 'zone', replicaLabel: '__replica__', defaults: general },
+      general,
+      general,
+      general,
+    ]);
+    expect(replicaLabelsOfTenants(config)).toEqual([
+      expect.objectContaining({ clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica' }),
+      expect.objectContaining({ clusterLabel: 'cluster', replicaLabel: 'prometheus_replica' }),
+    ]);
+  });
+
+  test('the settings record has no keys unknown to the previous version', () => {
+    const own = { tenant: 'b', cluster_label: 'k8s_cluster', replica_label: 'prometheus_replica' };
+    const { json } = settingsDocument(dedupSettings(dedupSection.parse({ overrides: [own] }), ENVIRONMENT));
+    expect(Object.keys(JSON.parse(json) as object)).toEqual([
+      ...['elections', 'fill', 'fillOverrides', 'outOfOrder', 'overrides', 'replicaLabel', 'seamWindowMs'],
+    ]);
+    expect(json).not.toContain('prometheus_replica');
+  });
+
+  test('row 29: update timeout, jitter and a second fit into the failover timeout', () => {
+    const config = { update_timeout: '4s', update_timeout_jitter: '2s', failover_timeout: '7s' };
+    expect(dedupSection.safeParse(config).success).toBe(true);
+  });
+});

@@ -1,0 +1,149 @@
+import { describe, expect, test } from '@jest/globals';
+import { decodeDedupedHeaders } from '@tandem/records';
+import { createMetrics } from '@tandem/runtime/telemetry';
+import fc from 'fast-check';
+
+import { type DedupSettings } from '../../src/index.ts';
+import {
+  bodiesOf,
+  emitted,
+  createInstance,
+  recordOf,
+  runToEnd,
+  samplesOf,
+  type TestRequest,
+  SETTINGS,
+  TOPICS,
+} from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
+
+const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
+
+/** Returns a request from replica a with samples of x at the given times. */
+function request(at: number, times: readonly number[], more: Partial<TestRequest> = {}): TestRequest {
+  return { at, replica: 'a', samples: times.map((seconds) => ['x', seconds]), ...more };
+}
+
+/** Returns one line per output record. A tilde marks out-of-order records. */
+function outputOf(storage: SimulatedStorage): readonly string[] {
+  return bodiesOf(storage).map((record) => {
+    const decoded = decodeDedupedHeaders(record.headers);
+    const mark = decoded.ok && decoded.headers.outOfOrder === true ? '~' : '';
+    return mark + samplesOf(record).join(' ');
+  });
+}
+
+async function runDedup(sent: readonly TestRequest[], settings: DedupSettings, storage = new SimulatedStorage()) {
+  storage.append(TOPICS.samples, 0, sent.map(recordOf));
+  const metrics = createMetrics({ version: 'test', processMetrics: false });
+  const log = new SimulatedLog(storage);
+  await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), metrics, settings }), log);
+  return { storage, output: outputOf(storage), text: await metrics.render() };
+}
+
+describe('out-of-order samples', () => {
+  test('are dropped by default and counted separately from repeats', async () => {
+    const sent = [request(10, [10]), request(30, [30]), request(31, [30, 20]), request(32, [20])];
+    const { output, text } = await runDedup(sent, SETTINGS);
+    expect(output).toEqual(['x@10', 'x@30']);
+    expect(text).toContain('tandem_dedup_dropped_samples_total{reason="repeat"} 1');
+    expect(text).toContain('tandem_dedup_dropped_samples_total{reason="out-of-order"} 2');
+  });
+
+  test('O4: are emitted once if allowed, in a separate record after the rest of their request', async () => {
+    const sent = [request(10, [10]), request(30, [30]), request(40, [20, 40, 15]), request(41, [20, 40, 15])];
+    const { output, text, storage } = await runDedup(sent, PASS);
+    expect(output).toEqual(['x@10', 'x@30', 'x@40', '~x@20 x@15']);
+    expect(text).toContain('tandem_dedup_out_of_order_samples_total 2');
+    expect(text).toContain('tandem_dedup_emitted_samples_total 5');
+    expect(text).toContain('tandem_dedup_dropped_samples_total{reason="repeat"} 3');
+    const last = bodiesOf(storage).at(-1)?.headers;
+    expect(last).toMatchObject({ samples: '2', 'source-offset': '2', epoch: '1', replica: 'a' });
+  });
+
+  test('are emitted up to an hour before the newest sample of their series', async () => {
+    const { output } = await runDedup(
+      [request(3700, [10, 200, 3670, 3680, 3690, 3700]), request(3701, [99, 100, 200])],
+      PASS,
+    );
+    expect(output.slice(1)).toEqual(['~x@100']);
+  });
+
+  test('are emitted once regardless of order, retries and restarts', async () => {
+    const requests = fc.array(
+      fc.array(
+        fc.nat(40).map((step) => 15 * step),
+        { minLength: 1, maxLength: 8 },
+      ),
+      { maxLength: 8 },
+    );
+    await fc.assert(
+      fc.asyncProperty(requests, requests, async (before, after) => {
+        const { storage } = await runDedup(
+          before.map((times, i) => request(600 + 50 * i, times)),
+          PASS,
+        );
+        await runDedup(
+          after.map((times, i) => request(1000 + 50 * i, times)),
+          PASS,
+          storage,
+        );
+        const sent = new Set([...before, ...after].flat().map((seconds) => `x@${seconds}`));
+        expect(emitted(storage).toSorted()).toEqual([...sent].toSorted());
+      }),
+      { numRuns: 40 },
+    );
+  });
+
+  test('O3: are recognised as repeats after a restart', async () => {
+    const { storage } = await runDedup([request(10, [10]), request(30, [30]), request(31, [20])], PASS);
+    const { output } = await runDedup([request(32, [20]), request(33, [25]), request(34, [25])], PASS, storage);
+    expect(output).toEqual(['x@10', 'x@30', '~x@20', '~x@25']);
+  });
+
+  test('O2: count as repeats if they precede the seam, even after a restart', async () => {
+    const dead = [request(10, [10]), request(30, [30])];
+    const next = (at: number, times: readonly number[]): TestRequest => request(at, times, { replica: 'b' });
+    const taken = [next(35, [33]), next(50, [48]), next(65, [63])];
+    const late = [next(300, [63, 295]), next(301, [20]), next(302, [290])];
+    const once = await runDedup([...dead, ...taken, ...late], PASS);
+    expect(once.output.slice(-2)).toEqual(['x@295', '~x@290']);
+    const { storage } = await runDedup([...dead, ...taken, ...late.slice(0, 1)], PASS);
+    const twice = await runDedup(late.slice(1), PASS, storage);
+    expect(twice.output).toEqual(once.output);
+  });
+
+  test('are dropped if they were already suppressed at a seam', async () => {
+    const scrapes = [10, 20, 30].map((at) => request(at + 1, [at]));
+    const next = [13, 23, 33, 43, 53, 63, 73].map((at) => request(at + 1, [at], { replica: 'b' }));
+    const { output } = await runDedup(
+      [...scrapes, ...next, request(75, [33], { replica: 'b' })].toSorted((a, b) => a.at - b.at),
+      PASS,
+    );
+    expect(output).toEqual(['x@10', 'x@20', 'x@30', 'x@43', 'x@53', 'x@63', 'x@73']);
+  });
+
+  test('follow the cluster’s rule, then the tenant’s', async () => {
+    const overrides = [
+      { tenant: 't', rule: 'pass' as const },
+      { tenant: 't', cluster: 't/strict', rule: 'drop' as const },
+    ];
+    const settings: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'drop', overrides } };
+    const all = (more: Partial<TestRequest>): readonly TestRequest[] => [
+      request(30, [30], more),
+      request(31, [20], more),
+    ];
+    const { cluster, replica, ...unpaired } = { cluster: 'x', ...request(31, [20]) };
+    expect([cluster, replica]).toEqual(['x', 'a']);
+    const sent = [
+      ...all({ cluster: 'easy' }),
+      ...all({ cluster: 'strict' }),
+      ...all({ tenant: 'u', cluster: 'easy' }),
+      { ...unpaired, samples: [['x', 30]] as const },
+      unpaired,
+    ];
+    const { output } = await runDedup(sent, settings);
+    expect(output).toEqual(['x@30', '~x@20', 'x@30', 'x@30', 'x@30', '~x@20']);
+  });
+});

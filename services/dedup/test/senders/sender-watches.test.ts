@@ -1,0 +1,157 @@
+import { describe, expect, test } from '@jest/globals';
+import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import { createInstance, recordOf, TOPICS, waitFor, type Sample, type TestRequest } from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
+
+/** Returns a request, by default with 40 samples taken a second before it arrives. */
+function sent(replica: string, at: number, madeAt = at - 1, series = 40): TestRequest {
+  return { at, replica, samples: Array.from({ length: series }, (_, i): Sample => [`s${i}`, madeAt]) };
+}
+
+interface Prometheus {
+  readonly replica: string;
+  readonly protocol: '1.0' | '2.0';
+  readonly shards: number;
+  /** Seeds the scrape offsets, as the hostname does in Prometheus. */
+  readonly host?: number;
+  /** Every third request is sent again. */
+  readonly retries?: boolean;
+}
+
+/** Simulates twelve targets scraped every 15 s at different offsets. Each remote write shard flushes every 5 s. */
+function prometheus({ replica, protocol, shards, host = 1, retries = false }: Prometheus): readonly TestRequest[] {
+  const requests: TestRequest[] = [];
+  for (let at = 5; at < 450; at += 5) {
+    const scraped = scrapedBefore(at, host);
+    for (let shard = 0; shard < shards; shard++) {
+      const samples = scraped.filter((_, series) => series % shards === shard).flat();
+      if (samples.length === 0) continue;
+      // Shards are delayed by up to 4 s, so requests arrive out of order.
+      const request = { at: at + ((shard * 7) % 9) / 2, replica, protocol, samples };
+      requests.push(request);
+      if (retries && (at / 5 + shard) % 3 === 0) requests.push({ ...request, at: request.at + 0.5 });
+    }
+  }
+  return requests;
+}
+
+/** Returns each series' sample from the last 5 s, if any. A target has four series. */
+function scrapedBefore(at: number, host: number): readonly (readonly Sample[])[] {
+  return Array.from({ length: 48 }, (_, series) => {
+    const target = Math.floor(series / 4);
+    const offset = ((target * 7919 + host * 104_729) % 1500) / 100;
+    const scraped = Math.ceil((at - 5 - offset) / 15) * 15 + offset;
+    return scraped < 0 || scraped >= at ? [] : [[`s${series}`, scraped]];
+  });
+}
+
+async function runDedup(records: readonly TestRequest[]) {
+  const storage = new SimulatedStorage();
+  storage.append(TOPICS.samples, 0, records.toSorted((a, b) => a.at - b.at).map(recordOf));
+  const warnings: (readonly [LogFields, string])[] = [];
+  const logger: Logger = { ...NO_LOGGER, warn: (fields, message) => warnings.push([fields, message]) };
+  const metrics = createMetrics({ version: 'test', processMetrics: false });
+  const log = new SimulatedLog(storage);
+  const service = createInstance({ log, leases: new ScriptedLeases(), metrics, logger });
+  await service.start(new AbortController().signal);
+  await waitFor(() => storage.drained(TOPICS.samples), 'everything to be committed');
+  const { clusters } = service.status();
+  const text = await metrics.render();
+  await service.stop();
+  const verdicts = Object.fromEntries((clusters[0]?.replicas ?? []).map(({ replica, verdict }) => [replica, verdict]));
+  return { verdicts, warnings, text };
+}
+
+const steps = Array.from({ length: 30 }, (_, i) => i * 15);
+
+describe('sender verdicts', () => {
+  test('a correctly configured pair is ok and causes no warning', async () => {
+    const { verdicts, warnings, text } = await runDedup(steps.flatMap((at) => [sent('a', at), sent('b', at + 5)]));
+    expect(verdicts).toEqual({ a: 'ok', b: 'ok' });
+    expect(warnings).toEqual([]);
+    expect(text).toContain('tandem_dedup_sender_verdict{user="t",cluster="c",replica="a",verdict="ok"} 1');
+  });
+
+  test('a replica without a peer is reported once', async () => {
+    const { verdicts, warnings } = await runDedup(steps.map((at) => sent('a', at)));
+    expect(verdicts).toEqual({ a: 'alone' });
+    expect(warnings).toEqual([
+      [
+        { tenant: 't', cluster: 'c', replica: 'a', verdict: 'alone' },
+        'no other replica of the cluster is sending, so none could take over',
+      ],
+    ]);
+  });
+
+  test('a shared replica name is detected from repeats', async () => {
+    const { verdicts } = await runDedup(
+      steps.flatMap((at) => [sent('a', at), sent('a', at + 5, at - 1, 39), sent('b', at + 6)]),
+    );
+    expect(verdicts).toEqual({ a: 'shared', b: 'ok' });
+  });
+
+  test('a shared replica name is detected from out-of-order samples when clocks differ', async () => {
+    const { verdicts } = await runDedup(
+      steps.flatMap((at) => [sent('a', at), sent('a', at + 5, at - 4), sent('b', at + 6)]),
+    );
+    expect(verdicts).toMatchObject({ a: 'shared' });
+  });
+
+  test.each(['1.0', '2.0'] as const)(
+    'V2: a sharded %s queue with reordering and retries counts as one sender',
+    async (protocol) => {
+      const { verdicts } = await runDedup(prometheus({ replica: 'a', protocol, shards: 6, retries: true }));
+      expect(verdicts).toEqual({ a: 'alone' });
+    },
+  );
+
+  test.each(['1.0', '2.0'] as const)(
+    'V2: two %s senders with one name are detected from their scrape offsets',
+    async (protocol) => {
+      for (const shards of [1, 6]) {
+        const { verdicts } = await runDedup([
+          ...prometheus({ replica: 'a', protocol, shards, host: 1 }),
+          ...prometheus({ replica: 'a', protocol, shards, host: 2 }),
+          ...prometheus({ replica: 'b', protocol, shards, host: 3 }),
+        ]);
+        expect(verdicts).toEqual({ a: 'shared', b: 'ok' });
+      }
+    },
+  );
+
+  test('a clock that is ahead is reported with its offset', async () => {
+    const { verdicts, warnings } = await runDedup(steps.flatMap((at) => [sent('a', at), sent('b', at + 5, at + 25)]));
+    expect(verdicts).toEqual({ a: 'ok', b: 'clock-ahead' });
+    expect(warnings[0]?.[0]).toMatchObject({ replica: 'b', ahead_ms: 21_000 });
+  });
+});
+
+describe('a standby with targets of its own', () => {
+  const scrape = (replica: string, at: number, targets: readonly string[]): TestRequest => ({
+    at,
+    replica,
+    samples: targets.map((target) => [`up of ${target}`, at]),
+  });
+
+  test('is reported with a remedy when two shards share a cluster label', async () => {
+    const shards = Object.entries({ a0: 'db', b0: 'db', a1: 'web', b1: 'web' });
+    const { verdicts, warnings } = await runDedup(
+      steps.flatMap((at) => shards.map(([replica, target], i) => scrape(replica, at + i, [target]))),
+    );
+    expect(verdicts).toEqual({ a0: 'ok', b0: 'ok', a1: 'other-targets', b1: 'other-targets' });
+    expect(warnings[0]?.[1]).toContain('a cluster label of its own');
+  });
+
+  test.each([
+    ['the elected replica discovers them a minute later', (at: number) => at >= 120, (at: number) => at >= 60],
+    ['they lived for one scrape', () => false, (at: number) => at === 60],
+  ])('is ok when %s', async (_, ofElected, ofStandby) => {
+    const targets = (hasPod: boolean): string[] => (hasPod ? ['db', 'pod'] : ['db']);
+    const { verdicts } = await runDedup(
+      steps.flatMap((at) => [scrape('a', at, targets(ofElected(at))), scrape('b', at + 5, targets(ofStandby(at)))]),
+    );
+    expect(verdicts).toEqual({ a: 'ok', b: 'ok' });
+  });
+});

@@ -1,0 +1,88 @@
+import { afterEach, describe, expect, test } from '@jest/globals';
+
+import {
+  SHARDS,
+  SPREAD_SETTINGS,
+  type SpreadHarness,
+  startHarness,
+  stopHarnesses,
+  toAllShards,
+} from './spread-harness.ts';
+
+afterEach(stopHarnesses);
+
+/** Sends from each replica every 5 s, `b` two seconds after `a`. Heartbeats follow a second later. */
+async function run(harness: SpreadHarness, fromS: number, untilS: number, replicas: readonly string[]): Promise<void> {
+  for (let at = fromS; at < untilS; at += 5) {
+    for (const [i, replica] of ['a', 'b'].entries()) {
+      if (!replicas.includes(replica)) continue;
+      harness.send(...toAllShards(replica, at + 2 * i));
+      harness.heartbeat({ at: at + 2 * i + 1, replica, span: spanAt(at + 2 * i) });
+    }
+    await harness.settle();
+  }
+}
+
+function spanAt(at: number): { readonly minTimestampMs: number; readonly maxTimestampMs: number } {
+  const ms = 1_700_000_000_000 + at * 1000;
+  return { minTimestampMs: ms, maxTimestampMs: ms };
+}
+
+const secondsOf = (emitted: readonly string[]): readonly number[] => emitted.map((each) => Number(each.split('@')[1]));
+
+describe('a spread cluster’s elected replica that restarts within the failover timeout', () => {
+  test('P15: is replaced in every shard without a gap', async () => {
+    const harness = await startHarness();
+    await run(harness, 0, 200, ['a', 'b']);
+    await run(harness, 200, 220, ['b']);
+    await run(harness, 220, 260, ['a', 'b']);
+    expect(harness.elections.map(({ replica, reason }) => `${replica} ${reason}`)).toEqual([
+      'a first-seen',
+      'b lost-scrapes',
+    ]);
+    for (const shard of SHARDS) {
+      const seconds = secondsOf(harness.emitted(shard));
+      const gaps = seconds.slice(1).map((at, i) => at - (seconds[i] ?? 0));
+      expect(Math.max(...gaps)).toBe(7);
+      expect(Math.min(...gaps)).toBe(5);
+    }
+  });
+
+  test('resumes without losing samples if no other replica is elected', async () => {
+    const { handover } = SPREAD_SETTINGS.elections;
+    const harness = await startHarness(SPREAD_SETTINGS);
+    expect(handover.enabled).toBe(true);
+    await run(harness, 0, 200, ['a', 'b']);
+    // `b` is alive but has the same gap as `a`.
+    for (const replica of ['b', 'a']) harness.send(...toAllShards(replica, 220));
+    harness.heartbeat({ at: 221, replica: 'b', span: spanAt(220) }, { at: 221, replica: 'a', span: spanAt(220) });
+    await harness.settle();
+    for (const shard of SHARDS) expect(secondsOf(harness.emitted(shard)).at(-1)).toBe(195);
+    await run(harness, 225, 235, ['a', 'b']);
+    for (const shard of SHARDS) expect(secondsOf(harness.emitted(shard)).slice(-4)).toEqual([195, 220, 225, 230]);
+    expect(harness.elections).toHaveLength(1);
+  });
+
+  test('is delayed equally long after a takeover', async () => {
+    const harness = await startHarness();
+    await run(harness, 0, 200, ['a', 'b']);
+    for (const replica of ['b', 'a']) harness.send(...toAllShards(replica, 220));
+    harness.heartbeat({ at: 221, replica: 'b', span: spanAt(220) }, { at: 221, replica: 'a', span: spanAt(220) });
+    await harness.settle();
+    await harness.start();
+    for (const shard of SHARDS) expect(secondsOf(harness.emitted(shard)).at(-1)).toBe(195);
+    await run(harness, 225, 235, ['a', 'b']);
+    for (const shard of SHARDS) expect(secondsOf(harness.emitted(shard)).slice(-4)).toEqual([195, 220, 225, 230]);
+  });
+
+  test('is not delayed when handovers are off', async () => {
+    const { elections } = SPREAD_SETTINGS;
+    const handover = { ...elections.handover, enabled: false };
+    const harness = await startHarness({ ...SPREAD_SETTINGS, elections: { ...elections, handover } });
+    await run(harness, 0, 200, ['a', 'b']);
+    await run(harness, 200, 220, ['b']);
+    harness.send(...toAllShards('a', 220));
+    await harness.settle();
+    for (const shard of SHARDS) expect(secondsOf(harness.emitted(shard)).at(-1)).toBe(220);
+  });
+});
