@@ -79,7 +79,7 @@ class Dedup implements DedupService {
 
   constructor(options: DedupOptions) {
     this.#options = options;
-    this.#configured = this.#read(options.settings, false);
+    this.#configured = this.#toConfigured(options.settings, false);
     const { settings, log, topics, clock } = options;
     const logger = throttleLogger(options.logger, { now: options.now });
     const metrics = options.metrics.instruments(DEDUP_METRICS);
@@ -177,11 +177,11 @@ class Dedup implements DedupService {
   }
 
   reload(settings: DecisionSettings): void {
-    this.#configured = this.#read(settings, true);
+    this.#configured = this.#toConfigured(settings, true);
     for (const worker of [...this.#workers, ...this.#electors]) worker.offerSettings();
   }
 
-  #read(settings: DecisionSettings, isReload: boolean): ConfiguredSettings {
+  #toConfigured(settings: DecisionSettings, isReload: boolean): ConfiguredSettings {
     const { instance, now } = this.#options;
     return { settings, ...settingsDocument(settings), instance, readAtMs: now(), isReload };
   }
@@ -219,10 +219,10 @@ class Dedup implements DedupService {
   /** Describes the partitions whose active settings differ from this instance's configuration. */
   #foreignSettings(): readonly string[] {
     const { samples, heartbeats } = this.#foreignPartitions();
-    const note = "use settings that differ from this instance's configuration";
+    const message = "use settings that differ from this instance's configuration";
     return [
-      ...(samples.length === 0 ? [] : [`partitions ${samples.join(', ')} ${note}`]),
-      ...(heartbeats.length === 0 ? [] : [`partitions ${heartbeats.join(', ')} of heartbeats ${note}`]),
+      ...(samples.length === 0 ? [] : [`partitions ${samples.join(', ')} ${message}`]),
+      ...(heartbeats.length === 0 ? [] : [`partitions ${heartbeats.join(', ')} of heartbeats ${message}`]),
     ];
   }
 

@@ -24,7 +24,7 @@ export interface Unreadable {
  *
  * @throws {NoMemoryError} so that the record is reread instead of rejected
  */
-export function bodyOf(record: LogRecord, maxDecodedBytes: number, wantsMetadata: WantsMetadata): Body | Unreadable {
+export function buildBody(record: LogRecord, maxDecodedBytes: number, wantsMetadata: WantsMetadata): Body | Unreadable {
   const decoded = decodeDedupedHeaders(record.headers);
   if (!decoded.ok) return { ok: false, detail: decoded.problem, samples: 0 };
   const { samples, protocol } = decoded.headers;
@@ -58,7 +58,7 @@ export interface RejectContext {
 const encoder = new TextEncoder();
 
 /** Wraps a record and the reason for the `rejects` topic. */
-export function rejectOf(record: LogRecord, reason: RejectReason, context: RejectContext): OutgoingRecord {
+export function buildReject(record: LogRecord, reason: RejectReason, context: RejectContext): OutgoingRecord {
   const { claim, target, topic, maxRecordBytes } = context;
   const reject = {
     by: `forward/${target}`,

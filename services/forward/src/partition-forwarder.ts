@@ -9,7 +9,7 @@ import {
   type RecordReader,
 } from '@tandem/log';
 
-import { bodyOf, type RejectContext, rejectOf, type RejectReason } from './convert.ts';
+import { buildBody, type RejectContext, buildReject, type RejectReason } from './convert.ts';
 import { deliver, type DeliveryOptions } from './delivery.ts';
 import { type PartitionObserver } from './observer.ts';
 
@@ -55,7 +55,7 @@ export class PartitionForwarder {
   async run(): Promise<void> {
     const { claim, delivery, everyCommitInterval } = this.#options;
     const failed = new AbortController();
-    const endCommits = everyCommitInterval(() => {
+    const stopCommits = everyCommitInterval(() => {
       void this.#refreshEndOffset();
       this.#commit().catch((error: unknown) => {
         failed.abort(error);
@@ -64,7 +64,7 @@ export class PartitionForwarder {
     try {
       await this.#forwardAll(AbortSignal.any([claim.signal, delivery.stopping, failed.signal]));
     } finally {
-      endCommits();
+      stopCommits();
     }
     failed.signal.throwIfAborted();
     if (!claim.signal.aborted) await this.#commit();
@@ -97,7 +97,7 @@ export class PartitionForwarder {
   async #forward(record: LogRecord, stopping: AbortSignal): Promise<boolean> {
     const { delivery, observer, maxDecodedBytes } = this.#options;
     if (!isBody(record.headers)) return true;
-    const body = bodyOf(record, maxDecodedBytes, (family) => this.#isMetadataDue(family, record));
+    const body = buildBody(record, maxDecodedBytes, (family) => this.#isMetadataDue(family, record));
     if (!body.ok) {
       this.#reject(record, { code: 'unreadable', detail: body.detail }, body.samples);
       return true;
@@ -122,7 +122,7 @@ export class PartitionForwarder {
   #reject(record: LogRecord, reason: RejectReason, samples: number): void {
     const { observer, rejects } = this.#options;
     observer.rejected(record, reason, samples);
-    this.#rejects.push(rejectOf(record, reason, rejects));
+    this.#rejects.push(buildReject(record, reason, rejects));
   }
 
   /** Polls the end offset, because no new batches are read while the target is down. */

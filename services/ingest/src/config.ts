@@ -113,22 +113,22 @@ export type IngestConfig = ConfigOf<typeof ingestSection>;
 
 export function limitSettings(config: IngestConfig): LimitSettings {
   return {
-    general: limitsOf(config),
+    general: resolveLimits(config),
     maxTenants: config.max_tenants,
     namedTenants: new Set([
       config.default_tenant,
       ...[...config.overrides, ...config.credentials].flatMap(({ tenant }) => tenant ?? []),
     ]),
-    tenants: new Map(config.overrides.map((own) => [own.tenant, limitsOf(config, own)])),
+    tenants: new Map(config.overrides.map((override) => [override.tenant, resolveLimits(config, override)])),
   };
 }
 
-function limitsOf(general: IngestConfig, own: Partial<IngestConfig['overrides'][number]> = {}): TenantLimits {
+function resolveLimits(general: IngestConfig, override: Partial<IngestConfig['overrides'][number]> = {}): TenantLimits {
   return {
-    maxSamples: own.max_samples ?? general.max_samples,
-    maxLabels: own.max_labels ?? general.max_labels,
-    maxNameBytes: own.max_label_name_length ?? general.max_label_name_length,
-    maxValueBytes: own.max_label_value_length ?? general.max_label_value_length,
-    samplesPerSecond: own.max_samples_per_second ?? general.max_samples_per_second,
+    maxSamples: override.max_samples ?? general.max_samples,
+    maxLabels: override.max_labels ?? general.max_labels,
+    maxNameBytes: override.max_label_name_length ?? general.max_label_name_length,
+    maxValueBytes: override.max_label_value_length ?? general.max_label_value_length,
+    samplesPerSecond: override.max_samples_per_second ?? general.max_samples_per_second,
   };
 }

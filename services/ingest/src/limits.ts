@@ -27,8 +27,8 @@ export function tooManyEntries(
   { samples, histograms, series, exemplars, metadata }: Summary,
   { maxSamples }: TenantLimits,
 ): Refusal | undefined {
-  const tooMany = (reason: RefusalReason, count: number, what: string): Refusal | undefined =>
-    count > maxSamples ? refuse(400, reason, `the request has ${count} ${what}, more than ${maxSamples}`) : undefined;
+  const tooMany = (reason: RefusalReason, count: number, noun: string): Refusal | undefined =>
+    count > maxSamples ? refuse(400, reason, `the request has ${count} ${noun}, more than ${maxSamples}`) : undefined;
   return (
     tooMany('too-many-samples', samples + histograms, 'samples') ??
     tooMany('too-many-series', series, 'series') ??

@@ -18,13 +18,13 @@ interface Newest {
 
 /** Tracks each cluster's newest sample timestamp for a gauge. */
 export class NewestSamples {
-  readonly #known = new Map<string, Newest>();
+  readonly #byCluster = new Map<string, Newest>();
 
   /** Records an appended request. */
-  note(tenant: string, { summary, records }: Plan, nowMs: number): void {
+  observe(tenant: string, { summary, records }: Plan, nowMs: number): void {
     const { identity, maxTimestampMs } = summary;
     if (identity.kind === 'uniform') {
-      this.#note({
+      this.#update({
         tenant,
         cluster: identity.cluster ?? '',
         timestampMs: maxTimestampMs ?? -Infinity,
@@ -36,25 +36,25 @@ export class NewestSamples {
       const decoded = decodeSamplesHeaders(headers);
       if (!decoded.ok || decoded.headers.span === undefined) continue;
       const { pair, span } = decoded.headers;
-      this.#note({ tenant, cluster: pair?.cluster ?? '', timestampMs: span.maxTimestampMs, seenAtMs: nowMs });
+      this.#update({ tenant, cluster: pair?.cluster ?? '', timestampMs: span.maxTimestampMs, seenAtMs: nowMs });
     }
   }
 
   collect(gauge: Instruments<typeof INGEST_METRICS>['newestSample'], nowMs: number): void {
     gauge.reset();
-    for (const [name, { tenant, cluster, timestampMs, seenAtMs }] of this.#known) {
-      if (nowMs - seenAtMs > FORGET_AFTER_MS) this.#known.delete(name);
+    for (const [name, { tenant, cluster, timestampMs, seenAtMs }] of this.#byCluster) {
+      if (nowMs - seenAtMs > FORGET_AFTER_MS) this.#byCluster.delete(name);
       else gauge.set({ user: tenant, cluster }, timestampMs / 1000);
     }
   }
 
-  #note(seen: Newest): void {
+  #update(seen: Newest): void {
     if (seen.timestampMs === -Infinity) return;
     const name = `${seen.tenant}/${seen.cluster}`;
-    const known = this.#known.get(name);
-    if (known !== undefined) {
-      known.timestampMs = Math.max(known.timestampMs, seen.timestampMs);
-      known.seenAtMs = seen.seenAtMs;
-    } else if (this.#known.size < MAX_CLUSTERS) this.#known.set(name, seen);
+    const existing = this.#byCluster.get(name);
+    if (existing !== undefined) {
+      existing.timestampMs = Math.max(existing.timestampMs, seen.timestampMs);
+      existing.seenAtMs = seen.seenAtMs;
+    } else if (this.#byCluster.size < MAX_CLUSTERS) this.#byCluster.set(name, seen);
   }
 }

@@ -40,7 +40,7 @@ const STATUS: Partial<Record<ProblemCode, 415 | 503>> = {
  * Maps a codec failure to a response. An oversized declared length gets 400, as in Prometheus, while 413 is for the
  * size of the received body.
  */
-export function refusalOf(failure: Failure): Refusal {
+export function toRefusal(failure: Failure): Refusal {
   const { code, message } = failure.problem;
   return refuse(STATUS[code] ?? 400, code, message);
 }

@@ -7,12 +7,12 @@ import { throttleLogger, type Logger } from '@tandem/runtime/telemetry';
 import { DefaultLabelCheck, reportMissingLabel, SenderNotes } from './label-warnings.ts';
 import { ActiveTenants, limitsOf, RateLimiter } from './limits.ts';
 import { type IngestMetrics } from './metrics.ts';
-import { namedPairOf } from './plan/request.ts';
+import { parseNamedPair } from './plan/request.ts';
 import { NewestSamples } from './newest-samples.ts';
 import { type Partitioner } from './plan/partitioner.ts';
 import { planRequest } from './plan/plan.ts';
 import { type Plan, type PlanSettings } from './plan/records.ts';
-import { refusalOf, refuse, type Refusal } from './refusal.ts';
+import { toRefusal, refuse, type Refusal } from './refusal.ts';
 import { type IngestSettings, type TenantSettings } from './settings.ts';
 
 export interface WriteHandlerOptions {
@@ -72,10 +72,10 @@ export class WriteHandler {
   }
 
   async handle(request: HttpRequest): Promise<HttpResponse> {
-    const protocol = this.#protocolOf(request);
+    const protocol = this.#negotiateProtocol(request);
     if (typeof protocol !== 'string') return this.#refused(protocol, 'v1');
     const { tenantHeader, defaultTenant } = this.#options.settings;
-    const tenant = tenantOf(headerOf(request, tenantHeader), defaultTenant);
+    const tenant = resolveTenant(getHeader(request, tenantHeader), defaultTenant);
     if (!tenant.ok) return this.#refused(tenant, protocol);
     const body = await request.readBody();
     if (body.outcome === 'refused') {
@@ -85,7 +85,7 @@ export class WriteHandler {
     const receivedAtMs = this.#options.now();
     const settings = this.#planSettings ?? (await this.#loadPlanSettings());
     if (!('topic' in settings)) return this.#appendFailed(settings.error, protocol);
-    const named = namedPairOf(request.query);
+    const named = parseNamedPair(request.query);
     const labels = settings.labelsOf(tenant.tenant);
     const incoming = { protocol, tenant: tenant.tenant, labels, named, body: body.bytes, receivedAtMs };
     const plan = planRequest(incoming, settings);
@@ -99,14 +99,14 @@ export class WriteHandler {
     const note = this.#notes.noteOf(identity, tenant.tenant, receivedAtMs, settings);
     const response = await this.#append(plan, protocol);
     if (note !== undefined) this.#appendNote(note);
-    if (response.status < 500) this.#newest.note(tenant.tenant, plan, receivedAtMs);
+    if (response.status < 500) this.#newest.observe(tenant.tenant, plan, receivedAtMs);
     else this.#rate.refund(tenant.tenant, plan.summary.samples + plan.summary.histograms);
     return response;
   }
 
   #limitRefusal(tenant: string, { samples, histograms }: Summary, nowMs: number): Refusal | undefined {
-    const oneTooMany = this.#tenants.admit(tenant, this.#tenantSettings.limits, nowMs);
-    if (oneTooMany !== undefined) return oneTooMany;
+    const tenantRefusal = this.#tenants.admit(tenant, this.#tenantSettings.limits, nowMs);
+    if (tenantRefusal !== undefined) return tenantRefusal;
     const { samplesPerSecond: perSecond } = limitsOf(this.#tenantSettings.limits, tenant);
     const retryAfterSeconds = this.#rate.take(tenant, samples + histograms, perSecond, nowMs);
     if (retryAfterSeconds === undefined) return undefined;
@@ -127,11 +127,11 @@ export class WriteHandler {
     }
   }
 
-  #protocolOf(request: HttpRequest): Protocol | Refusal {
+  #negotiateProtocol(request: HttpRequest): Protocol | Refusal {
     const result = protocolOf(request.headers['content-type']);
-    if (!result.ok) return refusalOf(result);
+    if (!result.ok) return toRefusal(result);
     const encoding = checkEncoding(request.headers['content-encoding']);
-    return encoding.ok ? result.protocol : refusalOf(encoding);
+    return encoding.ok ? result.protocol : toRefusal(encoding);
   }
 
   /** Appends in the background, so that the response does not depend on the note's partition. */
@@ -143,13 +143,13 @@ export class WriteHandler {
 
   async #append(plan: Plan, protocol: Protocol): Promise<HttpResponse> {
     const { log, metrics, onAppended } = this.#options;
-    const end = metrics.appendDuration.startTimer();
+    const stopTimer = metrics.appendDuration.startTimer();
     try {
       if (plan.records.length > 0) await log.append(plan.records);
     } catch (error) {
       return this.#appendFailed(error, protocol);
     } finally {
-      end();
+      stopTimer();
     }
     onAppended(plan);
     this.#count(plan, protocol);
@@ -197,7 +197,7 @@ export class WriteHandler {
   }
 }
 
-function headerOf(request: HttpRequest, name: string): string | undefined {
+function getHeader(request: HttpRequest, name: string): string | undefined {
   const value = request.headers[name];
   return Array.isArray(value) ? value.join(',') : value;
 }
@@ -213,7 +213,7 @@ function writtenHeaders(protocol: Protocol, written: typeof NOTHING_WRITTEN): Re
 }
 
 /** Validates the tenant header, falling back to the default tenant. */
-function tenantOf(
+function resolveTenant(
   header: string | undefined,
   defaultTenant: string,
 ): { readonly ok: true; readonly tenant: string } | Refusal {

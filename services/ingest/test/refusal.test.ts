@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { type ProblemCode } from '@tandem/remote-write';
 
-import { refusalOf } from '../src/refusal.ts';
+import { toRefusal } from '../src/refusal.ts';
 
-const statusOf = (code: ProblemCode): number => refusalOf({ ok: false, problem: { code, message: 'why' } }).status;
+const statusOf = (code: ProblemCode): number => toRefusal({ ok: false, problem: { code, message: 'why' } }).status;
 
 describe('a request that the codec refuses', () => {
   test('is retryable only if memory ran out', () => {

@@ -44,9 +44,9 @@ export class AlertTable {
    * it
    */
   received(fingerprint: string, alert: Alert, nowMs: number): Alert | undefined {
-    const known = this.get(fingerprint);
-    const merged = mergeReusingStrings(known, alert, nowMs);
-    if (known !== undefined && isSameState(known, merged)) return undefined;
+    const existing = this.get(fingerprint);
+    const merged = mergeReusingStrings(existing, alert, nowMs);
+    if (existing !== undefined && isSameState(existing, merged)) return undefined;
     this.#pending.set(fingerprint, merged);
     return merged;
   }
@@ -95,10 +95,10 @@ export class AlertTable {
 }
 
 /** Merges a repeated alert and reuses its unchanged strings, since usually only the timestamps differ. */
-function mergeReusingStrings(known: Alert | undefined, alert: Alert, nowMs: number): Alert {
-  const received = mergeOrReplace(known, alert, nowMs);
-  if (known === undefined) return received;
-  const { labels, annotations, generatorUrl } = known;
+function mergeReusingStrings(existing: Alert | undefined, alert: Alert, nowMs: number): Alert {
+  const received = mergeOrReplace(existing, alert, nowMs);
+  if (existing === undefined) return received;
+  const { labels, annotations, generatorUrl } = existing;
   return {
     ...received,
     labels,
@@ -107,19 +107,19 @@ function mergeReusingStrings(known: Alert | undefined, alert: Alert, nowMs: numb
   };
 }
 
-function isSameState(one: Alert, other: Alert): boolean {
+function isSameState(a: Alert, b: Alert): boolean {
   return (
-    one.startsAtMs === other.startsAtMs &&
-    one.endsAtMs === other.endsAtMs &&
-    one.timeout === other.timeout &&
-    one.generatorUrl === other.generatorUrl &&
-    isSameAnnotations(one.annotations, other.annotations)
+    a.startsAtMs === b.startsAtMs &&
+    a.endsAtMs === b.endsAtMs &&
+    a.timeout === b.timeout &&
+    a.generatorUrl === b.generatorUrl &&
+    isSameAnnotations(a.annotations, b.annotations)
   );
 }
 
-function isSameAnnotations(one: Alert['annotations'], other: Alert['annotations']): boolean {
-  if (one === other) return true;
-  if (one.size !== other.size) return false;
-  for (const [name, value] of one) if (other.get(name) !== value) return false;
+function isSameAnnotations(a: Alert['annotations'], b: Alert['annotations']): boolean {
+  if (a === b) return true;
+  if (a.size !== b.size) return false;
+  for (const [name, value] of a) if (b.get(name) !== value) return false;
   return true;
 }

@@ -106,8 +106,8 @@ function overlap(old: Alert, received: Alert): boolean {
 }
 
 /** Takes the more recently updated alert and gives it the earlier start time. */
-export function mergeAlerts(one: Alert, other: Alert, nowMs: number): Alert {
-  const [older, younger] = other.updatedAtMs < one.updatedAtMs ? [other, one] : [one, other];
+export function mergeAlerts(a: Alert, b: Alert, nowMs: number): Alert {
+  const [older, younger] = b.updatedAtMs < a.updatedAtMs ? [b, a] : [a, b];
   return {
     ...younger,
     startsAtMs: Math.min(older.startsAtMs, younger.startsAtMs),

@@ -47,9 +47,9 @@ export const configFile = struct({
 });
 
 function resolveAndValidate(value: ConfigFile, decoding: Decoding): ConfigFile {
-  const written = value.global ?? globalConfig.initial();
-  checkGlobal(written, (message, key) => decoding.fail(decoding.positionOf(written, key), message));
-  const global = addTrailingSlashes(written, value.receivers);
+  const raw = value.global ?? globalConfig.initial();
+  checkGlobal(raw, (message, key) => decoding.fail(decoding.positionOf(raw, key), message));
+  const global = addTrailingSlashes(raw, value.receivers);
   const receivers = inheritAll(value.receivers, {
     global,
     reportMissing: (integration, message) => decoding.fail(decoding.positionOf(integration), message),
@@ -75,14 +75,15 @@ function checkRouting(file: ConfigFile, decoding: Decoding): void {
 
 function uniqueNames(
   named: readonly { readonly name: string }[],
-  what: string,
+  kind: string,
   decoding: Decoding,
-  taken: ReadonlySet<string> = new Set(),
+  usedNames: ReadonlySet<string> = new Set(),
 ): ReadonlySet<string> {
-  const names = new Set(taken);
-  for (const one of named) {
-    if (names.has(one.name)) decoding.fail(decoding.positionOf(one, 'name'), `${what} "${one.name}" is not unique`);
-    names.add(one.name);
+  const names = new Set(usedNames);
+  for (const interval of named) {
+    if (names.has(interval.name))
+      decoding.fail(decoding.positionOf(interval, 'name'), `${kind} "${interval.name}" is not unique`);
+    names.add(interval.name);
   }
   return names;
 }
@@ -117,7 +118,7 @@ function checkNames(
     decoding.fail(decoding.positionOf(route, 'receiver'), message);
   }
   for (const key of ['active_time_intervals', 'mute_time_intervals'] as const) {
-    for (const name of route[key].filter((one) => !intervals.has(one))) {
+    for (const name of route[key].filter((candidate) => !intervals.has(candidate))) {
       decoding.fail(decoding.positionOf(route, key), `undefined time interval "${name}" used in route`);
     }
   }

@@ -53,7 +53,7 @@ function inheritEmail(config: EmailConfig, { global, reportMissing }: Inheritanc
   if (smarthost.port === '') reportMissing(config, 'no global SMTP smarthost set');
   const from = firstSet(config.from, global.smtp_from);
   if (from === '') reportMissing(config, 'no global SMTP from set');
-  const ownPassword = isSet(config.auth_password) || config.auth_password_file !== '';
+  const hasPassword = isSet(config.auth_password) || config.auth_password_file !== '';
   return {
     ...config,
     smarthost,
@@ -61,8 +61,8 @@ function inheritEmail(config: EmailConfig, { global, reportMissing }: Inheritanc
     hello: firstSet(config.hello, global.smtp_hello),
     tls_config: config.tls_config ?? global.smtp_tls_config,
     auth_username: firstSet(config.auth_username, global.smtp_auth_username),
-    auth_password: ownPassword ? config.auth_password : global.smtp_auth_password,
-    auth_password_file: ownPassword ? config.auth_password_file : global.smtp_auth_password_file,
+    auth_password: hasPassword ? config.auth_password : global.smtp_auth_password,
+    auth_password_file: hasPassword ? config.auth_password_file : global.smtp_auth_password_file,
     auth_secret: firstSet(config.auth_secret, global.smtp_auth_secret),
     auth_secret_file: firstSet(config.auth_secret_file, global.smtp_auth_secret_file),
     auth_identity: firstSet(config.auth_identity, global.smtp_auth_identity),
@@ -167,8 +167,8 @@ function inheritChat(receiver: ReceiverConfig, inheritance: Inheritance): Chat {
 function inheritWechat(config: WechatConfig, { global, reportMissing }: Inheritance): WechatConfig {
   const url = config.api_url ?? global.wechat_api_url;
   if (url === undefined) reportMissing(config, 'no global Wechat URL set');
-  const own = isSet(config.api_secret) || config.api_secret_file !== '';
-  const { api_secret: key, api_secret_file: file } = own
+  const hasSecret = isSet(config.api_secret) || config.api_secret_file !== '';
+  const { api_secret: key, api_secret_file: file } = hasSecret
     ? config
     : { api_secret: global.wechat_api_secret, api_secret_file: global.wechat_api_secret_file };
   if (!isSet(key) && file === '') reportMissing(config, 'no global Wechat Api Secret set either inline or in a file');
@@ -186,8 +186,8 @@ function inheritWechat(config: WechatConfig, { global, reportMissing }: Inherita
 }
 
 function inheritTelegram(config: TelegramConfig, { global, reportMissing }: Inheritance): TelegramConfig {
-  const own = isSet(config.bot_token) || config.bot_token_file !== '';
-  const { bot_token: token, bot_token_file: file } = own
+  const hasToken = isSet(config.bot_token) || config.bot_token_file !== '';
+  const { bot_token: token, bot_token_file: file } = hasToken
     ? config
     : { bot_token: global.telegram_bot_token, bot_token_file: global.telegram_bot_token_file };
   if (!isSet(token) && file === '') reportMissing(config, 'missing bot_token or bot_token_file on telegram_config');
@@ -198,9 +198,12 @@ function inheritTelegram(config: TelegramConfig, { global, reportMissing }: Inhe
 
 /** An integration with its own HTTP settings still inherits the proxy. */
 function inheritMsteamsV2(config: MsteamsV2Config, { global }: Inheritance): MsteamsV2Config {
-  const own = config.http_config;
-  if (own === undefined) return { ...config, http_config: global.http_config };
-  return { ...config, http_config: { ...own, proxy_url: own.proxy_url ?? global.http_config?.proxy_url } };
+  const httpConfig = config.http_config;
+  if (httpConfig === undefined) return { ...config, http_config: global.http_config };
+  return {
+    ...config,
+    http_config: { ...httpConfig, proxy_url: httpConfig.proxy_url ?? global.http_config?.proxy_url },
+  };
 }
 
 function inheritRocketchat(config: RocketchatConfig, { global, reportMissing }: Inheritance): RocketchatConfig {
@@ -240,8 +243,8 @@ function inheritSlack(config: SlackConfig, { global, reportMissing }: Inheritanc
     reportMissing(config, 'no global Slack App URL set');
     return config;
   }
-  const token = slackTokenOf(config, global);
-  const address = slackUrlOf(config, global);
+  const token = resolveSlackToken(config, global);
+  const address = resolveSlackUrl(config, global);
   const byApp = countSet(token.app_token, token.app_token_file) > 0;
   if (address.api_url === undefined && address.api_url_file === '' && !byApp) {
     reportMissing(config, 'no Slack API URL nor App token set either inline or in a file');
@@ -262,15 +265,18 @@ function inheritSlack(config: SlackConfig, { global, reportMissing }: Inheritanc
   return { ...inherited, api_url: new SecretText(formatGoUrl(appUrl)), http_config: { ...http, authorization } };
 }
 
-function slackTokenOf(config: SlackConfig, global: GlobalConfig): Pick<SlackConfig, 'app_token' | 'app_token_file'> {
-  const own = countSet(config.app_token, config.app_token_file) > 0;
-  if (own || config.http_config?.authorization !== undefined || config.api_url !== undefined) {
+function resolveSlackToken(
+  config: SlackConfig,
+  global: GlobalConfig,
+): Pick<SlackConfig, 'app_token' | 'app_token_file'> {
+  const hasToken = countSet(config.app_token, config.app_token_file) > 0;
+  if (hasToken || config.http_config?.authorization !== undefined || config.api_url !== undefined) {
     return { app_token: config.app_token, app_token_file: config.app_token_file };
   }
   return { app_token: global.slack_app_token, app_token_file: global.slack_app_token_file };
 }
 
-function slackUrlOf(config: SlackConfig, global: GlobalConfig): Pick<SlackConfig, 'api_url' | 'api_url_file'> {
+function resolveSlackUrl(config: SlackConfig, global: GlobalConfig): Pick<SlackConfig, 'api_url' | 'api_url_file'> {
   if (config.api_url !== undefined || config.api_url_file !== '') {
     return { api_url: config.api_url, api_url_file: config.api_url_file };
   }
@@ -297,6 +303,6 @@ function withHttp<T extends { readonly http_config: GlobalConfig['http_config'] 
   return configs.map((config) => ({ ...config, http_config: config.http_config ?? global.http_config }));
 }
 
-function firstSet<T>(own: T, inherited: T): T {
-  return isSet(own) ? own : inherited;
+function firstSet<T>(value: T, inherited: T): T {
+  return isSet(value) ? value : inherited;
 }

@@ -54,10 +54,10 @@ function mustCreateMatcher(type: MatchType, name: string, value: string): Matche
 
 /** Returns the intervals from both `mute_time_intervals` and `time_intervals`. */
 export function namedTimeIntervals(config: AlertmanagerConfig): readonly NamedTimeIntervals[] {
-  return [...config.mute_time_intervals, ...config.time_intervals].map(intervalsOf);
+  return [...config.mute_time_intervals, ...config.time_intervals].map(toNamedIntervals);
 }
 
-function intervalsOf({ name, time_intervals: intervals }: NamedIntervalsConfig): NamedTimeIntervals {
+function toNamedIntervals({ name, time_intervals: intervals }: NamedIntervalsConfig): NamedTimeIntervals {
   return {
     name,
     intervals: intervals.map(({ times, weekdays, days_of_month: daysOfMonth, months, years, location }) => ({

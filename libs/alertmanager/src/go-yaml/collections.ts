@@ -32,12 +32,12 @@ export function list<T>(item: Type<T>): Type<readonly T[]> {
     isZero: (value) => value.length === 0,
     decode: (node, decoding) => {
       if (node.kind !== 'list') return decoding.mismatch(node, name);
-      return node.items.flatMap((one) => {
-        const value = decoding.read(item, one, item.zero());
+      return node.items.flatMap((element) => {
+        const value = decoding.read(item, element, item.zero());
         return value === FAILED ? [] : [value];
       });
     },
-    encode: (value) => ({ kind: 'list', items: value.map((one) => item.encode(one)) }),
+    encode: (value) => ({ kind: 'list', items: value.map((element) => item.encode(element)) }),
   };
 }
 
@@ -75,7 +75,7 @@ export function mapOf<T>(item: Type<T>): Type<ReadonlyMap<string, T>> {
       kind: 'map',
       entries: [...value]
         .toSorted(([a], [b]) => compareKeys(a, b))
-        .map(([key, one]) => ({ key: emitText(key), value: item.encode(one) })),
+        .map(([key, element]) => ({ key: emitText(key), value: item.encode(element) })),
     }),
   };
 }
@@ -88,10 +88,10 @@ function decodeEntries<T>(values: Map<string, T>, node: MapNode, item: Type<T>, 
     }
     const name = textOf(resolveAlias(key), decoding, 'a string');
     if (name === FAILED) continue;
-    const one = decoding.read(item, value, item.zero());
-    if (one === FAILED) continue;
+    const decoded = decoding.read(item, value, item.zero());
+    if (decoded === FAILED) continue;
     if (values.has(name)) decoding.fail(value.at, `key ${JSON.stringify(name)} already set in map`);
-    else values.set(name, one);
+    else values.set(name, decoded);
   }
 }
 
@@ -129,15 +129,15 @@ function decodeAnyEntries(values: Map<AnyKey, AnyValue>, node: MapNode, decoding
       for (const merged of mergedMaps(value, decoding)) decodeAnyEntries(values, merged, decoding);
       continue;
     }
-    const name = keyOf(key, decoding);
-    const one = decoding.read(anyValue, value, null);
-    if (name === FAILED || one === FAILED) continue;
+    const name = decodeKey(key, decoding);
+    const decoded = decoding.read(anyValue, value, null);
+    if (name === FAILED || decoded === FAILED) continue;
     if (values.has(name)) decoding.fail(value.at, `key ${JSON.stringify(String(name))} already set in map`);
-    else values.set(name, one);
+    else values.set(name, decoded);
   }
 }
 
-function keyOf(key: YamlNode, decoding: Decoding): AnyKey | Failed {
+function decodeKey(key: YamlNode, decoding: Decoding): AnyKey | Failed {
   const node = resolveAlias(key);
   return node.kind === 'scalar' ? scalarValue(node) : decoding.fail(key.at, 'invalid map key');
 }
@@ -158,7 +158,7 @@ function emitAny(value: AnyValue): Emitted {
 
 function emitMap(value: AnyMap): Emitted {
   const entries = [...value].toSorted(([a], [b]) => compareAnyKeys(a, b));
-  return { kind: 'map', entries: entries.map(([key, one]) => ({ key: emitAny(key), value: emitAny(one) })) };
+  return { kind: 'map', entries: entries.map(([key, element]) => ({ key: emitAny(key), value: emitAny(element) })) };
 }
 
 /** The sort order of keys that cannot be compared numerically. `object` is null. */
@@ -196,13 +196,13 @@ function compareAt(left: readonly string[], right: readonly string[], at: number
 function compareNumbers(left: readonly string[], right: readonly string[], at: number): number {
   // A zero is significant once the number has had a non-zero digit.
   const zero = left[at] === '0' || right[at] === '0';
-  const begun = zero && numberBegan(left, at) ? '1' : '0';
-  const [m, n] = [begun + digits(left, at), begun + digits(right, at)];
+  const prefix = zero && isInsideNumber(left, at) ? '1' : '0';
+  const [m, n] = [prefix + digits(left, at), prefix + digits(right, at)];
   const difference = BigInt(m) - BigInt(n);
   return difference === 0n ? m.length - n.length : Number(difference > 0n) * 2 - 1;
 }
 
-function numberBegan(text: readonly string[], at: number): boolean {
+function isInsideNumber(text: readonly string[], at: number): boolean {
   for (let index = at - 1; index >= 0 && DIGIT.test(text[index] ?? ''); index--) {
     if (text[index] !== '0') return true;
   }

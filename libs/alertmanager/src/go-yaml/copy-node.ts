@@ -8,11 +8,11 @@ import { isMergeKey, type MapNode, resolveAlias, type YamlNode } from './node.ts
  * @throws {DecodingAborted} if a mapping has a duplicate key
  */
 export function copyNode(node: YamlNode): Emitted {
-  const read = resolveAlias(node);
-  if (read.kind === 'list') return { kind: 'list', items: read.items.map(copyNode) };
-  if (read.kind === 'map') return copyMap(read);
-  const isLiteral = read.plain && read.tag === undefined;
-  return isLiteral ? { kind: 'scalar', text: read.text, as: 'literal' } : emitText(read.text);
+  const resolved = resolveAlias(node);
+  if (resolved.kind === 'list') return { kind: 'list', items: resolved.items.map(copyNode) };
+  if (resolved.kind === 'map') return copyMap(resolved);
+  const isLiteral = resolved.plain && resolved.tag === undefined;
+  return isLiteral ? { kind: 'scalar', text: resolved.text, as: 'literal' } : emitText(resolved.text);
 }
 
 /** Explicit keys win over merged keys, and earlier merged keys win over later ones. */
@@ -21,9 +21,9 @@ function copyMap({ entries }: MapNode): EmittedMap {
   const merged: EmittedEntry[] = [];
   for (const { key, value } of entries) {
     if (isMergeKey(key)) merged.push(...mergedEntries(value));
-    else if (copied.has(textOf(key)))
-      throw new DecodingAborted(key.at, `key ${JSON.stringify(textOf(key))} already set in map`);
-    else copied.set(textOf(key), { key: copyNode(key), value: copyNode(value) });
+    else if (copied.has(scalarText(key)))
+      throw new DecodingAborted(key.at, `key ${JSON.stringify(scalarText(key))} already set in map`);
+    else copied.set(scalarText(key), { key: copyNode(key), value: copyNode(value) });
   }
   for (const entry of merged) {
     const text = entry.key.kind === 'scalar' ? entry.key.text : '';
@@ -33,12 +33,12 @@ function copyMap({ entries }: MapNode): EmittedMap {
 }
 
 function mergedEntries(node: YamlNode): readonly EmittedEntry[] {
-  const read = resolveAlias(node);
-  if (read.kind === 'list') return read.items.flatMap(mergedEntries);
-  return read.kind === 'map' ? copyMap(read).entries : [];
+  const resolved = resolveAlias(node);
+  if (resolved.kind === 'list') return resolved.items.flatMap(mergedEntries);
+  return resolved.kind === 'map' ? copyMap(resolved).entries : [];
 }
 
-function textOf(node: YamlNode): string {
-  const read = resolveAlias(node);
-  return read.kind === 'scalar' ? read.text : '';
+function scalarText(node: YamlNode): string {
+  const resolved = resolveAlias(node);
+  return resolved.kind === 'scalar' ? resolved.text : '';
 }

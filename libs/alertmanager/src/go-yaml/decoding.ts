@@ -28,7 +28,7 @@ export class Decoding {
   readonly problems: Problem[] = [];
   readonly warnings: Problem[] = [];
   readonly #nodes = new WeakMap<object, YamlNode>();
-  #read = 0;
+  #readCount = 0;
   #aliased = 0;
   #aliasDepth = 0;
   #depth = 0;
@@ -86,19 +86,19 @@ export class Decoding {
   }
 
   #count(at: Position): void {
-    this.#read++;
+    this.#readCount++;
     if (this.#aliasDepth > 0) this.#aliased++;
-    if (this.#aliased <= MIN_CHECKED_ALIASES || this.#read <= MIN_CHECKED_NODES) return;
-    if (this.#aliased / this.#read > allowedAliasRatio(this.#read)) {
+    if (this.#aliased <= MIN_CHECKED_ALIASES || this.#readCount <= MIN_CHECKED_NODES) return;
+    if (this.#aliased / this.#readCount > allowedAliasRatio(this.#readCount)) {
       throw new DecodingAborted(at, 'yaml: document contains excessive aliasing');
     }
   }
 }
 
-function allowedAliasRatio(read: number): number {
-  if (read <= LARGE_NODES) return 0.99;
-  if (read >= HUGE_NODES) return 0.1;
-  return 0.99 - (0.89 * (read - LARGE_NODES)) / (HUGE_NODES - LARGE_NODES);
+function allowedAliasRatio(nodeCount: number): number {
+  if (nodeCount <= LARGE_NODES) return 0.99;
+  if (nodeCount >= HUGE_NODES) return 0.1;
+  return 0.99 - (0.89 * (nodeCount - LARGE_NODES)) / (HUGE_NODES - LARGE_NODES);
 }
 
 /** Checks for an explicit null or an empty value. */
@@ -113,8 +113,8 @@ function keyPosition(node: YamlNode, key: string): Position | undefined {
   if (node.kind === 'alias') return keyPosition(node.target, key);
   if (node.kind === 'list') return node.items.map((item) => keyPosition(item, key)).find((at) => at !== undefined);
   if (node.kind === 'scalar') return undefined;
-  const own = node.entries.find((entry) => entry.key.kind === 'scalar' && entry.key.text === key);
-  if (own !== undefined) return own.key.at;
+  const direct = node.entries.find((entry) => entry.key.kind === 'scalar' && entry.key.text === key);
+  if (direct !== undefined) return direct.key.at;
   const merged = node.entries.filter((entry) => isMergeKey(entry.key)).map((entry) => keyPosition(entry.value, key));
   return merged.find((at) => at !== undefined);
 }

@@ -84,8 +84,8 @@ class DocumentReader {
   }
 
   #node(node: unknown, near: Position): YamlNode {
-    const known = this.#converted.get(node);
-    if (known !== undefined) return known;
+    const cached = this.#converted.get(node);
+    if (cached !== undefined) return cached;
     const converted = this.#convert(node, near);
     if (node !== null) this.#converted.set(node, converted);
     return converted;
@@ -106,8 +106,8 @@ class DocumentReader {
 
   #entries(map: YAMLMap, near: Position): readonly MapEntry[] {
     return map.items.map(({ key, value }) => {
-      const read = this.#node(key, near);
-      return { key: read, value: this.#node(value, read.at) };
+      const keyNode = this.#node(key, near);
+      return { key: keyNode, value: this.#node(value, keyNode.at) };
     });
   }
 

@@ -38,17 +38,17 @@ const MIN_INT = -(2n ** 63n);
 export function resolveScalar(text: string): ScalarValue {
   const word = WORDS.get(text);
   if (word !== undefined) return word;
-  if (text.startsWith('.')) return floatOf(text);
+  if (text.startsWith('.')) return resolveFloat(text);
   if (!/^[-+\d]/.test(text)) return { tag: '!!str' };
   if (isTimestamp(text)) return { tag: '!!timestamp' };
   const digits = text.replaceAll('_', '');
   const integer = parseInteger(digits);
   if (integer !== undefined) return { tag: '!!int', value: integer };
-  return floatOf(digits);
+  return resolveFloat(digits);
 }
 
 /** A number that overflows a double stays a string. */
-function floatOf(text: string): ScalarValue {
+function resolveFloat(text: string): ScalarValue {
   const value = FLOAT.test(text) ? Number(text) : Number.NaN;
   return Number.isFinite(value) ? { tag: '!!float', value } : { tag: '!!str' };
 }
@@ -69,6 +69,6 @@ function parseInteger(text: string): bigint | undefined {
   const size = BigInt(octal === undefined ? digits : `0o${octal}`);
   const value = sign === '-' ? -size : size;
   // A number with a sign must fit int64.
-  const most = sign === '' ? MAX_UINT : MAX_UINT / 2n;
-  return value < MIN_INT || value > most ? undefined : value;
+  const max = sign === '' ? MAX_UINT : MAX_UINT / 2n;
+  return value < MIN_INT || value > max ? undefined : value;
 }

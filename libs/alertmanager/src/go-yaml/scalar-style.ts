@@ -60,12 +60,12 @@ function indicators(text: string, characters: readonly string[]): Indicators {
   for (const [index, character] of characters.entries()) {
     const next = characters[index + 1];
     const blankFollows = next === undefined || next === SPACE || next === '\t';
-    const found =
+    const indicator =
       index === 0
         ? firstIndicator(character, blankFollows)
         : laterIndicator(character, blankFollows, characters[index - 1]);
-    flow ||= found.flow;
-    block ||= found.block;
+    flow ||= indicator.flow;
+    block ||= indicator.block;
   }
   return { flow, block };
 }

@@ -50,7 +50,7 @@ function integerAtLeast(name: string, minimum: number): Type<number> {
     zero: () => 0,
     isZero: (value) => value === 0,
     decode: (node, decoding) => {
-      const value = numberOf(node);
+      const value = toNumber(node);
       // No real count or ID is too large for a double to hold exactly.
       if (value === undefined || !(Math.trunc(value) >= minimum) || !Number.isSafeInteger(Math.trunc(value))) {
         return decoding.mismatch(node, name);
@@ -71,11 +71,11 @@ export const fraction: Type<number> = {
   name: 'a number',
   zero: () => 0,
   isZero: (value) => value === 0,
-  decode: (node, decoding) => numberOf(node) ?? decoding.mismatch(node, 'a number'),
+  decode: (node, decoding) => toNumber(node) ?? decoding.mismatch(node, 'a number'),
   encode: (value) => ({ kind: 'scalar', text: formatFloat(value), as: 'literal' }),
 };
 
-function numberOf(node: Resolved): number | undefined {
+function toNumber(node: Resolved): number | undefined {
   const resolved = node.kind === 'scalar' ? resolveNode(node) : undefined;
   if (resolved?.tag === '!!int') return Number(resolved.value);
   return resolved?.tag === '!!float' ? resolved.value : undefined;
@@ -92,8 +92,8 @@ export function formatFloat(value: number): string {
 }
 
 function plainDecimal(value: number): string {
-  const written = String(value);
-  return written.includes('e') ? value.toFixed(20).replace(/0+$/, '') : written;
+  const raw = String(value);
+  return raw.includes('e') ? value.toFixed(20).replace(/0+$/, '') : raw;
 }
 
 export interface ParsedText<T> {
@@ -112,14 +112,14 @@ export function parsed<T>({ name, zero, isZero, parse, format }: ParsedText<T>):
     zero: () => zero,
     isZero,
     decode: (node, decoding) => {
-      const written = textOf(node, decoding, name);
-      if (written === FAILED) return FAILED;
-      const outcome = parse(written);
+      const raw = textOf(node, decoding, name);
+      if (raw === FAILED) return FAILED;
+      const outcome = parse(raw);
       return outcome.ok ? outcome.value : decoding.fail(node.at, outcome.error);
     },
     encode: (value) => {
-      const written = format(value);
-      return written === null ? emitLiteral(null) : emitText(written);
+      const raw = format(value);
+      return raw === null ? emitLiteral(null) : emitText(raw);
     },
   };
 }

@@ -75,8 +75,8 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
 
 function escapeCharacter(character: string): string {
   if (isPrintable(character) && !isBreak(character) && character !== '"' && character !== '\\') return character;
-  const known = ESCAPES.get(character);
-  if (known !== undefined) return `\\${known}`;
+  const escape = ESCAPES.get(character);
+  if (escape !== undefined) return `\\${escape}`;
   const code = character.codePointAt(0) ?? 0;
   const [letter, digits] = code <= 0xff ? ['x', 2] : code <= 0xffff ? ['u', 4] : ['U', 8];
   return `\\${letter}${code.toString(16).toUpperCase().padStart(digits, '0')}`;

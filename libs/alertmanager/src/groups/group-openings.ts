@@ -32,8 +32,8 @@ export class GroupOpenings {
 
   /** Applies an opening record and returns the winning record. */
   opened(id: string, opening: GroupOpening): GroupOpening {
-    const known = this.#open.get(id);
-    const current = known === undefined || compare(opening, known) < 0 ? opening : known;
+    const existing = this.#open.get(id);
+    const current = existing === undefined || compare(opening, existing) < 0 ? opening : existing;
     this.#open.set(id, current);
     return current;
   }
@@ -52,13 +52,11 @@ export class GroupOpenings {
   }
 }
 
-/** Returns a negative number if `one` wins. */
-function compare(one: GroupOpening, other: GroupOpening): number {
-  return (
-    other.followsMs - one.followsMs || one.openedAtMs - other.openedAtMs || one.firstStartsAtMs - other.firstStartsAtMs
-  );
+/** Returns a negative number if `a` wins. */
+function compare(a: GroupOpening, b: GroupOpening): number {
+  return b.followsMs - a.followsMs || a.openedAtMs - b.openedAtMs || a.firstStartsAtMs - b.firstStartsAtMs;
 }
 
-export function isSameOpening(one: GroupOpening, other: GroupOpening): boolean {
-  return compare(one, other) === 0;
+export function isSameOpening(a: GroupOpening, b: GroupOpening): boolean {
+  return compare(a, b) === 0;
 }

@@ -34,7 +34,7 @@ export class GroupTable {
   readonly #root: Route;
   readonly #groups = new Map<string, OpenGroup>();
   /** Group IDs by alert fingerprint, cached so that each alert is routed once. */
-  readonly #idsOf = new Map<string, readonly string[]>();
+  readonly #idsByFingerprint = new Map<string, readonly string[]>();
 
   constructor(root: Route) {
     this.#root = root;
@@ -47,8 +47,8 @@ export class GroupTable {
    * @returns the newly opened groups
    */
   put(alert: Alert, atMs: number, fingerprint: string = fingerprintOf(alert.labels)): readonly Group[] {
-    const known = this.#idsOf.get(fingerprint);
-    if (known?.every((id) => this.#groups.get(id)?.alerts.set(fingerprint, alert) !== undefined) === true) return [];
+    const existing = this.#idsByFingerprint.get(fingerprint);
+    if (existing?.every((id) => this.#groups.get(id)?.alerts.set(fingerprint, alert) !== undefined) === true) return [];
     return this.#putByRoutes(alert, atMs, fingerprint, (_, isOpen) => isOpen || !isResolved(alert, atMs));
   }
 
@@ -76,8 +76,8 @@ export class GroupTable {
 
   /** Adopts the opening time from the log, so that all instances tick together. */
   openedAt(id: string, openedAtMs: number, firstStartsAtMs: number): void {
-    const known = this.#groups.get(id);
-    if (known !== undefined) known.schedule = { ...known.schedule, openedAtMs, firstStartsAtMs };
+    const existing = this.#groups.get(id);
+    if (existing !== undefined) existing.schedule = { ...existing.schedule, openedAtMs, firstStartsAtMs };
   }
 
   /** Returns a group's alerts in notification order, or an empty list for an unknown group. */
@@ -124,12 +124,12 @@ export class GroupTable {
 
   /** Drops the cached group IDs of a deleted alert. */
   forget(fingerprint: string): void {
-    this.#idsOf.delete(fingerprint);
+    this.#idsByFingerprint.delete(fingerprint);
   }
 
   /** Checks whether any group still contains the alert. */
   holds(alert: Alert, fingerprint: string = fingerprintOf(alert.labels)): boolean {
-    const ids = this.#idsOf.get(fingerprint) ?? this.#candidates(alert).map(({ id }) => id);
+    const ids = this.#idsByFingerprint.get(fingerprint) ?? this.#candidates(alert).map(({ id }) => id);
     return ids.some((id) => this.#groups.get(id)?.alerts.has(fingerprint) === true);
   }
 
@@ -141,16 +141,16 @@ export class GroupTable {
   ): readonly Group[] {
     const opened: Group[] = [];
     const candidates = this.#candidates(alert);
-    this.#idsOf.set(
+    this.#idsByFingerprint.set(
       fingerprint,
       candidates.map(({ id }) => this.#groups.get(id)?.id ?? id),
     );
     for (const candidate of candidates) {
-      const known = this.#groups.get(candidate.id);
-      if (!shouldJoin(candidate, known !== undefined)) continue;
-      const open = known ?? openGroup(candidate, alert, atMs);
+      const existing = this.#groups.get(candidate.id);
+      if (!shouldJoin(candidate, existing !== undefined)) continue;
+      const open = existing ?? openGroup(candidate, alert, atMs);
       open.alerts.set(fingerprint, alert);
-      if (known === undefined) {
+      if (existing === undefined) {
         this.#groups.set(candidate.id, open);
         opened.push(open);
       }

@@ -46,8 +46,8 @@ const SEPARATOR = 0xff;
 export function memoizeByLabels(compute: (labels: LabelSet) => string): (labels: LabelSet) => string {
   const cache = new WeakMap<LabelSet, string>();
   return (labels) => {
-    const known = cache.get(labels);
-    if (known !== undefined) return known;
+    const cached = cache.get(labels);
+    if (cached !== undefined) return cached;
     const computed = compute(labels);
     cache.set(labels, computed);
     return computed;

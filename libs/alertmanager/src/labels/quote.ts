@@ -23,8 +23,8 @@ export function quote(text: string): string {
 }
 
 function escapeCharacter(character: string): string {
-  const known = ESCAPED.get(character);
-  if (known !== undefined) return known;
+  const escape = ESCAPED.get(character);
+  if (escape !== undefined) return escape;
   if (PRINTABLE.test(character)) return character;
   const code = character.codePointAt(0) ?? 0;
   // A lone surrogate has no UTF-8 encoding, so Go would have seen the replacement character.
@@ -67,7 +67,7 @@ export function unquote(quoted: string): string | undefined {
     parts.push(Buffer.from(plain, 'utf8'));
     if (escape === -1) break;
     ESCAPE.lastIndex = escape;
-    const bytes = bytesOf(ESCAPE.exec(inner));
+    const bytes = decodeEscape(ESCAPE.exec(inner));
     if (bytes === undefined) return undefined;
     parts.push(bytes);
     from = ESCAPE.lastIndex;
@@ -75,7 +75,7 @@ export function unquote(quoted: string): string | undefined {
   return decodeUtf8(Buffer.concat(parts));
 }
 
-function bytesOf(match: RegExpExecArray | null): Buffer | undefined {
+function decodeEscape(match: RegExpExecArray | null): Buffer | undefined {
   if (match === null) return undefined;
   const [, letter, octal, byte, short, long] = match;
   if (letter !== undefined) return singleByte(SINGLE.get(letter));

@@ -35,7 +35,7 @@ class Utf8Parser {
     const first = this.#peek();
     if (first.kind === 'end') return [];
     if (first.kind === '{') {
-      this.#take();
+      this.#consume();
       this.#braced = true;
     }
     const next = this.#peek().kind;
@@ -49,7 +49,7 @@ class Utf8Parser {
       this.#matcher();
       const after = this.#expectPeek([',', '}', 'end'], 'expected a comma or close brace');
       if (after !== ',') return;
-      this.#take();
+      this.#consume();
       const then = this.#expectPeek(['}', ...TEXTS, 'end'], 'expected a matcher or close brace after comma');
       if (then === '}' || then === 'end') return;
     }
@@ -75,11 +75,11 @@ class Utf8Parser {
   #close(): void {
     const next = this.#peek();
     if (this.#braced && next.kind !== '}') {
-      const found = next.kind === 'end' ? 'end of input' : unexpected(next);
-      throw new MatcherSyntaxError(`0:${this.#column}: ${found}: expected close brace`);
+      const actual = next.kind === 'end' ? 'end of input' : unexpected(next);
+      throw new MatcherSyntaxError(`0:${this.#column}: ${actual}: expected close brace`);
     }
     if (next.kind === '}') {
-      this.#take();
+      this.#consume();
       if (!this.#braced) throw new MatcherSyntaxError(`0:${this.#column}: }: expected opening brace`);
     }
     const end = this.#lexer.peek();
@@ -98,7 +98,7 @@ class Utf8Parser {
     const token = this.#lexer.peek();
     if (token.kind === 'end') throw new MatcherSyntaxError(`end of input: ${expected}`);
     this.#expectPeek(kinds, expected);
-    return this.#take();
+    return this.#consume();
   }
 
   #peek(): Token {
@@ -107,7 +107,7 @@ class Utf8Parser {
     return token;
   }
 
-  #take(): Token {
+  #consume(): Token {
     const token = this.#peek();
     this.#lexer.take();
     this.#column = token.end;
@@ -199,7 +199,7 @@ class MatcherLexer {
     return { kind, text: this.#input.slice(start, end).join(''), start, end };
   }
 
-  #error(start: number, end: number, what: string): LexicalError {
-    return { kind: 'error', message: `${start}:${end}: ${this.#input.slice(start, end).join('')}: ${what}` };
+  #error(start: number, end: number, reason: string): LexicalError {
+    return { kind: 'error', message: `${start}:${end}: ${this.#input.slice(start, end).join('')}: ${reason}` };
   }
 }

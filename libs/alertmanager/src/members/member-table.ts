@@ -35,9 +35,9 @@ export class MemberTable {
   }
 
   /** Records a heartbeat at its log time. */
-  recordHeartbeat(member: Member, heardAtMs: number): void {
-    this.#byName.set(member.name, { member, seenAtMs: heardAtMs });
-    this.#updateLastSeen(heardAtMs);
+  recordHeartbeat(member: Member, seenAtMs: number): void {
+    this.#byName.set(member.name, { member, seenAtMs });
+    this.#updateLastSeen(seenAtMs);
   }
 
   /** Removes a member that announced its departure. */
@@ -52,15 +52,13 @@ export class MemberTable {
 
   /** Returns the names of the members that have timed out. */
   gone(logTimeMs: number): readonly string[] {
-    return [...this.#byName]
-      .filter(([, { seenAtMs: heardAtMs }]) => !this.#isLive(heardAtMs, logTimeMs))
-      .map(([name]) => name);
+    return [...this.#byName].filter(([, { seenAtMs }]) => !this.#isLive(seenAtMs, logTimeMs)).map(([name]) => name);
   }
 
   /** Returns the members seen within the timeout, sorted by name. */
   live(logTimeMs: number): readonly Member[] {
     return [...this.#byName.values()]
-      .filter(({ seenAtMs: heardAtMs }) => this.#isLive(heardAtMs, logTimeMs))
+      .filter(({ seenAtMs }) => this.#isLive(seenAtMs, logTimeMs))
       .map(({ member }) => member)
       .toSorted((a, b) => compareText(a.name, b.name));
   }
@@ -75,8 +73,8 @@ export class MemberTable {
     return this.#lastSeenMs;
   }
 
-  #isLive(heardAtMs: number, logTimeMs: number): boolean {
-    return logTimeMs - heardAtMs < this.#timeoutMs;
+  #isLive(seenAtMs: number, logTimeMs: number): boolean {
+    return logTimeMs - seenAtMs < this.#timeoutMs;
   }
 
   #updateLastSeen(timeMs: number): void {

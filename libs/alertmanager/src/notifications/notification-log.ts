@@ -32,8 +32,8 @@ export function notificationKey({ groupKey, receiver, integration, index }: Noti
 }
 
 /** Picks the entry that was sent later. The existing entry wins a tie. */
-export function newerEntry(known: NotificationEntry | undefined, other: NotificationEntry): NotificationEntry {
-  return known === undefined || known.timestampMs < other.timestampMs ? other : known;
+export function newerEntry(existing: NotificationEntry | undefined, incoming: NotificationEntry): NotificationEntry {
+  return existing === undefined || existing.timestampMs < incoming.timestampMs ? incoming : existing;
 }
 
 /** An entry lives for twice the repeat interval, capped by the retention, but for at least two group intervals. */
@@ -76,11 +76,11 @@ export function applyNotification(state: TargetState, record: NotificationRecord
   return { entry, claim: claimAfter(state.claim, record, appendedAtMs) };
 }
 
-function claimAfter(known: Claim | undefined, record: NotificationRecord, appendedAtMs: number): Claim | undefined {
-  if (record.kind === 'entry') return known?.id === record.claimId ? undefined : known;
-  if (record.kind === 'release') return known?.owner === record.owner ? undefined : known;
-  const isFree = known === undefined || isExpired(known, appendedAtMs) || known.id === record.claim.id;
-  return isFree ? record.claim : known;
+function claimAfter(existing: Claim | undefined, record: NotificationRecord, appendedAtMs: number): Claim | undefined {
+  if (record.kind === 'entry') return existing?.id === record.claimId ? undefined : existing;
+  if (record.kind === 'release') return existing?.owner === record.owner ? undefined : existing;
+  const isFree = existing === undefined || isExpired(existing, appendedAtMs) || existing.id === record.claim.id;
+  return isFree ? record.claim : existing;
 }
 
 function isExpired({ untilMs }: Claim, logTimeMs: number): boolean {

@@ -45,10 +45,10 @@ export function suppress(
   });
   const mutedBy = notInhibited.length === 0 ? undefined : times.mutedBy(route, tickMs);
   if (mutedBy !== undefined) return { alerts: [], inhibited, silenced, muted: notInhibited, mutedBy };
-  const left = notInhibited.filter((alert) => {
+  const remaining = notInhibited.filter((alert) => {
     const ids = silences.silencedBy(alert.fingerprint, alert.labels, nowMs);
     if (ids.length > 0) silenced.push({ alert, ids });
     return ids.length === 0;
   });
-  return { alerts: left, inhibited, silenced, muted: [] };
+  return { alerts: remaining, inhibited, silenced, muted: [] };
 }

@@ -25,12 +25,12 @@ export function parseTimeRange(start: string, end: string): Outcome<TimeRange> {
   for (const time of [start, end]) {
     if (!CLOCK.test(time)) return failure(`couldn't parse timestamp ${time}, invalid format`);
   }
-  const [startMinute, endMinute] = [minuteOf(start), minuteOf(end)];
+  const [startMinute, endMinute] = [parseMinuteOfDay(start), parseMinuteOfDay(end)];
   if (startMinute >= endMinute) return failure('start time cannot be equal or greater than end time');
   return success({ startMinute, endMinute });
 }
 
-function minuteOf(time: string): number {
+function parseMinuteOfDay(time: string): number {
   const [hours = 0, minutes = 0] = time.split(':').map(Number);
   return hours * 60 + minutes;
 }

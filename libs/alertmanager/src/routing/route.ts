@@ -61,7 +61,7 @@ export const DEFAULT_ROUTE_OPTIONS: RouteOptions = {
 export function buildRoutes(root: RouteSpec): Route {
   const matchers = root.matchers.toSorted(compareMatchers);
   const key = formatMatchers(matchers);
-  return buildRoute(root, { options: optionsOf(root, DEFAULT_ROUTE_OPTIONS), matchers, key, id: key });
+  return buildRoute(root, { options: inheritOptions(root, DEFAULT_ROUTE_OPTIONS), matchers, key, id: key });
 }
 
 type ResolvedRoute = Pick<Route, 'options' | 'matchers' | 'key' | 'id'>;
@@ -70,7 +70,7 @@ function buildRoute(spec: RouteSpec, resolved: ResolvedRoute): Route {
   const routes = spec.routes.map((child, index) => {
     const matchers = child.matchers.toSorted(compareMatchers);
     const text = formatMatchers(matchers);
-    const options = optionsOf(child, resolved.options);
+    const options = inheritOptions(child, resolved.options);
     return buildRoute(child, {
       options,
       matchers,
@@ -81,10 +81,10 @@ function buildRoute(spec: RouteSpec, resolved: ResolvedRoute): Route {
   return { ...resolved, continue: spec.continue, routes };
 }
 
-function optionsOf(spec: RouteSpec, parent: RouteOptions): RouteOptions {
+function inheritOptions(spec: RouteSpec, parent: RouteOptions): RouteOptions {
   return {
     receiver: spec.receiver === undefined || spec.receiver === '' ? parent.receiver : spec.receiver,
-    groupBy: groupByOf(spec, parent),
+    groupBy: inheritGroupBy(spec, parent),
     groupWaitMs: spec.groupWaitMs ?? parent.groupWaitMs,
     groupIntervalMs: spec.groupIntervalMs ?? parent.groupIntervalMs,
     repeatIntervalMs: spec.repeatIntervalMs ?? parent.repeatIntervalMs,
@@ -94,7 +94,7 @@ function optionsOf(spec: RouteSpec, parent: RouteOptions): RouteOptions {
   };
 }
 
-function groupByOf({ groupBy }: RouteSpec, parent: RouteOptions): RouteOptions['groupBy'] {
+function inheritGroupBy({ groupBy }: RouteSpec, parent: RouteOptions): RouteOptions['groupBy'] {
   if (groupBy === undefined) return parent.groupBy;
   return groupBy === '...' ? groupBy : new Set(groupBy);
 }
@@ -105,13 +105,13 @@ function groupByOf({ groupBy }: RouteSpec, parent: RouteOptions): RouteOptions['
  */
 export function matchRoutes(route: Route, labels: LabelSet): readonly Route[] {
   if (!matchesAll(route.matchers, labels)) return [];
-  const found: Route[] = [];
+  const matches: Route[] = [];
   for (const child of route.routes) {
     const matched = matchRoutes(child, labels);
-    found.push(...matched);
+    matches.push(...matched);
     if (matched.length > 0 && !child.continue) break;
   }
-  return found.length === 0 ? [route] : found;
+  return matches.length === 0 ? [route] : matches;
 }
 
 /** Identifies the alerts of a route that share the values of its `group_by` labels. */

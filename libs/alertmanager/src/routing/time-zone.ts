@@ -25,11 +25,11 @@ export class TimeZone {
 
   /** Looks up a zone, or returns `undefined`. Names are case-sensitive, as they are for Go on most systems. */
   static of(name: string): TimeZone | undefined {
-    if (name === LOCAL) return new TimeZone(LOCAL, formatOf(undefined));
-    if (name === '' || name === 'UTC') return new TimeZone('UTC', formatOf('UTC'));
+    if (name === LOCAL) return new TimeZone(LOCAL, createFormatter(undefined));
+    if (name === '' || name === 'UTC') return new TimeZone('UTC', createFormatter('UTC'));
     if (!/^[A-Za-z]/.test(name) || differsInCase(name)) return undefined;
     try {
-      return new TimeZone(name, formatOf(name));
+      return new TimeZone(name, createFormatter(name));
     } catch (error) {
       if (error instanceof RangeError) return undefined;
       throw error;
@@ -46,7 +46,7 @@ export class TimeZone {
   }
 }
 
-function formatOf(timeZone: string | undefined): Intl.DateTimeFormat {
+function createFormatter(timeZone: string | undefined): Intl.DateTimeFormat {
   return new Intl.DateTimeFormat('en-US-u-ca-iso8601-nu-latn', {
     ...(timeZone === undefined ? {} : { timeZone }),
     hourCycle: 'h23',
@@ -61,6 +61,6 @@ function formatOf(timeZone: string | undefined): Intl.DateTimeFormat {
 /** Intl accepts `europe/berlin`, but Go programs that read the same configuration would not. */
 function differsInCase(name: string): boolean {
   const lower = name.toLowerCase();
-  const known = Intl.supportedValuesOf('timeZone').find((zone) => zone.toLowerCase() === lower);
-  return known !== undefined && known !== name;
+  const canonical = Intl.supportedValuesOf('timeZone').find((zone) => zone.toLowerCase() === lower);
+  return canonical !== undefined && canonical !== name;
 }

@@ -15,7 +15,7 @@ export class SilenceIndex {
         .map((matcher) => ({ matcher, cost: (this.#byName.get(matcher.name) ?? NO_CONDITIONS).costOf(matcher) }))
         .toSorted((a, b) => a.cost - b.cost);
       if (best === undefined) this.#unindexed.add(silence);
-      else this.#conditionsOf(best.matcher.name).add(best.matcher, silence);
+      else this.#conditionsFor(best.matcher.name).add(best.matcher, silence);
     }
   }
 
@@ -38,7 +38,7 @@ export class SilenceIndex {
     }
   }
 
-  #conditionsOf(name: string): LabelConditions {
+  #conditionsFor(name: string): LabelConditions {
     const conditions = this.#byName.get(name) ?? new LabelConditions();
     this.#byName.set(name, conditions);
     return conditions;
@@ -46,9 +46,10 @@ export class SilenceIndex {
 }
 
 /** Like `silenceMatches`, but skips the matcher that is already known to match. */
-function matchesAssuming(known: Matcher, { matcherSets }: Silence, labels: LabelSet): boolean {
+function matchesAssuming(satisfied: Matcher, { matcherSets }: Silence, labels: LabelSet): boolean {
   const holds = ({ type, name, value, matches }: Matcher): boolean =>
-    (type === known.type && name === known.name && value === known.value) || matches(labels.get(name) ?? '');
+    (type === satisfied.type && name === satisfied.name && value === satisfied.value) ||
+    matches(labels.get(name) ?? '');
   return matcherSets.some((matchers) => matchers.every(holds));
 }
 
@@ -84,18 +85,18 @@ class LabelConditions {
 
   /** Estimates how many other silences a lookup would visit along with one indexed under this matcher. */
   costOf(matcher: Matcher): number {
-    const sharing = this.#conditions.get(keyOf(matcher))?.silences.size ?? 0;
+    const sharing = this.#conditions.get(conditionKey(matcher))?.silences.size ?? 0;
     return matcher.type === '=' ? sharing : sharing + 1 + this.#literalCost(this.#rarestLiterals(matcher));
   }
 
   add(matcher: Matcher, silence: Silence): void {
-    (this.#conditions.get(keyOf(matcher)) ?? this.#create(matcher)).silences.add(silence);
+    (this.#conditions.get(conditionKey(matcher)) ?? this.#create(matcher)).silences.add(silence);
   }
 
   delete(matcher: Matcher, silence: Silence): void {
-    const condition = this.#conditions.get(keyOf(matcher));
+    const condition = this.#conditions.get(conditionKey(matcher));
     if (condition?.silences.delete(silence) !== true || condition.silences.size > 0) return;
-    this.#conditions.delete(keyOf(matcher));
+    this.#conditions.delete(conditionKey(matcher));
     for (const text of condition.texts) {
       const indexed = this.#byText.get(text);
       if (indexed?.delete(condition) === true && indexed.size === 0) this.#byText.delete(text);
@@ -104,7 +105,7 @@ class LabelConditions {
 
   /** Yields the conditions that match a value. */
   *matchedBy(value: string): IterableIterator<Condition> {
-    const equal = this.#conditions.get(keyOf({ type: '=', value }));
+    const equal = this.#conditions.get(conditionKey({ type: '=', value }));
     if (equal !== undefined) yield equal;
     if (this.#byText.size > 0) yield* this.#cache.get(value) ?? this.#search(value);
   }
@@ -112,7 +113,7 @@ class LabelConditions {
   #create(matcher: Matcher): Condition {
     const texts = matcher.type === '=' ? [] : this.#rarestLiterals(matcher);
     const condition = { matcher, texts, silences: new Set<Silence>() };
-    this.#conditions.set(keyOf(matcher), condition);
+    this.#conditions.set(conditionKey(matcher), condition);
     for (const text of texts) {
       this.#byText.set(text, (this.#byText.get(text) ?? new Set<Condition>()).add(condition));
       this.#textLengths.add(text.length);
@@ -122,11 +123,11 @@ class LabelConditions {
   }
 
   #search(value: string): readonly Condition[] {
-    const found = new Set<ReadonlySet<Condition> | undefined>();
+    const hits = new Set<ReadonlySet<Condition> | undefined>();
     for (const length of this.#textLengths) {
-      for (let at = 0; at + length <= value.length; at++) found.add(this.#byText.get(value.slice(at, at + length)));
+      for (let at = 0; at + length <= value.length; at++) hits.add(this.#byText.get(value.slice(at, at + length)));
     }
-    const candidates = new Set([...found].flatMap((indexed) => [...(indexed ?? [])]));
+    const candidates = new Set([...hits].flatMap((indexed) => [...(indexed ?? [])]));
     const matched = [...candidates].filter(({ matcher }) => matcher.matches(value));
     if (this.#cacheSize > MAX_CACHE_SIZE) this.#clearCache();
     this.#cacheSize += value.length + matched.length;
@@ -158,6 +159,6 @@ class LabelConditions {
 
 const NO_CONDITIONS = new LabelConditions();
 
-function keyOf({ type, value }: Pick<Matcher, 'type' | 'value'>): string {
+function conditionKey({ type, value }: Pick<Matcher, 'type' | 'value'>): string {
   return `${type} ${value}`;
 }

@@ -36,15 +36,16 @@ export class SilenceTable {
 
   /** Stores a silence if it is new or newer than the stored version, and returns whether it did. */
   put(silence: Silence): boolean {
-    const known = this.#byId.get(silence.id)?.silence;
-    if (newerSilence(known, silence) === known) return false;
-    if (known !== undefined) this.#index.delete(known);
+    const existing = this.#byId.get(silence.id)?.silence;
+    if (newerSilence(existing, silence) === existing) return false;
+    if (existing !== undefined) this.#index.delete(existing);
     this.#index.put(silence);
     this.#version += 1;
     const entry = { silence, version: this.#version };
     this.#byId.set(silence.id, entry);
     this.#inOrder.push(entry);
-    if (this.#inOrder.length > 2 * this.#byId.size) this.#inOrder = this.#inOrder.filter((one) => this.#isCurrent(one));
+    if (this.#inOrder.length > 2 * this.#byId.size)
+      this.#inOrder = this.#inOrder.filter((candidate) => this.#isCurrent(candidate));
     return true;
   }
 
@@ -53,8 +54,8 @@ export class SilenceTable {
   }
 
   delete(id: string): void {
-    const known = this.get(id);
-    if (known !== undefined) this.#index.delete(known);
+    const existing = this.get(id);
+    if (existing !== undefined) this.#index.delete(existing);
     this.#byId.delete(id);
   }
 
@@ -91,12 +92,12 @@ export class SilenceTable {
   }
 
   #matchingIds(fingerprint: string, labels: LabelSet): readonly string[] {
-    const known = this.#cache.get(fingerprint);
-    if (known?.version === this.#version) return known.ids;
+    const cached = this.#cache.get(fingerprint);
+    if (cached?.version === this.#version) return cached.ids;
     const ids =
-      known === undefined || this.#version - known.version > MAX_INCREMENTAL
+      cached === undefined || this.#version - cached.version > MAX_INCREMENTAL
         ? this.#lookUp(labels)
-        : this.#update(known, labels);
+        : this.#update(cached, labels);
     this.#cache.set(fingerprint, { version: this.#version, ids });
     return ids;
   }
@@ -105,9 +106,9 @@ export class SilenceTable {
     return Array.from(new Set(this.#index.matching(labels)), ({ id }) => id);
   }
 
-  #update(known: CachedMatches, labels: LabelSet): readonly string[] {
-    const ids = new Set(known.ids.filter((id) => this.#byId.has(id)));
-    for (const silence of this.#since(known.version)) {
+  #update(cached: CachedMatches, labels: LabelSet): readonly string[] {
+    const ids = new Set(cached.ids.filter((id) => this.#byId.has(id)));
+    for (const silence of this.#since(cached.version)) {
       if (silenceMatches(silence, labels)) ids.add(silence.id);
       else ids.delete(silence.id);
     }

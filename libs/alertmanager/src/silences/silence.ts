@@ -40,8 +40,8 @@ export function silenceMatches({ matcherSets }: Silence, labels: LabelSet): bool
 }
 
 /** Picks the version that was updated later. The existing version wins a tie. */
-export function newerSilence(known: Silence | undefined, other: Silence): Silence {
-  return known === undefined || known.updatedAtMs < other.updatedAtMs ? other : known;
+export function newerSilence(existing: Silence | undefined, incoming: Silence): Silence {
+  return existing === undefined || existing.updatedAtMs < incoming.updatedAtMs ? incoming : existing;
 }
 
 /** Returns the time at which a silence may be garbage collected, in Unix ms. */
@@ -81,9 +81,9 @@ export function checkSilence(requested: RequestedSilence, mode: MatcherMode): Ou
   if (tooLarge !== undefined) return failure(tooLarge);
   const sets: Matcher[][] = [];
   for (const [set, matchers] of requested.matcherSets.entries()) {
-    const made = matchersOfSet(matchers, set, mode);
-    if (!made.ok) return made;
-    sets.push([...made.value]);
+    const outcome = compileMatcherSet(matchers, set, mode);
+    if (!outcome.ok) return outcome;
+    sets.push([...outcome.value]);
   }
   if (requested.startsAtMs !== undefined && requested.endsAtMs < requested.startsAtMs) {
     return failure('end time must not be before start time');
@@ -91,21 +91,21 @@ export function checkSilence(requested: RequestedSilence, mode: MatcherMode): Ou
   return success(sets);
 }
 
-function matchersOfSet(
+function compileMatcherSet(
   requested: readonly RequestedMatcher[],
   set: number,
   mode: MatcherMode,
 ): Outcome<readonly Matcher[]> {
   if (requested.length === 0) return failure(`matcher set ${set}: at least one matcher required`);
-  const made: Matcher[] = [];
+  const result: Matcher[] = [];
   for (const [index, { type, name, value }] of requested.entries()) {
     const problem = validateMatcher({ type, name, value }, mode);
     const matcher = problem === undefined ? createMatcher(type, name, value) : failure(problem);
     if (!matcher.ok) return failure(`invalid label matcher ${index} in set ${set}: ${matcher.error}`);
-    made.push(matcher.value);
+    result.push(matcher.value);
   }
   // Like in Alertmanager, a negative matcher never counts as matching the empty string.
-  if (made.some(({ type, matches }) => type.startsWith('!') || !matches(''))) return success(made);
+  if (result.some(({ type, matches }) => type.startsWith('!') || !matches(''))) return success(result);
   return failure(`matcher set ${set}: at least one matcher must not match the empty string`);
 }
 
@@ -119,34 +119,34 @@ function validateMatcher({ type, name, value }: RequestedMatcher, mode: MatcherM
  * Creates or updates a silence. An update happens in place if it does not rewrite the silence's history. Otherwise the
  * old silence expires and a new one starts.
  *
- * @param known the silence to update, if any
+ * @param existing the silence to update, if any
  * @param newId the ID to use if a new silence is needed
  */
 export function setSilence(
-  known: Silence | undefined,
+  existing: Silence | undefined,
   requested: Omit<Silence, 'id' | 'updatedAtMs'>,
   nowMs: number,
   newId: string,
 ): SilenceChange {
-  if (known !== undefined && canUpdateInPlace(known, requested, nowMs)) {
-    return { silence: { ...requested, id: known.id, updatedAtMs: nowMs } };
+  if (existing !== undefined && canUpdateInPlace(existing, requested, nowMs)) {
+    return { silence: { ...requested, id: existing.id, updatedAtMs: nowMs } };
   }
   const startsAtMs = Math.max(requested.startsAtMs, nowMs);
   const silence: Silence = { ...requested, id: newId, startsAtMs, updatedAtMs: nowMs };
-  const expired = known === undefined ? undefined : expireSilence(known, nowMs);
+  const expired = existing === undefined ? undefined : expireSilence(existing, nowMs);
   return expired === undefined ? { silence } : { silence, expired };
 }
 
 function canUpdateInPlace(
-  known: Silence,
+  existing: Silence,
   requested: Pick<Silence, 'matcherSets' | 'startsAtMs' | 'endsAtMs'>,
   nowMs: number,
 ): boolean {
-  if (!sameMatchers(known.matcherSets, requested.matcherSets)) return false;
-  const state = silenceState(known, nowMs);
+  if (!sameMatchers(existing.matcherSets, requested.matcherSets)) return false;
+  const state = silenceState(existing, nowMs);
   if (state === 'pending') return requested.startsAtMs >= nowMs;
   return (
-    state === 'active' && seconds(requested.startsAtMs) === seconds(known.startsAtMs) && requested.endsAtMs >= nowMs
+    state === 'active' && seconds(requested.startsAtMs) === seconds(existing.startsAtMs) && requested.endsAtMs >= nowMs
   );
 }
 
@@ -154,9 +154,9 @@ function seconds(timeMs: number): number {
   return Math.floor(timeMs / 1000);
 }
 
-function sameMatchers(one: Silence['matcherSets'], other: Silence['matcherSets']): boolean {
+function sameMatchers(a: Silence['matcherSets'], b: Silence['matcherSets']): boolean {
   const written = (sets: Silence['matcherSets']): string => JSON.stringify(sets.map((set) => set.map(formatMatcher)));
-  return written(one) === written(other);
+  return written(a) === written(b);
 }
 
 /** Ends a silence now. Returns `undefined` if it has already expired. */

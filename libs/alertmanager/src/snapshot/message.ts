@@ -29,16 +29,16 @@ export class Message {
 
   /** Returns 0 for a missing field. */
   uint(number: number): bigint {
-    return this.#last(number, VARINT) ?? 0n;
+    return this.#lastValue(number, VARINT) ?? 0n;
   }
 
   int(number: number): bigint | undefined {
-    const value = this.#last(number, VARINT);
+    const value = this.#lastValue(number, VARINT);
     return value === undefined ? undefined : BigInt.asIntN(64, value);
   }
 
   double(number: number): number | undefined {
-    const value = this.#last(number, FIXED64);
+    const value = this.#lastValue(number, FIXED64);
     if (value === undefined) return undefined;
     const bytes = Buffer.alloc(8);
     bytes.writeBigUInt64LE(value);
@@ -91,8 +91,8 @@ export class Message {
     });
   }
 
-  #last(number: number, wireType: number): bigint | undefined {
-    const field = this.#fields.findLast((one) => one.number === number && one.wireType === wireType);
+  #lastValue(number: number, wireType: number): bigint | undefined {
+    const field = this.#fields.findLast((candidate) => candidate.number === number && candidate.wireType === wireType);
     return typeof field?.value === 'bigint' ? field.value : undefined;
   }
 
@@ -116,9 +116,9 @@ function* readFields(bytes: Uint8Array): Generator<Field> {
 function readValue(reader: protobuf.Reader, wireType: number): FieldValue {
   switch (wireType) {
     case VARINT:
-      return bigintOf(reader.uint64());
+      return toBigInt(reader.uint64());
     case FIXED64:
-      return bigintOf(reader.fixed64());
+      return toBigInt(reader.fixed64());
     case BYTES:
       return reader.bytes();
     case FIXED32:
@@ -131,7 +131,7 @@ function readValue(reader: protobuf.Reader, wireType: number): FieldValue {
 function unpack(bytes: Uint8Array): readonly bigint[] {
   const reader = protobuf.Reader.create(bytes);
   const values: bigint[] = [];
-  while (reader.pos < reader.len) values.push(readOrThrow(() => bigintOf(reader.uint64())));
+  while (reader.pos < reader.len) values.push(readOrThrow(() => toBigInt(reader.uint64())));
   return values;
 }
 
@@ -145,6 +145,6 @@ function readOrThrow<T>(read: () => T): T {
   }
 }
 
-function bigintOf({ low, high }: { readonly low: number; readonly high: number }): bigint {
+function toBigInt({ low, high }: { readonly low: number; readonly high: number }): bigint {
   return (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
 }

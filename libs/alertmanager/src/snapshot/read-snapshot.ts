@@ -20,10 +20,10 @@ function readMeshSilence(mesh: Message): Silence {
   const legacyComment = silence.messages(7)[0];
   return {
     id,
-    matcherSets: matcherSetsOf(silence),
-    startsAtMs: timeOf(silence.message(3)),
-    endsAtMs: timeOf(silence.message(4)),
-    updatedAtMs: timeOf(silence.message(5)),
+    matcherSets: readMatcherSets(silence),
+    startsAtMs: readTimestamp(silence.message(3)),
+    endsAtMs: readTimestamp(silence.message(4)),
+    updatedAtMs: readTimestamp(silence.message(5)),
     createdBy: legacyComment?.text(1) ?? silence.text(8),
     comment: legacyComment?.text(2) ?? silence.text(9),
     annotations: mapOf(silence.messages(10), (entry) => entry.text(2)),
@@ -31,7 +31,7 @@ function readMeshSilence(mesh: Message): Silence {
 }
 
 /** Since 0.33 a silence has several matcher sets, and the old field repeats the first. */
-function matcherSetsOf(silence: Message): Silence['matcherSets'] {
+function readMatcherSets(silence: Message): Silence['matcherSets'] {
   const sets = silence.messages(11).map((set) => set.messages(1).map(readMatcher));
   const only = silence.messages(2).map(readMatcher);
   const all = sets.length > 0 ? sets : [only];
@@ -63,11 +63,11 @@ function readMeshEntry(mesh: Message): NotificationEntry {
       integration: receiver.text(2),
       index: Number(BigInt.asUintN(32, receiver.uint(3))),
     },
-    timestampMs: timeOf(entry.message(5)),
+    timestampMs: readTimestamp(entry.message(5)),
     firing: hashes(entry.uints(6)),
     resolved: hashes(entry.uints(7)),
     receiverData: mapOf(entry.messages(8), (data) => readReceiverValue(data.message(2))),
-    expiresAtMs: timeOf(mesh.message(2)),
+    expiresAtMs: readTimestamp(mesh.message(2)),
   };
 }
 
@@ -127,7 +127,7 @@ const NANOSECONDS_PER_MS = 1e6;
  *
  * @throws {SnapshotError} if it is out of range
  */
-function timeOf(message: Message | undefined): number {
+function readTimestamp(message: Message | undefined): number {
   if (message === undefined) return 0;
   const seconds = Number(message.int(1) ?? 0n);
   const nanoseconds = Number(message.int(2) ?? 0n);

@@ -111,10 +111,10 @@ async function readBody(
   template: string,
 ): Promise<JsonBody | { readonly kind: 'refused'; readonly response: HttpResponse }> {
   if (!hasBody(http)) return { kind: 'empty' };
-  const read = await http.readBody();
-  if (read.outcome === 'refused') return { kind: 'refused', response: read.response };
-  const response = checkBodySize(read.bytes, template);
-  return response === undefined ? readJson(read.bytes) : { kind: 'refused', response };
+  const result = await http.readBody();
+  if (result.outcome === 'refused') return { kind: 'refused', response: result.response };
+  const response = checkBodySize(result.bytes, template);
+  return response === undefined ? readJson(result.bytes) : { kind: 'refused', response };
 }
 
 /** Any silence that fits in the log has smaller JSON. Only `POST /alerts` needs a larger body. */

@@ -44,7 +44,7 @@ export interface ApiBackend {
   mutedBy(group: Group): readonly string[];
   silences(): Iterable<Silence>;
   silence(id: string): Silence | undefined;
-  setSilence(id: string | undefined, wanted: RequestedSilence): Promise<SetSilenceOutcome>;
+  setSilence(id: string | undefined, requested: RequestedSilence): Promise<SetSilenceOutcome>;
   expireSilence(id: string): Promise<ExpireSilenceOutcome>;
   /** The live instances, this one included. */
   members(): readonly Member[];

@@ -6,15 +6,15 @@ const METHODS: ReadonlySet<string> = new Set(['GET', 'POST', 'HEAD', 'OPTIONS'])
 const HEADERS: readonly string[] = ['accept', 'content-type', 'x-requested-with'];
 
 export function isPreflight({ method, headers }: HttpRequest): boolean {
-  return method === 'OPTIONS' && headerOf(headers['access-control-request-method']) !== '';
+  return method === 'OPTIONS' && headerText(headers['access-control-request-method']) !== '';
 }
 
 /** Responds 204, with the CORS headers only if everything requested is allowed. */
 export function preflight({ headers }: HttpRequest): HttpResponse {
   const vary = { vary: 'Origin, Access-Control-Request-Method, Access-Control-Request-Headers' };
-  const method = headerOf(headers['access-control-request-method']);
-  const names = headerOf(headers['access-control-request-headers']);
-  if (headerOf(headers.origin) === '' || !METHODS.has(method) || !areAllowed(names))
+  const method = headerText(headers['access-control-request-method']);
+  const names = headerText(headers['access-control-request-headers']);
+  if (headerText(headers.origin) === '' || !METHODS.has(method) || !areAllowed(names))
     return { status: 204, headers: vary };
   return {
     status: 204,
@@ -29,7 +29,7 @@ export function preflight({ headers }: HttpRequest): HttpResponse {
 
 /** Adds the cache and CORS headers that every API response has. */
 export function withApiHeaders({ method, headers }: HttpRequest, response: HttpResponse): HttpResponse {
-  const allowed = headerOf(headers.origin) !== '' && METHODS.has(method);
+  const allowed = headerText(headers.origin) !== '' && METHODS.has(method);
   return {
     ...response,
     headers: {
@@ -47,6 +47,6 @@ function areAllowed(names: string): boolean {
   return indexes.every((rank, index) => rank > (indexes[index - 1] ?? -1));
 }
 
-function headerOf(value: string | string[] | undefined): string {
+function headerText(value: string | string[] | undefined): string {
   return typeof value === 'string' ? value : (value?.join(',') ?? '');
 }

@@ -11,27 +11,27 @@ import {
 } from '@tandem/alertmanager';
 import { inSlices } from '../time/slices.ts';
 import { listResponse, messageResponse } from './responses.ts';
-import { flagOf, matchersOf } from './parameters.ts';
+import { parseFlag, parseMatcherParameter } from './parameters.ts';
 import { jsonLabels, JsonList, jsonString, jsonStrings, jsonTime } from './json/render-json.ts';
-import { receiverFilterOf, wantedReceivers } from './receivers.ts';
+import { parseReceiverFilter, selectReceivers } from './receivers.ts';
 import { type AlertSuppression, type ApiBackend, type Operation, whenLoaded } from './backend.ts';
 
 /** `GET /alerts` */
 export const getAlerts: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
-  const matchers = matchersOf(query, 'filter', matcherMode);
+  const matchers = parseMatcherParameter(query, 'filter', matcherMode);
   if (!matchers.ok) return messageResponse(400, matchers.error);
-  const receivers = receiverFilterOf(query, matcherMode);
+  const receivers = parseReceiverFilter(query, matcherMode);
   if (!receivers.ok) return messageResponse(400, receivers.error);
-  const filter = alertFilterOf(query, matchers.value);
+  const filter = parseAlertFilter(query, matchers.value);
   const config = backend.config();
-  const wanted = wantedReceivers(config, receivers.value);
+  const selected = selectReceivers(config, receivers.value);
   const shown: ShownAlert[] = [];
   // Iterate over a copy, because more alerts arrive while the response is built.
   await inSlices(
     [...backend.alerts()],
     (alert) => {
       const names = matchRoutes(config.root, alert.labels).map(({ options }) => options.receiver);
-      if (!names.some((name) => wanted.has(name))) return;
+      if (!names.some((name) => selected.has(name))) return;
       const suppression = filterAlert(alert, filter, backend);
       if (suppression === undefined) return;
       shown.push({ alert, fingerprint: fingerprintOf(alert.labels), receivers: names, suppression, mutedBy: [] });
@@ -53,15 +53,15 @@ interface ShownGroup {
 
 /** `GET /alerts/groups` */
 export const getGroups: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
-  const matchers = matchersOf(query, 'filter', matcherMode);
+  const matchers = parseMatcherParameter(query, 'filter', matcherMode);
   if (!matchers.ok) return messageResponse(400, matchers.error);
-  const receivers = receiverFilterOf(query, matcherMode);
+  const receivers = parseReceiverFilter(query, matcherMode);
   if (!receivers.ok) return messageResponse(400, receivers.error);
-  const wanted = wantedReceivers(backend.config(), receivers.value);
-  const page = new GroupsPage(backend, alertFilterOf(query, matchers.value), signal);
-  const groups = [...backend.groups()].filter(({ route }) => wanted.has(route.options.receiver));
+  const selected = selectReceivers(backend.config(), receivers.value);
+  const page = new GroupsPage(backend, parseAlertFilter(query, matchers.value), signal);
+  const groups = [...backend.groups()].filter(({ route }) => selected.has(route.options.receiver));
   await page.collect(groups);
-  return listResponse(await page.render(flagOf(query, 'muted')));
+  return listResponse(await page.render(parseFlag(query, 'muted')));
 });
 
 class GroupsPage {
@@ -84,9 +84,9 @@ class GroupsPage {
   }
 
   /** Yields after each alert, because a single group may hold all of them. */
-  #stepThrough<Item>(items: readonly Item[], stepsOf: (item: Item) => Iterable<void>): Promise<void> {
+  #stepThrough<Item>(items: readonly Item[], getSteps: (item: Item) => Iterable<void>): Promise<void> {
     function* steps(): Generator<void> {
-      for (const item of items) yield* stepsOf(item);
+      for (const item of items) yield* getSteps(item);
     }
     return inSlices(steps(), () => undefined, this.#signal);
   }
@@ -147,12 +147,12 @@ interface AlertFilter {
   readonly inhibited: boolean;
 }
 
-function alertFilterOf(query: URLSearchParams, matchers: readonly Matcher[]): AlertFilter {
+function parseAlertFilter(query: URLSearchParams, matchers: readonly Matcher[]): AlertFilter {
   return {
     matchers,
-    active: flagOf(query, 'active'),
-    silenced: flagOf(query, 'silenced'),
-    inhibited: flagOf(query, 'inhibited'),
+    active: parseFlag(query, 'active'),
+    silenced: parseFlag(query, 'silenced'),
+    inhibited: parseFlag(query, 'inhibited'),
   };
 }
 

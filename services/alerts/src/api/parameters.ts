@@ -4,13 +4,17 @@ import { type Matcher, type MatcherMode, type Outcome, parseMatcher, success } f
 const YES: ReadonlySet<string> = new Set(['true', '1', 'yes', 'ok', 'y', 'on', 'selected', 'checked', 't', 'enabled']);
 
 /** Reads a boolean parameter that is true when absent or empty. The last occurrence wins. */
-export function flagOf(query: URLSearchParams, name: string): boolean {
+export function parseFlag(query: URLSearchParams, name: string): boolean {
   const value = query.getAll(name).at(-1) ?? '';
   return value === '' || YES.has(value.toLowerCase());
 }
 
 /** Parses a repeatable parameter that holds one matcher each time. The error is Alertmanager's. */
-export function matchersOf(query: URLSearchParams, name: string, mode: MatcherMode): Outcome<readonly Matcher[]> {
+export function parseMatcherParameter(
+  query: URLSearchParams,
+  name: string,
+  mode: MatcherMode,
+): Outcome<readonly Matcher[]> {
   const matchers: Matcher[] = [];
   for (const text of query.getAll(name)) {
     const parsed = parseMatcher(text, mode);

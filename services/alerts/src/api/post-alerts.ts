@@ -56,14 +56,14 @@ async function decodeAlerts(value: unknown): Promise<Outcome<readonly (RawAlert 
   const decoding = new GoDecoder();
   const alerts = decoding.outcome(decoding.array(value, 'value of type models.PostableAlerts') ?? []);
   if (!alerts.ok) return alerts;
-  const written: (RawAlert | undefined)[] = [];
+  const raw: (RawAlert | undefined)[] = [];
   const decoded: Outcome<RawAlert | undefined>[] = [];
-  await inSlices(alerts.value, (one) => decoded.push(decodeAlert(one)));
+  await inSlices(alerts.value, (item) => decoded.push(decodeAlert(item)));
   for (const alert of decoded) {
     if (!alert.ok) return alert;
-    written.push(alert.value);
+    raw.push(alert.value);
   }
-  return success(written);
+  return success(raw);
 }
 
 /** Decodes in two passes like Alertmanager, so that the same error is reported when there are several. */

@@ -93,7 +93,7 @@ function decodeSilence(value: unknown): Outcome<RawSilence> {
 
 function decodeMatchers(decoding: GoDecoder, value: unknown): RawSilence['matchers'] {
   const matchers = decoding.array(value, 'struct field Silence.matchers of type models.Matchers');
-  return matchers?.map((one) => decodeMatcher(decoding, one));
+  return matchers?.map((item) => decodeMatcher(decoding, item));
 }
 
 function decodeMatcher(decoding: GoDecoder, value: unknown): RawMatcher | undefined {
@@ -119,17 +119,17 @@ type Checked =
   | { readonly ok: false; readonly code: number; readonly error: string };
 
 /** Reports the first missing field in alphabetical order, as go-openapi does. */
-function checkRequired(written: RawSilence): Checked {
-  const { id, comment, createdBy, endsAtMs, startsAtMs, matchers, annotations = new Map<string, string>() } = written;
+function checkRequired(raw: RawSilence): Checked {
+  const { id, comment, createdBy, endsAtMs, startsAtMs, matchers, annotations = new Map<string, string>() } = raw;
   if (comment === undefined) return required('comment');
   if (createdBy === undefined) return required('createdBy');
   if (endsAtMs === undefined) return required('endsAt');
-  const wanted = checkMatchers(matchers);
-  if (!wanted.ok) return wanted;
+  const requested = checkMatchers(matchers);
+  if (!requested.ok) return requested;
   if (startsAtMs === undefined) return required('startsAt');
-  const known = id === '' ? undefined : id;
-  const matcherSets = [wanted.value];
-  return { ok: true, value: { id: known, comment, createdBy, endsAtMs, startsAtMs, matcherSets, annotations } };
+  const existingId = id === '' ? undefined : id;
+  const matcherSets = [requested.value];
+  return { ok: true, value: { id: existingId, comment, createdBy, endsAtMs, startsAtMs, matcherSets, annotations } };
 }
 
 type CheckedMatchers =
@@ -138,16 +138,16 @@ type CheckedMatchers =
 function checkMatchers(matchers: RawSilence['matchers']): CheckedMatchers {
   if (matchers === undefined) return required('matchers');
   if (matchers.length === 0) return { ok: false, code: 612, error: 'matchers in body should have at least 1 items' };
-  const wanted: RequestedMatcher[] = [];
+  const requested: RequestedMatcher[] = [];
   for (const [index, matcher] of matchers.entries()) {
     if (matcher === undefined) return required(`matchers.${index}`);
     const { name, value, isRegex, isEqual = true } = matcher;
     if (isRegex === undefined) return required(`matchers.${index}.isRegex`);
     if (name === undefined) return required(`matchers.${index}.name`);
     if (value === undefined) return required(`matchers.${index}.value`);
-    wanted.push({ type: matchType(isEqual, isRegex), name, value });
+    requested.push({ type: matchType(isEqual, isRegex), name, value });
   }
-  return { ok: true, value: wanted };
+  return { ok: true, value: requested };
 }
 
 function required(name: string): Extract<Checked, { ok: false }> {

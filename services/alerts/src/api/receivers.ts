@@ -12,7 +12,7 @@ import {
 import { jsonResponse, messageResponse } from './responses.ts';
 import { jsonLabels, jsonString } from './json/render-json.ts';
 import { type ActiveConfig, type Operation } from './backend.ts';
-import { matchersOf } from './parameters.ts';
+import { parseMatcherParameter } from './parameters.ts';
 
 /** Returns the configured receivers, each with a `name` label added. */
 function shownReceivers({ receivers }: ActiveConfig): readonly ShownReceiver[] {
@@ -21,7 +21,7 @@ function shownReceivers({ receivers }: ActiveConfig): readonly ShownReceiver[] {
 
 /** `GET /receivers` */
 export const getReceivers: Operation = ({ query }, { backend, matcherMode }) => {
-  const matchers = receiverMatchersOf(query, matcherMode);
+  const matchers = parseReceiverMatchers(query, matcherMode);
   if (!matchers.ok) return messageResponse(400, matchers.error);
   const shown = shownReceivers(backend.config()).filter(({ labels }) => matchesAll(matchers.value, labels));
   const rendered = shown.map(({ name, labels }) => `{"labels":${jsonLabels(labels)},"name":${jsonString(name)}}`);
@@ -37,28 +37,28 @@ interface ShownReceiver {
 type ReceiverFilter = (receiver: ShownReceiver) => boolean;
 
 /** Builds a filter from `receiver`, an anchored regular expression, and `receiver_matchers`. */
-export function receiverFilterOf(query: URLSearchParams, mode: MatcherMode): Outcome<ReceiverFilter> {
-  const named = nameFilterOf(query.getAll('receiver').at(-1) ?? '');
+export function parseReceiverFilter(query: URLSearchParams, mode: MatcherMode): Outcome<ReceiverFilter> {
+  const named = compileNameFilter(query.getAll('receiver').at(-1) ?? '');
   if (!named.ok) return failure(`failed to parse receiver param: ${named.error}`);
-  const labelled = receiverMatchersOf(query, mode);
+  const labelled = parseReceiverMatchers(query, mode);
   if (!labelled.ok) return labelled;
   return success(({ name, labels }) => named.value(name) && matchesAll(labelled.value, labels));
 }
 
 /** Parses the matchers for receiver labels. */
-function receiverMatchersOf(query: URLSearchParams, mode: MatcherMode): Outcome<readonly Matcher[]> {
-  const matchers = matchersOf(query, 'receiver_matchers', mode);
+function parseReceiverMatchers(query: URLSearchParams, mode: MatcherMode): Outcome<readonly Matcher[]> {
+  const matchers = parseMatcherParameter(query, 'receiver_matchers', mode);
   return matchers.ok ? matchers : failure(`failed to parse receiver_matchers param: ${matchers.error}`);
 }
 
-function nameFilterOf(pattern: string): Outcome<(name: string) => boolean> {
+function compileNameFilter(pattern: string): Outcome<(name: string) => boolean> {
   if (pattern === '') return success(() => true);
   const compiled = compileAnchored(pattern);
   return compiled.ok ? success((name) => compiled.value.testExact(name)) : compiled;
 }
 
 /** Returns the names of the receivers that match a filter. */
-export function wantedReceivers(config: ActiveConfig, filter: ReceiverFilter): ReadonlySet<string> {
+export function selectReceivers(config: ActiveConfig, filter: ReceiverFilter): ReadonlySet<string> {
   return new Set(
     shownReceivers(config)
       .filter(filter)

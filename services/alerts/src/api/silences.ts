@@ -10,16 +10,16 @@ import {
 } from '@tandem/alertmanager';
 import { inSlices } from '../time/slices.ts';
 import { emptyResponse, jsonResponse, listResponse, messageResponse, openApiError } from './responses.ts';
-import { flagOf, matchersOf } from './parameters.ts';
+import { parseFlag, parseMatcherParameter } from './parameters.ts';
 import { jsonLabels, JsonList, jsonString, jsonTime } from './json/render-json.ts';
 import { type Operation, whenLoaded } from './backend.ts';
 import { type HttpResponse } from '@tandem/runtime/server';
 
 /** `GET /silences` */
 export const getSilences: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
-  const matchers = matchersOf(query, 'filter', matcherMode);
+  const matchers = parseMatcherParameter(query, 'filter', matcherMode);
   if (!matchers.ok) return messageResponse(400, matchers.error);
-  const states = (['active', 'pending', 'expired'] as const).filter((state) => flagOf(query, state));
+  const states = (['active', 'pending', 'expired'] as const).filter((state) => parseFlag(query, state));
   const nowMs = backend.now();
   const shown: Record<SilenceState, Silence[]> = { active: [], pending: [], expired: [] };
   await inSlices(
@@ -39,10 +39,10 @@ export const getSilences: Operation = whenLoaded(async ({ query, signal }, { bac
 });
 
 /** The filter is compared with the silence's matchers, not with the alerts they match. */
-function hasMatchers({ matcherSets }: Silence, wanted: readonly Matcher[]): boolean {
-  return wanted.every((one) =>
+function hasMatchers({ matcherSets }: Silence, filters: readonly Matcher[]): boolean {
+  return filters.every((filter) =>
     matcherSets.some((matchers) =>
-      matchers.some(({ type, name, value }) => type === one.type && name === one.name && value === one.value),
+      matchers.some(({ type, name, value }) => type === filter.type && name === filter.name && value === filter.value),
     ),
   );
 }

@@ -73,7 +73,7 @@ export function decisionBeforeWait(
     lastToldAtMs: null,
     ...NOTHING_SENT,
     outcome: isSuppressed ? 'suppressed' : 'skipped',
-    reason: isSuppressed ? reasonOf(suppression) : NO_INTEGRATIONS,
+    reason: isSuppressed ? suppressionReason(suppression) : NO_INTEGRATIONS,
     answers: [],
     ...decidedAlerts(suppression),
   };
@@ -83,7 +83,13 @@ type GroupField = 'groupKey' | 'groupLabels' | 'receiver' | 'groupIntervalMs' | 
 
 function groupFields({ group, route }: Group): Pick<NotificationDecision, GroupField> {
   const { receiver, groupIntervalMs, repeatIntervalMs } = route.options;
-  return { groupKey: group.key, groupLabels: recordOf(group.labels), receiver, groupIntervalMs, repeatIntervalMs };
+  return {
+    groupKey: group.key,
+    groupLabels: labelsToRecord(group.labels),
+    receiver,
+    groupIntervalMs,
+    repeatIntervalMs,
+  };
 }
 
 type OutcomeFields = Pick<DraftDecision, 'outcome' | 'reason' | 'detail' | 'claimHolder' | 'failOpen' | 'attempts'>;
@@ -100,7 +106,7 @@ function outcomeFields(outcome: TargetOutcome, instance: string): OutcomeFields 
     case 'skipped':
       return { ...NOTHING_SENT, outcome: kind, reason: outcome.reason };
     case 'suppressed':
-      return { ...NOTHING_SENT, outcome: kind, reason: reasonOf(outcome.suppression) };
+      return { ...NOTHING_SENT, outcome: kind, reason: suppressionReason(outcome.suppression) };
     case 'held':
       return { ...NOTHING_SENT, outcome: kind, reason: 'claimed by another instance', claimHolder: outcome.owner };
     case 'stopped':
@@ -117,7 +123,7 @@ function sendFields(
 }
 
 /** Names every stage that suppressed alerts, in pipeline order. */
-function reasonOf({ inhibited, muted, mutedBy, silenced }: Suppression): string {
+function suppressionReason({ inhibited, muted, mutedBy, silenced }: Suppression): string {
   const stages = [
     inhibited.length > 0 ? 'inhibited' : '',
     muted.length > 0 ? (mutedBy?.reason === 'mute-time' ? 'muted' : 'not active') : '',
@@ -149,7 +155,7 @@ const NO_ALERTS: DecidedAlerts = {
 /** Lists as many alerts of a flush as fit in a decision, suppressed ones first. */
 function decidedAlerts(suppression: Suppression | undefined): DecidedAlerts {
   if (suppression === undefined) return NO_ALERTS;
-  const { inhibited, silenced, muted, alerts: left, mutedBy } = suppression;
+  const { inhibited, silenced, muted, alerts: remaining, mutedBy } = suppression;
   const all = [
     ...inhibited.map(({ alert, by }) => {
       const inhibitRule = by.rule.name === '' ? formatMatchers(by.rule.target) : by.rule.name;
@@ -157,7 +163,7 @@ function decidedAlerts(suppression: Suppression | undefined): DecidedAlerts {
     }),
     ...silenced.map(({ alert, ids }) => decidedAlert(alert, { silencedBy: ids })),
     ...muted.map((alert) => decidedAlert(alert)),
-    ...left.map((alert) => decidedAlert(alert)),
+    ...remaining.map((alert) => decidedAlert(alert)),
   ];
   const alerts = all.slice(0, countFitting(all));
   const resolved = all.filter((alert) => alert.resolved).length;
@@ -166,17 +172,17 @@ function decidedAlerts(suppression: Suppression | undefined): DecidedAlerts {
     alertsCut: all.length - alerts.length,
     firing: all.length - resolved,
     resolved,
-    suppressed: all.length - left.length,
+    suppressed: all.length - remaining.length,
     mutedBy: mutedBy?.names ?? [],
   };
 }
 
 function decidedAlert({ fingerprint, labels, resolved }: FlushedAlert, by: Partial<DecidedAlert> = {}): DecidedAlert {
-  const own = { fingerprint, labels: recordOf(labels), resolved };
-  return { ...own, silencedBy: [], inhibitedBy: null, inhibitRule: null, ...by };
+  const base = { fingerprint, labels: labelsToRecord(labels), resolved };
+  return { ...base, silencedBy: [], inhibitedBy: null, inhibitRule: null, ...by };
 }
 
-function recordOf(labels: LabelSet): Readonly<Record<string, string>> {
+function labelsToRecord(labels: LabelSet): Readonly<Record<string, string>> {
   return Object.fromEntries(labels);
 }
 

@@ -40,7 +40,7 @@ export interface DecisionSubject {
 
 export function matchesDecision(filter: DecisionFilter, decision: NotificationDecision): boolean {
   const { decidedAtMs, instance, outcome, receiver, groupKey } = decision;
-  const subject = { receiver, groupKey, groupLabels: labelsOf(decision.groupLabels) };
+  const subject = { receiver, groupKey, groupLabels: toLabelSet(decision.groupLabels) };
   return (
     decidedAtMs >= (filter.sinceMs ?? -Infinity) &&
     decidedAtMs < (filter.untilMs ?? Infinity) &&
@@ -49,7 +49,7 @@ export function matchesDecision(filter: DecisionFilter, decision: NotificationDe
     matchesSubject(filter, subject) &&
     matchesAlerts(
       filter,
-      decision.alerts.map(({ labels }) => labelsOf(labels)),
+      decision.alerts.map(({ labels }) => toLabelSet(labels)),
     )
   );
 }
@@ -66,7 +66,7 @@ export function matchesAlerts({ alert }: DecisionFilter, alerts: readonly LabelS
   return alert === undefined || alert.length === 0 || alerts.some((labels) => matchesAll(alert, labels));
 }
 
-export function labelsOf(record: Readonly<Record<string, string>>): LabelSet {
+export function toLabelSet(record: Readonly<Record<string, string>>): LabelSet {
   return new Map(Object.entries(record));
 }
 
@@ -86,16 +86,16 @@ interface RawFilter {
 }
 
 /** Parses a filter. The error names the invalid part. */
-export function parseDecisionFilter(written: RawFilter, mode: MatcherMode): Outcome<DecisionFilter> {
-  const receiver = readReceiver(written.receiver);
+export function parseDecisionFilter(raw: RawFilter, mode: MatcherMode): Outcome<DecisionFilter> {
+  const receiver = parseReceiver(raw.receiver);
   if (!receiver.ok) return receiver;
-  const group = readGroup(written.group, mode);
+  const group = parseGroup(raw.group, mode);
   if (!group.ok) return group;
-  const alert = readMatchers(written.filter, mode);
+  const alert = readMatchers(raw.filter, mode);
   if (!alert.ok) return alert;
-  const outcomes = readOutcomes(written.outcome);
+  const outcomes = parseOutcomes(raw.outcome);
   if (!outcomes.ok) return outcomes;
-  const { instance, sinceMs, untilMs } = written;
+  const { instance, sinceMs, untilMs } = raw;
   const instances = instance === undefined || instance.length === 0 ? undefined : new Set(instance);
   return success({
     receiver: receiver.value,
@@ -108,7 +108,7 @@ export function parseDecisionFilter(written: RawFilter, mode: MatcherMode): Outc
   });
 }
 
-function readReceiver(text: string | undefined): Outcome<DecisionFilter['receiver']> {
+function parseReceiver(text: string | undefined): Outcome<DecisionFilter['receiver']> {
   if (text === undefined || text === '') return success(undefined);
   const compiled = compileAnchored(text);
   if (!compiled.ok) return failure(`failed to parse receiver param: ${compiled.error}`);
@@ -116,7 +116,7 @@ function readReceiver(text: string | undefined): Outcome<DecisionFilter['receive
 }
 
 /** A group key contains `}:{` between its route and its labels. Matchers have at most one pair of braces. */
-function readGroup(text: string | undefined, mode: MatcherMode): Outcome<GroupFilter | undefined> {
+function parseGroup(text: string | undefined, mode: MatcherMode): Outcome<GroupFilter | undefined> {
   if (text === undefined || text === '') return success(undefined);
   if (text.startsWith('{') && text.includes('}:{')) return success({ key: text });
   const parsed = parseMatchers(text, mode);
@@ -137,7 +137,7 @@ function readMatchers(
   return success(matchers);
 }
 
-function readOutcomes(names: readonly string[] | undefined): Outcome<ReadonlySet<string> | undefined> {
+function parseOutcomes(names: readonly string[] | undefined): Outcome<ReadonlySet<string> | undefined> {
   if (names === undefined || names.length === 0) return success(undefined);
   const unknown = names.find((name) => !OUTCOMES.some((outcome) => outcome === name));
   if (unknown === undefined) return success(new Set(names));

@@ -89,12 +89,12 @@ export class DecisionIndex {
     this.#mergeIncoming();
     const { sinceMs = -Infinity, untilMs = Infinity } = filter;
     const rows = this.#rows;
-    const isWanted = rowFilter(filter, rows, this.#table);
+    const matches = rowFilter(filter, rows, this.#table);
     const positions: DecisionPosition[] = [];
-    const begin = rows.firstFrom({ timeMs: sinceMs, partition: 0, offset: 0 });
+    const start = rows.firstFrom({ timeMs: sinceMs, partition: 0, offset: 0 });
     const end = rows.firstFrom({ timeMs: untilMs, partition: 0, offset: 0 });
-    for (let at = Math.min(end, after ? rows.firstFrom(after) : end) - 1; at >= begin; at--) {
-      if (!isWanted(at)) continue;
+    for (let at = Math.min(end, after ? rows.firstFrom(after) : end) - 1; at >= start; at--) {
+      if (!matches(at)) continue;
       if (positions.length === limit) return { positions, more: true };
       positions.push(rows.position(at));
     }
@@ -135,25 +135,25 @@ function rowFilter(filter: DecisionFilter, rows: IndexColumns, table: RowTable):
   const limits = table.idLimits;
   const tests: RowFilter[] = [];
   if (outcomes !== undefined) {
-    const ofOutcome = memoize(limits.names, (id) => outcomes.has(table.name(id)));
-    tests.push((at) => ofOutcome(rows.outcome(at)));
+    const matchesOutcome = memoize(limits.names, (id) => outcomes.has(table.name(id)));
+    tests.push((at) => matchesOutcome(rows.outcome(at)));
   }
   if (instances !== undefined) {
-    const ofInstance = memoize(limits.names, (id) => instances.has(table.name(id)));
-    tests.push((at) => ofInstance(rows.instance(at)));
+    const matchesInstance = memoize(limits.names, (id) => instances.has(table.name(id)));
+    tests.push((at) => matchesInstance(rows.instance(at)));
   }
   if (receiver !== undefined || group !== undefined) {
-    const ofSubject = memoize(limits.subjects, (id) => {
+    const subjectMatches = memoize(limits.subjects, (id) => {
       const subject = table.subject(id);
       return subject !== undefined && matchesSubject(filter, subject);
     });
-    tests.push((at) => ofSubject(rows.subject(at)));
+    tests.push((at) => subjectMatches(rows.subject(at)));
   }
   if (alert !== undefined && alert.length > 0) {
-    const ofAlerts = alertsFilter(filter, table);
-    tests.push((at) => ofAlerts(rows.alerts(at)));
+    const alertsMatch = alertsFilter(filter, table);
+    tests.push((at) => alertsMatch(rows.alerts(at)));
   }
-  return tests.reduce((all, one) => (all === EVERY ? one : (at) => all(at) && one(at)), EVERY);
+  return tests.reduce((all, test) => (all === EVERY ? test : (at) => all(at) && test(at)), EVERY);
 }
 
 const EVERY: RowFilter = () => true;
@@ -161,11 +161,11 @@ const EVERY: RowFilter = () => true;
 /** Caches per alert as well, because most lists share most of their alerts. */
 function alertsFilter(filter: DecisionFilter, table: RowTable): (id: number) => boolean {
   const { labels: labelsLimit, alerts: alertsLimit } = table.idLimits;
-  const ofLabels = memoize(labelsLimit, (id) => {
+  const labelsMatch = memoize(labelsLimit, (id) => {
     const labels = table.labels(id);
     return labels !== undefined && matchesAlerts(filter, [labels]);
   });
-  return memoize(alertsLimit, (id) => table.alerts(id).some(ofLabels));
+  return memoize(alertsLimit, (id) => table.alerts(id).some(labelsMatch));
 }
 
 const [YES, NO] = [1, 2];
@@ -174,10 +174,10 @@ const [YES, NO] = [1, 2];
 function memoize(idLimit: number, test: (id: number) => boolean): (id: number) => boolean {
   const answers = new Uint8Array(idLimit);
   return (id) => {
-    const known = answers[id];
-    if (known === YES || known === NO) return known === YES;
-    const isWanted = test(id);
-    answers[id] = isWanted ? YES : NO;
-    return isWanted;
+    const cached = answers[id];
+    if (cached === YES || cached === NO) return cached === YES;
+    const matches = test(id);
+    answers[id] = matches ? YES : NO;
+    return matches;
   };
 }

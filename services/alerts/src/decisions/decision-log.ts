@@ -83,9 +83,9 @@ export class DecisionLog {
   }
 
   #history(flush: TargetFlush): AttemptHistory {
-    const known = this.#histories.get(flush) ?? new AttemptHistory();
-    this.#histories.set(flush, known);
-    return known;
+    const history = this.#histories.get(flush) ?? new AttemptHistory();
+    this.#histories.set(flush, history);
+    return history;
   }
 
   #write(decided: DraftDecision): void {

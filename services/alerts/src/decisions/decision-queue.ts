@@ -74,9 +74,9 @@ export class DecisionQueue {
       await Promise.race([this.#writing, this.#options.clock.sleep(timeoutMs, signal)]);
     }
     this.#ended.abort();
-    const left = this.#waiting.splice(0).length;
+    const unwritten = this.#waiting.splice(0).length;
     this.#bytes = 0;
-    if (left > 0) this.#options.onDropped('stopped', left);
+    if (unwritten > 0) this.#options.onDropped('stopped', unwritten);
   }
 
   async #write(): Promise<void> {
@@ -95,7 +95,9 @@ export class DecisionQueue {
     const batch = this.#waiting.slice(0, this.#batchSize());
     try {
       const partitions = (this.#partitions ??= await reader.partitions(topic));
-      await appender.append(batch.map((one) => ({ topic, partition: partitionOf(one.key, partitions), ...one })));
+      await appender.append(
+        batch.map((record) => ({ topic, partition: partitionOf(record.key, partitions), ...record })),
+      );
     } catch (error) {
       if (this.#isTooLarge(error, batch.length)) return true;
       onFailure(error);

@@ -131,12 +131,14 @@ export class DecisionTopic {
 
   /** Returns `undefined` if the work fails or takes longer than `ms`. */
   async #withTimeout<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
-    const end = new AbortController();
-    const late = this.#options.clock.sleep(ms, AbortSignal.any([end.signal, this.#ended.signal])).then(() => undefined);
+    const controller = new AbortController();
+    const late = this.#options.clock
+      .sleep(ms, AbortSignal.any([controller.signal, this.#ended.signal]))
+      .then(() => undefined);
     try {
-      return await Promise.race([work(end.signal).catch(() => undefined), late]);
+      return await Promise.race([work(controller.signal).catch(() => undefined), late]);
     } finally {
-      end.abort();
+      controller.abort();
     }
   }
 
@@ -178,33 +180,33 @@ async function readDecisions(
   positions: readonly DecisionPosition[],
   signal: AbortSignal,
 ): Promise<readonly NotificationDecision[] | undefined> {
-  const wanted = new Set(positions.map(nameOf));
-  const found = new Map<string, NotificationDecision>();
-  const runs = runsOf(positions);
+  const requested = new Set(positions.map(positionKey));
+  const byPosition = new Map<string, NotificationDecision>();
+  const runs = groupIntoRuns(positions);
   await Promise.all(
     runs.map(async ({ partition, first, last }) => {
       const request = { topic, partition, from: first, until: last + 1, maxBatchBytes: BATCH_BYTES, signal };
       for await (const { records } of reader.read(request)) {
-        for (const record of records) take(record, partition);
+        for (const record of records) collect(record, partition);
       }
     }),
   );
   if (signal.aborted) return undefined;
-  return positions.flatMap((position) => found.get(nameOf(position)) ?? []);
+  return positions.flatMap((position) => byPosition.get(positionKey(position)) ?? []);
 
-  function take(record: LogRecord, partition: number): void {
-    const name = nameOf({ partition, offset: record.offset });
-    if (!wanted.has(name)) return;
+  function collect(record: LogRecord, partition: number): void {
+    const name = positionKey({ partition, offset: record.offset });
+    if (!requested.has(name)) return;
     const decoded = notificationDecisionRecord.decode(record);
-    if (decoded.ok) found.set(name, decoded.value);
+    if (decoded.ok) byPosition.set(name, decoded.value);
   }
 }
 
-function nameOf({ partition, offset }: Pick<DecisionPosition, 'partition' | 'offset'>): string {
+function positionKey({ partition, offset }: Pick<DecisionPosition, 'partition' | 'offset'>): string {
   return `${partition}/${offset}`;
 }
 
-function runsOf(positions: readonly DecisionPosition[]): readonly Run[] {
+function groupIntoRuns(positions: readonly DecisionPosition[]): readonly Run[] {
   const runs: Run[] = [];
   for (const { partition, offset } of positions.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {
     const run = runs.at(-1);

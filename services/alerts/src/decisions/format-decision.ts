@@ -114,8 +114,8 @@ function describeSuppression({ suppressed, alerts, mutedBy, reason, alertsCut }:
   const bySilence = new Map<string, number>();
   const bySource = new Map<string, number>();
   for (const { silencedBy, inhibitedBy, inhibitRule } of alerts) {
-    if (silencedBy.length > 0) count(bySilence, `silenced by ${silencedBy.join(', ')}`);
-    if (inhibitedBy !== null) count(bySource, `inhibited by alert ${inhibitedBy} (rule ${inhibitRule ?? '?'})`);
+    if (silencedBy.length > 0) increment(bySilence, `silenced by ${silencedBy.join(', ')}`);
+    if (inhibitedBy !== null) increment(bySource, `inhibited by alert ${inhibitedBy} (rule ${inhibitRule ?? '?'})`);
   }
   const muted =
     mutedBy.length === 0 ? [] : [`${reason.includes('not active') ? 'outside of' : 'muted by'} ${mutedBy.join(', ')}`];
@@ -143,12 +143,12 @@ function describeAlerts({ firing, resolved, suppressed }: NotificationDecision):
   return suppressed > 0 ? `the rest of ${text}` : text;
 }
 
-function counted(count_: number, noun: string): string {
-  return `${count_} ${noun}${count_ === 1 ? '' : 's'}`;
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-function count(counts: Map<string, number>, what: string): void {
-  counts.set(what, (counts.get(what) ?? 0) + 1);
+function increment(counts: Map<string, number>, key: string): void {
+  counts.set(key, (counts.get(key) ?? 0) + 1);
 }
 
 /** Formats a time like API v2. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type LabelSet } from '@tandem/alertmanager';
 import { type DecisionOutline, type NotificationDecision } from '@tandem/records';
-import { labelsOf, type DecisionSubject } from './decision-filter.ts';
+import { toLabelSet, type DecisionSubject } from './decision-filter.ts';
 
 /** The sort key of a decision, which also locates it in the log. */
 export interface DecisionPosition {
@@ -99,8 +99,8 @@ export class RowTable {
   #subject({ receiver, groupKey }: DecisionOutline, whole: () => DecisionLabels): number {
     return this.#subjects.use(`${groupKey}\0${receiver}`, () => {
       const { groupLabels } = whole();
-      const bytes = ENTRY_BYTES + 2 * groupKey.length + 2 * receiver.length + bytesOf(groupLabels);
-      return { value: { receiver, groupKey, groupLabels: labelsOf(groupLabels) }, bytes };
+      const bytes = ENTRY_BYTES + 2 * groupKey.length + 2 * receiver.length + labelBytes(groupLabels);
+      return { value: { receiver, groupKey, groupLabels: toLabelSet(groupLabels) }, bytes };
     });
   }
 
@@ -110,7 +110,7 @@ export class RowTable {
       value: fingerprints.map((fingerprint, at) =>
         this.#labels.use(fingerprint, () => {
           const labels = whole().alerts[at]?.labels ?? {};
-          return { value: labelsOf(labels), bytes: ENTRY_BYTES + bytesOf(labels) };
+          return { value: toLabelSet(labels), bytes: ENTRY_BYTES + labelBytes(labels) };
         }),
       ),
       bytes: ENTRY_BYTES + REFERENCE_BYTES * alerts.length,
@@ -123,7 +123,7 @@ function shortKey(text: string): string {
   return text.length <= 64 ? text : createHash('sha1').update(text).digest('base64');
 }
 
-function bytesOf(labels: Readonly<Record<string, string>>): number {
+function labelBytes(labels: Readonly<Record<string, string>>): number {
   return Object.entries(labels).reduce((sum, [name, value]) => sum + LABEL_BYTES + name.length + value.length, 0);
 }
 
@@ -158,8 +158,8 @@ class InternTable<T> {
    * @param make creates the value and estimates its size if the key is new
    */
   use(key: string, make: () => { readonly value: T; readonly bytes: number }): number {
-    const known = this.#ids.get(key);
-    const id = known ?? this.#add({ key, ...make(), uses: 0 });
+    const existing = this.#ids.get(key);
+    const id = existing ?? this.#add({ key, ...make(), uses: 0 });
     const shared = this.#byId[id];
     if (shared !== undefined) shared.uses += 1;
     return id;
@@ -171,15 +171,15 @@ class InternTable<T> {
 
   /** Drops a reference. Returns the value if that was the last one. */
   release(id: number): T | undefined {
-    const known = this.#byId[id];
-    if (known === undefined) return undefined;
-    known.uses -= 1;
-    if (known.uses > 0) return undefined;
-    this.#ids.delete(known.key);
+    const existing = this.#byId[id];
+    if (existing === undefined) return undefined;
+    existing.uses -= 1;
+    if (existing.uses > 0) return undefined;
+    this.#ids.delete(existing.key);
     this.#byId[id] = undefined;
     this.#freeIds.push(id);
-    this.bytes -= known.bytes;
-    return known.value;
+    this.bytes -= existing.bytes;
+    return existing.value;
   }
 
   #add(shared: Shared<T>): number {

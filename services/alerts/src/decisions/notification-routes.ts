@@ -36,11 +36,11 @@ export function notificationRoutes(options: NotificationRoutesOptions): readonly
   const handler = async (request: HttpRequest): Promise<HttpResponse> => {
     const tooLarge = patternSizeProblem(request.query.values());
     if (tooLarge !== undefined) return answer(request, 400, tooLarge);
-    const query = readQuery(request.query, options.matcherMode);
+    const query = parseQuery(request.query, options.matcherMode);
     if (!query.ok) return answer(request, 400, query.error);
-    const found = await options.decisions.search(query.value);
-    if (found === 'log-unavailable') return answer(request, 503, 'cannot read notifications: the log is unavailable');
-    return answer(request, 200, pageJson(found));
+    const result = await options.decisions.search(query.value);
+    if (result === 'log-unavailable') return answer(request, 503, 'cannot read notifications: the log is unavailable');
+    return answer(request, 200, pageJson(result));
   };
   return [{ method: 'GET', path: `${options.routePrefix}${PATH}`, handler }];
 }
@@ -64,12 +64,12 @@ function answer({ headers }: HttpRequest, status: number, body: unknown): HttpRe
   };
 }
 
-function readQuery(query: URLSearchParams, mode: MatcherMode): Outcome<DecisionQuery> {
+function parseQuery(query: URLSearchParams, mode: MatcherMode): Outcome<DecisionQuery> {
   const unknown = [...query.keys()].find((name) => !PARAMETERS.has(name));
   if (unknown !== undefined) return failure(`unknown parameter "${unknown}": expected ${[...PARAMETERS].join(', ')}`);
-  const since = readTime(query, 'since');
+  const since = parseTimeParameter(query, 'since');
   if (!since.ok) return since;
-  const until = readTime(query, 'until');
+  const until = parseTimeParameter(query, 'until');
   if (!until.ok) return until;
   const filter = parseDecisionFilter(
     {
@@ -84,18 +84,18 @@ function readQuery(query: URLSearchParams, mode: MatcherMode): Outcome<DecisionQ
     mode,
   );
   if (!filter.ok) return filter;
-  const page = readPage(query);
+  const page = parsePage(query);
   return page.ok ? success({ filter: filter.value, ...page.value }) : page;
 }
 
-function readTime(query: URLSearchParams, name: string): Outcome<number | undefined> {
+function parseTimeParameter(query: URLSearchParams, name: string): Outcome<number | undefined> {
   const text = query.get(name);
   if (text === null || text === '') return success(undefined);
   const timeMs = parseTime(text);
   return timeMs === undefined ? failure(`bad ${name} "${text}": expected RFC 3339 or Unix seconds`) : success(timeMs);
 }
 
-function readPage(query: URLSearchParams): Outcome<Pick<DecisionQuery, 'limit' | 'after'>> {
+function parsePage(query: URLSearchParams): Outcome<Pick<DecisionQuery, 'limit' | 'after'>> {
   const text = query.get('limit') ?? String(DEFAULT_LIMIT);
   const limit = Number(text);
   if (!/^\d+$/u.test(text) || limit < 1 || limit > MAX_LIMIT) {

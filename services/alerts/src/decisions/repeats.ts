@@ -44,15 +44,15 @@ export class RepeatDetector {
     const isWhole = decided.integration === null;
     const { byTarget, hasSwitched } = this.#group(decided, isWhole);
     const key = decisionKey(decided);
-    const known = byTarget.get(key);
-    const digest = digestOf(decided);
-    if (!hasSwitched && isRepeat(known, digest, decided)) {
-      known.repeats += 1;
-      known.lastRepeatMs = decided.decidedAtMs;
+    const previous = byTarget.get(key);
+    const digest = computeDigest(decided);
+    if (!hasSwitched && isRepeat(previous, digest, decided)) {
+      previous.repeats += 1;
+      previous.lastRepeatMs = decided.decidedAtMs;
       return undefined;
     }
     byTarget.set(key, { digest, writtenAtMs: decided.decidedAtMs, ...NEVER });
-    return known === undefined ? NEVER : { repeats: known.repeats, lastRepeatMs: known.lastRepeatMs };
+    return previous === undefined ? NEVER : { repeats: previous.repeats, lastRepeatMs: previous.lastRepeatMs };
   }
 
   /** Also reports a switch between whole-receiver and per-integration decisions, after which nothing is a repeat. */
@@ -82,20 +82,20 @@ export function decisionKey({ groupKey, receiver, integration, index }: DraftDec
 }
 
 function isRepeat(
-  known: LastDecision | undefined,
+  previous: LastDecision | undefined,
   digest: string,
   { decidedAtMs }: DraftDecision,
-): known is LastDecision {
+): previous is LastDecision {
   return (
-    known !== undefined &&
+    previous !== undefined &&
     digest !== '' &&
-    known.digest === digest &&
-    decidedAtMs - known.writtenAtMs < REWRITE_AFTER_MS
+    previous.digest === digest &&
+    decidedAtMs - previous.writtenAtMs < REWRITE_AFTER_MS
   );
 }
 
 /** Hashes the fields that must be equal in a repeat. Returns "" for outcomes that are always written. */
-function digestOf(decided: DraftDecision): string {
+function computeDigest(decided: DraftDecision): string {
   const { outcome, reason, claimHolder, mutedBy, alerts, firing, resolved, suppressed } = decided;
   if (outcome !== 'skipped' && outcome !== 'suppressed' && outcome !== 'held') return '';
   const ofAlerts = alerts.map(({ fingerprint, resolved: over, silencedBy, inhibitedBy }) => [

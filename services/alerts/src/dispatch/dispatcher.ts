@@ -210,7 +210,7 @@ export class Dispatcher {
       const deadlineMs = clock.now() + flushTimeoutMs(group.schedule.groupIntervalMs, waitMs);
       const outcomes = await Promise.all(
         integrations.map((integration) => {
-          const target = targetOf(group, integration);
+          const target = toTarget(group, integration);
           const flush = { group, target, integration, tickMs, position, waitMs, deadlineMs };
           return notifyTarget(flush, { ...this.#context, stopping, read });
         }),
@@ -255,11 +255,11 @@ export class Dispatcher {
   }
 
   #targetKeys(group: GroupRef): readonly string[] {
-    return this.#integrations(group).map((integration) => notificationKey(targetOf(group, integration)));
+    return this.#integrations(group).map((integration) => notificationKey(toTarget(group, integration)));
   }
 }
 
-function targetOf({ group, route }: GroupRef, { type, index }: Integration): NotificationTarget {
+function toTarget({ group, route }: GroupRef, { type, index }: Integration): NotificationTarget {
   return { groupKey: group.key, receiver: route.options.receiver, integration: type, index };
 }
 

@@ -81,7 +81,7 @@ export class NotificationMetrics implements AlertsObserver {
 
   /** Creates zero-valued series for every integration type, or for each receiver's if receiver names are enabled. */
   initialise(integrations: ReadonlyMap<string, readonly Integration[]>): void {
-    for (const labels of this.#known(integrations)) {
+    for (const labels of this.#initialLabels(integrations)) {
       const { notifications, requests, failedRequests, latency, failed } = this.#instruments;
       for (const count of [notifications, requests, failedRequests]) count.inc({ ...labels }, 0);
       for (const reason of Object.keys(REASONS)) failed.inc({ ...labels, reason }, 0);
@@ -110,7 +110,7 @@ export class NotificationMetrics implements AlertsObserver {
     if (mutedBy !== undefined) suppressed.inc({ reason: MUTED[mutedBy.reason] }, muted.length);
   }
 
-  #known(integrations: ReadonlyMap<string, readonly Integration[]>): readonly IntegrationLabels[] {
+  #initialLabels(integrations: ReadonlyMap<string, readonly Integration[]>): readonly IntegrationLabels[] {
     if (!this.#withReceivers) return INTEGRATION_KEYS.map((key) => ({ integration: key.replace('_configs', '') }));
     return [...integrations].flatMap(([receiver, all]) =>
       all.map(({ type }) => ({ integration: type, receiver_name: receiver })),

@@ -50,21 +50,21 @@ interface PlannedNotification {
 
 /** Flushes a group to one integration: wait, decide, claim, send, record. Never rejects. */
 export async function notifyTarget(flush: TargetFlush, context: NotifyContext): Promise<TargetOutcome> {
-  const ending = new AbortController();
-  const end = (): void => ending.abort(CANCELLED);
-  context.stopping.addEventListener('abort', end);
+  const controller = new AbortController();
+  const cancel = (): void => controller.abort(CANCELLED);
+  context.stopping.addEventListener('abort', cancel);
   const beganAtMs = context.clock.now();
-  const leftMs = flush.deadlineMs - beganAtMs;
-  void context.clock.sleep(leftMs, ending.signal).then(end);
-  if (context.stopping.aborted) end();
+  const remainingMs = flush.deadlineMs - beganAtMs;
+  void context.clock.sleep(remainingMs, controller.signal).then(cancel);
+  if (context.stopping.aborted) cancel();
   try {
-    const notifier = new TargetNotifier(flush, context, ending.signal);
+    const notifier = new TargetNotifier(flush, context, controller.signal);
     const outcome = await notifier.run();
     context.observer.ended(flush, outcome, { beganAtMs, endedAtMs: context.clock.now(), ...notifier.seen });
     return outcome;
   } finally {
-    context.stopping.removeEventListener('abort', end);
-    end();
+    context.stopping.removeEventListener('abort', cancel);
+    cancel();
   }
 }
 
@@ -149,7 +149,7 @@ class TargetNotifier {
     // A receiver that saw an alert fire must see it resolve, even if failed flushes let the entry expire.
     const entry = alerts.every(({ resolved }) => resolved) ? state.entry : liveEntry(state, this.#context.clock.now());
     const decision = decideNotification(entry, {
-      ...hashesOf(alerts),
+      ...hashAlerts(alerts),
       sendResolved: integration.sendResolved,
       repeatIntervalMs: group.route.options.repeatIntervalMs,
       nowMs: tickMs,
@@ -231,7 +231,7 @@ class TargetNotifier {
     // Entries are merged by timestamp, so this one must be newer than its predecessor despite any clock skew.
     const timestampMs = Math.max(clock.now(), lastNotifiedMs + 1);
     const expiresAtMs = entryExpiresAtMs(timestampMs, group.route.options, retentionMs);
-    await log.record({ target, timestampMs, ...hashesOf(alerts), receiverData, expiresAtMs }, this.#claim);
+    await log.record({ target, timestampMs, ...hashAlerts(alerts), receiverData, expiresAtMs }, this.#claim);
   }
 
   /** If our claim replaced an abandoned one, it is left to expire, so that it preserves the uncertainty. */
@@ -256,7 +256,7 @@ function liveEntry({ entry }: TargetState, nowMs: number): TargetState['entry'] 
   return entry !== undefined && entry.expiresAtMs > nowMs ? entry : undefined;
 }
 
-function hashesOf(alerts: readonly FlushedAlert[]): {
+function hashAlerts(alerts: readonly FlushedAlert[]): {
   readonly firing: ReadonlySet<string>;
   readonly resolved: ReadonlySet<string>;
 } {
@@ -296,9 +296,9 @@ export async function sendWithRetries(
 ): Promise<AttemptsOutcome> {
   let before: Extract<AttemptsOutcome, { outcome: 'failed' }> | undefined;
   for (let attempts = 1; ; attempts++) {
-    const beganMs = clock.now();
+    const startMs = clock.now();
     const outcome = await integration.send(notification, attemptSignal);
-    onAttempt(outcome, attempts, clock.now() - beganMs);
+    onAttempt(outcome, attempts, clock.now() - startMs);
     if (outcome.outcome === 'sent') return { outcome: 'sent', attempts, sent: outcome };
     const { reason, message } = outcome;
     const failed = { outcome: 'failed', attempts, reason, message } as const;

@@ -34,7 +34,7 @@ export class SnapshotDirectory {
    */
   async read(): Promise<Snapshots | undefined> {
     const [silences, nflog] = [await this.#bytes('silences'), await this.#bytes('nflog')];
-    this.#digests = { ...digestOf('silences', silences), ...digestOf('nflog', nflog) };
+    this.#digests = { ...computeDigest('silences', silences), ...computeDigest('nflog', nflog) };
     const marked = await this.#marked();
     const isNew = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
     if (!isNew) return undefined;
@@ -102,6 +102,6 @@ function isMissing(error: unknown): boolean {
   return typeof error === 'object' && error !== null && 'code' in error && error.code === 'ENOENT';
 }
 
-function digestOf(file: string, bytes: Buffer | undefined): Digests {
+function computeDigest(file: string, bytes: Buffer | undefined): Digests {
   return bytes === undefined ? {} : { [file]: createHash('sha256').update(bytes).digest('hex') };
 }

@@ -83,11 +83,11 @@ const BATCH = 500;
 export async function appendSnapshots(snapshots: Snapshots, options: AppendSnapshotsOptions): Promise<boolean> {
   const { silences, nflog, nowMs, retentionMs, metrics } = options;
   const { records } = metrics.instruments(IMPORT_METRICS);
-  const kept = snapshots.silences.filter((silence) => silenceRetainedUntilMs(silence, retentionMs) > nowMs);
+  const retained = snapshots.silences.filter((silence) => silenceRetainedUntilMs(silence, retentionMs) > nowMs);
   const live = snapshots.entries.filter(({ expiresAtMs }) => expiresAtMs > nowMs);
-  if (!(await inBatches(kept, silences)) || !(await inBatches(live, nflog))) return false;
-  records.inc({ file: 'silences', outcome: 'taken' }, kept.length);
-  records.inc({ file: 'silences', outcome: 'expired' }, snapshots.silences.length - kept.length);
+  if (!(await inBatches(retained, silences)) || !(await inBatches(live, nflog))) return false;
+  records.inc({ file: 'silences', outcome: 'taken' }, retained.length);
+  records.inc({ file: 'silences', outcome: 'expired' }, snapshots.silences.length - retained.length);
   records.inc({ file: 'nflog', outcome: 'taken' }, live.length);
   records.inc({ file: 'nflog', outcome: 'expired' }, snapshots.entries.length - live.length);
   return true;

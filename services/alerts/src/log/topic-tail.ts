@@ -48,7 +48,9 @@ export class TopicTail {
   static async open(options: TopicTailOptions): Promise<TopicTail> {
     const tail = new TopicTail(options);
     const partitions = await options.reader.partitions(options.topic);
-    const starts = await Promise.all(Array.from({ length: partitions }, (_, partition) => startOf(partition, options)));
+    const starts = await Promise.all(
+      Array.from({ length: partitions }, (_, partition) => fetchStartBounds(partition, options)),
+    );
     for (const [partition, bounds] of starts.entries()) {
       tail.#positions.set(partition, bounds.start);
       tail.#caughtUp.set(partition, bounds.start);
@@ -63,8 +65,10 @@ export class TopicTail {
 
   /** Waits until all partitions are read to the end. @throws {LogError} if the log is unavailable */
   async readAllToEnd(signal: AbortSignal): Promise<boolean> {
-    const read = await Promise.all([...this.#positions.keys()].map((partition) => this.readToEnd(partition, signal)));
-    return read.every(Boolean);
+    const results = await Promise.all(
+      [...this.#positions.keys()].map((partition) => this.readToEnd(partition, signal)),
+    );
+    return results.every(Boolean);
   }
 
   /**
@@ -73,7 +77,7 @@ export class TopicTail {
    * @throws {LogError} if the end offset cannot be fetched
    */
   async readToEnd(partition: number, signal: AbortSignal): Promise<boolean> {
-    return this.#reach(this.#caughtUp, partition, await this.#end(partition), signal);
+    return this.#reach(this.#caughtUp, partition, await this.#fetchEndOffset(partition), signal);
   }
 
   /** Waits until all records before an offset are applied. Returns false if the signal aborts first. */
@@ -95,7 +99,7 @@ export class TopicTail {
   }
 
   /** Fetches an end offset that is no older than the call. Concurrent callers share one request. */
-  #end(partition: number): Promise<number> {
+  #fetchEndOffset(partition: number): Promise<number> {
     const queued = this.#nextEndRequests.get(partition);
     if (queued !== undefined) return queued;
     const { reader, topic } = this.#options;
@@ -156,7 +160,10 @@ export class TopicTail {
   }
 }
 
-async function startOf(partition: number, { reader, topic, from }: TopicTailOptions): Promise<PartitionBounds> {
+async function fetchStartBounds(
+  partition: number,
+  { reader, topic, from }: TopicTailOptions,
+): Promise<PartitionBounds> {
   const bounds = await reader.bounds(topic, partition);
   return from === undefined ? bounds : { ...bounds, start: await from(partition) };
 }

@@ -13,8 +13,8 @@ export class LogClock implements AlertsClock {
   #offsetMs: number | undefined;
   #lastMs = 0;
 
-  constructor(own: AlertsClock) {
-    this.#local = own;
+  constructor(local: AlertsClock) {
+    this.#local = local;
   }
 
   /** The lead of the log's clock over the local one, or 0 before the first measurement. */
@@ -39,14 +39,14 @@ export class LogClock implements AlertsClock {
     const roundTripMs = this.#local.now() - sentAtMs;
     if (roundTripMs < 0 || roundTripMs > MAX_ROUND_TRIP_MS) return;
     // The append happened during the round trip. An estimate within those bounds needs no correction.
-    const leastMs = appendedAtMs - sentAtMs - roundTripMs;
-    const mostMs = appendedAtMs - sentAtMs;
+    const minMs = appendedAtMs - sentAtMs - roundTripMs;
+    const maxMs = appendedAtMs - sentAtMs;
     const offsetMs = this.#offsetMs;
-    if (offsetMs === undefined) this.#offsetMs = clamp(0, leastMs, mostMs);
-    else this.#offsetMs = offsetMs + WEIGHT * (clamp(offsetMs, leastMs, mostMs) - offsetMs);
+    if (offsetMs === undefined) this.#offsetMs = clamp(0, minMs, maxMs);
+    else this.#offsetMs = offsetMs + WEIGHT * (clamp(offsetMs, minMs, maxMs) - offsetMs);
   }
 }
 
-function clamp(value: number, least: number, most: number): number {
-  return Math.min(Math.max(value, least), most);
+function clamp(value: number, min: number, max: number): number {
+  return Math.min(Math.max(value, min), max);
 }

@@ -135,12 +135,12 @@ export class Membership {
   /** Deletes instances that vanished long ago without leaving. */
   async collect(partitions: number): Promise<void> {
     const seenMs = this.#table.lastSeenMs() ?? 0;
-    const gone = this.#table.gone(seenMs - RETENTION_MS);
-    if (gone.length === 0) return;
+    const expired = this.#table.gone(seenMs - RETENTION_MS);
+    if (expired.length === 0) return;
     await withTimeout(
       () =>
         this.#append(
-          gone.map((name) => this.#codec.left(name)),
+          expired.map((name) => this.#codec.left(name)),
           partitions,
         ),
       this.#options,
@@ -167,8 +167,8 @@ export class Membership {
   #liveMembers(): readonly Member[] {
     const seenMs = this.#table.lastSeenMs();
     const others = seenMs === undefined ? [] : this.#table.live(seenMs);
-    const own = { ...this.#options.own, configHash: this.#configHash };
-    return [own, ...others.filter(({ name }) => name !== own.name)].toSorted((a, b) => compareText(a.name, b.name));
+    const self = { ...this.#options.own, configHash: this.#configHash };
+    return [self, ...others.filter(({ name }) => name !== self.name)].toSorted((a, b) => compareText(a.name, b.name));
   }
 }
 

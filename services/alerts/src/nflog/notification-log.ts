@@ -34,10 +34,10 @@ export function measuredNotificationLog(
   const { queries, queryErrors, queryDuration } = metrics.instruments(NFLOG_METRICS);
   return {
     readToEnd: async (key, signal) => {
-      const beganMs = clock.now();
+      const startMs = clock.now();
       queries.inc();
       const state = await log.readToEnd(key, signal);
-      queryDuration.observe((clock.now() - beganMs) / 1000);
+      queryDuration.observe((clock.now() - startMs) / 1000);
       if (state === undefined) queryErrors.inc();
       return state;
     },

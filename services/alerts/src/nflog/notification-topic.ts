@@ -103,8 +103,8 @@ export class NotificationTopic implements NotificationLog {
     const tail = this.#tail;
     if (tail === undefined || !(await this.#flush())) return undefined;
     const partition = this.#partitionOf(key, tail);
-    const read = await this.#withTimeout((end) => tail.readToEnd(partition, end), signal);
-    return read === true ? this.known(key) : undefined;
+    const caughtUp = await this.#withTimeout((timeoutSignal) => tail.readToEnd(partition, timeoutSignal), signal);
+    return caughtUp === true ? this.known(key) : undefined;
   }
 
   async claim(target: NotificationTarget, claim: Omit<Claim, 'untilMs'>, forMs: number): Promise<boolean> {
@@ -129,8 +129,8 @@ export class NotificationTopic implements NotificationLog {
   /** Appends the imported entries that are newer than the known ones. Returns whether that succeeded. */
   async import(entries: readonly NotificationEntry[]): Promise<boolean> {
     const isNew = (entry: NotificationEntry): boolean => {
-      const known = this.known(notificationKey(entry.target)).entry;
-      return known === undefined || known.timestampMs < entry.timestampMs;
+      const existing = this.known(notificationKey(entry.target)).entry;
+      return existing === undefined || existing.timestampMs < entry.timestampMs;
     };
     const newer = entries.filter(isNew);
     const appended = await this.#append(
@@ -188,27 +188,27 @@ export class NotificationTopic implements NotificationLog {
     const batch = [...this.#pending.values()];
     const outcome = await this.#append(batch.map(withRelease));
     if (outcome === 'too-large') return this.#flushOneByOne(batch);
-    if (outcome === 'appended') for (const one of batch) this.#removePending(one);
+    if (outcome === 'appended') for (const pending of batch) this.#removePending(pending);
     return outcome === 'appended';
   }
 
   /** Isolates and drops oversized entries. They would otherwise block the rest, and with them every `readToEnd`. */
   async #flushOneByOne(batch: readonly PendingEntry[]): Promise<boolean> {
-    for (const one of batch) {
-      const outcome = await this.#append([withRelease(one)]);
+    for (const pending of batch) {
+      const outcome = await this.#append([withRelease(pending)]);
       if (outcome === 'unavailable') return false;
-      this.#removePending(one);
+      this.#removePending(pending);
       if (outcome === 'appended') continue;
-      this.#options.onTooLarge(one.target);
-      if (one.release.length > 0) await this.#append([{ ...one, written: one.release }]);
+      this.#options.onTooLarge(pending.target);
+      if (pending.release.length > 0) await this.#append([{ ...pending, written: pending.release }]);
     }
     return true;
   }
 
   /** Removes a pending entry, unless a newer one has replaced it. */
-  #removePending(one: PendingEntry): void {
-    const key = notificationKey(one.target);
-    if (this.#pending.get(key) === one) this.#pending.delete(key);
+  #removePending(pending: PendingEntry): void {
+    const key = notificationKey(pending.target);
+    if (this.#pending.get(key) === pending) this.#pending.delete(key);
   }
 
   async #flushLater(): Promise<void> {
@@ -222,7 +222,7 @@ export class NotificationTopic implements NotificationLog {
   async #append(batch: readonly TargetRecords[]): Promise<AppendResult> {
     const tail = this.#tail;
     if (tail === undefined) return 'unavailable';
-    const records = batch.flatMap((one) => this.#outgoing(one, tail));
+    const records = batch.flatMap((pending) => this.#outgoing(pending, tail));
     const { appender, signal } = this.#options;
     const appending = (): Promise<AppendResult> => appender.append(records).then(() => 'appended', classifyAppendError);
     return (await this.#withTimeout(appending, signal)) ?? 'unavailable';
@@ -234,7 +234,7 @@ export class NotificationTopic implements NotificationLog {
     return written.map((record) => ({ topic: this.#options.topic, partition, ...record }));
   }
 
-  #withTimeout<T>(work: (end: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  #withTimeout<T>(work: (timeoutSignal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T | undefined> {
     const { clock, timeoutMs } = this.#options;
     return withTimeout(work, { clock, timeoutMs, signal });
   }

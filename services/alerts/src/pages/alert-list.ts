@@ -25,11 +25,13 @@ export function alertList(alerts: readonly AlertView[], listing: AlertListing): 
 function alertItem(alert: AlertView, { nowMs, groupLabels = {}, names, link }: AlertListing): Html {
   const { labels, annotations, startsAt, generatorURL, status } = alert;
   const { summary, ...others } = annotations;
-  const own = Object.fromEntries(Object.entries(labels).filter(([name]) => !Object.hasOwn(groupLabels, name)));
+  const distinctLabels = Object.fromEntries(
+    Object.entries(labels).filter(([name]) => !Object.hasOwn(groupLabels, name)),
+  );
   return html`<li class="${status.state}">
     <h3>${labels['alertname'] ?? 'Alert'} <span class="state">${status.state}</span></h3>
     ${summary === undefined ? undefined : html`<p>${webLink(summary, summary)}</p>`}
-    <p class="labels">${labelChips(own, link)}</p>
+    <p class="labels">${labelChips(distinctLabels, link)}</p>
     ${annotationList(others)}
     <p class="quiet">
       since ${timestamp(startsAt, nowMs)}${reasons(alert, names)}

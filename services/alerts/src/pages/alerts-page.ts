@@ -21,7 +21,7 @@ export function alertsPage(query: AlertsQuery, groups: readonly GroupView[], now
   const more = total > MAX_SHOWN ? ` The first ${MAX_SHOWN} are shown. Use a filter to see the rest.` : '';
   const listing: AlertListing = {
     nowMs,
-    names: namesOf(groups),
+    names: alertNames(groups),
     link: (name, value) => linkTo({ ...query, matchers: withLabel(query, name, value) }),
   };
   return html`<h1 tabindex="-1">Alerts</h1>
@@ -57,10 +57,10 @@ function hiddenNotice(query: AlertsQuery): Html | undefined {
 }
 
 function firstAlerts(groups: readonly GroupView[]): readonly GroupView[] {
-  let left = MAX_SHOWN;
+  let remaining = MAX_SHOWN;
   return groups.flatMap((group) => {
-    const alerts = group.alerts.slice(0, left);
-    left -= alerts.length;
+    const alerts = group.alerts.slice(0, remaining);
+    remaining -= alerts.length;
     return alerts.length === 0 ? [] : [{ ...group, alerts }];
   });
 }
@@ -72,14 +72,14 @@ function groupSection({ labels, receiver, alerts }: GroupView, listing: AlertLis
   </section>`;
 }
 
-function namesOf(groups: readonly GroupView[]): ReadonlyMap<string, string> {
+function alertNames(groups: readonly GroupView[]): ReadonlyMap<string, string> {
   const alerts = groups.flatMap((group) => group.alerts);
   return new Map(alerts.map(({ fingerprint, labels }) => [fingerprint, labels['alertname'] ?? fingerprint]));
 }
 
 function withLabel({ matchers }: AlertsQuery, name: string, value: string): readonly Matcher[] {
   const matcher: Matcher = { type: '=', name, value, matches: (other) => other === value };
-  return [...matchers.filter((one) => one.name !== name), matcher];
+  return [...matchers.filter((existing) => existing.name !== name), matcher];
 }
 
 function linkTo(query: AlertsQuery): string {

@@ -62,10 +62,10 @@ export function timestamp(time: string, nowMs: number): Html {
 function formatSpan(ms: number): string {
   const first = UNITS.findIndex(([unit]) => ms >= unit);
   if (first === -1) return '0 s';
-  let left = ms;
+  let remainingMs = ms;
   const parts = UNITS.slice(first, first + 2).flatMap(([unit, caption]) => {
-    const count = Math.floor(left / unit);
-    left %= unit;
+    const count = Math.floor(remainingMs / unit);
+    remainingMs %= unit;
     return count === 0 ? [] : [`${count} ${caption}`];
   });
   return parts.join(' ');

@@ -26,7 +26,7 @@ export function filterParameters(matchers: readonly Matcher[]): URLSearchParams 
 
 /** Returns a link to the form for a silence that matches all these labels. */
 export function newSilenceLink(labels: Readonly<Record<string, string>>): string {
-  const matchers = Object.entries(labels).flatMap(([name, value]) => matcherOf('=', name, value));
+  const matchers = Object.entries(labels).flatMap(([name, value]) => toMatchers('=', name, value));
   return `#/silences/new?${new URLSearchParams({ filter: formatMatchers(matchers) }).toString()}`;
 }
 
@@ -34,8 +34,8 @@ export function newSilenceLink(labels: Readonly<Record<string, string>>): string
 export function matchersText(matchers: readonly MatcherView[]): string {
   return formatMatchers(
     matchers.flatMap(({ name, value, isRegex, isEqual }) => {
-      if (isRegex) return matcherOf(isEqual ? '=~' : '!~', name, value);
-      return matcherOf(isEqual ? '=' : '!=', name, value);
+      if (isRegex) return toMatchers(isEqual ? '=~' : '!~', name, value);
+      return toMatchers(isEqual ? '=' : '!=', name, value);
     }),
   );
 }
@@ -50,7 +50,7 @@ export function matcherViews(matchers: readonly Matcher[]): readonly MatcherView
   }));
 }
 
-function matcherOf(type: Matcher['type'], name: string, value: string): readonly Matcher[] {
+function toMatchers(type: Matcher['type'], name: string, value: string): readonly Matcher[] {
   const matcher = createMatcher(type, name, value);
   return matcher.ok ? [matcher.value] : [];
 }

@@ -78,33 +78,37 @@ class Pages {
 
   /** Lists alerts by group. Suppressed alerts are included only on request. */
   readonly alerts: Handler = this.#page(async ({ query, signal }) => {
-    const asked = {
-      matchers: this.#matchersOf(query),
+    const alertsQuery = {
+      matchers: this.#queryMatchers(query),
       receiver: query.get('receiver') ?? '',
       silenced: query.get('silenced') === 'true',
       inhibited: query.get('inhibited') === 'true',
       muted: query.get('muted') === 'true',
     };
-    const parameters = filterParameters(asked.matchers);
-    for (const name of ['silenced', 'inhibited', 'muted'] as const) parameters.set(name, String(asked[name]));
-    if (asked.receiver !== '') parameters.set('receiver', asked.receiver);
-    return alertsPage(asked, (await this.#callApi(signal, getGroups, parameters)) as readonly GroupView[], this.#nowMs);
+    const parameters = filterParameters(alertsQuery.matchers);
+    for (const name of ['silenced', 'inhibited', 'muted'] as const) parameters.set(name, String(alertsQuery[name]));
+    if (alertsQuery.receiver !== '') parameters.set('receiver', alertsQuery.receiver);
+    return alertsPage(
+      alertsQuery,
+      (await this.#callApi(signal, getGroups, parameters)) as readonly GroupView[],
+      this.#nowMs,
+    );
   });
 
   readonly silences: Handler = this.#page(async ({ query, signal }) => {
-    const matchers = this.#matchersOf(query);
+    const matchers = this.#queryMatchers(query);
     const silences = (await this.#callApi(signal, getSilences, filterParameters(matchers))) as readonly SilenceView[];
     return silencesPage(matchers, silences, this.#nowMs);
   });
 
   readonly silence: Handler = this.#page(async ({ params, signal }) => {
     const silence = (await this.#callApi(signal, getSilence, new URLSearchParams(), params['id'])) as SilenceView;
-    const alerts = await this.#matchingAlerts(signal, this.#read(matchersText(silence.matchers)));
+    const alerts = await this.#matchingAlerts(signal, this.#parseFilter(matchersText(silence.matchers)));
     return silencePage(silence, alerts, this.#nowMs);
   });
 
   readonly newSilence: Handler = this.#page(async ({ query, signal }) => {
-    const matchers = this.#matchersOf(query);
+    const matchers = this.#queryMatchers(query);
     return newSilencePage(
       matchers,
       matchers.length === 0 ? [] : await this.#matchingAlerts(signal, matchers),
@@ -135,11 +139,11 @@ class Pages {
     };
   }
 
-  #matchersOf(query: URLSearchParams): readonly Matcher[] {
-    return this.#read(query.get('filter') ?? '');
+  #queryMatchers(query: URLSearchParams): readonly Matcher[] {
+    return this.#parseFilter(query.get('filter') ?? '');
   }
 
-  #read(filter: string): readonly Matcher[] {
+  #parseFilter(filter: string): readonly Matcher[] {
     const matchers: Outcome<readonly Matcher[]> = readFilter(filter, this.#context.matcherMode);
     if (matchers.ok) return matchers.value;
     throw new PageError(400, matchers.error);

@@ -42,22 +42,22 @@ export function createIntegrations(config: AlertmanagerConfig, options: Integrat
   if (refused.length > 0) throw new TandemError('TANDEM_RECEIVERS_CONFIG', refused.join('; '));
   const used = receiversOf(config.route);
   const receivers = config.receivers.filter(({ name }) => used.has(name));
-  const made = receivers.map((receiver) => [receiver.name, webhooksOf(receiver, options)] as const);
+  const byReceiver = receivers.map((receiver) => [receiver.name, createWebhooks(receiver, options)] as const);
   let closed: Promise<unknown> | undefined;
   return {
-    byReceiver: new Map(made),
+    byReceiver: new Map(byReceiver),
     close: async () => {
-      closed ??= Promise.all(made.flatMap(([, webhooks]) => webhooks.map((webhook) => webhook.close())));
+      closed ??= Promise.all(byReceiver.flatMap(([, webhooks]) => webhooks.map((webhook) => webhook.close())));
       await closed;
     },
   };
 }
 
-function webhooksOf(receiver: ReceiverConfig, options: IntegrationsOptions): readonly Webhook[] {
+function createWebhooks(receiver: ReceiverConfig, options: IntegrationsOptions): readonly Webhook[] {
   return receiver.webhook_configs.map((webhook, index) => {
     try {
       checkHttp(webhook.http_config);
-      return new Webhook(webhook, index, options.externalUrl, contextOf(options));
+      return new Webhook(webhook, index, options.externalUrl, createClientContext(options));
     } catch (cause) {
       const message = `cannot use http_config of receiver "${receiver.name}", webhook_configs[${index}]`;
       throw new TandemError('TANDEM_RECEIVERS_CONFIG', message, { cause });
@@ -74,6 +74,6 @@ function checkHttp(http: HttpConfig | undefined): void {
   if (!URL.canParse(http.oauth2.token_url)) throw new TypeError('oauth2.token_url is not a valid URL');
 }
 
-function contextOf({ version, environment, now = Date.now }: IntegrationsOptions): ClientContext {
+function createClientContext({ version, environment, now = Date.now }: IntegrationsOptions): ClientContext {
   return { userAgent: `Alertmanager/${version}`, environment, redactor: new Redactor(), now };
 }

@@ -26,22 +26,22 @@ export interface UnsupportedReceivers {
 /** Finds unsupported settings: integrations other than webhooks, templates, and rare authentication methods. */
 export function unsupportedReceivers(config: AlertmanagerConfig): UnsupportedReceivers {
   const used = receiversOf(config.route);
-  const found = config.receivers.flatMap((receiver) =>
-    problemsOf(receiver).map((problem) => ({
+  const findings = config.receivers.flatMap((receiver) =>
+    receiverProblems(receiver).map((problem) => ({
       name: receiver.name,
       sentence: `receiver "${receiver.name}" is not supported yet: ${problem}`,
     })),
   );
   return {
     refused: [
-      ...found.filter(({ name }) => used.has(name)).map(({ sentence }) => sentence),
+      ...findings.filter(({ name }) => used.has(name)).map(({ sentence }) => sentence),
       ...templatedLabels(config.route),
     ],
-    unused: found.filter(({ name }) => !used.has(name)).map(({ sentence }) => `${sentence}; no route uses it`),
+    unused: findings.filter(({ name }) => !used.has(name)).map(({ sentence }) => `${sentence}; no route uses it`),
   };
 }
 
-function problemsOf(receiver: ReceiverConfig): readonly string[] {
+function receiverProblems(receiver: ReceiverConfig): readonly string[] {
   const kinds = INTEGRATION_KEYS.filter((key) => receiver[key].length > 0 && !SUPPORTED.has(key));
   return [
     ...(kinds.length === 0 ? [] : [`${kinds.join(', ')} (only webhook_configs is supported)`]),
@@ -62,7 +62,7 @@ function webhookProblems({ url, payload, http_config: http }: WebhookConfig): re
 function httpProblems(http: HttpConfig): readonly string[] {
   const { oauth2, proxy_url: proxy } = http;
   const problems: string[] = [];
-  if (referencesOf(http).some((reference) => reference !== '')) {
+  if (secretReferences(http).some((reference) => reference !== '')) {
     problems.push('http_config refers to a secret manager (…_ref), which is not supported');
   }
   if (oauth2?.grant_type === JWT_BEARER) problems.push('oauth2 uses grant_type jwt-bearer');
@@ -72,7 +72,12 @@ function httpProblems(http: HttpConfig): readonly string[] {
   return problems;
 }
 
-function referencesOf({ basic_auth: basic, authorization, oauth2, tls_config: tls }: HttpConfig): readonly string[] {
+function secretReferences({
+  basic_auth: basic,
+  authorization,
+  oauth2,
+  tls_config: tls,
+}: HttpConfig): readonly string[] {
   return [
     basic?.username_ref ?? '',
     basic?.password_ref ?? '',
@@ -88,9 +93,9 @@ function tlsReferences({ ca_ref: ca, cert_ref: cert, key_ref: key }: TlsConfig):
 }
 
 function templatedLabels(route: RouteConfig): readonly string[] {
-  const own = [...route.labels].filter(([, value]) => value.includes('{{'));
+  const templated = [...route.labels].filter(([, value]) => value.includes('{{'));
   return [
-    ...own.map(([name]) => `a route cannot be used yet: its label "${name}" is a template`),
+    ...templated.map(([name]) => `a route cannot be used yet: its label "${name}" is a template`),
     ...route.routes.flatMap(templatedLabels),
   ];
 }

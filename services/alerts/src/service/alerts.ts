@@ -1,7 +1,7 @@
 import { type ConditionalLabelDrop } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 
-import { type AlertsOptions, type AlertsService, timingOf } from './options.ts';
+import { type AlertsOptions, type AlertsService, resolveTiming } from './options.ts';
 import { type ApiBackend } from '../api/backend.ts';
 import { type DispatchContext, Dispatcher } from '../dispatch/dispatcher.ts';
 import { FailureLog } from '../dispatch/failure-log.ts';
@@ -70,7 +70,7 @@ class Alerts implements AlertsService {
 
   start(): void {
     void this.#load().then(() => this.#loaded.abort(CANCELLED));
-    void this.#every(timingOf(this.#options).heartbeatMs, () => this.#sendHeartbeat());
+    void this.#every(resolveTiming(this.#options).heartbeatMs, () => this.#sendHeartbeat());
     void this.#every(REPAIR_INTERVAL_MS, () => this.#repairLog());
     const { alertsGcIntervalMs, maintenanceIntervalMs } = this.#options.settings;
     void this.#every(alertsGcIntervalMs, () => this.#collectAlerts());
@@ -276,7 +276,7 @@ function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContex
     owns: hasOwners ? (group) => membership.owns(group.group.key) : undefined,
     peerTimeoutMs: settings.peerTimeoutMs,
     retentionMs: settings.retentionMs,
-    graceMs: timingOf(options).graceMs,
+    graceMs: resolveTiming(options).graceMs,
     notBeforeMs: settings.startDelayMs === 0 ? undefined : clock.now() + settings.startDelayMs,
     observer: {
       suppressed: (...args) => observers.forEach((observer) => observer.suppressed(...args)),

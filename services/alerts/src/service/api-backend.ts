@@ -84,8 +84,8 @@ export class ServiceBackend implements ApiBackend {
     return this.#parts.silences.table.get(id);
   }
 
-  setSilence(id: string | undefined, wanted: RequestedSilence): Promise<SetSilenceOutcome> {
-    return this.#parts.silences.set(id, wanted);
+  setSilence(id: string | undefined, requested: RequestedSilence): Promise<SetSilenceOutcome> {
+    return this.#parts.silences.set(id, requested);
   }
 
   expireSilence(id: string): Promise<ExpireSilenceOutcome> {

@@ -50,10 +50,10 @@ export class Intake {
     const { clock, settings, writer, metrics } = this.#options;
     const nowMs = clock.now();
     const intake = settings();
-    const outcomes = posted.map((one) => this.#validate(one, nowMs, intake));
-    const taken = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
-    metrics.invalid.inc({ version: 'v2' }, outcomes.length - taken.length);
-    const received = taken.filter((alert) => this.#receive(alert, nowMs)).length;
+    const outcomes = posted.map((alert) => this.#validate(alert, nowMs, intake));
+    const accepted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
+    metrics.invalid.inc({ version: 'v2' }, outcomes.length - accepted.length);
+    const received = accepted.filter((alert) => this.#receive(alert, nowMs)).length;
     metrics.processing.observe((clock.now() - nowMs) / MS);
     const isAppended = received === 0 || (await writer.flush());
     if (!isAppended) metrics.kept.inc(received);
@@ -73,7 +73,7 @@ export class Intake {
   #receive(alert: Alert, nowMs: number): boolean {
     const { dispatcher, state, metrics } = this.#options;
     const fingerprint = fingerprintOf(alert.labels);
-    if (!state.limit.admits(fingerprint, alert, nowMs, (known) => state.alerts.get(known))) {
+    if (!state.limit.admits(fingerprint, alert, nowMs, (key) => state.alerts.get(key))) {
       metrics.limited.inc(this.#options.namesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
       return false;
     }
@@ -88,10 +88,10 @@ export class Intake {
 }
 
 function textLength({ labels, annotations, generatorUrl }: Alert): number {
-  return lengthOf(labels) + lengthOf(annotations) + generatorUrl.length;
+  return totalLength(labels) + totalLength(annotations) + generatorUrl.length;
 }
 
-function lengthOf(texts: LabelSet): number {
+function totalLength(texts: LabelSet): number {
   let length = 0;
   for (const [name, value] of texts) length += name.length + value.length;
   return length;

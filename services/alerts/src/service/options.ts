@@ -120,6 +120,6 @@ const DEFAULT_TIMING: AlertsTiming = {
 };
 
 /** Returns the timing with its defaults filled in. */
-export function timingOf({ timing }: Pick<AlertsOptions, 'timing'>): AlertsTiming {
+export function resolveTiming({ timing }: Pick<AlertsOptions, 'timing'>): AlertsTiming {
   return { ...DEFAULT_TIMING, ...timing };
 }

@@ -1,7 +1,7 @@
 import { formatMatchers, type Silence, SilenceTable } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 import { type LogRecord } from '@tandem/log';
-import { type AlertsOptions, timingOf } from './options.ts';
+import { type AlertsOptions, resolveTiming } from './options.ts';
 import { AlertCodec } from '../state/alert-codec.ts';
 import { FollowedTopic } from '../log/topic-tail.ts';
 import { NotificationTopic, type NotificationTopicOptions } from '../nflog/notification-topic.ts';
@@ -44,7 +44,7 @@ export function createStores(
   const { log, topics, settings, logger, newId } = options;
   const { name, address, version } = options.instance;
   const { cluster } = settings;
-  const { logTimeoutMs, retryMs, memberTimeoutMs } = timingOf(options);
+  const { logTimeoutMs, retryMs, memberTimeoutMs } = resolveTiming(options);
   const { logErrors, unreadable, droppedEntries } = options.metrics.instruments(INTAKE_METRICS);
   const clock = new LogClock(options.clock);
 

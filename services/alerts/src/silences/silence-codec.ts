@@ -63,9 +63,9 @@ function readSet(
 ): readonly Matcher[] | string {
   const matchers: Matcher[] = [];
   for (const { type, name, value } of written) {
-    const known = MATCH_TYPES[type];
-    if (known === undefined) return `it has the operator "${type}"`;
-    const matcher = createMatcher(known, name, value);
+    const matchType = MATCH_TYPES[type];
+    if (matchType === undefined) return `it has the operator "${type}"`;
+    const matcher = createMatcher(matchType, name, value);
     if (!matcher.ok) return matcher.error;
     matchers.push(matcher.value);
   }

@@ -75,24 +75,24 @@ export class SilenceTopic {
   }
 
   /** Creates or updates a silence. Resolves once the change is in the log and applied locally. */
-  async set(id: string | undefined, wanted: RequestedSilence): Promise<SetSilenceOutcome> {
-    const checked = this.#check(wanted);
+  async set(id: string | undefined, requested: RequestedSilence): Promise<SetSilenceOutcome> {
+    const checked = this.#check(requested);
     if ('kind' in checked) return checked;
     if (id !== undefined && !(await this.#readToEnd(id))) return LOG_UNAVAILABLE;
-    const known = id === undefined ? undefined : this.table.get(id);
-    if (id !== undefined && known === undefined) return { kind: 'not-found' };
+    const existing = id === undefined ? undefined : this.table.get(id);
+    if (id !== undefined && existing === undefined) return { kind: 'not-found' };
     const { clock, newId } = this.#options;
-    const nowMs = nextVersionMs(known, clock.now());
-    const startsAtMs = wanted.startsAtMs ?? nowMs;
-    const change = setSilence(known, { ...wanted, startsAtMs, matcherSets: checked }, nowMs, newId());
-    return this.#checkLimits(change) ?? this.#commit(change, known);
+    const nowMs = nextVersionMs(existing, clock.now());
+    const startsAtMs = requested.startsAtMs ?? nowMs;
+    const change = setSilence(existing, { ...requested, startsAtMs, matcherSets: checked }, nowMs, newId());
+    return this.#checkLimits(change) ?? this.#commit(change, existing);
   }
 
   /** Rejects a silence that cannot fit in a record before compiling its regular expressions. */
-  #check(wanted: RequestedSilence): Silence['matcherSets'] | SetSilenceOutcome {
-    const leastBytes = silenceSizeBytes({ ...wanted, id: '', startsAtMs: 0, updatedAtMs: 0 }, 0);
-    if (leastBytes > MAX_RECORD_BYTES) return this.#tooLarge(leastBytes);
-    const checked = checkSilence(wanted, this.#options.matcherMode);
+  #check(requested: RequestedSilence): Silence['matcherSets'] | SetSilenceOutcome {
+    const minBytes = silenceSizeBytes({ ...requested, id: '', startsAtMs: 0, updatedAtMs: 0 }, 0);
+    if (minBytes > MAX_RECORD_BYTES) return this.#tooLarge(minBytes);
+    const checked = checkSilence(requested, this.#options.matcherMode);
     return checked.ok ? checked.value : { kind: 'invalid', error: checked.error };
   }
 
@@ -105,20 +105,20 @@ export class SilenceTopic {
     return limit(`silence exceeded maximum size: ${bytes} bytes (limit: ${this.#maxBytes} bytes)`);
   }
 
-  async #commit(change: SilenceChange, known: Silence | undefined): Promise<SetSilenceOutcome> {
+  async #commit(change: SilenceChange, existing: Silence | undefined): Promise<SetSilenceOutcome> {
     if (!(await this.#append(changed(change)))) return LOG_UNAVAILABLE;
     const { silence, expired } = change;
     if (expired !== undefined) this.#options.onChanged('expire', expired);
-    this.#options.onChanged(silence.id === known?.id ? 'update' : 'create', silence);
+    this.#options.onChanged(silence.id === existing?.id ? 'update' : 'create', silence);
     return { kind: 'set', id: silence.id };
   }
 
   /** Expires a silence. Resolves once the change is in the log and applied locally. */
   async expire(id: string): Promise<ExpireSilenceOutcome> {
     if (!(await this.#readToEnd(id))) return 'log-unavailable';
-    const known = this.table.get(id);
-    if (known === undefined) return 'not-found';
-    const expired = expireSilence(known, nextVersionMs(known, this.#options.clock.now()));
+    const existing = this.table.get(id);
+    if (existing === undefined) return 'not-found';
+    const expired = expireSilence(existing, nextVersionMs(existing, this.#options.clock.now()));
     if (expired === undefined) return 'already-expired';
     if (!(await this.#append([expired]))) return 'log-unavailable';
     this.#options.onChanged('expire', expired);
@@ -145,19 +145,19 @@ export class SilenceTopic {
     if (isNew && maxSilences > 0 && this.table.size >= maxSilences) {
       return limit(`exceeded maximum number of silences: ${this.table.size} (limit: ${maxSilences})`);
     }
-    const sizes = [silence, ...(expired === undefined ? [] : [expired])].map((one) =>
-      silenceSizeBytes(one, silenceRetainedUntilMs(one, retentionMs)),
+    const sizes = [silence, ...(expired === undefined ? [] : [expired])].map((version) =>
+      silenceSizeBytes(version, silenceRetainedUntilMs(version, retentionMs)),
     );
     const size = Math.max(...sizes);
     return size > this.#maxBytes ? this.#tooLarge(size) : undefined;
   }
 
   async #readToEnd(id: string): Promise<boolean> {
-    const read = await withTimeout(async (signal) => {
+    const caughtUp = await withTimeout(async (signal) => {
       const tail = await this.#options.tail();
       return tail?.readToEnd(partitionOf(this.#codec.key(id), tail.partitions), signal);
     }, this.#options);
-    return read === true;
+    return caughtUp === true;
   }
 
   #append(silences: readonly Silence[]): Promise<boolean> {
@@ -187,8 +187,8 @@ function limit(error: string): SetSilenceOutcome {
 }
 
 /** Versions are merged by timestamp, so an update must be newer than its predecessor despite any clock skew. */
-function nextVersionMs(known: Silence | undefined, nowMs: number): number {
-  return known === undefined ? nowMs : Math.max(nowMs, known.updatedAtMs + 1);
+function nextVersionMs(existing: Silence | undefined, nowMs: number): number {
+  return existing === undefined ? nowMs : Math.max(nowMs, existing.updatedAtMs + 1);
 }
 
 function changed({ silence, expired }: SilenceChange): readonly Silence[] {

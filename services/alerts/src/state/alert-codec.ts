@@ -62,7 +62,7 @@ function decodeAlert(record: LogRecord, fingerprint: string): DecodedAlertRecord
   const decoded = alertRecord.decode(record);
   if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
   const { labels, annotations, receivedBy, ...rest } = decoded.value;
-  const alert = { ...rest, labels: mapOf(labels), annotations: mapOf(annotations) };
+  const alert = { ...rest, labels: toMap(labels), annotations: toMap(annotations) };
   return { kind: 'alert', fingerprint, alert, receivedBy };
 }
 
@@ -74,6 +74,6 @@ function decodeGroup(record: LogRecord, id: string): DecodedAlertRecord {
   return { kind: 'group-opened', id, opening: { openedAtMs, firstStartsAtMs, followsMs }, openedBy };
 }
 
-function mapOf(texts: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
+function toMap(texts: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(texts));
 }

@@ -4,7 +4,7 @@ import { isResolved, type Alert } from '@tandem/alertmanager';
 export class AlertnameLimit {
   readonly #limit: number;
   /** Fingerprints by name. */
-  readonly #known = new Map<string, Set<string>>();
+  readonly #byName = new Map<string, Set<string>>();
 
   /** A limit of 0 admits everything. */
   constructor(limit: number) {
@@ -24,12 +24,12 @@ export class AlertnameLimit {
   ): boolean {
     if (this.#limit === 0) return true;
     const name = labels.get('alertname') ?? '';
-    const known = this.#known.get(name);
-    if (known === undefined || known.has(fingerprint) || known.size < this.#limit) return true;
-    for (const one of known) {
-      const alert = find(one);
+    const fingerprints = this.#byName.get(name);
+    if (fingerprints === undefined || fingerprints.has(fingerprint) || fingerprints.size < this.#limit) return true;
+    for (const candidate of fingerprints) {
+      const alert = find(candidate);
       if (alert !== undefined && !isResolved(alert, nowMs)) continue;
-      known.delete(one);
+      fingerprints.delete(candidate);
       return true;
     }
     return false;
@@ -38,13 +38,13 @@ export class AlertnameLimit {
   add(fingerprint: string, { labels }: Alert): void {
     if (this.#limit === 0) return;
     const name = labels.get('alertname') ?? '';
-    const known = this.#known.get(name) ?? new Set();
-    this.#known.set(name, known.add(fingerprint));
+    const fingerprints = this.#byName.get(name) ?? new Set();
+    this.#byName.set(name, fingerprints.add(fingerprint));
   }
 
   delete(fingerprint: string, { labels }: Alert): void {
     const name = labels.get('alertname') ?? '';
-    const known = this.#known.get(name);
-    if (known?.delete(fingerprint) === true && known.size === 0) this.#known.delete(name);
+    const fingerprints = this.#byName.get(name);
+    if (fingerprints?.delete(fingerprint) === true && fingerprints.size === 0) this.#byName.delete(name);
   }
 }

@@ -83,11 +83,11 @@ export class AlertsState {
   /** Accepts an alert that was posted to this instance. */
   receive(fingerprint: string, alert: Alert, nowMs: number): readonly TimerChange[] {
     this.limit.add(fingerprint, alert);
-    const known = this.alerts.received(fingerprint, alert, nowMs);
-    if (known === undefined) return [];
+    const merged = this.alerts.received(fingerprint, alert, nowMs);
+    if (merged === undefined) return [];
     this.outbox.received(fingerprint);
     this.#incompleteAlerts.set(fingerprint, nowMs);
-    const changes = this.#put(fingerprint, known, nowMs);
+    const changes = this.#put(fingerprint, merged, nowMs);
     for (const { kind, id } of changes) if (kind === 'opened') this.#queueOpening(id);
     return changes;
   }

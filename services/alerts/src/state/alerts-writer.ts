@@ -43,15 +43,15 @@ export class AlertsWriter {
    */
   flush(): Promise<boolean> {
     if (this.#isUnavailable) return Promise.resolve(false);
-    if (this.#current === undefined) return this.#begin();
+    if (this.#current === undefined) return this.#startFlush();
     this.#next ??= this.#current.then(() => {
       this.#next = undefined;
-      return this.#isUnavailable ? false : this.#begin();
+      return this.#isUnavailable ? false : this.#startFlush();
     });
     return this.#next;
   }
 
-  #begin(): Promise<boolean> {
+  #startFlush(): Promise<boolean> {
     if (this.#options.state.outbox.size === 0) return Promise.resolve(true);
     this.#current = this.#flushOnce().finally(() => (this.#current = undefined));
     return this.#current;

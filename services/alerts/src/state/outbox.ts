@@ -59,7 +59,7 @@ export class Outbox {
   }
 
   take(): PendingChanges {
-    const taken = {
+    const changes = {
       received: this.#received,
       incomplete: this.#incomplete,
       forgotten: this.#forgotten,
@@ -69,7 +69,7 @@ export class Outbox {
     this.#incomplete = new Set();
     this.#forgotten = new Set();
     this.#groups = new Map();
-    return taken;
+    return changes;
   }
 
   /** Requeues changes after a failed append. Changes queued since then take precedence. */

@@ -30,15 +30,18 @@ const PARTS = 10;
  * @param work gets a signal that aborts when its result is no longer needed, but may keep running
  */
 export async function withTimeout<T>(
-  work: (end: AbortSignal) => Promise<T>,
+  work: (signal: AbortSignal) => Promise<T>,
   { clock, timeoutMs, signal }: TimeoutOptions,
 ): Promise<T | undefined> {
-  const end = new AbortController();
-  const stop = (): void => end.abort(CANCELLED);
+  const controller = new AbortController();
+  const stop = (): void => controller.abort(CANCELLED);
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
   try {
-    return await Promise.race([work(end.signal).catch(() => undefined), sleepInParts(clock, timeoutMs, end.signal)]);
+    return await Promise.race([
+      work(controller.signal).catch(() => undefined),
+      sleepInParts(clock, timeoutMs, controller.signal),
+    ]);
   } finally {
     signal.removeEventListener('abort', stop);
     stop();

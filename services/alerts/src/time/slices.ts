@@ -17,14 +17,14 @@ export async function inSlices<Item>(
   work: (item: Item) => void,
   signal?: AbortSignal,
 ): Promise<void> {
-  const left = items[Symbol.iterator]();
+  const iterator = items[Symbol.iterator]();
   const workOneSlice = async (): Promise<boolean> => {
     if (performance.now() >= sliceEndsMs) {
       await setImmediate();
       sliceEndsMs = performance.now() + SLICE_MS;
     }
     signal?.throwIfAborted();
-    for (let next = left.next(); next.done !== true; next = left.next()) {
+    for (let next = iterator.next(); next.done !== true; next = iterator.next()) {
       work(next.value);
       if (performance.now() >= sliceEndsMs) return false;
     }

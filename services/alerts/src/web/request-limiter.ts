@@ -32,14 +32,14 @@ export class RequestLimiter {
   /** @param name the `handler` label, or a function that derives it from the request */
   wrap(name: string | ((request: HttpRequest) => string), handler: Handler): Handler {
     return async (request) => {
-      const beganMs = performance.now();
+      const startMs = performance.now();
       const response = await this.#limit(request, handler);
       const labels = {
         handler: typeof name === 'string' ? name : name(request),
         method: methodLabel(request.method),
         code: String(response.status),
       };
-      this.#metrics.duration.observe(labels, (performance.now() - beganMs) / 1000);
+      this.#metrics.duration.observe(labels, (performance.now() - startMs) / 1000);
       return response;
     };
   }

@@ -51,7 +51,7 @@ export function apiRoutes(options: ApiOptions): readonly Route[] {
   });
   return [
     { method: '*', path: `${prefix}${API_PATH}/*`, handler: limiter.wrap(api.handlerLabel, withCleanPath(api.handle)) },
-    at(API_PATH, API_PATH, (request) => redirect(307, `${request.path}/${queryOf(request)}`, request.method)),
+    at(API_PATH, API_PATH, (request) => redirect(307, `${request.path}/${formatQuery(request)}`, request.method)),
     ...Object.entries(V1_PATHS).map(([path, methods]) => at(path, path, onlyMethods(methods, gone))),
     ...[...pageHandlers(context)].map(([path, handler]) => at(path, path, onlyMethods(['GET', 'HEAD'], handler))),
     ...(options.isShared === true ? [] : standaloneRoutes(options, at)),
@@ -89,7 +89,7 @@ function withCleanPath(handler: Handler): Handler {
   return (request) => {
     if (/%(?![\dA-Fa-f]{2})/.test(request.path)) return { status: 400, body: '400 Bad Request' };
     const path = cleanPath(request.path);
-    return path === request.path ? handler(request) : redirect(307, `${path}${queryOf(request)}`, request.method);
+    return path === request.path ? handler(request) : redirect(307, `${path}${formatQuery(request)}`, request.method);
   };
 }
 
@@ -105,7 +105,7 @@ function cleanPath(path: string): string {
   return `/${segments.join('/')}${tail}`;
 }
 
-function queryOf({ query }: HttpRequest): string {
+function formatQuery({ query }: HttpRequest): string {
   return query.size === 0 ? '' : `?${query.toString()}`;
 }
 

@@ -39,13 +39,13 @@ export class OrphanMarker {
     const { orphans, epoch, beforeEpoch, sinceMs, cause, fill } = marking;
     const { state, unwritten, key } = this.#options;
     state.index.table(keyText(key)).setEpoch(epoch);
-    const waiting = new Map(orphans.map(({ high, low, timestampMs }) => [nameOf(high, low), timestampMs]));
+    const waiting = new Map(orphans.map(({ high, low, timestampMs }) => [seriesKey(high, low), timestampMs]));
     const range = { key: keyText(key), sinceMs, unwritten: unwritten().flatMap(({ outputs }) => outputs) };
     await state.history.each(range, (record, headers) => {
       if (waiting.size === 0) return 'enough';
       const { span } = headers;
       if (span === undefined || span.maxTimestampMs < sinceMs || (headers.epoch ?? 0) >= beforeEpoch) return undefined;
-      const part = this.#markersOf(record, headers, waiting);
+      const part = this.#buildMarkers(record, headers, waiting);
       if (part === undefined) return undefined;
       writeDeduped(this.#options, transaction, cause.record, {
         headers: { ...cause.headers, protocol: headers.protocol },
@@ -67,7 +67,7 @@ export class OrphanMarker {
   }
 
   /** Builds a body with stale markers for the waiting series that occur in a record. */
-  #markersOf(record: HistoryRecord, headers: DedupedHeaders, waiting: Map<string, number>): Part | undefined {
+  #buildMarkers(record: HistoryRecord, headers: DedupedHeaders, waiting: Map<string, number>): Part | undefined {
     const { state, settings, key } = this.#options;
     if (record.value === null) return undefined;
     const table = state.index.table(keyText(key));
@@ -75,7 +75,7 @@ export class OrphanMarker {
     const options = {
       replicaLabel: null,
       markerOf: (high: number, low: number): number | undefined => {
-        const name = nameOf(high, low);
+        const name = seriesKey(high, low);
         const timestampMs = waiting.get(name);
         if (timestampMs === undefined) return undefined;
         waiting.delete(name);
@@ -92,6 +92,6 @@ export class OrphanMarker {
   }
 }
 
-function nameOf(high: number, low: number): string {
+function seriesKey(high: number, low: number): string {
   return `${high | 0}/${low | 0}`;
 }

@@ -10,19 +10,19 @@ export class MarkerSchedule {
 
   /** @param fromMs the log time at which the schedule starts, Unix ms */
   constructor(fromMs: number) {
-    this.#mark = markOf(fromMs);
+    this.#mark = intervalMark(fromMs);
   }
 
   /** Checks whether markers are due at a record's log time, Unix ms. Call it in record order. */
   passes(timestampMs: number): boolean {
-    const mark = markOf(timestampMs);
+    const mark = intervalMark(timestampMs);
     if (mark <= this.#mark) return false;
     this.#mark = mark;
     return true;
   }
 }
 
-function markOf(timestampMs: number): number {
+function intervalMark(timestampMs: number): number {
   return Math.floor(timestampMs / END_INTERVAL_MS);
 }
 

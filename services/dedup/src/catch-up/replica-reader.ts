@@ -63,15 +63,15 @@ export async function* readReplicas(
     from,
     until,
   })) {
-    const wanted: ReadRecord[] = [];
+    const matching: ReadRecord[] = [];
     for (const record of records) {
       if (record.offset < from || record.offset >= until) continue;
       clockMs = Math.max(clockMs, record.timestampMs);
       const headers = headersIf(record, source, replicas);
-      if (headers !== undefined) wanted.push({ record, headers, clockMs });
+      if (headers !== undefined) matching.push({ record, headers, clockMs });
     }
     const bytes = records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
-    yield { records: wanted, clockMs, next: nextOffset, bytes };
+    yield { records: matching, clockMs, next: nextOffset, bytes };
   }
   signal.throwIfAborted();
 }

@@ -68,7 +68,7 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
   readonly #publisher: SettingsPublisher;
   #state: State | undefined;
   #position: number;
-  #end = 0;
+  #endOffset = 0;
 
   constructor(context: WorkerContext, claim: Claim, scope: SettingsScope) {
     this.context = context;
@@ -110,7 +110,7 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
 
   get status(): ClaimStatus {
     const phase = this.#state === undefined ? 'taking-over' : 'running';
-    return { partition: this.claim.partition, phase, position: this.#position, end: this.#end };
+    return { partition: this.claim.partition, phase, position: this.#position, end: this.#endOffset };
   }
 
   get clusters(): readonly ClusterStatus[] {
@@ -166,7 +166,7 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
   protected committed(transaction: Transaction, durationMs: number): void {
     const { leases, metrics } = this.context;
     this.#position = transaction.next;
-    this.#end = transaction.end;
+    this.#endOffset = transaction.end;
     transaction.committed();
     for (const lease of transaction.leases) leases.announce(lease, this);
     for (const cluster of transaction.withdrawn) leases.withdraw(cluster, this);

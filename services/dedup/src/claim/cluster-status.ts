@@ -56,7 +56,7 @@ export function clusterStatuses(
   for (const { cluster, state } of elections.entries()) {
     const name = names.get(cluster);
     if (name === undefined) continue;
-    const status = statusOf(state, elections.failoverTimeoutMs({ tenant: name.tenant, cluster, state }));
+    const status = buildStatus(state, elections.failoverTimeoutMs({ tenant: name.tenant, cluster, state }));
     const reports = new Map(watches.reports(cluster).map(({ replica, ...report }) => [replica, report]));
     const replicas = status.replicas.map((member) => ({ ...member, ...reports.get(member.replica) }));
     const spread = shards?.get(cluster);
@@ -83,7 +83,7 @@ export function fillStatus(fills: ClusterFills | undefined, id: string): { reado
   return { fill: { standby: open.standby, targets: open.targets.size, sinceMs: open.openedAtMs } };
 }
 
-function statusOf(
+function buildStatus(
   state: ClusterState,
   failoverTimeoutMs: number | null,
 ): Pick<ClusterStatus, 'epoch' | 'elected' | 'replicas'> {

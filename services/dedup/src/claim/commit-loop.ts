@@ -57,7 +57,7 @@ export class CommitLoop {
   #filling: Transaction;
   #committing: Transaction | undefined;
   #commit: Promise<void> = Promise.resolve();
-  #turnBeganMs = 0;
+  #turnStartMs = 0;
 
   constructor(options: RunnerOptions) {
     this.#options = options;
@@ -133,12 +133,12 @@ export class CommitLoop {
     const turns: Promise<'due' | 'catch-up' | Batch>[] = [reading];
     if (catchUps !== undefined) turns.push(catchUps.then(() => 'catch-up'));
     if (this.#filling.isEmpty) return Promise.race(turns);
-    const leftMs = this.#filling.openedAtMs + settings.commitIntervalMs - clock.now();
-    if (leftMs <= 0) return 'due';
+    const remainingMs = this.#filling.openedAtMs + settings.commitIntervalMs - clock.now();
+    if (remainingMs <= 0) return 'due';
     let cancel: () => void = () => undefined;
     turns.push(
       new Promise<'due'>((resolve) => {
-        cancel = clock.schedule(() => resolve('due'), leftMs);
+        cancel = clock.schedule(() => resolve('due'), remainingMs);
       }),
     );
     try {
@@ -158,13 +158,13 @@ export class CommitLoop {
 
   async #process(batch: RecordBatch, processor: RecordProcessor, signal: AbortSignal): Promise<void> {
     const { clock, settings } = this.#options;
-    this.#turnBeganMs = clock.now();
+    this.#turnStartMs = clock.now();
     if (this.#filling.isEmpty) this.#open();
-    this.#noteLost(batch);
+    this.#reportLost(batch);
     for (const record of batch.records) {
       if (record.offset < this.#filling.next) continue;
-      const asked = processor.process(record, this.#filling);
-      if (asked !== undefined) await asked;
+      const pending = processor.process(record, this.#filling);
+      if (pending !== undefined) await pending;
       const filling = this.#filling;
       filling.inputRecords++;
       filling.inputBytes += record.value?.length ?? 0;
@@ -172,13 +172,13 @@ export class CommitLoop {
       filling.next = record.offset + 1;
       filling.end = batch.end;
       if (filling.inputBytes >= settings.commitBytes) await this.#startCommit();
-      if (clock.now() - this.#turnBeganMs >= TURN_MS) await this.#yield();
+      if (clock.now() - this.#turnStartMs >= TURN_MS) await this.#yield();
       if (signal.aborted) return;
     }
     this.#filling.next = batch.nextOffset;
   }
 
-  #noteLost(batch: RecordBatch): void {
+  #reportLost(batch: RecordBatch): void {
     const lost = lostBefore(batch);
     if (lost !== undefined) this.#filling.afterCommit(() => this.#options.onLost(lost));
   }
@@ -189,7 +189,7 @@ export class CommitLoop {
 
   async #yield(): Promise<void> {
     await nextTurn();
-    this.#turnBeganMs = this.#options.clock.now();
+    this.#turnStartMs = this.#options.clock.now();
   }
 
   /** Waits for the previous commit and starts the next one without waiting for it. */
@@ -206,10 +206,10 @@ export class CommitLoop {
 
   async #commitNow(transaction: Transaction, records: readonly OutgoingRecord[]): Promise<void> {
     const { claim, clock, onCommitted } = this.#options;
-    const beganMs = clock.now();
+    const startMs = clock.now();
     await claim.commit(transaction.next, records);
     this.#committing = undefined;
-    onCommitted(transaction, clock.now() - beganMs);
+    onCommitted(transaction, clock.now() - startMs);
   }
 
   #throwIfFailed(): void {

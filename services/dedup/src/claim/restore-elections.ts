@@ -81,7 +81,7 @@ export class HeaderReplay {
 
   constructor(options: HeaderReplayOptions, checkpoints: readonly Checkpoint[]) {
     this.#options = options;
-    this.#ranges = rangesOf(checkpoints, options.decisions);
+    this.#ranges = replayRanges(checkpoints, options.decisions);
   }
 
   async run(): Promise<void> {
@@ -99,20 +99,20 @@ export class HeaderReplay {
   async #read(from: number): Promise<void> {
     const { reader, claim } = this.#options;
     const { topic, partition, signal, position } = claim;
-    this.#begin(from);
+    this.#openRanges(from);
     for await (const batch of reader.read({ topic, partition, from, until: position, signal })) {
       for (const record of batch.records) {
         this.#clockMs = Math.max(this.#clockMs, record.timestampMs);
-        this.#begin(record.offset);
+        this.#openRanges(record.offset);
         if (this.#clockMs >= this.#untilMs) return;
         this.#options.recall(record, this.#clockMs, this.#isOpen);
       }
     }
     signal.throwIfAborted();
-    this.#begin(Infinity);
+    this.#openRanges(Infinity);
   }
 
-  #begin(offset: number): void {
+  #openRanges(offset: number): void {
     for (let next = this.#ranges[this.#at]; next !== undefined && next.from <= offset;) {
       this.#open.add(next.cluster);
       this.#untilMs = Math.max(this.#untilMs, next.untilMs);
@@ -136,7 +136,7 @@ export function checkpointsOf(stored: ReadonlyMap<string, StoredCluster>): reado
   );
 }
 
-function rangesOf(
+function replayRanges(
   checkpoints: readonly Checkpoint[],
   { elections, overrides = [] }: DecisionSettings,
 ): readonly ReplayRange[] {

@@ -113,8 +113,8 @@ export class SettingsPublisher {
       return false;
     }
     if (problem !== undefined && !configured.isReload) {
-      const what = 'this version cannot read the active settings, using the previous settings until a reload';
-      logger.warn({ ...fields, problem }, what);
+      const message = 'this version cannot read the active settings, using the previous settings until a reload';
+      logger.warn({ ...fields, problem }, message);
       return false;
     }
     logger.info(fields, 'publishing settings to the log');

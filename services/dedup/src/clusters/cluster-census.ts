@@ -126,7 +126,7 @@ export class ClusterCensus {
       if (isSettings(record.headers) || OTHERS.some((kind) => kind.is(record.headers))) return;
       const key = Buffer.from(record.key ?? []).toString();
       const reserved = reservedCluster(key);
-      if (reserved === undefined) this.#set(counted, key, electedOf(record));
+      if (reserved === undefined) this.#set(counted, key, decodeElected(record));
       else this.#options.onReservation(reserved, record.timestampMs);
     });
     // An aborted read is repeated next time.
@@ -152,7 +152,7 @@ function nothingCounted(next: number): Counted {
   return { next, elected: new Map(), counts: { samples: new Map(), heartbeats: new Map() } };
 }
 
-function electedOf(record: LogRecord): ElectedCluster | undefined {
+function decodeElected(record: LogRecord): ElectedCluster | undefined {
   const cluster = record.value === null ? undefined : readCluster(record);
   if (typeof cluster !== 'object' || cluster.state.kind !== 'elected') return undefined;
   return { tenant: cluster.tenant, from: cluster.shards > 1 ? 'heartbeats' : 'samples' };

@@ -23,7 +23,7 @@ interface ClusterSlotsOptions extends Omit<CensusOptions, 'onReservation'> {
 
 /** A reservation lasts this many census rounds, by which time the census counts the cluster itself. */
 const RESERVED_ROUNDS = 4;
-const LEAST_RESERVED_MS = 60_000;
+const MIN_RESERVED_MS = 60_000;
 
 /**
  * Enforces `max_clusters` for a tenant whose clusters lie in many partitions. This instance's partitions are counted
@@ -40,26 +40,26 @@ export class ClusterSlots {
 
   constructor(options: ClusterSlotsOptions) {
     this.#options = options;
-    this.#reservedMs = Math.max(LEAST_RESERVED_MS, RESERVED_ROUNDS * options.intervalMs);
+    this.#reservedMs = Math.max(MIN_RESERVED_MS, RESERVED_ROUNDS * options.intervalMs);
     this.census = new ClusterCensus({ ...options, onReservation: (cluster, atMs) => this.#enqueue(cluster, atMs) });
   }
 
   /** Counts the slots taken in other partitions and the reservations ahead of this cluster. */
   takenElsewhere(
     { tenant, cluster }: Pick<JudgedRecord, 'tenant' | 'cluster'>,
-    own: Omit<HeldElections, 'elections'>,
+    local: Omit<HeldElections, 'elections'>,
   ): number {
     const held = this.#options.held();
-    let taken = this.census.total(tenant);
+    let occupied = this.census.total(tenant);
     for (const { partition, from, elections } of held) {
       if (elections === undefined) continue;
-      const isOwn = partition === own.partition && from === own.from;
-      taken += (isOwn ? 0 : elections.occupied(tenant)) - this.census.within(tenant, partition, from);
+      const isOwn = partition === local.partition && from === local.from;
+      occupied += (isOwn ? 0 : elections.occupied(tenant)) - this.census.within(tenant, partition, from);
       if (isOwn) this.#expire(elections.nowMs);
     }
     const isCounted = (id: string): boolean =>
       this.census.has(id) || held.some(({ elections }) => elections?.get(id)?.kind === 'elected');
-    return taken + this.#queuedBefore(tenant, cluster).filter((id) => !isCounted(id)).length;
+    return occupied + this.#queuedBefore(tenant, cluster).filter((id) => !isCounted(id)).length;
   }
 
   /** Reserves a slot if the record's cluster needs one. Returns a promise only if it has to write to the log. */

@@ -86,7 +86,7 @@ export function clusterOutput(
       epoch,
       fromTimestampMs,
       heardAtMs,
-      ...(state.kind === 'elected' ? electedFieldsOf(state) : VACANT),
+      ...(state.kind === 'elected' ? electedFields(state) : VACANT),
       failoverTimeoutMs,
       sourceOffset: source.offset,
       seams,
@@ -109,7 +109,7 @@ const VACANT = {
   replicas: [],
 };
 
-function electedFieldsOf(state: ElectedState) {
+function electedFields(state: ElectedState) {
   const { replica, electedAtMs, receivedAtMs, silentMs, pinned, activeMs, handedOverAtMs } = state;
   const replicas = state.replicas.map((member) => ({ ...member, highTimestampMs: member.highTimestampMs ?? null }));
   return { replica, electedAtMs, receivedAtMs, silentMs, pinned, activeMs, handedOverAtMs, replicas };
@@ -120,10 +120,18 @@ export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): Store
   const decoded = clusterRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
   const { tenant, cluster, sourceOffset, seams, shards } = decoded.value;
-  return { tenant, cluster, sourceOffset, seams, shards, ...fillsOf(decoded.value), state: stateOf(decoded.value) };
+  return {
+    tenant,
+    cluster,
+    sourceOffset,
+    seams,
+    shards,
+    ...fillsOf(decoded.value),
+    state: toClusterState(decoded.value),
+  };
 }
 
-function stateOf(stored: Cluster): ClusterState {
+function toClusterState(stored: Cluster): ClusterState {
   const { epoch, replica, fromTimestampMs, electedAtMs, receivedAtMs, silentMs, pinned } = stored;
   if (replica === null || electedAtMs === null || receivedAtMs === null) {
     return { kind: 'vacant', epoch, fromTimestampMs, heardAtMs: stored.heardAtMs ?? 0 };
@@ -141,11 +149,11 @@ function stateOf(stored: Cluster): ClusterState {
     fromTimestampMs,
     activeMs: stored.activeMs,
     handedOverAtMs: stored.handedOverAtMs,
-    replicas: stored.replicas.map(replicaStateOf),
+    replicas: stored.replicas.map(toReplicaState),
   };
 }
 
-function replicaStateOf({ highTimestampMs, ...member }: Cluster['replicas'][number]): ReplicaState {
+function toReplicaState({ highTimestampMs, ...member }: Cluster['replicas'][number]): ReplicaState {
   return highTimestampMs === null ? member : { ...member, highTimestampMs };
 }
 
@@ -160,11 +168,11 @@ export function leaseOf(
 
 /** Extracts the fill state from a decoded record of `clusters`. */
 export function fillsOf({ fills, watch }: Pick<Cluster | Shard, 'fills' | 'watch'>): StoredFills {
-  return { fills: fills.map((step) => ({ ...step, kind: kindOf(step.kind) })), watch };
+  return { fills: fills.map((step) => ({ ...step, kind: parseStepKind(step.kind) })), watch };
 }
 
 /** An unknown kind from a later version closes the fill. */
-function kindOf(kind: string): FillStep['kind'] {
+function parseStepKind(kind: string): FillStep['kind'] {
   return kind === 'open' || kind === 'extend' ? kind : 'close';
 }
 

@@ -76,8 +76,8 @@ export async function readClusters(
   return {
     changes,
     forgotten,
-    clusters: new Map(Array.from(clusters.values(), (each) => [clusterId(each.tenant, each.cluster), each])),
-    senders: unpairedOf(senders.values()),
+    clusters: new Map(Array.from(clusters.values(), (entry) => [clusterId(entry.tenant, entry.cluster), entry])),
+    senders: restoreUnpaired(senders.values()),
   };
 }
 
@@ -88,7 +88,7 @@ function readStored(record: LogRecord): StoredCluster | UnpairedSender | string 
   return decoded.ok ? decoded.value : decoded.problem;
 }
 
-function unpairedOf(stored: Iterable<UnpairedSender>): UnpairedSenders {
+function restoreUnpaired(stored: Iterable<UnpairedSender>): UnpairedSenders {
   const senders = new UnpairedSenders();
   for (const sender of stored) senders.restore(senderId(sender.tenant, sender.cluster, sender.replica), sender);
   return senders;
@@ -104,13 +104,13 @@ export function electedFrom(
   { spread = [] }: Pick<WorkSettings, 'spread'>,
 ): ReadonlyMap<string, StoredCluster> {
   const shardsOf = shardCountLookup(spread);
-  const own = new Map<string, StoredCluster>();
+  const elected = new Map<string, StoredCluster>();
   for (const [id, stored] of clusters) {
     const isSpread = shardsOf(stored.tenant, stored.cluster) > 1;
     if (isSpread !== (topic === 'heartbeats')) continue;
-    own.set(id, stored.shards > 1 === isSpread ? stored : vacated(stored));
+    elected.set(id, stored.shards > 1 === isSpread ? stored : vacated(stored));
   }
-  return own;
+  return elected;
 }
 
 function vacated(stored: StoredCluster): StoredCluster {

@@ -35,12 +35,12 @@ export async function retryWhileUnavailable<T>(
 
 function pause(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const end = (): void => {
+    const finish = (): void => {
       cancel();
-      signal.removeEventListener('abort', end);
+      signal.removeEventListener('abort', finish);
       resolve();
     };
-    const cancel = clock.schedule(end, ms);
-    signal.addEventListener('abort', end, { once: true });
+    const cancel = clock.schedule(finish, ms);
+    signal.addEventListener('abort', finish, { once: true });
   });
 }

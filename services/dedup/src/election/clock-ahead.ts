@@ -6,7 +6,7 @@ import { type ElectionSettings } from './settings.ts';
 const FAR_AHEAD_MS = 30_000;
 /** A clock that is at most this far ahead is correct. The gap between the two bounds avoids flapping. */
 export const ON_TIME_MS = 10_000;
-const MOST_LAG_MS = 30_000;
+const MAX_LAG_MS = 30_000;
 
 export function isFarAhead(timestampMs: number | undefined, arrivedAtMs: number): boolean {
   return timestampMs !== undefined && timestampMs > arrivedAtMs + FAR_AHEAD_MS;
@@ -32,7 +32,7 @@ export function standbyWithRightClock(
     .filter(({ replica, lastRecordMs }) => replica !== state.replica && lastRecordMs >= seenSinceMs)
     .filter(
       ({ highTimestampMs = -Infinity, lastRecordMs }) =>
-        highTimestampMs <= lastRecordMs + ON_TIME_MS && highTimestampMs >= lastRecordMs - MOST_LAG_MS,
+        highTimestampMs <= lastRecordMs + ON_TIME_MS && highTimestampMs >= lastRecordMs - MAX_LAG_MS,
     )
     .toSorted((a, b) => scoreOf(b) - scoreOf(a) || (a.replica < b.replica ? -1 : 1))[0];
 }

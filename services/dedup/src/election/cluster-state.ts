@@ -77,8 +77,8 @@ export function failoverTimeoutMs(
   if (learned === null) return chosenMs;
   const member = replicas.find(({ replica }) => replica === elected);
   const cadenceMs = member === undefined ? undefined : cadenceOf(member.health);
-  const wantedMs = cadenceMs === undefined ? chosenMs : GAPS * cadenceMs;
-  return Math.min(Math.max(wantedMs, learned.leastMs), learned.mostMs);
+  const targetMs = cadenceMs === undefined ? chosenMs : GAPS * cadenceMs;
+  return Math.min(Math.max(targetMs, learned.leastMs), learned.mostMs);
 }
 
 /** Returns how much of a pause of all replicas counts as silence of the elected replica. */

@@ -224,7 +224,7 @@ function elect(
     ...opened,
     ...why,
     electedAtMs: nowMs,
-    ...(before === undefined ? {} : { previous: previousOf(before) }),
+    ...(before === undefined ? {} : { previous: previousElection(before) }),
   };
   const isHandover = why.reason === 'score' || why.reason === 'operator';
   const next: ElectedState = {
@@ -272,7 +272,7 @@ function continuing({ activeMs, handedOverAtMs, replicas }: ElectedState): Carri
   return { activeMs, handedOverAtMs, replicas: replicas.map(withoutStreak) };
 }
 
-function previousOf(state: ElectedState): NonNullable<Election['previous']> {
+function previousElection(state: ElectedState): NonNullable<Election['previous']> {
   const highTimestampMs = newestSampleMs(state);
   const { replica, receivedAtMs } = state;
   return { replica, receivedAtMs, ...(highTimestampMs === undefined ? {} : { highTimestampMs }) };

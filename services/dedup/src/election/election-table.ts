@@ -52,7 +52,7 @@ interface ElectionTableOptions {
  */
 export class ElectionTable {
   #settings: ElectionSettings;
-  #settingsOf: (tenant: string, cluster: string) => ElectionSettings;
+  #resolveSettings: (tenant: string, cluster: string) => ElectionSettings;
   readonly #clustersElsewhere: (tenant: string, cluster: string) => number;
   readonly #entries = new Map<string, ClusterEntry>();
   readonly #occupied = new Map<string, number>();
@@ -61,7 +61,7 @@ export class ElectionTable {
 
   constructor(settings: ElectionSettings, options: ElectionTableOptions = {}) {
     this.#settings = settings;
-    this.#settingsOf = settingsResolver(settings, options.overrides ?? []);
+    this.#resolveSettings = settingsResolver(settings, options.overrides ?? []);
     this.#clustersElsewhere = options.clustersElsewhere ?? (() => 0);
     this.#forgottenEpoch = options.forgottenEpoch ?? 0;
   }
@@ -69,7 +69,7 @@ export class ElectionTable {
   /** Applies new settings from the next record on, keeping the clusters' state. */
   configure(settings: ElectionSettings, overrides: readonly ElectionOverride[] = []): void {
     this.#settings = settings;
-    this.#settingsOf = settingsResolver(settings, overrides);
+    this.#resolveSettings = settingsResolver(settings, overrides);
   }
 
   /** The partition's clock: the newest append time seen, Unix ms. It never runs backwards. */
@@ -88,7 +88,7 @@ export class ElectionTable {
 
   /** Returns the cluster's current failover timeout, or `null` if it is vacant. */
   failoverTimeoutMs({ tenant, cluster, state }: ClusterEntry): number | null {
-    return state.kind === 'elected' ? failoverTimeoutMs(state, this.#settingsOf(tenant, cluster)) : null;
+    return state.kind === 'elected' ? failoverTimeoutMs(state, this.#resolveSettings(tenant, cluster)) : null;
   }
 
   /** All clusters that are known, vacant ones included. */
@@ -117,7 +117,7 @@ export class ElectionTable {
     this.recallTime(record.timestampMs);
     const entry = this.#entries.get(record.cluster);
     if (entry?.state.kind !== 'elected') return;
-    const state = observeRecord(entry.state, record, this.#settingsOf(entry.tenant, entry.cluster));
+    const state = observeRecord(entry.state, record, this.#resolveSettings(entry.tenant, entry.cluster));
     if (state !== undefined) this.#put({ ...entry, state });
   }
 
@@ -132,7 +132,7 @@ export class ElectionTable {
   /** Accepts or drops a replica's record. Call `advance` first. */
   judge(record: JudgedRecord): Decision {
     const entry = this.#entries.get(record.cluster);
-    const decision = decide(entry?.state, this.#inputOf(record), this.#settingsOf(record.tenant, record.cluster));
+    const decision = decide(entry?.state, this.#toInput(record), this.#resolveSettings(record.tenant, record.cluster));
     if (decision.state !== undefined) {
       this.#put({ tenant: record.tenant, cluster: record.cluster, state: decision.state });
     }
@@ -142,7 +142,7 @@ export class ElectionTable {
   /** Checks whether judging this record would take one of a limited number of slots. */
   wouldTakeSlot(record: JudgedRecord): boolean {
     if (this.get(record.cluster)?.kind === 'elected' || record.minTimestampMs === undefined) return false;
-    const { maxClusters } = this.#settingsOf(record.tenant, record.cluster);
+    const { maxClusters } = this.#resolveSettings(record.tenant, record.cluster);
     return maxClusters > 0 && this.#slotsTaken(record) < maxClusters;
   }
 
@@ -150,7 +150,7 @@ export class ElectionTable {
     return this.occupied(tenant) + this.#clustersElsewhere(tenant, cluster);
   }
 
-  #inputOf(record: JudgedRecord): RecordInput {
+  #toInput(record: JudgedRecord): RecordInput {
     const { cluster, replica } = record;
     const { samples = 0, sizeBytes = 0, upSamples = 0, downSamples = 0 } = record;
     return {
@@ -181,17 +181,17 @@ export class ElectionTable {
   #sweep(): readonly (VacatedCluster | ForgottenCluster)[] {
     const silent: (VacatedCluster | ForgottenCluster)[] = [];
     for (const entry of this.#entries.values()) {
-      const found = this.#silenceOf(entry);
-      if (found !== undefined) silent.push(found);
+      const result = this.#checkSilence(entry);
+      if (result !== undefined) silent.push(result);
     }
-    for (const each of silent) {
-      if (each.kind === 'forgotten') this.#forget(each);
-      else this.#put({ tenant: each.tenant, cluster: each.cluster, state: each.state });
+    for (const result of silent) {
+      if (result.kind === 'forgotten') this.#forget(result);
+      else this.#put({ tenant: result.tenant, cluster: result.cluster, state: result.state });
     }
     return silent;
   }
 
-  #silenceOf({ tenant, cluster, state: before }: ClusterEntry): VacatedCluster | ForgottenCluster | undefined {
+  #checkSilence({ tenant, cluster, state: before }: ClusterEntry): VacatedCluster | ForgottenCluster | undefined {
     const { effect, state } = decide(before, { kind: 'sweep', timestampMs: this.#nowMs }, this.#settings);
     if (effect?.kind === 'forget') return { kind: 'forgotten', tenant, cluster, epoch: before.epoch };
     if (before.kind !== 'elected' || state?.kind !== 'vacant') return undefined;

@@ -70,18 +70,18 @@ function handoverTo(state: ElectedState, candidate: Candidate, settings: Electio
 /** Checks whether another live standby outscores the candidate by the margin and is worth waiting for. */
 function isOutdone(
   state: ElectedState,
-  { replica: asking, timestampMs }: Candidate,
+  { replica: challenger, timestampMs }: Candidate,
   scores: ReadonlyMap<string, ReplicaScore>,
   settings: ElectionSettings,
 ): boolean {
-  const least = (scores.get(asking)?.score ?? 0) + settings.handover.margin;
+  const minScore = (scores.get(challenger)?.score ?? 0) + settings.handover.margin;
   const withinMs = longestPauseMs(state, settings);
   return state.replicas.some(
     ({ replica, lastRecordMs }) =>
-      replica !== asking &&
+      replica !== challenger &&
       replica !== state.replica &&
       timestampMs - lastRecordMs <= withinMs &&
-      (scores.get(replica)?.score ?? 0) >= least,
+      (scores.get(replica)?.score ?? 0) >= minScore,
   );
 }
 
@@ -99,7 +99,7 @@ export function newestSampleMs(state: ElectedState): number | undefined {
 /** A step between samples is a hole if it is at least this multiple of the widest usual step. */
 const USUAL_STEPS = 1.5;
 /** Shorter steps are only scrape jitter. */
-const LEAST_HOLE_MS = 1500;
+const MIN_HOLE_MS = 1500;
 
 /**
  * Finds a successor for an elected replica that lost scrapes in an outage shorter than the failover timeout, such as a
@@ -118,7 +118,7 @@ export function coveringStandby(
   if (!handover.enabled || state.pinned || highMs === undefined) return undefined;
   const holeMs = stepTo(record, highMs);
   // Nearly all records return here, which avoids computing the usual step.
-  if (holeMs < LEAST_HOLE_MS) return undefined;
+  if (holeMs < MIN_HOLE_MS) return undefined;
   const usualMs = usualStepOf(replicaStateOf(next, state.replica)?.health ?? NO_HEALTH);
   if (usualMs === undefined || holeMs < leastHoleMs(usualMs)) return undefined;
   return healthyStandbys(state, handover.margin)
@@ -130,15 +130,15 @@ export function coveringStandby(
 function healthyStandbys(state: ElectedState, margin: number): readonly ReplicaState[] {
   const scores = scoresOf(state.replicas, state.heardAtMs);
   const scoreOf = (replica: string): number => scores.get(replica)?.score ?? 0;
-  const leastScore = scoreOf(state.replica) - margin;
+  const minScore = scoreOf(state.replica) - margin;
   return state.replicas
     .filter(({ replica, lastRecordMs }) => replica !== state.replica && lastRecordMs >= state.receivedAtMs)
-    .filter(({ replica }) => scoreOf(replica) > leastScore);
+    .filter(({ replica }) => scoreOf(replica) > minScore);
 }
 
 /** Returns the smallest step that counts as a hole. */
 export function leastHoleMs(usualMs: number): number {
-  return Math.max(LEAST_HOLE_MS, USUAL_STEPS * usualMs);
+  return Math.max(MIN_HOLE_MS, USUAL_STEPS * usualMs);
 }
 
 /**

@@ -61,10 +61,10 @@ function evaluate(state: ElectedState, { handover }: ElectionSettings): readonly
     health: healthAtMark(member.health, member),
   }));
   const scores = scoresOf(replicas, state.heardAtMs);
-  const most = (scores.get(state.replica)?.score ?? 0) + handover.margin;
+  const threshold = (scores.get(state.replica)?.score ?? 0) + handover.margin;
   return replicas.map((member) => {
     const isAlive = state.heardAtMs - member.lastRecordMs <= COMPARED_WITHIN_MS;
-    const isBetter = isAlive && (scores.get(member.replica)?.score ?? 0) >= most;
+    const isBetter = isAlive && (scores.get(member.replica)?.score ?? 0) >= threshold;
     const better = isBetter ? Math.min(member.health.better + 1, handover.evaluations) : 0;
     return { ...member, health: { ...member.health, better } };
   });
@@ -94,16 +94,22 @@ function replicasAfter(
   const untilMs = record.timestampMs - failoverTimeoutMs(state, settings);
   const isFree = leaving.length === excess && leaving.every(({ lastRecordMs }) => lastRecordMs <= untilMs);
   if (!isFree && record.replica !== elected) return undefined;
-  return [...replicas.filter((each) => !leaving.includes(each)), member];
+  return [...replicas.filter((candidate) => !leaving.includes(candidate)), member];
 }
 
-function merge(known: ReplicaState | undefined, record: TimedRecord): ReplicaState {
+function merge(existing: ReplicaState | undefined, record: TimedRecord): ReplicaState {
   const { activeMs, replica, timestampMs, maxTimestampMs = -Infinity } = record;
-  const high = Math.max(known?.highTimestampMs ?? -Infinity, maxTimestampMs);
+  const high = Math.max(existing?.highTimestampMs ?? -Infinity, maxTimestampMs);
   return {
     replica,
     lastRecordMs: timestampMs,
-    health: healthAfter(known?.health ?? NO_HEALTH, record, activeMs, known === undefined, known?.highTimestampMs),
+    health: healthAfter(
+      existing?.health ?? NO_HEALTH,
+      record,
+      activeMs,
+      existing === undefined,
+      existing?.highTimestampMs,
+    ),
     ...(high === -Infinity ? {} : { highTimestampMs: high }),
   };
 }

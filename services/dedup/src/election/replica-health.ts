@@ -101,7 +101,7 @@ export function healthAfter(
   highTimestampMs: number | undefined,
 ): ReplicaHealth {
   const gapMs = isFirst ? 0 : activeMs - health.heardActiveMs;
-  const next = copyOf(health);
+  const next = mutableCopy(health);
   next.heardActiveMs = activeMs;
   next.openGapMs = Math.max(health.openGapMs, gapMs);
   const { timestampMs, maxTimestampMs, samples = 0, upSamples = 0, downSamples = 0 } = record;
@@ -120,7 +120,7 @@ export function healthAfter(
 }
 
 /** Copies field by field, because this runs for every record and object spread is many times slower. */
-function copyOf(health: ReplicaHealth): { -readonly [Field in keyof ReplicaHealth]: ReplicaHealth[Field] } {
+function mutableCopy(health: ReplicaHealth): { -readonly [Field in keyof ReplicaHealth]: ReplicaHealth[Field] } {
   return {
     lagMs: health.lagMs,
     openLagMs: health.openLagMs,
@@ -173,13 +173,13 @@ function weighed(health: ReplicaHealth, reachedMs: number): ReplicaHealth {
   const spanMs = weighedToMs === null ? 0 : reachedMs - weighedToMs;
   if (spanMs <= 0) return health;
   if (spanMs > HOLE_MS) return { ...health, weighedToMs: reachedMs, openSamples: 0 };
-  const kept = WEIGHED_SPAN_MS / (WEIGHED_SPAN_MS + spanMs);
+  const decay = WEIGHED_SPAN_MS / (WEIGHED_SPAN_MS + spanMs);
   return {
     ...health,
     weighedToMs: reachedMs,
     openSamples: 0,
-    weighedSamples: weighedSamples * kept + openSamples,
-    weighedSpanMs: weighedSpanMs * kept + spanMs,
+    weighedSamples: weighedSamples * decay + openSamples,
+    weighedSpanMs: weighedSpanMs * decay + spanMs,
   };
 }
 
@@ -194,11 +194,11 @@ export function densityOf({ weighedSamples, weighedSpanMs }: ReplicaHealth): num
 }
 
 /** A count that has decayed below this is treated as unknown. */
-const LEAST_UP_SAMPLES = 0.001;
+const MIN_UP_SAMPLES = 0.001;
 
 /** Returns the share of targets that are up, from 0 to 1, or `undefined` if none were reported. */
 export function targetsUpOf({ upSamples, downSamples }: ReplicaHealth): number | undefined {
-  return upSamples < LEAST_UP_SAMPLES ? undefined : Math.max(0, 1 - downSamples / upSamples);
+  return upSamples < MIN_UP_SAMPLES ? undefined : Math.max(0, 1 - downSamples / upSamples);
 }
 
 /**
@@ -248,9 +248,9 @@ function isRepeat(digests: readonly number[], record: DigestedRecord): boolean {
 
 /** Appends a record's digest and evicts the oldest. */
 function withDigest(digests: readonly number[], record: DigestedRecord): readonly number[] {
-  const kept = digests.slice(Math.max(0, digests.length - MAX_DIGESTS + 1));
-  kept.push(digestOf(record));
-  return kept;
+  const retained = digests.slice(Math.max(0, digests.length - MAX_DIGESTS + 1));
+  retained.push(digestOf(record));
+  return retained;
 }
 
 /** Hashes the time span, sample count and size to 32 bits with FNV-1a. */

@@ -28,26 +28,26 @@ export const COMPARED_WITHIN_MS = 120_000;
 /**
  * Scores a cluster's replicas by name. A replica without samples scores 0, and other unknown factors count as 1.
  *
- * @param heardAtMs log time of the cluster's newest record, Unix ms
+ * @param seenAtMs log time of the cluster's newest record, Unix ms
  */
-export function scoresOf(replicas: readonly ReplicaState[], heardAtMs: number): ReadonlyMap<string, ReplicaScore> {
+export function scoresOf(replicas: readonly ReplicaState[], seenAtMs: number): ReadonlyMap<string, ReplicaScore> {
   let densest = 0;
   for (const { health, lastRecordMs } of replicas) {
-    if (heardAtMs - lastRecordMs <= COMPARED_WITHIN_MS) densest = Math.max(densest, densityOf(health) ?? 0);
+    if (seenAtMs - lastRecordMs <= COMPARED_WITHIN_MS) densest = Math.max(densest, densityOf(health) ?? 0);
   }
-  return new Map(replicas.map((member) => [member.replica, scoreOf(member, densest)]));
+  return new Map(replicas.map((member) => [member.replica, scoreReplica(member, densest)]));
 }
 
-function scoreOf({ health }: ReplicaState, densest: number): ReplicaScore {
+function scoreReplica({ health }: ReplicaState, densest: number): ReplicaScore {
   const lagMs = lagOf(health) ?? null;
   const density = densityOf(health);
-  const freshness = lagMs === null ? 0 : freshnessOf(lagMs);
+  const freshness = lagMs === null ? 0 : freshnessScore(lagMs);
   const completeness = density === undefined || density >= densest ? 1 : density / densest;
   const targetsUp = targetsUpOf(health) ?? 1;
   return { score: freshness * completeness * targetsUp, freshness, completeness, targetsUp, lagMs };
 }
 
-function freshnessOf(lagMs: number): number {
+function freshnessScore(lagMs: number): number {
   const beyondMs = Math.abs(lagMs) - FRESH_MS;
   return Math.max(0, Math.min(1, 1 - beyondMs / (STALE_MS - FRESH_MS)));
 }
@@ -59,5 +59,5 @@ export function detailOf(worse: ReplicaScore, better: ReplicaScore): ScoreDetail
     ['partial', better.completeness - worse.completeness],
     ['targets-down', better.targetsUp - worse.targetsUp],
   ];
-  return differences.reduce((most, next) => (next[1] > most[1] ? next : most))[0];
+  return differences.reduce((largest, next) => (next[1] > largest[1] ? next : largest))[0];
 }

@@ -76,12 +76,12 @@ export function checkElectionSettings(settings: ElectionSettings): SettingsProbl
 
 function checkTimeouts(settings: ElectionSettings): SettingsProblem | undefined {
   const { learned, failoverTimeoutMs } = settings;
-  const least = settings.updateTimeoutMs + settings.updateTimeoutJitterMs + MARGIN_MS;
+  const minMs = settings.updateTimeoutMs + settings.updateTimeoutJitterMs + MARGIN_MS;
   // This rule only mirrors the HA tracker, since announcements do not affect elections. Learned timeouts are exempt.
-  if (learned === null && failoverTimeoutMs < least) {
+  if (learned === null && failoverTimeoutMs < minMs) {
     return {
       setting: 'failoverTimeoutMs',
-      problem: `it must be at least ${least} ms: update timeout, jitter and a second`,
+      problem: `it must be at least ${minMs} ms: update timeout, jitter and a second`,
     };
   }
   if (learned !== null && learned.leastMs > learned.mostMs) {
@@ -109,12 +109,12 @@ export function settingsResolver(
   overrides: readonly ElectionOverride[],
 ): (tenant: string, cluster: string) => ElectionSettings {
   const tenants = new Map<string, ElectionSettings>();
-  for (const { tenant, cluster, settings: own } of overrides) {
-    if (cluster === undefined) tenants.set(tenant, { ...settings, ...own });
+  for (const { tenant, cluster, settings: override } of overrides) {
+    if (cluster === undefined) tenants.set(tenant, { ...settings, ...override });
   }
   const clusters = new Map<string, ElectionSettings>();
-  for (const { tenant, cluster, settings: own } of overrides) {
-    if (cluster !== undefined) clusters.set(cluster, { ...(tenants.get(tenant) ?? settings), ...own });
+  for (const { tenant, cluster, settings: override } of overrides) {
+    if (cluster !== undefined) clusters.set(cluster, { ...(tenants.get(tenant) ?? settings), ...override });
   }
   return (tenant, cluster) => clusters.get(cluster) ?? tenants.get(tenant) ?? settings;
 }

@@ -104,7 +104,7 @@ export class FailoverCatchUp extends CatchUp {
     }
     const sinceEndMs = record.timestampMs - (seam.forerunnerHeardAtMs ?? 0);
     if (sinceEndMs > SEND_SKEW_MS) this.#table.markPreviousStopped();
-    const judge = judgeOf(this.#table, this.#leadMs, headers.receivedAtMs, sinceEndMs < 0);
+    const judge = createJudge(this.#table, this.#leadMs, headers.receivedAtMs, sinceEndMs < 0);
     await filter.pass(record, transaction, { headers, epoch, judge, readAgain, counted });
     // Orphans are not marked while re-reading, because a series that is late there may still continue.
     this.#isSeamClosed = this.#isClosed(seam, clockMs);
@@ -202,16 +202,16 @@ export class FailoverCatchUp extends CatchUp {
  * timestamp, because single targets may set their own. It usually returns at the first record.
  */
 async function steadyLeadMs(slices: AsyncIterable<ReplicaSlice>): Promise<number> {
-  let mostMs = 0;
+  let maxMs = 0;
   for await (const { records } of slices) {
     for (const { headers } of records) {
       if (headers.span === undefined) continue;
       const leadMs = headers.span.minTimestampMs - headers.receivedAtMs;
       if (leadMs <= ON_TIME_MS) return 0;
-      mostMs = Math.max(mostMs, leadMs);
+      maxMs = Math.max(maxMs, leadMs);
     }
   }
-  return mostMs;
+  return maxMs;
 }
 
 /**
@@ -221,7 +221,7 @@ async function steadyLeadMs(slices: AsyncIterable<ReplicaSlice>): Promise<number
  * @param leadMs the steady lead of the successor's clock, which does not count as a jump
  * @param isCovered whether the previous replica was still sending when the record arrived
  */
-function judgeOf(table: SeamTable, leadMs: number, receivedAtMs: number, isCovered: boolean): SampleJudge {
+function createJudge(table: SeamTable, leadMs: number, receivedAtMs: number, isCovered: boolean): SampleJudge {
   return {
     admits: (high, low, timestampMs, item) => {
       const isSetBack = timestampMs <= receivedAtMs && isFarAhead(table.successorHighMs, receivedAtMs);

@@ -26,8 +26,8 @@ export function previousEndMs({ forerunnerHeardAtMs, forerunnerHighMs, electedAt
 }
 
 /** Returns a replica's newest sample, Unix ms, clamped to the {@link LONGEST_LAG_MS} before its record's log time. */
-export function samplesEndMs(heardAtMs: number, highMs: number | null): number {
-  return Math.max(heardAtMs - LONGEST_LAG_MS, Math.min(heardAtMs, highMs ?? heardAtMs));
+export function samplesEndMs(lastSeenMs: number, highMs: number | null): number {
+  return Math.max(lastSeenMs - LONGEST_LAG_MS, Math.min(lastSeenMs, highMs ?? lastSeenMs));
 }
 
 export function seamOf({ epoch, replica, electedAtMs, previous }: Election, offset: number): OpenSeam {

@@ -99,14 +99,15 @@ export class SeamTable {
 
   /** Records an emitted sample of the previous replica. Each series must be given in order. */
   note(high: number, low: number, timestampMs: number, sample: SeamSample): void {
-    let slot = this.#slotOf(high, low);
+    let slot = this.#findSlot(high, low);
     if (this.#flags(slot) === 0) slot = this.#insert(slot, high, low);
     const at = slot * NUMBERS;
     const numbers = this.#numbers;
     const lastMs = numbers[at] ?? NaN;
     if (timestampMs <= lastMs) return;
     const isContinued = (this.#flags(slot) & STALE) === 0 && this.#words[slot * WORDS + 3] === this.#source;
-    if (!Number.isNaN(lastMs) && isContinued) this.#noteDistance(slot, Math.min(timestampMs - lastMs, MAX_INTERVAL_MS));
+    if (!Number.isNaN(lastMs) && isContinued)
+      this.#recordDistance(slot, Math.min(timestampMs - lastMs, MAX_INTERVAL_MS));
     numbers[at] = timestampMs;
     numbers[at + 1] = sample.value;
     this.#words[slot * WORDS + 2] = (this.#flags(slot) & STEADY) | KNOWN | (sample.stale ? STALE : 0);
@@ -119,7 +120,7 @@ export class SeamTable {
    * The interval is the shortest distance that was seen twice in a row, or else the shortest. So a missed scrape does not
    * make a series look slower, nor a late one faster.
    */
-  #noteDistance(slot: number, distanceMs: number): void {
+  #recordDistance(slot: number, distanceMs: number): void {
     const isSteady = Math.abs(distanceMs - (this.#words[slot * WORDS + 4] ?? 0)) <= JITTER * distanceMs;
     const wasSteady = (this.#flags(slot) & STEADY) !== 0;
     const isShorter = !((this.#numbers[slot * NUMBERS + 2] ?? NaN) <= distanceMs);
@@ -143,7 +144,7 @@ export class SeamTable {
    */
   admits(high: number, low: number, timestampMs: number, sample: SeamSample): boolean {
     this.#successorHighMs = Math.max(this.#successorHighMs, timestampMs);
-    const slot = this.#slotOf(high, low);
+    const slot = this.#findSlot(high, low);
     const flags = this.#flags(slot);
     if (flags === 0) {
       // A new series starts where the previous replica stopped, and never with a stale marker.
@@ -173,10 +174,10 @@ export class SeamTable {
     const at = slot * NUMBERS;
     const numbers = this.#numbers;
     // A retried or late request must not count twice.
-    const ownStepMs = timestampMs - (numbers[at + 4] ?? NaN);
-    if (ownStepMs <= 0) return false;
-    const fallsNow = this.#noteOwn(slot, timestampMs, sample);
-    if (timestampMs < this.#continuesAtMs(slot, ownStepMs)) return false;
+    const successorStepMs = timestampMs - (numbers[at + 4] ?? NaN);
+    if (successorStepMs <= 0) return false;
+    const fallsNow = this.#recordSuccessorSample(slot, timestampMs, sample);
+    if (timestampMs < this.#continuesAtMs(slot, successorStepMs)) return false;
     const hasEnded = (this.#flags(slot) & STALE) !== 0;
     if (sample.stale && hasEnded) return false;
     if (!fallsNow && this.#seemsToFall(slot, timestampMs, sample)) return false;
@@ -186,7 +187,7 @@ export class SeamTable {
   }
 
   /** Records the successor's newest sample and returns whether its value fell. */
-  #noteOwn(slot: number, timestampMs: number, { value, monotonic }: SeamSample): boolean {
+  #recordSuccessorSample(slot: number, timestampMs: number, { value, monotonic }: SeamSample): boolean {
     const at = slot * NUMBERS;
     const falls = (this.#numbers[at + 3] ?? NaN) > value;
     this.#numbers[at + 3] = value;
@@ -225,7 +226,7 @@ export class SeamTable {
         dueMs = Math.min(dueMs, pastMs);
         endsFromMs = Math.min(endsFromMs, lastMs + intervalMs);
       } else {
-        orphans.push(this.#end(slot, lastMs + intervalMs));
+        orphans.push(this.#endSeries(slot, lastMs + intervalMs));
       }
     }
     this.#dueMs = dueMs;
@@ -233,7 +234,7 @@ export class SeamTable {
     return orphans;
   }
 
-  #end(slot: number, timestampMs: number): Orphan {
+  #endSeries(slot: number, timestampMs: number): Orphan {
     const at = slot * WORDS;
     this.#words[at + 2] = this.#flags(slot) | TAKEN | STALE;
     this.#numbers[slot * NUMBERS] = timestampMs;
@@ -246,9 +247,9 @@ export class SeamTable {
   }
 
   /** A series continues half an interval after its last sample, or at once if it ended or has no known interval. */
-  #continuesAtMs(slot: number, ownStepMs: number): number {
+  #continuesAtMs(slot: number, successorStepMs: number): number {
     const lastMs = this.#numbers[slot * NUMBERS] ?? 0;
-    const intervalMs = this.#hasInterval(slot) ? this.#intervalMs(slot) : Math.min(ownStepMs, MAX_INTERVAL_MS);
+    const intervalMs = this.#hasInterval(slot) ? this.#intervalMs(slot) : Math.min(successorStepMs, MAX_INTERVAL_MS);
     const ended = (this.#flags(slot) & STALE) !== 0;
     return ended || Number.isNaN(intervalMs) ? lastMs + 1 : lastMs + intervalMs / 2;
   }
@@ -283,8 +284,8 @@ export class SeamTable {
   }
 
   #intervalMs(slot: number): number {
-    const known = this.#numbers[slot * NUMBERS + 2] ?? NaN;
-    return Number.isNaN(known) ? this.#longestMs || MAX_INTERVAL_MS : known;
+    const learnedMs = this.#numbers[slot * NUMBERS + 2] ?? NaN;
+    return Number.isNaN(learnedMs) ? this.#longestMs || MAX_INTERVAL_MS : learnedMs;
   }
 
   #flags(slot: number): number {
@@ -292,7 +293,7 @@ export class SeamTable {
   }
 
   /** Returns the slot of a fingerprint, or the free slot that it would take. */
-  #slotOf(high: number, low: number): number {
+  #findSlot(high: number, low: number): number {
     const words = this.#words;
     for (let slot = (low ^ (high >>> 7)) & this.#mask; ; slot = (slot + 1) & this.#mask) {
       const at = slot * WORDS;
@@ -304,7 +305,7 @@ export class SeamTable {
     let slot = free;
     if (this.#size >= (this.#mask + 1) * MAX_LOAD) {
       this.#grow();
-      slot = this.#slotOf(high, low);
+      slot = this.#findSlot(high, low);
     }
     this.#words.set([high, low, KNOWN], slot * WORDS);
     this.#numbers.fill(NaN, slot * NUMBERS, (slot + 1) * NUMBERS);
@@ -321,7 +322,7 @@ export class SeamTable {
     this.#mask = slots - 1;
     for (let at = 0, from = 0; at < words.length; at += WORDS, from += NUMBERS) {
       if (words[at + 2] === 0) continue;
-      const slot = this.#slotOf(words[at] ?? 0, words[at + 1] ?? 0);
+      const slot = this.#findSlot(words[at] ?? 0, words[at + 1] ?? 0);
       this.#words.set(words.subarray(at, at + WORDS), slot * WORDS);
       this.#numbers.set(numbers.subarray(from, from + NUMBERS), slot * NUMBERS);
     }

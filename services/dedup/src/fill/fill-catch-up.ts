@@ -38,7 +38,7 @@ export class FillCatchUp extends CatchUp {
   /** The series that had ended when the fill closed, kept while a second marker may arrive. */
   #ended: FillEnds | undefined;
   /** The last record judged. Its body is not kept, because the catch-up may stay open for hours. */
-  #last: Marking['cause'] | undefined;
+  #lastCause: Marking['cause'] | undefined;
 
   constructor(options: CatchUpOptions, steps: readonly FillStep[]) {
     super(options);
@@ -84,7 +84,7 @@ export class FillCatchUp extends CatchUp {
     const term = this.#term;
     if (term === undefined) return;
     const { cluster, key } = this.options;
-    this.#last = { headers, record: { offset: record.offset, timestampMs: record.timestampMs, key } };
+    this.#lastCause = { headers, record: { offset: record.offset, timestampMs: record.timestampMs, key } };
     transaction.tally.markCounted({ cluster, epoch: term.epoch, through: record.offset + 1 });
     if (headers.pair?.replica === term.elected) await this.#elected(entry, term, transaction);
     else if (!this.#isClosed) await this.#standby(entry, term, transaction);
@@ -102,7 +102,7 @@ export class FillCatchUp extends CatchUp {
       const step = this.#nextBegin();
       if (step === undefined) return;
       const sinceMs = await lookBackFromMs(this.options, step);
-      yield (transaction) => this.#begin(step, sinceMs, transaction);
+      yield (transaction) => this.#startStep(step, sinceMs, transaction);
       await loadFillHistory(this.options, this.#table, step, this.#term?.offset ?? step.offset, sinceMs);
       const range = { from: await this.offsetAt(sinceMs, step.offset), until: step.offset };
       for await (const { records } of readReplicas(this.options, [step.standby], range))
@@ -119,17 +119,17 @@ export class FillCatchUp extends CatchUp {
     return this.#nextBegin()?.offset;
   }
 
-  async #begin(step: FillStep, sinceMs: number, transaction: Transaction): Promise<void> {
-    if (step.kind === 'open' && this.#last !== undefined) {
+  async #startStep(step: FillStep, sinceMs: number, transaction: Transaction): Promise<void> {
+    if (step.kind === 'open' && this.#lastCause !== undefined) {
       await this.flush(transaction);
       const ends = [...this.#table.markers.takeHeld(), ...this.#table.markers.takeAbandoned(step.targets)];
-      await this.#mark(ends, this.#last, transaction);
+      await this.#mark(ends, this.#lastCause, transaction);
     }
     this.#at = this.#plan.indexOf(step);
     if (step.kind === 'open') {
       this.#term = step;
       this.#reachMs = 0;
-      this.#table = tableOf(this.options, step);
+      this.#table = createFillTable(this.options, step);
       this.#ends = new MarkerSchedule(step.atMs);
       this.#pending.clear();
     }
@@ -190,7 +190,7 @@ export class FillCatchUp extends CatchUp {
   /** Buffers the waiting samples of a record of the elected replica. */
   async #keepWaiting(entry: ReplicaRecord, term: FillStep, transaction: Transaction): Promise<void> {
     if (this.#table.waits.takeAdded() === 0) return;
-    const needed = this.#waitingOf(entry);
+    const needed = this.#extractWaiting(entry);
     if (needed === undefined) return;
     if (this.#waiting.fits(needed)) {
       this.#waiting.add(needed);
@@ -201,7 +201,7 @@ export class FillCatchUp extends CatchUp {
     await this.#emitDelayed(needed, term, transaction);
   }
 
-  #waitingOf(entry: ReplicaRecord): ReplicaRecord | undefined {
+  #extractWaiting(entry: ReplicaRecord): ReplicaRecord | undefined {
     const { waits } = this.#table;
     return extractSamples(entry, this.options, (high, low, timestampMs) => waits.has(high, low, timestampMs));
   }
@@ -222,7 +222,7 @@ export class FillCatchUp extends CatchUp {
     const { waits, returned: judge } = this.#table;
     const { epoch, offset: fill } = term;
     await this.options.filter.pass(record, transaction, { headers, epoch, judge, fill, hasWaited: true });
-    return waits.takeAdded() === 0 ? undefined : this.#waitingOf(entry);
+    return waits.takeAdded() === 0 ? undefined : this.#extractWaiting(entry);
   }
 
   protected override async flush(transaction: Transaction): Promise<void> {
@@ -284,9 +284,9 @@ export class FillCatchUp extends CatchUp {
 }
 
 /** Creates a term's table with the settings active at its offset, so that later changes do not affect it. */
-function tableOf({ state, name }: Pick<CatchUpOptions, 'state' | 'name'>, { offset }: FillStep): FillTable {
-  const settingsOf = fillSettingsResolver(state.activeSettings.at(offset));
-  return new FillTable(settingsOf(name.tenant, clusterId(name.tenant, name.cluster)).up);
+function createFillTable({ state, name }: Pick<CatchUpOptions, 'state' | 'name'>, { offset }: FillStep): FillTable {
+  const resolveSettings = fillSettingsResolver(state.activeSettings.at(offset));
+  return new FillTable(resolveSettings(name.tenant, clusterId(name.tenant, name.cluster)).up);
 }
 
 /**
@@ -318,11 +318,11 @@ async function loadFillHistory(
   sinceMs: number,
 ): Promise<void> {
   const noting = (by: FillSource, isOfFill: boolean): SeriesTracker => {
-    const note = table.historyLoader(by);
+    const load = table.historyLoader(by);
     return {
       advance: (high, low, timestampMs, item) => {
         if (timestampMs < sinceMs) return true;
-        note(high, low, timestampMs, item);
+        load(high, low, timestampMs, item);
         if (table.wants(item)) return true;
         // Only a fill's markers are tracked. Other markers are unbounded in number and are never duplicated.
         if (!item.stale) table.ends.admits(high, low, timestampMs, item);

@@ -49,7 +49,7 @@ export class FillMarkers {
   /** Holds a marker of the elected replica. */
   hold(slot: number, timestampMs: number): void {
     this.#series.setNumber(slot, HELD_MS, timestampMs);
-    this.#dueMs = Math.min(this.#dueMs, this.#dueOf(slot, timestampMs));
+    this.#dueMs = Math.min(this.#dueMs, this.#dueAtMs(slot, timestampMs));
     this.#held++;
   }
 
@@ -67,7 +67,7 @@ export class FillMarkers {
 
   /** Releases a held marker because the standby ended the series no later. */
   release(slot: number): void {
-    this.#ended.push(this.#end(slot, this.#series.number(slot, HELD_MS)));
+    this.#ended.push(this.#endSeries(slot, this.#series.number(slot, HELD_MS)));
   }
 
   /** Returns the number of markers held and suppressed since the last call. */
@@ -79,11 +79,11 @@ export class FillMarkers {
 
   /** Returns the held markers of series that the standby has ended or evidently lacks. */
   takeOrphans(): readonly Orphan[] {
-    const ended = this.#takeEnded();
+    const ended = this.#drainEnded();
     if (this.#standbyHighMs < this.#dueMs) return ended;
     this.#dueMs = Infinity;
     const passed = this.#endWhere((slot, heldMs) => {
-      const dueMs = this.#dueOf(slot, heldMs);
+      const dueMs = this.#dueAtMs(slot, heldMs);
       if (this.#standbyHighMs < dueMs) this.#dueMs = Math.min(this.#dueMs, dueMs);
       return this.#standbyHighMs >= dueMs;
     });
@@ -92,35 +92,35 @@ export class FillMarkers {
 
   /** Returns all held markers at the end of a term. */
   takeHeld(): readonly Orphan[] {
-    return [...this.#takeEnded(), ...this.#endWhere(() => true)];
+    return [...this.#drainEnded(), ...this.#endWhere(() => true)];
   }
 
   /**
    * Ends the series that only the standby had. Each marker lies one interval after the last sample, but at least the
    * send skew before the elected replica's newest sample, because that replica may have scraped the series since.
    *
-   * @param kept the targets that are still filled
+   * @param retainedTargets the targets that are still filled
    */
-  takeAbandoned(kept: readonly string[] = []): readonly Orphan[] {
+  takeAbandoned(retainedTargets: readonly string[] = []): readonly Orphan[] {
     const series = this.#series;
     const orphans: Orphan[] = [];
-    const isKept = new Set(kept.map((hash) => this.#targets.indexOfHash(hash)));
+    const isRetained = new Set(retainedTargets.map((hash) => this.#targets.indexOfHash(hash)));
     for (let slot = 0; slot < series.slots; slot++) {
       const isAlone = (series.flags(slot) & (BY_STANDBY | ABSENT | STALE)) === (BY_STANDBY | ABSENT);
-      if (!isAlone || isKept.has(series.target(slot))) continue;
+      if (!isAlone || isRetained.has(series.target(slot))) continue;
       const lastMs = series.number(slot, LAST_MS);
       const dueMs = Math.min(lastMs + series.intervalMs(slot), this.#leaderHighMs - SEND_SKEW_MS);
-      orphans.push(this.#end(slot, Math.max(lastMs + 1, dueMs)));
+      orphans.push(this.#endSeries(slot, Math.max(lastMs + 1, dueMs)));
     }
     return orphans;
   }
 
   /** Returns the sample time until which the standby may still continue the series. */
-  #dueOf(slot: number, heldMs: number): number {
+  #dueAtMs(slot: number, heldMs: number): number {
     return heldMs + this.#series.intervalMs(slot) + GRACE_MS;
   }
 
-  #takeEnded(): readonly Orphan[] {
+  #drainEnded(): readonly Orphan[] {
     const ended = this.#ended;
     this.#ended = [];
     return ended;
@@ -131,12 +131,12 @@ export class FillMarkers {
     const orphans: Orphan[] = [];
     for (let slot = 0; slot < series.slots; slot++) {
       const heldMs = series.flags(slot) === 0 ? NaN : series.number(slot, HELD_MS);
-      if (!Number.isNaN(heldMs) && isDue(slot, heldMs)) orphans.push(this.#end(slot, heldMs));
+      if (!Number.isNaN(heldMs) && isDue(slot, heldMs)) orphans.push(this.#endSeries(slot, heldMs));
     }
     return orphans;
   }
 
-  #end(slot: number, timestampMs: number): Orphan {
+  #endSeries(slot: number, timestampMs: number): Orphan {
     const series = this.#series;
     series.setNumber(slot, HELD_MS, NaN);
     series.setNumber(slot, LAST_MS, timestampMs);

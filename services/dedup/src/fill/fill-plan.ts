@@ -97,7 +97,7 @@ export class FillPlan {
     for (const standby of this.#watch.standbys(elected, timestampMs)) {
       const targets = this.#watch.downOnlyFor(elected, standby);
       if (targets.length === 0) continue;
-      return this.#takeLookBack(timestampMs) ? { kind: 'open', standby, targets } : undefined;
+      return this.#tryAcquireLookBack(timestampMs) ? { kind: 'open', standby, targets } : undefined;
     }
     return undefined;
   }
@@ -113,7 +113,9 @@ export class FillPlan {
     }
     if (!reportsDown) return undefined;
     const more = this.#watch.downOnlyFor(elected, standby).filter((target) => !targets.has(target));
-    return more.length > 0 && this.#takeLookBack(timestampMs) ? { kind: 'extend', standby, targets: more } : undefined;
+    return more.length > 0 && this.#tryAcquireLookBack(timestampMs)
+      ? { kind: 'extend', standby, targets: more }
+      : undefined;
   }
 
   #isNeeded(standby: string, targets: ReadonlySet<string>, { elected, timestampMs }: FillInput): boolean {
@@ -125,7 +127,7 @@ export class FillPlan {
   }
 
   /** Takes one look-back from the budget, which limits how much of the log is re-read. */
-  #takeLookBack(nowMs: number): boolean {
+  #tryAcquireLookBack(nowMs: number): boolean {
     if (this.#spentUntilMs - nowMs > (LOOK_BACKS_AT_ONCE - 1) * LOOK_BACK_MS) return false;
     this.#spentUntilMs = Math.max(this.#spentUntilMs, nowMs) + LOOK_BACK_MS;
     return true;

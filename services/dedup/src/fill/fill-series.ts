@@ -107,8 +107,8 @@ export class FillSeries {
 
   /** Returns the series' interval. If that is unknown, it uses the longest interval of any series. */
   intervalMs(slot: number): number {
-    const known = this.number(slot, INTERVAL_MS);
-    return Number.isNaN(known) ? this.#longestMs || MAX_INTERVAL_MS : known;
+    const learnedMs = this.number(slot, INTERVAL_MS);
+    return Number.isNaN(learnedMs) ? this.#longestMs || MAX_INTERVAL_MS : learnedMs;
   }
 
   /**

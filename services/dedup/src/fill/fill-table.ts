@@ -75,12 +75,12 @@ export class FillTable {
 
   /** Checks whether a sample belongs to a filled target. */
   wants(sample: FillSample): boolean {
-    return this.#indexOf(sample) >= 0;
+    return this.#targetIndex(sample) >= 0;
   }
 
   /** Checks whether a sample belongs to one of the most recently added targets. */
   wantsAdded(sample: FillSample): boolean {
-    return this.#indexOf(sample) >= this.#firstAdded;
+    return this.#targetIndex(sample) >= this.#firstAdded;
   }
 
   /**
@@ -90,12 +90,12 @@ export class FillTable {
    */
   historyLoader(by: FillSource): FillVisitor {
     return (high, low, timestampMs, sample) => {
-      const target = this.#indexOf(sample);
-      if (target >= this.#firstAdded) this.#note(by, this.#slotFor(high, low, target), timestampMs, sample);
+      const target = this.#targetIndex(sample);
+      if (target >= this.#firstAdded) this.#recordSample(by, this.#slotFor(high, low, target), timestampMs, sample);
     };
   }
 
-  #note(by: FillSource, slot: number, timestampMs: number, sample: FillSample): void {
+  #recordSample(by: FillSource, slot: number, timestampMs: number, sample: FillSample): void {
     const series = this.#series;
     if (timestampMs <= series.number(slot, LAST_MS)) return;
     const field = by === 'standby' ? STANDBY_MS : LEADER_MS;
@@ -156,7 +156,7 @@ export class FillTable {
   }
 
   #admitsElected(high: number, low: number, timestampMs: number, sample: FillSample): boolean {
-    const target = this.#indexOf(sample);
+    const target = this.#targetIndex(sample);
     if (target < 0) return this.ends.admits(high, low, timestampMs, sample);
     const slot = this.#slotFor(high, low, target);
     const isOld = timestampMs <= this.#series.number(slot, LEADER_MS);
@@ -217,7 +217,7 @@ export class FillTable {
   }
 
   #admitsStandby(high: number, low: number, timestampMs: number, sample: FillSample): boolean {
-    const target = this.#indexOf(sample);
+    const target = this.#targetIndex(sample);
     if (target < 0) return false;
     const series = this.#series;
     const slot = this.#slotFor(high, low, target);
@@ -273,14 +273,14 @@ export class FillTable {
     const series = this.#series;
     if (timestampMs <= series.number(slot, LAST_MS)) return;
     const turned = byStandby !== ((series.flags(slot) & BY_STANDBY) !== 0);
-    const kept = series.flags(slot) & ~(STALE | BY_STANDBY) & (turned ? (1 << FALLS_SHIFT) - 1 : -1);
-    series.setFlags(slot, kept | (stale ? STALE : 0) | (byStandby ? BY_STANDBY : 0));
+    const retainedFlags = series.flags(slot) & ~(STALE | BY_STANDBY) & (turned ? (1 << FALLS_SHIFT) - 1 : -1);
+    series.setFlags(slot, retainedFlags | (stale ? STALE : 0) | (byStandby ? BY_STANDBY : 0));
     series.setNumber(slot, LAST_MS, timestampMs);
     series.setNumber(slot, LAST_VALUE, value);
     this.#highMs = Math.max(this.#highMs, timestampMs);
   }
 
-  #indexOf({ targetHigh, targetLow, report }: FillSample): number {
+  #targetIndex({ targetHigh, targetLow, report }: FillSample): number {
     if (report !== undefined && (report === 'scrape' || this.#up === 'leader')) return -1;
     return this.#targets.indexOf(targetHigh, targetLow);
   }

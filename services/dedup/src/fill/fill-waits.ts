@@ -73,9 +73,9 @@ export class FillWaits {
     if (this.#isWaiting(slot)) return this.#isBehind(slot, timestampMs) && !this.add();
     const flags = series.flags(slot);
     if (reportsMissing(sample) || (flags & (ABSENT | BY_STANDBY)) === 0 || (flags & STALE) !== 0) return false;
-    const leastMs = timestampMs - 1.5 * series.number(slot, INTERVAL_MS);
+    const minMs = timestampMs - 1.5 * series.number(slot, INTERVAL_MS);
     // There is no wait if the interval is unknown, nothing is missing, or the standby is already past the gap.
-    if (!(series.number(slot, LAST_MS) < leastMs) || series.number(slot, STANDBY_MS) > leastMs) return false;
+    if (!(series.number(slot, LAST_MS) < minMs) || series.number(slot, STANDBY_MS) > minMs) return false;
     series.setNumber(slot, WAITING_MS, timestampMs);
     series.setNumber(slot, UNTIL_MS, this.#nowMs + SEND_SKEW_MS);
     this.#nextMs = Math.min(this.#nextMs, this.#nowMs + SEND_SKEW_MS);
@@ -84,14 +84,14 @@ export class FillWaits {
 
   /** Ends the wait if the standby's next sample is not older than the first waiting one. */
   reaches(slot: number, timestampMs: number): void {
-    if (this.#isBehind(slot, timestampMs)) this.#end(slot);
+    if (this.#isBehind(slot, timestampMs)) this.#endWait(slot);
   }
 
   /** Ends the wait if no further sample of the standby fits before the first waiting one. */
   reached(slot: number, timestampMs: number): void {
     const series = this.#series;
     if (this.#isWaiting(slot) && timestampMs > series.number(slot, WAITING_MS) - 1.5 * series.number(slot, INTERVAL_MS))
-      this.#end(slot);
+      this.#endWait(slot);
   }
 
   /** Moves the clock to the log time of a record. */
@@ -114,11 +114,12 @@ export class FillWaits {
   #endWhere(isDue: (untilMs: number) => boolean): void {
     const series = this.#series;
     for (let slot = 0; slot < series.slots; slot++) {
-      if (series.flags(slot) !== 0 && this.#isWaiting(slot) && isDue(series.number(slot, UNTIL_MS))) this.#end(slot);
+      if (series.flags(slot) !== 0 && this.#isWaiting(slot) && isDue(series.number(slot, UNTIL_MS)))
+        this.#endWait(slot);
     }
   }
 
-  #end(slot: number): void {
+  #endWait(slot: number): void {
     this.#series.setNumber(slot, WAITING_MS, OVER);
     this.#isOver = true;
   }

@@ -22,27 +22,27 @@ export class PendingBodies {
   add(entry: ReplicaRecord): number {
     this.#entries.push(entry);
     this.#bytes += sizeOf(entry);
-    let gone = 0;
-    while (this.#bytes > MAX_PENDING_BYTES && gone < this.#entries.length - 1) {
-      this.#bytes -= sizeOf(this.#entries[gone++]);
+    let evicted = 0;
+    while (this.#bytes > MAX_PENDING_BYTES && evicted < this.#entries.length - 1) {
+      this.#bytes -= sizeOf(this.#entries[evicted++]);
     }
-    this.#entries.splice(0, gone);
-    return gone;
+    this.#entries.splice(0, evicted);
+    return evicted;
   }
 
   /** Evicts the bodies appended before this time, Unix ms. */
   forgetBefore(timestampMs: number): void {
-    const kept = this.#entries.findIndex(({ record }) => record.timestampMs >= timestampMs);
-    if (kept === 0) return;
-    this.#set(kept < 0 ? [] : this.#entries.slice(kept));
+    const firstRetained = this.#entries.findIndex(({ record }) => record.timestampMs >= timestampMs);
+    if (firstRetained === 0) return;
+    this.#set(firstRetained < 0 ? [] : this.#entries.slice(firstRetained));
   }
 
   /** Visits all bodies, oldest first, and keeps the remainders that the callback returns. */
-  async decide(leftOf: (entry: ReplicaRecord) => Promise<ReplicaRecord | undefined>): Promise<void> {
+  async decide(getRemainder: (entry: ReplicaRecord) => Promise<ReplicaRecord | undefined>): Promise<void> {
     const open: ReplicaRecord[] = [];
     for (const entry of this.#entries) {
-      const left = await leftOf(entry);
-      if (left !== undefined) open.push(left);
+      const remainder = await getRemainder(entry);
+      if (remainder !== undefined) open.push(remainder);
     }
     this.#set(open);
   }

@@ -63,7 +63,7 @@ export class TargetWatch {
 
   /** Observes a record. Returns the number of down reports that exceeded the limit. */
   observe({ replica, timestampMs, maxTimestampMs, downTargets }: TargetRecord): number {
-    const watched = this.#of(replica);
+    const watched = this.#getOrCreate(replica);
     watched.heardAtMs = Math.max(watched.heardAtMs, timestampMs);
     if (maxTimestampMs === undefined) return 0;
     watched.highMs = Math.max(watched.highMs, maxTimestampMs);
@@ -154,7 +154,7 @@ export class TargetWatch {
     }
   }
 
-  #of(replica: string): Watched {
+  #getOrCreate(replica: string): Watched {
     let watched = this.#replicas.get(replica);
     if (watched === undefined) {
       if (this.#replicas.size >= MAX_REPLICAS) this.#forgetOldest();

@@ -87,18 +87,18 @@ export class BodyRewriter {
   }
 
   #deflate(wire: Protocol, rewritten: Rewritten, value: Uint8Array): RewrittenBody | Unreadable {
-    if (rewritten.body.length === 0) return resultOf(rewritten, []);
+    if (rewritten.body.length === 0) return toResult(rewritten, []);
     const deflated = deflate(rewritten, value);
-    if (deflated.length <= this.#limits.maxRecordBytes) return resultOf(rewritten, [wholePart(rewritten, deflated)]);
+    if (deflated.length <= this.#limits.maxRecordBytes) return toResult(rewritten, [wholePart(rewritten, deflated)]);
     const parts: Part[] = [];
     const problem = this.#split(wire, rewritten.body, deflated.length / rewritten.body.length, parts);
-    return problem === undefined ? resultOf(rewritten, parts) : { ok: false, problem, tainted: true };
+    return problem === undefined ? toResult(rewritten, parts) : { ok: false, problem, tainted: true };
   }
 
   #split(protocol: Protocol, body: Uint8Array, ratio: number, into: Part[]): Problem | undefined {
     const { maxRecordBytes } = this.#limits;
-    const aim = Math.min(body.length - 1, Math.floor((maxRecordBytes * 0.8) / ratio));
-    const split = splitBySize(protocol, body, aim);
+    const targetBytes = Math.min(body.length - 1, Math.floor((maxRecordBytes * 0.8) / ratio));
+    const split = splitBySize(protocol, body, targetBytes);
     if (!split.ok) return split.problem;
     for (const part of split.bodies) {
       const value = compress(part);
@@ -134,7 +134,7 @@ function wholePart(rewritten: Rewritten, value: Uint8Array): Part {
   return { value, samples: keptSamples, minTimestampMs, maxTimestampMs };
 }
 
-function resultOf(rewritten: Rewritten, parts: readonly Part[]): RewrittenBody {
+function toResult(rewritten: Rewritten, parts: readonly Part[]): RewrittenBody {
   const { keptSamples, droppedSamples, maxTimestampMs } = rewritten;
   return { ok: true, parts, keptSamples, droppedSamples, maxTimestampMs };
 }

@@ -81,7 +81,7 @@ export class DedupedHistory {
     const { from, floorMs } = await this.#startAt(replayWindowMs, end);
     const index = new SeriesIndex(floorMs);
     let highTimestampMs = floorMs;
-    await this.#each(from, end, (record, headers): undefined => {
+    await this.#scan(from, end, (record, headers): undefined => {
       const key = keyText(record.key);
       index.touch(key, record.timestampMs);
       this.#recall(record, headers, index.table(key));
@@ -111,11 +111,11 @@ export class DedupedHistory {
   /**
    * Feeds a key's emitted samples to trackers, starting no later than `sinceMs`.
    *
-   * @param trackerOf returns the tracker for a record, or `undefined` to skip it
+   * @param getTracker returns the tracker for a record, or `undefined` to skip it
    */
-  async feed(range: HistoryRange, trackerOf: (headers: DedupedHeaders) => SeriesTracker | undefined): Promise<void> {
+  async feed(range: HistoryRange, getTracker: (headers: DedupedHeaders) => SeriesTracker | undefined): Promise<void> {
     await this.each(range, (record, headers): undefined => {
-      const tracker = trackerOf(headers);
+      const tracker = getTracker(headers);
       if (tracker !== undefined) this.observe(record, headers, tracker);
     });
   }
@@ -125,7 +125,7 @@ export class DedupedHistory {
     const { reader, source } = this.#options;
     const { end } = await reader.bounds(source.topic, source.partition);
     const { from, floorMs } = await this.#startBefore(sinceMs, end);
-    const isEnough = await this.#each(from, end, (record, headers) =>
+    const isEnough = await this.#scan(from, end, (record, headers) =>
       keyText(record.key) === key ? visit(record, headers) : undefined,
     );
     if (isEnough) return floorMs;
@@ -163,7 +163,7 @@ export class DedupedHistory {
   }
 
   /** Visits the records in an offset range. Returns true if the visitor stopped early. */
-  async #each(
+  async #scan(
     from: number,
     end: number,
     visit: (record: LogRecord, headers: DedupedHeaders) => 'enough' | undefined,

@@ -54,7 +54,7 @@ export function writeDeduped(
   const { epoch = 0, part, outOfOrder } = passed;
   const { minTimestampMs, maxTimestampMs: timestampMs } = part;
   const key = keyText(source.key);
-  const headers = headersOf(options, source, passed);
+  const headers = buildHeaders(options, source, passed);
   const record = {
     topic: topics.deduped,
     partition,
@@ -97,7 +97,7 @@ export function writeWatermark(
   transaction.afterCommit(() => metrics.watermark.set({ partition: String(partition) }, watermarkMs / 1000));
 }
 
-function headersOf({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): DedupedHeaders {
+function buildHeaders({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): DedupedHeaders {
   const { headers, epoch, part, outOfOrder, fill } = passed;
   const { pair, shard } = headers;
   const { minTimestampMs, maxTimestampMs } = part;

@@ -63,7 +63,9 @@ export class EmittedSamples {
     return possibleRepeats.filter(({ high, low, timestampMs, isBehindWrongClock }) => {
       const minute = minutes.get(minuteOf(timestampMs));
       if (minute === undefined) return false;
-      const isOthers = [...minute.epochEnds].some(([other, endMs]) => other !== epoch && timestampMs <= endMs);
+      const isOthers = [...minute.epochEnds].some(
+        ([otherEpoch, endMs]) => otherEpoch !== epoch && timestampMs <= endMs,
+      );
       return (isBehindWrongClock || !isOthers) && minute.samples.add(high, low, timestampMs);
     });
   }
@@ -73,14 +75,14 @@ export class EmittedSamples {
     this.#byKey.delete(key);
   }
 
-  async #load(wanted: ReadonlySet<number>, range: Omit<HistoryRange, 'sinceMs'>): Promise<Map<number, Minute>> {
+  async #load(requested: ReadonlySet<number>, range: Omit<HistoryRange, 'sinceMs'>): Promise<Map<number, Minute>> {
     const [needed, missing] = [new Map<number, Minute>(), new Map<number, Minute>()];
-    for (const start of wanted) {
-      const known = this.#byKey.get(range.key)?.get(start);
-      const minute = known ?? { samples: new SampleSet(start), epochEnds: new Map(), usedAtMs: 0 };
+    for (const start of requested) {
+      const cached = this.#byKey.get(range.key)?.get(start);
+      const minute = cached ?? { samples: new SampleSet(start), epochEnds: new Map(), usedAtMs: 0 };
       minute.usedAtMs = this.#nowMs;
       needed.set(start, minute);
-      if (known === undefined) missing.set(start, minute);
+      if (cached === undefined) missing.set(start, minute);
     }
     if (missing.size === 0) return needed;
     if (this.#memoryBytes > MAX_BYTES) this.#byKey.clear();
@@ -109,7 +111,7 @@ export class EmittedSamples {
   }
 
   get #memoryBytes(): number {
-    const minutes = [...this.#byKey.values()].flatMap((ofKey) => [...ofKey.values()]);
+    const minutes = [...this.#byKey.values()].flatMap((minutes) => [...minutes.values()]);
     return minutes.reduce((sum, { samples }) => sum + samples.memoryBytes, 0);
   }
 

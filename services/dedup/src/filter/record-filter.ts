@@ -89,7 +89,7 @@ export class RecordFilter {
     const order = new RepeatTracker({
       table,
       judge: context.judge,
-      rule: this.#ruleOf(outOfOrder, context),
+      rule: this.#resolveRule(outOfOrder, context),
       ahead: state.index.ahead(key),
       receivedAtMs: headers.receivedAtMs,
     });
@@ -166,7 +166,7 @@ export class RecordFilter {
   }
 
   /** Returns the out-of-order rule for a record. A standby's samples are never emitted out of order. */
-  #ruleOf(settings: OutOfOrderSettings, context: FilterContext): OutOfOrderRule {
+  #resolveRule(settings: OutOfOrderSettings, context: FilterContext): OutOfOrderRule {
     const { headers, epoch, fill, hasWaited = false } = context;
     const { tenant, pair } = headers;
     if (fill !== undefined && !hasWaited) return 'drop';
@@ -182,9 +182,9 @@ export class RecordFilter {
     if (judge === undefined) this.#watch(record, headers, inOrder.droppedSamples - passed);
     const { tally } = transaction;
     const tallyKey = tallyKeyOf(record, headers, readAgain ? epoch : undefined);
-    tally.count(tallyKey, emittedOf(inOrder.keptSamples + passed, context));
-    for (const { reason, samples } of dropsOf(filtered, context)) tally.dropped(tallyKey, reason, samples);
-    if (judge !== undefined) tally.count(tallyKeyOf(record, headers, epoch), findingsOf(context));
+    tally.count(tallyKey, emittedCounts(inOrder.keptSamples + passed, context));
+    for (const { reason, samples } of dropCounts(filtered, context)) tally.dropped(tallyKey, reason, samples);
+    if (judge !== undefined) tally.count(tallyKeyOf(record, headers, epoch), findingCounts(context));
     if (passed > 0) transaction.afterCommit(() => this.#options.metrics.outOfOrder.inc(passed));
   }
 
@@ -206,12 +206,12 @@ interface Counted {
   readonly order: RepeatTracker;
 }
 
-function emittedOf(emitted: number, { readAgain = false, fill }: FilterContext): TallyCount {
+function emittedCounts(emitted: number, { readAgain = false, fill }: FilterContext): TallyCount {
   return { emitted, filled: fill === undefined ? 0 : emitted, caughtUp: readAgain ? emitted : 0 };
 }
 
 /** Returns a record's drops, unless they were counted on arrival or by a previous owner. */
-function dropsOf(
+function dropCounts(
   { inOrder, outOfOrder, order }: Counted,
   { readAgain = false, counted = false, fill, drop = 'seam' }: FilterContext,
 ): readonly { readonly reason: SampleDrop; readonly samples: number }[] {
@@ -224,7 +224,7 @@ function dropsOf(
 }
 
 /** Takes the seam's findings, and discards them if a previous owner counted them. */
-function findingsOf({ judge, counted = false }: FilterContext): TallyCount {
+function findingCounts({ judge, counted = false }: FilterContext): TallyCount {
   const findings = judge?.takeFindings?.();
   return counted || findings === undefined ? {} : findings;
 }

@@ -28,7 +28,7 @@ interface RepeatTrackerOptions {
 /** Keeps the samples of one record that are newer than the last in their series, and classifies the rest. */
 export class RepeatTracker implements SeriesTracker {
   readonly #options: RepeatTrackerOptions;
-  #asked = 0;
+  #samplesSeen = 0;
   /** The number of samples that the judge rejected. */
   refused = 0;
   /** The number of out-of-order samples, emitted or not. */
@@ -47,7 +47,7 @@ export class RepeatTracker implements SeriesTracker {
 
   advance(high: number, low: number, timestampMs: number, item: ItemView): boolean {
     const { table, judge } = this.#options;
-    const position = this.#asked++;
+    const position = this.#samplesSeen++;
     if (judge?.admits(high, low, timestampMs, item) === false) {
       this.refused++;
       return false;
@@ -62,10 +62,10 @@ export class RepeatTracker implements SeriesTracker {
     this.#options.table.classifyAll(samples, (index, order) => {
       const at = (from + index) * 4;
       const [high, low, timestampMs] = [words[at] ?? 0, words[at + 1] ?? 0, doubles[at / 2 + 1] ?? 0];
-      this.#notNewer({ high, low, timestampMs, position: this.#asked + index }, order);
+      this.#notNewer({ high, low, timestampMs, position: this.#samplesSeen + index }, order);
       drop(index);
     });
-    this.#asked += length;
+    this.#samplesSeen += length;
   }
 
   #notNewer(sample: PositionedSample, order: SampleOrder): void {
@@ -101,9 +101,9 @@ export class RepeatTracker implements SeriesTracker {
 
   /** Returns the possible repeats, except samples that this body already emits. */
   undecided(): readonly PossibleRepeat[] {
-    const nameOf = ({ high, low, timestampMs }: PositionedSample): string => `${high} ${low} ${timestampMs}`;
-    const passed = new Set(this.passed.map(nameOf));
-    return this.possibleRepeats.filter((sample) => !passed.has(nameOf(sample)));
+    const sampleKey = ({ high, low, timestampMs }: PositionedSample): string => `${high} ${low} ${timestampMs}`;
+    const passed = new Set(this.passed.map(sampleKey));
+    return this.possibleRepeats.filter((sample) => !passed.has(sampleKey(sample)));
   }
 }
 

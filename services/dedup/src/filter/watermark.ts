@@ -43,7 +43,7 @@ export class Watermark {
   #currentMs: number;
   #nowMs = -Infinity;
   #activeMs = 0;
-  #lookedAtMs = -Infinity;
+  #checkedAtMs = -Infinity;
 
   /** @param currentMs the last watermark written, Unix ms, or `-Infinity` */
   constructor(settings: WatermarkSettings, currentMs: number) {
@@ -83,8 +83,8 @@ export class Watermark {
       this.#activeMs += this.#nowMs === -Infinity ? 0 : Math.min(nowMs - this.#nowMs, LONGEST_PAUSE_MS);
       this.#nowMs = nowMs;
     }
-    if (this.#nowMs < this.#lookedAtMs + INTERVAL_MS || this.#frontiers.size === 0) return undefined;
-    this.#lookedAtMs = this.#nowMs;
+    if (this.#nowMs < this.#checkedAtMs + INTERVAL_MS || this.#frontiers.size === 0) return undefined;
+    this.#checkedAtMs = this.#nowMs;
     const reachedMs = this.#reached([...holds()]);
     if (reachedMs <= this.#currentMs) return undefined;
     this.#currentMs = reachedMs;

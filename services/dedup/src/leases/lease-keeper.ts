@@ -69,10 +69,10 @@ export class LeaseKeeper {
 
   /** One status message for each current problem. */
   get degraded(): readonly string[] {
-    const found: string[] = [];
-    if (this.#backoffMs > 0) found.push('the lease store cannot be reached');
-    if (this.#conflicts.size > 0) found.push(`${this.#conflicts.size} leases are refused by the lease store`);
-    return found;
+    const reasons: string[] = [];
+    if (this.#backoffMs > 0) reasons.push('the lease store cannot be reached');
+    if (this.#conflicts.size > 0) reasons.push(`${this.#conflicts.size} leases are refused by the lease store`);
+    return reasons;
   }
 
   get counts(): { readonly held: number; readonly queued: number } {
@@ -129,11 +129,11 @@ export class LeaseKeeper {
       // Each cluster has one request in flight at most, and stays queued until it completes.
       if (entry?.asking === true) continue;
       this.#queue.delete(cluster);
-      if (entry !== undefined) this.#begin(entry);
+      if (entry !== undefined) this.#startWrite(entry);
     }
   }
 
-  #begin(entry: Entry): void {
+  #startWrite(entry: Entry): void {
     entry.asking = true;
     entry.askedAtMs = this.#options.clock.now();
     const asking = this.#write(entry)

@@ -92,7 +92,7 @@ function collect(
 
 function sumUp(tallies: readonly StoredTally[], emptyGeneration: number): OpenLedger {
   const tally = new Tally();
-  for (const one of tallies) tally.add(one);
+  for (const stored of tallies) tally.add(stored);
   const last = tallies.at(-1);
   return { tally, generation: last?.generation ?? emptyGeneration, index: last === undefined ? 0 : last.index + 1 };
 }

@@ -56,7 +56,7 @@ export class PartitionLedger {
     const { topics, partition, hasCatchUp } = this.#options;
     const before = this.#tally;
     this.#tally = new Tally();
-    for (const lane of before.lanes) if (hasCatchUp(lane.cluster)) this.#tally.markCounted(lane);
+    for (const progress of before.lanes) if (hasCatchUp(progress.cluster)) this.#tally.markCounted(progress);
     this.#generation = next;
     this.#index = 0;
     this.#minute = minute;

@@ -43,7 +43,7 @@ const MINUTE_MS = 60_000;
 export class Tally {
   /** Rows by tenant, cluster and replica. Each list has a few entries for the current minutes and epochs. */
   readonly #rows = new Map<string, Map<string | null, Map<string | null, OpenRow[]>>>();
-  readonly #lanes = new Map<string, CatchUpProgress>();
+  readonly #catchUps = new Map<string, CatchUpProgress>();
   #size = 0;
 
   /** The rows in no particular order. */
@@ -56,7 +56,7 @@ export class Tally {
   }
 
   get lanes(): readonly CatchUpProgress[] {
-    return [...this.#lanes.values()];
+    return [...this.#catchUps.values()];
   }
 
   get size(): number {
@@ -64,7 +64,7 @@ export class Tally {
   }
 
   get isEmpty(): boolean {
-    return this.#size === 0 && this.#lanes.size === 0;
+    return this.#size === 0 && this.#catchUps.size === 0;
   }
 
   /** Counts an incoming record and its samples. */
@@ -88,13 +88,13 @@ export class Tally {
   /** Advances the counting progress of a catch-up. */
   markCounted(progress: CatchUpProgress): void {
     const key = `${progress.epoch} ${progress.cluster}`;
-    const before = this.#lanes.get(key);
-    if (before === undefined || before.through < progress.through) this.#lanes.set(key, progress);
+    const before = this.#catchUps.get(key);
+    if (before === undefined || before.through < progress.through) this.#catchUps.set(key, progress);
   }
 
   /** Returns the `samples` offset below which an epoch's catch-up has been counted. */
   countedThrough(cluster: string, epoch: number): number {
-    return this.#lanes.get(`${epoch} ${cluster}`)?.through ?? 0;
+    return this.#catchUps.get(`${epoch} ${cluster}`)?.through ?? 0;
   }
 
   add({ rows, lanes }: Pick<Tally, 'rows' | 'lanes'>): void {
@@ -104,25 +104,25 @@ export class Tally {
 
   /** Adds a row's counts without keeping a reference to it. */
   addRow(row: TallyRow): void {
-    const known = this.#rowOf(row);
-    known.records += row.records;
-    known.samples += row.samples;
-    addTo(known, row);
+    const existing = this.#getOrCreateRow(row);
+    existing.records += row.records;
+    existing.samples += row.samples;
+    addTo(existing, row);
     for (const [reason, samples] of Object.entries(row.dropped)) {
-      known.dropped[reason] = (known.dropped[reason] ?? 0) + samples;
+      existing.dropped[reason] = (existing.dropped[reason] ?? 0) + samples;
     }
   }
 
   #rowAt({ tenant, pair, timestampMs, epoch }: TallyKey): OpenRow {
     const { cluster, replica } = pair ?? NO_PAIR;
     const minuteMs = Math.floor(timestampMs / MINUTE_MS) * MINUTE_MS;
-    return this.#rowOf({ tenant, cluster, replica, minuteMs, epoch: epoch ?? null });
+    return this.#getOrCreateRow({ tenant, cluster, replica, minuteMs, epoch: epoch ?? null });
   }
 
-  #rowOf({ tenant, cluster, replica, minuteMs, epoch }: RowKey): OpenRow {
-    const clusters = entryOf(this.#rows, tenant, () => new Map<string | null, Map<string | null, OpenRow[]>>());
-    const replicas = entryOf(clusters, cluster, () => new Map<string | null, OpenRow[]>());
-    const rows = entryOf(replicas, replica, () => []);
+  #getOrCreateRow({ tenant, cluster, replica, minuteMs, epoch }: RowKey): OpenRow {
+    const clusters = getOrCreate(this.#rows, tenant, () => new Map<string | null, Map<string | null, OpenRow[]>>());
+    const replicas = getOrCreate(clusters, cluster, () => new Map<string | null, OpenRow[]>());
+    const rows = getOrCreate(replicas, replica, () => []);
     for (const row of rows) if (row.minuteMs === minuteMs && row.epoch === epoch) return row;
     const sums = { records: 0, samples: 0, emitted: 0, caughtUp: 0, filled: 0, markers: 0, held: 0, widestSeamMs: 0 };
     const row = { tenant, cluster, replica, minuteMs, epoch, dropped: {}, ...sums };
@@ -133,7 +133,7 @@ export class Tally {
 }
 
 /** Returns a map's value for a key, creating it if necessary. */
-function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
+function getOrCreate<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
   let value = map.get(key);
   if (value === undefined) map.set(key, (value = make()));
   return value;

@@ -22,18 +22,18 @@ interface OpenCatchUps {
 export class CatchUpScheduler {
   readonly #catchUps = new Map<string, (FailoverCatchUp | FillCatchUp)[]>();
   #turn = -1;
-  readonly #optionsOf: (cluster: string) => CatchUpOptions | undefined;
+  readonly #getOptions: (cluster: string) => CatchUpOptions | undefined;
   readonly #onEnded: (cluster: string, transaction: Transaction) => void;
 
   /**
-   * @param optionsOf returns the options for a stream's catch-up, or `undefined` for an unknown stream
+   * @param getOptions returns the options for a stream's catch-up, or `undefined` for an unknown stream
    * @param onEnded called when a vacant stream's catch-ups have finished, so that it can be stored without them
    */
   constructor(
-    optionsOf: (cluster: string) => CatchUpOptions | undefined,
+    getOptions: (cluster: string) => CatchUpOptions | undefined,
     onEnded: (cluster: string, transaction: Transaction) => void,
   ) {
-    this.#optionsOf = optionsOf;
+    this.#getOptions = getOptions;
     this.#onEnded = onEnded;
   }
 
@@ -122,12 +122,12 @@ export class CatchUpScheduler {
     await next.step(transaction, nextOffset);
     for (const [cluster, catchUps] of this.#catchUps) {
       if (catchUps[0]?.isFinished === true) this.#leave(cluster, catchUps);
-      if (catchUps[0] === next && isAtEnd(next)) this.#end(cluster, next, transaction);
+      if (catchUps[0] === next && isAtEnd(next)) this.#finish(cluster, next, transaction);
     }
   }
 
   /** Closes a vacant stream's finished catch-up after the commit, unless the stream has resumed by then. */
-  #end(cluster: string, catchUp: CatchUp, transaction: Transaction): void {
+  #finish(cluster: string, catchUp: CatchUp, transaction: Transaction): void {
     this.#onEnded(cluster, transaction);
     transaction.afterCommit(() => {
       if (this.get(cluster) === catchUp && isAtEnd(catchUp)) this.close(cluster);
@@ -135,7 +135,7 @@ export class CatchUpScheduler {
   }
 
   #append(cluster: string, offset: number, make: (options: CatchUpOptions) => FailoverCatchUp | FillCatchUp): void {
-    const options = this.#optionsOf(cluster);
+    const options = this.#getOptions(cluster);
     if (options === undefined) return;
     const catchUps = this.#catchUps.get(cluster) ?? [];
     catchUps.at(-1)?.endAt(offset);
@@ -152,10 +152,11 @@ export class CatchUpScheduler {
 
   /** Returns the catch-ups that may read, preferring the ones that have started. */
   #reading(): readonly CatchUp[] {
-    const behind: CatchUp[] = [];
-    for (const [catchUp] of this.#catchUps.values()) if (catchUp !== undefined && !catchUp.joined) behind.push(catchUp);
-    const begun = behind.filter(({ hasBegun }) => hasBegun);
-    return [...begun, ...behind.filter(({ hasBegun }) => !hasBegun)].slice(0, MAX_READING);
+    const lagging: CatchUp[] = [];
+    for (const [catchUp] of this.#catchUps.values())
+      if (catchUp !== undefined && !catchUp.joined) lagging.push(catchUp);
+    const started = lagging.filter(({ hasBegun }) => hasBegun);
+    return [...started, ...lagging.filter(({ hasBegun }) => !hasBegun)].slice(0, MAX_READING);
   }
 }
 

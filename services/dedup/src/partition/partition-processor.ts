@@ -84,11 +84,11 @@ export class PartitionProcessor {
     if (this.#externalStreams.owns(headers)) return this.#external.process({ record, headers }, transaction);
     const { slots, state, signal } = this.#options;
     const reserving = slots.reserve(state.elections, judged, signal);
-    if (reserving === undefined) return this.#processOfPair(judged, { record, headers }, transaction);
-    return reserving.then(() => this.#processOfPair(judged, { record, headers }, transaction));
+    if (reserving === undefined) return this.#processPaired(judged, { record, headers }, transaction);
+    return reserving.then(() => this.#processPaired(judged, { record, headers }, transaction));
   }
 
-  #processOfPair(judged: JudgedRecord, entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
+  #processPaired(judged: JudgedRecord, entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
     const accepted = this.#judge(judged, entry, transaction);
     if (accepted === undefined) return this.#router.routeDropped(judged.cluster, judged.replica, entry, transaction);
     return this.#router.routeAccepted(accepted, entry, transaction);
@@ -246,11 +246,11 @@ export class PartitionProcessor {
     transaction: Transaction,
     { cluster, name, state }: ClusterChange,
   ): void {
-    const { topics, partition, state: known, watches } = this.#options;
+    const { topics, partition, state: partitionState, watches } = this.#options;
     const open = this.catchUps.openOf(cluster);
-    const watch = known.fills.snapshot(cluster);
+    const watch = partitionState.fills.snapshot(cluster);
     const source = { partition, offset };
-    const failoverTimeoutMs = known.elections.failoverTimeoutMs({ tenant: name.tenant, cluster, state });
+    const failoverTimeoutMs = partitionState.elections.failoverTimeoutMs({ tenant: name.tenant, cluster, state });
     const reported = { failoverTimeoutMs, verdicts: watches.reports(cluster) };
     transaction.writeCluster(clusterOutput(topics.clusters, { state, watch, ...name, ...open, ...reported }, source));
   }

@@ -36,9 +36,9 @@ export class PartitionWorker<External extends ExternalStreams> extends ClaimWork
   protected async takeOver(options: TakeOverOptions): Promise<PartitionState> {
     const { clock, logger, metrics } = this.context;
     const { partition, position } = this.claim;
-    const beganMs = clock.now();
+    const startMs = clock.now();
     const state = await takeOver(options, this.external);
-    const tookMs = clock.now() - beganMs;
+    const tookMs = clock.now() - startMs;
     metrics.takeOver.observe(tookMs / 1000);
     const seconds = Math.round(tookMs) / 1000;
     const clusters = state.names.size;

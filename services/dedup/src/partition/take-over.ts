@@ -24,9 +24,9 @@ import { type PartitionState } from './partition-state.ts';
 export async function takeOver(options: TakeOverOptions, external: ExternalStreams): Promise<PartitionState> {
   const { reader, claim, topics, settings, onUnreadable } = options;
   const { partition, signal } = claim;
-  const read = await readClusters(reader, { topic: topics.clusters, partition, signal }, onUnreadable, external);
-  const stored = electedFrom('samples', read.clusters, settings);
-  const claimState = createClaimState(options, read, 'samples');
+  const loaded = await readClusters(reader, { topic: topics.clusters, partition, signal }, onUnreadable, external);
+  const stored = electedFrom('samples', loaded.clusters, settings);
+  const claimState = createClaimState(options, loaded, 'samples');
   const { activeSettings, elections, names } = claimState;
   const seams = new Map<string, readonly OpenSeam[]>();
   const fills = new ClusterFills(() => activeSettings.current);
@@ -81,7 +81,7 @@ export async function takeOver(options: TakeOverOptions, external: ExternalStrea
   );
   return {
     ...claimState,
-    senders: read.senders,
+    senders: loaded.senders,
     ledger,
     seams,
     fills,

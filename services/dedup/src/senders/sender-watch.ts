@@ -72,11 +72,11 @@ export class SenderWatch {
   observe(record: WatchedRecord): boolean {
     const { replica, timestampMs, receivedAtMs, maxTimestampMs, samples } = record;
     const turned = this.#turn(timestampMs);
-    const sender = this.#senderOf(replica);
+    const sender = this.#getOrCreateSender(replica);
     sender.heardAtMs = timestampMs;
     const { current } = sender;
     current.active = true;
-    noteDigest(sender, digestOf(record));
+    recordDigest(sender, digestOf(record));
     if (!sender.isRetry) current.shared.samples += samples;
     if (maxTimestampMs !== undefined) current.floorMs = Math.min(current.floorMs, receivedAtMs - maxTimestampMs);
     return turned;
@@ -120,7 +120,7 @@ export class SenderWatch {
     const slowestMs = Math.max(0, ...active.map(({ floorMs }) => floorMs).filter(Number.isFinite));
     return active.map((tally) => {
       const aheadMs = Number.isFinite(tally.floorMs) ? aheadBy(tally.floorMs, slowestMs) : 0;
-      return { replica: tally.replica, aheadMs, verdict: verdictOf(tally, aheadMs, active.length) };
+      return { replica: tally.replica, aheadMs, verdict: decideVerdict(tally, aheadMs, active.length) };
     });
   }
 
@@ -139,7 +139,7 @@ export class SenderWatch {
     return true;
   }
 
-  #senderOf(replica: string): Sender {
+  #getOrCreateSender(replica: string): Sender {
     let sender = this.#senders.get(replica);
     if (sender === undefined) {
       const newestFirst = [...this.#senders].toSorted(([, a], [, b]) => b.heardAtMs - a.heardAtMs);
@@ -152,7 +152,7 @@ export class SenderWatch {
   }
 }
 
-function noteDigest(sender: Sender, digest: number): void {
+function recordDigest(sender: Sender, digest: number): void {
   sender.isRetry = sender.digests.includes(digest);
   if (sender.isRetry) return;
   sender.digests[sender.turn] = digest;
@@ -179,7 +179,7 @@ function aheadBy(floorMs: number, slowestMs: number): number {
   return aheadMs > CLOCK_TOLERANCE_MS ? aheadMs : 0;
 }
 
-function verdictOf({ shared, hasOtherTargets }: Tally, aheadMs: number, replicas: number): SenderVerdict {
+function decideVerdict({ shared, hasOtherTargets }: Tally, aheadMs: number, replicas: number): SenderVerdict {
   if (isShared(shared)) return 'shared';
   if (hasOtherTargets) return 'other-targets';
   if (aheadMs > 0) return 'clock-ahead';
@@ -190,21 +190,21 @@ function verdictOf({ shared, hasOtherTargets }: Tally, aheadMs: number, replicas
 const ENOUGH_SAMPLES = 100;
 const REPEATED_SHARE = 0.1;
 /** Sample spacing is checked this often. */
-const LOOK_INTERVAL_MS = 60_000;
+const CHECK_INTERVAL_MS = 60_000;
 /** A check needs at least this many series. */
 const ENOUGH_SERIES = 4;
 /** A check is positive if this share of the series is unevenly spaced. */
 const UNEVEN_SHARE = 1 / 3;
 /** A verdict needs this many checks, with the following share of them positive. */
-const ENOUGH_LOOKS = 3;
-const UNEVEN_LOOKS = 0.75;
+const MIN_CHECKS = 3;
+const UNEVEN_CHECKS = 0.75;
 /** The relative and absolute tolerance for equal distances. Prometheus aligns scrape timestamps within 2 ms. */
 const TOLERANCE = 0.01;
-const LEAST_TOLERANCE_MS = 10;
+const MIN_TOLERANCE_MS = 10;
 /** Two distances differ if their ratio is at least this. */
-const LEAST_RATIO = 1.1;
+const MIN_RATIO = 1.1;
 /** The ratio must also be this far from a whole number, because a missed scrape doubles a distance. */
-const LEAST_FRACTION = 0.05;
+const MIN_FRACTION = 0.05;
 
 /** The three newest distances between the samples of a series, ms, the newest first. */
 export type Distances = readonly [number, number, number];
@@ -218,45 +218,45 @@ class SharedTally {
   /** The number of samples received, excluding retries, and of repeats among them. */
   samples = 0;
   repeats = 0;
-  #looks = 0;
-  #unevenLooks = 0;
-  #lookedAtMs = -Infinity;
+  #checks = 0;
+  #unevenChecks = 0;
+  #checkedAtMs = -Infinity;
 
   /** The number of checks that had enough series, and of positive checks among them. */
   get looks(): { readonly all: number; readonly uneven: number } {
-    return { all: this.#looks, uneven: this.#unevenLooks };
+    return { all: this.#checks, uneven: this.#unevenChecks };
   }
 
   isCheckDue(timestampMs: number): boolean {
-    return timestampMs - this.#lookedAtMs >= LOOK_INTERVAL_MS;
+    return timestampMs - this.#checkedAtMs >= CHECK_INTERVAL_MS;
   }
 
   checkSpacing(timestampMs: number, series: readonly Distances[]): void {
-    this.#lookedAtMs = timestampMs;
+    this.#checkedAtMs = timestampMs;
     if (series.length < ENOUGH_SERIES) return;
-    this.#looks++;
-    if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) this.#unevenLooks++;
+    this.#checks++;
+    if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) this.#unevenChecks++;
   }
 
   plus(later: SharedTally): SharedTally {
     const sum = new SharedTally();
     sum.samples = this.samples + later.samples;
     sum.repeats = this.repeats + later.repeats;
-    sum.#looks = this.#looks + later.#looks;
-    sum.#unevenLooks = this.#unevenLooks + later.#unevenLooks;
+    sum.#checks = this.#checks + later.#checks;
+    sum.#unevenChecks = this.#unevenChecks + later.#unevenChecks;
     return sum;
   }
 }
 
 function isShared({ samples, repeats, looks }: SharedTally): boolean {
   if (samples >= ENOUGH_SAMPLES && repeats / samples >= REPEATED_SHARE) return true;
-  return looks.all >= ENOUGH_LOOKS && looks.uneven >= UNEVEN_LOOKS * looks.all;
+  return looks.all >= MIN_CHECKS && looks.uneven >= UNEVEN_CHECKS * looks.all;
 }
 
 /** Checks whether two distances alternate in a way that missed scrapes cannot explain. */
 function isUneven([newest, middle, oldest]: Distances): boolean {
-  const toleranceMs = Math.max(LEAST_TOLERANCE_MS, TOLERANCE * (newest + middle));
+  const toleranceMs = Math.max(MIN_TOLERANCE_MS, TOLERANCE * (newest + middle));
   if (Math.abs(newest - oldest) > toleranceMs) return false;
   const ratio = Math.max(newest, middle) / Math.min(newest, middle);
-  return ratio >= LEAST_RATIO && Math.abs(ratio - Math.round(ratio)) >= LEAST_FRACTION;
+  return ratio >= MIN_RATIO && Math.abs(ratio - Math.round(ratio)) >= MIN_FRACTION;
 }

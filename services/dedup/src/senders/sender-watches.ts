@@ -10,7 +10,7 @@ type OnVerdict = (name: ClusterName, report: SenderReport) => void;
 type WatchedHeaders = Pick<SamplesHeaders, 'receivedAtMs' | 'samples' | 'span' | 'pair'>;
 
 /** The number of series whose spacing is checked, once per replica and minute of log time. */
-const LOOKED_AT_SERIES = 64;
+const SAMPLED_SERIES = 64;
 
 interface Watched {
   readonly watch: SenderWatch;
@@ -28,7 +28,7 @@ export class SenderWatches {
 
   /** @param cluster the cluster id, which includes the tenant */
   observe(cluster: string, name: ClusterName, record: LogRecord, headers: WatchedHeaders): void {
-    const watched = this.#of(cluster);
+    const watched = this.#getOrCreate(cluster);
     const { receivedAtMs, samples, span, pair } = headers;
     const turned = watched.watch.observe({
       replica: pair?.replica ?? '',
@@ -49,7 +49,7 @@ export class SenderWatches {
   checkSpacing(cluster: string, replica: string, timestampMs: number, table: Pick<SeriesTable, 'distances'>): void {
     const watch = this.#watched.get(cluster)?.watch;
     if (watch?.isCheckDue(replica, timestampMs) !== true) return;
-    watch.recordSpacing(replica, timestampMs, table.distances(LOOKED_AT_SERIES));
+    watch.recordSpacing(replica, timestampMs, table.distances(SAMPLED_SERIES));
   }
 
   foundOtherTargets(cluster: string, replica: string): void {
@@ -72,7 +72,7 @@ export class SenderWatches {
     }
   }
 
-  #of(cluster: string): Watched {
+  #getOrCreate(cluster: string): Watched {
     let watched = this.#watched.get(cluster);
     if (watched === undefined) {
       watched = { watch: new SenderWatch(), verdicts: new Map() };

@@ -46,7 +46,7 @@ export class StandbyTargets {
     const { pair, tenant, upSamples = 0 } = headers;
     if (upSamples === 0 || pair === undefined) return;
     const key = keyText(record.key);
-    const standby = this.#standbyOf(`${key}/${pair.replica}`, record.timestampMs);
+    const standby = this.#getOrCreateStandby(`${key}/${pair.replica}`, record.timestampMs);
     if (standby.samplesLeft <= 0) return;
     standby.samplesLeft -= headers.samples;
     this.#findSuspects(standby, { record, headers });
@@ -62,8 +62,8 @@ export class StandbyTargets {
       standby.ups++;
       if (isSent(table, { high, low, firstMs: timestampMs })) return true;
       standby.suspectUps++;
-      const known = standby.suspects.get(low);
-      if (known !== undefined) known.lastMs = timestampMs;
+      const existing = standby.suspects.get(low);
+      if (existing !== undefined) existing.lastMs = timestampMs;
       else if (standby.suspects.size < MAX_SUSPECTS)
         standby.suspects.set(low, { high, low, firstMs: timestampMs, lastMs: timestampMs });
       return true;
@@ -87,14 +87,14 @@ export class StandbyTargets {
     return isConfirmed;
   }
 
-  #standbyOf(id: string, nowMs: number): Standby {
-    const known = this.#standbys.get(id);
-    if (known !== undefined && nowMs < known.periodFromMs + PERIOD_MS) return known;
-    for (const [other, { periodFromMs }] of this.#standbys) {
+  #getOrCreateStandby(id: string, nowMs: number): Standby {
+    const existing = this.#standbys.get(id);
+    if (existing !== undefined && nowMs < existing.periodFromMs + PERIOD_MS) return existing;
+    for (const [otherId, { periodFromMs }] of this.#standbys) {
       if (periodFromMs > nowMs - GRACE_MS) break;
-      this.#standbys.delete(other);
+      this.#standbys.delete(otherId);
     }
-    const suspects = known?.suspects ?? new Map<number, Suspect>();
+    const suspects = existing?.suspects ?? new Map<number, Suspect>();
     const standby = { periodFromMs: nowMs, samplesLeft: SAMPLES_PER_PERIOD, ups: 0, suspectUps: 0, suspects };
     this.#standbys.delete(id);
     this.#standbys.set(id, standby);

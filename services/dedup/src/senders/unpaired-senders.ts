@@ -19,7 +19,7 @@ const WRITTEN_EVERY_MS = 300_000;
 /** The limit on tracked senders per partition. Further senders are ignored. */
 export const MAX_UNPAIRED = 256;
 
-interface Known {
+interface SenderEntry {
   readonly sender: UnpairedSender;
   readonly writtenAtMs: number;
 }
@@ -28,41 +28,41 @@ type UnpairedStep = 'write' | 'none' | 'overlooked';
 
 /** Tracks a partition's unpaired senders by id (SPEC.md, "Senders"). It never affects the output. */
 export class UnpairedSenders {
-  readonly #known = new Map<string, Known>();
+  readonly #senders = new Map<string, SenderEntry>();
 
   /** All senders in order of arrival. */
   get senders(): readonly UnpairedSender[] {
-    return Array.from(this.#known.values(), ({ sender }) => sender);
+    return Array.from(this.#senders.values(), ({ sender }) => sender);
   }
 
   restore(id: string, sender: UnpairedSender): void {
-    this.#known.set(id, { sender, writtenAtMs: sender.heardAtMs });
+    this.#senders.set(id, { sender, writtenAtMs: sender.heardAtMs });
   }
 
   /** Notes a sender at a log time. Returns `write` if its state must be stored. */
   observe(id: string, name: Pick<UnpairedSender, 'tenant' | 'cluster' | 'replica'>, nowMs: number): UnpairedStep {
-    const known = this.#known.get(id);
-    if (known === undefined && this.#known.size >= MAX_UNPAIRED) return 'overlooked';
+    const existing = this.#senders.get(id);
+    if (existing === undefined && this.#senders.size >= MAX_UNPAIRED) return 'overlooked';
     const { tenant, cluster, replica } = name;
-    const sender = { tenant, cluster, replica, sinceMs: known?.sender.sinceMs ?? nowMs, heardAtMs: nowMs };
-    const isDue = known === undefined || nowMs - known.writtenAtMs >= WRITTEN_EVERY_MS;
-    this.#known.set(id, { sender, writtenAtMs: isDue ? nowMs : known.writtenAtMs });
+    const sender = { tenant, cluster, replica, sinceMs: existing?.sender.sinceMs ?? nowMs, heardAtMs: nowMs };
+    const isDue = existing === undefined || nowMs - existing.writtenAtMs >= WRITTEN_EVERY_MS;
+    this.#senders.set(id, { sender, writtenAtMs: isDue ? nowMs : existing.writtenAtMs });
     return isDue ? 'write' : 'none';
   }
 
   get(id: string): UnpairedSender | undefined {
-    return this.#known.get(id)?.sender;
+    return this.#senders.get(id)?.sender;
   }
 
   /** Removes and returns the senders that have been silent for too long. */
   sweep(nowMs: number): readonly UnpairedSender[] {
-    const gone: UnpairedSender[] = [];
-    for (const [id, { sender }] of this.#known) {
+    const expired: UnpairedSender[] = [];
+    for (const [id, { sender }] of this.#senders) {
       if (nowMs - sender.heardAtMs < UNPAIRED_SILENT_MS) continue;
-      this.#known.delete(id);
-      gone.push(sender);
+      this.#senders.delete(id);
+      expired.push(sender);
     }
-    return gone;
+    return expired;
   }
 }
 

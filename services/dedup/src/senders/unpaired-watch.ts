@@ -23,7 +23,7 @@ export class UnpairedWatch {
   take(record: LogRecord, transaction: Transaction): void {
     const { metrics, logger, state } = this.#options;
     const decoded = senderRecord.decode(record);
-    const problem = decoded.ok ? problemOf(decoded.value) : decoded.problem;
+    const problem = decoded.ok ? validateSender(decoded.value) : decoded.problem;
     if (!decoded.ok || problem !== undefined) {
       writeReject(this.#options, record, transaction, 'bad-sender', problem ?? '');
       return;
@@ -68,6 +68,6 @@ export function unpairedStatuses(partition: number, { senders }: UnpairedSenders
   return senders.map((sender) => ({ partition, ...sender, verdict: unpairedVerdict(sender) }));
 }
 
-function problemOf({ cluster, replica }: Pick<UnpairedSender, 'cluster' | 'replica'>): string | undefined {
+function validateSender({ cluster, replica }: Pick<UnpairedSender, 'cluster' | 'replica'>): string | undefined {
   return (cluster === null) === (replica === null) ? 'an unpaired sender must lack exactly one label' : undefined;
 }

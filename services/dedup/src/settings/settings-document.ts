@@ -85,8 +85,8 @@ const documentShape = z.strictObject({
 export function settingsDocument(settings: DecisionSettings): SettingsDocument {
   const { elections, overrides = [], replicaLabel, seamWindowMs, fill = DEFAULT_FILL_SETTINGS } = settings;
   const { fillOverrides = [], outOfOrder } = settings;
-  const own = { elections, overrides, replicaLabel, seamWindowMs };
-  const decisions: Required<DecisionSettings> = { ...own, fill, fillOverrides, outOfOrder };
+  const base = { elections, overrides, replicaLabel, seamWindowMs };
+  const decisions: Required<DecisionSettings> = { ...base, fill, fillOverrides, outOfOrder };
   const json = JSON.stringify(sorted(decisions));
   return { json, hash: createHash('sha256').update(json).digest('hex').slice(0, 16) };
 }

@@ -24,9 +24,9 @@ export async function takeOverHeartbeats(options: TakeOverOptions): Promise<Elec
   const { reader, claim, topics, settings } = options;
   const source = { topic: topics.clusters, partition: claim.partition, signal: claim.signal };
   // The stored shards belong to the `samples` partition, so they are discarded here.
-  const read = await readClusters(reader, source, options.onUnreadable, new PartitionShards());
-  const stored = electedFrom('heartbeats', read.clusters, settings);
-  const claimState = createClaimState(options, read, 'heartbeats');
+  const loaded = await readClusters(reader, source, options.onUnreadable, new PartitionShards());
+  const stored = electedFrom('heartbeats', loaded.clusters, settings);
+  const claimState = createClaimState(options, loaded, 'heartbeats');
   const { elections, names } = claimState;
   const decisions = claimState.activeSettings.current;
   const shards = new Map<string, number>();

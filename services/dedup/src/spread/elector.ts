@@ -67,7 +67,7 @@ export class Elector implements RecordProcessor {
 
   #handleHeartbeat(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const decoded = heartbeatRecord.decode(record);
-    const problem = decoded.ok ? problemOf(decoded.value) : decoded.problem;
+    const problem = decoded.ok ? validateHeartbeat(decoded.value) : decoded.problem;
     if (problem !== undefined) writeReject(this.#options, record, transaction, 'bad-heartbeat', problem);
     if (problem !== undefined || !decoded.ok || !isElectable(decoded.value.replica)) return undefined;
     const { slots, state, signal } = this.#options;
@@ -152,8 +152,8 @@ export class Elector implements RecordProcessor {
     const { state } = this.#options;
     const id = clusterId(name.tenant, name.cluster);
     const current = state.elections.get(id);
-    const known = current?.kind === 'elected' ? (state.shards.get(id) ?? 1) : 0;
-    if (shards <= known) return false;
+    const currentShards = current?.kind === 'elected' ? (state.shards.get(id) ?? 1) : 0;
+    if (shards <= currentShards) return false;
     state.shards.set(id, shards);
     if (current?.kind === 'elected') this.#writeBarriers(record, transaction, name, currentElection(current));
     return true;
@@ -203,9 +203,9 @@ export class Elector implements RecordProcessor {
   }
 
   #writeCluster(record: LogRecord, transaction: Transaction, name: ClusterName, state: ClusterState): void {
-    const { topics, partition, state: known, watches } = this.#options;
+    const { topics, partition, state: electorState, watches } = this.#options;
     const cluster = clusterId(name.tenant, name.cluster);
-    const failoverTimeoutMs = known.elections.failoverTimeoutMs({ tenant: name.tenant, cluster, state });
+    const failoverTimeoutMs = electorState.elections.failoverTimeoutMs({ tenant: name.tenant, cluster, state });
     const shards = this.#shardCount(name);
     const stored = {
       ...name,
@@ -232,6 +232,6 @@ export class Elector implements RecordProcessor {
   }
 }
 
-function problemOf({ shards }: Heartbeat): string | undefined {
+function validateHeartbeat({ shards }: Heartbeat): string | undefined {
   return shards >= 1 && shards <= MAX_SHARDS ? undefined : `a cluster cannot have ${shards} shards`;
 }

@@ -31,13 +31,13 @@ export interface SteppingRecord {
  */
 export class ScrapeSteps {
   readonly #replicas = new Map<string, ReplicaSteps>();
-  #heardAtMs = -Infinity;
+  #lastSeenMs = -Infinity;
 
   /** Observes a record and returns whether it follows a hole in its replica's samples. */
   observe(record: SteppingRecord): boolean {
     const { replica, timestampMs, maxTimestampMs } = record;
-    if (windowOf(timestampMs) > windowOf(this.#heardAtMs)) this.#closeWindows();
-    this.#heardAtMs = Math.max(this.#heardAtMs, timestampMs);
+    if (windowOf(timestampMs) > windowOf(this.#lastSeenMs)) this.#closeWindows();
+    this.#lastSeenMs = Math.max(this.#lastSeenMs, timestampMs);
     const { highTimestampMs, stepsMs, openStepMs } = this.#replicas.get(replica) ?? NOTHING_KNOWN;
     const stepMs = stepTo(record, highTimestampMs ?? undefined);
     this.#replicas.set(replica, {
@@ -59,7 +59,7 @@ export class ScrapeSteps {
 
   /** Checks whether another replica was seen since a log time, Unix ms. */
   hasSeenAnother(replica: string, sinceMs: number): boolean {
-    return [...this.#replicas.values()].some((each) => each.replica !== replica && each.heardAtMs >= sinceMs);
+    return [...this.#replicas.values()].some((entry) => entry.replica !== replica && entry.heardAtMs >= sinceMs);
   }
 
   /** Returns the state for {@link ScrapeSteps.restore}. */
@@ -69,9 +69,9 @@ export class ScrapeSteps {
 
   static restore(replicas: readonly ReplicaSteps[]): ScrapeSteps {
     const steps = new ScrapeSteps();
-    for (const each of replicas) {
-      steps.#replicas.set(each.replica, each);
-      steps.#heardAtMs = Math.max(steps.#heardAtMs, each.heardAtMs);
+    for (const entry of replicas) {
+      steps.#replicas.set(entry.replica, entry);
+      steps.#lastSeenMs = Math.max(steps.#lastSeenMs, entry.heardAtMs);
     }
     return steps;
   }
@@ -96,7 +96,7 @@ const NOTHING_KNOWN: Pick<ReplicaSteps, 'highTimestampMs' | 'stepsMs' | 'openSte
   openStepMs: 0,
 };
 
-function newer(oneMs: number | null, otherMs: number | null): number | null {
-  if (oneMs === null || otherMs === null) return oneMs ?? otherMs;
-  return Math.max(oneMs, otherMs);
+function newer(aMs: number | null, bMs: number | null): number | null {
+  if (aMs === null || bMs === null) return aMs ?? bMs;
+  return Math.max(aMs, bMs);
 }

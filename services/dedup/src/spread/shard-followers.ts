@@ -85,7 +85,7 @@ export class ShardFollowers implements ExternalProcessor {
   process({ record, headers }: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
     const { tenant, pair, shard = 0 } = headers;
     const { cluster = '', replica = '' } = pair ?? {};
-    const { id, followed } = this.#of({ tenant, cluster, shard });
+    const { id, followed } = this.#getOrCreate({ tenant, cluster, shard });
     const lastSeenMs = followed.steps.heardAtMs(replica);
     this.#router.observe(followed.name, id, headers, transaction);
     const followsHole = this.#followsHole(id, followed, headers);
@@ -177,7 +177,7 @@ export class ShardFollowers implements ExternalProcessor {
       return;
     }
     const { input, tenant, cluster, shard } = barrier;
-    const { id, followed } = this.#of({ tenant, cluster, shard });
+    const { id, followed } = this.#getOrCreate({ tenant, cluster, shard });
     const decision = decideShard(followed.state, input);
     followed.state = decision.state;
     if (decision.verdict === 'void') return;
@@ -234,7 +234,7 @@ export class ShardFollowers implements ExternalProcessor {
     transaction.writeCluster({ topic: topics.clusters, partition, key, value: null });
   }
 
-  #of(name: ShardName): { readonly id: string; readonly followed: FollowedShard } {
+  #getOrCreate(name: ShardName): { readonly id: string; readonly followed: FollowedShard } {
     const shards = this.#shards;
     const id = shardId(name.tenant, name.cluster, name.shard);
     let followed = shards.get(id);

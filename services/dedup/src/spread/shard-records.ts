@@ -46,7 +46,7 @@ export function shardOutput(
       cluster,
       shard,
       epoch: state.epoch,
-      ...followedOf(state),
+      ...followedFields(state),
       sourceOffset: source.offset,
       seams: seams.map((seam) => ({ ...seam, fromOffset: seam.fromOffset ?? null })),
       atMs: Number.isFinite(atMs) ? atMs : null,
@@ -57,7 +57,7 @@ export function shardOutput(
   };
 }
 
-function followedOf(
+function followedFields(
   state: ShardState,
 ): Pick<Shard, 'replica' | 'waitingFromOffset' | 'doubtFromOffset' | 'doubtUntilMs'> {
   const nobody = { replica: null, waitingFromOffset: null, doubtFromOffset: null, doubtUntilMs: null };
@@ -72,12 +72,12 @@ export function readShard(record: Pick<LogRecord, 'value' | 'headers'>): StoredS
   const decoded = shardRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
   const { tenant, cluster, shard, seams, steps, sourceOffset } = decoded.value;
-  const state = stateOf(decoded.value);
+  const state = toShardState(decoded.value);
   const atMs = decoded.value.atMs ?? -Infinity;
   return { tenant, cluster, shard, state, seams, steps, atMs, sourceOffset, ...fillsOf(decoded.value) };
 }
 
-function stateOf({ epoch, replica, waitingFromOffset, doubtFromOffset, doubtUntilMs }: Shard): ShardState {
+function toShardState({ epoch, replica, waitingFromOffset, doubtFromOffset, doubtUntilMs }: Shard): ShardState {
   if (replica === null) {
     return { kind: 'waiting', epoch, ...(waitingFromOffset === null ? {} : { fromOffset: waitingFromOffset }) };
   }

@@ -87,7 +87,7 @@ export type ShardDecision =
 export function decideShard(state: ShardState, input: ShardInput): ShardDecision {
   if (input.kind === 'record') return judge(state, input);
   if (input.kind === 'forget') return forget(state, input.epoch);
-  return input.replica === undefined ? end(state, input.epoch) : begin(state, input, input.replica);
+  return input.replica === undefined ? endEpoch(state, input.epoch) : startEpoch(state, input, input.replica);
 }
 
 /** Clears a doubt that has expired without an election. Returns `undefined` if there is no expired doubt. */
@@ -110,7 +110,7 @@ function judge(state: ShardState, input: ShardInput & { readonly kind: 'record' 
   return { verdict: 'drop', reason: 'unelected', state: { ...state, doubt } };
 }
 
-function begin(state: ShardState, input: BarrierInput, replica: string): ShardDecision {
+function startEpoch(state: ShardState, input: BarrierInput, replica: string): ShardDecision {
   const { epoch, electedAtMs, previousReceivedAtMs, previousHighTimestampMs } = input;
   if (epoch <= state.epoch) return { verdict: 'void', state };
   const next: FollowingShard = { kind: 'following', epoch, replica };
@@ -123,10 +123,10 @@ function begin(state: ShardState, input: BarrierInput, replica: string): ShardDe
   return { verdict: 'follow', state: next, ...(fromOffset === undefined ? {} : { fromOffset }) };
 }
 
-function end(state: ShardState, epoch: number): ShardDecision {
+function endEpoch(state: ShardState, epoch: number): ShardDecision {
   const isOver = state.kind === 'waiting' ? epoch <= state.epoch : epoch < state.epoch;
   if (isOver) return { verdict: 'void', state };
-  const waiting = state.kind === 'waiting' ? state : waitingOf(state);
+  const waiting = state.kind === 'waiting' ? state : toWaiting(state);
   return { verdict: 'wait', state: { ...waiting, epoch } };
 }
 
@@ -137,6 +137,6 @@ function forget(state: ShardState, epoch: number): ShardDecision {
 }
 
 /** Records that were waiting because of a doubt keep waiting. */
-function waitingOf({ doubt }: FollowingShard): WaitingShard {
+function toWaiting({ doubt }: FollowingShard): WaitingShard {
   return doubt === undefined ? NEW_SHARD : { ...NEW_SHARD, fromOffset: doubt.fromOffset };
 }

@@ -2,13 +2,13 @@ import { type Canonical, compress, inflate, rewrite, type Summary, toCanonical }
 
 import { limitsOf, tooManyEntries } from '../limits.ts';
 import { type IncomingRequest, scanRequest } from './request.ts';
-import { type Refusal, refusalOf, refuse } from '../refusal.ts';
+import { type Refusal, toRefusal, refuse } from '../refusal.ts';
 import { type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
 
 /** Validates a request and turns it into log records, reusing the received body if possible. It performs no I/O. */
 export function planRequest(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {
   const inflated = inflate(request.body, settings.maxDecodedBytes, (data) => planInflated(request, data, settings));
-  if (!inflated.ok) return refusalOf(inflated);
+  if (!inflated.ok) return toRefusal(inflated);
   const planned = inflated.value;
   return 'dropped' in planned ? planCanonical(planned, settings) : planned;
 }
@@ -24,7 +24,7 @@ function planInflated(
 ): Plan | Refusal | CanonicalRequest {
   const limits = limitsOf(settings.limits, request.tenant);
   const scanned = scanRequest(request, data, limits);
-  if (!scanned.ok) return refusalOf(scanned);
+  if (!scanned.ok) return toRefusal(scanned);
   const { suspectSeries, identity } = scanned.summary;
   const { kind, cluster, replica } = identity;
   if (settings.firstSeriesDecides && kind === 'mixed' && cluster !== undefined && replica !== undefined) {
@@ -34,17 +34,17 @@ function planInflated(
   if (tooMany !== undefined) return tooMany;
   if (suspectSeries === 0) return dropFutureSamples(request, data, scanned.summary, settings);
   const canonical = toCanonical(request.protocol, data, limits);
-  return canonical.ok ? { ...canonical, request } : refusalOf(canonical);
+  return canonical.ok ? { ...canonical, request } : toRefusal(canonical);
 }
 
 function planCanonical({ request, body, dropped }: CanonicalRequest, settings: PlanSettings): Plan | Refusal {
   const scanned = scanRequest(request, body);
-  if (!scanned.ok) return refusalOf(scanned);
+  if (!scanned.ok) return toRefusal(scanned);
   const plan = dropFutureSamples({ ...request, body: compress(body) }, body, scanned.summary, settings);
   const [first] = dropped;
   if (!plan.ok || first === undefined) return plan;
-  const series = dropped.reduce((sum, each) => sum + each.series, 0);
-  const reasons = dropped.map((each) => `${each.problem}: ${each.series}`).join(', ');
+  const series = dropped.reduce((sum, drop) => sum + drop.series, 0);
+  const reasons = dropped.map((drop) => `${drop.problem}: ${drop.series}`).join(', ');
   const refusal = refuse(400, first.problem, `${series} series were dropped (${reasons}); the first: ${first.first}`);
   return withDropped(
     plan,
@@ -75,11 +75,11 @@ function dropFutureSamples(
   if ((summary.maxTimestampMs ?? 0) <= latestMs) return planRecords(request, data, summary, settings);
   const series = { advance: (_high: number, _low: number, timestampMs: number): boolean => timestampMs <= latestMs };
   const rewritten = rewrite(request.protocol, data, { replicaLabel: null, series });
-  if (!rewritten.ok) return refusalOf(rewritten);
+  if (!rewritten.ok) return toRefusal(rewritten);
   const scanned = scanRequest(request, rewritten.body);
-  if (!scanned.ok) return refusalOf(scanned);
-  const kept = { ...request, body: compress(rewritten.body) };
-  const plan = planRecords(kept, rewritten.body, scanned.summary, settings);
+  if (!scanned.ok) return toRefusal(scanned);
+  const filtered = { ...request, body: compress(rewritten.body) };
+  const plan = planRecords(filtered, rewritten.body, scanned.summary, settings);
   if (!plan.ok) return plan;
   const { droppedSamples: samples } = rewritten;
   const message = `${samples} samples are more than ${settings.maxFutureMs / 60_000} minutes in the future`;

@@ -1,7 +1,7 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { encodeSamplesHeaders, type SamplesHeaders, tenantKey, unpairedKey } from '@tandem/records';
 import { compress, type Group, type GroupKey, scan, splitBySize, type Summary } from '@tandem/remote-write';
-import { type Refusal, refusalOf, type RefusalReason, refuse } from '../refusal.ts';
+import { type Refusal, toRefusal, type RefusalReason, refuse } from '../refusal.ts';
 import { type IngestSettings } from '../settings.ts';
 import { type Partitioner } from './partitioner.ts';
 import { type IncomingRequest } from './request.ts';
@@ -49,13 +49,13 @@ export function planRecords(
   summary: Summary,
   settings: PlanSettings,
 ): Plan | Refusal {
-  const key = keyOf(summary);
+  const key = groupKey(summary);
   if (key === 'nothing') return { ok: true, records: [], parts: [], summary, untouched: true };
   if (key !== undefined && isTooLong(key)) return refuseTooLong();
   const isWhole =
     key !== undefined && (key.kind !== 'pair' || settings.partitioner.hasOneKey(request.tenant, key.cluster));
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
-    const whole = recordOf(request, headersOf(request, key, summary), key, settings);
+    const whole = buildRecord(request, buildHeaders(request, key, summary), key, settings);
     return { ok: true, records: [whole], parts: [], summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
@@ -70,7 +70,7 @@ function refuseTooLong(): Refusal {
 }
 
 /** Returns the key shared by the whole request, if there is one. */
-function keyOf(summary: Summary): GroupKey | 'nothing' | undefined {
+function groupKey(summary: Summary): GroupKey | 'nothing' | undefined {
   if (summary.series === 0) return summary.metadata === 0 ? 'nothing' : { kind: 'metadata' };
   const { identity } = summary;
   if (identity.kind === 'mixed' || identity.cluster === undefined || identity.replica === undefined) return undefined;
@@ -86,7 +86,7 @@ function planSplit(
   const { protocol, tenant, labels, named } = request;
   const { partitioner, partitions, unpairedPartitions = partitions } = settings;
   const result = partitioner.split(tenant, protocol, data, { ...labels, partitions: unpairedPartitions, named });
-  if (!result.ok) return refusalOf(result);
+  if (!result.ok) return toRefusal(result);
   const records: OutgoingRecord[] = [];
   const parts: Part[] = [];
   for (const group of result.groups) {
@@ -106,19 +106,19 @@ function addGroup(
   if (isTooLong(group.key)) return refuseTooLong();
   const body = compress(group.body);
   if (body.length <= settings.maxRecordBytes) {
-    const headers = headersOf(request, group.key, group.summary);
-    records.push(recordOf({ ...request, body }, headers, group.key, settings));
+    const headers = buildHeaders(request, group.key, group.summary);
+    records.push(buildRecord({ ...request, body }, headers, group.key, settings));
     parts.push({ headers, sizeBytes: body.length });
     return undefined;
   }
   // Aim below the limit using this body's compression ratio. Parts that are still too large are split again.
-  const aim = Math.floor((group.body.length * settings.maxRecordBytes * 0.8) / body.length);
-  const smaller = splitBySize(request.protocol, group.body, Math.min(aim, group.body.length - 1));
+  const targetBytes = Math.floor((group.body.length * settings.maxRecordBytes * 0.8) / body.length);
+  const smaller = splitBySize(request.protocol, group.body, Math.min(targetBytes, group.body.length - 1));
   if (!smaller.ok)
     return refuse(413, 'series-too-large', `one series exceeds the maximum record size: ${smaller.problem.message}`);
   for (const [index, part] of smaller.bodies.entries()) {
     const scanned = scan(request.protocol, part, request.labels);
-    if (!scanned.ok) return refusalOf(scanned);
+    if (!scanned.ok) return toRefusal(scanned);
     const summary = settings.partitioner.summaryOfPart(group, scanned.summary, index);
     const refusal = addGroup(records, parts, request, { key: group.key, body: part, summary }, settings);
     if (refusal !== undefined) return refusal;
@@ -126,13 +126,13 @@ function addGroup(
   return undefined;
 }
 
-function recordOf(
+function buildRecord(
   request: IncomingRequest,
   headers: SamplesHeaders,
   key: GroupKey,
   settings: PlanSettings,
 ): OutgoingRecord {
-  const recordKey = recordKeyOf(request.tenant, key, settings.partitioner);
+  const recordKey = buildRecordKey(request.tenant, key, settings.partitioner);
   return {
     topic: settings.topic,
     partition: key.kind === 'series' ? key.partition : partitionOf(recordKey, settings.partitions),
@@ -142,7 +142,7 @@ function recordOf(
   };
 }
 
-function recordKeyOf(tenant: string, key: GroupKey, partitioner: Partitioner): Uint8Array {
+function buildRecordKey(tenant: string, key: GroupKey, partitioner: Partitioner): Uint8Array {
   switch (key.kind) {
     case 'pair':
       return partitioner.keyOf(tenant, key);
@@ -154,7 +154,7 @@ function recordKeyOf(tenant: string, key: GroupKey, partitioner: Partitioner): U
 }
 
 /** This runs for every request, and assignment is several times faster than object spread. */
-function headersOf(
+function buildHeaders(
   { tenant, labels, protocol, receivedAtMs }: IncomingRequest,
   key: GroupKey,
   summary: Summary,

@@ -27,7 +27,7 @@ const NO_LABEL = '\u0000';
  * Reads the pair from a URL such as `/api/v1/write?cluster=prod&replica=a`. It overrides the HA labels, which leaves
  * scraped series free to use `cluster` for something else.
  */
-export function namedPairOf(query: URLSearchParams): NamedPair {
+export function parseNamedPair(query: URLSearchParams): NamedPair {
   const cluster = query.get('cluster') ?? '';
   const replica = query.get('replica') ?? '';
   return { ...(cluster === '' ? {} : { cluster }), ...(replica === '' ? {} : { replica }) };

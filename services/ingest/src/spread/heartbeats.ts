@@ -45,13 +45,13 @@ export class Heartbeats implements Component {
   }
 
   /** Counts shard records that have been appended. */
-  note(parts: readonly Part[]): void {
-    for (const [name, ofReplica] of shardsByReplica(parts)) {
-      const isResent = this.#resent.isResent(name, ofReplica);
-      for (const { headers } of ofReplica) {
+  observe(parts: readonly Part[]): void {
+    for (const [name, replicaParts] of shardsByReplica(parts)) {
+      const isResent = this.#resent.isResent(name, replicaParts);
+      for (const { headers } of replicaParts) {
         const { tenant, pair, shard } = headers;
         if (pair === undefined || shard === undefined) continue;
-        const tally = this.#tallyOf({ tenant, cluster: pair.cluster, replica: pair.replica });
+        const tally = this.#getOrCreateTally({ tenant, cluster: pair.cluster, replica: pair.replica });
         if (isResent) tally?.markSeen(headers);
         else tally?.add(headers, shard);
       }
@@ -77,8 +77,8 @@ export class Heartbeats implements Component {
     }, HEARTBEAT_INTERVAL_MS);
   }
 
-  #tallyOf(replica: TalliedReplica): ReplicaTally | undefined {
-    const name = nameOf(replica);
+  #getOrCreateTally(replica: TalliedReplica): ReplicaTally | undefined {
+    const name = replicaKey(replica);
     let tally = this.#tallies.get(name);
     if (tally === undefined) {
       if (this.#tallies.size >= MAX_TALLIES) {
@@ -96,7 +96,7 @@ export class Heartbeats implements Component {
     if (this.#pending.length + this.#tallies.size === 0) return;
     try {
       await this.#append(this.#pending);
-      this.#pending = await this.#take();
+      this.#pending = await this.#drain();
       await this.#append(this.#pending);
       this.#pending = [];
     } catch (error) {
@@ -112,15 +112,15 @@ export class Heartbeats implements Component {
   }
 
   /** Encodes the tallies and resets them. */
-  async #take(): Promise<readonly OutgoingRecord[]> {
+  async #drain(): Promise<readonly OutgoingRecord[]> {
     const { log, topic } = this.#options;
     const partitions = await log.partitions(topic);
     const tallies = [...this.#tallies.values()];
     this.#tallies = new Map();
-    return tallies.map((tally) => this.#recordOf(tally, partitions));
+    return tallies.map((tally) => this.#buildRecord(tally, partitions));
   }
 
-  #recordOf(tally: ReplicaTally, partitions: number): OutgoingRecord {
+  #buildRecord(tally: ReplicaTally, partitions: number): OutgoingRecord {
     const { topic, shardsOf } = this.#options;
     const { tenant, cluster } = tally.replica;
     const key = clusterKey(tenant, cluster);
@@ -129,21 +129,21 @@ export class Heartbeats implements Component {
   }
 }
 
-function nameOf({ tenant, cluster, replica }: TalliedReplica): string {
+function replicaKey({ tenant, cluster, replica }: TalliedReplica): string {
   return JSON.stringify([tenant, cluster, replica]);
 }
 
 function shardsByReplica(parts: readonly Part[]): ReadonlyMap<string, readonly Part[]> {
-  const found = new Map<string, Part[]>();
+  const byReplica = new Map<string, Part[]>();
   for (const part of parts) {
     const { tenant, pair, shard } = part.headers;
     if (pair === undefined || shard === undefined) continue;
-    const name = nameOf({ tenant, ...pair });
-    const known = found.get(name);
-    if (known === undefined) found.set(name, [part]);
-    else known.push(part);
+    const name = replicaKey({ tenant, ...pair });
+    const existing = byReplica.get(name);
+    if (existing === undefined) byReplica.set(name, [part]);
+    else existing.push(part);
   }
-  return found;
+  return byReplica;
 }
 
 interface TalliedReplica {
@@ -205,11 +205,11 @@ class ReplicaTally {
   }
 
   #addShard(shard: number, { samples, downTargets }: ShardTally): void {
-    const known = this.#shards.get(shard);
-    if (known === undefined) this.#shards.set(shard, { samples, downTargets });
+    const existing = this.#shards.get(shard);
+    if (existing === undefined) this.#shards.set(shard, { samples, downTargets });
     else {
-      known.samples += samples;
-      known.downTargets += downTargets;
+      existing.samples += samples;
+      existing.downTargets += downTargets;
     }
   }
 }

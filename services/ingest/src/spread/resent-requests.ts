@@ -20,12 +20,12 @@ export class ResentRequests {
 
   /** Checks whether the same records were seen recently, and remembers them if not. */
   isResent(replica: string, records: readonly Part[]): boolean {
-    return this.#ringOf(replica).checkAndAdd(digestOf(records));
+    return this.#getOrCreateRing(replica).checkAndAdd(computeDigest(records));
   }
 
-  #ringOf(replica: string): Ring {
-    const known = this.#rings.get(replica);
-    if (known !== undefined) return known;
+  #getOrCreateRing(replica: string): Ring {
+    const existing = this.#rings.get(replica);
+    if (existing !== undefined) return existing;
     if (this.#rings.size >= this.#maxReplicas) {
       const [oldest] = this.#rings.keys();
       if (oldest !== undefined) this.#rings.delete(oldest);
@@ -51,7 +51,7 @@ class Ring {
 }
 
 /** Returns a non-zero 32-bit FNV-1a digest of the records' descriptions. */
-function digestOf(records: readonly Part[]): number {
+function computeDigest(records: readonly Part[]): number {
   let digest = 0x811c9dc5;
   for (const { headers, sizeBytes } of records) {
     const { shard = 0, samples, span } = headers;

@@ -34,7 +34,7 @@ export function createSpread(
   return {
     createPartitioner: () => (settings.spread.length === 0 ? BY_CLUSTER : shardPartitioner(settings.spread)),
     onAppended: ({ parts }) => {
-      if (parts.length > 0) heartbeats.note(parts);
+      if (parts.length > 0) heartbeats.observe(parts);
     },
     components: [heartbeats],
   };
@@ -65,14 +65,16 @@ function withAllDownTargets(groups: readonly Group[]): readonly Group[] {
   const reports = new Map<string, Set<string>>();
   for (const { key, summary } of groups) {
     if (!isShard(key) || summary.downTargets.length === 0) continue;
-    const known = reports.get(replicaOf(key)) ?? new Set();
-    for (const target of summary.downTargets) known.add(target);
-    reports.set(replicaOf(key), known);
+    const targets = reports.get(replicaKey(key)) ?? new Set();
+    for (const target of summary.downTargets) targets.add(target);
+    reports.set(replicaKey(key), targets);
   }
   if (reports.size === 0) return groups;
   return groups.map((group) => {
-    const ofReplica = isShard(group.key) ? reports.get(replicaOf(group.key)) : undefined;
-    return ofReplica === undefined ? group : { ...group, summary: { ...group.summary, downTargets: [...ofReplica] } };
+    const replicaTargets = isShard(group.key) ? reports.get(replicaKey(group.key)) : undefined;
+    return replicaTargets === undefined
+      ? group
+      : { ...group, summary: { ...group.summary, downTargets: [...replicaTargets] } };
   });
 }
 
@@ -80,6 +82,6 @@ function isShard(key: GroupKey): key is PairKey {
   return key.kind === 'pair' && key.shard !== undefined;
 }
 
-function replicaOf({ cluster, replica }: PairKey): string {
+function replicaKey({ cluster, replica }: PairKey): string {
   return JSON.stringify([cluster, replica]);
 }

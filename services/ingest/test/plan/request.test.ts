@@ -3,7 +3,7 @@ import { decode, decompress, type NamedPair, type Protocol } from '@tandem/remot
 import { planRequest } from '../../src/plan/plan.ts';
 import { type Plan, type PlanSettings } from '../../src/plan/records.ts';
 
-import { namedPairOf } from '../../src/plan/request.ts';
+import { parseNamedPair } from '../../src/plan/request.ts';
 import { shardPartitioner } from '../../src/spread/spread.ts';
 import { body, headersIn, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
@@ -45,7 +45,7 @@ describe('the query string', () => {
     ['cluster=prod%20eu', { cluster: 'prod eu' }],
     ['replica=a&cluster=prod', { cluster: 'prod', replica: 'a' }],
   ])('"%s" names %j', (query, named) => {
-    expect(namedPairOf(new URLSearchParams(query))).toEqual(named);
+    expect(parseNamedPair(new URLSearchParams(query))).toEqual(named);
   });
 });
 

@@ -211,9 +211,9 @@ function requestOf(bytes: Uint8Array): HttpRequest {
 describe('heartbeats', () => {
   it('report the totals of each replica and shard once a second', async () => {
     const { heartbeats, log, tick } = setup();
-    heartbeats.note(planned(seriesOf('a'), 'v1', T0 + 100).parts);
-    heartbeats.note(planned(seriesOf('a'), 'v2', T0 + 300).parts);
-    heartbeats.note(planned(seriesOf('b', 8), 'v1', T0 + 200).parts);
+    heartbeats.observe(planned(seriesOf('a'), 'v1', T0 + 100).parts);
+    heartbeats.observe(planned(seriesOf('a'), 'v2', T0 + 300).parts);
+    heartbeats.observe(planned(seriesOf('b', 8), 'v1', T0 + 200).parts);
     expect(log.records).toEqual([]);
     await tick();
     const [ofA, ofB, ...others] = log.heartbeats;
@@ -242,14 +242,14 @@ describe('heartbeats', () => {
   it('count down targets per shard', async () => {
     const { heartbeats, log, tick } = setup();
     const up = { cluster: 'big', replica: 'a', name: 'up', labels: { job: 'node', instance: 'h:1' }, value: 0 };
-    heartbeats.note(planned([up], 'v1').parts);
+    heartbeats.observe(planned([up], 'v1').parts);
     await tick();
     expect(log.heartbeats[0]?.perShard).toEqual([expect.objectContaining({ samples: 1, downTargets: 1 })]);
   });
 
   it('are not sent for ordinary or idle clusters', async () => {
     const { heartbeats, log, tick } = setup();
-    heartbeats.note(planned([{ cluster: 'small', replica: 'a' }], 'v1').parts);
+    heartbeats.observe(planned([{ cluster: 'small', replica: 'a' }], 'v1').parts);
     await tick();
     await tick();
     expect(log.records).toEqual([]);
@@ -258,10 +258,10 @@ describe('heartbeats', () => {
   it('are retried on the next flush after a failure', async () => {
     const { heartbeats, log, tick } = setup();
     log.failing = true;
-    heartbeats.note(planned(seriesOf('a'), 'v1', T0).parts);
+    heartbeats.observe(planned(seriesOf('a'), 'v1', T0).parts);
     await tick();
     log.failing = false;
-    heartbeats.note(planned(seriesOf('a', 8), 'v1', T0 + 1500).parts);
+    heartbeats.observe(planned(seriesOf('a', 8), 'v1', T0 + 1500).parts);
     await tick();
     expect(log.heartbeats).toEqual([
       expect.objectContaining({ samples: 40, receivedFromMs: T0, receivedUntilMs: T0 }),
@@ -271,11 +271,11 @@ describe('heartbeats', () => {
 
   it('are resent unchanged and first after an ambiguous failure', async () => {
     const { heartbeats, log, tick } = setup();
-    heartbeats.note(planned(seriesOf('a'), 'v1', T0).parts);
+    heartbeats.observe(planned(seriesOf('a'), 'v1', T0).parts);
     log.losesAck = true;
     await tick();
     log.losesAck = false;
-    heartbeats.note(planned(seriesOf('a', 8), 'v1', T0 + 1500).parts);
+    heartbeats.observe(planned(seriesOf('a', 8), 'v1', T0 + 1500).parts);
     await tick();
     const [first, again, next] = log.records;
     expect(log.records).toHaveLength(3);
@@ -286,10 +286,10 @@ describe('heartbeats', () => {
 
   it('E25: count a resent request once but mark its replica as seen', async () => {
     const { heartbeats, log, tick } = setup();
-    heartbeats.note(planned(seriesOf('a'), 'v1', T0).parts);
-    heartbeats.note(planned(seriesOf('b'), 'v1', T0).parts);
+    heartbeats.observe(planned(seriesOf('a'), 'v1', T0).parts);
+    heartbeats.observe(planned(seriesOf('b'), 'v1', T0).parts);
     await tick();
-    heartbeats.note(planned(seriesOf('a'), 'v1', T0 + 1500).parts);
+    heartbeats.observe(planned(seriesOf('a'), 'v1', T0 + 1500).parts);
     await tick();
     const reported = log.heartbeats.map(({ replica, samples, perShard }) => [replica, samples, perShard.length]);
     expect(reported).toEqual([
@@ -304,7 +304,7 @@ describe('heartbeats', () => {
   it('cover a limited number of replicas per second', async () => {
     const { heartbeats, log, tick, metrics } = setup();
     for (let replica = 0; replica <= MAX_TALLIES; replica++) {
-      heartbeats.note(planned(seriesOf(`r${replica}`, 1), 'v1').parts);
+      heartbeats.observe(planned(seriesOf(`r${replica}`, 1), 'v1').parts);
     }
     await tick();
     expect(log.records).toHaveLength(MAX_TALLIES);
@@ -313,7 +313,7 @@ describe('heartbeats', () => {
 
   it('are flushed on stop', async () => {
     const { heartbeats, log, clock } = setup();
-    heartbeats.note(planned(seriesOf('a'), 'v1').parts);
+    heartbeats.observe(planned(seriesOf('a'), 'v1').parts);
     await heartbeats.stop();
     expect(log.heartbeats).toHaveLength(1);
     expect(clock.pending).toBe(0);

@@ -40,7 +40,7 @@ export function parseGoUrl(text: string): Outcome<GoUrl> {
   const [beforeFragment = '', ...fragments] = text.split('#');
   const fragment = unescapeComponent(fragments.join('#'), 'fragment');
   if (!fragment.ok) return fragment;
-  const scheme = schemeOf(beforeFragment);
+  const scheme = parseScheme(beforeFragment);
   if (!scheme.ok) return scheme;
   const afterScheme = scheme.value === '' ? beforeFragment : beforeFragment.slice(scheme.value.length + 1);
   const mark = afterScheme.indexOf('?');
@@ -51,7 +51,7 @@ export function parseGoUrl(text: string): Outcome<GoUrl> {
   return success({ ...location.value, scheme: scheme.value.toLowerCase(), query, fragment: fragment.value });
 }
 
-function schemeOf(text: string): Outcome<string> {
+function parseScheme(text: string): Outcome<string> {
   if (text.startsWith(':')) return failure('missing protocol scheme');
   return success(/^([A-Za-z][\w.+-]*):/.exec(text)?.[1]?.replace(/^.*_.*$/u, '') ?? '');
 }
@@ -70,9 +70,9 @@ function withAuthority(empty: UrlLocation, rest: string): Outcome<UrlLocation> {
   const slash = rest.indexOf('/', 2);
   const authority = slash === -1 ? rest.slice(2) : rest.slice(2, slash);
   const at = authority.lastIndexOf('@');
-  const host = hostOf(authority.slice(at + 1));
+  const host = parseHost(authority.slice(at + 1));
   if (!host.ok) return host;
-  const user = at === -1 ? success(undefined) : userOf(authority.slice(0, at));
+  const user = at === -1 ? success(undefined) : parseUserinfo(authority.slice(0, at));
   if (!user.ok) return user;
   return withPath({ ...empty, host: host.value, user: user.value }, slash === -1 ? '' : rest.slice(slash));
 }
@@ -83,7 +83,7 @@ function withPath(location: UrlLocation, raw: string): Outcome<UrlLocation> {
   return success({ ...location, path: path.value, rawPath: escapeComponent(path.value, 'path') === raw ? '' : raw });
 }
 
-function userOf(text: string): Outcome<GoUserinfo> {
+function parseUserinfo(text: string): Outcome<GoUserinfo> {
   if (!/^[\w\-.:~!$&'()*+,;=%@]*$/.test(text)) return failure('net/url: invalid userinfo');
   const colon = text.indexOf(':');
   const name = unescapeComponent(colon === -1 ? text : text.slice(0, colon), 'user');
@@ -93,7 +93,7 @@ function userOf(text: string): Outcome<GoUserinfo> {
   return password.ok ? success({ name: name.value, password: password.value }) : password;
 }
 
-function hostOf(text: string): Outcome<string> {
+function parseHost(text: string): Outcome<string> {
   const bracket = text.lastIndexOf(']');
   if (text.startsWith('[') && bracket === -1) return failure("missing ']' in host");
   const port = text.startsWith('[') ? text.slice(bracket + 1) : (/:[^:]*$/u.exec(text)?.[0] ?? '');
@@ -137,7 +137,7 @@ export function formatGoUrl(url: GoUrl): string {
   const scheme = url.scheme === '' ? '' : `${url.scheme}:`;
   const authority =
     url.host !== '' || url.user !== undefined ? `//${userinfo(url.user)}${escapeComponent(url.host, 'host')}` : '';
-  const path = url.opaque === '' ? pathOf(url) : url.opaque;
+  const path = url.opaque === '' ? formatPath(url) : url.opaque;
   const slash = authority !== '' && path !== '' && !path.startsWith('/') ? '/' : '';
   const query = url.query === undefined ? '' : `?${url.query}`;
   const fragment = url.fragment === '' ? '' : `#${escapeComponent(url.fragment, 'fragment')}`;
@@ -145,7 +145,7 @@ export function formatGoUrl(url: GoUrl): string {
 }
 
 /** Keeps the original spelling if it is a valid encoding of the path. */
-function pathOf({ path, rawPath }: GoUrl): string {
+function formatPath({ path, rawPath }: GoUrl): string {
   if (rawPath !== '' && /^(?:[\w\-.~!$&'()*+,;=:@/[\]]|%[\da-fA-F]{2})*$/.test(rawPath)) {
     const unescaped = unescapeComponent(rawPath, 'path');
     if (unescaped.ok && unescaped.value === path) return rawPath;

@@ -23,8 +23,8 @@ function splitBracketed(text: string, colon: number): Outcome<HostPort> {
   if (end === -1) return failure(`address ${text}: missing ']' in address`);
   if (end + 1 === text.length) return failure(`address ${text}: missing port in address`);
   if (end + 1 !== colon) {
-    const what = text[end + 1] === ':' ? 'too many colons in address' : 'missing port in address';
-    return failure(`address ${text}: ${what}`);
+    const reason = text[end + 1] === ':' ? 'too many colons in address' : 'missing port in address';
+    return failure(`address ${text}: ${reason}`);
   }
   return splitAt(text, text.slice(1, end), colon);
 }

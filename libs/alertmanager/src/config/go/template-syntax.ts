@@ -111,7 +111,7 @@ class TemplateChecker {
 
   /** Checks `define`, `block` and `template`, which all start with a name. */
   #named(keyword: string): void {
-    const name = this.#take();
+    const name = this.#consume();
     if (name?.kind !== 'string')
       throw new TemplateSyntaxError(`unexpected ${describeToken(name)} in ${keyword} clause`);
     if (keyword === 'define' && this.#depth > 0) throw new TemplateSyntaxError('unexpected {{define}}');
@@ -176,7 +176,7 @@ class TemplateChecker {
   }
 
   #operand(): void {
-    const token = this.#take();
+    const token = this.#consume();
     if (token?.kind === 'variable') this.#checkDeclared(token);
     else if (token?.kind === 'identifier') this.#identifier(token);
     else if (token?.kind === '(') this.#parenthesised();
@@ -190,7 +190,7 @@ class TemplateChecker {
 
   #parenthesised(): void {
     this.#pipeline('parenthesized pipeline');
-    if (this.#take()?.kind !== ')') throw new TemplateSyntaxError('unclosed left paren');
+    if (this.#consume()?.kind !== ')') throw new TemplateSyntaxError('unclosed left paren');
   }
 
   #identifier({ text }: TemplateToken): void {
@@ -198,7 +198,7 @@ class TemplateChecker {
     throw new TemplateSyntaxError(`function "${text}" not defined`);
   }
 
-  #take(): TemplateToken | undefined {
+  #consume(): TemplateToken | undefined {
     return this.#tokens[this.#at++];
   }
 
@@ -328,8 +328,8 @@ function readAction(text: string, from: number): { readonly tokens: TemplateActi
 function readToken(text: string, at: number, spaced: boolean): TemplateToken {
   for (const [kind, pattern] of TOKEN_PATTERNS) {
     pattern.lastIndex = at;
-    const found = pattern.exec(text)?.[0];
-    if (found !== undefined && found !== '') return { kind, text: found, spaced };
+    const match = pattern.exec(text)?.[0];
+    if (match !== undefined && match !== '') return { kind, text: match, spaced };
   }
   const character = text.charAt(at);
   if (character === '"') throw new TemplateSyntaxError('unterminated quoted string');

@@ -132,7 +132,7 @@ export const opsgenie = struct({
   },
   finish: (value, refuse) => {
     atMostOne(value, ['api_key', 'api_key_file'], refuse);
-    for (const one of value.responders) checkResponder(one, refuse);
+    for (const entry of value.responders) checkResponder(entry, refuse);
     return value;
   },
 });

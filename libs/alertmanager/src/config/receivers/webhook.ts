@@ -13,14 +13,14 @@ const templateUrl = parsed({
   name: 'a URL',
   zero: new SecretText(''),
   isZero: (value) => value.empty,
-  parse: (written) => {
-    if (written === '' || written === MASK) return success(new SecretText(written));
-    if (written.includes('{{')) {
-      const problem = templateProblem(written, new Set());
-      return problem === undefined ? success(new SecretText(written)) : failure(`invalid template syntax: ${problem}`);
+  parse: (raw) => {
+    if (raw === '' || raw === MASK) return success(new SecretText(raw));
+    if (raw.includes('{{')) {
+      const problem = templateProblem(raw, new Set());
+      return problem === undefined ? success(new SecretText(raw)) : failure(`invalid template syntax: ${problem}`);
     }
-    const url = parseHttpUrl(written);
-    return url.ok ? success(new SecretText(written)) : failure(`invalid URL: ${url.error}`);
+    const url = parseHttpUrl(raw);
+    return url.ok ? success(new SecretText(raw)) : failure(`invalid URL: ${url.error}`);
   },
   format: (value) => (value.empty ? null : MASK),
 });

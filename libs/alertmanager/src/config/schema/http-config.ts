@@ -161,9 +161,9 @@ export function defaultHttpConfig(): HttpConfig {
 }
 
 function checkBearer(value: HttpConfig, refuse: Refuse): void {
-  const given = countSet(value.bearer_token, value.bearer_token_file);
-  if (given > 1) refuse('at most one of bearer_token & bearer_token_file must be configured', 'bearer_token');
-  if (given === 0 || (value.basic_auth === undefined && value.oauth2 === undefined)) return;
+  const tokenCount = countSet(value.bearer_token, value.bearer_token_file);
+  if (tokenCount > 1) refuse('at most one of bearer_token & bearer_token_file must be configured', 'bearer_token');
+  if (tokenCount === 0 || (value.basic_auth === undefined && value.oauth2 === undefined)) return;
   refuse('at most one of basic_auth, oauth2, bearer_token & bearer_token_file must be configured');
 }
 
@@ -177,16 +177,16 @@ function checkBasicAuth(value: StructOf<(typeof basicAuth)['fields']>, refuse: R
 }
 
 function checkAuthorization(value: HttpConfig, refuse: Refuse): void {
-  const { authorization: own, basic_auth: basic, oauth2: tokens } = value;
+  const { authorization: auth, basic_auth: basic, oauth2: tokens } = value;
   if (basic !== undefined && tokens !== undefined) refuse(ONE_OF_AUTH);
-  if (own === undefined) return;
+  if (auth === undefined) return;
   if (countSet(value.bearer_token, value.bearer_token_file) > 0) {
     refuse('authorization is not compatible with bearer_token & bearer_token_file', 'authorization');
   }
-  if (countSet(own.credentials, own.credentials_file, own.credentials_ref) > 1) {
+  if (countSet(auth.credentials, auth.credentials_file, auth.credentials_ref) > 1) {
     refuse('at most one of authorization credentials & credentials_file must be configured', 'authorization');
   }
-  if (own.type.trim().toLowerCase() === 'basic') {
+  if (auth.type.trim().toLowerCase() === 'basic') {
     refuse('authorization type cannot be set to "basic", use "basic_auth" instead', 'authorization');
   }
   if (basic !== undefined || tokens !== undefined) refuse(ONE_OF_AUTH, 'authorization');
@@ -232,10 +232,10 @@ function checkProxy(value: StructOf<typeof proxyFields>, refuse: Refuse): void {
 
 /** Defaults the authorization type to Bearer, and converts `bearer_token` into an `authorization`. */
 function withAuthorization(value: HttpConfig): HttpConfig {
-  const own = value.authorization;
-  if (own !== undefined) {
-    const type = own.type.trim();
-    return { ...value, authorization: { ...own, type: type === '' ? 'Bearer' : type } };
+  const auth = value.authorization;
+  if (auth !== undefined) {
+    const type = auth.type.trim();
+    return { ...value, authorization: { ...auth, type: type === '' ? 'Bearer' : type } };
   }
   if (countSet(value.bearer_token, value.bearer_token_file) === 0) return value;
   const credentials = value.bearer_token;

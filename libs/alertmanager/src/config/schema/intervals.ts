@@ -20,7 +20,7 @@ const EMPTY_RANGE: InclusiveRange = { begin: 0, end: 0 };
 
 function ranges(
   name: string,
-  parse: (written: string) => Outcome<InclusiveRange>,
+  parse: (raw: string) => Outcome<InclusiveRange>,
   format: (range: InclusiveRange) => string,
 ): Type<readonly InclusiveRange[] | undefined> {
   return optionalList(parsed({ name, zero: EMPTY_RANGE, isZero: () => false, parse, format }));

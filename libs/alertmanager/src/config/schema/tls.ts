@@ -10,7 +10,7 @@ const tlsVersion = parsed<string>({
   name: 'a TLS version',
   zero: '',
   isZero: (value) => value === '',
-  parse: (written) => (VERSIONS.has(written) ? success(written) : failure(`unknown TLS version: ${written}`)),
+  parse: (raw) => (VERSIONS.has(raw) ? success(raw) : failure(`unknown TLS version: ${raw}`)),
   format: (value) => value,
 });
 

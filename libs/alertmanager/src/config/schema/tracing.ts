@@ -10,10 +10,10 @@ const clientType = parsed<string>({
   name: 'http or grpc',
   zero: '',
   isZero: (value) => value === '',
-  parse: (written) =>
-    written === 'http' || written === 'grpc'
-      ? success(written)
-      : failure(`expected tracing client type to be http or grpc, but got ${written}`),
+  parse: (raw) =>
+    raw === 'http' || raw === 'grpc'
+      ? success(raw)
+      : failure(`expected tracing client type to be http or grpc, but got ${raw}`),
   format: (value) => value,
 });
 

@@ -25,7 +25,7 @@ export const secret: Type<SecretText> = parsed({
   name: 'a string',
   zero: NO_SECRET,
   isZero: (value) => value.empty,
-  parse: (written) => success(new SecretText(written)),
+  parse: (raw) => success(new SecretText(raw)),
   format: (value) => (value.empty ? null : MASK),
 });
 
@@ -48,8 +48,8 @@ export const timeout: Type<number> = {
   decode: (node, decoding) => {
     const resolved = node.kind === 'scalar' ? resolveNode(node) : undefined;
     if (resolved?.tag === '!!int' || resolved?.tag === '!!float') return Number(resolved.value) / NANOSECONDS_PER_MS;
-    const written = resolved?.tag === '!!str' ? textOf(node, decoding, 'a duration') : FAILED;
-    const nanoseconds = written === FAILED ? failure('') : parseGoDuration(written);
+    const raw = resolved?.tag === '!!str' ? textOf(node, decoding, 'a duration') : FAILED;
+    const nanoseconds = raw === FAILED ? failure('') : parseGoDuration(raw);
     return nanoseconds.ok ? nanoseconds.value / NANOSECONDS_PER_MS : decoding.mismatch(node, 'a duration such as 10s');
   },
   encode: (ms) => emitText(formatGoDuration(Math.round(ms * NANOSECONDS_PER_MS))),
@@ -60,8 +60,8 @@ export const strictTimeout: Type<number> = parsed({
   name: 'a duration such as 10s',
   zero: 0,
   isZero: (ms) => ms === 0,
-  parse: (written) => {
-    const nanoseconds = parseGoDuration(written);
+  parse: (raw) => {
+    const nanoseconds = parseGoDuration(raw);
     return nanoseconds.ok ? success(nanoseconds.value / NANOSECONDS_PER_MS) : nanoseconds;
   },
   format: (ms) => formatGoDuration(Math.round(ms * NANOSECONDS_PER_MS)),
@@ -89,9 +89,9 @@ export const secretUrl: Type<SecretText | undefined> = optional(
     name: 'a URL',
     zero: NO_SECRET,
     isZero: () => false,
-    parse: (written) => {
-      if (written === MASK) return success(NO_SECRET);
-      const outcome = parseHttpUrl(written);
+    parse: (raw) => {
+      if (raw === MASK) return success(NO_SECRET);
+      const outcome = parseHttpUrl(raw);
       return outcome.ok ? success(new SecretText(formatGoUrl(outcome.value))) : outcome;
     },
     format: () => MASK,
@@ -114,9 +114,9 @@ export const proxyUrl: Type<GoUrl | undefined> = optional(
 );
 
 /** Parses a constant URL, and throws if it is invalid. */
-export function mustParseUrl(written: string): GoUrl {
-  const outcome = parseHttpUrl(written);
-  if (!outcome.ok) throw new Error(`cannot read the URL "${written}": ${outcome.error}`);
+export function mustParseUrl(raw: string): GoUrl {
+  const outcome = parseHttpUrl(raw);
+  if (!outcome.ok) throw new Error(`cannot read the URL "${raw}": ${outcome.error}`);
   return outcome.value;
 }
 
@@ -149,16 +149,16 @@ export const matchers: Type<readonly Matcher[]> = {
   isZero: (value) => value.length === 0,
   decode: (node, decoding) => {
     if (node.kind !== 'list') return decoding.mismatch(node, 'a list');
-    const read: Matcher[] = [];
+    const decoded: Matcher[] = [];
     for (const item of node.items) {
-      const written = decoding.read(text, item, '');
-      if (written === FAILED) continue;
-      const outcome = parseMatchers(written, decoding.mode);
+      const raw = decoding.read(text, item, '');
+      if (raw === FAILED) continue;
+      const outcome = parseMatchers(raw, decoding.mode);
       if (!outcome.ok) return decoding.fail(item.at, outcome.error);
       if (outcome.value.warning !== undefined) decoding.warn(item.at, outcome.value.warning);
-      read.push(...outcome.value.matchers);
+      decoded.push(...outcome.value.matchers);
     }
-    return read.toSorted(compareMatchers);
+    return decoded.toSorted(compareMatchers);
   },
   encode: (value) => ({ kind: 'list', items: value.map((matcher) => emitText(formatMatcher(matcher))) }),
 };
@@ -169,11 +169,11 @@ const expression: Type<string | undefined> = optional(
     name: 'a regular expression',
     zero: '',
     isZero: () => false,
-    parse: (written) => {
-      const compiled = compileAnchored(written);
-      return compiled.ok ? success(written) : compiled;
+    parse: (raw) => {
+      const compiled = compileAnchored(raw);
+      return compiled.ok ? success(raw) : compiled;
     },
-    format: (written) => (written === '' ? null : written),
+    format: (raw) => (raw === '' ? null : raw),
   }),
 );
 
@@ -186,13 +186,13 @@ export const matchExpressions: Type<ReadonlyMap<string, string>> = {
   isZero: (value) => value.size === 0,
   decode: (node, decoding) => {
     const before = decoding.problems.length;
-    const read = expressions.decode(node, decoding, new Map());
-    if (read === FAILED || decoding.problems.length > before) return FAILED;
-    for (const [name, written] of read) {
+    const decoded = expressions.decode(node, decoding, new Map());
+    if (decoded === FAILED || decoding.problems.length > before) return FAILED;
+    for (const [name, raw] of decoded) {
       if (!isClassicLabelName(name)) return decoding.fail(node.at, `invalid label name "${name}"`);
-      if (written === undefined) return decoding.fail(node.at, `invalid regexp value for "${name}"`);
+      if (raw === undefined) return decoding.fail(node.at, `invalid regexp value for "${name}"`);
     }
-    return new Map([...read].map(([name, written]) => [name, written ?? '']));
+    return new Map([...decoded].map(([name, raw]) => [name, raw ?? '']));
   },
   encode: (value) => expressions.encode(value),
 };
@@ -203,14 +203,14 @@ export const matchValues: Type<ReadonlyMap<string, string>> = textMap;
 export const labelSet: Type<ReadonlyMap<string, string>> = {
   ...textMap,
   decode: (node, decoding, current) => {
-    const read = textMap.decode(node, decoding, current);
-    if (read === FAILED) return FAILED;
-    if (read.has('')) return decoding.fail(node.at, '"" is not a valid label name');
-    for (const name of read.keys()) {
+    const decoded = textMap.decode(node, decoding, current);
+    if (decoded === FAILED) return FAILED;
+    if (decoded.has('')) return decoding.fail(node.at, '"" is not a valid label name');
+    for (const name of decoded.keys()) {
       if (!isLabelName(name, decoding.mode))
         return decoding.fail(node.at, `invalid label name "${name}" in route labels`);
     }
-    return read;
+    return decoded;
   },
 };
 

@@ -20,18 +20,18 @@ export function parseDateTime(text: string): Outcome<number> {
   if (text === '') return success(0);
   for (const format of FORMATS) {
     const parts = format.exec(text)?.groups;
-    const timeMs = parts === undefined ? undefined : timeOf(parts);
+    const timeMs = parts === undefined ? undefined : toEpochMs(parts);
     if (timeMs !== undefined) return success(timeMs);
   }
-  return failure(`parsing time ${goQuote(text)}${problemOf(text)}`);
+  return failure(`parsing time ${goQuote(text)}${describeParseError(text)}`);
 }
 
 /** The named groups of a matched format. */
 type Parts = Readonly<Partial<Record<string, string>>>;
 
-function timeOf(parts: Parts): number | undefined {
-  const { year, month, day, hour, minute, second } = numbersOf(parts);
-  const offsetMs = offsetOf(parts['offset']);
+function toEpochMs(parts: Parts): number | undefined {
+  const { year, month, day, hour, minute, second } = parseNumbers(parts);
+  const offsetMs = parseOffset(parts['offset']);
   if (hour > 23 || minute > 59 || second > 59 || offsetMs === undefined) return undefined;
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
@@ -43,7 +43,7 @@ function timeOf(parts: Parts): number | undefined {
 
 type Numbers = Readonly<Record<'year' | 'month' | 'day' | 'hour' | 'minute' | 'second', number>>;
 
-function numbersOf(parts: Parts): Numbers {
+function parseNumbers(parts: Parts): Numbers {
   const number = (name: keyof Numbers): number => Number(parts[name] ?? 0);
   return {
     year: number('year'),
@@ -56,7 +56,7 @@ function numbersOf(parts: Parts): Numbers {
 }
 
 /** Returns `undefined` for an invalid offset. Go accepts up to 24 hours and 60 minutes. */
-function offsetOf(offset: string | undefined): number | undefined {
+function parseOffset(offset: string | undefined): number | undefined {
   if (offset === undefined) return 0;
   const [hours, minutes] = [Number(offset.slice(1, 3)), Number(offset.slice(-2))];
   if (hours > 24 || minutes > 60) return undefined;
@@ -64,7 +64,7 @@ function offsetOf(offset: string | undefined): number | undefined {
 }
 
 /** Explains why the text is not a plain date. Go tries that format last and reports its error. */
-function problemOf(text: string): string {
+function describeParseError(text: string): string {
   const cannot = (rest: string, element: string): string =>
     ` as "2006-01-02": cannot parse ${goQuote(rest)} as "${element}"`;
   if (!/^\d{4}/.test(text)) return cannot(text, '2006');

@@ -66,30 +66,30 @@ export class GoDecoder {
 
   uri(value: unknown, field: string): string | undefined {
     if (typeof value === 'string') return toUSVString(value);
-    if (value !== null) this.#fatal ??= mismatchOf(value, textIn(field));
+    if (value !== null) this.#fatal ??= describeMismatch(value, textIn(field));
     return undefined;
   }
 
   /** Decodes a time as Unix ms. */
   time(value: unknown, field: string): number | undefined {
     if (value === null) return undefined;
-    const time = typeof value === 'string' ? parseDateTime(value) : failure(mismatchOf(value, textIn(field)));
+    const time = typeof value === 'string' ? parseDateTime(value) : failure(describeMismatch(value, textIn(field)));
     if (time.ok) return time.value;
     this.#fatal ??= time.error;
     return undefined;
   }
 
-  /** Decodes labels and merges them into `known`, because a field may appear twice with different capitalisation. */
-  labels(value: unknown, field: string, known: LabelSet | undefined): LabelSet | undefined {
+  /** Decodes labels and merges them into `existing`, because a field may appear twice with different capitalisation. */
+  labels(value: unknown, field: string, existing: LabelSet | undefined): LabelSet | undefined {
     const object = this.object(value, `struct field ${field} of type models.LabelSet`);
     if (object === undefined) return undefined;
     const pairs = Object.entries(object).map(([name, of]) => [toUSVString(name), this.text(of, field) ?? ''] as const);
-    return new Map([...(known ?? []), ...pairs]);
+    return new Map([...(existing ?? []), ...pairs]);
   }
 
   /** Records a type mismatch. */
   mismatch(value: unknown, type: string): void {
-    this.#mismatch ??= mismatchOf(value, type);
+    this.#mismatch ??= describeMismatch(value, type);
   }
 }
 
@@ -97,11 +97,11 @@ function textIn(field: string): string {
   return `struct field ${field} of type string`;
 }
 
-function mismatchOf(value: unknown, type: string): string {
-  return `json: cannot unmarshal ${kindOf(value)} into Go ${type}`;
+function describeMismatch(value: unknown, type: string): string {
+  return `json: cannot unmarshal ${jsonKind(value)} into Go ${type}`;
 }
 
-function kindOf(value: unknown): string {
+function jsonKind(value: unknown): string {
   if (Array.isArray(value)) return 'array';
   return typeof value === 'boolean' ? 'bool' : typeof value;
 }

@@ -93,17 +93,17 @@ class JsonScanner {
       case 'key':
         return this.#key(character);
       case 'colon':
-        return this.#take(character, ':', 'value') ? undefined : invalid(character, 'after object key');
+        return this.#consume(character, ':', 'value') ? undefined : invalid(character, 'after object key');
       case 'after':
         return this.#after(character);
     }
   }
 
   #after(character: string): string | undefined {
-    const end = this.#open.at(-1);
-    if (character === end) return this.#close();
-    if (this.#take(character, ',', end === '}' ? 'key' : 'value')) return undefined;
-    return invalid(character, end === '}' ? 'after object key:value pair' : 'after array element');
+    const closer = this.#open.at(-1);
+    if (character === closer) return this.#close();
+    if (this.#consume(character, ',', closer === '}' ? 'key' : 'value')) return undefined;
+    return invalid(character, closer === '}' ? 'after object key:value pair' : 'after array element');
   }
 
   #close(): string | undefined {
@@ -113,8 +113,8 @@ class JsonScanner {
     return undefined;
   }
 
-  #take(character: string, wanted: string, next: Expectation): boolean {
-    if (character !== wanted) return false;
+  #consume(character: string, expected: string, next: Expectation): boolean {
+    if (character !== expected) return false;
     this.#at++;
     this.#expected = next;
     return true;
@@ -128,8 +128,8 @@ class JsonScanner {
   }
 
   #value(character: string): string | undefined {
-    if (this.#take(character, '{', 'first-key')) return this.#opened('}');
-    if (this.#take(character, '[', 'first-element')) return this.#opened(']');
+    if (this.#consume(character, '{', 'first-key')) return this.#opened('}');
+    if (this.#consume(character, '[', 'first-element')) return this.#opened(']');
     this.#expected = 'after';
     if (character === '"') return this.#string();
     if (/[-\d]/.test(character)) return this.#number();
@@ -137,8 +137,8 @@ class JsonScanner {
     return literal === undefined ? invalid(character, 'looking for beginning of value') : this.#literal(literal);
   }
 
-  #opened(end: '}' | ']'): string | undefined {
-    this.#open.push(end);
+  #opened(closer: '}' | ']'): string | undefined {
+    this.#open.push(closer);
     return undefined;
   }
 
@@ -197,10 +197,10 @@ class JsonScanner {
   }
 
   #literal(literal: string): string | undefined {
-    for (const wanted of literal) {
+    for (const expected of literal) {
       const character = this.#next();
       if (character === undefined) return UNEXPECTED_END;
-      if (character !== wanted) return invalid(character, `in literal ${literal} (expecting '${wanted}')`);
+      if (character !== expected) return invalid(character, `in literal ${literal} (expecting '${expected}')`);
     }
     return undefined;
   }

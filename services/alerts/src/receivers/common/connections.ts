@@ -55,11 +55,11 @@ export class Connections {
     }
     const proxy = this.#proxyFor(url);
     const key = proxy === undefined ? '' : `${url.protocol}${proxy.href}`;
-    const known = this.#dispatchers.get(key);
-    if (known !== undefined) return known;
-    const made = proxy === undefined ? this.#direct(undici, tls) : this.#proxied(undici, url, proxy, tls);
-    this.#dispatchers.set(key, made);
-    return made;
+    const cached = this.#dispatchers.get(key);
+    if (cached !== undefined) return cached;
+    const dispatcher = proxy === undefined ? this.#direct(undici, tls) : this.#proxied(undici, url, proxy, tls);
+    this.#dispatchers.set(key, dispatcher);
+    return dispatcher;
   }
 
   /** Waits for requests in flight, then closes the pools. */
@@ -75,7 +75,7 @@ export class Connections {
     if (!isHttp(proxy)) throw new TypeError(`proxies of scheme "${proxy.protocol.slice(0, -1)}" are not supported`);
     const { redactor, http2, proxy: settings } = this.#options;
     const isTunnel = url.protocol === 'https:';
-    const token = basicOf(proxy);
+    const token = basicAuthFromUrl(proxy);
     if (token !== undefined) redactor.add(token);
     redactor.add(percentDecode(proxy.password));
     const proxyTls = { ...tls };
@@ -123,7 +123,7 @@ function isHttp({ protocol }: URL): boolean {
 }
 
 /** Returns the `Basic …` header for a URL's user info, if it has any. */
-export function basicOf({ username, password }: URL): string | undefined {
+export function basicAuthFromUrl({ username, password }: URL): string | undefined {
   if (username === '' && password === '') return undefined;
   return `Basic ${Buffer.from(`${percentDecode(username)}:${percentDecode(password)}`).toString('base64')}`;
 }

@@ -1,6 +1,6 @@
 import { type HttpConfig } from '@tandem/alertmanager/config';
 
-import { basicOf, type ClientContext } from './connections.ts';
+import { basicAuthFromUrl, type ClientContext } from './connections.ts';
 import { ClientCredentials } from './oauth2.ts';
 import { textSource, type TextSource } from './secrets.ts';
 
@@ -18,7 +18,7 @@ export class Credentials {
     this.#context = context;
     const { oauth2, http_headers: headers } = config;
     this.#tokens = oauth2 === undefined ? undefined : new ClientCredentials(oauth2, config.enable_http2, context);
-    this.#authorization = authorizationOf(config);
+    this.#authorization = authorizationSource(config);
     const named = [...(headers ?? [])];
     this.#plain = Object.fromEntries(named.map(([name, { values }]) => [name, [...values]]));
     this.#secret = named.map(([name, { secrets, files }]) => ({
@@ -41,7 +41,7 @@ export class Credentials {
       for (const { name, values } of this.#secret) headers[name] = [...(headers[name] ?? []), ...(await all(values))];
       for (const { name } of this.#secret) for (const value of headers[name] ?? []) this.#redactHeader(name, value);
     }
-    const authorization = basicOf(url) ?? (trusted ? await this.#configured() : undefined);
+    const authorization = basicAuthFromUrl(url) ?? (trusted ? await this.#configured() : undefined);
     if (authorization !== undefined) {
       this.#redactAuthorization(authorization);
       headers['authorization'] = [authorization];
@@ -70,7 +70,7 @@ export class Credentials {
   }
 }
 
-function authorizationOf({ basic_auth: basic, authorization: own }: HttpConfig): TextSource | undefined {
+function authorizationSource({ basic_auth: basic, authorization }: HttpConfig): TextSource | undefined {
   if (basic !== undefined) {
     const username = textSource(basic.username, basic.username_file);
     const password = textSource(basic.password.reveal(), basic.password_file);
@@ -79,9 +79,9 @@ function authorizationOf({ basic_auth: basic, authorization: own }: HttpConfig):
       return `Basic ${Buffer.from(written).toString('base64')}`;
     };
   }
-  if (own === undefined) return undefined;
-  const credentials = textSource(own.credentials.reveal(), own.credentials_file);
-  return async () => `${own.type} ${await credentials()}`;
+  if (authorization === undefined) return undefined;
+  const credentials = textSource(authorization.credentials.reveal(), authorization.credentials_file);
+  return async () => `${authorization.type} ${await credentials()}`;
 }
 
 function all(sources: readonly TextSource[]): Promise<readonly string[]> {

@@ -32,8 +32,11 @@ function formatMap(map: ReadonlyMap<string, GoValue>): string {
 
 function formatText(text: string): string {
   // A lone surrogate is not valid UTF-8, so Go would have read the replacement character.
-  const sound = text.replaceAll(/\p{Surrogate}/gu, '\ufffd');
-  return JSON.stringify(sound).replaceAll(/[<>&\u2028\u2029]/gu, (sign) => ESCAPED.get(sign) ?? sign);
+  const wellFormed = text.replaceAll(/\p{Surrogate}/gu, '\ufffd');
+  return JSON.stringify(wellFormed).replaceAll(
+    /[<>&\u2028\u2029]/gu,
+    (character) => ESCAPED.get(character) ?? character,
+  );
 }
 
 /** Go's encoding of an unset time. */

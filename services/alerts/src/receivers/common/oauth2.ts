@@ -69,7 +69,7 @@ export class ClientCredentials {
     }
     if (!isOk(response))
       throw new Error(`cannot fetch a token: the server answered ${response.status}: ${response.text}`);
-    return this.#tokenOf(response, secret);
+    return this.#parseToken(response, secret);
   }
 
   async #requestToken(style: Style, secret: string): Promise<ReceiverResponse> {
@@ -97,8 +97,8 @@ export class ClientCredentials {
     );
   }
 
-  #tokenOf({ text }: ReceiverResponse, secret: string): Token {
-    const fields = fieldsOf(text);
+  #parseToken({ text }: ReceiverResponse, secret: string): Token {
+    const fields = parseFields(text);
     const { access_token: token, token_type: type, expires_in: seconds } = fields;
     if (typeof token !== 'string' || token === '')
       throw new Error('cannot fetch a token: the response has no access_token');
@@ -122,7 +122,7 @@ function formEncoded(text: string): string {
   return new URLSearchParams({ '': text }).toString().slice(1);
 }
 
-function fieldsOf(text: string): Readonly<Record<string, unknown>> {
+function parseFields(text: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;

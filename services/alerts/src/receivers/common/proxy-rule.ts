@@ -25,9 +25,9 @@ export function proxyRule(settings: ProxySettings, environment: Environment): Pr
 }
 
 function environmentRule(environment: Environment): ProxyRule {
-  const of = (name: string): string => environment[name] ?? environment[name.toLowerCase()] ?? '';
-  const proxies = { 'http:': of('HTTP_PROXY'), 'https:': of('HTTPS_PROXY') };
-  const direct = directHosts(of('NO_PROXY'));
+  const getVariable = (name: string): string => environment[name] ?? environment[name.toLowerCase()] ?? '';
+  const proxies = { 'http:': getVariable('HTTP_PROXY'), 'https:': getVariable('HTTPS_PROXY') };
+  const direct = directHosts(getVariable('NO_PROXY'));
   return (url) => {
     const proxy = proxies[url.protocol === 'https:' ? 'https:' : 'http:'];
     if (proxy === '' || direct(url)) return undefined;
@@ -50,7 +50,7 @@ function directHosts(noProxy: string): (url: URL) => boolean {
     .map(directEntry);
   return (url) => {
     const host = bareHost(url);
-    return isLoopback(host) || entries.some((isDirect) => isDirect(host, portOf(url)));
+    return isLoopback(host) || entries.some((isDirect) => isDirect(host, effectivePort(url)));
   };
 }
 
@@ -84,7 +84,7 @@ function bareHost({ hostname }: URL): string {
   return hostname.replace(/^\[(.*)\]$/u, '$1').toLowerCase();
 }
 
-function portOf({ port, protocol }: URL): string {
+function effectivePort({ port, protocol }: URL): string {
   if (port !== '') return port;
   return protocol === 'https:' ? '443' : '80';
 }

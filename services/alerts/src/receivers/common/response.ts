@@ -25,16 +25,16 @@ export async function readResponse({ statusCode, body }: Dispatcher.ResponseData
 const MAX_MESSAGE_CHARS = 300;
 
 /** Classifies a response like Alertmanager: 2xx is a success, 5xx is retried, and anything else fails permanently. */
-export function outcomeOf({ status, text }: ReceiverResponse, clean: (text: string) => string): SendOutcome {
+export function classifyResponse({ status, text }: ReceiverResponse, clean: (text: string) => string): SendOutcome {
   if (status >= 200 && status < 300)
     return { outcome: 'sent', answer: `${status} ${STATUS_CODES[status] ?? ''}`.trim() };
   const detail = oneLine(clean(text));
   const message = `unexpected status code ${status}${detail === '' ? '' : `: ${detail}`}`;
-  return { outcome: status >= 500 ? 'retry' : 'failed', reason: reasonOf(status), message };
+  return { outcome: status >= 500 ? 'retry' : 'failed', reason: failureReason(status), message };
 }
 
 /** Returns the `reason` label of `alertmanager_notifications_failed_total` for a status. */
-export function reasonOf(status: number): FailureReason {
+export function failureReason(status: number): FailureReason {
   if (status === 401 || status === 403) return 'authError';
   if (status === 429) return 'rateLimited';
   if (status >= 400 && status < 500) return 'clientError';

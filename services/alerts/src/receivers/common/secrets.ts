@@ -4,18 +4,18 @@ import { followFile, readSecretFile } from '@tandem/runtime/config/text-file';
 /** Minimum length for a URL segment to count as a token. Shorter ones could appear in a response by chance. */
 const MIN_PIECE = 8;
 /** Keeps rotated tokens from piling up. */
-const MAX_KNOWN = 256;
+const MAX_SECRETS = 256;
 
 /** Removes secrets from errors and from responses that echo the request. */
 export class Redactor {
-  readonly #known = new Set<string>();
+  readonly #secrets = new Set<string>();
 
   /** Registers a secret. */
   add(secret: string): void {
-    if (secret === '' || this.#known.has(secret)) return;
-    const [oldest] = this.#known;
-    if (this.#known.size >= MAX_KNOWN && oldest !== undefined) this.#known.delete(oldest);
-    this.#known.add(secret);
+    if (secret === '' || this.#secrets.has(secret)) return;
+    const [oldest] = this.#secrets;
+    if (this.#secrets.size >= MAX_SECRETS && oldest !== undefined) this.#secrets.delete(oldest);
+    this.#secrets.add(secret);
   }
 
   /** Registers a URL, its path, query and user info, and every segment that could be a token. */
@@ -29,7 +29,7 @@ export class Redactor {
 
   /** Replaces every known secret with `<secret>`. */
   redact(text: string): string {
-    const longestFirst = [...this.#known].toSorted((a, b) => b.length - a.length);
+    const longestFirst = [...this.#secrets].toSorted((a, b) => b.length - a.length);
     return longestFirst.reduce((cleaned, secret) => cleaned.replaceAll(secret, MASK), text);
   }
 }

@@ -29,7 +29,7 @@ export class TlsMaterial {
 
   constructor(config: TlsConfig) {
     this.#config = config;
-    this.#sources = materialOf(config).map(({ text, file }) => {
+    this.#sources = materialSources(config).map(({ text, file }) => {
       if (file === '') return () => Promise.resolve(text);
       return followFile(file, readPemFile);
     });
@@ -48,7 +48,7 @@ export class TlsMaterial {
 
 /** Loads the certificates and key of a `tls_config`. @throws Error if they are unusable */
 export function checkTls(config: TlsConfig): void {
-  const texts = materialOf(config).map(({ text, file }) => (file === '' ? text : readPemFile(file)));
+  const texts = materialSources(config).map(({ text, file }) => (file === '' ? text : readPemFile(file)));
   createSecureContext(tlsOptions(config, texts));
   // OpenSSL silently ignores a CA that is not a certificate.
   const [ca = ''] = texts;
@@ -56,7 +56,7 @@ export function checkTls(config: TlsConfig): void {
 }
 
 /** Returns the CA, the certificate and the key, in that order. */
-function materialOf(config: TlsConfig): readonly { readonly text: string; readonly file: string }[] {
+function materialSources(config: TlsConfig): readonly { readonly text: string; readonly file: string }[] {
   return [
     { text: config.ca, file: config.ca_file },
     { text: config.cert, file: config.cert_file },

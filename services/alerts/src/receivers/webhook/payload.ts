@@ -61,8 +61,8 @@ function formatAlert(alert: FlushedAlert): string {
  * Returns the pairs of the first set that all others share. As in Alertmanager, a missing value equals an empty one.
  */
 function common([first, ...others]: readonly LabelSet[]): LabelSet {
-  const kept = [...(first ?? [])].filter(([name, value]) => others.every((set) => (set.get(name) ?? '') === value));
-  return new Map(kept);
+  const shared = [...(first ?? [])].filter(([name, value]) => others.every((set) => (set.get(name) ?? '') === value));
+  return new Map(shared);
 }
 
 /**
@@ -71,7 +71,7 @@ function common([first, ...others]: readonly LabelSet[]): LabelSet {
  */
 export function customPayload(payload: AnyValue): Outcome<string> {
   try {
-    return success(`${formatGoJson(valueOf(payload))}\n`);
+    return success(`${formatGoJson(toGoValue(payload))}\n`);
   } catch (error) {
     if (error instanceof UnsupportedPayload) return failure(error.message);
     throw error;
@@ -80,23 +80,23 @@ export function customPayload(payload: AnyValue): Outcome<string> {
 
 class UnsupportedPayload extends Error {}
 
-function valueOf(value: AnyValue): GoValue {
-  if (typeof value === 'string') return textOf(value);
+function toGoValue(value: AnyValue): GoValue {
+  if (typeof value === 'string') return convertText(value);
   if (typeof value === 'number') {
     if (Number.isFinite(value)) return value;
     throw new UnsupportedPayload('payload has a number that JSON cannot represent');
   }
   if (value === null || typeof value !== 'object') return value;
-  if (!isMap(value)) return value.map(valueOf);
+  if (!isMap(value)) return value.map(toGoValue);
   const named = new Map<string, GoValue>();
-  for (const [name, one] of value) if (typeof name === 'string') named.set(rejectTemplate(name), valueOf(one));
+  for (const [name, item] of value) if (typeof name === 'string') named.set(rejectTemplate(name), toGoValue(item));
   return named;
 }
 
-function textOf(text: string): GoValue {
+function convertText(text: string): GoValue {
   const parsed = readAnyValue(rejectTemplate(text));
   if (parsed === undefined || typeof parsed === 'string') return text;
-  return valueOf(parsed);
+  return toGoValue(parsed);
 }
 
 function rejectTemplate(text: string): string {

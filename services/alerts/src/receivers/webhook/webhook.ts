@@ -5,7 +5,7 @@ import { type ClientContext } from '../common/connections.ts';
 import { Deadline } from '../common/deadline.ts';
 import { HttpClient } from '../common/http-client.ts';
 import { textSource, type TextSource } from '../common/secrets.ts';
-import { oneLine, outcomeOf } from '../common/response.ts';
+import { oneLine, classifyResponse } from '../common/response.ts';
 import { customPayload, standardPayload } from './payload.ts';
 
 /** The webhook integration. Each attempt is one JSON POST. */
@@ -27,7 +27,7 @@ export class Webhook implements Integration {
     this.#context = context;
     this.#client = new HttpClient(config.http_config ?? defaultHttpConfig(), context);
     this.#url = textSource(config.url.reveal(), config.url_file);
-    this.#payload = payloadOf(config, externalUrl);
+    this.#payload = createPayloadRenderer(config, externalUrl);
   }
 
   /** Makes one attempt. Error responses and network failures are returned as outcomes. */
@@ -37,7 +37,7 @@ export class Webhook implements Integration {
     const deadline = new Deadline(this.#config.timeout, signal);
     try {
       const answer = await this.#client.postJson(url, this.#payload(notification), deadline.signal);
-      return outcomeOf(answer, (text) => this.#clean(text));
+      return classifyResponse(answer, (text) => this.#clean(text));
     } catch (error) {
       return this.#networkFailure(error, deadline, signal);
     } finally {
@@ -56,7 +56,7 @@ export class Webhook implements Integration {
     try {
       written = await this.#url();
     } catch (error) {
-      return `cannot read url_file: ${causeOf(error)}`;
+      return `cannot read url_file: ${describeCause(error)}`;
     }
     this.#context.redactor.add(written);
     if (written.includes('{{')) return 'cannot send: the URL in url_file is a template';
@@ -74,7 +74,11 @@ export class Webhook implements Integration {
       const reason = isTimeout(signal.reason) ? 'contextDeadlineExceeded' : 'contextCanceled';
       return { outcome: 'retry', reason, message: 'no answer before the end of the flush' };
     }
-    return { outcome: 'retry', reason: 'other', message: `cannot reach the receiver: ${this.#clean(causeOf(error))}` };
+    return {
+      outcome: 'retry',
+      reason: 'other',
+      message: `cannot reach the receiver: ${this.#clean(describeCause(error))}`,
+    };
   }
 
   #clean(text: string): string {
@@ -82,7 +86,7 @@ export class Webhook implements Integration {
   }
 }
 
-function payloadOf(config: WebhookConfig, externalUrl: string): (notification: Notification) => string {
+function createPayloadRenderer(config: WebhookConfig, externalUrl: string): (notification: Notification) => string {
   if (config.payload === null) {
     return (notification) => standardPayload(notification, { externalUrl, maxAlerts: config.max_alerts });
   }
@@ -97,8 +101,8 @@ function isTimeout(reason: unknown): boolean {
 }
 
 /** Flattens an error and its causes into one line. A failure on several addresses has no message of its own. */
-function causeOf(error: unknown): string {
-  if (error instanceof AggregateError && error.message === '') return error.errors.map(causeOf).join(', ');
+function describeCause(error: unknown): string {
+  if (error instanceof AggregateError && error.message === '') return error.errors.map(describeCause).join(', ');
   if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? `${error.message}: ${causeOf(error.cause)}` : error.message;
+  return error.cause instanceof Error ? `${error.message}: ${describeCause(error.cause)}` : error.message;
 }
