@@ -23,8 +23,8 @@ export function decideLease(request: LeaseRequest): LeaseOutcome {
     return stored === undefined ? { outcome: 'refused', reason } : { outcome: 'refused', reason, current: stored };
   }
   const { cluster, replica, epoch, owner, electedAtMs } = claim;
-  const known = stored !== undefined && isSameElection(claim, stored) ? stored.receivedAtMs : claim.receivedAtMs;
-  const receivedAtMs = Math.max(known, claim.receivedAtMs);
+  const previousMs = stored !== undefined && isSameElection(claim, stored) ? stored.receivedAtMs : claim.receivedAtMs;
+  const receivedAtMs = Math.max(previousMs, claim.receivedAtMs);
   const lease = { cluster, replica, epoch, owner, electedAtMs, receivedAtMs, expiresAtMs: nowMs + ttlMs };
   return { outcome: 'granted', lease };
 }
@@ -38,9 +38,9 @@ function refuseAcquire(claim: LeaseClaim, stored: Lease | undefined): Refusal {
 
 function refuseChange({ operation, claim, stored, nowMs }: LeaseRequest): Refusal {
   if (stored === undefined) return 'missing';
-  const next = operation === 'handOver' && claim.epoch - 1 === stored.epoch;
+  const isNextEpoch = operation === 'handOver' && claim.epoch - 1 === stored.epoch;
   // A handover that is already stored is a retry after a lost response.
-  if (!next && !isSameElection(claim, stored)) return 'stale-epoch';
+  if (!isNextEpoch && !isSameElection(claim, stored)) return 'stale-epoch';
   if (claim.owner !== stored.owner) return 'not-owner';
   return stored.expiresAtMs <= nowMs ? 'expired' : undefined;
 }
@@ -56,13 +56,13 @@ function isSameElection(claim: LeaseClaim, stored: Lease): boolean {
  */
 export function checkLeaseRequest(claim: LeaseClaim, ttlMs: number): void {
   if (!Number.isSafeInteger(ttlMs) || ttlMs <= 0) throw new RangeError(`cannot grant a lease for ${ttlMs} ms`);
-  for (const part of ['cluster', 'replica', 'owner'] as const) {
-    if (claim[part] === '') throw new RangeError(`invalid lease claim: its ${part} is empty`);
+  for (const field of ['cluster', 'replica', 'owner'] as const) {
+    if (claim[field] === '') throw new RangeError(`invalid lease claim: its ${field} is empty`);
   }
-  for (const part of ['epoch', 'electedAtMs', 'receivedAtMs'] as const) {
-    const value = claim[part];
+  for (const field of ['epoch', 'electedAtMs', 'receivedAtMs'] as const) {
+    const value = claim[field];
     if (Number.isSafeInteger(value) && value >= 0) continue;
-    throw new RangeError(`invalid lease claim for "${claim.cluster}": its ${part} is ${value}`);
+    throw new RangeError(`invalid lease claim for "${claim.cluster}": its ${field} is ${value}`);
   }
 }
 

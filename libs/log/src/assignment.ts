@@ -17,22 +17,22 @@ export function partitionKey({ topic, partition }: TopicPartition): string {
  * Assigns each partition to one subscriber of its topic. The result is deterministic, as even as the subscriptions
  * allow (members with the same topics differ by at most one partition), and moves as few partitions as possible.
  *
- * @param held the previous owners by `partitionKey`. Owners that have left the group are ignored.
+ * @param previousOwners the previous owners by `partitionKey`. Owners that have left the group are ignored.
  * @returns the owners by `partitionKey`, omitting partitions without a subscriber
  */
 export function assignPartitions(
   members: readonly GroupMember[],
   partitions: readonly TopicPartition[],
-  held: ReadonlyMap<string, string>,
+  previousOwners: ReadonlyMap<string, string>,
 ): Map<string, string> {
   const assignment = new Assignment(members);
-  const wanted = partitions.filter(({ topic }) => assignment.subscribers(topic).length > 0);
+  const subscribed = partitions.filter(({ topic }) => assignment.subscribers(topic).length > 0);
   const unowned: TopicPartition[] = [];
-  for (const partition of wanted) {
-    if (!assignment.assign(partition, held.get(partitionKey(partition)))) unowned.push(partition);
+  for (const partition of subscribed) {
+    if (!assignment.assign(partition, previousOwners.get(partitionKey(partition)))) unowned.push(partition);
   }
   for (const partition of unowned) assignment.assign(partition, assignment.leastLoaded(partition.topic));
-  assignment.balance(wanted);
+  assignment.balance(subscribed);
   return assignment.owners;
 }
 
@@ -57,19 +57,19 @@ class Assignment {
   /** Assigns a partition to a member, or returns false if the member does not subscribe to its topic. */
   assign(partition: TopicPartition, member: string | undefined): boolean {
     if (member === undefined || !this.subscribers(partition.topic).includes(member)) return false;
-    const before = this.owners.get(partitionKey(partition));
-    if (before !== undefined) this.#load.set(before, this.#loadOf(before) - 1);
+    const previousOwner = this.owners.get(partitionKey(partition));
+    if (previousOwner !== undefined) this.#load.set(previousOwner, this.#loadOf(previousOwner) - 1);
     this.owners.set(partitionKey(partition), member);
     this.#load.set(member, this.#loadOf(member) + 1);
     return true;
   }
 
   leastLoaded(topic: string): string | undefined {
-    let least: string | undefined;
+    let best: string | undefined;
     for (const id of this.subscribers(topic)) {
-      if (least === undefined || this.#loadOf(id) < this.#loadOf(least)) least = id;
+      if (best === undefined || this.#loadOf(id) < this.#loadOf(best)) best = id;
     }
-    return least;
+    return best;
   }
 
   /**
@@ -82,9 +82,9 @@ class Assignment {
       moved = false;
       for (const partition of lastFirst) {
         const owner = this.owners.get(partitionKey(partition));
-        const least = this.leastLoaded(partition.topic);
-        if (owner === undefined || least === undefined) continue;
-        if (this.#loadOf(owner) > this.#loadOf(least) + 1) moved = this.assign(partition, least) || moved;
+        const target = this.leastLoaded(partition.topic);
+        if (owner === undefined || target === undefined) continue;
+        if (this.#loadOf(owner) > this.#loadOf(target) + 1) moved = this.assign(partition, target) || moved;
       }
     }
   }

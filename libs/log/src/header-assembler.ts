@@ -21,7 +21,7 @@ export class HeaderAssembler {
   #values: string[] = [];
 
   /** Adds the next name or value, encoded as UTF-8. */
-  take(bytes: Buffer, from: number, to: number): void {
+  add(bytes: Buffer, from: number, to: number): void {
     const text = this.#cache.ascii(bytes, from, to) ?? bytes.toString('utf8', from, to);
     if (this.#names.length === this.#values.length) this.#names.push(text);
     else this.#values.push(text);

@@ -24,20 +24,20 @@ export class TextCache {
     if (all >= 0x80) return undefined;
     const slot = (hash ^ (hash >>> 15)) & (SLOTS - 1);
     const cached = this.#texts[slot];
-    if (cached !== undefined && isText(cached, bytes, from, to)) return cached;
-    const text = textOf(bytes, from, to);
+    if (cached !== undefined && equalsBytes(cached, bytes, from, to)) return cached;
+    const text = decodeAscii(bytes, from, to);
     this.#texts[slot] = text;
     return text;
   }
 }
 
-function isText(text: string, bytes: Uint8Array, from: number, to: number): boolean {
+function equalsBytes(text: string, bytes: Uint8Array, from: number, to: number): boolean {
   if (text.length !== to - from) return false;
   for (let at = from; at < to; at++) if (text.charCodeAt(at - from) !== bytes[at]) return false;
   return true;
 }
 
-function textOf(bytes: Uint8Array, from: number, to: number): string {
+function decodeAscii(bytes: Uint8Array, from: number, to: number): string {
   if (Buffer.isBuffer(bytes)) return bytes.toString('latin1', from, to);
   return Buffer.from(bytes.buffer, bytes.byteOffset + from, to - from).toString('latin1');
 }

@@ -11,7 +11,7 @@ const record = fc.array(fc.tuple(name, value), { maxLength: 6 });
 
 function take(assembler: HeaderAssembler, text: string): void {
   const bytes = Buffer.from(`..${text}..`);
-  assembler.take(bytes, 2, bytes.length - 2);
+  assembler.add(bytes, 2, bytes.length - 2);
 }
 
 describe('HeaderAssembler', () => {

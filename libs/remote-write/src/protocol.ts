@@ -41,21 +41,21 @@ export type ProtocolResult = { readonly ok: true; readonly protocol: Protocol } 
  * means 1.0. Parameter names are case-insensitive, and whitespace around `;` is allowed (RFC 9110 §5.6.6).
  */
 export function protocolOf(contentType: string | undefined): ProtocolResult {
-  const usual = COMMON_CONTENT_TYPES.get(contentType);
-  if (usual !== undefined) return usual;
+  const common = COMMON_CONTENT_TYPES.get(contentType);
+  if (common !== undefined) return common;
   if (contentType === undefined || contentType.trim() === '') return { ok: true, protocol: 'v1' };
   const [type = '', ...parameters] = contentType.split(';');
   if (type.trim().toLowerCase() !== 'application/x-protobuf') {
     return failure('unsupported-content-type', `content type is "${clip(contentType)}", not application/x-protobuf`);
   }
-  const message = protoOf(parameters);
+  const message = findProtoParameter(parameters);
   if (message === undefined) return { ok: true, protocol: 'v1' };
   const protocol = MESSAGES.get(message);
   if (protocol === undefined) return failure('unsupported-content-type', `unknown protobuf message "${clip(message)}"`);
   return { ok: true, protocol };
 }
 
-function protoOf(parameters: readonly string[]): string | undefined {
+function findProtoParameter(parameters: readonly string[]): string | undefined {
   for (const parameter of parameters) {
     const equals = parameter.indexOf('=');
     if (equals < 0 || parameter.slice(0, equals).trim().toLowerCase() !== 'proto') continue;

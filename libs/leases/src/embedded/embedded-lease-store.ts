@@ -78,8 +78,8 @@ export class EmbeddedLeaseStore implements LeaseStore {
 
   async watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
     return this.#read('watch leases', (directory) => {
-      const ending = AbortSignal.any([signal, this.#closing.signal]);
-      if (!ending.aborted) ending.addEventListener('abort', directory.watch(listener), { once: true });
+      const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
+      if (!stopSignal.aborted) stopSignal.addEventListener('abort', directory.watch(listener), { once: true });
     });
   }
 

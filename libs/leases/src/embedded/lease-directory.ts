@@ -24,7 +24,7 @@ export class LeaseDirectory {
   readonly #turnstile: ProcessLock;
   readonly #watches = new Set<Watch>();
   #poll: NodeJS.Timeout | undefined;
-  #users = 1;
+  #refCount = 1;
   #closing: Promise<void> | undefined;
 
   private constructor(path: string, turnstile: ProcessLock, tables: LeaseTables) {
@@ -40,7 +40,7 @@ export class LeaseDirectory {
     for (let other; (other = LeaseDirectory.#opening.get(path)) !== undefined;) await other.catch(() => undefined);
     const open = LeaseDirectory.#open.get(path);
     if (open !== undefined && open.#closing === undefined) {
-      open.#users += 1;
+      open.#refCount += 1;
       return open;
     }
     if (open !== undefined) {
@@ -71,8 +71,8 @@ export class LeaseDirectory {
 
   /** Releases one reference. The last release closes the directory. */
   async release(): Promise<void> {
-    this.#users -= 1;
-    if (this.#users > 0) return;
+    this.#refCount -= 1;
+    if (this.#refCount > 0) return;
     this.#closing ??= this.#close();
     await this.#closing;
   }
@@ -168,7 +168,7 @@ class WriteQueue {
       return Promise.reject(new LeaseStoreError(`cannot change a lease: ${CAPACITY} changes are already queued`));
     }
     return new Promise<T>((resolve, reject) => {
-      const waiting: QueuedChange = {
+      const change: QueuedChange = {
         run,
         resolve: (value) => {
           clearTimeout(timer);
@@ -180,10 +180,10 @@ class WriteQueue {
         },
       };
       const timer = setTimeout(() => {
-        this.#waiting = this.#waiting.filter((each) => each !== waiting);
+        this.#waiting = this.#waiting.filter((queued) => queued !== change);
         reject(new LeaseStoreError(`cannot change a lease: not written within ${timeoutMs} ms`));
       }, timeoutMs);
-      this.#waiting.push(waiting);
+      this.#waiting.push(change);
       this.#running ??= this.#drain();
     });
   }

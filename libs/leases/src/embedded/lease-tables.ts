@@ -59,17 +59,17 @@ export class LeaseTables {
   }
 
   #checkFormat(meta: Table, path: string): void {
-    const found = this.root.transactionSync(() => {
+    const format = this.root.transactionSync(() => {
       const stored = meta.get(FORMAT_KEY);
       if (stored !== undefined) return stored.readUInt32BE(0);
-      const own = Buffer.alloc(4);
-      own.writeUInt32BE(FORMAT);
-      meta.putSync(FORMAT_KEY, own);
+      const encoded = Buffer.alloc(4);
+      encoded.writeUInt32BE(FORMAT);
+      meta.putSync(FORMAT_KEY, encoded);
       return FORMAT;
     });
-    if (found <= FORMAT) return;
+    if (format <= FORMAT) return;
     void this.root.close();
-    const message = `cannot open the leases in "${path}": the directory has format ${found}, but this version supports only up to ${FORMAT}`;
+    const message = `cannot open the leases in "${path}": the directory has format ${format}, but this version supports only up to ${FORMAT}`;
     throw new LeaseStoreError(message);
   }
 
@@ -117,7 +117,7 @@ export class LeaseTables {
 
   /** Returns the number of the latest change, or 0 if there is none. */
   lastChange(): number {
-    for (const key of this.#changes.getKeys({ reverse: true, limit: 1 })) return changeOf(key);
+    for (const key of this.#changes.getKeys({ reverse: true, limit: 1 })) return parseChangeKey(key);
     return 0;
   }
 
@@ -151,7 +151,7 @@ function changeKey(change: number): Buffer {
   return key;
 }
 
-function changeOf(key: Buffer): number {
+function parseChangeKey(key: Buffer): number {
   return Number(key.readBigUInt64BE(0));
 }
 

@@ -26,9 +26,9 @@ export class MemoryLeaseServer {
     return this.#unavailable;
   }
 
-  set unavailable(away: boolean) {
-    this.#unavailable = away;
-    if (away) return;
+  set unavailable(unavailable: boolean) {
+    this.#unavailable = unavailable;
+    if (unavailable) return;
     const changed = [...this.#changedDuringOutage];
     this.#changedDuringOutage.clear();
     for (const cluster of changed) this.#notify(cluster);
@@ -120,9 +120,9 @@ export class MemoryLeaseStore implements LeaseStore {
 
   watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
     return this.#call('watch leases', () => {
-      const ending = AbortSignal.any([signal, this.#closing.signal]);
-      if (ending.aborted) return;
-      ending.addEventListener('abort', this.server.watch(listener), { once: true });
+      const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
+      if (stopSignal.aborted) return;
+      stopSignal.addEventListener('abort', this.server.watch(listener), { once: true });
     });
   }
 
@@ -146,10 +146,10 @@ export class MemoryLeaseStore implements LeaseStore {
   }
 
   // Responds asynchronously, like a real store.
-  async #call<T>(action: string, answer: () => T): Promise<T> {
+  async #call<T>(action: string, run: () => T): Promise<T> {
     await Promise.resolve();
     if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
     if (this.server.unavailable) throw new LeaseStoreError(`cannot ${action}: the store is unavailable`);
-    return answer();
+    return run();
   }
 }

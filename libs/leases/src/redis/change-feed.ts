@@ -28,7 +28,7 @@ export class ChangeFeed {
   #seenDuringResync: Set<string> | undefined;
   /** Resolves when the feed is up to date, and rejects if it fails first. */
   #live: PromiseWithResolvers | undefined;
-  #stop: AbortController | undefined;
+  #controller: AbortController | undefined;
 
   constructor(options: ChangeFeedOptions) {
     this.#options = options;
@@ -41,44 +41,44 @@ export class ChangeFeed {
    */
   async watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
     if (isAborted(signal)) return;
-    const waiting: LeaseListener = () => undefined;
-    this.#listeners.add(waiting);
+    const placeholder: LeaseListener = () => undefined;
+    this.#listeners.add(placeholder);
     this.#start();
     try {
       await withTimeout(this.#live?.promise ?? Promise.resolve(), this.#options.timeoutMs);
       if (!isAborted(signal)) this.#add(listener, signal);
     } finally {
-      this.#remove(waiting);
+      this.#remove(placeholder);
     }
   }
 
   close(): void {
     this.#listeners.clear();
-    this.#end();
+    this.#stop();
   }
 
   #add(listener: LeaseListener, signal: AbortSignal): void {
     // Wrap the listener, because the same function may be registered twice.
-    const own: LeaseListener = (lease) => listener(lease);
-    this.#listeners.add(own);
-    signal.addEventListener('abort', () => this.#remove(own), { once: true });
+    const wrapper: LeaseListener = (lease) => listener(lease);
+    this.#listeners.add(wrapper);
+    signal.addEventListener('abort', () => this.#remove(wrapper), { once: true });
   }
 
   #remove(listener: LeaseListener): void {
     this.#listeners.delete(listener);
-    if (this.#listeners.size === 0) this.#end();
+    if (this.#listeners.size === 0) this.#stop();
   }
 
   #start(): void {
-    if (this.#stop !== undefined) return;
-    this.#stop = new AbortController();
+    if (this.#controller !== undefined) return;
+    this.#controller = new AbortController();
     this.#live = withResolvers();
-    void this.#run(this.#stop.signal);
+    void this.#run(this.#controller.signal);
   }
 
-  #end(): void {
-    this.#stop?.abort();
-    this.#stop = undefined;
+  #stop(): void {
+    this.#controller?.abort();
+    this.#controller = undefined;
     this.#live?.reject(new RedisError('the watch has ended'));
     this.#live = undefined;
     this.#known.clear();
@@ -109,7 +109,7 @@ export class ChangeFeed {
   /** Follows one connection until it ends, and then throws. */
   async #follow(subscriber: Redis, signal: AbortSignal, onLive: () => void): Promise<never> {
     const { channel, timeoutMs, resyncMs } = this.#options;
-    const ended = endOf(subscriber, signal);
+    const ended = rejectOnEnd(subscriber, signal);
     const step = <T>(promise: Promise<T>): Promise<T> => Promise.race([withTimeout(promise, timeoutMs), ended]);
     subscriber.on('message', (_channel, text) => this.#onMessage(text, signal));
     await step(subscriber.connect());
@@ -129,8 +129,8 @@ export class ChangeFeed {
     this.#seenDuringResync = undefined;
     if (signal.aborted) return;
     const clusters = new Set(stored.map(({ lease }) => lease.cluster));
-    for (const each of stored) {
-      if (this.#hasChanged(each, seen)) this.#notify(each);
+    for (const entry of stored) {
+      if (this.#hasChanged(entry, seen)) this.#notify(entry);
     }
     for (const cluster of this.#known.keys()) {
       if (!clusters.has(cluster) && !seen.has(cluster)) this.#known.delete(cluster);
@@ -188,11 +188,11 @@ function withResolvers(): PromiseWithResolvers {
   return { promise, resolve, reject };
 }
 
-function endOf(subscriber: Redis, signal: AbortSignal): Promise<never> {
+function rejectOnEnd(subscriber: Redis, signal: AbortSignal): Promise<never> {
   const ended = new Promise<never>((_resolve, reject) => {
-    let last: unknown = new RedisError('the connection has ended');
-    subscriber.on('error', (error: unknown) => (last = error));
-    subscriber.once('end', () => reject(new RedisError(messageOf(last))));
+    let lastError: unknown = new RedisError('the connection has ended');
+    subscriber.on('error', (error: unknown) => (lastError = error));
+    subscriber.once('end', () => reject(new RedisError(messageOf(lastError))));
     signal.addEventListener('abort', () => reject(new RedisError('the watch has ended')), { once: true });
   });
   ended.catch(() => undefined);

@@ -67,9 +67,9 @@ const DEFAULT_PORT = 6379;
  */
 export function resolveTarget(options: RedisLeaseOptions): Target {
   const { url, sentinels = [], clusterNodes = [], tls } = options;
-  const given = [url !== undefined, sentinels.length > 0, clusterNodes.length > 0].filter(Boolean).length;
-  if (given !== 1) {
-    throw new TypeError(`invalid Redis options: expected one of url, sentinels and clusterNodes, got ${given}`);
+  const topologyCount = [url !== undefined, sentinels.length > 0, clusterNodes.length > 0].filter(Boolean).length;
+  if (topologyCount !== 1) {
+    throw new TypeError(`invalid Redis options: expected one of url, sentinels and clusterNodes, got ${topologyCount}`);
   }
   const login = credentialsOf(options);
   const secured = tls === undefined ? {} : { tls };

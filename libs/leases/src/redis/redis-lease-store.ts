@@ -47,9 +47,9 @@ export class RedisLeaseStore implements LeaseStore {
     const connector = createConnector(options, timeoutMs);
     this.#key = key;
     this.#channel = channel;
-    this.#connection = new Connection(clientOf(connector), timeoutMs, logger);
+    this.#connection = new Connection(createClient(connector), timeoutMs, logger);
     const subscriber = (attempt: number): Redis => connector.subscriber(attempt);
-    const list = (): Promise<readonly StoredLease[]> => this.#stored();
+    const list = (): Promise<readonly StoredLease[]> => this.#listStored();
     this.#feed = new ChangeFeed({ channel, subscriber, list, timeoutMs, resyncMs, logger });
   }
 
@@ -69,7 +69,7 @@ export class RedisLeaseStore implements LeaseStore {
   async purge(expiredForMs: number): Promise<number> {
     checkPurgeRequest(expiredForMs);
     const nowMs = Date.now();
-    const proposed = (await this.#stored()).filter(({ lease }) => isExpiredFor(lease, expiredForMs, nowMs));
+    const proposed = (await this.#listStored()).filter(({ lease }) => isExpiredFor(lease, expiredForMs, nowMs));
     const clusters = proposed.map(({ lease }) => lease.cluster);
     let removed = 0;
     for (let from = 0; from < clusters.length; from += PURGE_BATCH_SIZE) {
@@ -81,7 +81,7 @@ export class RedisLeaseStore implements LeaseStore {
   }
 
   async list(): Promise<readonly Lease[]> {
-    const leases = (await this.#stored()).map(({ lease }) => lease);
+    const leases = (await this.#listStored()).map(({ lease }) => lease);
     return leases.sort((a, b) => (a.cluster < b.cluster ? -1 : 1));
   }
 
@@ -114,13 +114,13 @@ export class RedisLeaseStore implements LeaseStore {
     );
   }
 
-  async #stored(): Promise<readonly StoredLease[]> {
+  async #listStored(): Promise<readonly StoredLease[]> {
     const texts = await this.#connection.run('list leases', (client) => client.hvals(this.#key));
     return texts.map(parseStored).filter((stored) => stored !== undefined);
   }
 }
 
-function clientOf(connector: Connector): (Redis | Cluster) & ScriptCommands {
+function createClient(connector: Connector): (Redis | Cluster) & ScriptCommands {
   const client = connector.client();
   client.defineCommand('changeLease', { numberOfKeys: 1, lua: CHANGE_LEASE });
   client.defineCommand('purgeLeases', { numberOfKeys: 1, lua: PURGE_LEASES });

@@ -91,7 +91,7 @@ export function readOutcome(reply: unknown): LeaseOutcome {
   const [verdict, text] = Array.isArray(reply) ? (reply as unknown[]) : [];
   const lease = typeof text === 'string' ? parseLease(text) : undefined;
   if (verdict === 'granted' && lease !== undefined) return { outcome: 'granted', lease };
-  const reason = REASONS.find((each) => each === verdict);
+  const reason = REASONS.find((candidate) => candidate === verdict);
   if (reason === undefined) throw new Error('the server gave an unexpected reply');
   return lease === undefined ? { outcome: 'refused', reason } : { outcome: 'refused', reason, current: lease };
 }

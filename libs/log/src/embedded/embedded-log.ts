@@ -139,7 +139,7 @@ class EmbeddedLog implements Log {
       request,
       revokeTimeoutMs: this.#options.revokeTimeoutMs ?? 10_000,
       maxBytes: this.#maxBytes,
-      onError: (error) => this.#failed(request, error),
+      onError: (error) => this.#onClaimError(request, error),
     });
     this.#members.add(member);
     if (this.#closing.signal.aborted) await member.leave();
@@ -186,7 +186,7 @@ class EmbeddedLog implements Log {
     this.#closing.abort();
     const results = await Promise.allSettled([...this.#members].map((member) => member.leave()));
     await Promise.allSettled(this.#inFlight);
-    results.push(...(await Promise.allSettled([this.#session.end()])));
+    results.push(...(await Promise.allSettled([this.#session.stop()])));
     for (const result of results) {
       if (result.status === 'rejected') {
         this.#logger.warn(
@@ -216,7 +216,7 @@ class EmbeddedLog implements Log {
     }
   }
 
-  #failed(request: JoinRequest, error: unknown): void {
+  #onClaimError(request: JoinRequest, error: unknown): void {
     this.#logger.warn({ group: request.group, error: messageOf(error) }, 'a partition claim failed');
     request.onError?.(error);
   }

@@ -164,15 +164,15 @@ export class KafkaLog implements Log {
   }
 
   bounds(topic: string, partition: number): Promise<PartitionBounds> {
-    return this.#ask(`read the bounds of "${topic}"`, () => this.#offsets.bounds(topic, partition));
+    return this.#query(`read the bounds of "${topic}"`, () => this.#offsets.bounds(topic, partition));
   }
 
   offsetAt(topic: string, partition: number, timeMs: number): Promise<number> {
-    return this.#ask(`look up an offset by time in "${topic}"`, () => this.#offsets.atTime(topic, partition, timeMs));
+    return this.#query(`look up an offset by time in "${topic}"`, () => this.#offsets.atTime(topic, partition, timeMs));
   }
 
   partitions(topic: string): Promise<number> {
-    return this.#ask(`count the partitions of "${topic}"`, async () => {
+    return this.#query(`count the partitions of "${topic}"`, async () => {
       const { leaders } = await this.#cluster.topic(topic);
       return leaders.length;
     });
@@ -210,7 +210,7 @@ export class KafkaLog implements Log {
 
   committed(group: string, topic: string, partition: number): Promise<number | undefined> {
     const action = `read the position of group "${group}"`;
-    return this.#ask(action, () => committedOffset(this.#cluster, { group, topic, partition }));
+    return this.#query(action, () => committedOffset(this.#cluster, { group, topic, partition }));
   }
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
@@ -249,7 +249,7 @@ export class KafkaLog implements Log {
     this.#cluster.close();
   }
 
-  async #ask<T>(action: string, attempt: () => Promise<T>): Promise<T> {
+  async #query<T>(action: string, attempt: () => Promise<T>): Promise<T> {
     this.#expectOpen();
     return retryOrFail(this.#timeoutMs, action, attempt).catch((error: unknown) => {
       this.#reportIfPersistent('describe', error);

@@ -36,16 +36,16 @@ export class MemoryMembership implements Membership, MemoryMember {
     if (this.#left) return;
     const keys = new Set(partitions.map(partitionKey));
     for (const [key, claim] of [...this.#claims]) {
-      if (!keys.has(key)) this.#end(key, claim);
+      if (!keys.has(key)) this.#revoke(key, claim);
     }
     for (const source of partitions) {
-      if (!this.#claims.has(partitionKey(source))) this.#take(source);
+      if (!this.#claims.has(partitionKey(source))) this.#acquire(source);
     }
   }
 
   async leave(): Promise<void> {
     this.#left = true;
-    for (const [key, claim] of [...this.#claims]) this.#end(key, claim);
+    for (const [key, claim] of [...this.#claims]) this.#revoke(key, claim);
     await Promise.all(this.#running);
     this.drop();
   }
@@ -62,7 +62,7 @@ export class MemoryMembership implements Membership, MemoryMember {
     if (this.#storage.group(this.#request.group).members.delete(this.id)) this.#storage.rebalance(this.#request.group);
   }
 
-  #take(source: TopicPartition): void {
+  #acquire(source: TopicPartition): void {
     const claim = new MemoryClaim(this.#storage, this.#request, source);
     this.#claims.set(partitionKey(source), claim);
     const running = this.#run(source, claim).finally(() => this.#running.delete(running));
@@ -79,13 +79,13 @@ export class MemoryMembership implements Membership, MemoryMember {
     }
     const key = partitionKey(source);
     if (this.#claims.get(key) !== claim) return;
-    this.#end(key, claim);
+    this.#revoke(key, claim);
     await delay(BACK_OFF_MS);
     const owner = this.#storage.group(this.#request.group).owners.get(key);
-    if (!this.#left && owner === this.id && !this.#claims.has(key)) this.#take(source);
+    if (!this.#left && owner === this.id && !this.#claims.has(key)) this.#acquire(source);
   }
 
-  #end(key: string, claim: MemoryClaim): void {
+  #revoke(key: string, claim: MemoryClaim): void {
     this.#claims.delete(key);
     claim.abort();
   }

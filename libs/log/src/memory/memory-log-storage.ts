@@ -62,9 +62,9 @@ export class MemoryLogStorage {
 
   /** @throws {LogError} `unknown-topic` */
   partition(topic: string, partition: number): MemoryPartition {
-    const found = this.#topic(topic).partitions[partition];
-    if (found === undefined) throw new LogError('unknown-topic', `cannot find partition ${partition} of "${topic}"`);
-    return found;
+    const stored = this.#topic(topic).partitions[partition];
+    if (stored === undefined) throw new LogError('unknown-topic', `cannot find partition ${partition} of "${topic}"`);
+    return stored;
   }
 
   /**
@@ -81,21 +81,21 @@ export class MemoryLogStorage {
 
   /** Removes records below an offset, as retention would. */
   trim(topic: string, partition: number, start: number): void {
-    const found = this.partition(topic, partition);
-    found.start = Math.min(Math.max(start, found.start), found.end);
-    const kept = found.records.findIndex((record) => record.offset >= start);
-    found.records.splice(0, kept === -1 ? found.records.length : kept);
+    const stored = this.partition(topic, partition);
+    stored.start = Math.min(Math.max(start, stored.start), stored.end);
+    const firstRetained = stored.records.findIndex((record) => record.offset >= start);
+    stored.records.splice(0, firstRetained === -1 ? stored.records.length : firstRetained);
   }
 
   group(name: string): MemoryGroup {
-    const found = this.#groups.get(name) ?? {
+    const group = this.#groups.get(name) ?? {
       members: new Map(),
       positions: new Map(),
       fences: new Map(),
       owners: new Map(),
     };
-    this.#groups.set(name, found);
-    return found;
+    this.#groups.set(name, group);
+    return group;
   }
 
   /** Reassigns a group's partitions and notifies its members. */
@@ -127,9 +127,9 @@ export class MemoryLogStorage {
   }
 
   #topic(topic: string): MemoryTopic {
-    const found = this.#topics.get(topic);
-    if (found === undefined) throw new LogError('unknown-topic', `cannot find topic "${topic}"`);
-    return found;
+    const stored = this.#topics.get(topic);
+    if (stored === undefined) throw new LogError('unknown-topic', `cannot find topic "${topic}"`);
+    return stored;
   }
 
   #check({ topic, partition, key, value }: OutgoingRecord): void {
@@ -140,11 +140,11 @@ export class MemoryLogStorage {
   }
 
   #appendOne({ topic, partition, key, value, headers = {} }: OutgoingRecord): Position {
-    const into = this.partition(topic, partition);
-    const offset = into.end++;
-    const timestampMs = Math.max(this.#now(), into.records.at(-1)?.timestampMs ?? 0);
-    if (key !== null && this.#topic(topic).settings.policy === 'compact') compact(into.records, key);
-    into.records.push({ offset, timestampMs, key: copy(key), value: copy(value), headers: { ...headers } });
+    const target = this.partition(topic, partition);
+    const offset = target.end++;
+    const timestampMs = Math.max(this.#now(), target.records.at(-1)?.timestampMs ?? 0);
+    if (key !== null && this.#topic(topic).settings.policy === 'compact') compact(target.records, key);
+    target.records.push({ offset, timestampMs, key: copy(key), value: copy(value), headers: { ...headers } });
     return { topic, partition, offset };
   }
 

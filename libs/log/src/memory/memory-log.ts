@@ -45,17 +45,17 @@ export class MemoryLog implements Log {
     const { signal = this.#closing.signal } = request;
     let { until = Infinity } = request;
     const source = this.#storage.partition(request.topic, request.partition);
-    const end = AbortSignal.any([signal, this.#closing.signal]);
+    const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
     let next = request.from;
-    while (next < until && !end.aborted) {
+    while (next < until && !stopSignal.aborted) {
       until = endOfRead(request, source.end);
       const from = Math.max(next, source.start);
       if (from >= Math.min(until, source.end)) {
         if (from >= until) return;
-        await this.#storage.changed(end);
+        await this.#storage.changed(stopSignal);
         continue;
       }
-      const batch = batchOf(source, next, { ...request, until });
+      const batch = readBatch(source, next, { ...request, until });
       next = batch.nextOffset;
       if (batch.records.length > 0) yield batch;
       await new Promise(setImmediate);
@@ -135,11 +135,11 @@ export class MemoryLog implements Log {
   }
 }
 
-function batchOf({ records, start, end }: MemoryPartition, next: number, request: ReadRequest): RecordBatch {
+function readBatch({ records, start, end }: MemoryPartition, next: number, request: ReadRequest): RecordBatch {
   const { topic, partition, until = Infinity } = request;
-  const { records: some, nextOffset } = takeRecords(records, Math.max(next, start), request);
+  const { records: selected, nextOffset } = takeRecords(records, Math.max(next, start), request);
   const lost = start > next ? { lostFrom: next } : {};
-  return { topic, partition, records: some, nextOffset: Math.min(nextOffset, end, until), end, ...lost };
+  return { topic, partition, records: selected, nextOffset: Math.min(nextOffset, end, until), end, ...lost };
 }
 
 function takeRecords(
@@ -161,15 +161,15 @@ function sizeOf({ key, value }: LogRecord): number {
   return (key?.length ?? 0) + (value?.length ?? 0);
 }
 
-function differences(expected: TopicSettings, found: TopicSettings | undefined): TopicMismatch[] {
+function differences(expected: TopicSettings, actual: TopicSettings | undefined): TopicMismatch[] {
   const topic = expected.name;
-  if (found === undefined) {
+  if (actual === undefined) {
     return [{ topic, setting: 'partitions', expected: String(expected.partitions), actual: 'missing' }];
   }
-  return CHECKED.filter((setting) => expected[setting] !== found[setting]).map((setting) => ({
+  return CHECKED.filter((setting) => expected[setting] !== actual[setting]).map((setting) => ({
     topic,
     setting,
     expected: String(expected[setting] ?? 'none'),
-    actual: String(found[setting] ?? 'none'),
+    actual: String(actual[setting] ?? 'none'),
   }));
 }

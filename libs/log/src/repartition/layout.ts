@@ -98,10 +98,10 @@ export function physicalTopicName(topic: string, version: number): string {
 }
 
 /**
- * Explains why the log cannot grow to `wanted` partitions. Returns `undefined` if it can, or already has that many.
+ * Explains why the log cannot grow to `target` partitions. Returns `undefined` if it can, or already has that many.
  */
-export function validateGrowth({ partitions }: LogLayout, wanted: number): string | undefined {
-  if (wanted > 0 && wanted % partitions === 0) return undefined;
+export function validateGrowth({ partitions }: LogLayout, target: number): string | undefined {
+  if (target > 0 && target % partitions === 0) return undefined;
   return `there are ${partitions}, and the new count must be a multiple of that: ${partitions * 2}, ${partitions * 3}, ${partitions * 4} …`;
 }
 
@@ -159,8 +159,8 @@ export async function waitForNewerLayout(
 
 function decode(topic: string, value: Uint8Array | null): LogLayout | undefined {
   if (value === null) return undefined;
-  const read = JSON.parse(new TextDecoder().decode(value)) as Partial<LogLayout>;
-  const { version, partitions, past, spread } = read;
+  const parsed = JSON.parse(new TextDecoder().decode(value)) as Partial<LogLayout>;
+  const { version, partitions, past, spread } = parsed;
   if (version !== undefined && partitions !== undefined && past !== undefined) {
     return { version, partitions, past, ...(spread === undefined ? {} : { spread }) };
   }

@@ -117,7 +117,7 @@ export class RepartitionedLog implements Log {
     const { topic, partition, until = Infinity, from } = request;
     const { version, partition: physical, base, end } = segment;
     const last = Math.min(until, end) - base;
-    const view = this.#viewOf(map, segment, request);
+    const filter = this.#recordFilter(map, segment, request);
     for await (const batch of this.#log.read({
       ...request,
       topic: physicalTopicName(topic, version),
@@ -130,7 +130,7 @@ export class RepartitionedLog implements Log {
       yield {
         topic,
         partition,
-        records: records.flatMap((record) => view(shiftOffset(record, base)) ?? []),
+        records: records.flatMap((record) => filter(shiftOffset(record, base)) ?? []),
         nextOffset: nextOffset + base,
         end: batch.end + base,
         ...(lostFrom === undefined ? {} : { lostFrom: lostFrom + base }),
@@ -157,8 +157,8 @@ export class RepartitionedLog implements Log {
         return { start: start + base, end: Math.min(end + base, last) };
       }),
     );
-    const kept = bounds.find(({ start, end }) => start < end) ?? bounds.at(-1);
-    return { start: kept?.start ?? 0, end: bounds.at(-1)?.end ?? 0 };
+    const firstRetained = bounds.find(({ start, end }) => start < end) ?? bounds.at(-1);
+    return { start: firstRetained?.start ?? 0, end: bounds.at(-1)?.end ?? 0 };
   }
 
   async offsetAt(topic: string, partition: number, timeMs: number): Promise<number> {
@@ -180,18 +180,19 @@ export class RepartitionedLog implements Log {
     const map = await this.#mapFor(request.topics);
     if (map === undefined) return this.#log.join(request);
     const names = new Map(request.topics.map((topic) => [map.nameOf(topic), topic]));
-    const nameOf = (topic: string): string => names.get(topic) ?? topic;
+    const logicalName = (topic: string): string => names.get(topic) ?? topic;
     const membership = await this.#log.join({
       ...request,
       topics: [...names.keys()],
       onClaim: async (claim) => {
-        const topic = nameOf(claim.topic);
+        const topic = logicalName(claim.topic);
         const position = await this.#resumeOffset(map, request, topic, claim.partition);
         await request.onClaim(logicalClaim(claim, topic, position, map, this.#log));
       },
     });
     return {
-      assignment: () => membership.assignment().map(({ topic, partition }) => ({ topic: nameOf(topic), partition })),
+      assignment: () =>
+        membership.assignment().map(({ topic, partition }) => ({ topic: logicalName(topic), partition })),
       leave: () => membership.leave(),
     };
   }
@@ -246,12 +247,12 @@ export class RepartitionedLog implements Log {
     if (map === undefined) return this.#log.checkTopics(topics);
     const { layout } = map;
     const known = new Set([layout, ...layout.past].map(({ partitions }) => partitions));
-    const wrong = topics
+    const mismatches = topics
       .filter(({ partitions }) => !known.has(partitions))
       .map(({ name, partitions }) => {
         return { topic: name, setting: 'partitions', expected: String(partitions), actual: String(layout.partitions) };
       });
-    return [...wrong, ...(await this.#log.checkTopics(topics.map((topic) => map.settings(topic))))];
+    return [...mismatches, ...(await this.#log.checkTopics(topics.map((topic) => map.settings(topic))))];
   }
 
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {
@@ -299,7 +300,7 @@ export class RepartitionedLog implements Log {
       );
   }
 
-  #viewOf(
+  #recordFilter(
     map: LayoutMap,
     { version, partition: physical, end }: Segment,
     { topic, partition, withMoved = false }: ReadRequest,
@@ -311,7 +312,7 @@ export class RepartitionedLog implements Log {
     const to = { partition, partitions: map.partitionsOf(topic) };
     const moved = map.movedSince(version);
     if (moved.size === 0 || withMoved) return (record) => rule(record, from, to);
-    return (record) => (moved.has(textOf(record.key)) ? undefined : rule(record, from, to));
+    return (record) => (moved.has(decodeKey(record.key)) ? undefined : rule(record, from, to));
   }
 
   #ruleOf(topic: string): InheritanceRule {
@@ -326,7 +327,7 @@ function shiftOffset({ offset, timestampMs, key, value, headers }: LogRecord, ba
 
 const decoder = new TextDecoder();
 
-function textOf(key: Uint8Array | null): string {
+function decodeKey(key: Uint8Array | null): string {
   return key === null ? '' : decoder.decode(key);
 }
 

@@ -30,11 +30,11 @@ export function negotiateFormat(accept: string | undefined): ExpositionFormat {
   const accepted = readAccept(accept ?? '');
   const position = accepted.findIndex(({ format }) => format !== undefined);
   const before = position === -1 ? accepted : accepted.slice(0, position + 1);
-  const escaping = before.findLast((each) => each.escaping !== undefined)?.escaping;
+  const escaping = before.findLast((range) => range.escaping !== undefined)?.escaping;
   if (accepted[position]?.format !== 'protobuf') return textFormat(escaping ?? 'underscores');
   // Prometheus sends `escaping` only with its text formats, although it accepts UTF-8 names in protobuf too. Its own
   // federation then escapes them, which can merge distinct series.
-  const anyEscaping = accepted.find((each) => each.escaping !== undefined)?.escaping;
+  const anyEscaping = accepted.find((range) => range.escaping !== undefined)?.escaping;
   return protobufFormat(escaping ?? anyEscaping ?? 'underscores');
 }
 
@@ -73,8 +73,8 @@ function readAccept(header: string): readonly MediaRange[] {
 
 function formatOf(type: string, parameters: ReadonlyMap<string, string>): MediaRange['format'] {
   if (type === 'text/plain') return (parameters.get('version') ?? TEXT_VERSION) === TEXT_VERSION ? 'text' : undefined;
-  const isOurs = parameters.get('proto') === FAMILY_MESSAGE && parameters.get('encoding') === 'delimited';
-  return type === PROTOBUF && isOurs ? 'protobuf' : undefined;
+  const isSupported = parameters.get('proto') === FAMILY_MESSAGE && parameters.get('encoding') === 'delimited';
+  return type === PROTOBUF && isSupported ? 'protobuf' : undefined;
 }
 
 function splitPair(pair: string): readonly [string, string] {

@@ -76,11 +76,12 @@ function readComment(reader: LineReader, families: Map<string, ExpositionFamily>
   reader.skipBlanks();
   const name = readName(reader, METRIC_NAME, 'a metric name');
   reader.skipBlanks();
-  const metadata = keyword === 'HELP' ? { help: unescapeHelp(reader.rest()) } : { type: typeOf(reader.rest().trim()) };
+  const metadata =
+    keyword === 'HELP' ? { help: unescapeHelp(reader.rest()) } : { type: parseType(reader.rest().trim()) };
   families.set(name, { ...(families.get(name) ?? { name }), ...metadata });
 }
 
-function typeOf(text: string): MetricType {
+function parseType(text: string): MetricType {
   for (const type of TYPES) if (type === text) return type;
   throw new LineError(`unknown metric type "${text}"`);
 }
@@ -94,10 +95,10 @@ function readSample(reader: LineReader): ExpositionSample {
   } else readLabels(reader, labels);
   if (labels[0]?.name !== '__name__') throw new LineError('the sample has no metric name');
   reader.skipBlanks();
-  const value = valueOf(reader.word());
+  const value = parseValue(reader.word());
   reader.skipBlanks();
   if (reader.atEnd()) return { labels, value };
-  const timestampMs = timestampOf(reader.word());
+  const timestampMs = parseTimestamp(reader.word());
   reader.skipBlanks();
   if (!reader.atEnd()) throw new LineError(`"${reader.rest()}" after the timestamp`);
   return { labels, value, timestampMs };
@@ -130,11 +131,11 @@ function addLabel(label: Label, labels: Label[], names: Set<string>): void {
   if (label.value !== '') labels.push(label);
 }
 
-function readName(reader: LineReader, pattern: RegExp, what: string): string {
-  return reader.startsWith('"') ? reader.quoted() : reader.match(pattern, what);
+function readName(reader: LineReader, pattern: RegExp, expected: string): string {
+  return reader.startsWith('"') ? reader.quoted() : reader.match(pattern, expected);
 }
 
-function valueOf(text: string): number {
+function parseValue(text: string): number {
   if (NUMBER.test(text)) return Number(text);
   if (NOT_A_NUMBER.test(text)) return NaN;
   const infinite = INFINITE.exec(text);
@@ -142,7 +143,7 @@ function valueOf(text: string): number {
   return infinite[1] === '-' ? -Infinity : Infinity;
 }
 
-function timestampOf(text: string): number {
+function parseTimestamp(text: string): number {
   const timestampMs = Number(text);
   if (!TIMESTAMP.test(text) || !Number.isSafeInteger(timestampMs))
     throw new LineError(`"${text}" is not a timestamp in ms`);
@@ -185,16 +186,16 @@ class LineReader {
   }
 
   expect(text: string): void {
-    if (!this.accept(text)) throw new LineError(`expected "${text}", found ${this.#next()}`);
+    if (!this.accept(text)) throw new LineError(`expected "${text}", found ${this.#describeNext()}`);
   }
 
   /** Consumes the match of a sticky pattern. */
-  match(pattern: RegExp, what: string): string {
+  match(pattern: RegExp, expected: string): string {
     pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#line)?.[0];
-    if (found === undefined) throw new LineError(`expected ${what}, found ${this.#next()}`);
-    this.#at += found.length;
-    return found;
+    const matched = pattern.exec(this.#line)?.[0];
+    if (matched === undefined) throw new LineError(`expected ${expected}, found ${this.#describeNext()}`);
+    this.#at += matched.length;
+    return matched;
   }
 
   /** Consumes everything up to the next space or tab. */
@@ -215,30 +216,30 @@ class LineReader {
   quoted(): string {
     this.expect('"');
     let text = '';
-    for (let char = this.#take(); char !== '"'; char = this.#take()) {
-      text += char === '\\' ? escaped(this.#take(), true) : char;
+    for (let char = this.#readChar(); char !== '"'; char = this.#readChar()) {
+      text += char === '\\' ? unescapeChar(this.#readChar(), true) : char;
     }
     return text;
   }
 
-  #take(): string {
+  #readChar(): string {
     const char = this.#line[this.#at++];
     if (char === undefined) throw new LineError('unterminated quoted string');
     return char;
   }
 
-  #next(): string {
+  #describeNext(): string {
     return this.atEnd() ? 'the end of the line' : `"${this.#line.slice(this.#at, this.#at + 20)}"`;
   }
 }
 
 /** Unescapes `\\` and `\n` in a HELP line. */
 function unescapeHelp(text: string): string {
-  return text.replace(/\\(.)/g, (_, char: string) => escaped(char, false));
+  return text.replace(/\\(.)/g, (_, char: string) => unescapeChar(char, false));
 }
 
 /** An unknown escape keeps its backslash. */
-function escaped(char: string, quote: boolean): string {
+function unescapeChar(char: string, quote: boolean): string {
   if (char === 'n') return '\n';
   if (char === '\\' || (quote && char === '"')) return char;
   return `\\${char}`;

@@ -42,7 +42,7 @@ export class ProtobufWriter implements ExpositionWriter {
   }
 
   family({ name, type, help }: FamilyHead): void {
-    this.#end();
+    this.#flushFamily();
     this.#type = type;
     this.#family = protobuf.Writer.create().uint32(tag(1, 'bytes')).string(escapeName(name, this.#escaping));
     if (help !== undefined) this.#family.uint32(tag(2, 'bytes')).string(help);
@@ -66,11 +66,11 @@ export class ProtobufWriter implements ExpositionWriter {
   }
 
   finish(): Uint8Array {
-    this.#end();
+    this.#flushFamily();
     return Buffer.concat(this.#chunks);
   }
 
-  #end(): void {
+  #flushFamily(): void {
     if (this.#family === undefined) return;
     const message = this.#family.finish();
     this.#chunks.push(protobuf.Writer.create().uint32(message.length).finish(), message);

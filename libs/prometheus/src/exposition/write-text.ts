@@ -38,16 +38,16 @@ export class TextWriter implements ExpositionWriter {
 
   family({ name, type, help }: FamilyHead): void {
     this.#name = escapeName(name, this.#escaping);
-    const written = nameText(this.#name);
-    if (help !== undefined) this.#text += `# HELP ${written} ${escapeText(help)}\n`;
-    this.#text += `# TYPE ${written} ${type === 'gaugehistogram' ? 'histogram' : type}\n`;
+    const formatted = formatName(this.#name);
+    if (help !== undefined) this.#text += `# HELP ${formatted} ${escapeText(help)}\n`;
+    this.#text += `# TYPE ${formatted} ${type === 'gaugehistogram' ? 'histogram' : type}\n`;
   }
 
   sample({ labels, value, timestampMs }: WrittenSample): void {
     const pairs = labels.map((label) => this.#pair(label)).join(',');
     const lines = typeof value === 'number' ? [{ suffix: '', value }] : histogramLines(value);
     for (const line of lines) {
-      this.#text += `${seriesText(this.#name + line.suffix, withBound(pairs, line.bound))} ${formatNumber(line.value)} ${timestampMs}\n`;
+      this.#text += `${formatSeries(this.#name + line.suffix, withBound(pairs, line.bound))} ${formatNumber(line.value)} ${timestampMs}\n`;
     }
     if (this.#text.length >= CHUNK_LENGTH) this.#flush();
   }
@@ -63,14 +63,14 @@ export class TextWriter implements ExpositionWriter {
   }
 
   #pair({ name, value }: Label): string {
-    let written = this.#labelNames.get(name);
-    if (written === undefined) {
+    let formatted = this.#labelNames.get(name);
+    if (formatted === undefined) {
       const escaped = escapeName(name, this.#escaping);
       // A colon is valid in an unquoted metric name, but not in a label name.
-      written = `${escaped.includes(':') ? quoted(escaped) : nameText(escaped)}=`;
-      this.#labelNames.set(name, written);
+      formatted = `${escaped.includes(':') ? quoted(escaped) : formatName(escaped)}=`;
+      this.#labelNames.set(name, formatted);
     }
-    return written + quoted(value);
+    return formatted + quoted(value);
   }
 }
 
@@ -94,12 +94,12 @@ function withBound(pairs: string, bound: number | undefined): string {
 }
 
 /** Formats `name{a="b"}` or `{"UTF-8 name",a="b"}`. */
-function seriesText(name: string, pairs: string): string {
+function formatSeries(name: string, pairs: string): string {
   if (isLegacyName(name)) return pairs === '' ? name : `${name}{${pairs}}`;
   return `{${quoted(name)}${pairs === '' ? '' : ','}${pairs}}`;
 }
 
-function nameText(name: string): string {
+function formatName(name: string): string {
   return isLegacyName(name) ? name : quoted(name);
 }
 

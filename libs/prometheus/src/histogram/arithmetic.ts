@@ -90,14 +90,14 @@ class HistogramSum {
     if (this.#shape === undefined) {
       this.#shape = histogram;
       this.#resetHint = histogram.resetHint;
-      this.#sums = numbersOf(histogram);
+      this.#sums = flatten(histogram);
       this.#compensation = new Float64Array(this.#sums.length);
       return true;
     }
     const fitting = haveSameShape(this.#shape, histogram) ? histogram : this.#reshape(this.#shape, histogram);
     if (fitting === 'incompatible') return false;
     if (this.#resetHint !== 'gauge') this.#resetHint = histogram.resetHint === 'gauge' ? 'gauge' : 'unknown';
-    this.#addNumbers(numbersOf(fitting));
+    this.#addNumbers(flatten(fitting));
     return true;
   }
 
@@ -114,8 +114,8 @@ class HistogramSum {
     const sum = withNumbers(before, this.#sums);
     const shape = combine(sum, histogram, () => 0);
     if (shape === 'incompatible') return shape;
-    const fit = (each: FloatHistogram): FloatHistogram => {
-      const { positive, negative, ...rest } = inLayout(each, shape);
+    const fit = (source: FloatHistogram): FloatHistogram => {
+      const { positive, negative, ...rest } = inLayout(source, shape);
       const keep = (count: number): number => count;
       return {
         ...rest,
@@ -123,8 +123,8 @@ class HistogramSum {
         negative: combineBuckets(negative, shape.negative, keep),
       };
     };
-    this.#sums = numbersOf(fit(sum));
-    this.#compensation = numbersOf(fit(withNumbers(before, this.#compensation)));
+    this.#sums = flatten(fit(sum));
+    this.#compensation = flatten(fit(withNumbers(before, this.#compensation)));
     this.#shape = shape;
     return fit(histogram);
   }
@@ -156,13 +156,13 @@ export function sumHistograms(histograms: Iterable<FloatHistogram>): FloatHistog
 export function averageHistograms(histograms: readonly FloatHistogram[]): FloatHistogram | Incompatible | undefined {
   const sum = sumHistograms(histograms);
   if (sum === undefined || sum === 'incompatible') return sum;
-  const hasOverflowed = numbersOf(sum).some((number) => Math.abs(number) === Infinity);
+  const hasOverflowed = flatten(sum).some((number) => Math.abs(number) === Infinity);
   if (!hasOverflowed) return divide(sum, histograms.length);
   return sumHistograms(histograms.map((histogram) => divide(histogram, histograms.length)));
 }
 
 /** Flattens the counts and the sum into one array. */
-function numbersOf({ zeroCount, count, sum, positive, negative }: FloatHistogram): Float64Array {
+function flatten({ zeroCount, count, sum, positive, negative }: FloatHistogram): Float64Array {
   const numbers = new Float64Array(3 + positive.counts.length + negative.counts.length);
   numbers[0] = zeroCount;
   numbers[1] = count;

@@ -37,13 +37,13 @@ export function regroupBuckets({ indexes, counts }: Buckets, indexOf: (index: nu
   return grouped;
 }
 
-export function filterBuckets(buckets: Buckets, isKept: (index: number, count: number) => boolean): Buckets {
+export function filterBuckets(buckets: Buckets, predicate: (index: number, count: number) => boolean): Buckets {
   const { indexes, counts } = buckets;
-  const kept = indexes.map((index, position) => isKept(index, counts[position] ?? 0));
-  if (!kept.includes(false)) return buckets;
+  const mask = indexes.map((index, position) => predicate(index, counts[position] ?? 0));
+  if (!mask.includes(false)) return buckets;
   return {
-    indexes: indexes.filter((_, position) => kept[position]),
-    counts: counts.filter((_, position) => kept[position]),
+    indexes: indexes.filter((_, position) => mask[position]),
+    counts: counts.filter((_, position) => mask[position]),
   };
 }
 

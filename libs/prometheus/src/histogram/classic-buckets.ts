@@ -23,10 +23,10 @@ export function bucketQuantile(phi: number, buckets: readonly ClassicBucket[]): 
   const outside = outOfRangeQuantile(phi);
   if (outside !== undefined) return outside;
   const ascending = forceMonotonic(sortAndMerge(buckets));
-  const all = ascending.at(-1);
-  if (all?.upperBound !== Infinity || ascending.length < 2 || all.count === 0) return NaN;
+  const infBucket = ascending.at(-1);
+  if (infBucket?.upperBound !== Infinity || ascending.length < 2 || infBucket.count === 0) return NaN;
 
-  const rank = phi * all.count;
+  const rank = phi * infBucket.count;
   const position = ascending.findIndex(({ count }) => count >= rank);
   // NaN counts never reach the rank. The position is then −1, which selects the last bucket.
   const bucket = decumulate(ascending).at(position);
@@ -38,15 +38,16 @@ export function bucketQuantile(phi: number, buckets: readonly ClassicBucket[]): 
 /** Implements `histogram_fraction` for classic buckets. */
 export function bucketFraction(lower: number, upper: number, buckets: readonly ClassicBucket[]): number {
   const ascending = sortAndMerge(buckets);
-  const all = ascending.at(-1);
-  if (all?.upperBound !== Infinity || all.count === 0 || Number.isNaN(lower) || Number.isNaN(upper)) return NaN;
+  const infBucket = ascending.at(-1);
+  if (infBucket?.upperBound !== Infinity || infBucket.count === 0 || Number.isNaN(lower) || Number.isNaN(upper))
+    return NaN;
   if (lower >= upper) return 0;
   const separate = decumulate(ascending);
   const below = (value: number): number => {
     const observations = observationsBelow(value, separate, () => 'linear');
-    return Math.min(all.count, observations);
+    return Math.min(infBucket.count, observations);
   };
-  return (below(upper) - below(lower)) / all.count;
+  return (below(upper) - below(lower)) / infBucket.count;
 }
 
 /** Converts cumulative counts to per-bucket counts. The first bucket starts at 0 if its bound is positive. */

@@ -64,5 +64,5 @@ export function emptyLike({ schema, customBounds }: Layout): FloatHistogram {
 
 /** Checks for negative counts, which a subtraction can produce and which storage rejects. */
 export function isStorable({ count, zeroCount, positive, negative }: FloatHistogram): boolean {
-  return !(count < 0 || zeroCount < 0 || [positive, negative].some(({ counts }) => counts.some((one) => one < 0)));
+  return !(count < 0 || zeroCount < 0 || [positive, negative].some(({ counts }) => counts.some((value) => value < 0)));
 }

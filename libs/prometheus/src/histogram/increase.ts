@@ -19,11 +19,11 @@ export function histogramIncrease(
   // If a reset follows the first histogram, it is ignored, even if its layout is incompatible.
   const first = isCounter && detectReset(second, start) ? emptyLike(second) : start;
   const before = isCounter ? beforeResets([first, ...histograms.slice(1)]) : [];
-  const grown = before.reduce<FloatHistogram | Incompatible>(
+  const increase = before.reduce<FloatHistogram | Incompatible>(
     (sum, histogram) => (sum === 'incompatible' ? sum : add(sum, histogram)),
     subtract(last, first),
   );
-  return grown === 'incompatible' ? grown : compact(grown);
+  return increase === 'incompatible' ? increase : compact(increase);
 }
 
 /** Returns the last histogram before each reset. */
@@ -46,19 +46,19 @@ export function detectReset(current: FloatHistogram, previous: FloatHistogram): 
   if (layout === 'incompatible') return true;
   if (layout.schema < current.schema || layout.zeroThreshold > current.zeroThreshold) return true;
 
-  const [now, before] = [inLayout(current, layout), inLayout(previous, layout)];
+  const [after, before] = [inLayout(current, layout), inLayout(previous, layout)];
   return (
-    now.zeroCount < before.zeroCount ||
-    hasDecreased(now.positive, before.positive) ||
-    hasDecreased(now.negative, before.negative)
+    after.zeroCount < before.zeroCount ||
+    hasDecreased(after.positive, before.positive) ||
+    hasDecreased(after.negative, before.negative)
   );
 }
 
-function hasDecreased(now: Buckets, before: Buckets): boolean {
+function hasDecreased(after: Buckets, before: Buckets): boolean {
   let position = 0;
   return before.indexes.some((index, at) => {
-    while ((now.indexes[position] ?? Infinity) < index) position++;
-    const count = now.indexes[position] === index ? (now.counts[position] ?? 0) : 0;
+    while ((after.indexes[position] ?? Infinity) < index) position++;
+    const count = after.indexes[position] === index ? (after.counts[position] ?? 0) : 0;
     return count < (before.counts[at] ?? 0);
   });
 }

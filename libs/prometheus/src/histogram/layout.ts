@@ -88,11 +88,11 @@ function withZeroThreshold(histogram: FloatHistogram, zeroThreshold: number): Fl
 
 /** @param customBounds a subset of the histogram's bounds */
 function withBounds(histogram: FloatHistogram, customBounds: readonly number[]): FloatHistogram {
-  const own = histogram.customBounds;
-  if (haveSameItems(own, customBounds)) return histogram;
+  const sourceBounds = histogram.customBounds;
+  if (haveSameItems(sourceBounds, customBounds)) return histogram;
   const indexOf = (index: number): number => {
-    const bound = own[index] ?? Infinity;
-    const target = customBounds.findIndex((each) => each >= bound);
+    const bound = sourceBounds[index] ?? Infinity;
+    const target = customBounds.findIndex((candidate) => candidate >= bound);
     return target < 0 ? customBounds.length : target;
   };
   return { ...histogram, customBounds, positive: regroupBuckets(histogram.positive, indexOf) };

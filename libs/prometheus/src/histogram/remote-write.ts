@@ -136,8 +136,8 @@ function validateCounts(
   isFloat: boolean,
 ): string | undefined {
   const counts = [...positive.counts, ...negative.counts, zeroCount];
-  if (count < 0 || counts.some((each) => each < 0)) return 'it has a negative count';
-  const inBuckets = counts.reduce((total, each) => total + each, 0);
+  if (count < 0 || counts.some((value) => value < 0)) return 'it has a negative count';
+  const inBuckets = counts.reduce((total, value) => total + value, 0);
   const fits = isFloat || (Number.isNaN(sum) ? inBuckets <= count : inBuckets === count);
   return fits ? undefined : `it has ${count} observations but ${inBuckets} in its buckets`;
 }

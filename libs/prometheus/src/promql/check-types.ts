@@ -72,11 +72,11 @@ function isValue(expression: Expression): boolean {
   return type === 'scalar' || type === 'vector';
 }
 
-function expectType(expression: Expression, wanted: ValueType, context: string): void {
+function expectType(expression: Expression, expected: ValueType, context: string): void {
   checkTypes(expression);
   const type = typeOf(expression);
-  if (type === wanted) return;
-  fail(`expected type ${TYPE_NAMES[wanted]} in ${context}, got ${TYPE_NAMES[type]}`, expression.span);
+  if (type === expected) return;
+  fail(`expected type ${TYPE_NAMES[expected]} in ${context}, got ${TYPE_NAMES[type]}`, expression.span);
 }
 
 function checkSelector({ matchers, span }: Selector): void {
@@ -90,30 +90,30 @@ function checkCall({ name, args, span }: Call): void {
   if (signature.experimental === true) fail(`function "${name}" is experimental and not enabled`, span);
   checkCount(signature, args.length, { name, span });
   for (const [index, argument] of args.entries()) {
-    const wanted = signature.args[index] ?? signature.args.at(-1);
-    if (wanted !== undefined) expectType(argument, wanted, `call to function "${name}"`);
+    const expected = signature.args[index] ?? signature.args.at(-1);
+    if (expected !== undefined) expectType(argument, expected, `call to function "${name}"`);
   }
 }
 
 function checkCount(signature: FunctionSignature, count: number, { name, span }: Pick<Call, 'name' | 'span'>): void {
-  const most = signature.args.length;
-  const least = most - (signature.optional ?? 0);
-  if (count >= least && (count <= most || signature.repeated === true)) return;
-  const bound = least === most ? `${most}` : count < least ? `at least ${least}` : `at most ${most}`;
+  const maxArgs = signature.args.length;
+  const minArgs = maxArgs - (signature.optional ?? 0);
+  if (count >= minArgs && (count <= maxArgs || signature.repeated === true)) return;
+  const bound = minArgs === maxArgs ? `${maxArgs}` : count < minArgs ? `at least ${minArgs}` : `at most ${maxArgs}`;
   fail(`expected ${bound} argument(s) in call to "${name}", got ${count}`, span);
 }
 
 function checkAggregation({ operator, parameter, body, span }: Aggregation): void {
-  const known = AGGREGATIONS.get(operator);
-  if (known === undefined) return fail(`unknown aggregation "${operator}"`, span);
-  if (known.experimental === true) fail(`${operator}() is experimental and not enabled`, span);
-  if ((known.parameter === undefined) !== (parameter === undefined)) {
-    const [wanted, got] = known.parameter === undefined ? [1, 2] : [2, 1];
-    fail(`wrong number of arguments for aggregate expression provided, expected ${wanted}, got ${got}`, span);
+  const signature = AGGREGATIONS.get(operator);
+  if (signature === undefined) return fail(`unknown aggregation "${operator}"`, span);
+  if (signature.experimental === true) fail(`${operator}() is experimental and not enabled`, span);
+  if ((signature.parameter === undefined) !== (parameter === undefined)) {
+    const [expected, got] = signature.parameter === undefined ? [1, 2] : [2, 1];
+    fail(`wrong number of arguments for aggregate expression provided, expected ${expected}, got ${got}`, span);
   }
   expectType(body, 'vector', 'aggregation expression');
-  if (parameter !== undefined && known.parameter !== undefined) {
-    expectType(parameter, known.parameter, 'aggregation parameter');
+  if (parameter !== undefined && signature.parameter !== undefined) {
+    expectType(parameter, signature.parameter, 'aggregation parameter');
   }
 }
 
@@ -140,8 +140,8 @@ function checkMatching({ matching, operator, span }: BinaryOperation, vectors: n
   if (vectors < 2 && labels.length > 0) fail('vector matching only allowed between instant vectors', span);
   if (group === undefined) return;
   if (isSetOperator(operator)) fail(`no grouping allowed for "${operator}" operation`, span);
-  const twice = mode === 'on' ? labels.find((label) => group.include.includes(label)) : undefined;
-  if (twice !== undefined) fail(`label "${twice}" must not occur in ON and GROUP clause at once`, span);
+  const duplicate = mode === 'on' ? labels.find((label) => group.include.includes(label)) : undefined;
+  if (duplicate !== undefined) fail(`label "${duplicate}" must not occur in ON and GROUP clause at once`, span);
 }
 
 interface FunctionSignature {

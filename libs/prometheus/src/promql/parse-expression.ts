@@ -4,8 +4,8 @@ import { checkTypes } from './check-types.ts';
 import { type Aggregation, type Expression, type Grouping, type Selector } from './expression.ts';
 import { readChain } from './precedence.ts';
 import { fail, MAX_DEPTH, type PromqlResult, resultOf, TOO_DEEP } from './problem.ts';
-import { selectorOf, strayToken } from './selector.ts';
-import { childrenOf, durationOf, labelsOf, parseNumber, spanOf, stringOf, textOf } from './syntax.ts';
+import { readSelector, strayToken } from './selector.ts';
+import { childrenOf, readDuration, readLabels, parseNumber, spanOf, readString, textOf } from './syntax.ts';
 
 /** Parses and type-checks an expression like Prometheus 3.14 with no feature flags enabled. */
 export function parseExpression(text: string): PromqlResult<Expression> {
@@ -28,12 +28,12 @@ export function parseSelector(text: string): PromqlResult<Selector> {
 
 function read(text: string): Expression {
   checkWhitespace(text);
-  const top = treeOf(text);
+  const top = parseTree(text);
   if (depthOf(top) > MAX_DEPTH) fail(TOO_DEEP, { from: 0, to: 0 });
   const [first] = childrenOf(top);
   if (first === undefined || first.from === first.to) fail('no expression found in input', { from: 0, to: 0 });
   checkErrorNodes(text, top);
-  return expressionOf(text, first);
+  return readExpression(text, first);
 }
 
 /** The Lezer parser recovers from syntax errors and leaves error nodes in the tree. */
@@ -44,7 +44,7 @@ function checkErrorNodes(text: string, top: SyntaxNode): void {
   } while (cursor.next());
 }
 
-function treeOf(text: string): SyntaxNode {
+function parseTree(text: string): SyntaxNode {
   const parse = parser.startParse(text);
   for (;;) {
     const tree = parse.advance();
@@ -81,12 +81,12 @@ function checkWhitespace(text: string): void {
 function failAt(text: string, errorFrom: number): never {
   // A missing token is reported at the token found instead.
   const from = errorFrom + (/^\s*/u.exec(text.slice(errorFrom))?.[0].length ?? 0);
-  const found = /^(?:\w+|\S)/u.exec(text.slice(from))?.[0];
-  if (found === undefined) return fail('unexpected end of input', { from, to: from });
+  const token = /^(?:\w+|\S)/u.exec(text.slice(from))?.[0];
+  if (token === undefined) return fail('unexpected end of input', { from, to: from });
   // The grammar parses an unknown function name as a metric name.
-  const called = found === '(' ? /[a-z_]\w*$/iu.exec(text.slice(0, from))?.[0] : undefined;
-  if (called === undefined) return fail(`unexpected ${JSON.stringify(found)}`, { from, to: from + found.length });
-  return fail(`unknown function with name "${called}"`, { from: from - called.length, to: from });
+  const functionName = token === '(' ? /[a-z_]\w*$/iu.exec(text.slice(0, from))?.[0] : undefined;
+  if (functionName === undefined) return fail(`unexpected ${JSON.stringify(token)}`, { from, to: from + token.length });
+  return fail(`unknown function with name "${functionName}"`, { from: from - functionName.length, to: from });
 }
 
 type Reader = (source: string, node: SyntaxNode) => Expression;
@@ -97,15 +97,15 @@ const READERS: Readonly<Record<string, Reader>> = {
     span: spanOf(node),
     value: parseNumber(textOf(source, node)) ?? fail(`bad number ${textOf(source, node)}`, spanOf(node)),
   }),
-  StringLiteral: (source, node) => ({ kind: 'string', span: spanOf(node), value: stringOf(source, node) }),
-  VectorSelector: selectorOf,
+  StringLiteral: (source, node) => ({ kind: 'string', span: spanOf(node), value: readString(source, node) }),
+  VectorSelector: readSelector,
   MatrixSelector: readRange,
-  ParenExpr: bodyOf,
+  ParenExpr: readBody,
   FunctionCall: (source, node) => ({
     kind: 'call',
     span: spanOf(node),
-    name: textOf(source, childOf(node, 'FunctionIdentifier')),
-    args: argumentsOf(source, node),
+    name: textOf(source, requireChild(node, 'FunctionIdentifier')),
+    args: readArguments(source, node),
   }),
   AggregateExpr: readAggregation,
   BinaryExpr: readOperation,
@@ -124,46 +124,46 @@ const MODIFIERS: Readonly<Record<string, (source: string, node: SyntaxNode) => M
   OffsetExpr: (source, node) => (expression) => {
     const body = modifierTarget(expression, node, 'offset');
     if (body.offsetMs !== undefined) return fail('offset may not be set multiple times', spanOf(node));
-    return { ...body, offsetMs: durationOf(source, childOf(node, 'OffsetDurationExpr')) };
+    return { ...body, offsetMs: readDuration(source, requireChild(node, 'OffsetDurationExpr')) };
   },
   StepInvariantExpr: (source, node) => (expression) => {
     const body = modifierTarget(expression, node, '@');
     if (body.at !== undefined) return fail('@ <timestamp> may not be set multiple times', spanOf(node));
-    return { ...body, at: timeOf(source, node) };
+    return { ...body, at: readAtModifier(source, node) };
   },
   SubqueryExpr: (_source, node) => (body) => ({ kind: 'subquery', span: spanOf(node), body }),
 };
 
 function readOperation(source: string, node: SyntaxNode): Expression {
   return readChain(source, node, {
-    operand: (part) => expressionOf(source, part),
+    operand: (part) => readExpression(source, part),
     modifier: (part) => MODIFIERS[part.name]?.(source, part),
   });
 }
 
-function expressionOf(source: string, node: SyntaxNode): Expression {
+function readExpression(source: string, node: SyntaxNode): Expression {
   const reader = READERS[node.name];
   return reader === undefined ? fail(`unexpected ${node.name}`, spanOf(node)) : reader(source, node);
 }
 
 /** Parses the first child that is an expression. */
-function bodyOf(source: string, node: SyntaxNode): Expression {
+function readBody(source: string, node: SyntaxNode): Expression {
   const body = childrenOf(node).find(({ name }) => name in READERS);
-  return body === undefined ? fail('unexpected end of input', spanOf(node)) : expressionOf(source, body);
+  return body === undefined ? fail('unexpected end of input', spanOf(node)) : readExpression(source, body);
 }
 
-function childOf(node: SyntaxNode, name: string): SyntaxNode {
+function requireChild(node: SyntaxNode, name: string): SyntaxNode {
   return node.getChild(name) ?? fail(`expected ${name}`, spanOf(node));
 }
 
-function argumentsOf(source: string, node: SyntaxNode): readonly Expression[] {
-  return childrenOf(childOf(node, 'FunctionCallBody')).map((argument) => expressionOf(source, argument));
+function readArguments(source: string, node: SyntaxNode): readonly Expression[] {
+  return childrenOf(requireChild(node, 'FunctionCallBody')).map((argument) => readExpression(source, argument));
 }
 
 function readRange(source: string, node: SyntaxNode): Selector {
-  const selector = bodyOf(source, node);
-  const duration = childOf(node, 'DurationExpr');
-  const rangeMs = durationOf(source, duration);
+  const selector = readBody(source, node);
+  const duration = requireChild(node, 'DurationExpr');
+  const rangeMs = readDuration(source, duration);
   if (selector.kind !== 'selector') return fail('ranges only allowed for vector selectors', spanOf(node));
   if (rangeMs <= 0) return fail('duration must be greater than 0', spanOf(duration));
   return { ...selector, span: spanOf(node), rangeMs };
@@ -180,10 +180,10 @@ function modifierTarget(body: Expression, node: SyntaxNode, modifier: string): S
   );
 }
 
-function timeOf(source: string, node: SyntaxNode): number | 'start' | 'end' {
+function readAtModifier(source: string, node: SyntaxNode): number | 'start' | 'end' {
   const end = node.getChild('AtModifierPreprocessors');
   if (end !== null) return textOf(source, end).startsWith('start') ? 'start' : 'end';
-  const number = childOf(node, 'NumberDurationLiteral');
+  const number = requireChild(node, 'NumberDurationLiteral');
   const seconds = parseNumber(textOf(source, number));
   if (seconds === undefined || !Number.isFinite(seconds)) {
     return fail('timestamp out of bounds for @ modifier', spanOf(number));
@@ -193,20 +193,20 @@ function timeOf(source: string, node: SyntaxNode): number | 'start' | 'end' {
 
 function readAggregation(source: string, node: SyntaxNode): Aggregation {
   const span = spanOf(node);
-  const operator = textOf(source, childOf(node, 'AggregateOp')).toLowerCase();
-  const args = argumentsOf(source, node);
+  const operator = textOf(source, requireChild(node, 'AggregateOp')).toLowerCase();
+  const args = readArguments(source, node);
   const body = args.at(-1);
   if (body === undefined) return fail('no arguments for aggregate expression provided', span);
   const [parameter] = args.length > 1 ? args : [];
   if (args.length > 2) {
     return fail(`wrong number of arguments for aggregate expression provided, got ${args.length}`, span);
   }
-  const grouping = groupingOf(source, node.getChild('AggregateModifier'));
+  const grouping = readGrouping(source, node.getChild('AggregateModifier'));
   return { kind: 'aggregation', span, operator, grouping, body, ...(parameter === undefined ? {} : { parameter }) };
 }
 
-function groupingOf(source: string, modifier: SyntaxNode | null): Grouping {
+function readGrouping(source: string, modifier: SyntaxNode | null): Grouping {
   if (modifier === null) return { mode: 'by', labels: [] };
   const mode = modifier.getChild('Without') === null ? 'by' : 'without';
-  return { mode, labels: labelsOf(source, childOf(modifier, 'GroupingLabels')) };
+  return { mode, labels: readLabels(source, requireChild(modifier, 'GroupingLabels')) };
 }

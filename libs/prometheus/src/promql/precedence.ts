@@ -8,7 +8,7 @@ import {
   type Span,
 } from './expression.ts';
 import { fail } from './problem.ts';
-import { childrenOf, labelsOf, spanOf, textOf } from './syntax.ts';
+import { childrenOf, readLabels, spanOf, textOf } from './syntax.ts';
 
 /** An expression whose span includes its parentheses. */
 interface Operand {
@@ -43,25 +43,29 @@ const POWER = 6;
  * attaches `offset`, `@` and subquery ranges to the whole preceding expression.
  */
 export function readChain(source: string, node: SyntaxNode, readers: PartReaders): Expression {
-  const links = linksOf(source, node, readers);
+  const links = flattenChain(source, node, readers);
   return new ChainReader(links, spanOf(node)).read(0).expression;
 }
 
-function linksOf(source: string, node: SyntaxNode, readers: PartReaders): Link[] {
+function flattenChain(source: string, node: SyntaxNode, readers: PartReaders): Link[] {
   const span = spanOf(node);
   const parts = childrenOf(node);
   const [first, last] = [parts[0], parts.at(-1)];
-  if (first === undefined || last === undefined) return operandOf(source, node, readers);
+  if (first === undefined || last === undefined) return parseOperand(source, node, readers);
   if (node.name === 'BinaryExpr') {
-    return [...linksOf(source, first, readers), operatorOf(source, node), ...linksOf(source, last, readers)];
+    return [
+      ...flattenChain(source, first, readers),
+      parseOperator(source, node),
+      ...flattenChain(source, last, readers),
+    ];
   }
   if (node.name === 'UnaryExpr') {
     const isNegative = textOf(source, first) === '-';
-    return [{ kind: 'sign', isNegative, from: span.from }, ...linksOf(source, last, readers)];
+    return [{ kind: 'sign', isNegative, from: span.from }, ...flattenChain(source, last, readers)];
   }
   const modify = readers.modifier(node);
-  if (modify === undefined) return operandOf(source, node, readers);
-  const links = linksOf(source, first, readers);
+  if (modify === undefined) return parseOperand(source, node, readers);
+  const links = flattenChain(source, first, readers);
   const operand = links.pop();
   if (operand?.kind !== 'operand') return fail('unexpected end of input', span);
   const whole = { from: operand.span.from, to: span.to };
@@ -69,7 +73,7 @@ function linksOf(source: string, node: SyntaxNode, readers: PartReaders): Link[]
 }
 
 /** Splits the sign off a number literal, because `-1 ^ 2` is −(1 ^ 2). */
-function operandOf(source: string, node: SyntaxNode, { operand }: PartReaders): Link[] {
+function parseOperand(source: string, node: SyntaxNode, { operand }: PartReaders): Link[] {
   const [expression, span] = [operand(node), spanOf(node)];
   const sign = expression.kind === 'number' ? /^[+-]/u.exec(textOf(source, node))?.[0] : undefined;
   if (sign === undefined || expression.kind !== 'number') return [{ kind: 'operand', expression, span }];
@@ -82,7 +86,7 @@ function operandOf(source: string, node: SyntaxNode, { operand }: PartReaders): 
   ];
 }
 
-function operatorOf(source: string, node: SyntaxNode): Link {
+function parseOperator(source: string, node: SyntaxNode): Link {
   const operator = childrenOf(node)
     .map((part) => textOf(source, part).toLowerCase())
     .find(isOperator);
@@ -90,16 +94,16 @@ function operatorOf(source: string, node: SyntaxNode): Link {
   const fill = node.getChild('FillModifier');
   if (fill !== null) return fail('fill modifiers are experimental and not enabled', spanOf(fill));
   const bool = node.getChild('BoolModifier') !== null;
-  return { kind: 'operator', operator, bool, matching: matchingOf(source, node.getChild('MatchingModifierClause')) };
+  return { kind: 'operator', operator, bool, matching: parseMatching(source, node.getChild('MatchingModifierClause')) };
 }
 
 function isOperator(text: string): text is BinaryOperator {
   return (BINARY_OPERATORS as readonly string[]).includes(text);
 }
 
-function matchingOf(source: string, clause: SyntaxNode | null): Matching {
+function parseMatching(source: string, clause: SyntaxNode | null): Matching {
   if (clause === null) return { mode: 'ignoring', labels: [] };
-  const [labels, include] = clause.getChildren('GroupingLabels').map((list) => labelsOf(source, list));
+  const [labels, include] = clause.getChildren('GroupingLabels').map((list) => readLabels(source, list));
   const mode = clause.getChild('On') === null ? 'ignoring' : 'on';
   const many = clause.getChild('GroupLeft') === null ? 'right' : 'left';
   if (many === 'right' && clause.getChild('GroupRight') === null) return { mode, labels: labels ?? [] };
@@ -125,13 +129,13 @@ class ChainReader {
     this.#span = span;
   }
 
-  /** Consumes operators whose precedence is at least `least`. */
-  read(least: number): Operand {
+  /** Consumes operators whose precedence is at least `minPrecedence`. */
+  read(minPrecedence: number): Operand {
     let left = this.#first();
     for (let link = this.#links[this.#at]; link?.kind === 'operator'; link = this.#links[this.#at]) {
       const { operator, bool, matching } = link;
       const precedence = precedenceOf(operator);
-      if (precedence < least) break;
+      if (precedence < minPrecedence) break;
       this.#at++;
       const right = this.read(precedence === POWER ? POWER : precedence + 1);
       const span = { from: left.span.from, to: right.span.to };

@@ -3,34 +3,34 @@ import { compilePattern, createMatcher, type Matcher, type MatchType } from '../
 import { type Outcome, success } from '../series/outcome.ts';
 import { METRIC_NAME, type Selector, type Span } from './expression.ts';
 import { fail } from './problem.ts';
-import { childrenOf, nameOf, spanOf, stringOf, textOf } from './syntax.ts';
+import { childrenOf, readLabelName, spanOf, readString, textOf } from './syntax.ts';
 
 /** Parses `name{label="value", "UTF-8 label"=~"…"}` or `{"UTF-8 name", …}`. */
-export function selectorOf(source: string, node: SyntaxNode): Selector {
+export function readSelector(source: string, node: SyntaxNode): Selector {
   const identifier = node.getChild('Identifier');
   const name = identifier === null ? [] : [metricNameMatcher(textOf(source, identifier))];
   const list = node.getChild('LabelMatchers');
-  const inBraces = list === null ? [] : childrenOf(list).map((item) => matcherOf(source, item));
+  const inBraces = list === null ? [] : childrenOf(list).map((item) => parseMatcher(source, item));
   const matchers = [...name, ...inBraces];
-  const [metric, again] = matchers.filter((matcher) => matcher.name === METRIC_NAME);
-  if (again !== undefined && identifier !== null) {
+  const [metric, duplicate] = matchers.filter((matcher) => matcher.name === METRIC_NAME);
+  if (duplicate !== undefined && identifier !== null) {
     fail(
-      `metric name must not be set twice: ${JSON.stringify(metric?.value)} or ${JSON.stringify(again.value)}`,
+      `metric name must not be set twice: ${JSON.stringify(metric?.value)} or ${JSON.stringify(duplicate.value)}`,
       spanOf(node),
     );
   }
   return { kind: 'selector', span: spanOf(node), matchers };
 }
 
-function matcherOf(source: string, item: SyntaxNode): Matcher {
-  if (item.name === 'QuotedLabelName') return metricNameMatcher(nameOf(source, item));
+function parseMatcher(source: string, item: SyntaxNode): Matcher {
+  if (item.name === 'QuotedLabelName') return metricNameMatcher(readLabelName(source, item));
   const [label, operator, value] = childrenOf(item);
   if (label === undefined || operator === undefined || value === undefined) {
     return fail('unexpected end of input in label matching', spanOf(item));
   }
   const type = textOf(source, operator) as MatchType;
-  const made = createPromqlMatcher(type, nameOf(source, label), stringOf(source, value));
-  return made.ok ? made.value : fail(made.error, spanOf(item));
+  const result = createPromqlMatcher(type, readLabelName(source, label), readString(source, value));
+  return result.ok ? result.value : fail(result.error, spanOf(item));
 }
 
 /**
@@ -39,10 +39,10 @@ function matcherOf(source: string, item: SyntaxNode): Matcher {
  */
 function createPromqlMatcher(type: MatchType, name: string, value: string): Outcome<Matcher> {
   if (type === '=' || type === '!=') return createMatcher(type, name, value);
-  const alone = compilePattern(value);
-  if (!alone.ok) return alone;
-  const made = createMatcher(type, name, `(?s:${value})`);
-  return made.ok ? success({ ...made.value, value }) : made;
+  const compiled = compilePattern(value);
+  if (!compiled.ok) return compiled;
+  const result = createMatcher(type, name, `(?s:${value})`);
+  return result.ok ? success({ ...result.value, value }) : result;
 }
 
 function metricNameMatcher(metric: string): Matcher {
@@ -71,25 +71,25 @@ const TOKENS: readonly (readonly [RegExp, (token: string) => string])[] = [
  * there is no such token or the braces are malformed.
  */
 export function strayToken(text: string): { readonly message: string; readonly span: Span } | undefined {
-  const begin = endOf(SPACE_AND_COMMENTS, text, 0);
-  const named = endOf(NAME, text, begin);
-  const open = endOf(SPACE_AND_COMMENTS, text, named);
-  const closed = endOf(BRACES, text, open);
+  const start = matchEnd(SPACE_AND_COMMENTS, text, 0);
+  const nameEnd = matchEnd(NAME, text, start);
+  const open = matchEnd(SPACE_AND_COMMENTS, text, nameEnd);
+  const closed = matchEnd(BRACES, text, open);
   // The parser reports malformed braces.
   if (closed === open && text.startsWith('{', open)) return undefined;
-  const from = closed === begin ? begin : endOf(SPACE_AND_COMMENTS, text, closed);
+  const from = closed === start ? start : matchEnd(SPACE_AND_COMMENTS, text, closed);
   if (from === text.length) {
-    return closed === begin ? { message: 'unexpected end of input', span: { from, to: from } } : undefined;
+    return closed === start ? { message: 'unexpected end of input', span: { from, to: from } } : undefined;
   }
   for (const [pattern, describe] of TOKENS) {
-    const to = endOf(pattern, text, from);
+    const to = matchEnd(pattern, text, from);
     if (to > from) return { message: `unexpected ${describe(text.slice(from, to))}`, span: { from, to } };
   }
   return undefined;
 }
 
 /** Returns the end of a sticky pattern's match, or `from` if it does not match. */
-function endOf(pattern: RegExp, text: string, from: number): number {
+function matchEnd(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from;
   return pattern.test(text) ? pattern.lastIndex : from;
 }

@@ -22,25 +22,25 @@ export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
 }
 
 /** Unquotes a string literal. */
-export function stringOf(text: string, node: SyntaxNode): string {
-  const read = readQuoted(text, node.from);
-  return read.ok ? read.text : fail(read.problem, { from: read.at, to: node.to });
+export function readString(text: string, node: SyntaxNode): string {
+  const result = readQuoted(text, node.from);
+  return result.ok ? result.text : fail(result.problem, { from: result.at, to: node.to });
 }
 
 /** Returns the unquoted names in a label list. */
-export function labelsOf(source: string, list: SyntaxNode): readonly string[] {
-  return childrenOf(list).map((label) => nameOf(source, label));
+export function readLabels(source: string, list: SyntaxNode): readonly string[] {
+  return childrenOf(list).map((label) => readLabelName(source, label));
 }
 
 /** Returns a label name, unquoting it if necessary. */
-export function nameOf(source: string, label: SyntaxNode): string {
+export function readLabelName(source: string, label: SyntaxNode): string {
   const quoted = label.getChild('StringLiteral');
-  const name = quoted === null ? textOf(source, label) : stringOf(source, quoted);
+  const name = quoted === null ? textOf(source, label) : readString(source, quoted);
   return name === '' ? fail('invalid label name: ""', spanOf(label)) : name;
 }
 
 /** Parses a signed duration (`5m`, or a number of seconds) into ms. */
-export function durationOf(source: string, node: SyntaxNode): number {
+export function readDuration(source: string, node: SyntaxNode): number {
   const text = textOf(source, node).replaceAll(/\s/gu, '');
   const seconds = parseNumber(text);
   // Duration arithmetic and `step()` require a feature flag.

@@ -93,9 +93,9 @@ export function patternSizeProblem(patterns: Iterable<string>): string | undefin
 function expandedLength(pattern: string): number {
   const groupStarts: number[] = [];
   let [length, atomStart] = [0, 0];
-  for (const [token, least, most] of pattern.matchAll(TOKEN)) {
-    if (least !== undefined) {
-      length = atomStart + (length - atomStart) * repetitions(least, most);
+  for (const [token, min, max] of pattern.matchAll(TOKEN)) {
+    if (min !== undefined) {
+      length = atomStart + (length - atomStart) * repetitions(min, max);
       continue;
     }
     if (token === '(') groupStarts.push(length);
@@ -116,6 +116,6 @@ function foldingSize(pattern: string): number {
 }
 
 /** RE2 itself rejects more than 1000 repetitions. */
-function repetitions(least: string, most = ''): number {
-  return Math.min(1000, Math.max(1, Number(least), Number(most)));
+function repetitions(min: string, max = ''): number {
+  return Math.min(1000, Math.max(1, Number(min), Number(max)));
 }

@@ -172,12 +172,12 @@ export class SeriesTable {
 
   /** Removes the series whose newest sample is older than `beforeMs`, frees their memory and returns their number. */
   prune(beforeMs: number): number {
-    let kept = 0;
+    let retained = 0;
     this.forEach((_high, _low, timestampMs) => {
-      if (timestampMs >= beforeMs) kept++;
+      if (timestampMs >= beforeMs) retained++;
     });
-    const removed = this.#size - kept;
-    if (removed > 0) this.#rebuild(kept, beforeMs);
+    const removed = this.#size - retained;
+    if (removed > 0) this.#rebuild(retained, beforeMs);
     return removed;
   }
 
@@ -197,15 +197,15 @@ export class SeriesTable {
    */
   distances(limit: number): readonly (readonly [number, number, number])[] {
     const words = this.#words;
-    const found: (readonly [number, number, number])[] = [];
+    const result: (readonly [number, number, number])[] = [];
     for (const number of this.#slots.subarray(0, 16 * limit)) {
       if (number === 0) continue;
-      if (found.length === limit) break;
+      if (result.length === limit) break;
       const at = (number - 1) * WORDS + FIRST_DISTANCE;
       const oldest = (words[at + 2] ?? 0) >>> 0;
-      if (oldest !== 0) found.push([(words[at] ?? 0) >>> 0, (words[at + 1] ?? 0) >>> 0, oldest]);
+      if (oldest !== 0) result.push([(words[at] ?? 0) >>> 0, (words[at + 1] ?? 0) >>> 0, oldest]);
     }
-    return found;
+    return result;
   }
 
   clear(): void {
@@ -250,13 +250,13 @@ export class SeriesTable {
     const from = row * WORDS;
     const mark = words[from + EPOCH_WORD] ?? 0;
     if (mark >>> 1 !== this.#epoch) return true;
-    let leftMs = behindMs;
+    let remainingMs = behindMs;
     for (let at = from + FIRST_DISTANCE; at <= from + LAST_DISTANCE; at++) {
       const distanceMs = (words[at] ?? 0) >>> 0;
-      if (leftMs === 0) return true;
-      if (distanceMs === 0) return (mark & 1) === 1 || leftMs > MAX_DISTANCE_MS;
-      if (leftMs < distanceMs) return false;
-      leftMs -= distanceMs;
+      if (remainingMs === 0) return true;
+      if (distanceMs === 0) return (mark & 1) === 1 || remainingMs > MAX_DISTANCE_MS;
+      if (remainingMs < distanceMs) return false;
+      remainingMs -= distanceMs;
     }
     return true;
   }
@@ -266,15 +266,15 @@ export class SeriesTable {
     const words = this.#words;
     const from = row * WORDS;
     let at = from + FIRST_DISTANCE;
-    let leftMs = behindMs;
-    for (let distanceMs = (words[at] ?? 0) >>> 0; distanceMs !== 0 && leftMs > distanceMs; at++) {
-      leftMs -= distanceMs;
+    let remainingMs = behindMs;
+    for (let distanceMs = (words[at] ?? 0) >>> 0; distanceMs !== 0 && remainingMs > distanceMs; at++) {
+      remainingMs -= distanceMs;
       distanceMs = (words[at + 1] ?? 0) >>> 0;
     }
     const restMs = (words[at] ?? 0) >>> 0;
     if (at === from + FIRST_DISTANCE) words[at + 2] = words[at + 1] ?? 0;
-    if (at < from + LAST_DISTANCE) words[at + 1] = restMs === 0 ? 0 : restMs - leftMs;
-    words[at] = leftMs;
+    if (at < from + LAST_DISTANCE) words[at + 1] = restMs === 0 ? 0 : restMs - remainingMs;
+    words[at] = remainingMs;
   }
 
   /** Returns the row of a series, or -1. */
@@ -328,16 +328,16 @@ export class SeriesTable {
   /** Rebuilds the table with the `count` series that have a sample at or after `sinceMs`. */
   #rebuild(count: number, sinceMs: number): void {
     const [words, times] = allocateRows(Math.max(MIN_SERIES, count));
-    let kept = 0;
+    let retained = 0;
     for (let row = 0; row < this.#size; row++) {
       if ((this.#times[row * DOUBLES + 1] ?? 0) < sinceMs) continue;
-      words.set(this.#words.subarray(row * WORDS, (row + 1) * WORDS), kept * WORDS);
-      kept++;
+      words.set(this.#words.subarray(row * WORDS, (row + 1) * WORDS), retained * WORDS);
+      retained++;
     }
     [this.#words, this.#times] = [words, times];
-    this.#size = kept;
+    this.#size = retained;
     this.#next = 0;
-    this.#slots = this.#buildIndex(slotsFor(kept));
+    this.#slots = this.#buildIndex(slotsFor(retained));
   }
 }
 

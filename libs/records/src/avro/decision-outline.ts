@@ -25,16 +25,16 @@ export type DecisionOutline = Pick<NotificationDecision, (typeof FIELDS)[number]
   readonly alerts: readonly Pick<NotificationDecision['alerts'][number], 'fingerprint'>[];
 };
 
-const WHOLE = { schema: NOTIFICATION_DECISION_SCHEMA, fingerprint: NOTIFICATION_DECISION_FINGERPRINT };
-const { fields, ...named } = NOTIFICATION_DECISION_SCHEMA;
-const wanted: ReadonlySet<string> = new Set(FIELDS);
+const FULL_SCHEMA = { schema: NOTIFICATION_DECISION_SCHEMA, fingerprint: NOTIFICATION_DECISION_FINGERPRINT };
+const { fields, ...baseSchema } = NOTIFICATION_DECISION_SCHEMA;
+const outlineFields: ReadonlySet<string> = new Set(FIELDS);
 
 /** This reader schema skips all other fields. It is never used for writing. */
 const outline = new AvroRecord<DecisionOutline>({
   schema: {
-    ...named,
+    ...baseSchema,
     fields: [
-      ...fields.filter(({ name }) => wanted.has(name)),
+      ...fields.filter(({ name }) => outlineFields.has(name)),
       {
         name: 'alerts',
         type: {
@@ -45,11 +45,11 @@ const outline = new AvroRecord<DecisionOutline>({
     ],
   },
   fingerprint: 'outline',
-  previous: [WHOLE],
+  previous: [FULL_SCHEMA],
 });
 
 /** Decodes only the outline, which is much faster. Records of other versions are decoded in full. */
 export function decodeDecisionOutline(record: Pick<LogRecord, 'value' | 'headers'>): AvroResult<DecisionOutline> {
-  const isOurs = record.headers[HEADER.version] === String(RECORD_VERSION);
-  return isOurs ? outline.decode(record) : notificationDecisionRecord.decode(record);
+  const isCurrentVersion = record.headers[HEADER.version] === String(RECORD_VERSION);
+  return isCurrentVersion ? outline.decode(record) : notificationDecisionRecord.decode(record);
 }

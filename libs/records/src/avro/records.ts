@@ -104,8 +104,8 @@ export const rejectRecord = {
     return reject.encode({
       ...value,
       detail: value.detail.slice(0, MAX_DETAIL),
-      key: bufferOf(value.key),
-      value: valueOmitted ? null : bufferOf(value.value),
+      key: toBuffer(value.key),
+      value: valueOmitted ? null : toBuffer(value.value),
       valueOmitted,
     });
   },
@@ -118,7 +118,7 @@ function sizeOf(headers: Reject['headers']): number {
   return Object.entries(headers).reduce((size, [name, value]) => size + 3 * (name.length + value.length) + 20, 0);
 }
 
-function bufferOf(bytes: Uint8Array | null): Buffer | null {
+function toBuffer(bytes: Uint8Array | null): Buffer | null {
   return bytes === null ? null : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 

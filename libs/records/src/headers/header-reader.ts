@@ -51,10 +51,10 @@ export class HeaderReader {
   integer(header: string, minimum = Number.MIN_SAFE_INTEGER): number | undefined {
     const value = this.text(header);
     if (value === undefined) return undefined;
-    const number = wholeNumber(value);
+    const number = parseInteger(value);
     if (Number.isSafeInteger(number) && number >= minimum) return number;
-    const wanted = minimum < 0 ? 'a whole number' : `a whole number of at least ${minimum}`;
-    this.fail(header, `${JSON.stringify(value.slice(0, 40))} is not ${wanted}`);
+    const expected = minimum < 0 ? 'a whole number' : `a whole number of at least ${minimum}`;
+    this.fail(header, `${JSON.stringify(value.slice(0, 40))} is not ${expected}`);
     return undefined;
   }
 
@@ -66,7 +66,7 @@ export class HeaderReader {
 }
 
 /** Parses 1 to 16 digits with an optional minus sign. Returns NaN for anything else. */
-function wholeNumber(text: string): number {
+function parseInteger(text: string): number {
   const from = text.charCodeAt(0) === MINUS ? 1 : 0;
   const digits = text.length - from;
   if (digits < 1 || digits > MAX_DIGITS) return Number.NaN;

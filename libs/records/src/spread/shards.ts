@@ -18,7 +18,7 @@ export type ShardsOf = (tenant: string, cluster: string) => number;
 /** Builds the shard count lookup. With an empty list, lookups allocate nothing. */
 export function shardCountLookup(list: readonly SpreadCluster[]): ShardsOf {
   if (list.length === 0) return () => 1;
-  const shards = new Map(list.map((each) => [clusterId(each.tenant, each.cluster), each.shards]));
+  const shards = new Map(list.map((entry) => [clusterId(entry.tenant, entry.cluster), entry.shards]));
   return (tenant, cluster) => shards.get(clusterId(tenant, cluster)) ?? 1;
 }
 

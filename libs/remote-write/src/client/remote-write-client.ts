@@ -57,12 +57,12 @@ export class RemoteWriteClient {
   async send(request: WriteRequest): Promise<WriteOutcome> {
     const deadline = new Deadline(this.#timeoutMs, request.signal);
     try {
-      const headers = await this.#headersOf(request);
+      const headers = await this.#buildHeaders(request);
       if (headers === undefined) {
         return { outcome: 'retry', reason: 'credentials', message: 'cannot read the credentials file' };
       }
-      const answer = await this.#exchange(request.body, headers, deadline.signal);
-      return outcomeOf(answer, this.#now());
+      const response = await this.#exchange(request.body, headers, deadline.signal);
+      return outcomeOf(response, this.#now());
     } catch (error) {
       const reason = deadline.reason ?? 'network';
       return { outcome: 'retry', reason, message: this.#describe(reason, error) };
@@ -76,7 +76,7 @@ export class RemoteWriteClient {
     if (!this.#pool.closed) await this.#pool.close();
   }
 
-  async #headersOf({ protocol, attempt = 0 }: WriteRequest): Promise<Record<string, string> | undefined> {
+  async #buildHeaders({ protocol, attempt = 0 }: WriteRequest): Promise<Record<string, string> | undefined> {
     const headers: Record<string, string> = { ...this.#headers, ...REQUEST_HEADERS[protocol] };
     if (attempt > 0) headers['retry-attempt'] = String(attempt);
     try {
@@ -101,7 +101,7 @@ export class RemoteWriteClient {
   #describe(reason: string, error: unknown): string {
     if (reason === 'timeout') return `no answer within ${this.#timeoutMs} ms`;
     if (reason === 'aborted') return 'the request was aborted';
-    return `cannot reach the target: ${causeOf(error)}`;
+    return `cannot reach the target: ${errorMessage(error)}`;
   }
 }
 
@@ -124,8 +124,8 @@ function oneLine(text: string): string {
 }
 
 /** Undici's errors never contain headers, so they are safe to log. An AggregateError over several addresses has no message of its own. */
-function causeOf(error: unknown): string {
-  if (error instanceof AggregateError && error.message === '') return error.errors.map(causeOf).join(', ');
+function errorMessage(error: unknown): string {
+  if (error instanceof AggregateError && error.message === '') return error.errors.map(errorMessage).join(', ');
   return error instanceof Error ? error.message : String(error);
 }
 

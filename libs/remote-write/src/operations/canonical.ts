@@ -1,7 +1,7 @@
 import { type Failure } from '../problem.ts';
 import { type Protocol } from '../protocol.ts';
 import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
-import { builderFor, metadataOf } from '../wire/request-builder.ts';
+import { builderFor, copyMetadata } from '../wire/request-builder.ts';
 import { type LabelSpan, NATIVE } from '../wire/series-state.ts';
 import { textOf } from '../protobuf/cursor.ts';
 import { fromMessage } from '@tandem/prometheus/histogram';
@@ -40,7 +40,7 @@ export function toCanonical(protocol: Protocol, data: Uint8Array, limits: Series
     const dropped = new Map<SeriesProblem, DroppedSeries>();
     while (walker.next()) {
       // Labels beyond the limit are not read, because there could be a huge number of them.
-      const labels = labelsOf(walker, limits.maxLabels);
+      const labels = readLabels(walker, limits.maxLabels);
       const order = sortByName(walker.cursor.data, labels);
       const ordered = order.flatMap((index) => labels[index] ?? []);
       const fault = validateSeries(walker, ordered, limits);
@@ -48,11 +48,11 @@ export function toCanonical(protocol: Protocol, data: Uint8Array, limits: Series
         builder.add(order.filter((index) => labels[index]?.valueFrom !== labels[index]?.valueTo));
       else countDropped(dropped, fault, walker, ordered);
     }
-    return { ok: true, body: Buffer.concat([builder.build(), metadataOf(walker)]), dropped: [...dropped.values()] };
+    return { ok: true, body: Buffer.concat([builder.build(), copyMetadata(walker)]), dropped: [...dropped.values()] };
   });
 }
 
-function labelsOf(walker: Walker, limit: number): readonly LabelSpan[] {
+function readLabels(walker: Walker, limit: number): readonly LabelSpan[] {
   return Array.from({ length: Math.min(limit, walker.labelCount()) }, (_, index) => {
     const label = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
     walker.readLabel(index, label);
@@ -72,13 +72,13 @@ function countDropped(
   walker: Walker,
   labels: readonly LabelSpan[],
 ): void {
-  const known = dropped.get(problem) ?? { series: 0, samples: 0, first: `${seriesText(walker, labels)} ${text}` };
-  const samples = known.samples + walker.series.items.length;
-  dropped.set(problem, { ...known, problem, series: known.series + 1, samples });
+  const entry = dropped.get(problem) ?? { series: 0, samples: 0, first: `${formatSeries(walker, labels)} ${text}` };
+  const samples = entry.samples + walker.series.items.length;
+  dropped.set(problem, { ...entry, problem, series: entry.series + 1, samples });
 }
 
 /** Formats a series in PromQL notation, truncated if necessary. */
-function seriesText({ cursor: { data } }: Walker, labels: readonly LabelSpan[]): string {
+function formatSeries({ cursor: { data } }: Walker, labels: readonly LabelSpan[]): string {
   const cut = (from: number, to: number): string => textOf(data, from, Math.min(to, from + MAX_SERIES_CHARS));
   let text = '';
   for (const { nameFrom, nameTo, valueFrom, valueTo } of labels) {
@@ -119,15 +119,15 @@ function validateSeries(walker: Walker, labels: readonly LabelSpan[], limits: Se
   if (count > limits.maxLabels) {
     return { problem: 'too-many-labels', text: `has ${count} labels, more than ${limits.maxLabels}` };
   }
-  let before: string | undefined;
+  let previousName: string | undefined;
   let isNamed = false;
   for (const label of labels) {
     const fault = validateLabel(data, label, limits);
     if (fault !== undefined) return fault;
     const name = textOf(data, label.nameFrom, label.nameTo);
-    if (name === before) return { problem: 'duplicate-label', text: `has the label ${name} twice` };
+    if (name === previousName) return { problem: 'duplicate-label', text: `has the label ${name} twice` };
     isNamed ||= name === '__name__' && label.valueTo > label.valueFrom;
-    before = name;
+    previousName = name;
   }
   return isNamed ? validateHistograms(walker) : { problem: 'no-metric-name', text: 'has no metric name' };
 }
@@ -153,8 +153,8 @@ function validateHistograms({ series: { items }, cursor }: Walker): SeriesFault 
     if (items.to(index) - items.from(index) > MAX_HISTOGRAM_BYTES) {
       return { problem: 'invalid-histogram', text: `has a histogram of more than ${MAX_HISTOGRAM_BYTES} bytes` };
     }
-    const read = fromMessage(readHistogram(cursor, items.from(index)));
-    if (!read.ok) return { problem: 'invalid-histogram', text: `has an invalid histogram: ${read.error}` };
+    const decoded = fromMessage(readHistogram(cursor, items.from(index)));
+    if (!decoded.ok) return { problem: 'invalid-histogram', text: `has an invalid histogram: ${decoded.error}` };
   }
   cursor.at = resume;
   return undefined;

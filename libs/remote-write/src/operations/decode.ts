@@ -33,9 +33,9 @@ export function decode(protocol: Protocol, data: Uint8Array): DecodeResult {
     const series: DecodedSeries[] = [];
     while (walker.next()) {
       series.push({
-        labels: labelsOf(walker),
-        samples: samplesOf(walker),
-        histogramTimestampsMs: histogramTimesOf(walker),
+        labels: decodeLabels(walker),
+        samples: decodeSamples(walker),
+        histogramTimestampsMs: decodeHistogramTimes(walker),
       });
     }
     return { ok: true, series };
@@ -43,7 +43,7 @@ export function decode(protocol: Protocol, data: Uint8Array): DecodeResult {
 }
 
 /** Returns the current series' non-empty labels in request order. */
-function labelsOf(walker: Walker): Label[] {
+function decodeLabels(walker: Walker): Label[] {
   const { data } = walker.cursor;
   const span: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
   const labels: Label[] = [];
@@ -56,7 +56,7 @@ function labelsOf(walker: Walker): Label[] {
   return labels;
 }
 
-function samplesOf(walker: Walker): DecodedSample[] {
+function decodeSamples(walker: Walker): DecodedSample[] {
   const { items } = walker.series;
   const { view } = walker.cursor;
   const samples: DecodedSample[] = [];
@@ -70,7 +70,7 @@ function samplesOf(walker: Walker): DecodedSample[] {
   return samples;
 }
 
-function histogramTimesOf(walker: Walker): number[] {
+function decodeHistogramTimes(walker: Walker): number[] {
   const { items } = walker.series;
   const times: number[] = [];
   for (let i = 0; i < items.length; i++) {
@@ -100,7 +100,7 @@ export function readSamples(protocol: Protocol, data: Uint8Array, reader: Sample
   return walkOver(protocol, data, options, (walker): ReadResult => {
     const item = new CurrentItem(walker);
     const { view } = walker.cursor;
-    const readLabels = (): readonly Label[] => labelsOf(walker);
+    const readLabels = (): readonly Label[] => decodeLabels(walker);
     while (walker.next()) {
       const { items, high, low } = walker.series;
       const series = reader.series(high, low, readLabels);

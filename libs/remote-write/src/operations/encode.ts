@@ -48,7 +48,7 @@ function encodeV1(series: readonly SeriesInput[]): Uint8Array {
     for (const histogram of histograms ?? []) message.field(V1.series.histogram, histogramBytes(part, histogram));
     request.field(V1.request.series, message.view());
   }
-  return request.take();
+  return request.toBytes();
 }
 
 function encodeV2(series: readonly SeriesInput[]): Uint8Array {
@@ -71,7 +71,7 @@ function encodeV2(series: readonly SeriesInput[]): Uint8Array {
   const request = new Writer();
   for (const symbol of symbols.keys()) request.text(V2.request.symbol, symbol);
   request.span(messages.view(), 0, messages.length);
-  return request.take();
+  return request.toBytes();
 }
 
 function intern(symbols: Map<string, number>, text: string): number {

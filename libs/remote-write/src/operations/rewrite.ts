@@ -51,9 +51,9 @@ export interface Rewritten {
  */
 export function rewrite(protocol: Protocol, data: Uint8Array, options: RewriteOptions): Rewritten | Failure {
   const { replicaLabel, series, onlyKept = false } = options;
-  const walking = { clusterLabel: null, replicaLabel, fingerprints: series !== undefined, onlyKept };
+  const walkOptions = { clusterLabel: null, replicaLabel, fingerprints: series !== undefined, onlyKept };
   const mayBlank = options.mayBlank === true && protocol === 'v2' && replicaLabel !== null && !onlyKept;
-  return walkOver(protocol, data, walking, (walker) => {
+  return walkOver(protocol, data, walkOptions, (walker) => {
     if (series !== undefined && series.advanceAll === undefined) return rewritePerSample(walker, data, series);
     return mayBlank ? blankOrWrite(walker, data, options) : rewriteBatched(walker, data, options);
   });
@@ -93,10 +93,10 @@ function blankOrWrite(walker: Walker, data: Uint8Array, { replicaLabel, series }
   const { samples, dropped } = gather(walker, series, false);
   const blanked = samples > 0 && dropped.length === 0 ? blankReplica(walker, data) : undefined;
   if (blanked === undefined) {
-    const again = walker.restart(data.length, { clusterLabel: null, replicaLabel });
+    const restarted = walker.restart(data.length, { clusterLabel: null, replicaLabel });
     return dropped.length === 0
-      ? rewriteBatched(again, data, { replicaLabel })
-      : rewritePerSample(again, data, new SampleIndexFilter(false, dropped));
+      ? rewriteBatched(restarted, data, { replicaLabel })
+      : rewritePerSample(restarted, data, new SampleIndexFilter(false, dropped));
   }
   return {
     ok: true,
@@ -116,7 +116,7 @@ function rewritePerSample(walker: Walker, data: Uint8Array, tracker: SeriesTrack
   const filter = new SampleFilter(walker, tracker);
   let dropped = 0;
   while (walker.rewriteNext(dropped)) dropped = filter.admit();
-  const body = bodyOf(walker, data, walker.metadata.length);
+  const body = finishBody(walker, data, walker.metadata.length);
   return filter.result(body);
 }
 
@@ -129,7 +129,7 @@ function rewriteBatched(walker: Walker, data: Uint8Array, { series, onlyKept = f
   }
   return {
     ok: true,
-    body: bodyOf(walker, data, walker.field('metadata')),
+    body: finishBody(walker, data, walker.field('metadata')),
     changed: walker.field('changed') !== 0,
     keptSeries: walker.field('keptSeries'),
     keptSamples: samples,
@@ -140,7 +140,7 @@ function rewriteBatched(walker: Walker, data: Uint8Array, { series, onlyKept = f
 }
 
 /** Finishes the rewrite and returns the result in the caller's buffer. */
-function bodyOf(walker: Walker, data: Uint8Array, metadata: number): Uint8Array {
+function finishBody(walker: Walker, data: Uint8Array, metadata: number): Uint8Array {
   const length = walker.walk.finishRewrite();
   if (walker.field('keptSeries') + metadata === 0) return data.subarray(0, 0);
   const body = data.subarray(0, length);

@@ -3,7 +3,7 @@ import { type Failure } from '../problem.ts';
 import { type Protocol } from '../protocol.ts';
 import { type HaLabels, scan, type Summary } from './scan.ts';
 import { WalkError } from '../wire/walk-error.ts';
-import { builderFor, metadataOf, type RequestBuilder } from '../wire/request-builder.ts';
+import { builderFor, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
 import { spanEquals, textOf } from '../protobuf/cursor.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 
@@ -102,7 +102,7 @@ class Grouping {
   /** Overrides from `named`, in UTF-8. */
   readonly #cluster: Uint8Array | undefined;
   readonly #replica: Uint8Array | undefined;
-  #last: CachedPair | undefined;
+  #cachedPair: CachedPair | undefined;
 
   constructor(walker: Walker, options: SplitOptions) {
     this.#walker = walker;
@@ -119,11 +119,11 @@ class Grouping {
     const { series } = this.#walker;
     const pair = this.#pairOfSeries();
     if (pair === undefined) {
-      this.#groupOf({ kind: 'series', partition: (series.low >>> 0) % this.#partitions }).builder.add();
+      this.#getOrCreateGroup({ kind: 'series', partition: (series.low >>> 0) % this.#partitions }).builder.add();
       return;
     }
     const shard = shardOf(series, pair.shards);
-    const group = (pair.groups[shard] ??= this.#groupOf(keyOf(pair, shard)));
+    const group = (pair.groups[shard] ??= this.#getOrCreateGroup(keyOf(pair, shard)));
     group.builder.add();
   }
 
@@ -133,11 +133,11 @@ class Grouping {
     const { clusterFrom, clusterTo, replicaFrom, replicaTo } = series;
     if (this.#cluster === undefined && clusterFrom === clusterTo) return undefined;
     if (this.#replica === undefined && replicaFrom === replicaTo) return undefined;
-    if (this.#last !== undefined && this.#belongsTo(this.#last)) return this.#last;
+    if (this.#cachedPair !== undefined && this.#belongsTo(this.#cachedPair)) return this.#cachedPair;
     const cluster = this.#cluster ?? cursor.data.slice(clusterFrom, clusterTo);
     const replica = this.#replica ?? cursor.data.slice(replicaFrom, replicaTo);
-    this.#last = { cluster, replica, groups: [], shards: this.#shardsOf(textOf(cluster, 0, cluster.length)) };
-    return this.#last;
+    this.#cachedPair = { cluster, replica, groups: [], shards: this.#shardsOf(textOf(cluster, 0, cluster.length)) };
+    return this.#cachedPair;
   }
 
   #belongsTo({ cluster, replica }: CachedPair): boolean {
@@ -149,8 +149,8 @@ class Grouping {
     );
   }
 
-  #groupOf(key: GroupKey): OpenGroup {
-    const name = nameOf(key);
+  #getOrCreateGroup(key: GroupKey): OpenGroup {
+    const name = formatKey(key);
     let group = this.#groups.get(name);
     if (group === undefined) {
       if (this.#groups.size === this.#maxGroups) {
@@ -164,7 +164,7 @@ class Grouping {
 
   parts(): readonly Part[] {
     const parts: Part[] = Array.from(this.#groups.values(), ({ key, builder }) => ({ key, body: builder.build() }));
-    if (this.#walker.metadata.length > 0) parts.push({ key: { kind: 'metadata' }, body: metadataOf(this.#walker) });
+    if (this.#walker.metadata.length > 0) parts.push({ key: { kind: 'metadata' }, body: copyMetadata(this.#walker) });
     return parts;
   }
 }
@@ -175,7 +175,7 @@ function keyOf({ cluster, replica, shards }: CachedPair, shard: number): GroupKe
   return shards > 1 ? { ...pair, shard } : pair;
 }
 
-function nameOf(key: GroupKey): string {
+function formatKey(key: GroupKey): string {
   switch (key.kind) {
     case 'pair':
       return JSON.stringify([key.cluster, key.replica, key.shard]);
@@ -217,36 +217,36 @@ interface Halves {
 const NO_LABELS = { clusterLabel: null, replicaLabel: null };
 
 function halve(protocol: Protocol, body: Uint8Array, maxBytes: number): Halves | Failure {
-  const counted = walkOver(protocol, body, NO_LABELS, (records) => {
+  const counted = walkOver(protocol, body, NO_LABELS, (walker) => {
     let count = 0;
-    while (records.next()) count++;
-    return count > 0 ? ({ ok: true, count } as const) : halveMetadata(records, maxBytes);
+    while (walker.next()) count++;
+    return count > 0 ? ({ ok: true, count } as const) : halveMetadata(walker, maxBytes);
   });
   if (!counted.ok || 'first' in counted) return counted;
-  return walkOver(protocol, body, NO_LABELS, (records) => halveSeries(records, counted.count, maxBytes));
+  return walkOver(protocol, body, NO_LABELS, (walker) => halveSeries(walker, counted.count, maxBytes));
 }
 
 /** Metadata records go into the second half. */
-function halveSeries(records: Walker, count: number, maxBytes: number): Halves {
-  const first = builderFor(records);
-  const second = builderFor(records);
+function halveSeries(walker: Walker, count: number, maxBytes: number): Halves {
+  const first = builderFor(walker);
+  const second = builderFor(walker);
   const middle = Math.ceil(count / 2);
-  for (let i = 0; records.next(); i++) (i < middle ? first : second).add();
-  if (count === 1 && records.metadata.length === 0) throw tooLarge('a series', maxBytes);
+  for (let i = 0; walker.next(); i++) (i < middle ? first : second).add();
+  if (count === 1 && walker.metadata.length === 0) throw tooLarge('a series', maxBytes);
   return {
     ok: true,
     first: first.build(),
-    second: concat(second.build(), metadataOf(records)),
+    second: concat(second.build(), copyMetadata(walker)),
   };
 }
 
-function halveMetadata(records: Walker, maxBytes: number): Halves {
-  const { length } = records.metadata;
+function halveMetadata(walker: Walker, maxBytes: number): Halves {
+  const { length } = walker.metadata;
   // The request holds only unused symbols or unknown fields.
   if (length === 0) return { ok: true, first: new Uint8Array(0), second: new Uint8Array(0) };
   if (length === 2) throw tooLarge('a metadata record', maxBytes);
   const middle = Math.ceil(length / 4) * 2;
-  return { ok: true, first: metadataOf(records, 0, middle), second: metadataOf(records, middle) };
+  return { ok: true, first: copyMetadata(walker, 0, middle), second: copyMetadata(walker, middle) };
 }
 
 function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
@@ -257,6 +257,6 @@ function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
   return both;
 }
 
-function tooLarge(what: string, maxBytes: number): WalkError {
-  return new WalkError('too-large', `${what} alone is larger than ${maxBytes} bytes`);
+function tooLarge(subject: string, maxBytes: number): WalkError {
+  return new WalkError('too-large', `${subject} alone is larger than ${maxBytes} bytes`);
 }

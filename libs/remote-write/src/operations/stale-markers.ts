@@ -83,21 +83,21 @@ class MarkerBuilder {
   }
 
   result(): StaleMarkersResult {
-    const some = this.#markers > 0;
+    const hasMarkers = this.#markers > 0;
     return {
       ok: true,
-      body: some ? this.#body() : new Uint8Array(0),
+      body: hasMarkers ? this.#body() : new Uint8Array(0),
       markers: this.#markers,
-      minTimestampMs: some ? this.#min : undefined,
-      maxTimestampMs: some ? this.#max : undefined,
+      minTimestampMs: hasMarkers ? this.#min : undefined,
+      maxTimestampMs: hasMarkers ? this.#max : undefined,
     };
   }
 
   #body(): Uint8Array {
     const request = new Writer();
-    this.#labels.begin(request);
+    this.#labels.writeSymbols(request);
     request.span(this.#out.view(), 0, this.#out.length);
-    return request.take();
+    return request.toBytes();
   }
 }
 
@@ -105,7 +105,7 @@ class MarkerBuilder {
 interface LabelsWriter {
   write(message: Writer): void;
   /** Writes the symbol table. Call it after the last series. */
-  begin(request: Writer): void;
+  writeSymbols(request: Writer): void;
 }
 
 class LabelsWriterV1 implements LabelsWriter {
@@ -124,7 +124,7 @@ class LabelsWriterV1 implements LabelsWriter {
     }
   }
 
-  begin(): void {
+  writeSymbols(): void {
     // Version 1.0 has no symbol table.
   }
 
@@ -164,7 +164,7 @@ class LabelsWriterV2 implements LabelsWriter {
     if (out.length > 0) message.field(V2.series.refs, out.view());
   }
 
-  begin(request: Writer): void {
+  writeSymbols(request: Writer): void {
     this.#symbols.writeTo(request);
   }
 }

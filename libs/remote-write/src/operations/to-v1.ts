@@ -80,7 +80,7 @@ class Transcoder {
 
   result(metadata: Writer | undefined): Transcoded {
     if (metadata !== undefined) this.#out.copy(metadata, 0, metadata.length);
-    return { ok: true, body: this.#out.take(), ...this.#counts };
+    return { ok: true, body: this.#out.toBytes(), ...this.#counts };
   }
 
   #writeItems(): void {
@@ -177,24 +177,24 @@ const STRIDE = 3;
 /** Writes 1.0 labels. Each pair of symbols is encoded once and copied afterwards. */
 class LabelWriter {
   readonly #walker: Walker;
-  readonly #known: Int32Array;
+  readonly #cache: Int32Array;
   readonly #store = new Writer();
   readonly #maxBytes: number;
 
   constructor(walker: Walker, maxBytes: number) {
     this.#walker = walker;
     this.#maxBytes = maxBytes;
-    this.#known = new Int32Array(walker.symbols * STRIDE).fill(-1);
+    this.#cache = new Int32Array(walker.symbols * STRIDE).fill(-1);
   }
 
   /** Writes the non-empty labels as field 1, which holds labels in both series and exemplars. */
   write(out: Writer, refs: Int32List): void {
-    const known = this.#known;
+    const cache = this.#cache;
     for (let i = 0; i < refs.length; i += 2) {
       const name = refs.at(i);
       const at = refs.at(i + 1) * STRIDE;
-      if (known[at] !== name) this.#add(name, refs.at(i + 1));
-      out.copy(this.#store, known[at + 1] ?? 0, known[at + 2] ?? 0);
+      if (cache[at] !== name) this.#add(name, refs.at(i + 1));
+      out.copy(this.#store, cache[at + 1] ?? 0, cache[at + 2] ?? 0);
       requireBelow(out.length, this.#maxBytes);
     }
   }
@@ -202,15 +202,15 @@ class LabelWriter {
   #add(name: number, value: number): void {
     const store = this.#store;
     const at = value * STRIDE;
-    this.#known[at] = name;
-    this.#known[at + 1] = this.#known[at + 2] = store.length;
+    this.#cache[at] = name;
+    this.#cache[at + 1] = this.#cache[at + 2] = store.length;
     const nameLength = this.#walker.symbolTo(name) - this.#walker.symbolFrom(name);
     const valueLength = this.#walker.symbolTo(value) - this.#walker.symbolFrom(value);
     if (valueLength === 0) return;
     store.header(V1.series.label, 2 + varintLength(nameLength) + nameLength + varintLength(valueLength) + valueLength);
     this.#addText(V1.label.name, name);
     this.#addText(V1.label.value, value);
-    this.#known[at + 2] = store.length;
+    this.#cache[at + 2] = store.length;
   }
 
   #addText(tag: number, symbol: number): void {

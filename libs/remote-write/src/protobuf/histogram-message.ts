@@ -81,8 +81,8 @@ const READERS: ReadonlyMap<number, (draft: Draft, field: FieldBytes) => void> = 
   [FIELD.zeroThreshold, (draft, field) => (draft.zeroThreshold = double(field))],
   [FIELD.zeroCountInt, (draft, field) => (draft.zeroCountInt = unsigned(field))],
   [FIELD.zeroCountFloat, (draft, field) => (draft.zeroCountFloat = double(field))],
-  [FIELD.negativeSpans, (draft, field) => draft.negativeSpans.push(spanOf(field))],
-  [FIELD.positiveSpans, (draft, field) => draft.positiveSpans.push(spanOf(field))],
+  [FIELD.negativeSpans, (draft, field) => draft.negativeSpans.push(readSpan(field))],
+  [FIELD.positiveSpans, (draft, field) => draft.positiveSpans.push(readSpan(field))],
   [FIELD.negativeDeltas, (draft, field) => signedList(field, draft.negativeDeltas)],
   [FIELD.positiveDeltas, (draft, field) => signedList(field, draft.positiveDeltas)],
   [FIELD.negativeCounts, (draft, field) => doubleList(field, draft.negativeCounts)],
@@ -107,21 +107,21 @@ function signed(data: Uint8Array, at: number): number {
 
 /** Accepts both packed and unpacked values. */
 function signedList({ cursor, wire, at, to }: FieldBytes, into: number[]): void {
-  for (let next = wire === VARINT ? at : contentOf(cursor, at); next < to; next++) {
+  for (let next = wire === VARINT ? at : skipLengthPrefix(cursor, at); next < to; next++) {
     into.push(signed(cursor.data, next));
     while ((cursor.data[next] ?? 0) > 0x7f) next++;
   }
 }
 
 function doubleList({ cursor, wire, at, to }: FieldBytes, into: number[]): void {
-  for (let next = wire === FIXED64 ? at : contentOf(cursor, at); next < to; next += 8) {
+  for (let next = wire === FIXED64 ? at : skipLengthPrefix(cursor, at); next < to; next += 8) {
     into.push(cursor.view.getFloat64(next, true));
   }
 }
 
-function spanOf({ cursor, at, to }: FieldBytes): Span {
+function readSpan({ cursor, at, to }: FieldBytes): Span {
   let [offset, length] = [0, 0];
-  cursor.at = contentOf(cursor, at);
+  cursor.at = skipLengthPrefix(cursor, at);
   while (cursor.at < to) {
     const tag = cursor.tag();
     if (tag >>> 3 === 1) offset = signed(cursor.data, cursor.at);
@@ -132,7 +132,7 @@ function spanOf({ cursor, at, to }: FieldBytes): Span {
 }
 
 /** Returns the offset after a length prefix. */
-function contentOf(cursor: Cursor, at: number): number {
+function skipLengthPrefix(cursor: Cursor, at: number): number {
   cursor.at = at;
   cursor.uint32();
   return cursor.at;

@@ -28,7 +28,7 @@ export class Writer {
   }
 
   /** Returns a copy. */
-  take(): Uint8Array {
+  toBytes(): Uint8Array {
     return this.#buffer.slice(0, this.#length);
   }
 
@@ -38,13 +38,13 @@ export class Writer {
 
   /** Writes an unsigned 32-bit varint. */
   uint32(value: number): void {
-    this.#fit(MAX_VARINT);
+    this.#reserve(MAX_VARINT);
     this.#length = writeVarint(this.#buffer, this.#length, value);
   }
 
   /** Writes a safe integer as a signed 64-bit varint. */
   int64(value: number): void {
-    this.#fit(10);
+    this.#reserve(10);
     let low = value >>> 0;
     let high = Math.floor(value / 2 ** 32) >>> 0;
     while (high !== 0 || low > 0x7f) {
@@ -56,14 +56,14 @@ export class Writer {
   }
 
   fixed64(high: number, low: number): void {
-    this.#fit(8);
+    this.#reserve(8);
     this.#view.setInt32(this.#length, low, true);
     this.#view.setInt32(this.#length + 4, high, true);
     this.#length += 8;
   }
 
   double(value: number): void {
-    this.#fit(8);
+    this.#reserve(8);
     this.#view.setFloat64(this.#length, value, true);
     this.#length += 8;
   }
@@ -71,7 +71,7 @@ export class Writer {
   /** Copies raw bytes. */
   span(data: Uint8Array, from: number, to: number): void {
     const length = to - from;
-    this.#fit(length);
+    this.#reserve(length);
     const buffer = this.#buffer;
     let target = this.#length;
     if (length > SHORT) buffer.set(data.subarray(from, to), target);
@@ -82,8 +82,8 @@ export class Writer {
   /** Copies from another writer word by word, which is fast for short pieces such as labels. */
   copy(source: Writer, from: number, to: number): void {
     const length = to - from;
-    this.#fit(length + WORD);
-    source.#fit(WORD);
+    this.#reserve(length + WORD);
+    source.#reserve(WORD);
     const target = this.#view;
     const view = source.#view;
     // The last word may overshoot, but the next write overwrites the excess.
@@ -107,8 +107,8 @@ export class Writer {
     this.uint32(length);
   }
 
-  #fit(more: number): void {
-    const needed = this.#length + more;
+  #reserve(bytes: number): void {
+    const needed = this.#length + bytes;
     if (needed <= this.#buffer.length) return;
     const larger = new Uint8Array(Math.max(needed, this.#buffer.length * 2));
     larger.set(this.view());

@@ -16,14 +16,14 @@ export function patchBlock(block: Uint8Array, data: Uint8Array, changed: ByteSpa
   if (elements === undefined) return compress(data);
   const added = elements.reduce((sum, { from, to, bytes }) => sum + literalLength(bytes) - (to - from), 0);
   const patched = Buffer.allocUnsafeSlow(block.length + added);
-  let read = 0;
-  let written = 0;
+  let readOffset = 0;
+  let writeOffset = 0;
   for (const { from, to, bytes } of elements) {
-    patched.set(block.subarray(read, from), written);
-    written = writeLiteral(patched, written + from - read, data.subarray(bytes.from, bytes.to));
-    read = to;
+    patched.set(block.subarray(readOffset, from), writeOffset);
+    writeOffset = writeLiteral(patched, writeOffset + from - readOffset, data.subarray(bytes.from, bytes.to));
+    readOffset = to;
   }
-  patched.set(block.subarray(read), written);
+  patched.set(block.subarray(readOffset), writeOffset);
   return patched;
 }
 

@@ -118,14 +118,14 @@ class HistogramFields {
     cursor.end();
     while (cursor.at < to) {
       const tag = cursor.tag();
-      this.#noteField(tag, cursor.at);
+      this.#recordField(tag, cursor.at);
       cursor.skip(tag);
     }
     cursor.at = resume;
   }
 
   /** The last occurrence of a field wins, including between integer and float counts. */
-  #noteField(tag: number, at: number): void {
+  #recordField(tag: number, at: number): void {
     switch (tag) {
       case HISTOGRAM.countInt:
       case HISTOGRAM.countFloat:
@@ -168,7 +168,7 @@ const MAX_HASHED_BYTES = 4096;
 /** Lazily hashes the current series' scrape target. */
 export class TargetHasher {
   readonly #walker: Walker;
-  readonly #name: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
+  readonly #span: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
   #hasher: LabelHasher | undefined;
   /** Offset of the series whose hash is cached. */
   #from = -1;
@@ -191,7 +191,7 @@ export class TargetHasher {
 
   #read(hasher: LabelHasher, texts: Uint8Array): void {
     const walker = this.#walker;
-    const span = this.#name;
+    const span = this.#span;
     let [jobFrom, jobTo, instanceFrom, instanceTo] = [0, 0, 0, 0];
     for (let i = 0; i < walker.labelCount(); i++) {
       walker.readLabel(i, span);

@@ -22,10 +22,10 @@ export function builderFor(walker: Walker): RequestBuilder {
 /**
  * Copies the 1.0 metadata records seen so far. `from` and `to` index the walker's list, with two entries per record.
  */
-export function metadataOf({ metadata, cursor }: Walker, from = 0, to = metadata.length): Uint8Array {
+export function copyMetadata({ metadata, cursor }: Walker, from = 0, to = metadata.length): Uint8Array {
   const out = new Writer();
   for (let i = from; i < to; i += 2) out.span(cursor.data, metadata.at(i), metadata.at(i + 1));
-  return out.take();
+  return out.toBytes();
 }
 
 /** A 1.0 series is self-contained, so its bytes can be copied. */
@@ -107,7 +107,7 @@ class BuilderV1 implements RequestBuilder {
   }
 
   build(): Uint8Array {
-    return this.#out.take();
+    return this.#out.toBytes();
   }
 }
 
@@ -142,7 +142,7 @@ class BuilderV2 implements RequestBuilder {
     const request = new Writer();
     this.#symbols.writeTo(request);
     request.span(this.#out.view(), 0, this.#out.length);
-    return request.take();
+    return request.toBytes();
   }
 
   /** Copies all fields except labels. The walker has already validated them. */

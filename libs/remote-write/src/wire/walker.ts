@@ -210,12 +210,12 @@ export class Walker {
   }
 
   #skipMetadata(first: number): boolean {
-    let found = first;
-    for (; found === METADATA; found = this.walk.rewriteNext(0)) {
+    let kind = first;
+    for (; kind === METADATA; kind = this.walk.rewriteNext(0)) {
       this.metadata.push(this.series.from);
       this.metadata.push(this.series.to);
     }
-    return found === SERIES;
+    return kind === SERIES;
   }
 }
 

@@ -77,7 +77,7 @@ export class WasmInstance {
    * @throws WalkError `no-memory`
    */
   constructor(maxBytes: number = MAX_INFLATED) {
-    modules ??= { snappy: moduleOf(SNAPPY_WASM), walk: moduleOf(WALK_WASM) };
+    modules ??= { snappy: compileModule(SNAPPY_WASM), walk: compileModule(WALK_WASM) };
     const size = DATA + Math.max(maxBytes, MAX_INFLATED) + LISTS;
     this.#memory = allocate(size, () => new WebAssembly.Memory({ initial: Math.ceil(size / PAGE) }));
     const imports = { env: { memory: this.#memory } };
@@ -167,7 +167,7 @@ function allocate<T>(bytes: number, make: () => T): T {
   }
 }
 
-function moduleOf(base64: string): object {
+function compileModule(base64: string): object {
   return new WebAssembly.Module(Buffer.from(base64, 'base64'));
 }
 

@@ -62,7 +62,7 @@ export function parseConfig<Schema extends z.ZodType>(
   for (const [rank, { assignments }] of [[1, env] as const, [2, flags] as const]) {
     for (const assignment of assignments) {
       assign(raw, assignment, schema);
-      origins.note(assignment, rank);
+      origins.record(assignment, rank);
     }
   }
   readSecretFiles(raw, schema, { origins, problems, readFile: sources.readFile ?? readTextFile });

@@ -25,8 +25,8 @@ function nearest(name: string, candidates: Iterable<string>): string | undefined
 
 /** Returns `: did you mean "x"?`, or an empty string. */
 export function suggestion(name: string, candidates: Iterable<string>): string {
-  const meant = nearest(name, candidates);
-  return meant === undefined ? '' : `: did you mean "${meant}"?`;
+  const closest = nearest(name, candidates);
+  return closest === undefined ? '' : `: did you mean "${closest}"?`;
 }
 
 function editDistance(a: string, b: string): number {

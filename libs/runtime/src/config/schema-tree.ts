@@ -32,7 +32,7 @@ export function nodeOf(schema: z.core.$ZodType): SchemaNode {
       return { schema: current, description, fallback, optional, shape: { type: 'value', name: kind.name, kind } };
     }
     if (def.type === 'default' || def.type === 'prefault') {
-      fallback ??= written(def.defaultValue, def);
+      fallback ??= formatDefault(def.defaultValue, def);
       optional = true;
     }
     optional ||= def.type === 'optional';
@@ -43,7 +43,7 @@ export function nodeOf(schema: z.core.$ZodType): SchemaNode {
 }
 
 /** Converts a default to the file's notation. A `default` holds the compiled value, a `prefault` the written one. */
-function written(value: unknown, def: z.core.$ZodDefaultDef | z.core.$ZodPrefaultDef): unknown {
+function formatDefault(value: unknown, def: z.core.$ZodDefaultDef | z.core.$ZodPrefaultDef): unknown {
   if (def.type === 'prefault') return value;
   const { shape } = nodeOf(def.innerType);
   if (shape.type === 'value' && shape.kind !== undefined) return shape.kind.format(value);

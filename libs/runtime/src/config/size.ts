@@ -10,7 +10,7 @@ const UNITS: ReadonlyMap<string, number> = new Map([
   ['TB', 1024 ** 4],
   ['TiB', 1024 ** 4],
 ]);
-const WRITTEN = ['TiB', 'GiB', 'MiB', 'KiB'] as const;
+const OUTPUT_UNITS = ['TiB', 'GiB', 'MiB', 'KiB'] as const;
 
 /**
  * Parses a size (`16MiB`, `1.5GiB`, `512KB`, `1048576`) into bytes. Returns `undefined` if it is invalid. All units
@@ -26,7 +26,7 @@ export function parseSize(text: string): number | undefined {
 
 /** Formats bytes in the largest unit that divides them evenly, so `16777216` becomes `16MiB`. */
 export function formatSize(bytes: number): string {
-  for (const unit of WRITTEN) {
+  for (const unit of OUTPUT_UNITS) {
     const unitBytes = UNITS.get(unit) ?? 1;
     if (bytes >= unitBytes && bytes % unitBytes === 0) return `${bytes / unitBytes}${unit}`;
   }

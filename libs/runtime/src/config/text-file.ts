@@ -28,12 +28,12 @@ export function readSecretFile(path: string): string {
 
 /** Returns a getter for the current content of a rotated file. It rereads the file only after a change. */
 export function followFile(path: string, read: (path: string) => string): () => Promise<string> {
-  let known = { version: '', text: '' };
+  let cached = { version: '', text: '' };
   return async () => {
     const { mtimeMs, size, ino } = await stat(path);
     const version = `${mtimeMs} ${size} ${ino}`;
-    if (version !== known.version) known = { version, text: read(path) };
-    return known.text;
+    if (version !== cached.version) cached = { version, text: read(path) };
+    return cached.text;
   };
 }
 
@@ -48,18 +48,18 @@ function readBytes(path: string): Buffer {
   return readFileSync(path);
 }
 
-function encodingOf([first, second]: Buffer): string {
+function detectEncoding([first, second]: Buffer): string {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 function decode(bytes: Buffer): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  return new TextDecoder(detectEncoding(bytes)).decode(bytes);
 }
 
 /** Returns a 1-based line number, or 0 if all lines are valid. A NUL indicates UTF-32, or UTF-16 without a BOM. */
 function firstUnreadableLine(bytes: Buffer): number {
-  if (encodingOf(bytes) !== 'utf-8') {
+  if (detectEncoding(bytes) !== 'utf-8') {
     return (
       decode(bytes)
         .split('\n')

@@ -21,12 +21,15 @@ export function problemsOf(issue: z.core.$ZodIssue, context: IssueContext): read
   const prefix = name === '' ? '' : `${name}: `;
   const expectation = expectationOf(issue);
   if (expectation === undefined) return [{ where, message: prefix + lowerFirst(issue.message) }];
-  const given = valueAt(context.raw, issue.path);
-  if (given === undefined) return [{ where, message: `${prefix}is missing: expected ${expectation}` }];
+  const actual = valueAt(context.raw, issue.path);
+  if (actual === undefined) return [{ where, message: `${prefix}is missing: expected ${expectation}` }];
   const hint =
-    issue.code === 'invalid_value' && typeof given === 'string' ? suggestion(given, issue.values.map(String)) : '';
+    issue.code === 'invalid_value' && typeof actual === 'string' ? suggestion(actual, issue.values.map(String)) : '';
   return [
-    { where, message: `${prefix}expected ${expectation}${got(given, nodeAt(context.schema, issue.path))}${hint}` },
+    {
+      where,
+      message: `${prefix}expected ${expectation}${describeActual(actual, nodeAt(context.schema, issue.path))}${hint}`,
+    },
   ];
 }
 
@@ -39,7 +42,7 @@ function unknownKey(path: KeyPath, { schema, origins }: IssueContext): ConfigPro
   return { where: origins.where(path), message: `unknown key "${key}"${inside}${suggestion(key, known)}` };
 }
 
-function got(value: unknown, node: SchemaNode | undefined): string {
+function describeActual(value: unknown, node: SchemaNode | undefined): string {
   // A value in place of a section may be a secret, as in `password:hunter2` with the space missing.
   const shape = node?.shape;
   if (shape !== undefined && shape.type !== 'value') return `, got ${kindOf(value)}`;

@@ -66,10 +66,10 @@ export function classify(error: unknown): ErrorClass {
   let current = error;
   let retryable = false;
   for (let depth = 0; depth < MAX_DEPTH && typeof current === 'object' && current !== null; depth++) {
-    const found = classifyOne(current);
-    if (found !== undefined) return found;
+    const errorClass = classifyOne(current);
+    if (errorClass !== undefined) return errorClass;
     retryable ||= read(current, 'retryable') === true || read(current, 'retriable') === true;
-    current = firstOf(current);
+    current = findCause(current);
   }
   return retryable ? 'unavailable' : 'unknown';
 }
@@ -86,7 +86,7 @@ function classifyOne(error: object): ErrorClass | undefined {
 }
 
 /** Returns the cause, or the first error of an aggregate, which Node throws after trying several addresses. */
-function firstOf(error: object): unknown {
+function findCause(error: object): unknown {
   const cause = read(error, 'cause');
   if (cause !== undefined) return cause;
   const errors = read(error, 'errors');

@@ -117,14 +117,14 @@ export class App {
   }
 
   async #startAll(): Promise<void> {
-    const began = this.#clock.now();
+    const startMs = this.#clock.now();
     for (const component of this.#options.components) {
       if (this.state !== 'starting') break;
       await this.#startOne(component);
     }
     if (this.state === 'starting') {
       this.#apply('started');
-      this.#logger.info({ duration: seconds(this.#clock.now() - began) }, 'started');
+      this.#logger.info({ duration: formatSeconds(this.#clock.now() - startMs) }, 'started');
       return;
     }
     await this.#stopping;
@@ -133,44 +133,44 @@ export class App {
 
   async #startOne(component: Component): Promise<void> {
     const deadlineMs = component.startDeadlineMs ?? this.#options.startDeadlineMs ?? 30_000;
-    const began = this.#clock.now();
+    const startMs = this.#clock.now();
     this.#toStop.push(component);
-    const late = new AbortController();
-    const signal = AbortSignal.any([this.#abortStart.signal, late.signal]);
+    const deadline = new AbortController();
+    const signal = AbortSignal.any([this.#abortStart.signal, deadline.signal]);
     const running = runWithin(() => component.start(signal), deadlineMs, this.#clock);
     this.#step = running;
     const step = await running;
-    const fields = { name: component.name, duration: seconds(this.#clock.now() - began) };
+    const fields = { name: component.name, duration: formatSeconds(this.#clock.now() - startMs) };
     if (step.outcome === 'done') {
       this.#logger.debug(fields, 'component started');
     } else if (this.state === 'starting') {
-      late.abort();
+      deadline.abort();
       this.fail(startFailure(component, step, deadlineMs));
       this.#logger.error({ ...fields, error: this.failure }, 'component failed to start');
     }
   }
 
   async #drain(): Promise<StopReport> {
-    const began = this.#clock.now();
+    const startMs = this.#clock.now();
     const budgetMs = this.#options.drainDeadlineMs ?? 9000;
     this.#abortStart.abort();
     // An aborted start gets half of the deadline to settle. The rest is reserved for stopping.
     await runWithin(() => this.#step.then(() => undefined), budgetMs / 2, this.#clock);
     for (let component = this.#toStop.pop(); component !== undefined; component = this.#toStop.pop()) {
-      await this.#stopOne(component, began + budgetMs - this.#clock.now());
+      await this.#stopOne(component, startMs + budgetMs - this.#clock.now());
     }
     if (this.#state === 'draining') this.#apply('drained');
-    const fields = { state: this.#state, duration: seconds(this.#clock.now() - began) };
+    const fields = { state: this.#state, duration: formatSeconds(this.#clock.now() - startMs) };
     this.#logger.info(fields, 'stopped');
     return { incomplete: this.#incomplete };
   }
 
-  async #stopOne(component: Component, leftMs: number): Promise<void> {
-    const ownMs = component.stopDeadlineMs ?? this.#options.stopDeadlineMs ?? 8000;
-    const deadlineMs = Math.max(MIN_STOP_MS, Math.min(ownMs, leftMs));
-    const began = this.#clock.now();
+  async #stopOne(component: Component, remainingMs: number): Promise<void> {
+    const configuredMs = component.stopDeadlineMs ?? this.#options.stopDeadlineMs ?? 8000;
+    const deadlineMs = Math.max(MIN_STOP_MS, Math.min(configuredMs, remainingMs));
+    const startMs = this.#clock.now();
     const step = await runWithin(() => component.stop(), deadlineMs, this.#clock);
-    const fields = { name: component.name, duration: seconds(this.#clock.now() - began) };
+    const fields = { name: component.name, duration: formatSeconds(this.#clock.now() - startMs) };
     if (step.outcome === 'done') {
       this.#logger.info(fields, 'component stopped');
       return;
@@ -194,17 +194,17 @@ type Unfinished = Exclude<StepOutcome, { readonly outcome: 'done' }>;
 
 function startFailure(component: Component, step: Unfinished, deadlineMs: number): unknown {
   if (step.outcome === 'failed') return step.error;
-  const message = `cannot start ${component.name} within ${seconds(deadlineMs)}`;
+  const message = `cannot start ${component.name} within ${formatSeconds(deadlineMs)}`;
   return new TandemError('TANDEM_LIFECYCLE_START_TIMEOUT', message);
 }
 
 function stopFailure(component: Component, step: Unfinished, deadlineMs: number): unknown {
   if (step.outcome === 'failed') return step.error;
-  const message = `cannot stop ${component.name} within ${seconds(deadlineMs)}`;
+  const message = `cannot stop ${component.name} within ${formatSeconds(deadlineMs)}`;
   return new TandemError('TANDEM_LIFECYCLE_STOP_TIMEOUT', message);
 }
 
 /** Formats a duration like `1.250s`. */
-function seconds(durationMs: number): string {
+function formatSeconds(durationMs: number): string {
   return `${(durationMs / 1000).toFixed(3)}s`;
 }

@@ -37,13 +37,13 @@ export function wait(ms: number, signal: AbortSignal): Promise<void> {
       resolve();
       return;
     }
-    const end = (): void => {
+    const done = (): void => {
       clearTimeout(timer);
-      signal.removeEventListener('abort', end);
+      signal.removeEventListener('abort', done);
       resolve();
     };
-    const timer = setTimeout(end, ms);
-    signal.addEventListener('abort', end);
+    const timer = setTimeout(done, ms);
+    signal.addEventListener('abort', done);
   });
 }
 

@@ -10,12 +10,12 @@ export interface ProcessIdentity {
 }
 
 export function thisProcess(): ProcessIdentity {
-  return { pid: process.pid, scope: scope(), began: startTimeOf(process.pid) ?? '' };
+  return { pid: process.pid, scope: scope(), began: readStartTime(process.pid) ?? '' };
 }
 
 /** Whether a process is known to have exited. `false` means it is either running or not visible from here. */
 export function hasEnded(other: ProcessIdentity): boolean {
-  return isSameScope(other) && startTimeOf(other.pid) !== other.began;
+  return isSameScope(other) && readStartTime(other.pid) !== other.began;
 }
 
 /** Whether {@link hasEnded} can see the process at all. */
@@ -23,11 +23,11 @@ export function isSameScope(other: ProcessIdentity): boolean {
   return other.scope !== '' && other.scope === scope();
 }
 
-let ownScope: string | undefined;
+let cachedScope: string | undefined;
 
 function scope(): string {
-  ownScope ??= readScope();
-  return ownScope;
+  cachedScope ??= readScope();
+  return cachedScope;
 }
 
 function readScope(): string {
@@ -43,7 +43,7 @@ function readScope(): string {
  * Reads field 22 of /proc/<pid>/stat (proc(5)), counting from after the command, which may contain spaces and
  * brackets.
  */
-function startTimeOf(pid: number): string | undefined {
+function readStartTime(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];

@@ -93,21 +93,21 @@ export class ProcessLock {
   }
 
   async #lockExclusive(mark: string): Promise<void> {
-    put(mark);
+    createMark(mark);
     for (;;) {
       const marks = this.#others('mark');
       // Among concurrent lockers the lowest name wins, and the others back off.
       if (marks.some((name) => name < this.#name)) {
         unlinkSync(mark);
         await delay(POLL_MS);
-        put(mark);
+        createMark(mark);
       } else if (marks.length === 0 && !this.#hasSharedHolder()) return;
       else await delay(POLL_MS);
     }
   }
 
   #hasSharedHolder(): boolean {
-    return this.#others('flag').some((name) => contentOf(join(this.#folder, `flag.${name}`)).equals(LOCKED));
+    return this.#others('flag').some((name) => readFlag(join(this.#folder, `flag.${name}`)).equals(LOCKED));
   }
 
   /** Lists the other processes that have a file of this kind, and removes abandoned files. */
@@ -123,8 +123,8 @@ export class ProcessLock {
     return others;
   }
 
-  #setFlag(what: Buffer): void {
-    writeSync(this.#flag, what, 0, what.length, 0);
+  #setFlag(state: Buffer): void {
+    writeSync(this.#flag, state, 0, state.length, 0);
   }
 }
 
@@ -138,7 +138,7 @@ function killSelf(): void {
   process.abort();
 }
 
-function put(mark: string): void {
+function createMark(mark: string): void {
   closeSync(openSync(mark, 'wx'));
 }
 
@@ -150,7 +150,7 @@ function remove(path: string): void {
   }
 }
 
-function contentOf(path: string): Buffer {
+function readFlag(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch {

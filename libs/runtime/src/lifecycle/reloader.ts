@@ -41,19 +41,19 @@ export interface ReloaderOptions {
 export class Reloader {
   readonly #options: ReloaderOptions;
   readonly #metrics;
-  #last: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: ReloaderOptions) {
     this.#options = options;
     this.#metrics = options.metrics.instruments(RELOAD_METRICS);
     // The startup configuration counts as a successful load.
-    this.#succeeded();
+    this.#recordSuccess();
   }
 
   /** Queues a reload. Never rejects. */
   reload(): Promise<ReloadOutcome> {
-    const next = this.#last.then(() => this.#reload());
-    this.#last = next;
+    const next = this.#queue.then(() => this.#reload());
+    this.#queue = next;
     return next;
   }
 
@@ -61,7 +61,7 @@ export class Reloader {
     const { read, logger } = this.#options;
     try {
       const { applied, restart } = await read();
-      this.#succeeded();
+      this.#recordSuccess();
       logger.info({ applied: applied.join(',') }, 'configuration reloaded');
       if (restart.length > 0) {
         logger.warn({ keys: restart.join(',') }, 'changed keys take effect after a restart');
@@ -75,7 +75,7 @@ export class Reloader {
     }
   }
 
-  #succeeded(): void {
+  #recordSuccess(): void {
     this.#metrics.successful.set(1);
     this.#metrics.successTimestamp.set(this.#options.now() / 1000);
   }

@@ -58,14 +58,14 @@ export class Dispatcher {
     const match = this.#options.router.find(incoming.method ?? 'GET', path);
     this.#inFlight++;
     try {
-      const answer = await this.#respondTo(match, { incoming, outgoing, path, queryText, expectsContinue });
-      const response = this.#withHeaders(answer);
+      const result = await this.#respondTo(match, { incoming, outgoing, path, queryText, expectsContinue });
+      const response = this.#withHeaders(result);
       const aborted = outgoing.destroyed;
       await respond(incoming, outgoing, response, this.#options.isStopping());
       this.#count(
         templateOf(match) ?? OTHER,
         incoming.method ?? '',
-        aborted ? 'aborted' : classOf(response.status),
+        aborted ? 'aborted' : statusClass(response.status),
         startMs,
       );
     } catch (error) {
@@ -87,7 +87,9 @@ export class Dispatcher {
       metrics.notAdmitted.inc({ route: route ?? OTHER, status: String(admission.response.status) });
       return admission.response;
     }
-    return match.outcome === 'found' ? this.#handle(match, request, admission?.headers ?? headers) : refusalOf(match);
+    return match.outcome === 'found'
+      ? this.#handle(match, request, admission?.headers ?? headers)
+      : unmatchedResponse(match);
   }
 
   #withHeaders(response: HttpResponse): HttpResponse {
@@ -109,13 +111,13 @@ export class Dispatcher {
     } catch (error) {
       // The handler gave up because the client has gone.
       if (exchange.signal.aborted && error === exchange.signal.reason) return RETRY;
-      return this.#failed(error, `${request.incoming.method ?? ''} ${route.template}`);
+      return this.#onHandlerError(error, `${request.incoming.method ?? ''} ${route.template}`);
     } finally {
       exchange.release();
     }
   }
 
-  #failed(cause: unknown, request: string): HttpResponse {
+  #onHandlerError(cause: unknown, request: string): HttpResponse {
     const retryable = typeof cause === 'object' && cause !== null && 'retryable' in cause && cause.retryable === true;
     const error = new TandemError('TANDEM_HTTP_HANDLER_FAILED', `cannot answer "${request}"`, { cause });
     this.#options.logger.error({ request, code: error.code, retryable, error }, 'request failed');
@@ -140,7 +142,7 @@ function splitUrl(target: string): readonly [path: string, queryText: string] {
   return mark === -1 ? [relative, ''] : [relative.slice(0, mark), relative.slice(mark + 1)];
 }
 
-function refusalOf(match: Refused): HttpResponse {
+function unmatchedResponse(match: Refused): HttpResponse {
   if (match.outcome === 'not-found') return NOT_FOUND;
   return { status: 405, headers: { allow: match.allow }, body: `method not allowed, use ${match.allow}\n` };
 }
@@ -151,7 +153,7 @@ function templateOf(match: Match): string | undefined {
   return match.outcome === 'found' ? match.route.template : match.template;
 }
 
-function classOf(status: number): string {
+function statusClass(status: number): string {
   return STATUS_CLASSES[Math.floor(status / 100) - 1] ?? OTHER;
 }
 

@@ -72,7 +72,7 @@ export class Exchange implements HttpRequest {
   }
 
   reserve(bytes: number): HttpResponse | undefined {
-    if (!this.#options.budget.take(bytes)) {
+    if (!this.#options.budget.tryReserve(bytes)) {
       this.#options.onRefused('overloaded');
       return refuseBody('overloaded').response;
     }
@@ -174,7 +174,7 @@ class BodyReader {
 
   #admit(length: number): BodyRefusal | undefined {
     if (length > this.#maxBytes) return 'too-large';
-    if (!this.#budget.take(length - this.#heldBytes)) return 'overloaded';
+    if (!this.#budget.tryReserve(length - this.#heldBytes)) return 'overloaded';
     this.#heldBytes = length;
     return undefined;
   }
@@ -204,7 +204,7 @@ export class ByteBudget {
   }
 
   /** Reserves bytes. Returns `false` and reserves nothing if they do not fit. */
-  take(bytes: number): boolean {
+  tryReserve(bytes: number): boolean {
     if (!this.hasRoom(bytes)) return false;
     this.#usedBytes += bytes;
     return true;

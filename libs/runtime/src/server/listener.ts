@@ -37,7 +37,7 @@ export class Listener {
     this.#connections = new Connections(this.#server, events.onClientError);
     this.#handshakes = 'setSecureContext' in this.#server ? new Handshakes(this.#server) : undefined;
     const serve = (expectsContinue: boolean) => (incoming: IncomingMessage, outgoing: ServerResponse) => {
-      this.#connections.begin(incoming.socket, outgoing);
+      this.#connections.track(incoming.socket, outgoing);
       events.onRequest(incoming, outgoing, expectsContinue);
     };
     this.#server.on('request', serve(false)).on('checkContinue', serve(true));
@@ -82,11 +82,11 @@ class Handshakes {
 
   constructor(server: TlsServer) {
     server.on('connection', (socket: Socket) => {
-      const name = nameOf(socket);
+      const name = socketKey(socket);
       this.#pending.set(name, socket);
       socket.once('close', () => this.#pending.delete(name));
     });
-    server.on('secureConnection', (socket: TLSSocket) => this.#pending.delete(nameOf(socket)));
+    server.on('secureConnection', (socket: TLSSocket) => this.#pending.delete(socketKey(socket)));
   }
 
   closeAll(): void {
@@ -94,7 +94,7 @@ class Handshakes {
   }
 }
 
-function nameOf({ remoteAddress, remotePort }: Socket): string {
+function socketKey({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress ?? ''} ${remotePort ?? ''}`;
 }
 
@@ -138,9 +138,9 @@ function createSecure(
   let version = tls.version();
   // This must run before Node's own listener starts the handshake.
   server.prependListener('connection', () => {
-    const now = tls.version();
-    if (now === version) return;
-    version = now;
+    const currentVersion = tls.version();
+    if (currentVersion === version) return;
+    version = currentVersion;
     reloadCertificates(server, tls, options.logger);
   });
   server.prependListener('secureConnection', (socket) => {
@@ -210,7 +210,7 @@ class Connections {
     return this.#open.size;
   }
 
-  begin(socket: Duplex, outgoing: ServerResponse): void {
+  track(socket: Duplex, outgoing: ServerResponse): void {
     this.#open.set(socket, outgoing);
   }
 
@@ -236,15 +236,15 @@ class Connections {
     this.#onClientError(reason);
     // A response that has started cannot be replaced.
     const current = this.#open.get(socket);
-    const begun = current?.headersSent === true && !current.writableFinished;
-    if (begun) socket.destroy();
+    const responseStarted = current?.headersSent === true && !current.writableFinished;
+    if (responseStarted) socket.destroy();
     else hangUp(socket, `HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
   }
 }
 
 /** Destroys the socket after a grace period, because a client that keeps sending would otherwise hold on to it. */
-function hangUp(socket: Duplex, answer: string): void {
-  socket.end(answer);
+function hangUp(socket: Duplex, response: string): void {
+  socket.end(response);
   const timer = setTimeout(() => socket.destroy(), LINGER_MS);
   socket.once('close', () => clearTimeout(timer));
 }

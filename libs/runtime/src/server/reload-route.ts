@@ -17,14 +17,14 @@ export function reloadRoute({ enabled, reload }: ReloadRouteOptions): Route {
     method: 'POST',
     path: '/-/reload',
     handler: async () =>
-      enabled ? answerTo(await reload()) : text(403, 'Not enabled: see web.enable_lifecycle. SIGHUP does the same.'),
+      enabled ? toResponse(await reload()) : text(403, 'Not enabled: see web.enable_lifecycle. SIGHUP does the same.'),
   };
 }
 
-function answerTo(answers: readonly ReloadAnswer[]): HttpResponse {
-  const problems = answers.flatMap((answer) => (answer.ok ? [] : [answer.problem]));
-  const applied = answers.flatMap((answer) => (answer.ok ? answer.applied : []));
-  const restart = answers.flatMap((answer) => (answer.ok ? answer.restart : []));
+function toResponse(results: readonly ReloadAnswer[]): HttpResponse {
+  const problems = results.flatMap((result) => (result.ok ? [] : [result.problem]));
+  const applied = results.flatMap((result) => (result.ok ? result.applied : []));
+  const restart = results.flatMap((result) => (result.ok ? result.restart : []));
   const lines = [
     ...problems.map((problem) => `The configuration is invalid, keeping the previous one:\n${problem}`),
     ...(applied.length === 0 ? [] : [`Applied: ${applied.join(', ')}`]),

@@ -53,7 +53,7 @@ export class Router {
   /** `HEAD` finds the route of `GET`. */
   find(method: string, path: string): Match {
     const exact = this.#exact.get(path);
-    if (exact !== undefined) return methodOf(exact, method);
+    if (exact !== undefined) return matchMethod(exact, method);
     return this.#findPattern(method, path) ?? this.#findSubtree(method, path) ?? NOT_FOUND;
   }
 
@@ -63,7 +63,7 @@ export class Router {
     for (const entry of this.#patterns) {
       const params = matchSegments(entry.segments, segments);
       if (params === undefined) continue;
-      const match = methodOf(entry, method);
+      const match = matchMethod(entry, method);
       return match.outcome === 'found' ? { ...match, params } : match;
     }
     return undefined;
@@ -71,12 +71,12 @@ export class Router {
 
   #findSubtree(method: string, path: string): Match | undefined {
     const subtree = this.#subtrees.find(({ prefix }) => path.startsWith(prefix));
-    return subtree === undefined ? undefined : methodOf(subtree.entry, method);
+    return subtree === undefined ? undefined : matchMethod(subtree.entry, method);
   }
 
   #entry(path: string): Entry {
-    const known = this.#exact.get(path) ?? this.#others().find(({ template }) => template === path);
-    if (known !== undefined) return known;
+    const existing = this.#exact.get(path) ?? this.#others().find(({ template }) => template === path);
+    if (existing !== undefined) return existing;
     const entry: Entry = { template: path, segments: path.split('/'), methods: new Map() };
     if (path.endsWith('/*')) this.#subtrees.push({ prefix: path.slice(0, -1), entry });
     else if (path.includes('/:')) this.#patterns.push(entry);
@@ -89,7 +89,7 @@ export class Router {
   }
 }
 
-function methodOf(entry: Entry, method: string): Match {
+function matchMethod(entry: Entry, method: string): Match {
   const { methods } = entry;
   return methods.get(method === 'HEAD' ? 'GET' : method) ?? methods.get('*') ?? notAllowed(entry);
 }

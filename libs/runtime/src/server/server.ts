@@ -36,7 +36,7 @@ class NodeHttpServer implements HttpServer {
     const metrics = options.metrics.instruments(SERVER_METRICS);
     const budget = new ByteBudget(options.maxBytesInFlight ?? 256 * MIB);
     const dispatcher = new Dispatcher({
-      router: new Router(routesOf(options, this.#readiness)),
+      router: new Router(buildRoutes(options, this.#readiness)),
       budget,
       metrics,
       logger: throttleLogger(options.logger),
@@ -123,10 +123,10 @@ class NodeHttpServer implements HttpServer {
 }
 
 /** Adds the built-in routes whose paths are not already taken. */
-function routesOf({ routes, routePrefix = '', metrics }: ServerOptions, readiness: Readiness): readonly Route[] {
-  const taken = new Set(routes.map(({ path }) => path));
-  const own = builtInRoutes(readiness, metrics).map((route) => ({ ...route, path: `${routePrefix}${route.path}` }));
-  return [...routes, ...own.filter(({ path }) => !taken.has(path))];
+function buildRoutes({ routes, routePrefix = '', metrics }: ServerOptions, readiness: Readiness): readonly Route[] {
+  const usedPaths = new Set(routes.map(({ path }) => path));
+  const builtIn = builtInRoutes(readiness, metrics).map((route) => ({ ...route, path: `${routePrefix}${route.path}` }));
+  return [...routes, ...builtIn.filter(({ path }) => !usedPaths.has(path))];
 }
 
 function builtInRoutes(readiness: Readiness, metrics: Metrics): readonly Route[] {
@@ -177,11 +177,11 @@ class Readiness {
 
   async #runCheck(check: ReadinessCheck): Promise<string | undefined> {
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<string>((resolve) => {
+    const timeout = new Promise<string>((resolve) => {
       timer = setTimeout(() => resolve(`no answer within ${this.#timeoutMs} ms`), this.#timeoutMs);
     });
     try {
-      return await Promise.race([check(), late]);
+      return await Promise.race([check(), timeout]);
     } catch (error) {
       return describeError(error);
     } finally {

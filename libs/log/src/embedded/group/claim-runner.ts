@@ -8,8 +8,8 @@ import {
   type GroupPartition,
   groupVersion,
   releaseClaim,
-  takeClaim,
-  type TakenClaim,
+  acquireClaim,
+  type AcquiredClaim,
 } from './group-tables.ts';
 import { appendAll, checkSpace, prepare } from '../storage/write-transaction.ts';
 import { groupChange } from '../storage/change-feed.ts';
@@ -33,7 +33,7 @@ export interface ClaimOptions {
 /** Claims an assigned partition, runs the handler and releases the claim, then repeats after a backoff. */
 export class ClaimRunner {
   readonly #options: ClaimOptions;
-  readonly #ending = new AbortController();
+  readonly #stopping = new AbortController();
   readonly #done: Promise<void>;
   #claim: EmbeddedClaim | undefined;
   #backOffMs = MIN_BACKOFF_MS;
@@ -50,16 +50,16 @@ export class ClaimRunner {
   /**
    * Ends the claim and resolves once it is released. A handler that does not return in time is fenced and abandoned.
    */
-  async end(): Promise<void> {
-    this.#ending.abort();
+  async revoke(): Promise<void> {
+    this.#stopping.abort();
     this.#claim?.abort();
     const { revokeTimeoutMs, onError, source } = this.#options;
-    const late = new AbortController();
+    const timeoutController = new AbortController();
     const inTime = await Promise.race([
       this.#done.then(() => true),
-      delay(revokeTimeoutMs, false, { signal: late.signal }).catch(() => false),
+      delay(revokeTimeoutMs, false, { signal: timeoutController.signal }).catch(() => false),
     ]);
-    late.abort();
+    timeoutController.abort();
     if (inTime) return;
     onError(
       new Error(
@@ -70,10 +70,10 @@ export class ClaimRunner {
   }
 
   async #run(): Promise<void> {
-    while (!this.#ending.signal.aborted) {
+    while (!this.#stopping.signal.aborted) {
       try {
-        const taken = await this.#take();
-        if (taken !== undefined) await this.#hold(taken);
+        const acquired = await this.#acquire();
+        if (acquired !== undefined) await this.#runHandler(acquired);
       } catch (error) {
         this.#options.onError(error);
       }
@@ -82,16 +82,16 @@ export class ClaimRunner {
   }
 
   /** Waits for the previous owner to release the partition, and takes it by force after the timeout. */
-  async #take(): Promise<TakenClaim | undefined> {
+  async #acquire(): Promise<AcquiredClaim | undefined> {
     const { store, source, member, revokeTimeoutMs } = this.#options;
     const timeout = AbortSignal.timeout(revokeTimeoutMs);
-    const signal = AbortSignal.any([this.#ending.signal, timeout]);
-    while (!this.#ending.signal.aborted) {
+    const signal = AbortSignal.any([this.#stopping.signal, timeout]);
+    while (!this.#stopping.signal.aborted) {
       store.tables.root.resetReadTxn();
       const version = groupVersion(store.tables, source.group);
       const force = timeout.aborted;
-      const taken = await store.queue.run({ bytes: 0, run: (t) => takeClaim(t, source, member, force) });
-      if (taken !== undefined || force) return taken;
+      const acquired = await store.queue.run({ bytes: 0, run: (t) => acquireClaim(t, source, member, force) });
+      if (acquired !== undefined || force) return acquired;
       await store.changes.wait(
         groupChange(source.group),
         () => groupVersion(store.tables, source.group) !== version,
@@ -101,13 +101,13 @@ export class ClaimRunner {
     return undefined;
   }
 
-  async #hold(taken: TakenClaim): Promise<void> {
+  async #runHandler(acquired: AcquiredClaim): Promise<void> {
     const { request, onError } = this.#options;
-    const claim = new EmbeddedClaim(this.#options, taken);
+    const claim = new EmbeddedClaim(this.#options, acquired);
     this.#claim = claim;
     try {
       // Skip the handler if the partition was revoked while it was being claimed.
-      if (!this.#ending.signal.aborted) await request.onClaim(claim);
+      if (!this.#stopping.signal.aborted) await request.onClaim(claim);
     } catch (error) {
       onError(error);
     }
@@ -125,8 +125,8 @@ export class ClaimRunner {
   }
 
   async #backOff(): Promise<void> {
-    if (this.#ending.signal.aborted) return;
-    await delay(this.#backOffMs, undefined, { signal: this.#ending.signal }).catch(() => undefined);
+    if (this.#stopping.signal.aborted) return;
+    await delay(this.#backOffMs, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
     this.#backOffMs = Math.min(this.#backOffMs * 2, MAX_BACKOFF_MS);
   }
 }
@@ -142,14 +142,14 @@ class EmbeddedClaim implements Claim {
   readonly #abort = new AbortController();
   #ended = false;
 
-  constructor(options: ClaimOptions, taken: TakenClaim) {
+  constructor(options: ClaimOptions, acquired: AcquiredClaim) {
     const { store, source, request } = options;
     this.#options = options;
     this.topic = source.topic;
     this.partition = source.partition;
     this.signal = this.#abort.signal;
-    this.fence = taken.fence;
-    this.position = taken.position ?? firstPosition(store, source, request.initial ?? 'start');
+    this.fence = acquired.fence;
+    this.position = acquired.position ?? firstPosition(store, source, request.initial ?? 'start');
   }
 
   /** Signals the handler to stop. A commit in flight may still succeed. */

@@ -19,7 +19,7 @@ export class GroupMember implements Membership {
   readonly #id = randomUUID();
   readonly #leaving = new AbortController();
   readonly #runners = new Map<string, { readonly partition: TopicPartition; readonly runner: ClaimRunner }>();
-  readonly #ending = new Set<Promise<void>>();
+  readonly #revoking = new Set<Promise<void>>();
   #running: Promise<void> = Promise.resolve();
   #left: Promise<void> | undefined;
 
@@ -48,17 +48,17 @@ export class GroupMember implements Membership {
     this.#leaving.abort();
     await this.#running;
     this.#keepOnly(new Set());
-    await Promise.all(this.#ending);
-    await this.#change((members) => Reflect.deleteProperty(members, this.#id));
+    await Promise.all(this.#revoking);
+    await this.#updateMembers((members) => Reflect.deleteProperty(members, this.#id));
   }
 
   async #register(): Promise<void> {
     const { session, request } = this.#options;
     for (const topic of request.topics) this.#options.store.topics.get(topic);
-    await this.#change((members) => (members[this.#id] = { session, topics: request.topics }));
+    await this.#updateMembers((members) => (members[this.#id] = { session, topics: request.topics }));
   }
 
-  async #change(change: Parameters<typeof changeMembers>[3]): Promise<void> {
+  async #updateMembers(change: Parameters<typeof changeMembers>[3]): Promise<void> {
     const { store, request } = this.#options;
     await store.queue.run({
       bytes: 0,
@@ -106,11 +106,11 @@ export class GroupMember implements Membership {
     for (const [key, { runner }] of [...this.#runners]) {
       if (keep.has(key)) continue;
       this.#runners.delete(key);
-      const ending: Promise<void> = runner
-        .end()
+      const revoking: Promise<void> = runner
+        .revoke()
         .catch(this.#options.onError)
-        .then(() => void this.#ending.delete(ending));
-      this.#ending.add(ending);
+        .then(() => void this.#revoking.delete(revoking));
+      this.#revoking.add(revoking);
     }
   }
 }

@@ -37,7 +37,7 @@ export function groupNames(tables: Tables): string[] {
 export function assignedTo(group: StoredGroup, member: string): TopicPartition[] {
   return Object.entries(group.assignment)
     .filter(([, owner]) => owner === member)
-    .map(([key]) => partitionOfKey(key));
+    .map(([key]) => parsePartitionKey(key));
 }
 
 /** Applies a membership change and rebalances the group. */
@@ -50,12 +50,12 @@ export function changeMembers(
   const before = readGroup(transaction.tables, group);
   const members = { ...before.members };
   change(members);
-  const wanted = Object.entries(members).map(([id, member]) => ({ id, topics: member.topics }));
-  const partitions = [...new Set(wanted.flatMap((member) => member.topics))].sort().flatMap((topic) => {
+  const subscriptions = Object.entries(members).map(([id, member]) => ({ id, topics: member.topics }));
+  const partitions = [...new Set(subscriptions.flatMap((member) => member.topics))].sort().flatMap((topic) => {
     const count = topics.get(topic).partitions;
     return Array.from({ length: count }, (_, partition) => ({ topic, partition }));
   });
-  const assignment = assignPartitions(wanted, partitions, new Map(Object.entries(before.assignment)));
+  const assignment = assignPartitions(subscriptions, partitions, new Map(Object.entries(before.assignment)));
   writeGroup(transaction, group, { members, assignment: Object.fromEntries(assignment) });
 }
 
@@ -77,7 +77,7 @@ function parseGroup(stored: Buffer): StoredGroup {
   return JSON.parse(stored.toString('utf8', VERSION_BYTES)) as StoredGroup;
 }
 
-function partitionOfKey(key: string): TopicPartition {
+function parsePartitionKey(key: string): TopicPartition {
   const slash = key.lastIndexOf('/');
   const parsed = { topic: key.slice(0, slash), partition: Number(key.slice(slash + 1)) };
   if (partitionKey(parsed) !== key) throw new Error(`unreachable: "${key}" is not a partition key`);
@@ -100,7 +100,7 @@ interface ClaimRow {
   readonly owner: string;
 }
 
-export interface TakenClaim {
+export interface AcquiredClaim {
   readonly fence: number;
   readonly position: number | undefined;
 }
@@ -115,12 +115,12 @@ export function committedPosition(tables: Tables, source: GroupPartition): numbe
  * @param force claims the partition even if another member still holds it
  * @returns `undefined` if the partition is not assigned to the member or is still held by another member
  */
-export function takeClaim(
+export function acquireClaim(
   { tables }: WriteTransaction,
   source: GroupPartition,
   member: string,
   force: boolean,
-): TakenClaim | undefined {
+): AcquiredClaim | undefined {
   const { members, assignment } = readGroup(tables, source.group);
   if (assignment[`${source.topic}/${source.partition}`] !== member) return undefined;
   const row = readClaim(tables, source);
@@ -134,8 +134,8 @@ export function takeClaim(
 /** @throws {LogError} `fenced` if the fencing token is no longer current */
 export function checkClaim({ tables }: WriteTransaction, source: GroupPartition, fence: number): void {
   if (readClaim(tables, source).fence === fence) return;
-  const what = `partition ${source.partition} of topic "${source.topic}" in group "${source.group}"`;
-  throw new LogError('fenced', `cannot commit ${what}: another member has taken it over`);
+  const description = `partition ${source.partition} of topic "${source.topic}" in group "${source.group}"`;
+  throw new LogError('fenced', `cannot commit ${description}: another member has taken it over`);
 }
 
 /** Updates the committed offset. Call {@link checkClaim} first, in the same transaction. */

@@ -46,7 +46,7 @@ export class Session {
   }
 
   /** Stops the heartbeat and deletes the session. */
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     this.#ended = true;
     clearTimeout(this.#timer);
     if (this.#beat === 0) return;

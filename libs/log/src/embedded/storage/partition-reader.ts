@@ -29,12 +29,12 @@ export class PartitionReader {
     let [low, high] = [state.start, state.end];
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
-      const found = this.#first(id, middle, high);
-      if (found === undefined) high = middle;
-      else if (found.timeMs < timeMs) low = found.offset + 1;
+      const record = this.#firstRecord(id, middle, high);
+      if (record === undefined) high = middle;
+      else if (record.timeMs < timeMs) low = record.offset + 1;
       else high = middle;
     }
-    return this.#first(id, low, state.end)?.offset ?? state.end;
+    return this.#firstRecord(id, low, state.end)?.offset ?? state.end;
   }
 
   /** Yields batches until the read reaches `until` or the signal aborts. */
@@ -48,10 +48,10 @@ export class PartitionReader {
       const from = Math.max(next, start);
       if (from >= Math.min(end, until)) {
         if (from >= until) return;
-        await this.#changes.wait(partitionChange(id), () => this.#end(id) > from, signal);
+        await this.#changes.wait(partitionChange(id), () => this.#endOffset(id) > from, signal);
         continue;
       }
-      const batch = this.#batch(id, { ...request, until }, from, end);
+      const batch = this.#readBatch(id, { ...request, until }, from, end);
       if (start > next) lostFrom ??= next;
       next = batch.nextOffset;
       if (batch.records.length > 0) {
@@ -63,7 +63,7 @@ export class PartitionReader {
     }
   }
 
-  #batch(id: number, request: ReadRequest, from: number, end: number): RecordBatch {
+  #readBatch(id: number, request: ReadRequest, from: number, end: number): RecordBatch {
     const { topic, partition, until = Infinity, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
     const limit = Math.min(end, until);
     const records: LogRecord[] = [];
@@ -82,11 +82,11 @@ export class PartitionReader {
     return { topic, partition, records, nextOffset, end };
   }
 
-  #end(id: number): number {
+  #endOffset(id: number): number {
     return decodeState(this.#tables.partitions.get(idKey(id))).end;
   }
 
-  #first(id: number, from: number, end: number): { offset: number; timeMs: number } | undefined {
+  #firstRecord(id: number, from: number, end: number): { offset: number; timeMs: number } | undefined {
     const span = { start: recordKey(id, from), end: recordKey(id, end), limit: 1 };
     for (const { key, value } of this.#tables.records.getRange(span)) {
       return { offset: offsetOfKey(key), timeMs: recordTimeMs(value) };

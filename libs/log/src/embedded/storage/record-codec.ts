@@ -16,7 +16,7 @@ const HEAD_BYTES = 1 + TIME_BYTES;
 
 /** Encodes everything before a record's value. {@link RecordEncoder} fills in the append time later. */
 export function encodeHead({ key, value, headers = {} }: Omit<OutgoingRecord, 'topic' | 'partition'>): Buffer {
-  head.begin((key === null ? 0 : HAS_KEY) | (value === null ? 0 : HAS_VALUE), HEAD_BYTES);
+  head.reset((key === null ? 0 : HAS_KEY) | (value === null ? 0 : HAS_VALUE), HEAD_BYTES);
   const names = Object.keys(headers);
   head.varint(names.length);
   for (const name of names) {
@@ -63,7 +63,7 @@ export function decodeRecord(stored: Buffer, offset: number): LogRecord {
   const flags = stored[0] ?? 0;
   const cursor = new Cursor(stored, HEAD_BYTES);
   const headers = decodeHeaders(cursor);
-  const key = (flags & HAS_KEY) === 0 ? null : Buffer.from(cursor.take());
+  const key = (flags & HAS_KEY) === 0 ? null : Buffer.from(cursor.bytes());
   const value = (flags & HAS_VALUE) === 0 ? null : cursor.rest();
   return { offset, timestampMs: recordTimeMs(stored), key, value, headers };
 }
@@ -94,21 +94,21 @@ class Cursor {
     let value = 0;
     for (let scale = 1; ; scale *= 128) {
       const byte = this.#from[this.#at++];
-      if (byte === undefined) throw damaged();
+      if (byte === undefined) throw truncatedError();
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
     }
   }
 
   /** Reads length-prefixed bytes. */
-  take(): Buffer {
+  bytes(): Buffer {
     const length = this.varint();
-    return this.#from.subarray(this.#at, this.#pass(length));
+    return this.#from.subarray(this.#at, this.#advance(length));
   }
 
   text(into: HeaderAssembler): void {
     const length = this.varint();
-    into.take(this.#from, this.#at, this.#pass(length));
+    into.add(this.#from, this.#at, this.#advance(length));
   }
 
   rest(): Buffer {
@@ -116,15 +116,15 @@ class Cursor {
   }
 
   /** Advances the cursor and returns its new position. */
-  #pass(length: number): number {
+  #advance(length: number): number {
     const end = this.#at + length;
-    if (end > this.#from.length) throw damaged();
+    if (end > this.#from.length) throw truncatedError();
     this.#at = end;
     return end;
   }
 }
 
-function damaged(): LogError {
+function truncatedError(): LogError {
   return new LogError('misconfigured', 'cannot read a record: it is truncated; the data directory is damaged');
 }
 
@@ -141,7 +141,7 @@ class ByteWriter {
   #at = 0;
 
   /** Starts over with the byte `first`, padded with zeros to `size`. */
-  begin(first: number, size: number): void {
+  reset(first: number, size: number): void {
     this.#buffer.fill(0, 0, size);
     this.#buffer[0] = first;
     this.#at = size;
@@ -169,7 +169,7 @@ class ByteWriter {
     this.#at += this.#reserve(text.length * BYTES_PER_UNIT).write(text, this.#at);
   }
 
-  /** Returns a copy of the bytes written since `begin`. */
+  /** Returns a copy of the bytes written since `reset`. */
   copy(): Buffer {
     return Buffer.from(this.#buffer.subarray(0, this.#at));
   }

@@ -64,36 +64,36 @@ export class Retention {
   async #trim(topic: StoredTopic): Promise<void> {
     for (let i = 0; i < topic.partitions && !this.#stopped; i++) {
       const id = topic.firstId + i;
-      if (this.#due(topic, id)) await this.#repeat((transaction) => this.#trimStep(topic, id, transaction));
+      if (this.#needsTrim(topic, id)) await this.#repeat((transaction) => this.#trimStep(topic, id, transaction));
     }
   }
 
   /** Checks for records to trim without opening a write transaction. */
-  #due(topic: StoredTopic, id: number): boolean {
+  #needsTrim(topic: StoredTopic, id: number): boolean {
     if (topic.policy === 'compact') return false;
     const state = decodeState(this.#options.tables.partitions.get(idKey(id)));
     if (state.start === state.end) return false;
     if (state.bytes > (topic.retentionBytes ?? Infinity)) return true;
     const oldest = this.#options.tables.records.get(recordKey(id, state.start));
-    return oldest === undefined || recordTimeMs(oldest) < this.#oldestKeptMs(topic);
+    return oldest === undefined || recordTimeMs(oldest) < this.#cutoffMs(topic);
   }
 
-  #oldestKeptMs(topic: StoredTopic): number {
+  #cutoffMs(topic: StoredTopic): number {
     return topic.retentionMs === undefined ? -Infinity : this.#options.now() - topic.retentionMs;
   }
 
   /** Removes a batch of records that exceed the age or size limit. Returns whether more may remain. */
   #trimStep(topic: StoredTopic, id: number, transaction: WriteTransaction): boolean {
     const state = transaction.state(id);
-    const oldestKeptMs = this.#oldestKeptMs(topic);
+    const cutoffMs = this.#cutoffMs(topic);
     const expired: Buffer[] = [];
     let next = state.end;
     let bytes = 0;
     const range = { start: recordKey(id, state.start), end: recordKey(id, state.end), limit: STEP_RECORDS + 1 };
     for (const { key, value } of transaction.tables.records.getRange(range)) {
       const isOver = state.bytes - bytes > (topic.retentionBytes ?? Infinity);
-      const isKept = !isOver && recordTimeMs(value) >= oldestKeptMs;
-      if (isKept || expired.length === STEP_RECORDS || bytes > STEP_BYTES) {
+      const isRetained = !isOver && recordTimeMs(value) >= cutoffMs;
+      if (isRetained || expired.length === STEP_RECORDS || bytes > STEP_BYTES) {
         next = offsetOfKey(key);
         break;
       }

@@ -37,7 +37,7 @@ export class Store {
   readonly path: string;
   readonly #turnstile: ProcessLock;
   readonly #retention: Retention;
-  #users = 1;
+  #refCount = 1;
   #closing: Promise<void> | undefined;
 
   private constructor(options: StoreOptions, turnstile: ProcessLock, tables: Tables) {
@@ -54,7 +54,7 @@ export class Store {
       path: options.path,
       now: options.now,
       maxWaitingBytes: options.maxWaitingBytes,
-      onCommit: (transaction) => this.#committed(transaction),
+      onCommit: (transaction) => this.#onCommit(transaction),
     });
     this.#retention = new Retention({ ...options, tables: this.tables, topics: this.topics, queue: this.queue });
   }
@@ -65,7 +65,7 @@ export class Store {
     for (let other; (other = Store.#opening.get(path)) !== undefined;) await other.catch(() => undefined);
     const open = Store.#open.get(path);
     if (open !== undefined && open.#closing === undefined) {
-      open.#users += 1;
+      open.#refCount += 1;
       return open;
     }
     if (open !== undefined) {
@@ -96,8 +96,8 @@ export class Store {
 
   /** Releases one reference. The last release closes the directory. */
   async release(): Promise<void> {
-    this.#users -= 1;
-    if (this.#users > 0) return;
+    this.#refCount -= 1;
+    if (this.#refCount > 0) return;
     this.#closing ??= this.#close();
     await this.#closing;
   }
@@ -111,7 +111,7 @@ export class Store {
     Store.#open.delete(this.path);
   }
 
-  #committed({ changes, appended, groups }: WriteTransaction): void {
+  #onCommit({ changes, appended, groups }: WriteTransaction): void {
     if (changes === undefined) return;
     this.changes.committed(changes, [...[...appended].map(partitionChange), ...[...groups].map(groupChange)]);
   }

@@ -57,7 +57,7 @@ export function openTables(path: string): Tables {
       eventTurnBatching: false,
     });
     lockProcessId(lmdb, root);
-    const tables = tablesOf(root);
+    const tables = openDatabases(root);
     checkFormat(tables);
     return tables;
   } catch (error) {
@@ -66,7 +66,7 @@ export function openTables(path: string): Tables {
   }
 }
 
-function tablesOf(root: lmdb.RootDatabase<Buffer, Buffer>): Tables {
+function openDatabases(root: lmdb.RootDatabase<Buffer, Buffer>): Tables {
   const table = (name: string): Table =>
     root.openDB<Buffer, Buffer>({ name, encoding: 'binary', keyEncoding: 'binary' });
   return {
@@ -89,24 +89,24 @@ function tablesOf(root: lmdb.RootDatabase<Buffer, Buffer>): Tables {
  */
 function recordsTable(root: lmdb.RootDatabase<Buffer, Buffer>): Table {
   const slab = new Slab();
-  const encoder = { encode: (value: Buffer) => value, decode: (read: Buffer) => slab.copy(read, read.length) };
+  const encoder = { encode: (value: Buffer) => value, decode: (bytes: Buffer) => slab.copy(bytes, bytes.length) };
   // lmdb documents `encoder` but omits it from its types. It cannot be combined with `encoding`.
   const options = { name: 'records', keyEncoding: 'binary' as const, encoding: undefined, encoder };
   return root.openDB<Buffer, Buffer>(options as typeof options & { readonly encoding: never });
 }
 
 function checkFormat({ root, meta }: Tables): void {
-  const found = root.transactionSync(() => {
+  const format = root.transactionSync(() => {
     const stored = meta.get(FORMAT_KEY);
     if (stored !== undefined) return stored.readUInt32BE(0);
-    const own = Buffer.alloc(4);
-    own.writeUInt32BE(FORMAT);
-    meta.putSync(FORMAT_KEY, own);
+    const encoded = Buffer.alloc(4);
+    encoded.writeUInt32BE(FORMAT);
+    meta.putSync(FORMAT_KEY, encoded);
     return FORMAT;
   });
-  if (found > FORMAT) {
+  if (format > FORMAT) {
     void root.close();
-    const message = `cannot open the log: its directory has format ${found}, but this version supports only up to ${FORMAT}; upgrade Tandem`;
+    const message = `cannot open the log: its directory has format ${format}, but this version supports only up to ${FORMAT}; upgrade Tandem`;
     throw new LogError('misconfigured', message);
   }
 }

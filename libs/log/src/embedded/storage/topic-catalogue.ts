@@ -42,8 +42,8 @@ export class TopicCatalogue {
   id(topic: string, partition: number): number {
     const { firstId, partitions } = this.get(topic);
     if (Number.isInteger(partition) && partition >= 0 && partition < partitions) return firstId + partition;
-    const has = `it has ${partitions}`;
-    throw new LogError('unknown-topic', `cannot find partition ${partition} of topic "${topic}": ${has}`);
+    const detail = `it has ${partitions}`;
+    throw new LogError('unknown-topic', `cannot find partition ${partition} of topic "${topic}": ${detail}`);
   }
 
   /** Reloads and returns all topics. */
@@ -62,8 +62,8 @@ export class TopicCatalogue {
     for (const topic of topics) checkSettings(topic);
     return topics.map((settings) => {
       const existing = this.#load(settings.name);
-      const kept = existing ?? { firstId: this.#takeIds(settings.partitions), ...settings };
-      const { name, partitions, policy, firstId } = kept;
+      const topic = existing ?? { firstId: this.#allocateIds(settings.partitions), ...settings };
+      const { name, partitions, policy, firstId } = topic;
       this.#store({ ...limitsOf(settings), name, partitions, policy, firstId });
       return { topic: settings.name, outcome: existing === undefined ? 'created' : 'exists' };
     });
@@ -72,23 +72,23 @@ export class TopicCatalogue {
   /** Compares the stored topics with the expected settings. */
   check(topics: readonly TopicSettings[]): TopicMismatch[] {
     return topics.flatMap((expected) => {
-      const found = this.#load(expected.name);
-      if (found === undefined) {
+      const actual = this.#load(expected.name);
+      if (actual === undefined) {
         const partitions = String(expected.partitions);
         return [{ topic: expected.name, setting: 'partitions', expected: partitions, actual: 'missing' }];
       }
       return (['partitions', ...SETTABLE] as const)
-        .filter((setting) => expected[setting] !== found[setting])
+        .filter((setting) => expected[setting] !== actual[setting])
         .map((setting) => ({
           topic: expected.name,
           setting,
           expected: String(expected[setting] ?? 'none'),
-          actual: String(found[setting] ?? 'none'),
+          actual: String(actual[setting] ?? 'none'),
         }));
     });
   }
 
-  #takeIds(count: number): number {
+  #allocateIds(count: number): number {
     const next = this.#meta.get(NEXT_ID)?.readUInt32BE(0) ?? 0;
     const after = Buffer.alloc(4);
     after.writeUInt32BE(next + count);
@@ -153,10 +153,10 @@ export function setSealed(tables: Pick<Tables, 'meta'>, topics: readonly string[
  */
 export function expectUnsealed(tables: Pick<Tables, 'meta'>, records: readonly Pick<OutgoingRecord, 'topic'>[]): void {
   const sealed = sealedTopics(tables);
-  const found = sealed.length === 0 ? undefined : records.find(({ topic }) => sealed.includes(topic));
-  if (found === undefined) return;
+  const rejected = sealed.length === 0 ? undefined : records.find(({ topic }) => sealed.includes(topic));
+  if (rejected === undefined) return;
   throw new LogError(
     'unavailable',
-    `cannot append to topic "${found.topic}": it is sealed while the log is being repartitioned`,
+    `cannot append to topic "${rejected.topic}": it is sealed while the log is being repartitioned`,
   );
 }

@@ -95,25 +95,25 @@ export class WriteQueue {
     const commit = () =>
       tables.root.childTransaction(() => {
         // Take the group only once LMDB's write lock is held, to include jobs that arrived during the wait.
-        group = this.#take();
+        group = this.#dequeueGroup();
         const transaction = new WriteTransaction(tables, now());
         const outcomes = group.map(({ job }) => attempt(job, transaction));
         transaction.finish();
         return { transaction, outcomes };
       });
     try {
-      const done = await turnstile.shared(commit);
+      const result = await turnstile.shared(commit);
       tables.root.resetReadTxn();
-      onCommit(done.transaction);
-      for (const [i, outcome] of done.outcomes.entries()) group[i]?.settle(outcome);
+      onCommit(result.transaction);
+      for (const [i, outcome] of result.outcomes.entries()) group[i]?.settle(outcome);
     } catch (error) {
-      if (group.length === 0) group = this.#take();
+      if (group.length === 0) group = this.#dequeueGroup();
       const failure = await commitError(error, this.#options.path);
       for (const { settle } of group) settle({ error: failure });
     }
   }
 
-  #take(): QueuedJob[] {
+  #dequeueGroup(): QueuedJob[] {
     let bytes = 0;
     let count = 0;
     for (const { job } of this.#waiting) {

@@ -66,8 +66,8 @@ export class WriteTransaction {
 
   /** Returns a partition's mutable state, which `finish` writes back. */
   state(id: number): PartitionState {
-    const known = this.#states.get(id);
-    if (known !== undefined) return known;
+    const cached = this.#states.get(id);
+    if (cached !== undefined) return cached;
     const state = decodeState(this.tables.partitions.get(idKey(id)));
     this.#states.set(id, state);
     return state;

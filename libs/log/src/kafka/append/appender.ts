@@ -114,36 +114,36 @@ export class Appender implements RecordAppender {
     try {
       await this.#cluster.leader(queue.topic, queue.partition);
     } catch (error) {
-      this.#failed(queue, error);
+      this.#onSendError(queue, error);
     }
     queue.findingLeader = false;
     this.#release(queue);
   }
 
   async #send(leader: number, queues: readonly PartitionQueue[]): Promise<void> {
-    const taken: PartitionQueue[] = [];
+    const selected: PartitionQueue[] = [];
     let bytes = 0;
     for (const queue of queues) {
-      if (taken.length > 0 && bytes + queue.nextBytes > MAX_REQUEST_BYTES) break;
+      if (selected.length > 0 && bytes + queue.nextBytes > MAX_REQUEST_BYTES) break;
       bytes += queue.nextBytes;
       queue.busy = true;
       // This moves the queue to the back of the line when it is released.
       this.#ready.delete(queue);
-      taken.push(queue);
+      selected.push(queue);
     }
     this.#busyBrokers.add(leader);
-    const results = await sendBatches(this.#cluster, leader, this.#producers, taken);
+    const results = await sendBatches(this.#cluster, leader, this.#producers, selected);
     this.#busyBrokers.delete(leader);
     for (const [queue, result] of results) {
       queue.busy = false;
       if (typeof result === 'number') queue.acknowledge(result);
-      else this.#failed(queue, result);
+      else this.#onSendError(queue, result);
       this.#release(queue);
     }
   }
 
   /** Retries the batch after a transient error, splits it if it was too large, and rejects it otherwise. */
-  #failed(queue: PartitionQueue, error: unknown): void {
+  #onSendError(queue: PartitionQueue, error: unknown): void {
     if (isTransient(error)) {
       this.#cluster.forgetTopic(queue.topic);
       const waitMs = queue.retryLater(performance.now(), error);
@@ -227,18 +227,18 @@ async function exchange(
   queues: readonly PartitionQueue[],
 ): Promise<ProduceResult[]> {
   const deadline = Math.min(...queues.map((queue) => queue.deadline));
-  const leftMs = (): number => Math.max(MIN_TIMEOUT_MS, Math.ceil(deadline - performance.now()));
-  const connection = await ready(leftMs(), cluster.connection(leader, 'produce'));
+  const remainingMs = (): number => Math.max(MIN_TIMEOUT_MS, Math.ceil(deadline - performance.now()));
+  const connection = await ready(remainingMs(), cluster.connection(leader, 'produce'));
   if (queues.some((queue) => queue.needsProducer)) {
-    const producer = await ready(leftMs(), producers.get());
-    for (const queue of queues) if (queue.needsProducer) queue.begin(producer);
+    const producer = await ready(remainingMs(), producers.get());
+    for (const queue of queues) if (queue.needsProducer) queue.startSequence(producer);
   }
   const batches = queues.map((queue) => ({
     topic: queue.topic,
     partition: queue.partition,
     batch: queue.takeBatch(),
   }));
-  const timeoutMs = leftMs();
+  const timeoutMs = remainingMs();
   const request = produceRequest(batches, { transactionalId: null, timeoutMs });
   return decodeProduceResponse(await connection.send(request, timeoutMs + GRACE_MS));
 }
@@ -261,10 +261,10 @@ class ProducerIds {
 
   get(): Promise<Producer> {
     if (this.#current === undefined) {
-      const asked = this.#ask();
-      this.#current = asked;
-      asked.catch(() => {
-        if (this.#current === asked) this.#current = undefined;
+      const request = this.#initProducerId();
+      this.#current = request;
+      request.catch(() => {
+        if (this.#current === request) this.#current = undefined;
       });
     }
     return this.#current;
@@ -275,7 +275,7 @@ class ProducerIds {
     this.#current = undefined;
   }
 
-  async #ask(): Promise<Producer> {
+  async #initProducerId(): Promise<Producer> {
     const fields = { transactionalId: null, transactionTimeout: this.#timeoutMs };
     const { errorCode, producerId, producerEpoch } = await this.#cluster.askAny((broker) =>
       broker.call('InitProducerId', fields),

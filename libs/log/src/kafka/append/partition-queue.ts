@@ -72,7 +72,7 @@ export class PartitionQueue {
   }
 
   /** Starts a new sequence at 0. */
-  begin(producer: Producer): void {
+  startSequence(producer: Producer): void {
     this.#sequence = { producer, next: 0 };
   }
 
@@ -86,7 +86,7 @@ export class PartitionQueue {
     if (this.#batch !== undefined) return this.#batch.bytes;
     const sequence = this.#sequence;
     if (sequence === undefined) throw new Error('a batch needs a producer');
-    const records = this.#take(this.#batchLength());
+    const records = this.#dequeue(this.#batchLength());
     const origin = { baseSequence: sequence.next, transactional: false, ...sequence.producer };
     const bytes = encodeBatch(
       records.map(({ record }) => record),
@@ -96,7 +96,7 @@ export class PartitionQueue {
     return bytes;
   }
 
-  #take(count: number): QueuedRecord[] {
+  #dequeue(count: number): QueuedRecord[] {
     const records = this.#waiting.splice(0, count);
     for (const { bytes } of records) this.#waitingBytes -= bytes;
     return records;
@@ -117,11 +117,11 @@ export class PartitionQueue {
     if (this.#sequence !== undefined) {
       this.#sequence.next = (this.#sequence.next + records.length) % (MAX_SEQUENCE + 1);
     }
-    this.#settled();
+    this.#clearBatch();
     for (const [i, { pending, index }] of records.entries()) pending.acknowledge(index, baseOffset + i);
   }
 
-  #settled(): void {
+  #clearBatch(): void {
     this.#batch = undefined;
     this.#notBefore = 0;
     this.lastError = undefined;
@@ -147,15 +147,15 @@ export class PartitionQueue {
     this.#maxBatchBytes = Math.ceil(Math.min(batch.bytes.length, this.#maxBatchBytes) / 2);
     this.#waiting = [...batch.records, ...this.#waiting];
     for (const { bytes } of batch.records) this.#waitingBytes += bytes;
-    this.#settled();
+    this.#clearBatch();
     return true;
   }
 
   /** Rejects the current batch, or the next one if none is encoded yet, and ends the sequence. */
   rejectBatch(error: LogError): void {
-    const records = this.#batch?.records ?? this.#take(this.#batchLength());
+    const records = this.#batch?.records ?? this.#dequeue(this.#batchLength());
     this.#sequence = undefined;
-    this.#settled();
+    this.#clearBatch();
     for (const { pending } of records) pending.reject(error);
   }
 
@@ -170,7 +170,7 @@ export class PartitionQueue {
   expireWaiting(now: number, error: LogError): void {
     const fresh = this.#waiting.findIndex(({ pending }) => pending.deadline > now);
     const expired = fresh < 0 ? this.#waiting.length : fresh;
-    for (const { pending } of this.#take(expired)) pending.reject(error);
+    for (const { pending } of this.#dequeue(expired)) pending.reject(error);
   }
 }
 
@@ -180,14 +180,14 @@ export class PendingAppend {
   readonly deadline: number;
   readonly settled: Promise<readonly Position[]>;
   readonly #positions: Position[];
-  #left: number;
+  #remaining: number;
   #failure: LogError | undefined;
   #settle: (failure: LogError | undefined) => void = () => undefined;
 
   constructor(records: readonly OutgoingRecord[], deadline: number) {
     this.deadline = deadline;
     this.#positions = records.map(({ topic, partition }) => ({ topic, partition, offset: -1 }));
-    this.#left = records.length;
+    this.#remaining = records.length;
     this.settled = new Promise((resolve, reject) => {
       this.#settle = (failure) => (failure === undefined ? resolve(this.#positions) : reject(failure));
     });
@@ -197,17 +197,17 @@ export class PendingAppend {
     const position = this.#positions[index];
     if (position !== undefined)
       this.#positions[index] = { offset, topic: position.topic, partition: position.partition };
-    this.#done();
+    this.#settleRecord();
   }
 
   /** Fails one record. The broker may still have written it. */
   reject(error: LogError): void {
     this.#failure ??= error;
-    this.#done();
+    this.#settleRecord();
   }
 
-  #done(): void {
-    this.#left -= 1;
-    if (this.#left === 0) this.#settle(this.#failure);
+  #settleRecord(): void {
+    this.#remaining -= 1;
+    if (this.#remaining === 0) this.#settle(this.#failure);
   }
 }

@@ -34,10 +34,10 @@ export class Brokers {
   replace(brokers: ReadonlyMap<number, Address>): void {
     // A single-broker cluster lists no brokers while its broker is fenced.
     if (brokers.size === 0) return;
-    const gone = new Set([...this.#brokers.values()].map(nameOf));
-    for (const address of brokers.values()) gone.delete(nameOf(address));
+    const removed = new Set([...this.#brokers.values()].map(formatAddress));
+    for (const address of brokers.values()) removed.delete(formatAddress(address));
     this.#brokers = new Map(brokers);
-    for (const connection of this.#connections) if (gone.has(nameOf(connection.address))) connection.close();
+    for (const connection of this.#connections) if (removed.has(formatAddress(connection.address))) connection.close();
   }
 
   /** Adds a broker that was named as a coordinator. */
@@ -48,15 +48,15 @@ export class Brokers {
   /** Gets an answer from any broker. The configured addresses are the last resort. */
   async askAny<T>(query: BrokerQuery<T>): Promise<T> {
     const addresses = new Map(
-      [...this.#brokers.values(), ...this.#seeds].map((candidate) => [nameOf(candidate), candidate]),
+      [...this.#brokers.values(), ...this.#seeds].map((candidate) => [formatAddress(candidate), candidate]),
     );
-    const [response] = await this.#askInOrder([...addresses.values()], 1, query);
+    const [response] = await this.#queryInOrder([...addresses.values()], 1, query);
     return response;
   }
 
   /** Gets answers from `needed` of these brokers. */
   askAmong<T>(nodeIds: readonly number[], needed: number, query: BrokerQuery<T>): Promise<[T, ...T[]]> {
-    return this.#askInOrder(
+    return this.#queryInOrder(
       nodeIds.flatMap((nodeId) => this.#brokers.get(nodeId) ?? []),
       needed,
       query,
@@ -64,22 +64,24 @@ export class Brokers {
   }
 
   /** Brokers with a live connection come first, and the one that failed last comes last. */
-  #askInOrder<T>(addresses: readonly Address[], needed: number, query: BrokerQuery<T>): Promise<[T, ...T[]]> {
-    const live = new Set([...this.#connections].filter(({ alive }) => alive).map(({ address }) => nameOf(address)));
+  #queryInOrder<T>(addresses: readonly Address[], needed: number, query: BrokerQuery<T>): Promise<[T, ...T[]]> {
+    const live = new Set(
+      [...this.#connections].filter(({ alive }) => alive).map(({ address }) => formatAddress(address)),
+    );
     const rank = (address: Address): number =>
-      this.#failedAt.get(nameOf(address)) ?? (live.has(nameOf(address)) ? -1 : 0);
+      this.#failedAt.get(formatAddress(address)) ?? (live.has(formatAddress(address)) ? -1 : 0);
     const candidates = addresses
       .toSorted((a, b) => rank(a) - rank(b))
-      .map((candidate) => () => this.#ask(candidate, query));
+      .map((candidate) => () => this.#query(candidate, query));
     return hedge(candidates, { needed, delayMs: HEDGE_DELAY_MS });
   }
 
-  async #ask<T>(address: Address, query: BrokerQuery<T>): Promise<T> {
-    const demote = (): void => void this.#failedAt.set(nameOf(address), performance.now());
+  async #query<T>(address: Address, query: BrokerQuery<T>): Promise<T> {
+    const demote = (): void => void this.#failedAt.set(formatAddress(address), performance.now());
     const slow = setTimeout(demote, HEDGE_DELAY_MS);
     try {
       const response = await query(await this.#sharedConnection(address, 'control'));
-      this.#failedAt.delete(nameOf(address));
+      this.#failedAt.delete(formatAddress(address));
       return response;
     } catch (error) {
       demote();
@@ -106,13 +108,13 @@ export class Brokers {
   }
 
   async #sharedConnection(address: Address, purpose: string): Promise<BrokerConnection> {
-    const key = `${purpose} ${nameOf(address)}`;
-    const known = this.#shared.get(key);
-    if (known !== undefined) {
-      const connection = await known;
+    const key = `${purpose} ${formatAddress(address)}`;
+    const cached = this.#shared.get(key);
+    if (cached !== undefined) {
+      const connection = await cached;
       if (connection.alive) return connection;
       // The first caller to find the connection dead removes it.
-      if (this.#shared.get(key) === known) this.#shared.delete(key);
+      if (this.#shared.get(key) === cached) this.#shared.delete(key);
       return this.#sharedConnection(address, purpose);
     }
     const opening = this.#open(address);
@@ -145,7 +147,7 @@ export class Brokers {
   }
 }
 
-function nameOf({ host, port }: Address): string {
+function formatAddress({ host, port }: Address): string {
   return `${host}:${port}`;
 }
 

@@ -77,11 +77,11 @@ export class Cluster {
    */
   async leadership(topic: string, partition: number): Promise<Leadership> {
     const partitions = await this.#partitions(topic);
-    const found = partitions[partition];
-    if (found === undefined) {
+    const leadership = partitions[partition];
+    if (leadership === undefined) {
       throw new LogError('unknown-topic', `topic "${topic}" has no partition ${partition}, only ${partitions.length}`);
     }
-    if (found.leader >= 0) return found;
+    if (leadership.leader >= 0) return leadership;
     this.forgetTopic(topic);
     throw new BrokerError(LEADER_NOT_AVAILABLE);
   }
@@ -99,16 +99,16 @@ export class Cluster {
   async confirmLeader(topic: string, partition: number, { leader, epoch, replicas }: Leadership): Promise<void> {
     const others = replicas.filter((nodeId) => nodeId !== leader);
     if (others.length === 0) return;
-    const ask = async (nodeIds: readonly number[], needed: number): Promise<(Leadership | undefined)[]> => {
-      const responses = await this.#brokers.askAmong(nodeIds, needed, metadataOf([topic]));
+    const fetchViews = async (nodeIds: readonly number[], needed: number): Promise<(Leadership | undefined)[]> => {
+      const responses = await this.#brokers.askAmong(nodeIds, needed, metadataQuery([topic]));
       return responses.map((metadata) => this.#updateMetadata(metadata).topics[0]?.partitions[partition]);
     };
-    const askLeader = async (): Promise<(Leadership | undefined)[]> => {
-      const [own] = await ask([leader], 1);
-      const followers = own?.inSync.filter((nodeId) => nodeId !== leader) ?? others;
-      return followers.length === 0 ? [own] : ask(followers, followers.length);
+    const fetchInSyncViews = async (): Promise<(Leadership | undefined)[]> => {
+      const [leaderView] = await fetchViews([leader], 1);
+      const followers = leaderView?.inSync.filter((nodeId) => nodeId !== leader) ?? others;
+      return followers.length === 0 ? [leaderView] : fetchViews(followers, followers.length);
     };
-    const strategies = [() => ask(others, Math.max(1, others.length - 1)), askLeader];
+    const strategies = [() => fetchViews(others, Math.max(1, others.length - 1)), fetchInSyncViews];
     const [views] = await hedge(strategies, { needed: 1, delayMs: 2 * HEDGE_DELAY_MS });
     if (views.some((view) => view !== undefined && view.epoch > epoch)) {
       throw new LogError('unavailable', `"${topic}" partition ${partition} has a new leader`);
@@ -121,23 +121,25 @@ export class Cluster {
   }
 
   async #partitions(name: string): Promise<readonly Leadership[]> {
-    const known = this.#topics.get(name) ?? this.#pendingLookups.get(name);
-    if (known !== undefined) return known;
-    const asked = this.#describe(name).finally(() => this.#pendingLookups.delete(name));
-    this.#pendingLookups.set(name, asked);
-    return asked;
+    const cached = this.#topics.get(name) ?? this.#pendingLookups.get(name);
+    if (cached !== undefined) return cached;
+    const lookup = this.#describe(name).finally(() => this.#pendingLookups.delete(name));
+    this.#pendingLookups.set(name, lookup);
+    return lookup;
   }
 
   async #describe(name: string): Promise<readonly Leadership[]> {
-    const unknown = (error: unknown): boolean => error instanceof BrokerError && error.code === UNKNOWN_TOPIC;
+    const isUnknownTopic = (error: unknown): boolean => error instanceof BrokerError && error.code === UNKNOWN_TOPIC;
     try {
-      return await retry({ timeoutMs: TOPIC_GRACE_MS, shouldRetry: unknown }, async () => {
-        const { topics } = this.#updateMetadata(await this.askAny(metadataOf([name])));
+      return await retry({ timeoutMs: TOPIC_GRACE_MS, shouldRetry: isUnknownTopic }, async () => {
+        const { topics } = this.#updateMetadata(await this.askAny(metadataQuery([name])));
         for (const { errorCode } of topics) expectOk(errorCode);
         return this.#topics.get(name) ?? [];
       });
     } catch (error) {
-      throw unknown(error) ? new LogError('unknown-topic', `there is no topic "${name}"`, { cause: error }) : error;
+      throw isUnknownTopic(error)
+        ? new LogError('unknown-topic', `there is no topic "${name}"`, { cause: error })
+        : error;
     }
   }
 
@@ -145,9 +147,9 @@ export class Cluster {
   #updateMetadata(metadata: Metadata): Metadata {
     let isStale = false;
     for (const { name, partitions } of metadata.topics.filter(({ errorCode }) => errorCode === 0)) {
-      const known = this.#topics.get(name) ?? [];
+      const cached = this.#topics.get(name) ?? [];
       const newest = partitions.map((reported, partition) => {
-        const before = known[partition];
+        const before = cached[partition];
         return before !== undefined && before.epoch > reported.epoch ? before : reported;
       });
       isStale ||= newest.some((leadership, partition) => leadership !== partitions[partition]);
@@ -163,23 +165,23 @@ export class Cluster {
     if (nodeIds.length < 2) return;
     const turn = this.#refreshes++ % nodeIds.length;
     this.#brokers
-      .askAmong(nodeIds.toSorted((a, b) => a - b).slice(turn, turn + 1), 1, metadataOf([...this.#topics.keys()]))
+      .askAmong(nodeIds.toSorted((a, b) => a - b).slice(turn, turn + 1), 1, metadataQuery([...this.#topics.keys()]))
       .then(([metadata]) => this.#updateMetadata(metadata))
       .catch(() => undefined);
   }
 
   /** Returns a connection to the broker that handles topic changes. */
   async controller(): Promise<BrokerConnection> {
-    const { controllerId } = this.#updateMetadata(await this.askAny(metadataOf([])));
+    const { controllerId } = this.#updateMetadata(await this.askAny(metadataQuery([])));
     return this.connection(controllerId, 'control');
   }
 
   /** Returns the node id of the coordinator for a group or transactional id. */
   async coordinator(kind: CoordinatorKind, id: string): Promise<number> {
     const key = `${kind} ${id}`;
-    const known = this.#coordinators.get(key);
-    if (known !== undefined) return known;
-    const response = await this.askAny(coordinatorOf(kind, id));
+    const cached = this.#coordinators.get(key);
+    if (cached !== undefined) return cached;
+    const response = await this.askAny(coordinatorQuery(kind, id));
     expectOk(response.errorCode);
     const { nodeId, host, port } = response.coordinator;
     this.#brokers.add(nodeId, { host, port });
@@ -191,7 +193,7 @@ export class Cluster {
   async confirmCoordinator(group: string, nodeId: number): Promise<void> {
     const others = this.#brokers.nodeIds.filter((other) => other !== nodeId);
     if (others.length === 0) return;
-    const [{ errorCode, coordinator }] = await this.#brokers.askAmong(others, 1, coordinatorOf('group', group));
+    const [{ errorCode, coordinator }] = await this.#brokers.askAmong(others, 1, coordinatorQuery('group', group));
     expectOk(errorCode);
     if (coordinator.nodeId !== nodeId) throw new BrokerError(NOT_COORDINATOR);
   }
@@ -202,7 +204,7 @@ export class Cluster {
 
   /** Rejects when no broker answers. */
   async ping(): Promise<void> {
-    await this.askAny(metadataOf([]));
+    await this.askAny(metadataQuery([]));
   }
 
   /** Closes every connection, failing any requests in flight. Idempotent. */
@@ -212,11 +214,11 @@ export class Cluster {
   }
 }
 
-function metadataOf(topics: readonly string[]): BrokerQuery<Metadata> {
+function metadataQuery(topics: readonly string[]): BrokerQuery<Metadata> {
   return (broker) => fetchMetadata(broker, topics);
 }
 
-function coordinatorOf(kind: CoordinatorKind, id: string): BrokerQuery<Exchanges['GroupCoordinator']['response']> {
+function coordinatorQuery(kind: CoordinatorKind, id: string): BrokerQuery<Exchanges['GroupCoordinator']['response']> {
   return (broker) => broker.call('GroupCoordinator', { groupId: id, coordinatorType: kind === 'group' ? 0 : 1 });
 }
 

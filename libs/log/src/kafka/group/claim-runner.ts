@@ -63,7 +63,7 @@ export class ClaimRunner {
     await after;
     while (!this.#isRevoked()) {
       try {
-        await this.#holdOnce();
+        await this.#runOnce();
       } catch (error) {
         if (!this.#isRevoked()) this.#context.request.onError?.(error);
       }
@@ -72,8 +72,8 @@ export class ClaimRunner {
     }
   }
 
-  async #holdOnce(): Promise<void> {
-    const claim = await this.#take();
+  async #runOnce(): Promise<void> {
+    const claim = await this.#acquire();
     this.#claim = claim;
     // The partition may have been revoked while it was being claimed.
     if (this.#isRevoked()) return;
@@ -91,7 +91,7 @@ export class ClaimRunner {
   }
 
   /** Fences the previous owner before reading the offset, so that the offset cannot change afterwards. */
-  async #take(): Promise<KafkaClaim> {
+  async #acquire(): Promise<KafkaClaim> {
     const { cluster, request, timeoutMs, transactionTimeoutMs, confirm } = this.#context;
     const { topic, partition } = this.source;
     const { signal } = this.#revoked;

@@ -74,16 +74,16 @@ export class GroupClient {
   async #assign(
     members: readonly { readonly memberId: string; readonly memberMetadata: Buffer }[],
   ): Promise<{ readonly memberId: string; readonly memberAssignment: Buffer }[]> {
-    const described = members.map(({ memberId: id, memberMetadata }) => ({
+    const subscriptions = members.map(({ memberId: id, memberMetadata }) => ({
       id,
       ...decodeSubscription(memberMetadata),
     }));
     const partitions: TopicPartition[] = [];
-    for (const topic of new Set(described.flatMap((member) => member.topics))) {
+    for (const topic of new Set(subscriptions.flatMap((member) => member.topics))) {
       const { leaders } = await this.#cluster.topic(topic);
       for (let partition = 0; partition < leaders.length; partition++) partitions.push({ topic, partition });
     }
-    return [...assignPartitions(described, partitions)].map(([memberId, assigned]) => ({
+    return [...assignPartitions(subscriptions, partitions)].map(([memberId, assigned]) => ({
       memberId,
       memberAssignment: encodeAssignment(assigned),
     }));

@@ -34,7 +34,7 @@ export class GroupMembership implements Membership {
   readonly #client: GroupClient;
   readonly #runners = new Map<string, ClaimRunner>();
   /** Revoked handlers that are still running, by partition. The partition's next claim waits for them. */
-  readonly #ending = new Map<string, Promise<void>>();
+  readonly #revoking = new Map<string, Promise<void>>();
   readonly #leaving = new AbortController();
   readonly #stopped = new AbortController();
   readonly #loop: Promise<void>;
@@ -70,7 +70,7 @@ export class GroupMembership implements Membership {
         await this.#heartbeatLoop();
       } catch (error) {
         if (this.#isStopped()) break;
-        await this.#interrupted(error, backoff);
+        await this.#recover(error, backoff);
       }
     }
   }
@@ -100,7 +100,7 @@ export class GroupMembership implements Membership {
     this.#confirmedAt = sentAt;
   }
 
-  async #interrupted(error: unknown, backoff: Backoff): Promise<void> {
+  async #recover(error: unknown, backoff: Backoff): Promise<void> {
     this.#stable = false;
     if (isRebalance(error)) return;
     const silentMs = performance.now() - this.#confirmedAt;
@@ -121,17 +121,17 @@ export class GroupMembership implements Membership {
 
   /** Starts and revokes claims to match the assignment, leaving the others running. */
   #reconcile(assigned: readonly TopicPartition[]): void {
-    const wanted = new Map(assigned.map((source) => [partitionKey(source), source]));
+    const desired = new Map(assigned.map((source) => [partitionKey(source), source]));
     for (const [key, runner] of this.#runners) {
-      if (wanted.has(key)) continue;
+      if (desired.has(key)) continue;
       this.#runners.delete(key);
       runner.revoke();
       const ended = runner.ended.finally(() => {
-        if (this.#ending.get(key) === ended) this.#ending.delete(key);
+        if (this.#revoking.get(key) === ended) this.#revoking.delete(key);
       });
-      this.#ending.set(key, ended);
+      this.#revoking.set(key, ended);
     }
-    for (const [key, source] of wanted) {
+    for (const [key, source] of desired) {
       if (!this.#runners.has(key)) this.#runners.set(key, this.#runner(source));
     }
   }
@@ -146,7 +146,7 @@ export class GroupMembership implements Membership {
       request: this.#request,
       confirm: (claimed: TopicPartition) => this.#confirm(claimed),
     };
-    return new ClaimRunner(source, context, this.#ending.get(partitionKey(source)) ?? Promise.resolve());
+    return new ClaimRunner(source, context, this.#revoking.get(partitionKey(source)) ?? Promise.resolve());
   }
 
   /**
@@ -169,7 +169,7 @@ export class GroupMembership implements Membership {
   async #leave(): Promise<void> {
     this.#leaving.abort();
     this.#reconcile([]);
-    await Promise.all(this.#ending.values());
+    await Promise.all(this.#revoking.values());
     this.#stopped.abort();
     // This cancels a blocked JoinGroup or SyncGroup request.
     this.#client.close();

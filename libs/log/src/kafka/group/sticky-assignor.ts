@@ -20,12 +20,12 @@ export function assignPartitions(
   const sorted = [...members].sort((a, b) => (a.id < b.id ? -1 : 1));
   const shares: Share[] = sorted.map((member) => ({ member, held: [] }));
   const free = new Map(partitions.map((partition) => [partitionKey(partition), partition]));
-  const least = Math.floor(partitions.length / Math.max(1, shares.length));
-  let remainder = partitions.length - least * shares.length;
-  for (const share of shares) keepOwned(share, free, least);
+  const minQuota = Math.floor(partitions.length / Math.max(1, shares.length));
+  let remainder = partitions.length - minQuota * shares.length;
+  for (const share of shares) keepOwned(share, free, minQuota);
   // The remainder stays with members that already hold an extra partition.
   for (const share of shares)
-    if (remainder > 0 && share.held.length === least) remainder -= keepOwned(share, free, least + 1);
+    if (remainder > 0 && share.held.length === minQuota) remainder -= keepOwned(share, free, minQuota + 1);
   for (const partition of free.values()) leastLoaded(shares, partition.topic)?.held.push(partition);
   return new Map(shares.map(({ member, held }) => [member.id, held]));
 }
@@ -44,10 +44,10 @@ function keepOwned({ member, held }: Share, free: Map<string, TopicPartition>, l
 }
 
 function leastLoaded(shares: readonly Share[], topic: string): Share | undefined {
-  let found: Share | undefined;
+  let best: Share | undefined;
   for (const share of shares) {
     if (!share.member.topics.includes(topic)) continue;
-    if (found === undefined || share.held.length < found.held.length) found = share;
+    if (best === undefined || share.held.length < best.held.length) best = share;
   }
-  return found;
+  return best;
 }

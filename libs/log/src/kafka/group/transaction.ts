@@ -77,19 +77,19 @@ export class TransactionalProducer {
 
   /** Commits the offset and outputs in one transaction. A coordinator request is retried only if it had no effect. */
   async commit(commit: Commit): Promise<void> {
-    let begun = false;
+    let started = false;
     try {
       if (commit.outputs.length > 0) {
         await this.#addPartitions(commit.outputs);
-        begun = true;
+        started = true;
         await this.#produce(commit.outputs);
       }
       await this.#addOffsets(commit.group);
-      begun = true;
+      started = true;
       await this.#commitOffset(commit);
-      await this.#end(true);
+      await this.#endTransaction(true);
     } catch (error) {
-      if (begun) await this.#end(false).catch(() => undefined);
+      if (started) await this.#endTransaction(false).catch(() => undefined);
       throw error;
     }
   }
@@ -98,7 +98,7 @@ export class TransactionalProducer {
     return { ...this.#producer, transactionalId: this.#options.transactionalId };
   }
 
-  #step(request: (coordinator: BrokerConnection) => Promise<void>): Promise<void> {
+  #callCoordinator(request: (coordinator: BrokerConnection) => Promise<void>): Promise<void> {
     const { timeoutMs, transactionalId, signal } = this.#options;
     return retry({ timeoutMs, firstPauseMs: FIRST_PAUSE_MS, signal, shouldRetry: isSafeToRetry }, () =>
       withCoordinator(this.#cluster, transactionalId, request),
@@ -113,7 +113,7 @@ export class TransactionalProducer {
     for (const { topic, partitions } of topics) {
       for (const partition of partitions) await this.#cluster.leader(topic, partition);
     }
-    await this.#step(async (coordinator) => {
+    await this.#callCoordinator(async (coordinator) => {
       const { errors } = await coordinator.call('AddPartitionsToTxn', { ...this.#fields, topics });
       const codes = errors.flatMap((entry) => entry.partitionErrors).map(({ errorCode }) => errorCode);
       for (const code of codes) if (code !== NOT_ATTEMPTED) expectOk(code);
@@ -135,15 +135,15 @@ export class TransactionalProducer {
    */
   async #produceRound(batches: readonly (readonly OutgoingRecord[])[]): Promise<void> {
     const { timeoutMs, signal } = this.#options;
-    let left = batches.map((records) => this.#encode(records));
+    let pending = batches.map((records) => this.#encode(records));
     await retry({ timeoutMs, signal }, async () => {
       try {
-        const failed = (await this.#send(left)).filter(({ errorCode }) => errorCode !== 0);
+        const failed = (await this.#send(pending)).filter(({ errorCode }) => errorCode !== 0);
         const keys = new Set(failed.map(partitionKey));
-        left = left.filter((batch) => keys.has(partitionKey(batch)));
+        pending = pending.filter((batch) => keys.has(partitionKey(batch)));
         throwWorst(failed);
       } catch (error) {
-        for (const { topic } of left) this.#cluster.forgetTopic(topic);
+        for (const { topic } of pending) this.#cluster.forgetTopic(topic);
         throw error;
       }
     });
@@ -157,11 +157,11 @@ export class TransactionalProducer {
 
   async #send(batches: readonly PartitionBatch[]): Promise<ProduceResult[]> {
     const { transactionalId, timeoutMs } = this.#options;
-    const led = await Promise.all(
+    const routed = await Promise.all(
       batches.map(async (batch) => ({ batch, leader: await this.#cluster.leader(batch.topic, batch.partition) })),
     );
     const results = await Promise.all(
-      [...groupBy(led, (entry) => entry.leader)].map(async ([leader, entries]) => {
+      [...groupBy(routed, (entry) => entry.leader)].map(async ([leader, entries]) => {
         const connection = await this.#cluster.connection(leader, this.#purpose);
         const forLeader = entries.map(({ batch }) => batch);
         return decodeProduceResponse(await connection.send(produceRequest(forLeader, { transactionalId, timeoutMs })));
@@ -178,7 +178,7 @@ export class TransactionalProducer {
   }
 
   #addOffsets(groupId: string): Promise<void> {
-    return this.#step(async (coordinator) => {
+    return this.#callCoordinator(async (coordinator) => {
       expectOk((await coordinator.call('AddOffsetsToTxn', { ...this.#fields, groupId })).errorCode);
     });
   }
@@ -200,8 +200,8 @@ export class TransactionalProducer {
     });
   }
 
-  #end(transactionResult: boolean): Promise<void> {
-    return this.#step(async (coordinator) => {
+  #endTransaction(transactionResult: boolean): Promise<void> {
+    return this.#callCoordinator(async (coordinator) => {
       expectOk((await coordinator.call('EndTxn', { ...this.#fields, transactionResult })).errorCode);
     });
   }

@@ -22,30 +22,31 @@ export class Offsets {
 
   /** Returns the log start offset and the high watermark. */
   async bounds(topic: string, partition: number): Promise<PartitionBounds> {
-    const ask = await this.#leaderOf(topic, partition);
+    const lookup = await this.#leaderLookup(topic, partition);
     // Fetch the start first, so that retention cannot move it past the end in between.
-    return { start: await ask(EARLIEST), end: await ask(LATEST) };
+    return { start: await lookup(EARLIEST), end: await lookup(LATEST) };
   }
 
   /** Returns the first offset appended at or after a time, or the end offset. */
   async atTime(topic: string, partition: number, timeMs: number): Promise<number> {
-    const ask = await this.#leaderOf(topic, partition);
-    const end = await ask(LATEST);
-    const found = await ask(Math.max(0, Math.ceil(timeMs)));
-    return found < 0 ? end : found;
+    const lookup = await this.#leaderLookup(topic, partition);
+    const end = await lookup(LATEST);
+    const offset = await lookup(Math.max(0, Math.ceil(timeMs)));
+    return offset < 0 ? end : offset;
   }
 
-  async #leaderOf(topic: string, partition: number): Promise<(timestamp: number) => Promise<number>> {
+  async #leaderLookup(topic: string, partition: number): Promise<(timestamp: number) => Promise<number>> {
     const leadership = await this.#cluster.leadership(topic, partition);
     await this.#cluster.confirmLeader(topic, partition, leadership).catch((error: unknown) => {
       // No replica answers, so the partition may have moved to other brokers altogether.
       if (!(error instanceof LogError)) this.#cluster.forgetTopic(topic);
       throw error;
     });
-    return (timestamp) => this.#ask(leadership.leader, { topic, partition, leaderEpoch: leadership.epoch, timestamp });
+    return (timestamp) =>
+      this.#listOffset(leadership.leader, { topic, partition, leaderEpoch: leadership.epoch, timestamp });
   }
 
-  async #ask(leader: number, fields: ListOffsetsFields): Promise<number> {
+  async #listOffset(leader: number, fields: ListOffsetsFields): Promise<number> {
     try {
       return await listOffset(await this.#cluster.connection(leader, 'control'), fields);
     } catch (error) {

@@ -49,13 +49,13 @@ const MAX_BACKOFF_MS = 1000;
 export async function* readPartition(context: ReadContext, request: ReadRequest): AsyncGenerator<RecordBatch> {
   const reader = new PartitionReader(context, request);
   try {
-    for (let ahead = reader.next(request.from); ;) {
-      const fetched = await ahead;
+    for (let prefetch = reader.next(request.from); ;) {
+      const fetched = await prefetch;
       if (fetched === undefined) break;
-      ahead = reader.next(fetched.nextOffset);
+      prefetch = reader.next(fetched.nextOffset);
       // A consumer that stops early never awaits this promise.
-      ahead.catch(() => undefined);
-      for (const batch of batchesOf(fetched, { ...request, until: reader.until })) {
+      prefetch.catch(() => undefined);
+      for (const batch of toBatches(fetched, { ...request, until: reader.until })) {
         if (reader.ended) break;
         yield batch;
       }
@@ -67,7 +67,7 @@ export async function* readPartition(context: ReadContext, request: ReadRequest)
 }
 
 /** Trims a response to the requested range and splits it into batches. */
-function* batchesOf({ lostFrom, ...fetched }: Fetched, request: ReadRequest): Generator<RecordBatch> {
+function* toBatches({ lostFrom, ...fetched }: Fetched, request: ReadRequest): Generator<RecordBatch> {
   const { topic, partition, until = Infinity, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
   const records = fetched.records.filter((record) => record.offset < until);
   let lost = lostFrom === undefined ? {} : { lostFrom };
@@ -168,12 +168,12 @@ class PartitionReader {
     if (error instanceof BrokerError && error.type === 'OFFSET_OUT_OF_RANGE') {
       const next = await this.#skipRemoved(offset);
       if (next > offset) return next;
-    } else this.#failed(error);
+    } else this.#onFetchError(error);
     await sleep(this.#backoff.next(), this.#signal);
     return offset;
   }
 
-  #failed(error: unknown): void {
+  #onFetchError(error: unknown): void {
     const { topic, partition } = this.#request;
     const failure = asLogError(error, `read "${topic}" partition ${partition}`);
     if (error === failure && !failure.retryable) throw failure;

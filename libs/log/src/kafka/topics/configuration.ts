@@ -74,8 +74,8 @@ export function configurationMismatches(
   actual: ReadonlyMap<string, string>,
 ): readonly TopicMismatch[] {
   return Object.entries(topicConfiguration(settings)).flatMap(([setting, expected]) => {
-    const found = actual.get(setting) ?? 'unset';
-    const enough = CHECKS[setting]?.(found, expected) ?? true;
-    return enough ? [] : [{ topic: settings.name, setting, expected, actual: found }];
+    const value = actual.get(setting) ?? 'unset';
+    const isValid = CHECKS[setting]?.(value, expected) ?? true;
+    return isValid ? [] : [{ topic: settings.name, setting, expected, actual: value }];
   });
 }

@@ -71,10 +71,10 @@ export class KafkaTopicAdmin implements TopicAdmin {
   }
 
   async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
-    const found = await Promise.all(
+    const mismatches = await Promise.all(
       topics.map((entry) => retryOrFail(this.#timeoutMs, `check topic "${entry.name}"`, () => this.#check(entry))),
     );
-    return found.flat();
+    return mismatches.flat();
   }
 
   async #check(settings: TopicSettings): Promise<readonly TopicMismatch[]> {
@@ -106,7 +106,7 @@ export class KafkaTopicAdmin implements TopicAdmin {
   }
 
   async #configuration(topic: string): Promise<ReadonlyMap<string, string>> {
-    const entries = await configurationOf(this.#cluster, topic);
+    const entries = await fetchConfig(this.#cluster, topic);
     return new Map(entries.map(({ configName, configValue }) => [configName, configValue ?? '']));
   }
 }
@@ -129,16 +129,16 @@ const REQUEST_TIMED_OUT = 7;
 /** Seals a topic by lowering `max.message.bytes` so that every batch is rejected, or restores the configured limit. */
 export async function setSealed(cluster: TopicCluster, settings: TopicSettings, isSealed: boolean): Promise<void> {
   const { name } = settings;
-  const entries = await configurationOf(cluster, name);
+  const entries = await fetchConfig(cluster, name);
   if (isSealedBy(entries) === isSealed) return;
-  const kept = entries.filter(
+  const overrides = entries.filter(
     ({ configName, configSource }) => configSource === DYNAMIC_TOPIC_CONFIG && configName !== MAX_BYTES,
   );
   const value = isSealed ? String(SEALED_BYTES) : (topicConfiguration(settings)[MAX_BYTES] ?? '');
   const controller = await cluster.controller();
   // AlterConfigs replaces all overrides, so the others must be repeated.
   const configEntries = [
-    ...kept.map(({ configName, configValue }) => ({ name: configName, value: configValue ?? '' })),
+    ...overrides.map(({ configName, configValue }) => ({ name: configName, value: configValue ?? '' })),
     { name: MAX_BYTES, value },
   ];
   const altered = await controller.call('AlterConfigs', { resources: [{ type: RESOURCE_TOPIC, name, configEntries }] });
@@ -172,7 +172,7 @@ async function expectSealed(cluster: TopicCluster, topic: string, isSealed: bool
 /** Reports whether rejected records really exceed the size limit. If not, their topic is or just was sealed. */
 async function areTooLarge(cluster: TopicCluster, records: readonly OutgoingRecord[]): Promise<boolean> {
   for (const topic of new Set(records.map((record) => record.topic))) {
-    const entries = await configurationOf(cluster, topic);
+    const entries = await fetchConfig(cluster, topic);
     const limit = Number(entries.find(({ configName }) => configName === MAX_BYTES)?.configValue);
     const largest = Math.max(...records.map((record) => (record.topic === topic ? recordBytes(record) : 0)));
     if (!isSealedBy(entries) && largest > limit - SEALED_BYTES) return true;
@@ -187,7 +187,7 @@ function isSealedBy(entries: ConfigEntries): boolean {
 }
 
 /** Returns a topic's configuration, including broker defaults. */
-async function configurationOf(cluster: TopicCluster, topic: string): Promise<ConfigEntries> {
+async function fetchConfig(cluster: TopicCluster, topic: string): Promise<ConfigEntries> {
   const { resources } = await cluster.askAny((broker) =>
     broker.call('DescribeConfigs', { resources: [{ type: RESOURCE_TOPIC, name: topic }] }),
   );

@@ -121,8 +121,8 @@ export class BrokerConnection {
   }
 
   /** The newest version of a request that both sides know. */
-  version(name: EncodedRequest['name'], ours: number): number {
-    return Math.min(ours, this.#versions[apiKey(name)]?.maxVersion ?? ours);
+  version(name: EncodedRequest['name'], maxVersion: number): number {
+    return Math.min(maxVersion, this.#versions[apiKey(name)]?.maxVersion ?? maxVersion);
   }
 
   /** Whether requests may still be sent. */
@@ -189,13 +189,13 @@ export class BrokerConnection {
     if (socket === undefined) throw new ConnectionLostError(`no connection to ${this.#name}`);
     socket.cork();
     socket.write(header(frame, correlationId, this.#settings.clientId));
-    for (const piece of frame.body) socket.write(piece);
+    for (const chunk of frame.body) socket.write(chunk);
     socket.uncork();
   }
 
-  #withTimeout<T>(timeoutMs: number, what: string, response: Promise<T>): Promise<T> {
+  #withTimeout<T>(timeoutMs: number, operation: string, response: Promise<T>): Promise<T> {
     return withTimeout(timeoutMs, response, () => {
-      const error = new ConnectionLostError(`no answer to ${what} from ${this.#name} within ${timeoutMs} ms`);
+      const error = new ConnectionLostError(`no answer to ${operation} from ${this.#name} within ${timeoutMs} ms`);
       this.#abandon(error);
       return error;
     });
@@ -227,7 +227,7 @@ function apiKey(name: string): number {
 function header({ apiKey: key, apiVersion, body }: Frame, correlationId: number, clientId: string): Buffer {
   const idBytes = Buffer.byteLength(clientId);
   const bytes = Buffer.allocUnsafe(14 + idBytes);
-  const size = body.reduce((sum, piece) => sum + piece.length, 10 + idBytes);
+  const size = body.reduce((sum, chunk) => sum + chunk.length, 10 + idBytes);
   bytes.writeInt32BE(size, 0);
   bytes.writeInt16BE(key, 4);
   bytes.writeInt16BE(apiVersion, 6);
@@ -240,7 +240,7 @@ function header({ apiKey: key, apiVersion, body }: Frame, correlationId: number,
 /** Logs kafkajs errors at debug level, without fields. It logs transient events as errors and throws real failures. */
 function kafkajsLogger(logger: Logger): object {
   const debug = (message: string): void => logger.debug({}, message);
-  const nothing = (): void => undefined;
-  const adapted = { namespace: (): object => adapted, error: debug, warn: debug, info: nothing, debug: nothing };
+  const noop = (): void => undefined;
+  const adapted = { namespace: (): object => adapted, error: debug, warn: debug, info: noop, debug: noop };
   return adapted;
 }

@@ -91,7 +91,7 @@ export function decodeOffsetFetchResponse(payload: Buffer): { readonly errorCode
   const reader = new ByteReader(payload);
   skipTags(reader);
   reader.int32();
-  let found = { errorCode: 0, offset: -1 };
+  let result = { errorCode: 0, offset: -1 };
   for (let topics = reader.uvarint() - 1; topics > 0; topics--) {
     skipCompact(reader);
     for (let partitions = reader.uvarint() - 1; partitions > 0; partitions--) {
@@ -99,13 +99,13 @@ export function decodeOffsetFetchResponse(payload: Buffer): { readonly errorCode
       const offset = reader.int64();
       reader.int32();
       skipCompact(reader);
-      found = { offset, errorCode: reader.int16() };
+      result = { offset, errorCode: reader.int16() };
       skipTags(reader);
     }
     skipTags(reader);
   }
   const errorCode = reader.int16();
-  return errorCode === 0 ? found : { errorCode, offset: -1 };
+  return errorCode === 0 ? result : { errorCode, offset: -1 };
 }
 
 function skipCompact(reader: ByteReader): void {

@@ -256,7 +256,7 @@ function decodeHeaders(reader: ByteReader): RecordHeaders {
     for (let texts = 2 * reader.varint(); texts > 0; texts--) {
       const to = Math.max(0, reader.varint()) + reader.at;
       if (to > reader.bytes.length) throw new RangeError(`cannot read a header: it ends at ${to}`);
-      assembler.take(reader.bytes, reader.at, to);
+      assembler.add(reader.bytes, reader.at, to);
       reader.at = to;
     }
   } catch (error) {

@@ -70,9 +70,9 @@ export async function retry<T>(options: RetryOptions, attempt: () => Promise<T>)
     try {
       return await attempt();
     } catch (error) {
-      const left = deadline - performance.now();
-      if (left <= 0 || signal?.aborted === true || !shouldRetry(error)) throw error;
-      await sleep(Math.min(backoff.next(), left), signal);
+      const remainingMs = deadline - performance.now();
+      if (remainingMs <= 0 || signal?.aborted === true || !shouldRetry(error)) throw error;
+      await sleep(Math.min(backoff.next(), remainingMs), signal);
     }
   }
 }
@@ -87,7 +87,7 @@ export function hedge<T>(
   candidates: readonly (() => Promise<T>)[],
   { needed, delayMs }: { readonly needed: number; readonly delayMs: number },
 ): Promise<[T, ...T[]]> {
-  const unasked = [...candidates];
+  const remaining = [...candidates];
   const responses: T[] = [];
   const failures: Error[] = [];
   let timer: NodeJS.Timeout | undefined;
@@ -98,13 +98,13 @@ export function hedge<T>(
     };
     const onFailure = (error: unknown): void => {
       failures.push(error instanceof Error ? error : new Error(String(error)));
-      askNext();
+      startNext();
     };
-    const askNext = (): void => {
+    const startNext = (): void => {
       if (candidates.length - failures.length < needed) reject(failures[0] ?? new Error('too few brokers are known'));
-      else if (responses.length < needed) unasked.shift()?.().then(onResponse, onFailure);
+      else if (responses.length < needed) remaining.shift()?.().then(onResponse, onFailure);
     };
-    timer = setInterval(askNext, delayMs);
-    for (let asked = 0; asked < needed; asked++) askNext();
+    timer = setInterval(startNext, delayMs);
+    for (let started = 0; started < needed; started++) startNext();
   }).finally(() => clearInterval(timer));
 }

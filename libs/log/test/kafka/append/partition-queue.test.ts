@@ -8,7 +8,7 @@ const MESSAGE_TOO_LARGE = 10;
 
 function queueOf(...values: string[]): { queue: PartitionQueue; appends: PendingAppend[] } {
   const queue = new PartitionQueue('t', 0);
-  queue.begin({ producerId: '7', producerEpoch: 0 });
+  queue.startSequence({ producerId: '7', producerEpoch: 0 });
   const appends = values.map((value) => push(queue, value));
   return { queue, appends };
 }

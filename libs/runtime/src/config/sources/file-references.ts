@@ -47,7 +47,7 @@ function readSecret(map: RawMap, key: string, secretKey: string, path: KeyPath, 
   const base = rank === 0 && origins.file !== undefined ? dirname(origins.file) : '.';
   try {
     map[secretKey] = context.readFile(resolve(base, file)).trim();
-    origins.note({ path: secretPath.map(String), where: origins.where(filePath) }, rank);
+    origins.record({ path: secretPath.map(String), where: origins.where(filePath) }, rank);
   } catch (error) {
     const message = `${pathText(filePath)}: cannot read the file: ${describeError(error)}`;
     problems.push({ where: origins.where(filePath), message });

@@ -70,27 +70,27 @@ class FlagReader implements Flags {
 
   #isKnown(flag: string): boolean {
     if (flag === FLAG_CONFIG_FILE || this.#keys.has(flag)) return true;
-    const what = flag.startsWith('-') ? 'unknown flag' : 'unexpected argument';
+    const problem = flag.startsWith('-') ? 'unknown flag' : 'unexpected argument';
     this.problems.push({
       where: flag,
-      message: `${what}${suggestion(flag, [...this.#keys.keys(), FLAG_CONFIG_FILE])}`,
+      message: `${problem}${suggestion(flag, [...this.#keys.keys(), FLAG_CONFIG_FILE])}`,
     });
     return false;
   }
 
   #assign(flag: string, text: string): void {
     const key = this.#keys.get(flag);
-    const before = this.#seen.get(flag);
-    if (before !== undefined && key?.list !== true) {
+    const previousIndex = this.#seen.get(flag);
+    if (previousIndex !== undefined && key?.list !== true) {
       this.problems.push({ where: flag, message: 'given more than once' });
     } else if (key === undefined) {
       this.#seen.set(flag, 0);
       this.file = text;
-    } else if (before === undefined) {
+    } else if (previousIndex === undefined) {
       this.#seen.set(flag, this.assignments.push({ path: key.path, text, where: flag }) - 1);
     } else {
-      const earlier = this.assignments[before];
-      this.assignments[before] = { path: key.path, text: `${earlier?.text ?? ''},${text}`, where: flag };
+      const earlier = this.assignments[previousIndex];
+      this.assignments[previousIndex] = { path: key.path, text: `${earlier?.text ?? ''},${text}`, where: flag };
     }
   }
 }

@@ -7,31 +7,31 @@ type Rank = 0 | 1 | 2;
 /** Tracks the source of each value in the merged configuration. */
 export class Origins {
   readonly #file: YamlSource | undefined;
-  readonly #given = new Map<string, { readonly where: string; readonly rank: Rank }>();
+  readonly #overrides = new Map<string, { readonly where: string; readonly rank: Rank }>();
 
   constructor(file: YamlSource | undefined) {
     this.#file = file;
   }
 
   /** Records that a flag or variable set a value. */
-  note({ path, where }: Pick<Assignment, 'path' | 'where'>, rank: Rank): void {
-    this.#given.set(keyOf(path), { where, rank });
+  record({ path, where }: Pick<Assignment, 'path' | 'where'>, rank: Rank): void {
+    this.#overrides.set(keyOf(path), { where, rank });
   }
 
   /** Returns the flag, variable or file position of a value, or `configuration` if it has none. */
   where(path: KeyPath): string {
-    return this.#givenAt(path)?.where ?? this.#file?.where(path) ?? 'configuration';
+    return this.#findOverride(path)?.where ?? this.#file?.where(path) ?? 'configuration';
   }
 
   rank(path: KeyPath): Rank {
-    return this.#givenAt(path)?.rank ?? 0;
+    return this.#findOverride(path)?.rank ?? 0;
   }
 
   /** Finds the flag or variable that set the value or its enclosing list. */
-  #givenAt(path: KeyPath): { readonly where: string; readonly rank: Rank } | undefined {
+  #findOverride(path: KeyPath): { readonly where: string; readonly rank: Rank } | undefined {
     for (let length = path.length; length > 0; length--) {
-      const given = this.#given.get(keyOf(path.slice(0, length)));
-      if (given !== undefined) return given;
+      const origin = this.#overrides.get(keyOf(path.slice(0, length)));
+      if (origin !== undefined) return origin;
     }
     return undefined;
   }

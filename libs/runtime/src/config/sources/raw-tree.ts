@@ -18,7 +18,7 @@ export function coerce(value: unknown, schema: z.core.$ZodType): unknown {
   const { shape } = nodeOf(schema);
   if (Array.isArray(value)) return shape.type === 'list' ? value.map((item) => coerce(item, shape.item)) : value;
   if (!isRawMap(value)) return value ?? undefined;
-  return shape.type === 'section' || shape.type === 'map' ? mapOf(value, (key) => keySchema(shape, key)) : value;
+  return shape.type === 'section' || shape.type === 'map' ? coerceMap(value, (key) => keySchema(shape, key)) : value;
 }
 
 /** Coerces text to its schema, splitting lists at commas. Invalid text is left for the schema to reject. */
@@ -50,9 +50,9 @@ export function assign(root: RawMap, assignment: Assignment, schema: z.core.$Zod
       map[key] = fromText(assignment.text, current);
       return;
     }
-    const below = (map[key] ??= {});
-    if (!isRawMap(below)) return;
-    map = below;
+    const section = (map[key] ??= {});
+    if (!isRawMap(section)) return;
+    map = section;
   }
 }
 
@@ -82,14 +82,15 @@ function keySchema(shape: NodeShape, key: string): z.core.$ZodType | undefined {
   return shape.type === 'section' && Object.hasOwn(shape.keys, key) ? shape.keys[key] : undefined;
 }
 
-function mapOf(value: RawMap, schemaOf: (key: string) => z.core.$ZodType | undefined): RawMap {
+function coerceMap(value: RawMap, schemaOf: (key: string) => z.core.$ZodType | undefined): RawMap {
   const map: RawMap = {};
   for (const [key, item] of Object.entries(value)) {
     const schema = schemaOf(key);
     const raw = schema === undefined ? item : coerce(item, schema);
     // The property is defined rather than assigned, because a key may be called "__proto__".
-    const left = schema !== undefined && raw === undefined;
-    if (!left) Object.defineProperty(map, key, { value: raw, enumerable: true, writable: true, configurable: true });
+    const isOmitted = schema !== undefined && raw === undefined;
+    if (!isOmitted)
+      Object.defineProperty(map, key, { value: raw, enumerable: true, writable: true, configurable: true });
   }
   return map;
 }

@@ -64,7 +64,7 @@ export class YamlSource {
     let node: unknown = this.#document.contents;
     let position: number | undefined;
     for (const segment of path) {
-      const step = childOf(this.#resolve(node), segment);
+      const step = findChild(this.#resolve(node), segment);
       if (step === undefined) break;
       position = step.key?.range?.[0] ?? position;
       node = step.value;
@@ -105,7 +105,7 @@ interface Step {
   readonly value: unknown;
 }
 
-function childOf(node: unknown, segment: PropertyKey): Step | undefined {
+function findChild(node: unknown, segment: PropertyKey): Step | undefined {
   if (isSeq(node)) {
     const item = node.items[Number(segment)];
     return isNode(item) ? { key: item, value: item } : undefined;
