@@ -48,7 +48,7 @@ export class ActiveRules {
 
   /** Activates new rules, and returns whether they differ from the current ones. */
   replace(rules: RollupRules): boolean {
-    if (keyOf(rules) === keyOf(this.#rules)) return false;
+    if (rulesKey(rules) === rulesKey(this.#rules)) return false;
     const ids = new Set(rules.groups.map(({ id }) => id));
     const names = new Set(rules.groups.map(({ id }) => groupNameOf(id)));
     this.#replaced = [...this.#rules.groups, ...this.#replaced].filter(
@@ -67,9 +67,9 @@ export class ActiveRules {
    */
   retire(recorded: ReadonlyMap<string, unknown>): void {
     const names = new Set(this.configured.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
-    const left = this.#replaced.filter(({ id }) => !names.has(groupNameOf(id)));
-    if (left.length === this.#replaced.length) return;
-    this.#replaced = left;
+    const remaining = this.#replaced.filter(({ id }) => !names.has(groupNameOf(id)));
+    if (remaining.length === this.#replaced.length) return;
+    this.#replaced = remaining;
     this.#regroup();
   }
 
@@ -80,14 +80,14 @@ export class ActiveRules {
 }
 
 /** Returns a key that is equal for configurations with the same rules. */
-function keyOf({ groups }: RollupRules): string {
+function rulesKey({ groups }: RollupRules): string {
   return JSON.stringify(groups.map(({ id, group }) => [id, group.queryOffsetMs]));
 }
 
 /** Gives all versions of a group the same query offset. Otherwise the new one might never catch up with the old. */
 function alignQueryOffset(planned: PlannedGroup, groups: readonly PlannedGroup[]): PlannedGroup {
-  const same = groups.filter(({ id }) => groupNameOf(id) === groupNameOf(planned.id));
-  const queryOffsetMs = Math.max(...same.map(({ group }) => group.queryOffsetMs));
+  const versions = groups.filter(({ id }) => groupNameOf(id) === groupNameOf(planned.id));
+  const queryOffsetMs = Math.max(...versions.map(({ group }) => group.queryOffsetMs));
   if (queryOffsetMs === planned.group.queryOffsetMs) return planned;
   return { ...planned, group: { ...planned.group, queryOffsetMs } };
 }

@@ -70,7 +70,7 @@ export function createRollup(options: RollupOptions): RollupService {
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
-      for (const stage of stagesOf(options, rebuilding)) memberships.push(await join(stage));
+      for (const stage of createStages(options, rebuilding)) memberships.push(await join(stage));
     },
     async stop() {
       stopping.abort();
@@ -97,7 +97,10 @@ async function retireReplaced({ log, settings, rules, logger }: RollupOptions, s
   }
 }
 
-function stagesOf({ log, groupPrefix, settings, rules, now }: RollupOptions, rebuilding: Set<Claim>): readonly Stage[] {
+function createStages(
+  { log, groupPrefix, settings, rules, now }: RollupOptions,
+  rebuilding: Set<Claim>,
+): readonly Stage[] {
   const source: Stage['run'] = async (claim, telemetry) => {
     rebuilding.add(claim);
     const onRebuilt = (): void => {
@@ -126,7 +129,7 @@ interface PartitionTelemetry {
 }
 
 /** Returns `file;name`, which is how Prometheus labels a group. */
-function labelOf({ group }: PlannedGroup): string {
+function groupLabel({ group }: PlannedGroup): string {
   return `${group.file};${group.name}`;
 }
 
@@ -163,24 +166,24 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
 function observeMerge({ metrics, logger, partition }: PartitionTelemetry): MergeObserver {
   return {
     recorded: (group, timeMs, series) => {
-      const label = { rule_group: labelOf(group) };
+      const label = { rule_group: groupLabel(group) };
       metrics.evaluations.inc(label);
       metrics.last.set(label, timeMs / 1000);
       metrics.samples.set({ ...label, partition: String(partition) }, series);
     },
     failed: (group, rule, problem) => {
-      metrics.failures.inc({ rule_group: labelOf(group) });
-      logger.warn({ group: labelOf(group), rule, problem }, 'rule evaluation failed');
+      metrics.failures.inc({ rule_group: groupLabel(group) });
+      logger.warn({ group: groupLabel(group), rule, problem }, 'rule evaluation failed');
     },
     skipped: (group, evaluations) => {
-      metrics.skipped.inc({ rule_group: labelOf(group) }, evaluations);
+      metrics.skipped.inc({ rule_group: groupLabel(group) }, evaluations);
     },
     unreadable: (topic, problem) => {
       metrics.unreadable.inc({ topic });
       logger.warn({ topic, partition, problem }, 'cannot decode a record, so rules skip it');
     },
     gone: (group) => {
-      const label = { rule_group: labelOf(group) };
+      const label = { rule_group: groupLabel(group) };
       metrics.last.remove(label);
       metrics.samples.remove({ ...label, partition: String(partition) });
     },

@@ -1,3 +1,7 @@
+// The engine splits each rule into leaves and the rest. A leaf is a subexpression that a source partition can compute
+// from its own series, such as either side of `sum(rate(a[5m])) / sum(rate(b[5m]))`. The source stage computes partial
+// results for the leaves, and the merge stage combines them and computes the rest. See `Leaf` in plan/program.ts.
+
 export { adviseOnRules } from './plan/advice.ts';
 export { PendingEvaluations, type Progress, type ResumePoint } from './merge/pending-evaluations.ts';
 export { RecordedHistory } from './merge/recorded-history.ts';

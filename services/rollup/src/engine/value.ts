@@ -62,8 +62,8 @@ export function compareValues(a: number, b: number): number {
 }
 
 /** Whether two native histograms are equal for PromQL: the same layout and the same counts. */
-export function isSameHistogram(one: FloatHistogram, other: FloatHistogram): boolean {
-  const [a, b] = [compact(one), compact(other)];
+export function isSameHistogram(left: FloatHistogram, right: FloatHistogram): boolean {
+  const [a, b] = [compact(left), compact(right)];
   return (
     a.schema === b.schema &&
     a.zeroThreshold === b.zeroThreshold &&

@@ -40,12 +40,12 @@ export function federateRoute(options: FederateRouteOptions): Route {
     path: '/federate',
     handler: (request) =>
       request.method === 'GET'
-        ? answer(request, { ...options, externalLabels })
+        ? handleFederate(request, { ...options, externalLabels })
         : { status: 405, headers: { allow: 'GET' }, body: 'method not allowed, use GET\n' },
   };
 }
 
-async function answer(
+async function handleFederate(
   request: HttpRequest,
   options: FederateRouteOptions & { readonly externalLabels: readonly Label[] },
 ): Promise<HttpResponse> {
@@ -54,9 +54,9 @@ async function answer(
   if (tooLarge !== undefined) return { status: 400, body: `${tooLarge}\n` };
   const selectors: Selector[] = [];
   for (const text of request.query.getAll('match[]')) {
-    const read = parseSelector(text);
-    if (!read.ok) return { status: 400, body: `${formatProblem(text, read.problem)}\n` };
-    selectors.push(read.value);
+    const parsed = parseSelector(text);
+    if (!parsed.ok) return { status: 400, body: `${formatProblem(text, parsed.problem)}\n` };
+    selectors.push(parsed.value);
   }
   const unready = await options.readiness();
   if (unready !== undefined) return { status: 503, body: `${unready}\n` };
@@ -72,8 +72,8 @@ async function answer(
 }
 
 function tenantOf({ headers }: HttpRequest, settings: FederateRouteOptions['settings']): string {
-  const named = headers[settings.tenantHeader.toLowerCase()];
-  return typeof named === 'string' && named !== '' ? named : settings.defaultTenant;
+  const header = headers[settings.tenantHeader.toLowerCase()];
+  return typeof header === 'string' && header !== '' ? header : settings.defaultTenant;
 }
 
 /** A metric whose name matches at least one selector. */
@@ -86,7 +86,7 @@ interface SelectedMetric {
 
 /** Returns the matching metrics sorted by name. `{}` selects nothing, as in Prometheus. */
 function selectMetrics(
-  held: ReadonlyMap<string, ReadonlySet<CachedSeries>>,
+  seriesByMetric: ReadonlyMap<string, ReadonlySet<CachedSeries>>,
   selectors: readonly Selector[],
 ): readonly SelectedMetric[] {
   const split = selectors
@@ -95,7 +95,7 @@ function selectMetrics(
       ofMetric: matchers.filter(({ name }) => name === METRIC_NAME),
       ofLabels: matchers.filter(({ name }) => name !== METRIC_NAME),
     }));
-  return [...held]
+  return [...seriesByMetric]
     .sort(([a], [b]) => compareText(a, b))
     .map(([metric, series]) => ({
       metric,
@@ -106,11 +106,12 @@ function selectMetrics(
     .map(({ metric, series, anyOf }) => ({
       metric,
       series,
-      selects: (one) => anyOf.some(({ ofLabels }) => ofLabels.every((matcher) => isMet(matcher, one))),
+      selects: (candidate) =>
+        anyOf.some(({ ofLabels }) => ofLabels.every((matcher) => matchesSeries(matcher, candidate))),
     }));
 }
 
-function isMet(matcher: Matcher, { labels }: CachedSeries): boolean {
+function matchesSeries(matcher: Matcher, { labels }: CachedSeries): boolean {
   return matcher.matches(labels.find(({ name }) => name === matcher.name)?.value ?? '');
 }
 
@@ -177,12 +178,12 @@ async function runInSlices(
   now: () => number,
 ): Promise<boolean> {
   let sliceMs = now();
-  const endMs = sliceMs + timeoutMs;
+  const deadlineMs = sliceMs + timeoutMs;
   const remaining = steps[Symbol.iterator]();
   while (remaining.next().done !== true) {
     const nowMs = now();
     if (nowMs < sliceMs + SLICE_MS) continue;
-    if (nowMs >= endMs || signal.aborted) return false;
+    if (nowMs >= deadlineMs || signal.aborted) return false;
     await setImmediate();
     sliceMs = now();
   }

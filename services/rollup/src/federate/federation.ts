@@ -61,7 +61,7 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
     topic,
     lookbackMs,
     retryMs: RETRY_MS,
-    take: (record) => samples.take(record),
+    take: (record) => samples.addRecord(record),
     onError: (error) => logger.warn({ topic, error }, 'federation cannot read rollups, retrying'),
     now,
   });

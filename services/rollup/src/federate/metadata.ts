@@ -22,10 +22,10 @@ export function metadataOf(groups: readonly PlannedGroup[]): ReadonlyMap<string,
   for (const { rule } of groups.flatMap(({ rules }) => rules)) {
     // A stream aggregation's metric names depend on its input series.
     if (rule.expression === undefined) continue;
-    const before = metadata.get(rule.record);
-    const type = isCounter(rule.expression, metadata) && before?.type !== 'gauge' ? 'counter' : 'gauge';
-    const text = inOneLine(rule.text);
-    const help = before === undefined || before.help === text ? text : `${before.help} or ${text}`;
+    const existing = metadata.get(rule.record);
+    const type = isCounter(rule.expression, metadata) && existing?.type !== 'gauge' ? 'counter' : 'gauge';
+    const text = collapseWhitespace(rule.text);
+    const help = existing === undefined || existing.help === text ? text : `${existing.help} or ${text}`;
     metadata.set(rule.record, { type, help });
   }
   return metadata;
@@ -53,6 +53,6 @@ function isCounter(expression: Expression, recorded: ReadonlyMap<string, MetricM
   return entry === undefined ? COUNTERS.test(metric) : entry.type === 'counter';
 }
 
-function inOneLine(text: string): string {
+function collapseWhitespace(text: string): string {
   return text.replaceAll(QUOTED_OR_BETWEEN, (_, quoted?: string) => quoted ?? ' ').trim();
 }

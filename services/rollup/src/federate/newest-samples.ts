@@ -30,7 +30,7 @@ interface TenantSeries {
 }
 
 /** The return values of `SampleReader.series`. */
-const TAKEN = 0;
+const ACCEPTED = 0;
 const SKIPPED = -1;
 const NO_SERIES: ReadonlyMap<string, ReadonlySet<CachedSeries>> = new Map();
 
@@ -67,7 +67,7 @@ export class NewestSamples {
     return value === 'stale' ? undefined : { timeMs, value };
   }
 
-  take(record: LogRecord): void {
+  addRecord(record: LogRecord): void {
     const { maxDecodedBytes, observer } = this.#options;
     const problem = readBody(record, maxDecodedBytes, (tenant) => this.#readerInto(this.#tenantOf(tenant)));
     if (problem !== undefined) observer.unreadable(problem);
@@ -90,9 +90,9 @@ export class NewestSamples {
   }
 
   #tenantOf(tenant: string): TenantSeries {
-    const known = this.#tenants.get(tenant) ?? { byFingerprint: new Map(), byMetric: new Map() };
-    this.#tenants.set(tenant, known);
-    return known;
+    const entry = this.#tenants.get(tenant) ?? { byFingerprint: new Map(), byMetric: new Map() };
+    this.#tenants.set(tenant, entry);
+    return entry;
   }
 
   #readerInto(tenant: TenantSeries): SampleReader {
@@ -101,11 +101,11 @@ export class NewestSamples {
     const oldestMs = nowMs - this.#options.lookbackMs;
     let fingerprint = '';
     let series: CachedSeries | undefined;
-    let unknown: readonly Label[] = [];
+    let newLabels: readonly Label[] = [];
     const add = (sample: CachedSample): void => {
       // Expired samples must not use up the series limit.
       if (sample.timeMs < oldestMs) return;
-      series ??= this.#open(tenant, fingerprint, unknown);
+      series ??= this.#open(tenant, fingerprint, newLabels);
       if (series === undefined) observer.refused();
       else series.add(sample, nowMs);
     };
@@ -113,9 +113,9 @@ export class NewestSamples {
       series: (high, low, labels) => {
         fingerprint = toHex({ high, low });
         series = tenant.byFingerprint.get(fingerprint);
-        if (series !== undefined) return TAKEN;
-        unknown = sortedLabels(labels());
-        if (unknown.some(({ name }) => name === METRIC_NAME)) return TAKEN;
+        if (series !== undefined) return ACCEPTED;
+        newLabels = sortedLabels(labels());
+        if (newLabels.some(({ name }) => name === METRIC_NAME)) return ACCEPTED;
         observer.unreadable('a series has no name');
         return SKIPPED;
       },

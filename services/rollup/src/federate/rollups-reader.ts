@@ -56,15 +56,15 @@ export class RollupsReader {
   #follow(partition: number): Promise<void> {
     const { log, topic, lookbackMs, now } = this.#options;
     const source = { topic, partition, signal: this.#stopping.signal };
-    const take = (record: LogRecord): void => {
+    const onRecord = (record: LogRecord): void => {
       if (isFederated(record.headers)) this.#options.take(record);
     };
     return this.#retry(async () => {
       this.#complete.delete(partition);
-      const begin = await log.offsetAt(topic, partition, now() - lookbackMs - CLOCK_SKEW_MS);
-      const from = await readToBarrier(log, source, begin, take);
+      const start = await log.offsetAt(topic, partition, now() - lookbackMs - CLOCK_SKEW_MS);
+      const from = await readToBarrier(log, source, start, onRecord);
       this.#complete.add(partition);
-      for await (const { records } of log.read({ ...source, from })) records.forEach(take);
+      for await (const { records } of log.read({ ...source, from })) records.forEach(onRecord);
     });
   }
 

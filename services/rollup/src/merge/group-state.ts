@@ -68,7 +68,7 @@ export class GroupState {
 
   /** Restores a cumulative group's last output, by tenant. */
   restoreTotals(recorded: ReadonlyMap<string, SeriesByKey>): void {
-    this.#series.begin(recorded, this.planned.rules.length);
+    this.#series.restore(recorded, this.planned.rules.length);
   }
 
   /** The last recorded evaluation (Unix ms), or `undefined` if this version of the group has none. */
@@ -93,16 +93,16 @@ export class GroupState {
   /** Returns the output to record for each tenant. A replayed evaluation only rebuilds state. */
   evaluate({ timeMs, tenants }: CompleteEvaluation): readonly TenantOutcome[] {
     this.#hasEvaluated = true;
-    const named = new Set([...tenants.keys(), ...this.#series.tenants, ...this.#history.keys()]);
-    const all = [...named].flatMap((tenant) => this.#evaluateFor(tenant, timeMs, tenants.get(tenant)) ?? []);
+    const allTenants = new Set([...tenants.keys(), ...this.#series.tenants, ...this.#history.keys()]);
+    const results = [...allTenants].flatMap((tenant) => this.#evaluateFor(tenant, timeMs, tenants.get(tenant)) ?? []);
     if (timeMs <= this.#last.timeMs) return [];
     this.#last.timeMs = timeMs;
     this.#hasBegun = true;
-    return all;
+    return results;
   }
 
   /** Retires the group and returns each tenant's last series. */
-  end(): readonly Pick<TenantOutcome, 'tenant' | 'ended'>[] {
+  retire(): readonly Pick<TenantOutcome, 'tenant' | 'ended'>[] {
     return this.#series.tenants.map((tenant) => ({ tenant, ended: this.#series.replace(tenant, 0, []) }));
   }
 
@@ -113,12 +113,12 @@ export class GroupState {
     const isNow = timeMs <= this.#last.timeMs;
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(tenant, rule), isNow });
     const context = { timeMs, isHome: this.#isHome && partials !== undefined, history, lastOf };
-    const isOver = timeMs < this.#last.timeMs;
-    if (isOver || partials === undefined) {
+    const isPast = timeMs < this.#last.timeMs;
+    if (isPast || partials === undefined) {
       updateHistory(planned, partials ?? new Map(), context);
       if (history?.isEmpty === true) this.#history.delete(tenant);
     }
-    if (isOver) return undefined;
+    if (isPast) return undefined;
     const outcomes = partials === undefined ? [] : evaluateRules(planned, partials, context);
     const elements = outcomes.flatMap((outcome) => (outcome.ok ? outcome.elements : []));
     return { tenant, outcomes, elements, ended: this.#series.replace(tenant, planned.rules.length, outcomes) };
@@ -150,7 +150,7 @@ export class RecordedSeries {
   /**
    * Restores the last evaluation from the log. It does not say which rule recorded a series, so every rule gets all.
    */
-  begin(recorded: ReadonlyMap<string, SeriesByKey>, rules: number): void {
+  restore(recorded: ReadonlyMap<string, SeriesByKey>, rules: number): void {
     for (const [tenant, series] of recorded)
       this.#byTenant.set(
         tenant,
@@ -164,16 +164,16 @@ export class RecordedSeries {
    * @returns the series that no rule records any more
    */
   replace(tenant: string, rules: number, outcomes: readonly RuleOutcome[]): readonly (readonly Label[])[] {
-    const before = this.#byTenant.get(tenant) ?? [];
-    const now = Array.from({ length: rules }, (_, index): SeriesByKey => {
+    const previous = this.#byTenant.get(tenant) ?? [];
+    const current = Array.from({ length: rules }, (_, index): SeriesByKey => {
       const outcome = outcomes[index];
       if (outcome === undefined) return NONE;
-      if (!outcome.ok) return before[index] ?? NONE;
+      if (!outcome.ok) return previous[index] ?? NONE;
       return new Map(outcome.elements.map((element) => [labelsKey(element.labels), element]));
     });
-    if (now.every(({ size }) => size === 0)) this.#byTenant.delete(tenant);
-    else this.#byTenant.set(tenant, now);
-    const ended = before.flatMap((series) => [...series].filter(([key]) => !now.some((rule) => rule.has(key))));
+    if (current.every(({ size }) => size === 0)) this.#byTenant.delete(tenant);
+    else this.#byTenant.set(tenant, current);
+    const ended = previous.flatMap((series) => [...series].filter(([key]) => !current.some((rule) => rule.has(key))));
     return [...new Map(ended).values()].map(({ labels }) => labels);
   }
 }

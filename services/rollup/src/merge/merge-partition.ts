@@ -69,9 +69,9 @@ export class MergePartition {
     const { topic, partition } = claim;
     const { changed } = rules;
     const signal = AbortSignal.any([claim.signal, changed]);
-    const before = [...this.#groups.values()];
-    this.#replaceGroups(await this.#begin());
-    for (const group of before) {
+    const previous = [...this.#groups.values()];
+    this.#replaceGroups(await this.#restoreGroups());
+    for (const group of previous) {
       if (!this.#has(group)) this.#endSeries(group, (group.recordedMs ?? -Infinity) + group.planned.group.intervalMs);
     }
     await this.#commit(this.#committed);
@@ -83,9 +83,9 @@ export class MergePartition {
   }
 
   #replaceGroups(groups: Map<string, GroupState>): void {
-    const before = [...this.#groups.values()];
+    const previous = [...this.#groups.values()];
     this.#groups = groups;
-    for (const group of before) if (!this.#has(group)) this.#options.observer.gone(group.planned);
+    for (const group of previous) if (!this.#has(group)) this.#options.observer.gone(group.planned);
   }
 
   /** Whether any version of a group is being evaluated. */
@@ -97,22 +97,22 @@ export class MergePartition {
    * Writes stale markers for a retired group. If another rule might continue a series, in any partition, its marker is
    * dated 1 ms earlier so that the new sample supersedes it.
    *
-   * @param now the output of the replacing group at that time, which gets no markers
+   * @param replacement the output of the replacing group at that time, which gets no markers
    */
-  #endSeries(group: GroupState, timeMs: number, now: readonly TenantOutcome[] = []): void {
+  #endSeries(group: GroupState, timeMs: number, replacement: readonly TenantOutcome[] = []): void {
     if (group.isFederatedOnly) return;
     const rules = this.#options.rules.configured.flatMap((other) => other.rules.map(({ rule }) => rule.record));
     const recorded = new Set(rules);
     const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
     const mayContinue = (labels: readonly Label[]): boolean =>
       !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
-    for (const { tenant, ended } of group.end()) {
-      const elements = now.find((outcome) => outcome.tenant === tenant)?.elements ?? [];
-      const kept = new Set(elements.map(({ labels }) => labelsKey(labels)));
-      const gone = ended.filter((labels) => !kept.has(labelsKey(labels)));
-      const others = gone.filter(mayContinue);
+    for (const { tenant, ended } of group.retire()) {
+      const elements = replacement.find((outcome) => outcome.tenant === tenant)?.elements ?? [];
+      const continuedKeys = new Set(elements.map(({ labels }) => labelsKey(labels)));
+      const stale = ended.filter((labels) => !continuedKeys.has(labelsKey(labels)));
+      const others = stale.filter(mayContinue);
       this.#write(group, { tenant, timeMs: timeMs - 1, elements: [], ended: others });
-      this.#write(group, { tenant, timeMs, elements: [], ended: gone.filter((labels) => !others.includes(labels)) });
+      this.#write(group, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !others.includes(labels)) });
     }
   }
 
@@ -137,7 +137,7 @@ export class MergePartition {
     this.#committed = next;
   }
 
-  async #begin(): Promise<Map<string, GroupState>> {
+  async #restoreGroups(): Promise<Map<string, GroupState>> {
     const { log, claim, settings, rules } = this.#options;
     const { deduped, rollups } = settings.topics;
     const sources = await log.partitions(deduped);
@@ -145,20 +145,20 @@ export class MergePartition {
     const recorded = await readProgress(log, source);
     const series = await readLastRecorded(log, source, recorded, rules.groups, settings.maxDecodedBytes);
     const isHome = claim.partition === HOME_PARTITION;
-    const lasts = new Map<string, LastEvaluation>();
+    const lastByName = new Map<string, LastEvaluation>();
     for (const [id, timeMs] of recorded) {
-      const last = lasts.get(groupNameOf(id));
-      if (last === undefined || last.timeMs < timeMs) lasts.set(groupNameOf(id), { timeMs });
+      const last = lastByName.get(groupNameOf(id));
+      if (last === undefined || last.timeMs < timeMs) lastByName.set(groupNameOf(id), { timeMs });
     }
     const groups = new Map<string, GroupState>();
-    const begun = new Set<string>();
+    const started = new Set<string>();
     for (const planned of rules.groups) {
       const name = groupNameOf(planned.id);
-      if (begun.has(name)) continue;
-      const last = lasts.get(name) ?? { timeMs: -Infinity };
-      lasts.set(name, last);
+      if (started.has(name)) continue;
+      const last = lastByName.get(name) ?? { timeMs: -Infinity };
+      lastByName.set(name, last);
       const hasBegun = recorded.has(planned.id);
-      if (hasBegun) begun.add(name);
+      if (hasBegun) started.add(name);
       const isFederatedOnly = rules.isFederatedOnly(planned);
       const limits = settings.pending;
       const group = new GroupState({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun });
@@ -178,7 +178,7 @@ export class MergePartition {
     // Unknown groups come from instances with a different configuration.
     const group = this.#groups.get(decoded.group);
     if (group === undefined) return;
-    const { complete, skipped } = group.pending.take(decoded.partials, record.offset, record.timestampMs);
+    const { complete, skipped } = group.pending.add(decoded.partials, record.offset, record.timestampMs);
     // Until a new version starts, the old version records the evaluations that it misses.
     if (skipped > 0 && this.#replacedBy(group).length === 0) observer.skipped(group.planned, skipped);
     for (const evaluation of complete) {

@@ -52,7 +52,7 @@ export async function restoreHistory(
       (window) => window.metric === metric && mergePartitionOf(window, labels, partitions) === source.partition,
     );
   };
-  const take = (record: LogRecord): void => {
+  const onRecord = (record: LogRecord): void => {
     if (!isBody(record.headers)) return;
     const problem = readBody(record, settings.maxDecodedBytes, (tenant) =>
       historyReader(history, tenant, windowsOf, unreadable),
@@ -61,7 +61,7 @@ export async function restoreHistory(
   };
   for (let partition = 0; partition < partitions; partition++) {
     const from = await log.offsetAt(topic, partition, afterMs - CLOCK_SKEW_MS);
-    await readToBarrier(log, { topic, partition, signal }, from, take);
+    await readToBarrier(log, { topic, partition, signal }, from, onRecord);
   }
   // An aborted read leaves the history incomplete.
   signal.throwIfAborted();
@@ -83,14 +83,14 @@ function historyReader(
   return {
     series: (high, low, unsorted) => {
       const key = `${high} ${low} ${tenant}`;
-      const known = history.get(key);
-      if (known === undefined) {
+      const existing = history.get(key);
+      if (existing === undefined) {
         const labels = sortedLabels(unsorted());
         const windows = windowsOf(labels);
         if (windows.length === 0) return SKIPPED;
         samples = [];
         history.set(key, { tenant, labels, windows, samples });
-      } else ({ samples } = known);
+      } else ({ samples } = existing);
       return 0;
     },
     sample: (_series, timeMs, value) => samples.push({ timeMs, value }),
@@ -118,25 +118,25 @@ export async function readLastRecorded(
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, SeriesByKey>>> {
   const cumulative = new Set(groups.filter(({ isCumulative }) => isCumulative).map(({ id }) => id));
   const evaluations = new Map([...recorded].filter(([group]) => cumulative.has(group)));
-  const found = new Map<string, SeriesOfTenants>();
-  for (const group of evaluations.keys()) found.set(group, new Map());
-  if (found.size === 0) return found;
+  const seriesByGroup = new Map<string, SeriesOfTenants>();
+  for (const group of evaluations.keys()) seriesByGroup.set(group, new Map());
+  if (seriesByGroup.size === 0) return seriesByGroup;
   const from = await log.offsetAt(topic, partition, Math.min(...evaluations.values()) - CLOCK_SKEW_MS);
   const { end } = await log.bounds(topic, partition);
   for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
     for (const record of records) {
-      const group = groupOf(record);
-      const series = found.get(group);
+      const group = decodeGroupId(record);
+      const series = seriesByGroup.get(group);
       if (series === undefined || !isBody(record.headers)) continue;
       // Each record belongs to one evaluation, so most can be skipped without decompressing them.
       if (record.headers[HEADER.maxTimestamp] !== String(evaluations.get(group))) continue;
       readBody(record, maxDecodedBytes, (tenant) => lastValueReader(series, tenant));
     }
   }
-  return found;
+  return seriesByGroup;
 }
 
-function groupOf({ key }: LogRecord): string {
+function decodeGroupId({ key }: LogRecord): string {
   return key === null ? '' : decoder.decode(key);
 }
 
@@ -146,8 +146,8 @@ function lastValueReader(tenants: SeriesOfTenants, tenant: string): SampleReader
   tenants.set(tenant, series);
   let labels: readonly Label[] = [];
   return {
-    series: (_high, _low, read) => {
-      labels = sortedLabels(read());
+    series: (_high, _low, readLabels) => {
+      labels = sortedLabels(readLabels());
       return 0;
     },
     sample: (_series, _timeMs, value) => {

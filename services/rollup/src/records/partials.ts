@@ -29,7 +29,7 @@ export function encodePartials(
   for (const [tenant, leaves] of tenants) {
     if (leaves.size === 0) chunks.at(-1)?.push({ tenant, leaves: [] });
     for (const [leaf, groups] of leaves) {
-      for (const piece of pieces(groups)) {
+      for (const piece of chunkGroups(groups)) {
         if (bytes > 0 && bytes + piece.bytes > CHUNK_BYTES) {
           chunks.push([]);
           bytes = 0;
@@ -48,24 +48,24 @@ export function encodePartials(
 }
 
 /** Splits groups into chunks that fit in a record. */
-function pieces(
+function chunkGroups(
   groups: readonly GroupPartial[],
 ): readonly { readonly groups: readonly GroupPartial[]; readonly bytes: number }[] {
-  const found: { groups: GroupPartial[]; bytes: number }[] = [];
+  const chunks: { groups: GroupPartial[]; bytes: number }[] = [];
   for (const group of groups) {
-    const bytes = sizeOf(group);
-    const last = found.at(-1);
-    if (last === undefined || last.bytes + bytes > CHUNK_BYTES) found.push({ groups: [group], bytes });
+    const bytes = estimateSize(group);
+    const last = chunks.at(-1);
+    if (last === undefined || last.bytes + bytes > CHUNK_BYTES) chunks.push({ groups: [group], bytes });
     else {
       last.groups.push(group);
       last.bytes += bytes;
     }
   }
-  return found;
+  return chunks;
 }
 
 /** Estimates the encoded size in bytes. */
-function sizeOf({ labels, partial }: GroupPartial): number {
+function estimateSize({ labels, partial }: GroupPartial): number {
   const { histogram } = partial;
   const buckets = (histogram?.positive.indexes.length ?? 0) + (histogram?.negative.indexes.length ?? 0);
   const bounds = histogram?.customBounds.length ?? 0;
@@ -110,10 +110,10 @@ export function decodePartials(record: LogRecord): DecodedPartials {
   const { group, source, timeMs, isOpen, tenants: encoded } = decoded.value;
   const tenants = new Map<string, Map<number, GroupPartial[]>>();
   for (const { tenant, leaves } of encoded) {
-    const known = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
-    tenants.set(tenant, known);
+    const byLeaf = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
+    tenants.set(tenant, byLeaf);
     for (const { leaf, groups } of leaves) {
-      known.set(leaf, [...(known.get(leaf) ?? []), ...groups.map(decodeGroup)]);
+      byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...groups.map(decodeGroup)]);
     }
   }
   return { ok: true, group, partials: { source, timeMs, isOpen, tenants } };

@@ -42,7 +42,7 @@ export function encodeRecorded(
   { group, topic, partition, federatedOnly }: RecordAddress,
 ): readonly OutgoingRecord[] {
   const series: readonly SeriesInput[] = [
-    ...elements.map((element) => seriesOf(element, timeMs)),
+    ...elements.map((element) => toSeriesInput(element, timeMs)),
     ...ended.map((labels) => ({ labels, samples: [{ value: 0, timestampMs: timeMs, stale: true }] })),
   ];
   const headers = (samples: number): RecordHeaders => ({
@@ -60,7 +60,7 @@ export function encodeRecorded(
   const key = encoder.encode(group);
   const records: OutgoingRecord[] = [];
   for (let from = 0; from < series.length; from += SERIES_PER_RECORD) {
-    for (const { value, samples } of bodiesOf(series.slice(from, from + SERIES_PER_RECORD))) {
+    for (const { value, samples } of encodeBodies(series.slice(from, from + SERIES_PER_RECORD))) {
       records.push({ topic, partition, key, value, headers: headers(samples) });
     }
   }
@@ -68,14 +68,16 @@ export function encodeRecorded(
 }
 
 /** Splits the series until each body fits in a record. */
-function bodiesOf(series: readonly SeriesInput[]): readonly { readonly value: Uint8Array; readonly samples: number }[] {
+function encodeBodies(
+  series: readonly SeriesInput[],
+): readonly { readonly value: Uint8Array; readonly samples: number }[] {
   const value = compress(encode('v1', series));
   if (value.length <= MAX_BODY_BYTES || series.length === 1) return [{ value, samples: series.length }];
   const middle = Math.ceil(series.length / 2);
-  return [series.slice(0, middle), series.slice(middle)].flatMap(bodiesOf);
+  return [series.slice(0, middle), series.slice(middle)].flatMap(encodeBodies);
 }
 
-function seriesOf({ labels, value }: Element, timestampMs: number): SeriesInput {
+function toSeriesInput({ labels, value }: Element, timestampMs: number): SeriesInput {
   if (typeof value === 'number') return { labels, samples: [{ value, timestampMs }] };
   return { labels, samples: [], histograms: [{ message: toMessage(value), timestampMs }] };
 }

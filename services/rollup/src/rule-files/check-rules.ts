@@ -19,12 +19,12 @@ const TEMPLATE_VARIABLES = ['labels', 'externalLabels', 'externalURL', 'value']
 /**
  * Validates a group, excluding its rules, with Prometheus' messages.
  *
- * @param before the names of earlier groups, to which this one is added
+ * @param seenNames the names of earlier groups, to which this one is added
  */
-export function checkGroup({ name, labels }: GroupNode, before: Set<string>, refuse: Refuse): void {
+export function checkGroup({ name, labels }: GroupNode, seenNames: Set<string>, refuse: Refuse): void {
   if (name === '') refuse('Groupname must not be empty');
-  if (before.has(name)) refuse(`groupname: "${name}" is repeated in the same file`, 'name');
-  before.add(name);
+  if (seenNames.has(name)) refuse(`groupname: "${name}" is repeated in the same file`, 'name');
+  seenNames.add(name);
   checkLabels(labels, refuse);
 }
 
@@ -40,9 +40,9 @@ export function checkRule(rule: RuleNode, refuse: Refuse): void {
 }
 
 /** Returns a function that reports problems at a decoded value's position. */
-export function refuserOf(value: object, decoding: Decoding, before = ''): Refuse {
+export function refuserOf(value: object, decoding: Decoding, prefix = ''): Refuse {
   return (message, key) => {
-    decoding.fail(decoding.positionOf(value, key), `${before}${message}`);
+    decoding.fail(decoding.positionOf(value, key), `${prefix}${message}`);
   };
 }
 

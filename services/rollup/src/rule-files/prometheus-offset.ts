@@ -14,13 +14,13 @@ export function prometheusOffsetOf({
   name,
   intervalMs,
 }: Pick<RuleGroup, 'file' | 'name' | 'intervalMs'>): number {
-  const labels = ['file', file, 'name', name].flatMap((text) => [...sized(encoder.encode(text))]);
+  const labels = ['file', file, 'name', name].flatMap((text) => [...lengthPrefixed(encoder.encode(text))]);
   const offsetNs = hasher.h64Raw(Uint8Array.from(labels)) % BigInt(intervalMs * NS_PER_MS);
   return Math.floor(Number(offsetNs) / NS_PER_MS);
 }
 
 /** Prefixes bytes with their length: one byte below 255, and otherwise 255 followed by three little-endian bytes. */
-function* sized(bytes: Uint8Array): Generator<number, void, void> {
+function* lengthPrefixed(bytes: Uint8Array): Generator<number, void, void> {
   const { length } = bytes;
   if (length < 255) yield length;
   else yield* [255, length & 255, (length >> 8) & 255, (length >> 16) & 255];

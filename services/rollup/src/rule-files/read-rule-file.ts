@@ -51,17 +51,17 @@ export function readRuleFile(text: string, file: string, defaults: RuleDefaults)
   const decoding = new Decoding('default');
   decoding.warnings.push(...warnings);
   try {
-    const value = decoding.read(ruleFile, specOf(root) ?? root, ruleFile.zero());
+    const value = decoding.read(ruleFile, extractSpec(root) ?? root, ruleFile.zero());
     if (value !== FAILED) return readGroups(value, file, defaults, decoding);
-  } catch (stopped) {
-    if (!(stopped instanceof DecodingAborted)) throw stopped;
-    decoding.fail(stopped.at, stopped.message);
+  } catch (error) {
+    if (!(error instanceof DecodingAborted)) throw error;
+    decoding.fail(error.at, error.message);
   }
   return { ok: false, problems: decoding.problems };
 }
 
 /** Returns the `spec` of a PrometheusRule resource, without the Thanos-only key in its groups. */
-function specOf(root: YamlNode): YamlNode | undefined {
+function extractSpec(root: YamlNode): YamlNode | undefined {
   if (root.kind !== 'map') return undefined;
   const [kind, spec] = ['kind', 'spec'].map((name) => root.entries.find(({ key }) => isText(key, name))?.value);
   if (!isText(kind, 'PrometheusRule') || spec?.kind !== 'map') return undefined;

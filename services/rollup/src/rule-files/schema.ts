@@ -40,12 +40,14 @@ const groupFields = {
   query_offset: omitEmpty(duration),
   limit: omitEmpty(integer),
   labels: omitEmpty(textMap),
-  rules: omitEmpty(givenItems<RuleNode>(struct({ name: 'a rule', fields: ruleFields }))),
+  rules: omitEmpty(listSkippingEmpty<RuleNode>(struct({ name: 'a rule', fields: ruleFields }))),
 };
 
 export type GroupNode = StructOf<typeof groupFields>;
 
-const fileFields = { groups: omitEmpty(givenItems<GroupNode>(struct({ name: 'a group', fields: groupFields }))) };
+const fileFields = {
+  groups: omitEmpty(listSkippingEmpty<GroupNode>(struct({ name: 'a group', fields: groupFields }))),
+};
 
 /** The schema of a Prometheus 3.14 rule file. */
 export const ruleFile = struct({ name: 'a rule file', fields: fileFields });
@@ -53,7 +55,7 @@ export const ruleFile = struct({ name: 'a rule file', fields: fileFields });
 export type RuleFileNode = StructOf<typeof fileFields>;
 
 /** A list that skips empty items (`- `), as Prometheus does. */
-function givenItems<T>(item: Type<T>): Type<readonly T[]> {
+function listSkippingEmpty<T>(item: Type<T>): Type<readonly T[]> {
   const all = list(optional(item));
   return {
     name: all.name,

@@ -37,22 +37,22 @@ export function loadRecord(
 
 function readerInto(evaluator: SourceEvaluator, tenant: string, observer: SourceObserver | undefined): SampleReader {
   const stage = evaluator.stageOf(tenant);
-  const took = (isTaken: boolean, series: number, timeMs: number): void => {
+  const reportSample = (isAccepted: boolean, series: number, timeMs: number): void => {
     if (observer === undefined) return;
-    if (!isTaken) observer.old();
+    if (!isAccepted) observer.old();
     else for (const { id } of evaluator.missedBy(stage, series, timeMs)) observer.late(id);
   };
   return {
     series: (high, low, labels) => stage.find(high, low) ?? stage.open(high, low, sortedLabels(labels())),
     sample: (series, timeMs, value) => {
-      took(stage.add(series, timeMs, value), series, timeMs);
+      reportSample(stage.add(series, timeMs, value), series, timeMs);
     },
     stale: (series, timeMs) => {
-      took(stage.end(series, timeMs), series, timeMs);
+      reportSample(stage.addStaleMarker(series, timeMs), series, timeMs);
     },
     histogram: (series, timeMs, message) => {
       const histogram = fromMessage(message);
-      if (histogram.ok) took(stage.addHistogram(series, timeMs, histogram.value), series, timeMs);
+      if (histogram.ok) reportSample(stage.addHistogram(series, timeMs, histogram.value), series, timeMs);
       else observer?.unreadable(histogram.error);
     },
   };

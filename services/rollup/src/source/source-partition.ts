@@ -218,8 +218,8 @@ export class SourcePartition {
       partitions[HOME_PARTITION]?.set(tenant, new Map());
       this.#distribute(group.leaves, tenant, partials, partitions);
     }
-    return partitions.flatMap((own, partition) =>
-      encodePartials(group.id, { source: claim.partition, timeMs, tenants: own }, topic, partition),
+    return partitions.flatMap((partitionTenants, partition) =>
+      encodePartials(group.id, { source: claim.partition, timeMs, tenants: partitionTenants }, topic, partition),
     );
   }
 
@@ -234,11 +234,11 @@ export class SourcePartition {
       if (leaf === undefined) continue;
       for (const partial of groups) {
         const destination = partitions[mergePartitionOf(leaf, partial.labels, this.#mergePartitions)];
-        const ofTenant = destination?.get(tenant) ?? new Map<number, GroupPartial[]>();
-        destination?.set(tenant, ofTenant);
-        const ofLeaf = ofTenant.get(index);
-        if (ofLeaf === undefined) ofTenant.set(index, [partial]);
-        else ofLeaf.push(partial);
+        const byLeaf = destination?.get(tenant) ?? new Map<number, GroupPartial[]>();
+        destination?.set(tenant, byLeaf);
+        const leafPartials = byLeaf.get(index);
+        if (leafPartials === undefined) byLeaf.set(index, [partial]);
+        else leafPartials.push(partial);
       }
     }
   }
@@ -270,8 +270,8 @@ async function idleWatermark(
 ): Promise<number | undefined> {
   const { samples, deduped } = settings.topics;
   const received = await log.bounds(samples, partition);
-  const read = (await log.committed(settings.dedupGroup, samples, partition)) ?? received.start;
-  if (read < received.end) return undefined;
+  const dedupOffset = (await log.committed(settings.dedupGroup, samples, partition)) ?? received.start;
+  if (dedupOffset < received.end) return undefined;
   // The end is fetched after dedup's offset, so it covers all output up to that offset. It may also include a
   // transaction marker, which readers never see.
   const { end } = await log.bounds(deduped, partition);
@@ -284,12 +284,12 @@ async function idleWatermark(
 
 /** Runs tasks one at a time, in submission order. */
 class SerialQueue {
-  #last: Promise<unknown> = Promise.resolve();
+  #tail: Promise<unknown> = Promise.resolve();
 
   /** Runs a task after all earlier ones. A failure rejects only that task's promise. */
   run<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(work);
-    this.#last = turn.catch(() => undefined);
-    return turn;
+    const result = this.#tail.then(work);
+    this.#tail = result.catch(() => undefined);
+    return result;
   }
 }

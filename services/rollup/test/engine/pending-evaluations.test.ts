@@ -15,7 +15,7 @@ class TestPartition {
   }
 
   take(source: number, timeMs: number, { appendedMs = 0, isOpen = false } = {}): string {
-    return inWords(this.pending.take({ source, timeMs, isOpen, tenants: new Map() }, this.#position++, appendedMs));
+    return inWords(this.pending.add({ source, timeMs, isOpen, tenants: new Map() }, this.#position++, appendedMs));
   }
 }
 

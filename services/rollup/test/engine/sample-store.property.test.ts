@@ -32,7 +32,7 @@ function fill(store: SampleStore, all: readonly (readonly Sample[])[]): void {
       const sample = samples[turn];
       if (sample === undefined) continue;
       const { timeMs, value } = sample;
-      expect(value === undefined ? store.end(number, timeMs) : store.add(number, timeMs, value)).toBe(true);
+      expect(value === undefined ? store.addStaleMarker(number, timeMs) : store.add(number, timeMs, value)).toBe(true);
       expect(store.add(number, timeMs, 1)).toBe(false);
     }
   }

@@ -30,15 +30,15 @@ test('series that are silent for the lookback go, and make room for others', () 
   });
   const jobs = (): readonly (string | undefined)[] =>
     [...(samples.of('anonymous').get('up') ?? [])].map(({ labels }) => labels[0]?.value);
-  samples.take(recordOf('a', 1));
-  samples.take(recordOf('b', nowMs));
-  samples.take(recordOf('c', nowMs));
+  samples.addRecord(recordOf('a', 1));
+  samples.addRecord(recordOf('b', nowMs));
+  samples.addRecord(recordOf('c', nowMs));
   samples.evict();
   expect([jobs(), refused]).toEqual([['a', 'b'], 1]);
 
   nowMs += 2;
   samples.evict();
-  samples.take(recordOf('c', nowMs));
+  samples.addRecord(recordOf('c', nowMs));
   expect([jobs(), refused]).toEqual([['b', 'c'], 1]);
 
   nowMs += LOOKBACK_MS + 1;

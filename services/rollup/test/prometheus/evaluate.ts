@@ -39,7 +39,7 @@ export function fill(group: PlannedGroup, series: readonly TestSeries[]): readon
 }
 
 function take(source: SourceStage, series: number, { timeMs, value }: TestSample): void {
-  if (value === 'stale') source.end(series, timeMs);
+  if (value === 'stale') source.addStaleMarker(series, timeMs);
   else if (typeof value === 'number') source.add(series, timeMs, value);
   else source.addHistogram(series, timeMs, value);
 }

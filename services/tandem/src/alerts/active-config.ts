@@ -66,10 +66,10 @@ export class ActiveAlertsConfig {
     logger.info({ file }, 'Loading configuration file');
     try {
       const config = read();
-      const before = this.#integrations;
+      const previous = this.#integrations;
       this.#integrations = this.#createIntegrations(config);
       service.reload(this.#activate(config));
-      this.#retire(before);
+      this.#retire(previous);
       logger.info({ file }, 'Completed loading of configuration file');
       return { ok: true };
     } catch (error) {
@@ -107,12 +107,12 @@ export class ActiveAlertsConfig {
 export function intervalWarnings(route: Route, retentionMs: number): readonly string[] {
   const { groupIntervalMs, repeatIntervalMs } = route.options;
   const repeat = `repeat_interval ${formatPrometheusDuration(repeatIntervalMs)} of route ${route.id}`;
-  const own: string[] = [];
+  const warnings: string[] = [];
   if (repeatIntervalMs > retentionMs) {
-    own.push(`${repeat} is longer than --data.retention: notifications will repeat when the retention expires`);
+    warnings.push(`${repeat} is longer than --data.retention: notifications will repeat when the retention expires`);
   }
   if (repeatIntervalMs < groupIntervalMs) {
-    own.push(`${repeat} is shorter than its group_interval: notifications will repeat only every group_interval`);
+    warnings.push(`${repeat} is shorter than its group_interval: notifications will repeat only every group_interval`);
   }
-  return [...own, ...route.routes.flatMap((child) => intervalWarnings(child, retentionMs))];
+  return [...warnings, ...route.routes.flatMap((child) => intervalWarnings(child, retentionMs))];
 }

@@ -41,7 +41,7 @@ async function run(commandLine: AlertsCommandLine): Promise<number> {
   const { values } = commandLine;
   const logger = createLogger({ level: values['log.level'], format: values['log.format'], style: 'slog' });
   logger.info({ version: VERSION, node: process.version, pid: process.pid }, 'Starting Tandem alerts');
-  noteIgnored(commandLine, logger);
+  logIgnoredFlags(commandLine, logger);
   try {
     const { prepareAlerts } = await import('./process.ts');
     const metrics = createMetrics({ version: VERSION });
@@ -60,7 +60,7 @@ const UPSTREAM_EXITS: HostProcess = {
   exit: (code) => process.exit(code === EXIT_CODES.incomplete ? EXIT_CODES.clean : code),
 };
 
-function noteIgnored({ given }: AlertsCommandLine, logger: RootLogger): void {
+function logIgnoredFlags({ given }: AlertsCommandLine, logger: RootLogger): void {
   const ignored = Object.entries(ALERT_FLAGS).filter(([name, flag]) => given.has(name) && flag.ignored !== undefined);
   if (ignored.length === 0) return;
   logger.debug(

@@ -78,7 +78,7 @@ export function checkAlertsFile(file: string, mode: MatcherMode): CheckedFile {
   const resolvePath = (name: string): string => (path.isAbsolute(name) ? name : path.join(directory, name));
   const outcome = readAlertmanagerConfig(text, { mode, resolvePath });
   if (!outcome.ok) {
-    const problems = outcome.problems.map((problem) => at(file, problem));
+    const problems = outcome.problems.map((problem) => formatProblem(file, problem));
     return { file, text, config: undefined, problems, templateProblems: [], warnings: [] };
   }
   const { refused, unused } = unsupportedReceivers(outcome.config);
@@ -88,7 +88,7 @@ export function checkAlertsFile(file: string, mode: MatcherMode): CheckedFile {
     config: outcome.config,
     problems: refused,
     templateProblems: outcome.config.templates.flatMap(checkTemplates),
-    warnings: [...outcome.warnings.map((warning) => at(file, warning)), ...unused],
+    warnings: [...outcome.warnings.map((warning) => formatProblem(file, warning)), ...unused],
   };
 }
 
@@ -96,7 +96,7 @@ export function isUsable({ problems, templateProblems }: CheckedFile): boolean {
   return problems.length === 0 && templateProblems.length === 0;
 }
 
-function at(file: string, { line, column, message }: Problem): string {
+function formatProblem(file: string, { line, column, message }: Problem): string {
   return `${file}:${line}:${column}: ${message}`;
 }
 

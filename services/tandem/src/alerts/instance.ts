@@ -17,9 +17,9 @@ export function machineAddresses(
   { loopback }: { readonly loopback: boolean } = { loopback: false },
 ): readonly string[] {
   const interfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  const wanted = interfaces.filter(({ internal }) => loopback || !internal);
+  const candidates = interfaces.filter(({ internal }) => loopback || !internal);
   // IPv4 comes first because it needs no brackets or zone.
-  return wanted
+  return candidates
     .toSorted((a, b) => Number(b.family === 'IPv4') - Number(a.family === 'IPv4'))
     .map(({ address }) => address);
 }
@@ -44,9 +44,9 @@ type ClusterFlags = Pick<AlertFlags, 'cluster.peer-name' | 'cluster.advertise-ad
  */
 export function alertsInstance(flags: ClusterFlags, facts: InstanceFacts): AlertsInstance {
   const address = addressOf(flags, facts);
-  const place = `${facts.hostname}:${facts.webPort === 0 ? facts.random : facts.webPort}`;
+  const hostPort = `${facts.hostname}:${facts.webPort === 0 ? facts.random : facts.webPort}`;
   const name =
-    [flags['cluster.peer-name'], flags['cluster.advertise-address'], place].find((text) => text !== '') ?? place;
+    [flags['cluster.peer-name'], flags['cluster.advertise-address'], hostPort].find((text) => text !== '') ?? hostPort;
   return { name, address, version: facts.version };
 }
 
@@ -55,8 +55,8 @@ function addressOf(flags: ClusterFlags, { hostname, machineAddress }: InstanceFa
   const listen = flags['cluster.listen-address'];
   const colon = listen.lastIndexOf(':');
   const [host, port] = [listen.slice(0, Math.max(colon, 0)), listen.slice(colon + 1)];
-  const everywhere = host === '' || host === '0.0.0.0' || host === '[::]';
-  return everywhere ? `${machineAddress ?? hostname}:${port === '' ? '9094' : port}` : listen;
+  const isWildcard = host === '' || host === '0.0.0.0' || host === '[::]';
+  return isWildcard ? `${machineAddress ?? hostname}:${port === '' ? '9094' : port}` : listen;
 }
 
 interface MachineNames {
@@ -76,10 +76,10 @@ export async function remotePeers(
   machine: MachineNames,
   resolve: Resolve = resolveAll,
 ): Promise<readonly string[]> {
-  const found = await Promise.all(
-    peers.map(async (peer) => [peer, await isLocal(hostOf(peer), machine, resolve)] as const),
+  const results = await Promise.all(
+    peers.map(async (peer) => [peer, await isLocal(parseHost(peer), machine, resolve)] as const),
   );
-  return found.filter(([, here]) => !here).map(([peer]) => peer);
+  return results.filter(([, local]) => !local).map(([peer]) => peer);
 }
 
 async function isLocal(host: string, { hostname, addresses }: MachineNames, resolve: Resolve): Promise<boolean> {
@@ -91,7 +91,7 @@ async function isLocal(host: string, { hostname, addresses }: MachineNames, reso
   }
 }
 
-function hostOf(peer: string): string {
+function parseHost(peer: string): string {
   const colon = peer.lastIndexOf(':');
   return (colon === -1 ? peer : peer.slice(0, colon)).replaceAll(/^\[|\]$/gu, '');
 }

@@ -77,9 +77,9 @@ export interface AlertsParts {
 export function createAlertsParts(options: AlertsPartsOptions): AlertsParts {
   const { settings, web, metrics } = options;
   const notifications = new NotificationMetrics(metrics, options.receiverNameInMetrics);
-  const configuration = configurationOf(options, notifications);
-  const decisions = decisionsOf(options);
-  const service = serviceOf(options, configuration, [decisions.log.observer, notifications]);
+  const configuration = createActiveConfig(options, notifications);
+  const decisions = createDecisions(options);
+  const service = createService(options, configuration, [decisions.log.observer, notifications]);
   setBuildInfo(options);
   const { routePrefix } = web;
   const { matcherMode } = settings;
@@ -103,7 +103,7 @@ export function createAlertsParts(options: AlertsPartsOptions): AlertsParts {
   };
 }
 
-function configurationOf(
+function createActiveConfig(
   { file, read, web, settings, logger, metrics }: AlertsPartsOptions,
   notifications: NotificationMetrics,
 ): ActiveAlertsConfig {
@@ -126,30 +126,30 @@ interface Decisions {
   readonly components: readonly Component[];
 }
 
-function decisionsOf({ log, topicPrefix, settings, instance, logger, metrics }: AlertsPartsOptions): Decisions {
+function createDecisions({ log, topicPrefix, settings, instance, logger, metrics }: AlertsPartsOptions): Decisions {
   const topic = topicName(topicPrefix, 'notifications');
   const throttled = throttleLogger(logger.child({ component: 'nflog' }));
   const shared = { topic, cluster: settings.cluster, clock: SYSTEM_ALERTS_CLOCK, metrics };
-  const written = new DecisionLog({
+  const decisionLog = new DecisionLog({
     ...shared,
     log,
     instance: instance.name,
     writer: randomUUID(),
     onFailure: (error) => throttled.warn({ error }, 'cannot write decisions to the log, retrying'),
   });
-  const read = new DecisionTopic({
+  const decisionTopic = new DecisionTopic({
     ...shared,
     reader: log,
     onError: (error) => throttled.warn({ error }, 'cannot read the decision log, retrying'),
   });
   const components: readonly Component[] = [
-    { name: 'decisions', start: () => read.start(), stop: () => read.stop() },
-    closing('decision log', () => written.stop()),
+    { name: 'decisions', start: () => decisionTopic.start(), stop: () => decisionTopic.stop() },
+    closing('decision log', () => decisionLog.stop()),
   ];
-  return { log: written, topic: read, components };
+  return { log: decisionLog, topic: decisionTopic, components };
 }
 
-function serviceOf(
+function createService(
   options: AlertsPartsOptions,
   configuration: ActiveAlertsConfig,
   observers: readonly AlertsObserver[],
@@ -192,7 +192,7 @@ function closing(name: string, stop: () => Promise<void>): Component {
 }
 
 /** The longest delay that `setTimeout` accepts. */
-const LONGEST_MS = 2_147_483_647;
+const MAX_TIMER_MS = 2_147_483_647;
 
 export const SYSTEM_ALERTS_CLOCK: AlertsClock = { now: Date.now, sleep };
 
@@ -200,15 +200,17 @@ export const SYSTEM_ALERTS_CLOCK: AlertsClock = { now: Date.now, sleep };
 function sleep(ms: number, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     let timer: NodeJS.Timeout | undefined;
-    const end = (hasCome: boolean): void => {
+    const settle = (elapsed: boolean): void => {
       clearTimeout(timer);
       signal.removeEventListener('abort', stop);
-      resolve(hasCome);
+      resolve(elapsed);
     };
-    const stop = (): void => end(false);
-    const wait = (leftMs: number): void => {
-      const isLast = leftMs <= LONGEST_MS;
-      timer = isLast ? setTimeout(end, leftMs, true) : setTimeout(wait, LONGEST_MS, leftMs - LONGEST_MS);
+    const stop = (): void => settle(false);
+    const wait = (remainingMs: number): void => {
+      const isLast = remainingMs <= MAX_TIMER_MS;
+      timer = isLast
+        ? setTimeout(settle, remainingMs, true)
+        : setTimeout(wait, MAX_TIMER_MS, remainingMs - MAX_TIMER_MS);
     };
     signal.addEventListener('abort', stop);
     if (signal.aborted) stop();

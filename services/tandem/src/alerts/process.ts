@@ -59,9 +59,9 @@ export async function prepareAlerts(commandLine: AlertsCommandLine, context: Ale
     tandem,
     settings,
     instance: thisInstance(flags, listen[0], context.version),
-    web: webOf(flags, listen[0]),
+    web: webSettings(flags, listen[0]),
     listen,
-    ...fileOf(commandLine, tandem, features),
+    ...configFileSource(commandLine, tandem, features),
     security: await openWebSecurity(flags['web.config.file'] || undefined, logger),
     receiverNameInMetrics: features.receiverNameInMetrics,
     importInto: await prepareSnapshotImport({
@@ -106,7 +106,7 @@ async function tandemConfig(
 }
 
 /** Without an explicit `--config.file`, this prefers the file that `tandem up` would read. */
-function fileOf(
+function configFileSource(
   { values, given }: AlertsCommandLine,
   { alerts }: AlertsTandemConfig,
   { matcherMode }: Features,
@@ -115,7 +115,7 @@ function fileOf(
   return { file, read: (): AlertsConfigFile => readAlertsConfigFile(file, matcherMode) };
 }
 
-function webOf(flags: AlertFlags, { port }: ListenAddress): AlertsWeb {
+function webSettings(flags: AlertFlags, { port }: ListenAddress): AlertsWeb {
   const address = webAddress({
     externalUrl: flags['web.external-url'],
     routePrefix: flags['web.route-prefix'],

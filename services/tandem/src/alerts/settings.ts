@@ -12,8 +12,8 @@ export function alertsSettings(
   { matcherMode, alertNamesInMetrics, groupKeysInMetrics }: Features,
   { drop_labels: dropLabels, mode }: TandemConfig['alerts'],
 ): Outcome<AlertsSettings> {
-  const wrong = POSITIVE.find((name) => flags[name] <= 0);
-  if (wrong !== undefined) return failure(`--${wrong} must be positive`);
+  const invalid = POSITIVE.find((name) => flags[name] <= 0);
+  if (invalid !== undefined) return failure(`--${invalid} must be positive`);
   return success({
     cluster: flags['cluster.label'],
     clusterDisabled: flags['cluster.listen-address'] === '',
@@ -119,11 +119,11 @@ export function webAddress({ externalUrl, routePrefix, hostname, port }: WebAddr
   }
   return success({
     externalUrl: text.replace(/\/+$/u, ''),
-    routePrefix: prefixOf(routePrefix ?? new URL(text).pathname),
+    routePrefix: normalizePrefix(routePrefix ?? new URL(text).pathname),
   });
 }
 
-function prefixOf(path: string): string {
+function normalizePrefix(path: string): string {
   const bare = path.replaceAll(/^\/+|\/+$/gu, '');
   return bare === '' ? '' : `/${bare}`;
 }
@@ -136,10 +136,10 @@ function maskedUrl(text: string): string {
 /**
  * Unwraps a parse result.
  *
- * @param what a prefix for the error message
+ * @param prefix a prefix for the error message
  * @throws {TandemError} `TANDEM_ALERTS_CONFIG`
  */
-export function orThrow<Value>(outcome: Outcome<Value>, what?: string): Value {
+export function orThrow<Value>(outcome: Outcome<Value>, prefix?: string): Value {
   if (outcome.ok) return outcome.value;
-  throw new TandemError('TANDEM_ALERTS_CONFIG', what === undefined ? outcome.error : `${what}: ${outcome.error}`);
+  throw new TandemError('TANDEM_ALERTS_CONFIG', prefix === undefined ? outcome.error : `${prefix}: ${outcome.error}`);
 }

@@ -91,24 +91,24 @@ export function matchingTree(root: Route, labels: LabelSet): string {
 }
 
 function matchingBranch(route: Route, labels: LabelSet): Branch {
-  const taken: Route[] = [];
+  const matched: Route[] = [];
   for (const child of route.routes) {
     if (!matchesAll(child.matchers, labels)) continue;
-    taken.push(child);
+    matched.push(child);
     if (!child.continue) break;
   }
-  const receiver = taken.length === 0 ? `  receiver: ${route.options.receiver}` : '';
-  return { text: `${nameOf(route)}${receiver}`, branches: taken.map((child) => matchingBranch(child, labels)) };
+  const receiver = matched.length === 0 ? `  receiver: ${route.options.receiver}` : '';
+  return { text: `${nameOf(route)}${receiver}`, branches: matched.map((child) => matchingBranch(child, labels)) };
 }
 
 function nameOf({ matchers }: Route): string {
   return matchers.length === 0 ? 'default-route' : formatMatchers(matchers);
 }
 
-function draw(branches: readonly Branch[], before: string): readonly string[] {
-  return branches.flatMap(({ text, branches: below }, index) => {
+function draw(branches: readonly Branch[], indent: string): readonly string[] {
+  return branches.flatMap(({ text, branches: children }, index) => {
     const last = index === branches.length - 1;
-    const line = `${before}${last ? '└── ' : '├── '}${printable(text)}`;
-    return [line, ...draw(below, `${before}${last ? '    ' : '│   '}`)];
+    const line = `${indent}${last ? '└── ' : '├── '}${printable(text)}`;
+    return [line, ...draw(children, `${indent}${last ? '    ' : '│   '}`)];
   });
 }

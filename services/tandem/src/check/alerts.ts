@@ -28,24 +28,24 @@ const MODES: ReadonlyMap<string, MatcherMode> = new Map([
 
 /** Runs `tandem check alerts`. Returns 1 if a file is invalid or `--verify` fails. */
 export function checkAlerts(files: readonly string[], flags: CheckAlertsFlags): number {
-  const mode = modeOf(flags.enableFeature ?? '');
-  if (asksOne(flags)) return showOne(files, flags, mode);
+  const mode = parseMatcherMode(flags.enableFeature ?? '');
+  if (isInspection(flags)) return inspectFile(files, flags, mode);
   if (flags.verify !== undefined || flags.at !== undefined) throw usage('--verify and --at require --route');
   const checked = files.map((file) => checkAlertsFile(file, mode));
-  for (const one of checked) {
-    console.log(checkReport(one));
-    for (const warning of one.warnings) console.error(`warning: ${warning}`);
+  for (const result of checked) {
+    console.log(checkReport(result));
+    for (const warning of result.warnings) console.error(`warning: ${warning}`);
   }
-  const refused = checked.filter((one) => !isUsable(one)).length;
+  const refused = checked.filter((result) => !isUsable(result)).length;
   if (refused > 0) console.error(`tandem: ${refused} of ${files.length} files refused`);
   return refused > 0 ? EXIT_CODES.failed : EXIT_CODES.clean;
 }
 
-function asksOne({ route, tree, print }: CheckAlertsFlags): boolean {
+function isInspection({ route, tree, print }: CheckAlertsFlags): boolean {
   return route !== undefined || tree === true || print === true;
 }
 
-function modeOf(features: string): MatcherMode {
+function parseMatcherMode(features: string): MatcherMode {
   const names = features.split(',').filter((name) => name !== '');
   const [name, ...others] = names;
   if (name === undefined) return 'default';
@@ -55,7 +55,7 @@ function modeOf(features: string): MatcherMode {
 }
 
 /** Unsupported receivers are only warnings here, because the routes can still be shown. */
-function showOne(files: readonly string[], flags: CheckAlertsFlags, mode: MatcherMode): number {
+function inspectFile(files: readonly string[], flags: CheckAlertsFlags, mode: MatcherMode): number {
   const [file, ...others] = files;
   if (file === undefined || others.length > 0) throw usage('--route, --tree and --print take one file');
   const checked = checkAlertsFile(file, mode);
@@ -93,11 +93,11 @@ function usage(message: string): CommandExit {
 /** Formats the result like `amtool check-config`, including the trailing empty line. */
 export function checkReport(checked: CheckedFile): string {
   const { file, config, problems } = checked;
-  const head = `Checking '${file}'  ${problems.length === 0 ? 'SUCCESS' : failed(problems)}`;
-  return [head, ...(config === undefined ? [] : found(config, checked)), ''].join('\n');
+  const head = `Checking '${file}'  ${problems.length === 0 ? 'SUCCESS' : formatFailure(problems)}`;
+  return [head, ...(config === undefined ? [] : summaryLines(config, checked)), ''].join('\n');
 }
 
-function found(config: AlertmanagerConfig, { templateProblems }: CheckedFile): readonly string[] {
+function summaryLines(config: AlertmanagerConfig, { templateProblems }: CheckedFile): readonly string[] {
   const templates = config.templates.length;
   return [
     'Found:',
@@ -106,11 +106,13 @@ function found(config: AlertmanagerConfig, { templateProblems }: CheckedFile): r
     ` - ${config.inhibit_rules.length} inhibit rules`,
     ` - ${config.receivers.length} receivers`,
     ` - ${templates} templates`,
-    ...(templates === 0 ? [] : [`  ${templateProblems.length === 0 ? 'SUCCESS' : failed(templateProblems)}`]),
+    ...(templates === 0 ? [] : [`  ${templateProblems.length === 0 ? 'SUCCESS' : formatFailure(templateProblems)}`]),
   ];
 }
 
-function failed(problems: readonly string[]): string {
+function formatFailure(problems: readonly string[]): string {
   const [first = ''] = problems;
-  return problems.length === 1 ? `FAILED: ${first}` : ['FAILED:', ...problems.map((one) => `  ${one}`)].join('\n');
+  return problems.length === 1
+    ? `FAILED: ${first}`
+    : ['FAILED:', ...problems.map((problem) => `  ${problem}`)].join('\n');
 }

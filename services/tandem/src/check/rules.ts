@@ -38,17 +38,17 @@ function hasLintProblems({ verdict, warnings }: CheckedRule): boolean {
 }
 
 function printRulesReport(checked: readonly CheckedRuleFile[]): void {
-  for (const one of checked) console.log(rulesReport(one));
-  const rules = checked.flatMap((one) => one.rules);
+  for (const result of checked) console.log(rulesReport(result));
+  const rules = checked.flatMap((result) => result.rules);
   const count = (verdict: CheckedRule['verdict']): number => rules.filter((rule) => rule.verdict === verdict).length;
   const [streamed, refused, alerting] = [count('streamed'), count('refused'), count('alerting')];
   console.log(
-    `${counted(streamed, 'rule')} on the stream, ${refused} not, ${counted(alerting, 'alerting rule')} left to Prometheus`,
+    `${pluralize(streamed, 'rule')} on the stream, ${refused} not, ${pluralize(alerting, 'alerting rule')} left to Prometheus`,
   );
 }
 
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
+function pluralize(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 export interface CheckedRule {
@@ -77,7 +77,7 @@ interface RuleCheck {
   readonly maxWindowMs: number;
 }
 
-interface ReadFile {
+interface ParsedFile {
   readonly file: string;
   readonly problems: readonly string[];
   readonly warnings: readonly string[];
@@ -90,15 +90,15 @@ export function checkRuleFiles(
   files: readonly string[],
   { defaults, maxWindowMs }: RuleCheck,
 ): readonly CheckedRuleFile[] {
-  const read = files.flatMap(yamlFilesAt).map((file) => readFile(file, defaults));
-  const groups = read.flatMap((one) => one.groups);
+  const parsedFiles = files.flatMap(yamlFilesAt).map((file) => readFile(file, defaults));
+  const groups = parsedFiles.flatMap((result) => result.groups);
   const refusals = new Map(planGroups(groups, { maxWindowMs }).refused.map(({ rule, refusal }) => [rule, refusal]));
   const warnings = new Map<RecordingRule, string[]>();
   for (const { rule, text } of adviseOnRules(groups)) warnings.set(rule, [...(warnings.get(rule) ?? []), text]);
-  return read.map(({ groups: own, alerting, ...ofFile }) => ({
-    ...ofFile,
+  return parsedFiles.map(({ groups: fileGroups, alerting, ...rest }) => ({
+    ...rest,
     rules: [
-      ...own.flatMap(({ name, rules }) =>
+      ...fileGroups.flatMap(({ name, rules }) =>
         rules.map((rule) => checkedRule(rule, name, refusals.get(rule), warnings.get(rule) ?? [])),
       ),
       ...alerting.map(({ group, alert, line }) => ({
@@ -112,13 +112,13 @@ export function checkRuleFiles(
   }));
 }
 
-function readFile(file: string, defaults: RuleDefaults): ReadFile {
-  const nothing = { file, warnings: [], groups: [], alerting: [] };
+function readFile(file: string, defaults: RuleDefaults): ParsedFile {
+  const empty = { file, warnings: [], groups: [], alerting: [] };
   let text: string;
   try {
     text = readTextFile(file);
   } catch (error) {
-    return { ...nothing, problems: [describeError(error)] };
+    return { ...empty, problems: [describeError(error)] };
   }
   const outcome = readRuleFile(text, file, defaults);
   if (outcome.ok)
@@ -129,7 +129,7 @@ function readFile(file: string, defaults: RuleDefaults): ReadFile {
       groups: outcome.groups,
       alerting: outcome.alerting,
     };
-  return { ...nothing, problems: outcome.problems.map(withPosition) };
+  return { ...empty, problems: outcome.problems.map(withPosition) };
 }
 
 function checkedRule(
@@ -138,10 +138,10 @@ function checkedRule(
   refusal: Refusal | undefined,
   warnings: readonly string[],
 ): CheckedRule {
-  const known = { line, group, name: record, warnings };
-  if (refusal === undefined) return { ...known, verdict: 'streamed' };
+  const base = { line, group, name: record, warnings };
+  if (refusal === undefined) return { ...base, verdict: 'streamed' };
   return {
-    ...known,
+    ...base,
     verdict: 'refused',
     refusal: { reason: refusal.reason, at: sourceLocationOf(text, refusal.span) },
   };
@@ -165,12 +165,12 @@ export function rulesReport({ file, problems, warnings, rules }: CheckedRuleFile
     `Checking ${file}`,
     `  SUCCESS: ${rules.length} rules found`,
     ...warnings.map((warning) => `  WARNING: ${file}:${warning}`),
-    ...rules.flatMap((rule) => linesOf(file, rule)),
+    ...rules.flatMap((rule) => formatRule(file, rule)),
     '',
   ].join('\n');
 }
 
-function linesOf(file: string, { line, group, name, verdict, refusal, warnings }: CheckedRule): readonly string[] {
+function formatRule(file: string, { line, group, name, verdict, refusal, warnings }: CheckedRule): readonly string[] {
   const head = `${file}:${line}: group ${JSON.stringify(group)}, ${JSON.stringify(name)}: `;
   const advice = warnings.map((warning) => `${head}warning: ${warning}`);
   if (verdict === 'alerting') return [`${head}left to Prometheus: an alerting rule`];

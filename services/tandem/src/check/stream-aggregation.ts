@@ -19,7 +19,7 @@ export function checkStreamAggregation(
   const options = { maxWindowMs, queryOffsetMs: 0, isInputForwarded: false, env: process.env };
   const checked = files.map((file) => checkAggregationFile(file, options));
   if (flags.json === true) console.log(JSON.stringify(checked, null, 2));
-  else for (const one of checked) console.log(aggregationReport(one));
+  else for (const result of checked) console.log(aggregationReport(result));
   if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
   const failsLint = checked.some(({ aggregations }) => aggregations.some(({ verdict }) => verdict === 'refused'));
   return flags.lintFatal === true && failsLint ? LINT_EXIT_CODE : EXIT_CODES.clean;
@@ -101,12 +101,12 @@ export function aggregationReport({ file, problems, aggregations }: CheckedAggre
   return [
     `Checking ${file}`,
     `  SUCCESS: ${aggregations.length} aggregations found`,
-    ...aggregations.flatMap((aggregation) => linesOf(file, aggregation)),
+    ...aggregations.flatMap((aggregation) => formatAggregation(file, aggregation)),
     '',
   ].join('\n');
 }
 
-function linesOf(
+function formatAggregation(
   file: string,
   { line, name, verdict, outputs, refusals, notes }: CheckedAggregation,
 ): readonly string[] {

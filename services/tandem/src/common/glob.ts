@@ -23,11 +23,11 @@ export function glob(pattern: string): readonly string[] {
     .split('/')
     .filter((name) => name !== '');
   const matchers = names.map(compile);
-  let found: readonly string[] = [root];
+  let matches: readonly string[] = [root];
   for (const [index, name] of names.entries()) {
-    found = found.flatMap((directory) => entries(directory, name, matchers[index] ?? /^$/u));
+    matches = matches.flatMap((directory) => entries(directory, name, matchers[index] ?? /^$/u));
   }
-  return names.length === 0 ? [] : found.toSorted();
+  return names.length === 0 ? [] : matches.toSorted();
 }
 
 function entries(directory: string, name: string, matcher: RegExp): readonly string[] {
@@ -69,8 +69,8 @@ function translate(piece: string): string {
   return escapeCharacter(piece.length > 1 ? piece.slice(1) : piece);
 }
 
-function escapeCharacter(sign: string): string {
-  return /[$()*+./?[\\\]^{|}]/u.test(sign) ? `\\${sign}` : sign;
+function escapeCharacter(character: string): string {
+  return /[$()*+./?[\\\]^{|}]/u.test(character) ? `\\${character}` : character;
 }
 
 /** Expands a directory, such as a mounted ConfigMap, to its non-hidden YAML files. Other paths are kept. */

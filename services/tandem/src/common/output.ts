@@ -16,9 +16,9 @@ export function formatJson(value: unknown): string {
 
 export function unreadableNote(topic: string, count: number): readonly string[] {
   if (count === 0) return [];
-  const what = count === 1 ? '1 record' : `${count} records`;
+  const records = count === 1 ? '1 record' : `${count} records`;
   return [
-    `${what} of ${topic} cannot be read and ${count === 1 ? 'is' : 'are'} skipped: this version of Tandem may be too old`,
+    `${records} of ${topic} cannot be read and ${count === 1 ? 'is' : 'are'} skipped: this version of Tandem may be too old`,
   ];
 }
 

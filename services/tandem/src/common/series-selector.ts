@@ -42,8 +42,10 @@ export function matches(matchers: Matchers, labels: readonly Label[]): boolean {
 export function formatSeries(labels: readonly Label[]): string {
   const metric = labels.find(({ name }) => name === METRIC)?.value;
   const others = labels.filter(({ name, value }) => name !== METRIC && value !== '');
-  const matchers = others.map(({ name, value }) => `${isWhole(LABEL_NAME, name) ? name : quote(name)}=${quote(value)}`);
-  if (metric !== undefined && !isWhole(METRIC_NAME, metric)) return `{${[quote(metric), ...matchers].join(', ')}}`;
+  const matchers = others.map(
+    ({ name, value }) => `${matchesFully(LABEL_NAME, name) ? name : quote(name)}=${quote(value)}`,
+  );
+  if (metric !== undefined && !matchesFully(METRIC_NAME, metric)) return `{${[quote(metric), ...matchers].join(', ')}}`;
   return matchers.length === 0 && metric !== undefined ? metric : `${metric ?? ''}{${matchers.join(', ')}}`;
 }
 
@@ -52,7 +54,7 @@ function quote(text: string): string {
   return JSON.stringify(text);
 }
 
-function isWhole(pattern: RegExp, text: string): boolean {
+function matchesFully(pattern: RegExp, text: string): boolean {
   pattern.lastIndex = 0;
   return pattern.exec(text)?.[0] === text;
 }
@@ -69,25 +71,25 @@ class SelectorParser {
   }
 
   parse(): Matchers {
-    this.#space();
-    const metric = this.#take(METRIC_NAME);
+    this.#skipWhitespace();
+    const metric = this.#consume(METRIC_NAME);
     if (metric !== undefined) this.#add(METRIC, metric, 0);
-    this.#space();
+    this.#skipWhitespace();
     if (this.#text.charAt(this.#at) === '{') this.#braces();
     else if (metric === undefined) this.#fail('expected the name of a metric or "{"');
-    this.#space();
+    this.#skipWhitespace();
     if (this.#at < this.#text.length) this.#fail('expected the end');
     return this.#matchers;
   }
 
   #braces(): void {
     this.#at++;
-    this.#space();
+    this.#skipWhitespace();
     while (!this.#skip('}')) {
       this.#item();
-      this.#space();
+      this.#skipWhitespace();
       if (!this.#skip(',') && this.#text.charAt(this.#at) !== '}') this.#fail('expected "," or "}"');
-      this.#space();
+      this.#skipWhitespace();
     }
   }
 
@@ -95,35 +97,35 @@ class SelectorParser {
   #item(): void {
     const at = this.#at;
     const quoted = QUOTES.includes(this.#peek());
-    const name = quoted ? this.#quoted() : this.#take(LABEL_NAME);
+    const name = quoted ? this.#quoted() : this.#consume(LABEL_NAME);
     if (name === undefined) this.#fail('expected the name of a label or "}"');
     if (name === '') this.#fail('a name must not be empty', at);
-    this.#space();
+    this.#skipWhitespace();
     if (quoted && (this.#peek() === ',' || this.#peek() === '}')) {
       this.#add(METRIC, name, at);
       return;
     }
     const operatorAt = this.#at;
-    const operator = this.#take(OPERATOR);
+    const operator = this.#consume(OPERATOR);
     if (operator !== '=') this.#fail('expected "=": other matchers are not supported', operatorAt);
-    this.#space();
+    this.#skipWhitespace();
     if (!QUOTES.includes(this.#peek())) this.#fail('expected a value in quotes');
     this.#add(name, this.#quoted(), at);
   }
 
   #add(name: string, value: string, at: number): void {
-    const known = this.#matchers.get(name);
-    if (known !== undefined && known !== value) {
+    const existing = this.#matchers.get(name);
+    if (existing !== undefined && existing !== value) {
       this.#fail(`${quote(name)} has two different values`, at);
     }
     this.#matchers.set(name, value);
   }
 
   #quoted(): string {
-    const read = readQuoted(this.#text, this.#at);
-    if (!read.ok) this.#fail(read.problem, read.at);
-    this.#at = read.end;
-    return read.text;
+    const result = readQuoted(this.#text, this.#at);
+    if (!result.ok) this.#fail(result.problem, result.at);
+    this.#at = result.end;
+    return result.text;
   }
 
   /** Returns the next character, or a space at the end of the input. */
@@ -131,11 +133,11 @@ class SelectorParser {
     return this.#text.charAt(this.#at) || ' ';
   }
 
-  #take(pattern: RegExp): string | undefined {
+  #consume(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#text)?.[0];
-    this.#at += found?.length ?? 0;
-    return found;
+    const match = pattern.exec(this.#text)?.[0];
+    this.#at += match?.length ?? 0;
+    return match;
   }
 
   #skip(character: string): boolean {
@@ -144,8 +146,8 @@ class SelectorParser {
     return true;
   }
 
-  #space(): void {
-    this.#take(/[ \t\r\n]*/uy);
+  #skipWhitespace(): void {
+    this.#consume(/[ \t\r\n]*/uy);
   }
 
   #fail(problem: string, at = this.#at): never {

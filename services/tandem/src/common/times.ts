@@ -8,11 +8,11 @@ const UNITS = [
   ['s', 1000],
 ] as const;
 /** The largest time a `Date` can hold (ECMA-262 §21.4.1.1). */
-const LAST_MS = 8.64e15;
+const MAX_DATE_MS = 8.64e15;
 
 /** Formats a time as RFC 3339 in UTC. Returns null if it is null or out of range. */
 export function rfc3339(timeMs: number | null): string | null {
-  return timeMs === null || Math.abs(timeMs) > LAST_MS ? null : new Date(timeMs).toISOString();
+  return timeMs === null || Math.abs(timeMs) > MAX_DATE_MS ? null : new Date(timeMs).toISOString();
 }
 
 export function formatTime(timeMs: number | null): string {
@@ -43,8 +43,8 @@ function inLargestUnit(spanMs: number): string {
 }
 
 function largestUnit(spanMs: number): readonly [unit: string, unitMs: number, index: number] {
-  const found = UNITS.findIndex(([, unitMs]) => spanMs >= unitMs);
-  const index = found === -1 ? UNITS.length - 1 : found;
+  const match = UNITS.findIndex(([, unitMs]) => spanMs >= unitMs);
+  const index = match === -1 ? UNITS.length - 1 : match;
   const [unit, unitMs] = UNITS[index] ?? ['s', 1000];
   return [unit, unitMs, index];
 }

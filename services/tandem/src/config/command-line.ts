@@ -40,19 +40,21 @@ interface Operands {
   readonly argv: readonly string[];
 }
 
-export interface WantedOperand {
+export interface OperandSpec {
   /** The name and usage example appear in the error for a missing operand. */
   readonly name: string;
   readonly usage: string;
 }
 
 /** Extracts the operands, which may appear anywhere among the flags. @throws {CommandExit} 2 if one is missing */
-export function takeOperands(args: readonly string[], wanted: readonly WantedOperand[]): Operands {
-  const alone = flagsWithoutValue();
+export function takeOperands(args: readonly string[], expected: readonly OperandSpec[]): Operands {
+  const switches = flagsWithoutValue();
   const operands: string[] = [];
   let argv = args;
-  for (const { name, usage } of wanted) {
-    const at = argv.findIndex((argument, index) => !argument.startsWith('--') && !takesValue(argv[index - 1], alone));
+  for (const { name, usage } of expected) {
+    const at = argv.findIndex(
+      (argument, index) => !argument.startsWith('--') && !takesValue(argv[index - 1], switches),
+    );
     const operand = argv[at];
     if (operand === undefined) throw new CommandExit(EXIT_CODES.usage, `the ${name} is missing: ${usage}`);
     operands.push(operand);
@@ -61,8 +63,8 @@ export function takeOperands(args: readonly string[], wanted: readonly WantedOpe
   return { operands, argv };
 }
 
-function takesValue(before: string | undefined, alone: ReadonlySet<string>): boolean {
-  return before?.startsWith('--') === true && !before.includes('=') && !alone.has(before);
+function takesValue(previous: string | undefined, switches: ReadonlySet<string>): boolean {
+  return previous?.startsWith('--') === true && !previous.includes('=') && !switches.has(previous);
 }
 
 function flagsWithoutValue(): ReadonlySet<string> {

@@ -25,16 +25,16 @@ export interface LoadedConfig {
  * @throws {CommandExit} 2, listing every problem
  */
 export function loadConfig(argv: readonly string[], file?: string): LoadedConfig {
-  const named = file ?? (existsSync(DEFAULT_CONFIG_FILE) ? DEFAULT_CONFIG_FILE : undefined);
-  return compiled({ argv, env: process.env, ...(named === undefined ? {} : { file: named }) });
+  const configFile = file ?? (existsSync(DEFAULT_CONFIG_FILE) ? DEFAULT_CONFIG_FILE : undefined);
+  return parseOrExit({ argv, env: process.env, ...(configFile === undefined ? {} : { file: configFile }) });
 }
 
 /** Parses a configuration from YAML text, ignoring flags and the environment. */
 export function configFromText(text: string): TandemConfig {
-  return compiled({ argv: [], env: {}, text }).config;
+  return parseOrExit({ argv: [], env: {}, text }).config;
 }
 
-function compiled(sources: ConfigSources): LoadedConfig {
+function parseOrExit(sources: ConfigSources): LoadedConfig {
   const outcome = parseConfig(tandemSchema, sources);
   const problems = outcome.ok ? unreadableFiles(outcome.config) : outcome.problems;
   if (!outcome.ok || problems.length > 0) {
@@ -58,7 +58,7 @@ function unreadableFiles(config: unknown, path = ''): readonly ConfigProblem[] {
     const where = Array.isArray(config) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`;
     if (typeof value !== 'string') return unreadableFiles(value, where);
     try {
-      if (key.endsWith('_file')) open(value, key, config);
+      if (key.endsWith('_file')) checkReadable(value, key, config);
       return [];
     } catch (error) {
       return [{ where, message: `cannot read the file: ${describeError(error)}` }];
@@ -66,7 +66,7 @@ function unreadableFiles(config: unknown, path = ''): readonly ConfigProblem[] {
   });
 }
 
-function open(file: string, key: string, section: Section): void {
+function checkReadable(file: string, key: string, section: Section): void {
   // A pipe can be read only once.
   if (statSync(file).isFIFO() || section.enabled === false) return;
   if (PEM_KEYS.has(key)) checkPem(file, key === 'key_file', section);

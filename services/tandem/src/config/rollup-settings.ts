@@ -14,7 +14,7 @@ import { dedupSettings } from './service-settings.ts';
 /** After a partition has been idle for this long, the clock advances its watermark. */
 const IDLE_AFTER_MS = 10_000;
 /** The interval between checks for idle partitions. */
-const LOOK_AROUND_MS = 5000;
+const TICK_MS = 5000;
 /** Evaluations wait up to an hour for a partition. */
 const PENDING = { timeoutMs: 3_600_000, maxPending: 5000 };
 /** The retention needed beyond the rules' lookback, to allow for clock skew and delays. */
@@ -35,7 +35,7 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     watermarkDelayMs: dedup.watermark_delay,
     idleAfterMs: IDLE_AFTER_MS,
     usedIdleAfterMs: Math.max(IDLE_AFTER_MS, dedup.watermark_patience),
-    tickMs: LOOK_AROUND_MS,
+    tickMs: TICK_MS,
     pending: PENDING,
     maxDecodedBytes: ingest.max_decoded_size,
   };
@@ -44,17 +44,17 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
 /** Reads and plans all configured rules. @throws {CommandExit} 2, listing every problem */
 export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>): RollupRules {
   const { rollup, stream } = config;
-  const single = federationGroups(config);
+  const federated = federationGroups(config);
   const aggregations = readAggregations(config);
-  const plan = planGroups([...readRuleGroups(config, logger), ...single], {
+  const plan = planGroups([...readRuleGroups(config, logger), ...federated], {
     maxWindowMs: rollup.max_window,
     isAggregated: aggregations.records,
   });
   const groups = [...plan.groups, ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
-  const isSingle = ({ group }: PlannedGroup): boolean => single.some((one) => one === group);
-  return { groups, federatedOnly: new Set(groups.filter(isSingle).map(({ id }) => id)) };
+  const isFederated = ({ group }: PlannedGroup): boolean => federated.some((candidate) => candidate === group);
+  return { groups, federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)) };
 }
 
 /** Skips or rejects rules that cannot be computed, according to `rollup.unsupported`. */

@@ -32,7 +32,7 @@ export function readRuleGroups({ rollup }: TandemConfig, logger: Pick<Logger, 'w
   const defaults = { intervalMs: rollup.evaluation_interval, queryOffsetMs: rollup.query_offset };
   const groups = readAll('rule_files', rollup.rule_files, (text, file) => {
     const outcome = readRuleFile(text, file, defaults);
-    if (outcome.ok) warnOf(file, outcome.warnings, logger);
+    if (outcome.ok) logWarnings(file, outcome.warnings, logger);
     return outcome.ok ? { ok: true, value: outcome.groups } : outcome;
   }).flat();
   if (rollup.evaluation_offset === 'none') return groups;
@@ -47,17 +47,17 @@ export function readAggregations({ rollup, forward }: TandemConfig): Aggregation
     isInputForwarded: forward.targets.length > 0,
     env: process.env,
   };
-  const read = readAll('stream_aggregation_files', rollup.stream_aggregation_files, (text, file) => {
+  const files = readAll('stream_aggregation_files', rollup.stream_aggregation_files, (text, file) => {
     const outcome = readStreamAggregation(text, { file, ...options });
     return outcome.ok ? { ok: true, value: { file, aggregations: outcome.aggregations } } : outcome;
   });
-  const aggregations = read.flatMap((one) => one.aggregations);
+  const aggregations = files.flatMap((file) => file.aggregations);
   // If an aggregation keeps metric names, rules read the input metric instead of its output.
   const names = aggregations.flatMap(({ records, keepsNames }) => (keepsNames ? [] : [...records.values()]));
   return {
     groups: aggregations.flatMap(({ group }) => (group === undefined ? [] : [group])),
-    refused: read.flatMap(({ file, aggregations: own }) =>
-      own.flatMap(({ name, refusals }) =>
+    refused: files.flatMap(({ file, aggregations: entries }) =>
+      entries.flatMap(({ name, refusals }) =>
         refusals.map(({ line, column, message }) => `${file}:${line}:${column}: ${name}: ${message}`),
       ),
     ),
@@ -87,7 +87,7 @@ function readAll<T>(
     problems.push(...outcome.problems.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`));
     return [];
   };
-  const files = new Set(patterns.flatMap((pattern) => orProblem(() => filesOf(pattern))));
+  const files = new Set(patterns.flatMap((pattern) => orProblem(() => expandPattern(pattern))));
   const values = [...files].flatMap((file) => orProblem(() => readOne(file)));
   if (problems.length > 0) throw new CommandExit(EXIT_CODES.usage, problems.join('\n'));
   return values;
@@ -96,13 +96,13 @@ function readAll<T>(
 /**
  * Returns absolute paths, because a group's identity includes its file and must not depend on the working directory.
  */
-function filesOf(pattern: string): readonly string[] {
-  const found = globFiles(pattern).flatMap(yamlFilesAt);
-  if (found.length === 0) throw new Error(`there is no file ${pattern}`);
-  return found.map((file) => resolve(file));
+function expandPattern(pattern: string): readonly string[] {
+  const matches = globFiles(pattern).flatMap(yamlFilesAt);
+  if (matches.length === 0) throw new Error(`there is no file ${pattern}`);
+  return matches.map((file) => resolve(file));
 }
 
-function warnOf(file: string, warnings: ReadAggregation['notes'], logger: Pick<Logger, 'warn'>): void {
+function logWarnings(file: string, warnings: ReadAggregation['notes'], logger: Pick<Logger, 'warn'>): void {
   for (const { line, column, message } of warnings) {
     logger.warn({ reason: `${file}:${line}:${column}: ${message}` }, 'ignoring part of a rule file');
   }

@@ -43,7 +43,7 @@ export function forwardsRollups({ rollup }: TandemConfig): boolean {
 export function forwardSettings(config: TandemConfig): ForwardSettings {
   const { forward, ingest, stream } = config;
   return {
-    targets: forward.targets.map(targetOf),
+    targets: forward.targets.map(toTarget),
     topics: {
       sources: [
         topicName(stream.kafka.topic_prefix, 'deduped'),
@@ -66,7 +66,7 @@ export function dedupSettings(config: TandemConfig): DedupSettings {
   });
 }
 
-function targetOf(target: TargetConfig): Target {
+function toTarget(target: TargetConfig): Target {
   const { name, url, timeout: timeoutMs, tls } = target;
   const headers = Object.fromEntries(Object.entries(target.headers).map(([key, value]) => [key, value.reveal()]));
   const client = { url: url.reveal(), timeoutMs, headers, auth: authOf(target), tls: tls && tlsOf(tls) };

@@ -74,6 +74,6 @@ function timesOf(bySeries: TimesBySeries, series: string): Set<number> {
   return times;
 }
 
-function intersection(some: ReadonlySet<number> | undefined, others: ReadonlySet<number>): number[] {
-  return [...(some ?? [])].filter((time) => others.has(time));
+function intersection(a: ReadonlySet<number> | undefined, b: ReadonlySet<number>): number[] {
+  return [...(a ?? [])].filter((time) => b.has(time));
 }

@@ -45,7 +45,7 @@ class Demo {
   readonly #stage: Stage;
   readonly #print: Print;
   readonly #signal: AbortSignal;
-  readonly #began = Date.now();
+  readonly #startedAtMs = Date.now();
 
   constructor(stage: Stage, print: Print, signal: AbortSignal) {
     this.#stage = stage;
@@ -75,7 +75,7 @@ class Demo {
     const third = await this.#elected();
     await Promise.all([a.kill(), b.kill()]);
     await this.#settle();
-    return this.#judge({ elected, standby, second, third });
+    return this.#checkResults({ elected, standby, second, third });
   }
 
   async #elected(): Promise<string | undefined> {
@@ -84,7 +84,7 @@ class Demo {
 
   /** Prints the progress every two seconds. */
   async #watch(forMs: number): Promise<void> {
-    for (let passed = 0; passed < forMs && !this.#signal.aborted; passed += 2000) {
+    for (let elapsedMs = 0; elapsedMs < forMs && !this.#signal.aborted; elapsedMs += 2000) {
       await this.#pause(2000);
       const { samples, series, twice } = this.#stage.sink.report();
       this.#report(
@@ -99,7 +99,7 @@ class Demo {
     while (Date.now() < until && Date.now() - this.#stage.lastArrivalMs() < 1500) await this.#pause(100);
   }
 
-  #judge(run: {
+  #checkResults(run: {
     readonly elected: Replica;
     readonly standby: Replica;
     readonly second: string | undefined;
@@ -124,7 +124,7 @@ class Demo {
   }
 
   #report(line: string): void {
-    this.#print(`${((Date.now() - this.#began) / 1000).toFixed(1).padStart(5)}s  ${line}`);
+    this.#print(`${((Date.now() - this.#startedAtMs) / 1000).toFixed(1).padStart(5)}s  ${line}`);
   }
 
   async #pause(ms: number): Promise<void> {
@@ -149,7 +149,7 @@ function table(
 }
 
 function verdicts(checks: readonly (readonly [string, boolean])[]): string[] {
-  return checks.map(([what, ok]) => `  ${ok ? 'yes' : 'NO '}  ${what}`);
+  return checks.map(([description, ok]) => `  ${ok ? 'yes' : 'NO '}  ${description}`);
 }
 
 function seamLines({ spacingMs, readAgain }: Seam): string[] {

@@ -17,7 +17,7 @@ interface ReplicaOptions {
 }
 
 /** If more scrapes than this are queued, the oldest is dropped and reported. */
-const MAX_WAITING = 64;
+const MAX_QUEUED = 64;
 
 interface Scrape {
   readonly timestampMs: number;
@@ -27,7 +27,7 @@ interface Scrape {
 /** A minimal stand-in for Prometheus. It scrapes, sends in order and retries until it is acknowledged. */
 export class Replica {
   readonly #options: ReplicaOptions;
-  readonly #waiting: Scrape[] = [];
+  readonly #queue: Scrape[] = [];
   #timer: NodeJS.Timeout | undefined;
   #running = false;
   #sending: Promise<void> | undefined;
@@ -51,7 +51,7 @@ export class Replica {
   async kill(): Promise<void> {
     this.#running = false;
     clearInterval(this.#timer);
-    this.#waiting.length = 0;
+    this.#queue.length = 0;
     await this.#sending;
   }
 
@@ -62,12 +62,12 @@ export class Replica {
     const parsed = parseText(await response.text());
     if (!parsed.ok) throw new Error(`cannot parse the scrape, line ${parsed.line}: ${parsed.message}`);
     if (!this.#running) return;
-    this.#waiting.push({ timestampMs, series: this.#seriesOf(parsed.samples, timestampMs) });
-    if (this.#waiting.length > MAX_WAITING) {
-      this.#waiting.shift();
+    this.#queue.push({ timestampMs, series: this.#seriesOf(parsed.samples, timestampMs) });
+    if (this.#queue.length > MAX_QUEUED) {
+      this.#queue.shift();
       onError(new Error(`replica ${this.name}: dropped a scrape because the send queue is full`));
     }
-    this.#sending ??= this.#sendWaiting().finally(() => {
+    this.#sending ??= this.#drainQueue().finally(() => {
       this.#sending = undefined;
     });
   }
@@ -81,18 +81,18 @@ export class Replica {
     ];
     return samples.map(({ labels, value }) => {
       // Like in Prometheus, external labels do not override a series' own labels.
-      const own = new Set(labels.filter((label) => label.value !== '').map(({ name }) => name));
-      const added = external.filter(({ name }) => !own.has(name));
+      const labelNames = new Set(labels.filter((label) => label.value !== '').map(({ name }) => name));
+      const added = external.filter(({ name }) => !labelNames.has(name));
       return {
-        labels: [...labels.filter(({ name }) => own.has(name)), ...added],
+        labels: [...labels.filter(({ name }) => labelNames.has(name)), ...added],
         samples: [{ value, timestampMs }],
       };
     });
   }
 
-  async #sendWaiting(): Promise<void> {
+  async #drainQueue(): Promise<void> {
     for (let failures = 0; this.#running;) {
-      const scrape = this.#waiting[0];
+      const scrape = this.#queue[0];
       if (scrape === undefined) return;
       const body = compress(encode('v1', scrape.series));
       const outcome = await this.#options.client.send({ body, protocol: 'v1', attempt: failures });
@@ -102,7 +102,7 @@ export class Replica {
         continue;
       }
       failures = 0;
-      if (this.#waiting[0] === scrape) this.#waiting.shift();
+      if (this.#queue[0] === scrape) this.#queue.shift();
       if (outcome.outcome === 'delivered') this.#acknowledge(scrape);
       else this.#options.onError(new Error(`replica ${this.name} was refused: ${outcome.status} ${outcome.message}`));
     }

@@ -85,7 +85,7 @@ export async function buildStage(onError: (error: unknown) => void): Promise<Sta
     balance,
     lastArrivalMs: () => lastArrivalMs,
     close: async () => {
-      await Promise.all(replicas.map((one) => one.kill()));
+      await Promise.all(replicas.map((instance) => instance.kill()));
       await pipeline.app.stop();
       await sink.server.stop();
       await Promise.all(clients.map((client) => client.close()));

@@ -21,23 +21,25 @@ export interface ClusterQuery {
  */
 export function findCluster(known: readonly ClusterName[], { tenant, cluster }: ClusterQuery): ClusterName {
   const tenants = new Set(known.filter((name) => name.cluster === cluster).map((name) => name.tenant));
-  const [found, second] = tenant === undefined ? tenants : [...tenants].filter((name) => name === tenant);
-  if (found === undefined) throw new CommandExit(EXIT_CODES.failed, unknownCluster(known, { tenant, cluster }));
-  if (second === undefined) return { tenant: found, cluster };
+  const [first, second] = tenant === undefined ? tenants : [...tenants].filter((name) => name === tenant);
+  if (first === undefined) throw new CommandExit(EXIT_CODES.failed, unknownCluster(known, { tenant, cluster }));
+  if (second === undefined) return { tenant: first, cluster };
   const message = `cluster ${quote(cluster)} exists in several tenants: name one with --tenant: ${list(tenants)}`;
   throw new CommandExit(EXIT_CODES.usage, message);
 }
 
 function unknownCluster(known: readonly ClusterName[], { tenant, cluster }: ClusterQuery): string {
   const others = new Set(known.filter((name) => name.cluster === cluster).map((name) => name.tenant));
-  const what = `cannot find cluster ${quote(cluster)}${tenant === undefined ? '' : ` of tenant ${quote(tenant)}`}`;
-  if (others.size > 0) return `${what}: it belongs to tenant ${list(others)}`;
+  const message = `cannot find cluster ${quote(cluster)}${tenant === undefined ? '' : ` of tenant ${quote(tenant)}`}`;
+  if (others.size > 0) return `${message}: it belongs to tenant ${list(others)}`;
   const candidates = known.filter((name) => tenant === undefined || name.tenant === tenant);
-  const meant = nearest(
+  const suggestion = nearest(
     cluster,
     candidates.map((name) => name.cluster),
   );
-  return meant === undefined ? `${what}: see "tandem ha list"` : `${what}: did you mean ${quote(meant)}?`;
+  return suggestion === undefined
+    ? `${message}: see "tandem ha list"`
+    : `${message}: did you mean ${quote(suggestion)}?`;
 }
 
 function quote(name: string): string {
@@ -65,11 +67,11 @@ export function takeCluster(args: readonly string[]): ClusterArguments {
 /** Returns the candidate closest to a mistyped name, or undefined if none is similar. */
 function nearest(name: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
-  let fewest = Math.max(2, Math.floor(name.length / 2)) + 1;
+  let minDistance = Math.max(2, Math.floor(name.length / 2)) + 1;
   for (const candidate of candidates) {
-    if (Math.abs(candidate.length - name.length) >= fewest) continue;
+    if (Math.abs(candidate.length - name.length) >= minDistance) continue;
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
-    if (distance < fewest) [best, fewest] = [candidate, distance];
+    if (distance < minDistance) [best, minDistance] = [candidate, distance];
   }
   return best;
 }

@@ -42,11 +42,12 @@ const SENDERS_HEAD = ['TENANT', 'CLUSTER', 'REPLICA', 'VERDICT', 'SINCE', 'LAST-
 /** Lists all clusters with their elected replicas, and the unpaired senders. @throws {LogError} `unknown-topic` */
 export async function listClusters(reader: RecordReader, topics: HaTopics, query: ListQuery): Promise<Report> {
   const { tenant, json, nowMs } = query;
-  const read = await readClusters(reader, topics.clusters);
-  const isAsked = (of: { readonly tenant: string }): boolean => tenant === undefined || of.tenant === tenant;
-  const clusters = read.clusters.filter(isAsked);
-  const senders = read.senders.filter(isAsked).flatMap((sender) => senderStatus(sender, nowMs) ?? []);
-  const notes = unreadableNote(topics.clusters, read.unreadable);
+  const state = await readClusters(reader, topics.clusters);
+  const matchesTenant = (entry: { readonly tenant: string }): boolean =>
+    tenant === undefined || entry.tenant === tenant;
+  const clusters = state.clusters.filter(matchesTenant);
+  const senders = state.senders.filter(matchesTenant).flatMap((sender) => senderStatus(sender, nowMs) ?? []);
+  const notes = unreadableNote(topics.clusters, state.unreadable);
   if (json) return { text: formatJson([...clusters.map(clusterJson), ...senders.map(senderJson)]), notes };
   const tables = [
     ...(clusters.length === 0
@@ -54,7 +55,7 @@ export async function listClusters(reader: RecordReader, topics: HaTopics, query
       : [
           formatTable(
             HEAD,
-            clusters.map((cluster) => rowOf(cluster, nowMs)),
+            clusters.map((cluster) => clusterRow(cluster, nowMs)),
           ),
         ]),
     ...(senders.length === 0 ? [] : [sendersText(senders, nowMs)]),
@@ -70,25 +71,25 @@ export async function listClusters(reader: RecordReader, topics: HaTopics, query
 
 function sendersText(senders: readonly SenderStatus[], nowMs: number): string {
   const rows = senders.map(({ tenant, cluster, replica, verdict, sinceMs, heardAtMs }) => {
-    const heard = [formatTimeAndAge(sinceMs, nowMs), formatTimeAndAge(heardAtMs, nowMs)];
-    return [tenant, cluster ?? NOTHING, replica ?? NOTHING, verdict, ...heard];
+    const times = [formatTimeAndAge(sinceMs, nowMs), formatTimeAndAge(heardAtMs, nowMs)];
+    return [tenant, cluster ?? NOTHING, replica ?? NOTHING, verdict, ...times];
   });
   return `Senders whose series are not deduplicated:\n\n${formatTable(SENDERS_HEAD, rows)}`;
 }
 
 /** Names the replicas whose verdict is not ok. */
-function verdictsOf({ replicas }: ClusterState): string {
+function formatVerdicts({ replicas }: ClusterState): string {
   const reported = replicas.filter(({ verdict }) => verdict !== null);
-  const wrong = reported.filter(({ verdict }) => verdict !== 'ok');
-  if (wrong.length === 0) return reported.length === 0 ? NOTHING : 'ok';
-  return wrong.map((replica) => `${replica.replica}: ${verdictText(replica)}`).join(', ');
+  const unhealthy = reported.filter(({ verdict }) => verdict !== 'ok');
+  if (unhealthy.length === 0) return reported.length === 0 ? NOTHING : 'ok';
+  return unhealthy.map((replica) => `${replica.replica}: ${verdictText(replica)}`).join(', ');
 }
 
 function electedText({ replica, pinned }: ClusterState): string {
   return replica === null ? NOTHING : `${replica}${pinned ? ' (pinned)' : ''}`;
 }
 
-function rowOf(cluster: ClusterState, nowMs: number): readonly string[] {
+function clusterRow(cluster: ClusterState, nowMs: number): readonly string[] {
   return [
     cluster.tenant,
     cluster.cluster,
@@ -98,7 +99,7 @@ function rowOf(cluster: ClusterState, nowMs: number): readonly string[] {
     formatTimeAndAge(cluster.receivedAtMs, nowMs),
     cluster.failoverTimeoutMs === null ? NOTHING : formatSpan(cluster.failoverTimeoutMs),
     String(cluster.partition),
-    verdictsOf(cluster),
+    formatVerdicts(cluster),
   ];
 }
 

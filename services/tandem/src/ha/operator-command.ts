@@ -17,7 +17,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { CommandExit } from '../common/command-exit.ts';
 import { durationFlag } from '../common/flags.ts';
 import { formatJson } from '../common/output.ts';
-import { takeOperands, type WantedOperand } from '../config/command-line.ts';
+import { takeOperands, type OperandSpec } from '../config/command-line.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { type ClusterName, findCluster } from './cluster-name.ts';
 import { locateCluster, readClusters } from './read-clusters.ts';
@@ -60,11 +60,11 @@ export async function haCommand(
     const request = { ...name, spread, command, replica, by, why, force, nowMs: Date.now(), timeoutMs };
     return submitCommand(log, topics, request);
   });
-  console.log(flags.json === true ? formatJson(jsonOf(result)) : sentenceOf(result));
+  console.log(flags.json === true ? formatJson(commandJson(result)) : formatOutcome(result));
   return REFUSED.has(result.outcome ?? '') ? EXIT_CODES.failed : EXIT_CODES.clean;
 }
 
-function operandsOf(command: CommandRequest['command']): readonly WantedOperand[] {
+function operandsOf(command: CommandRequest['command']): readonly OperandSpec[] {
   const cluster = { name: 'cluster', usage: `tandem ha ${command} CLUSTER` };
   if (command === 'release') return [cluster];
   const usage = `tandem ha ${command} CLUSTER REPLICA`;
@@ -74,14 +74,26 @@ function operandsOf(command: CommandRequest['command']): readonly WantedOperand[
   ];
 }
 
-function sentenceOf({ cluster, replica, outcome, epoch }: Command): string {
+function formatOutcome({ cluster, replica, outcome, epoch }: Command): string {
   const words = OUTCOME_TEXTS[outcome ?? ''] ?? outcome ?? '';
   const subject =
     replica === null || REFUSED.has(outcome ?? '') || outcome === 'unchanged' ? '' : `replica ${replica} `;
   return `cluster ${cluster}: ${subject}${words}${epoch === null ? '' : ` (epoch ${epoch})`}`;
 }
 
-function jsonOf({ id, tenant, cluster, command, replica, by, why, atMs, outcome, epoch, ...source }: Command): unknown {
+function commandJson({
+  id,
+  tenant,
+  cluster,
+  command,
+  replica,
+  by,
+  why,
+  atMs,
+  outcome,
+  epoch,
+  ...source
+}: Command): unknown {
   const time = new Date(atMs).toISOString();
   const { sourcePartition: partition, sourceOffset: offset } = source;
   return { id, tenant, cluster, command, replica, by, why, time, outcome, epoch, partition, offset };
@@ -127,10 +139,15 @@ async function submitCommand(log: CommandLog, topics: CommandTopics, request: Co
   const source = { topic, partition };
   if (request.replica !== undefined && !request.force) await requireRecentlySeen(log, source, request);
   const { end } = await log.bounds(topics.commands, partition);
-  const command = commandOf(request);
+  const command = createCommand(request);
   const { value, headers } = commandRecord.encode(command);
   await log.append([{ ...source, key, value, headers: { ...headers, [HEADER.kind]: COMMAND_KIND } }]);
-  const outcome = await outcomeOf(log, { topic: topics.commands, partition, from: end }, command, request.timeoutMs);
+  const outcome = await waitForOutcome(
+    log,
+    { topic: topics.commands, partition, from: end },
+    command,
+    request.timeoutMs,
+  );
   if (outcome !== undefined) return outcome;
   throw new CommandExit(
     EXIT_CODES.failed,
@@ -138,9 +155,9 @@ async function submitCommand(log: CommandLog, topics: CommandTopics, request: Co
   );
 }
 
-function commandOf({ tenant, cluster, command, replica, by, why, nowMs }: CommandRequest): Command {
-  const onItsWay = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
-  return { id: randomUUID(), tenant, cluster, command, replica: replica ?? null, by, why, atMs: nowMs, ...onItsWay };
+function createCommand({ tenant, cluster, command, replica, by, why, nowMs }: CommandRequest): Command {
+  const pending = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
+  return { id: randomUUID(), tenant, cluster, command, replica: replica ?? null, by, why, atMs: nowMs, ...pending };
 }
 
 /** Electing a silent replica would leave the cluster without samples. */
@@ -155,10 +172,10 @@ async function requireRecentlySeen(
   });
   if (replica === undefined || seen.has(replica)) return;
   const others = [...seen].toSorted().map((name) => JSON.stringify(name));
-  const instead = others.length === 0 ? '' : ` (seen: ${others.join(', ')})`;
+  const hint = others.length === 0 ? '' : ` (seen: ${others.join(', ')})`;
   throw new CommandExit(
     EXIT_CODES.failed,
-    `replica ${JSON.stringify(replica)} was not seen in the last ${SEEN_WITHIN_MS / 1000} s${instead}; use --force to override`,
+    `replica ${JSON.stringify(replica)} was not seen in the last ${SEEN_WITHIN_MS / 1000} s${hint}; use --force to override`,
   );
 }
 
@@ -172,7 +189,7 @@ async function replicasSeenSince(
   const seen = new Set<string>();
   for await (const { records } of log.read({ topic, partition, from, until: end })) {
     for (const record of records) {
-      const sender = senderOf(record);
+      const sender = decodeSender(record);
       if (sender?.id === id) seen.add(sender.replica);
     }
   }
@@ -180,17 +197,19 @@ async function replicasSeenSince(
 }
 
 /** Returns the cluster and replica of a samples record or heartbeat. */
-function senderOf(record: LogRecord): { readonly id: string; readonly replica: string } | undefined {
+function decodeSender(record: LogRecord): { readonly id: string; readonly replica: string } | undefined {
   const body = decodeSamplesHeaders(record.headers);
   if (body.ok) {
     const { tenant, pair } = body.headers;
     return pair && { id: clusterId(tenant, pair.cluster), replica: pair.replica };
   }
-  const beat = heartbeatRecord.decode(record);
-  return beat.ok ? { id: clusterId(beat.value.tenant, beat.value.cluster), replica: beat.value.replica } : undefined;
+  const heartbeat = heartbeatRecord.decode(record);
+  return heartbeat.ok
+    ? { id: clusterId(heartbeat.value.tenant, heartbeat.value.cluster), replica: heartbeat.value.replica }
+    : undefined;
 }
 
-async function outcomeOf(
+async function waitForOutcome(
   log: CommandLog,
   source: { readonly topic: string; readonly partition: number; readonly from: number },
   { id }: Command,

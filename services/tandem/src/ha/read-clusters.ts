@@ -38,7 +38,7 @@ export interface ClusterState extends ClusterName {
   readonly fill: ClusterFill | null;
 }
 
-interface ClustersRead {
+interface ClustersSnapshot {
   /** Sorted by tenant, then by cluster. */
   readonly clusters: readonly ClusterState[];
   /** The unpaired senders, sorted by tenant. */
@@ -48,7 +48,7 @@ interface ClustersRead {
 }
 
 /** Reads the `clusters` topic to its current end. @throws {LogError} `unknown-topic` */
-export async function readClusters(reader: RecordReader, topic: string): Promise<ClustersRead> {
+export async function readClusters(reader: RecordReader, topic: string): Promise<ClustersSnapshot> {
   const newest = new Map<string, ClusterState | 'unreadable'>();
   const senders = new Map<string, Sender>();
   const shards = new Map<string, Shard>();
@@ -65,17 +65,17 @@ export async function readClusters(reader: RecordReader, topic: string): Promise
     } else if (senderRecord.is(record.headers)) {
       const decoded = senderRecord.decode(record);
       if (decoded.ok) senders.set(key, decoded.value);
-    } else newest.set(key, stateOf(record, partition) ?? 'unreadable');
+    } else newest.set(key, decodeState(record, partition) ?? 'unreadable');
   };
   await readTopic(reader, { topic, apply });
   const readable = [...newest.values()].filter((cluster) => cluster !== 'unreadable');
   // Epoch 0 marks a forgotten cluster that is kept only while its records are still being read.
   const clusters = readable.filter(({ epoch }) => epoch > 0).map((state) => withShards(state, shards.values()));
-  const named = [...senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
-  return { clusters: clusters.toSorted(byName), senders: named, unreadable: newest.size - readable.length };
+  const sortedSenders = [...senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
+  return { clusters: clusters.toSorted(byName), senders: sortedSenders, unreadable: newest.size - readable.length };
 }
 
-function stateOf(record: LogRecord, partition: number): ClusterState | undefined {
+function decodeState(record: LogRecord, partition: number): ClusterState | undefined {
   const decoded = clusterRecord.decode(record);
   if (!decoded.ok) return undefined;
   const { tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, ...rest }: Cluster = decoded.value;
@@ -102,9 +102,9 @@ function stateOf(record: LogRecord, partition: number): ClusterState | undefined
 function withShards(state: ClusterState, shards: Iterable<Shard>): ClusterState {
   if (state.shards === 1) return state;
   const { tenant, cluster, epoch } = state;
-  const isOwn = (shard: Shard): boolean =>
+  const isCurrentShard = (shard: Shard): boolean =>
     shard.tenant === tenant && shard.cluster === cluster && shard.epoch === epoch;
-  return { ...state, fill: openFill(Array.from(shards).filter(isOwn)) };
+  return { ...state, fill: openFill(Array.from(shards).filter(isCurrentShard)) };
 }
 
 const latin1 = new TextDecoder('latin1');
@@ -136,7 +136,7 @@ export interface ClusterLocation {
 export function locateCluster(clusters: readonly ClusterState[], { tenant, cluster }: ClusterName): ClusterLocation {
   const states = clusters.filter((state) => state.tenant === tenant && state.cluster === cluster);
   const newest = states.reduce<ClusterState | undefined>(
-    (found, state) => ((state.receivedAtMs ?? 0) > (found?.receivedAtMs ?? -1) ? state : found),
+    (latest, state) => ((state.receivedAtMs ?? 0) > (latest?.receivedAtMs ?? -1) ? state : latest),
     undefined,
   );
   const { partition, shards } = newest ?? { partition: 0, shards: 1 };
@@ -166,7 +166,7 @@ function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly R
   return seen
     .flatMap(({ replica, lastRecordMs }) => {
       const score = scores.get(replica);
-      const { verdict = null, aheadMs = 0 } = verdicts.find((each) => each.replica === replica) ?? {};
+      const { verdict = null, aheadMs = 0 } = verdicts.find((entry) => entry.replica === replica) ?? {};
       return score === undefined ? [] : [{ replica, lastRecordMs, ...score, verdict, aheadMs }];
     })
     .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
@@ -181,11 +181,11 @@ interface ClusterFill {
 }
 
 /** The fill steps stored with a cluster or a shard. */
-type WrittenFills = Pick<Cluster, 'fills' | 'epoch'>;
+type StoredFills = Pick<Cluster, 'fills' | 'epoch'>;
 
 /** Returns the active fill of a cluster or of its shards, or null if there is none. */
-function openFill(written: readonly WrittenFills[]): ClusterFill | null {
-  const terms = written.map(openTerm).filter((term) => term.length > 0);
+function openFill(stored: readonly StoredFills[]): ClusterFill | null {
+  const terms = stored.map(openTerm).filter((term) => term.length > 0);
   const [first, ...more] = terms.flatMap(([open]) => (open === undefined ? [] : [open]));
   if (first === undefined) return null;
   // All shards fill the same targets, each for its own series.
@@ -198,7 +198,7 @@ function openFill(written: readonly WrittenFills[]): ClusterFill | null {
 }
 
 /** Returns the steps of the open term, starting with `open`, or an empty list. */
-function openTerm({ fills, epoch }: WrittenFills): WrittenFills['fills'] {
+function openTerm({ fills, epoch }: StoredFills): StoredFills['fills'] {
   const steps = fills.filter((step) => step.epoch === epoch);
   const term = steps.slice(steps.findLastIndex(({ kind }) => kind === 'open'));
   return term[0]?.kind !== 'open' || term.some(({ kind }) => kind === 'close') ? [] : term;

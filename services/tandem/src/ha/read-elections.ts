@@ -4,10 +4,10 @@ import { clusterId, electionRecord, type Election } from '@tandem/records';
 import { readTopic } from '../log/read-topic.ts';
 import type { ClusterName, ClusterQuery } from './cluster-name.ts';
 
-/** Allows for clock skew between brokers, which can make a record search older than its cause. */
+/** Allows for clock skew between brokers, which can make a record look older than its cause. */
 const CLOCK_MARGIN_MS = 60_000;
 
-interface ElectionsRead {
+interface ElectionHistory {
   /** Sorted by log time. Without a tenant in the query, this covers all tenants that have the cluster. */
   readonly elections: readonly Election[];
   /** Every cluster that had an election in the range, whether it matches the query or not. */
@@ -21,7 +21,7 @@ export async function readElections(
   reader: RecordReader,
   topic: string,
   { tenant, cluster, sinceMs = 0 }: ClusterQuery & { readonly sinceMs?: number | undefined },
-): Promise<ElectionsRead> {
+): Promise<ElectionHistory> {
   const elections: Election[] = [];
   const names = new Map<string, ClusterName>();
   let unreadable = 0;
@@ -33,14 +33,14 @@ export async function readElections(
     }
     const election = decoded.value;
     names.set(clusterId(election.tenant, election.cluster), { tenant: election.tenant, cluster: election.cluster });
-    const isWanted = election.cluster === cluster && (tenant === undefined || election.tenant === tenant);
-    if (isWanted && election.electedAtMs >= sinceMs) elections.push(election);
+    const matches = election.cluster === cluster && (tenant === undefined || election.tenant === tenant);
+    if (matches && election.electedAtMs >= sinceMs) elections.push(election);
   };
   await readTopic(reader, { topic, fromMs: sinceMs === 0 ? undefined : sinceMs - CLOCK_MARGIN_MS, apply });
-  return { elections: elections.toSorted(inOrder), names: [...names.values()], unreadable };
+  return { elections: elections.toSorted(compareElections), names: [...names.values()], unreadable };
 }
 
 /** Sorts by log time first, because epochs restart if the log is emptied. */
-function inOrder(a: Election, b: Election): number {
+function compareElections(a: Election, b: Election): number {
   return a.electedAtMs - b.electedAtMs || a.epoch - b.epoch;
 }

@@ -62,14 +62,14 @@ export async function readSettingsChanges(
   const state = await readActiveSettings(reader, topics.clusters, location);
   const { notes } = await readSettingsNotes(reader, topics.commands, location);
   const oldest = state[0]?.fromOffset ?? Infinity;
-  const before: StoredSettings[] = [];
+  const earlier: StoredSettings[] = [];
   for (const { fromOffset, ...note } of notes) {
     if (fromOffset === null) continue;
     // Offsets restart if the log is emptied, so later records in `commands` win.
-    while ((before.at(-1)?.fromOffset ?? -1) >= fromOffset) before.pop();
-    before.push({ ...note, fromOffset });
+    while ((earlier.at(-1)?.fromOffset ?? -1) >= fromOffset) earlier.pop();
+    earlier.push({ ...note, fromOffset });
   }
-  return [...before.filter(({ fromOffset }) => fromOffset < oldest), ...state];
+  return [...earlier.filter(({ fromOffset }) => fromOffset < oldest), ...state];
 }
 
 async function readActiveSettings(

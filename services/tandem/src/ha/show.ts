@@ -41,18 +41,24 @@ export async function showCluster(reader: RecordReader, topics: HaTopics, query:
   const { clusters, unreadable } = await readClusters(reader, topics.clusters);
   const name = findCluster(clusters, query);
   const shown = clusters.filter(({ tenant, cluster }) => tenant === name.tenant && cluster === name.cluster);
-  const read = await readElections(reader, topics.elections, name);
-  const elections = read.elections.slice(-SHOWN_ELECTIONS);
-  const notes = [...unreadableNote(topics.clusters, unreadable), ...unreadableNote(topics.elections, read.unreadable)];
+  const history = await readElections(reader, topics.elections, name);
+  const elections = history.elections.slice(-SHOWN_ELECTIONS);
+  const notes = [
+    ...unreadableNote(topics.clusters, unreadable),
+    ...unreadableNote(topics.elections, history.unreadable),
+  ];
   if (json) {
     const [state] = shown.map(clusterJson);
     return { text: formatJson({ ...state, elections: elections.map(electionJson) }), notes };
   }
-  const state = shown.flatMap((cluster) => [formatFields(fieldsOf(cluster, nowMs)), ...replicasText(cluster, nowMs)]);
+  const state = shown.flatMap((cluster) => [
+    formatFields(clusterFields(cluster, nowMs)),
+    ...replicasText(cluster, nowMs),
+  ]);
   return { text: [...state, formatElections(elections, nowMs)].join('\n\n'), notes };
 }
 
-function fieldsOf(cluster: ClusterState, nowMs: number): readonly (readonly [name: string, value: string])[] {
+function clusterFields(cluster: ClusterState, nowMs: number): readonly (readonly [name: string, value: string])[] {
   return [
     ['cluster', cluster.cluster],
     ['tenant', cluster.tenant],

@@ -24,26 +24,26 @@ export function withActiveLayout(
 }
 
 /** Readers of these topics filter by cluster themselves. */
-const everything: InheritanceFilter = (record) => record;
+const inheritAll: InheritanceFilter = (record) => record;
 
 /**
  * Keeps the `deduped` records whose key maps to this partition. Keyless records, such as watermarks, belong to every
  * partition. The progress of a rollup source is dropped, because its parts restart after the last recorded result.
  */
-const ownSeries: InheritanceFilter = (record, from, { partition, partitions }) => {
-  if (record.key !== null && homeOf(record.key, from.partition, partitions) !== partition) return undefined;
+const inheritByKey: InheritanceFilter = (record, from, { partition, partitions }) => {
+  if (record.key !== null && targetPartition(record.key, from.partition, partitions) !== partition) return undefined;
   return { ...record, headers: withPastWatermark(record.headers) };
 };
 
 /** Unpaired series stay in their original partition. */
-function homeOf(key: Uint8Array, from: number, partitions: number): number {
+function targetPartition(key: Uint8Array, from: number, partitions: number): number {
   return isUnpairedKey(key) ? from : partitionOf(key, partitions);
 }
 
 const PAST: RepartitionedLogOptions['past'] = {
-  samples: everything,
-  heartbeats: everything,
-  deduped: ownSeries,
+  samples: inheritAll,
+  heartbeats: inheritAll,
+  deduped: inheritByKey,
   // Readers of these topics read all partitions.
   elections: 'first',
   commands: 'first',

@@ -108,14 +108,14 @@ function saslOf({ mechanism, username, password }: SaslConfig): KafkaLogin | und
 type DriverTls = Defined<Record<'ca' | 'cert' | 'key' | 'serverName', string | undefined>>;
 
 function tlsOf(tls: TlsConfig): DriverTls & { readonly insecureSkipVerify: boolean } {
-  return { ...verification(tls), insecureSkipVerify: tls.insecure_skip_verify };
+  return { ...readTlsFiles(tls), insecureSkipVerify: tls.insecure_skip_verify };
 }
 
 function kafkaTls(tls: TlsConfig): DriverTls & { readonly insecure: boolean } {
-  return { ...verification(tls), insecure: tls.insecure_skip_verify };
+  return { ...readTlsFiles(tls), insecure: tls.insecure_skip_verify };
 }
 
-function verification(tls: TlsConfig): DriverTls {
+function readTlsFiles(tls: TlsConfig): DriverTls {
   const read = (file: string | undefined): string | undefined => (file === undefined ? undefined : readPemFile(file));
   return defined({
     ca: read(tls.ca_file),

@@ -10,12 +10,12 @@ export const LOG_METRICS = {
 };
 
 /** Reads and claims retry within half of this time, so an error that has not recurred by then is resolved. */
-const REMEMBERED_MS = 10_000;
+const ERROR_TTL_MS = 10_000;
 
 /** Counts log errors that need an operator, and keeps the process unready while they persist. */
 export class LogHealth {
   readonly #metrics: Instruments<typeof LOG_METRICS>;
-  #newest: { readonly message: string; readonly atMs: number } | undefined;
+  #lastError: { readonly message: string; readonly atMs: number } | undefined;
 
   constructor(metrics: Metrics) {
     this.#metrics = metrics.instruments(LOG_METRICS);
@@ -23,11 +23,11 @@ export class LogHealth {
 
   readonly report = (operation: string, { message }: Error): void => {
     this.#metrics.lastingErrors.inc({ operation });
-    this.#newest = { message, atMs: performance.now() };
+    this.#lastError = { message, atMs: performance.now() };
   };
 
   readonly readiness: ReadinessCheck = () =>
-    this.#newest !== undefined && performance.now() - this.#newest.atMs < REMEMBERED_MS
-      ? this.#newest.message
+    this.#lastError !== undefined && performance.now() - this.#lastError.atMs < ERROR_TTL_MS
+      ? this.#lastError.message
       : undefined;
 }

@@ -2,7 +2,7 @@ import { LogError, readToBarrier, type LogRecord, type RecordReader } from '@tan
 
 const CONCURRENT_PARTITIONS = 8;
 
-interface TopicRead {
+interface ReadTopicRequest {
   readonly topic: string;
   /** The append time to start from, Unix ms. The default is the start of the topic. */
   readonly fromMs?: number | undefined;
@@ -15,23 +15,23 @@ interface TopicRead {
  *
  * @throws {LogError} `unknown-topic`
  */
-export async function readTopic(reader: RecordReader, request: TopicRead): Promise<void> {
-  const partitions = await partitionsOf(reader, request.topic);
-  const ended = new AbortController();
-  const left = Array.from({ length: partitions }, (_, partition) => partition).values();
+export async function readTopic(reader: RecordReader, request: ReadTopicRequest): Promise<void> {
+  const partitions = await partitionCount(reader, request.topic);
+  const controller = new AbortController();
+  const remaining = Array.from({ length: partitions }, (_, partition) => partition).values();
   const work = async (): Promise<void> => {
-    for (const partition of left) await readPartition(reader, request, partition, ended.signal);
+    for (const partition of remaining) await readPartition(reader, request, partition, controller.signal);
   };
   try {
     await Promise.all(Array.from({ length: Math.min(CONCURRENT_PARTITIONS, partitions) }, work));
   } finally {
-    ended.abort();
+    controller.abort();
   }
 }
 
 async function readPartition(
   reader: RecordReader,
-  { topic, fromMs, apply }: TopicRead,
+  { topic, fromMs, apply }: ReadTopicRequest,
   partition: number,
   signal: AbortSignal,
 ): Promise<void> {
@@ -44,7 +44,7 @@ async function readPartition(
   });
 }
 
-async function partitionsOf(reader: RecordReader, topic: string): Promise<number> {
+async function partitionCount(reader: RecordReader, topic: string): Promise<number> {
   try {
     return await reader.partitions(topic);
   } catch (cause) {

@@ -20,7 +20,7 @@ const REMIND_ATTEMPTS = 30;
 /** One wrong setting is usually wrong in every topic. */
 const MAX_LISTED = 3;
 /** The longest delay that `setTimeout` accepts. */
-const FOR_EVER_MS = 2_147_483_647;
+const MAX_TIMER_MS = 2_147_483_647;
 
 /**
  * Blocks startup until the log is reachable and its topics have the right settings. During an outage the process stays
@@ -29,17 +29,17 @@ const FOR_EVER_MS = 2_147_483_647;
 export function streamGate(options: StreamGateOptions): Component {
   return {
     name: 'stream',
-    startDeadlineMs: FOR_EVER_MS,
-    start: (signal) => pass(options, signal),
+    startDeadlineMs: MAX_TIMER_MS,
+    start: (signal) => waitForLog(options, signal),
     stop: () => undefined,
   };
 }
 
-async function pass(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
+async function waitForLog(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
   let logged: string | undefined;
   for (let attempt = 0; !signal.aborted; attempt++) {
     try {
-      await open(options, signal);
+      await checkLog(options, signal);
       return;
     } catch (error) {
       if (!(error instanceof LogError) || !error.retryable) throw error;
@@ -52,7 +52,7 @@ async function pass(options: StreamGateOptions, signal: AbortSignal): Promise<vo
   }
 }
 
-async function open(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
+async function checkLog(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
   const { log, topics, createTopics } = options;
   await log.ping();
   if (createTopics) await log.createTopics(topics);
@@ -77,29 +77,31 @@ function refuseTopics(mismatches: readonly TopicMismatch[]): never {
   const wrong = mismatches
     .filter(({ actual }) => actual !== 'missing')
     .map(({ topic, setting, expected, actual }) => `${topic}: ${setting} is ${actual}, expected ${expected}`);
-  const isOtherNumber = mismatches.some(({ setting, actual }) => setting === 'partitions' && actual !== 'missing');
+  const hasPartitionMismatch = mismatches.some(
+    ({ setting, actual }) => setting === 'partitions' && actual !== 'missing',
+  );
   const problems = [
-    ...(missing.length > 0 ? [`${listed(missing, ', ')} missing: run "tandem topics create"`] : []),
-    ...(wrong.length > 0 ? [listed(wrong, '; ')] : []),
-    ...(isOtherNumber ? ['"tandem topics grow" adds partitions'] : []),
+    ...(missing.length > 0 ? [`${formatList(missing, ', ')} missing: run "tandem topics create"`] : []),
+    ...(wrong.length > 0 ? [formatList(wrong, '; ')] : []),
+    ...(hasPartitionMismatch ? ['"tandem topics grow" adds partitions'] : []),
   ];
   throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${problems.join('; ')}`);
 }
 
-function listed(what: readonly string[], separator: string): string {
-  const more = what.length > MAX_LISTED ? ` and ${what.length - MAX_LISTED} more` : '';
-  return what.slice(0, MAX_LISTED).join(separator) + more;
+function formatList(items: readonly string[], separator: string): string {
+  const more = items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : '';
+  return items.slice(0, MAX_LISTED).join(separator) + more;
 }
 
 function pause(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const end = (): void => {
+    const finish = (): void => {
       clearTimeout(timer);
-      signal.removeEventListener('abort', end);
+      signal.removeEventListener('abort', finish);
       resolve();
     };
-    const timer = setTimeout(end, RETRY_MS);
-    signal.addEventListener('abort', end);
+    const timer = setTimeout(finish, RETRY_MS);
+    signal.addEventListener('abort', finish);
   });
 }
 
@@ -137,7 +139,7 @@ async function misplacedCluster(
     const { start, end } = await log.bounds(topic, partition);
     const until = Math.min(end, start + MAX_CHECKED_RECORDS);
     for await (const { records } of log.read({ topic, partition, from: start, until, signal })) {
-      for (const { key } of records.filter(isOfCluster)) {
+      for (const { key } of records.filter(isClusterRecord)) {
         if (key === null) continue;
         const expected = partitionOf(key, partitions);
         if (expected === partition) continue;
@@ -150,6 +152,6 @@ async function misplacedCluster(
 }
 
 /** Records of settings, senders and forgotten clusters are not partitioned by their key. */
-function isOfCluster({ headers, value }: LogRecord): boolean {
+function isClusterRecord({ headers, value }: LogRecord): boolean {
   return value !== null && !isSettings(headers) && !senderRecord.is(headers) && !forgottenRecord.is(headers);
 }

@@ -53,6 +53,6 @@ function withFilter(command: Command): Command {
     .option('--until <time>', 'same formats as --since');
 }
 
-function collect(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
+function collect(value: string, previous: readonly string[] = []): readonly string[] {
+  return [...previous, value];
 }

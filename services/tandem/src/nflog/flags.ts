@@ -19,13 +19,13 @@ export interface NflogFilterFlags {
 }
 
 /** Builds a filter. Durations count back from `nowMs`. @throws {CommandExit} 2 if a flag is invalid */
-export function filterOf(flags: NflogFilterFlags, nowMs: number): DecisionFilter {
+export function parseFilterFlags(flags: NflogFilterFlags, nowMs: number): DecisionFilter {
   const { receiver, group, filter, outcome, instance } = flags;
   const sinceMs = timeFlag('--since', flags.since, nowMs);
   const untilMs = timeFlag('--until', flags.until, nowMs);
-  const read = parseDecisionFilter({ receiver, group, filter, outcome, instance, sinceMs, untilMs }, 'default');
-  if (!read.ok) throw new CommandExit(EXIT_CODES.usage, read.error);
-  return read.value;
+  const parsed = parseDecisionFilter({ receiver, group, filter, outcome, instance, sinceMs, untilMs }, 'default');
+  if (!parsed.ok) throw new CommandExit(EXIT_CODES.usage, parsed.error);
+  return parsed.value;
 }
 
 function timeFlag(flag: string, text: string | undefined, nowMs: number): number | undefined {

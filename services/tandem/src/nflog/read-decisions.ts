@@ -7,12 +7,12 @@ import { readTopic } from '../log/read-topic.ts';
 /** Allows for clock skew, which can make a decision look appended before it was made. */
 const CLOCK_MARGIN_MS = 60_000;
 
-export interface DecisionsQuery extends WantedDecisions {
+export interface DecisionsQuery extends DecisionCriteria {
   /** Only this many of the newest decisions are returned. */
   readonly limit: number;
 }
 
-interface DecisionsRead {
+interface DecisionsResult {
   /** Oldest first. */
   readonly decisions: readonly NotificationDecision[];
   /** The number of older decisions omitted because of the limit. */
@@ -29,36 +29,36 @@ interface DecisionsRead {
 export async function readDecisions(
   reader: RecordReader,
   topic: string,
-  { limit, ...wanted }: DecisionsQuery,
-  records = new DecisionReader(wanted),
-): Promise<DecisionsRead> {
-  let found: NotificationDecision[] = [];
+  { limit, ...criteria }: DecisionsQuery,
+  records = new DecisionReader(criteria),
+): Promise<DecisionsResult> {
+  let decisions: NotificationDecision[] = [];
   let cut = 0;
   const keepNewest = (): void => {
-    const kept = found.toSorted(inOrder).slice(-limit);
-    cut += found.length - kept.length;
-    found = kept;
+    const newest = decisions.toSorted(compareDecisions).slice(-limit);
+    cut += decisions.length - newest.length;
+    decisions = newest;
   };
-  const { sinceMs } = wanted.filter;
+  const { sinceMs } = criteria.filter;
   await readTopic(reader, {
     topic,
     fromMs: sinceMs === undefined ? undefined : sinceMs - CLOCK_MARGIN_MS,
     apply: (record, partition) => {
       const decision = records.read(record, partition);
       if (decision === undefined) return;
-      found.push(decision);
-      if (found.length > 2 * limit + 1000) keepNewest();
+      decisions.push(decision);
+      if (decisions.length > 2 * limit + 1000) keepNewest();
     },
   });
   keepNewest();
-  return { decisions: found, cut, unreadable: records.unreadable };
+  return { decisions, cut, unreadable: records.unreadable };
 }
 
-export function inOrder(a: NotificationDecision, b: NotificationDecision): number {
+export function compareDecisions(a: NotificationDecision, b: NotificationDecision): number {
   return a.decidedAtMs - b.decidedAtMs || a.sequence - b.sequence;
 }
 
-interface WantedDecisions {
+interface DecisionCriteria {
   readonly filter: DecisionFilter;
   /** Restricts the result to one alerts cluster. */
   readonly cluster?: string | undefined;
@@ -68,12 +68,12 @@ interface WantedDecisions {
 export class DecisionReader {
   /** The number of unreadable records so far. */
   unreadable = 0;
-  readonly #wanted: WantedDecisions;
+  readonly #criteria: DecisionCriteria;
   /** Each writer's last sequence number per partition, used to detect retried appends. */
   readonly #sequences = new Map<string, number>();
 
-  constructor(wanted: WantedDecisions) {
-    this.#wanted = wanted;
+  constructor(criteria: DecisionCriteria) {
+    this.#criteria = criteria;
   }
 
   /** Returns undefined if the record is unreadable, filtered out or a duplicate. */
@@ -83,7 +83,7 @@ export class DecisionReader {
       this.unreadable += 1;
       return undefined;
     }
-    const { filter, cluster } = this.#wanted;
+    const { filter, cluster } = this.#criteria;
     const decision = decoded.value;
     if (this.#isDuplicate(decision, partition)) return undefined;
     if (cluster !== undefined && decision.cluster !== cluster) return undefined;

@@ -5,7 +5,7 @@ import { countFlag } from '../common/flags.ts';
 import { formatJson, printReport, type Report, unreadableNote } from '../common/output.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { decisionTable } from './decision-table.ts';
-import { filterOf, type NflogFilterFlags } from './flags.ts';
+import { parseFilterFlags, type NflogFilterFlags } from './flags.ts';
 import { readDecisions, type DecisionsQuery } from './read-decisions.ts';
 
 export interface NflogSearchFlags extends NflogFilterFlags {
@@ -13,7 +13,7 @@ export interface NflogSearchFlags extends NflogFilterFlags {
 }
 
 export async function nflogSearch(args: readonly string[], flags: NflogSearchFlags): Promise<number> {
-  const filter = filterOf(flags, Date.now());
+  const filter = parseFilterFlags(flags, Date.now());
   const { cluster, json = false } = flags;
   const query = { filter, cluster, json, limit: countFlag('--limit', flags.limit) };
   const report = await withExistingLog(args, (reader, _topics, { stream }) =>

@@ -5,31 +5,31 @@ import type { NotificationDecision } from '@tandem/records';
 import { countFlag } from '../common/flags.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { decisionLine } from './decision-table.ts';
-import { filterOf, type NflogFilterFlags } from './flags.ts';
+import { parseFilterFlags, type NflogFilterFlags } from './flags.ts';
 import { DecisionReader, type DecisionsQuery, readDecisions } from './read-decisions.ts';
 
 export interface NflogTailFlags extends NflogFilterFlags {
   readonly lines: string;
 }
 
-const ENDS = ['SIGINT', 'SIGTERM'] as const;
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** Runs `tandem nflog tail` until a signal arrives or standard output is closed. */
 export async function nflogTail(args: readonly string[], flags: NflogTailFlags): Promise<number> {
-  const filter = filterOf({ ...flags, since: flags.since ?? '1d' }, Date.now());
+  const filter = parseFilterFlags({ ...flags, since: flags.since ?? '1d' }, Date.now());
   const { cluster, json = false } = flags;
-  const ended = new AbortController();
-  const end = (): void => ended.abort();
-  for (const signal of ENDS) process.once(signal, end);
-  process.stdout.once('error', end);
+  const controller = new AbortController();
+  const stop = (): void => controller.abort();
+  for (const signal of STOP_SIGNALS) process.once(signal, stop);
+  process.stdout.once('error', stop);
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
-  const query = { filter, cluster, json, limit: countFlag('--lines', flags.lines), signal: ended.signal, write };
+  const query = { filter, cluster, json, limit: countFlag('--lines', flags.lines), signal: controller.signal, write };
   try {
     await withExistingLog(args, (reader, _topics, { stream }) =>
       tailDecisions(reader, topicName(stream.kafka.topic_prefix, 'notifications'), query),
     );
   } finally {
-    for (const signal of ENDS) process.off(signal, end);
+    for (const signal of STOP_SIGNALS) process.off(signal, stop);
   }
   return 0;
 }
@@ -47,13 +47,15 @@ export async function tailDecisions(reader: RecordReader, topic: string, query: 
   const show = (decision: NotificationDecision): void =>
     write(json ? JSON.stringify(decisionJson(decision)) : decisionLine(decision));
   const partitions = Array.from({ length: await reader.partitions(topic) }, (_, partition) => partition);
-  const ends = await Promise.all(partitions.map(async (partition) => (await reader.bounds(topic, partition)).end));
+  const endOffsets = await Promise.all(
+    partitions.map(async (partition) => (await reader.bounds(topic, partition)).end),
+  );
   // The two reads can overlap, so they share a reader that drops the duplicates.
   const records = new DecisionReader(query);
   const { decisions } = await readDecisions(reader, topic, query, records);
   for (const decision of decisions) show(decision);
   const follow = async (partition: number): Promise<void> => {
-    for await (const batch of reader.read({ topic, partition, from: ends[partition] ?? 0, signal })) {
+    for await (const batch of reader.read({ topic, partition, from: endOffsets[partition] ?? 0, signal })) {
       for (const record of batch.records) {
         const decision = records.read(record, partition);
         if (decision !== undefined) show(decision);

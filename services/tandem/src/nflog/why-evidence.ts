@@ -4,7 +4,7 @@ import { alertGroupRecord, alertRecord, type NotificationDecision } from '@tande
 
 import { readTopic } from '../log/read-topic.ts';
 import { targetOf } from './decision-table.ts';
-import { inOrder, readDecisions } from './read-decisions.ts';
+import { compareDecisions, readDecisions } from './read-decisions.ts';
 
 export interface WhyQuery {
   /** A single alert must satisfy all matchers. */
@@ -47,51 +47,51 @@ export interface Why {
 
 /** A repeated decision is written only every four hours. The extra hour allows for delays. */
 const LOOKBACK_MS = 5 * 3_600_000;
-const EVERYTHING = 1_000_000;
+const MAX_DECISIONS = 1_000_000;
 
 /** Reads the decisions about the matching alerts around a time or, if there are none, clues as to why. */
 export async function findWhy(reader: RecordReader, topics: WhyTopics, query: WhyQuery): Promise<Why> {
   const { timeMs, windowMs, cluster, matchers } = query;
   const filter = { sinceMs: timeMs - Math.max(LOOKBACK_MS, windowMs), untilMs: timeMs + windowMs + 1 };
   const active = new Map<string, number>();
-  const read = await readDecisions(reader, topics.notifications, {
+  const result = await readDecisions(reader, topics.notifications, {
     filter: { ...filter, alert: matchers },
     cluster,
-    limit: EVERYTHING,
+    limit: MAX_DECISIONS,
   });
-  const targets = [...groupedBy(read.decisions, receiverOf).values()].flatMap((decisions) =>
-    ofTargets(decisions).map((own) => targetWhy(own, query)),
+  const targets = [...groupBy(result.decisions, receiverKey).values()].flatMap((decisions) =>
+    groupByTarget(decisions).map((group) => targetWhy(group, query)),
   );
-  if (targets.length > 0) return { targets, active, alerts: [], unreadable: read.unreadable };
+  if (targets.length > 0) return { targets, active, alerts: [], unreadable: result.unreadable };
   const others = await readDecisions(reader, topics.notifications, {
     filter: { ...filter, sinceMs: timeMs - windowMs },
     cluster,
-    limit: EVERYTHING,
+    limit: MAX_DECISIONS,
   });
   for (const { instance } of others.decisions) active.set(instance, (active.get(instance) ?? 0) + 1);
   const alerts = await readAlerts(reader, topics.alerts, matchers);
-  return { targets, active, alerts, unreadable: read.unreadable };
+  return { targets, active, alerts, unreadable: result.unreadable };
 }
 
-function receiverOf({ cluster, groupKey, receiver }: NotificationDecision): string {
+function receiverKey({ cluster, groupKey, receiver }: NotificationDecision): string {
   return JSON.stringify([cluster, groupKey, receiver]);
 }
 
 /** Groups a receiver's decisions by integration. Decisions for the whole receiver appear in every group. */
-function ofTargets(decisions: readonly NotificationDecision[]): readonly (readonly NotificationDecision[])[] {
-  const whole = decisions.filter(({ integration }) => integration === null);
-  const own = groupedBy(
+function groupByTarget(decisions: readonly NotificationDecision[]): readonly (readonly NotificationDecision[])[] {
+  const receiverWide = decisions.filter(({ integration }) => integration === null);
+  const byTarget = groupBy(
     decisions.filter(({ integration }) => integration !== null),
     targetOf,
   );
-  if (own.size === 0) return [whole];
-  return [...own.values()].map((some) => [...whole, ...some].toSorted(inOrder));
+  if (byTarget.size === 0) return [receiverWide];
+  return [...byTarget.values()].map((group) => [...receiverWide, ...group].toSorted(compareDecisions));
 }
 
 function targetWhy(decisions: readonly NotificationDecision[], { timeMs, windowMs }: WhyQuery): TargetWhy {
   const until = decisions.filter(({ decidedAtMs }) => decidedAtMs <= timeMs);
-  const lastOfEach = groupedBy(until, ({ instance }) => instance);
-  const before = [...lastOfEach.values()].flatMap((own) => own.at(-1) ?? []);
+  const byInstance = groupBy(until, ({ instance }) => instance);
+  const before = [...byInstance.values()].flatMap((group) => group.at(-1) ?? []);
   const newest = decisions.find(({ decidedAtMs }) => decidedAtMs > timeMs) ?? decisions.at(-1);
   const named = decisions.find(({ integration }) => integration !== null) ?? newest;
   return {
@@ -112,12 +112,12 @@ function ticksAround(decision: NotificationDecision | undefined, timeMs: number)
   return { beforeMs, afterMs: beforeMs + intervalMs };
 }
 
-function groupedBy<T>(all: readonly T[], key: (one: T) => string): ReadonlyMap<string, readonly T[]> {
+function groupBy<T>(items: readonly T[], key: (item: T) => string): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
-  for (const one of all) {
-    const known = groups.get(key(one));
-    if (known === undefined) groups.set(key(one), [one]);
-    else known.push(one);
+  for (const item of items) {
+    const existing = groups.get(key(item));
+    if (existing === undefined) groups.set(key(item), [item]);
+    else existing.push(item);
   }
   return groups;
 }

@@ -69,8 +69,8 @@ export function whyJson(why: Why, query: WhyQuery): string {
 
 function targetText(target: TargetWhy, { timeMs }: WhyQuery): string {
   const { around, before } = target;
-  const standing = before.filter((decision) => !around.includes(decision)).toReversed();
-  const shown = [...standing, ...around];
+  const earlier = before.filter((decision) => !around.includes(decision)).toReversed();
+  const shown = [...earlier, ...around];
   return [
     `${printable(target.target)}, group ${printable(target.groupKey)}`,
     verdict(target, timeMs),
@@ -84,18 +84,20 @@ function verdict({ before, next, ticks }: TargetWhy, timeMs: number): string {
   const sent = before.find(({ outcome, decidedAtMs }) => outcome === 'sent' && decidedAtMs >= ticks.beforeMs);
   if (sent !== undefined) return `at ${formatTime(sent.decidedAtMs)}, ${sent.instance}: ${summarizeDecision(sent)}`;
   const [last] = before.filter(({ outcome }) => outcome !== 'held');
-  const holding = last ?? before[0];
-  if (holding === undefined) {
+  const current = last ?? before[0];
+  if (current === undefined) {
     const first =
-      next === undefined ? '' : `; the first decision is ${after(next, timeMs)}: ${summarizeDecision(next)}`;
+      next === undefined ? '' : `; the first decision is ${formatDelay(next, timeMs)}: ${summarizeDecision(next)}`;
     return `nothing was decided yet: the group did not exist or had not ticked (group_wait)${first}`;
   }
-  const now = holding.decidedAtMs >= ticks.beforeMs ? 'decided at' : 'has not changed its decision since';
-  const words = `${holding.instance} ${now} ${formatTime(holding.decidedAtMs)}: ${summarizeDecision(holding)}`;
-  return holding.decidedAtMs >= ticks.beforeMs ? words : `${words}; ${tick}, and nothing new was decided until then`;
+  const verb = current.decidedAtMs >= ticks.beforeMs ? 'decided at' : 'has not changed its decision since';
+  const summary = `${current.instance} ${verb} ${formatTime(current.decidedAtMs)}: ${summarizeDecision(current)}`;
+  return current.decidedAtMs >= ticks.beforeMs
+    ? summary
+    : `${summary}; ${tick}, and nothing new was decided until then`;
 }
 
-function after({ decidedAtMs }: NotificationDecision, timeMs: number): string {
+function formatDelay({ decidedAtMs }: NotificationDecision, timeMs: number): string {
   return `${formatSpan(decidedAtMs - timeMs)} later, ${formatTime(decidedAtMs)}`;
 }
 
@@ -103,11 +105,11 @@ function after({ decidedAtMs }: NotificationDecision, timeMs: number): string {
 function nothingDecided({ active, alerts }: Why, query: WhyQuery): readonly string[] {
   const { timeMs, windowMs } = query;
   const from = `${formatTime(timeMs - windowMs)} to ${formatTime(timeMs + windowMs)}`;
-  const who = [...active].map(([instance, count]) => `${printable(instance)} (${count})`).join(', ');
+  const instances = [...active].map(([instance, count]) => `${printable(instance)} (${count})`).join(', ');
   const others =
     active.size === 0
       ? `no instance wrote any decision from ${from}: none ran, or no group had anything new`
-      : `instances that wrote decisions of other groups from ${from}: ${who}`;
+      : `instances that wrote decisions of other groups from ${from}: ${instances}`;
   return ['no decisions were found for these alerts', ...describeAlerts(alerts, timeMs), others];
 }
 

@@ -57,10 +57,10 @@ export function prometheusConfig(args: readonly string[], flags: PrometheusConfi
   return EXIT_CODES.clean;
 }
 
-function boundedCountFlag(flag: string, text: string, most: number): number {
+function boundedCountFlag(flag: string, text: string, max: number): number {
   const count = Number(text);
-  if (Number.isInteger(count) && count >= 1 && count <= most) return count;
-  throw new CommandExit(EXIT_CODES.usage, `${flag}: expected a number from 1 to ${most}, got "${text}"`);
+  if (Number.isInteger(count) && count >= 1 && count <= max) return count;
+  throw new CommandExit(EXIT_CODES.usage, `${flag}: expected a number from 1 to ${max}, got "${text}"`);
 }
 
 function urlFlag(flag: string, text: string): string {
@@ -107,24 +107,24 @@ function readText(file: string, refuse: (reason: string) => never): string {
 }
 
 /** The maps under these keys have user-defined keys, which must not be mistaken for file settings. */
-const FREE: ReadonlySet<string> = new Set(['labels', 'external_labels', 'params']);
+const USER_KEYED_MAPS: ReadonlySet<string> = new Set(['labels', 'external_labels', 'params']);
 /** Matches keys such as `rule_files`, `files` and `ca_file`. */
-const NAMES_FILES = /(?:^|_)files?$/u;
+const FILE_KEY = /(?:^|_)files?$/u;
 
 /** Rewrites relative paths for a configuration that moves to another directory. */
 export function movePaths(tree: Emitted, from: string, to: string): Emitted {
   const move = (text: string): string =>
     text === '' || path.isAbsolute(text) ? text : path.relative(to, path.resolve(from, text));
-  const inside = (value: Emitted, names: boolean): Emitted => {
-    if (value.kind === 'scalar') return names ? { ...value, text: move(value.text) } : value;
-    if (value.kind === 'list') return { ...value, items: value.items.map((item) => inside(item, names)) };
+  const visit = (value: Emitted, isPath: boolean): Emitted => {
+    if (value.kind === 'scalar') return isPath ? { ...value, text: move(value.text) } : value;
+    if (value.kind === 'list') return { ...value, items: value.items.map((item) => visit(item, isPath)) };
     return {
       ...value,
       entries: value.entries.map((entry) => {
         const key = entry.key.kind === 'scalar' ? entry.key.text : '';
-        return FREE.has(key) ? entry : { ...entry, value: inside(entry.value, NAMES_FILES.test(key)) };
+        return USER_KEYED_MAPS.has(key) ? entry : { ...entry, value: visit(entry.value, FILE_KEY.test(key)) };
       }),
     };
   };
-  return inside(tree, false);
+  return visit(tree, false);
 }

@@ -8,7 +8,7 @@ export function treeOf(value: Plain): Emitted {
   if (isList(value)) return { kind: 'list', items: value.map(treeOf) };
   return {
     kind: 'map',
-    entries: Object.entries(value).map(([key, one]) => ({ key: emitText(key), value: treeOf(one) })),
+    entries: Object.entries(value).map(([key, child]) => ({ key: emitText(key), value: treeOf(child) })),
   };
 }
 
@@ -29,9 +29,9 @@ export function itemsOf(tree: Emitted | undefined): readonly Emitted[] {
 /** Returns a copy of a mapping with a key set. A new key is added at the end. */
 export function withValue(tree: Emitted | undefined, key: string, value: Emitted): EmittedMap {
   const entries = tree?.kind === 'map' ? tree.entries : [];
-  const isKnown = entries.some((entry) => isKey(entry.key, key));
+  const hasKey = entries.some((entry) => isKey(entry.key, key));
   const changed = entries.map((entry) => (isKey(entry.key, key) ? { ...entry, value } : entry));
-  return { kind: 'map', entries: isKnown ? changed : [...changed, { key: emitText(key), value }] };
+  return { kind: 'map', entries: hasKey ? changed : [...changed, { key: emitText(key), value }] };
 }
 
 /** Returns a copy of a mapping with items appended to the list at a key. */

@@ -76,7 +76,7 @@ function metricsPage(): Page {
     'Metrics',
     sections.map(([title, ...definitions]) => {
       const rows = definitions
-        .flatMap((some) => Object.values(some))
+        .flatMap((metrics) => Object.values(metrics))
         .map(({ name, type, labels, help }) => [code(name), type, labels.map(code).join(' '), help]);
       return `## ${title}\n\n${table(['metric', 'type', 'labels', 'description'], rows)}`;
     }),
@@ -121,12 +121,20 @@ function cliPage(): Page {
 }
 
 function alertFlagRow([name, flag]: readonly [string, Flag<unknown>]): readonly string[] {
-  const written = flag.kind === 'switch' ? `--[no-]${name}` : `--${name}${flag.kind === 'list' ? ' …' : ''}`;
-  return [code(written), code(flag.fallback), flag.help, flag.ignored === undefined ? '' : `accepted: ${flag.ignored}`];
+  const signature = flag.kind === 'switch' ? `--[no-]${name}` : `--${name}${flag.kind === 'list' ? ' …' : ''}`;
+  return [
+    code(signature),
+    code(flag.fallback),
+    flag.help,
+    flag.ignored === undefined ? '' : `accepted: ${flag.ignored}`,
+  ];
 }
 
-function* leaves(command: Command, above: string): Generator<{ readonly path: string; readonly command: Command }> {
-  const path = `${above} ${command.name()}`.trim();
+function* leaves(
+  command: Command,
+  parentPath: string,
+): Generator<{ readonly path: string; readonly command: Command }> {
+  const path = `${parentPath} ${command.name()}`.trim();
   if (command.commands.length === 0) yield { path, command };
   for (const child of command.commands) yield* leaves(child, path);
 }

@@ -35,7 +35,7 @@ export async function createSharedAlerts(options: ProcessOptions, log: Log, file
   const dropLabels = [...config.alerts.drop_labels, config.dedup.replica_label];
   const settings = {
     ...orThrow(alertsSettings(flags, features, { ...config.alerts, drop_labels: dropLabels })),
-    dropBeside: droppedBeside(config),
+    dropBeside: tenantLabelDrops(config),
   };
   const parts = createAlertsParts({
     log,
@@ -45,7 +45,7 @@ export async function createSharedAlerts(options: ProcessOptions, log: Log, file
     instance: thisInstance({ ...flags, 'cluster.listen-address': `:${address.port}` }, address, version),
     file,
     read: () => readAlertsConfigFile(file, features.matcherMode),
-    web: webOf(config.web.external_url, address.port),
+    web: webSettings(config.web.external_url, address.port),
     receiverNameInMetrics: features.receiverNameInMetrics,
     importInto: await prepareSnapshotImport({
       directory: config.storage.path,
@@ -56,11 +56,11 @@ export async function createSharedAlerts(options: ProcessOptions, log: Log, file
     logger,
     metrics,
   });
-  return { ...parts, onTenants: (changed) => parts.dropBeside(droppedBeside(changed)) };
+  return { ...parts, onTenants: (changed) => parts.dropBeside(tenantLabelDrops(changed)) };
 }
 
 /** Alerts carry no tenant, so a tenant's alerts are recognised by its cluster label. */
-function droppedBeside({ dedup }: TandemConfig): readonly ConditionalLabelDrop[] {
+function tenantLabelDrops({ dedup }: TandemConfig): readonly ConditionalLabelDrop[] {
   return replicaLabelsOfTenants(dedup).map(({ replicaLabel, clusterLabel }) => ({
     label: replicaLabel,
     beside: clusterLabel,
@@ -68,7 +68,7 @@ function droppedBeside({ dedup }: TandemConfig): readonly ConditionalLabelDrop[]
 }
 
 /** Routes have no prefix here. A reverse proxy must strip any path in the external URL. */
-function webOf(externalUrl: URL | undefined, port: number): AlertsWeb {
+function webSettings(externalUrl: URL | undefined, port: number): AlertsWeb {
   const address = webAddress({ externalUrl: externalUrl?.href ?? '', routePrefix: '/', hostname: hostname(), port });
   return { ...orThrow(address), getConcurrency: 0, timeoutMs: 0, isShared: true };
 }

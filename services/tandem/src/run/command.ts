@@ -27,30 +27,30 @@ function relaxGarbageCollection(): void {
 }
 
 /** `up` skips services that are not configured. A service that is started on its own always runs. */
-function isWanted(name: ServiceName, config: TandemConfig, asked: readonly ServiceName[]): boolean {
+function shouldRun(name: ServiceName, config: TandemConfig, requested: readonly ServiceName[]): boolean {
   if (name === 'alerts') return config.alerts.config_file !== undefined;
-  return name !== 'rollup' || asked.length === 1 || hasRollups(config);
+  return name !== 'rollup' || requested.length === 1 || hasRollups(config);
 }
 
 /** Runs services until SIGTERM or SIGINT, restarting them whenever the log's layout changes. */
 export async function runServices(command: RunCommand, argv: readonly string[]): Promise<number> {
-  const runs = new RestartableProcess(process);
+  const host = new RestartableProcess(process);
   let loaded = loadConfig(argv);
   for (;;) {
-    const exitCode = await runOnce(command, loaded, argv, runs);
-    if (!runs.shouldRestart()) return exitCode;
-    loaded = loadAgain(argv, loaded);
+    const exitCode = await runOnce(command, loaded, argv, host);
+    if (!host.shouldRestart()) return exitCode;
+    loaded = reloadOrKeep(argv, loaded);
   }
 }
 
 /** Keeps the previous configuration if the new one is invalid. */
-function loadAgain(argv: readonly string[], before: LoadedConfig): LoadedConfig {
+function reloadOrKeep(argv: readonly string[], previous: LoadedConfig): LoadedConfig {
   try {
     return loadConfig(argv);
   } catch (error) {
-    const { level, format } = before.config.log;
+    const { level, format } = previous.config.log;
     createLogger({ level, format }).error({ error }, 'invalid configuration, keeping the previous one');
-    return before;
+    return previous;
   }
 }
 
@@ -58,11 +58,11 @@ async function runOnce(
   command: RunCommand,
   { config, file, warnings }: LoadedConfig,
   argv: readonly string[],
-  runs: RestartableProcess,
+  host: RestartableProcess,
 ): Promise<number> {
   const logger = createLogger({ level: config.log.level, format: config.log.format });
   for (const warning of warnings) logger.warn({ warning }, 'configuration');
-  const services = command.services.filter((name) => isWanted(name, config, command.services));
+  const services = command.services.filter((name) => shouldRun(name, config, command.services));
   if (!services.includes('alerts')) relaxGarbageCollection();
   else {
     const { validateAlertsConfig } = await import('../alerts/config-file.ts');
@@ -83,10 +83,10 @@ async function runOnce(
     readConfig: () => loadConfig(argv).config,
     onLayoutChange: () => {
       logger.info({}, 'the log layout has changed, restarting');
-      runs.restart(app);
+      host.restart(app);
     },
   });
-  return runUntilSignal(app, { logger, reload: () => reload().then(() => undefined), host: runs });
+  return runUntilSignal(app, { logger, reload: () => reload().then(() => undefined), host });
 }
 
 type Listener = (...details: readonly unknown[]) => void;

@@ -57,7 +57,7 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
     log,
     openLeases: () => openLeases(config, logger.child({ component: 'lease' })),
   });
-  const reload = reloadOf(options, built);
+  const reload = createReload(options, built);
   const server = listen(options, log, built, reload, security);
   const createTopics = config.stream.driver === 'embedded';
   const gate = streamGate({
@@ -91,7 +91,7 @@ function listen(
   return createServer({
     listenAddress: config.web.listen_address ?? defaultAddress,
     routes: [...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })],
-    readiness: { log: pinged(() => log.ping()), ...built.readiness },
+    readiness: { log: pingCheck(() => log.ping()), ...built.readiness },
     logger: logger.child({ component: 'web' }),
     metrics,
     maxBodyBytes: config.ingest.max_body_size,
@@ -100,7 +100,7 @@ function listen(
   });
 }
 
-function reloadOf(options: ProcessOptions, { onDedup, onTenants, readRules, reloadAlerts }: BuiltServices): Reload {
+function createReload(options: ProcessOptions, { onDedup, onTenants, readRules, reloadAlerts }: BuiltServices): Reload {
   const { config, logger, metrics, readConfig } = options;
   const running = new RunningConfig(config, { logger, onDedup, onTenants, readRules });
   const read = () => running.apply(readConfig());
@@ -108,7 +108,7 @@ function reloadOf(options: ProcessOptions, { onDedup, onTenants, readRules, relo
   return () => Promise.all([reloader.reload(), ...(reloadAlerts === undefined ? [] : [reloadAlerts()])]);
 }
 
-function pinged(ping: () => Promise<void>): ReadinessCheck {
+function pingCheck(ping: () => Promise<void>): ReadinessCheck {
   return () =>
     ping().then(
       () => undefined,

@@ -57,35 +57,38 @@ interface ReloadTargets {
   readonly readRules: ReadRules | undefined;
 }
 
-/** Applies the reloadable keys of a new configuration and reports the keys that need a restart. */
+/**
+ * Applies the reloadable keys of a new configuration and reports the keys that need a restart. SIGHUP and `POST
+ * /-/reload` (with `web.enable_lifecycle`) both lead here, through `createReload` in process.ts.
+ */
 export class RunningConfig {
-  readonly #started: TandemConfig;
+  readonly #initial: TandemConfig;
   readonly #targets: ReloadTargets;
   #running: TandemConfig;
 
-  constructor(started: TandemConfig, targets: ReloadTargets) {
-    this.#started = started;
-    this.#running = started;
+  constructor(initial: TandemConfig, targets: ReloadTargets) {
+    this.#initial = initial;
+    this.#running = initial;
     this.#targets = targets;
   }
 
   /** @throws {Error} without applying anything, if the rules are invalid or the tenant labels need a restart */
   apply(config: TandemConfig): Reloaded {
     const { readRules } = this.#targets;
-    const running = this.#withStartedLabels(config);
+    const running = this.#withInitialLabels(config);
     const isApplicable = (key: string): boolean =>
       key === 'log.level' ||
       TENANT_KEYS.has(key) ||
       (key.startsWith('dedup.') && !RESTART_KEYS.has(key)) ||
       (readRules !== undefined && RULE_KEYS.has(key));
-    const useRules = readRules?.(config);
-    const restart = changedKeys(this.#started, config).filter((key) => !isApplicable(key));
+    const activateRules = readRules?.(config);
+    const restart = changedKeys(this.#initial, config).filter((key) => !isApplicable(key));
     // Forward chooses its topics at startup.
-    const isNewToTargets = !forwardsRollups(this.#started) && forwardsRollups(config);
+    const isNewToTargets = !forwardsRollups(this.#initial) && forwardsRollups(config);
     if (isNewToTargets && readRules !== undefined) restart.push('rollup.rule_files');
     const applied = [...changedKeys(this.#running, config).filter(isApplicable)];
     // The rule files may have changed even if the configuration has not.
-    if (useRules?.() === true && !applied.some((key) => RULE_KEYS.has(key))) applied.push('rollup.rule_files');
+    if (activateRules?.() === true && !applied.some((key) => RULE_KEYS.has(key))) applied.push('rollup.rule_files');
     this.#running = running;
     this.#targets.logger.level = config.log.level;
     if (applied.some((key) => key.startsWith('dedup.'))) this.#targets.onDedup(this.#running);
@@ -93,8 +96,8 @@ export class RunningConfig {
     return { applied, restart };
   }
 
-  #withStartedLabels(config: TandemConfig): TandemConfig {
-    const { cluster_label, replica_label } = this.#started.dedup;
+  #withInitialLabels(config: TandemConfig): TandemConfig {
+    const { cluster_label, replica_label } = this.#initial.dedup;
     const dedup = { ...config.dedup, cluster_label, replica_label };
     const [problem] = labelProblems(dedup);
     if (problem === undefined) return { ...config, dedup };

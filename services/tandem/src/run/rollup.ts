@@ -34,8 +34,8 @@ export function createRollupParts(
     readiness: { rollup: () => rollup.readiness(), federation: federation.readiness },
     readRules: (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section is replaced.
-      const read = readRules({ ...config, rollup: changed.rollup }, logger);
-      return () => rules.replace(read);
+      const reloaded = readRules({ ...config, rollup: changed.rollup }, logger);
+      return () => rules.replace(reloaded);
     },
   };
 }

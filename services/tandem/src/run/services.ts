@@ -45,7 +45,7 @@ export async function createServices(options: ProcessOptions, drivers: Drivers):
   return {
     failOpen: parts.flatMap(({ failOpen = [] }) => failOpen),
     components: [...parts.flatMap(({ components = [] }) => components), ...parts.flatMap(({ last }) => last ?? [])],
-    beforeServer: parts.flatMap(({ beforeServer: beneath = [] }) => beneath),
+    beforeServer: parts.flatMap(({ beforeServer = [] }) => beforeServer),
     routes: parts.flatMap(({ routes = [] }) => routes),
     readiness: Object.assign({}, ...parts.map(({ readiness }) => readiness)) as BuiltServices['readiness'],
     onDedup: (config) => {
@@ -64,17 +64,10 @@ async function alerts(options: ProcessOptions, { log }: Drivers): Promise<Part> 
   const { config_file: file } = options.config.alerts;
   if (file === undefined) return {};
   const { createSharedAlerts } = await import('./alerts.ts');
-  const {
-    dependencies: beneath,
-    service,
-    routes,
-    readiness,
-    reload,
-    onTenants,
-  } = await createSharedAlerts(options, log, file);
+  const { dependencies, service, routes, readiness, reload, onTenants } = await createSharedAlerts(options, log, file);
   const { component, last } = stopConcurrently(service);
   return {
-    failOpen: [...beneath, component],
+    failOpen: [...dependencies, component],
     last,
     routes,
     readiness: { alerts: readiness },

@@ -34,27 +34,27 @@ const DUMMY_HASH = '$2b$10$0rSyDoljKdFpRsWHflBdf.v4N00ZGlltfqA6U4U3mn3L7MPWb8Z8K
 /** The limit on queued comparisons, each of which takes about 50 ms. */
 const MAX_WAITING = 50;
 /** The size of the result cache. Clients send the same password with every request. */
-const MAX_REMEMBERED = 100;
+const MAX_CACHED = 100;
 
 /** Checks passwords one at a time with a bounded queue, because bcrypt is deliberately slow. */
 export class BasicAuth {
-  readonly #verdicts = new Map<string, boolean>();
+  readonly #cache = new Map<string, boolean>();
   #waiting = 0;
-  #last: Promise<unknown> = Promise.resolve();
+  #queueTail: Promise<unknown> = Promise.resolve();
 
   async authenticate(users: Users, { authorization }: IncomingHttpHeaders): Promise<Authentication> {
     if (Object.keys(users).length === 0) return ANYBODY;
-    const credentials = credentialsOf(authorization);
+    const credentials = parseCredentials(authorization);
     if (credentials === undefined) return UNAUTHORIZED;
     const hash = Object.hasOwn(users, credentials.user) ? users[credentials.user]?.reveal() : undefined;
     const key = digest(credentials, hash ?? '');
-    const isTheirs = this.#verdicts.get(key) ?? (await this.#ask(credentials.password, hash));
-    if (isTheirs === 'busy') return BUSY;
-    this.#remember(key, isTheirs);
-    return isTheirs ? { outcome: 'user', user: credentials.user } : UNAUTHORIZED;
+    const isValid = this.#cache.get(key) ?? (await this.#verify(credentials.password, hash));
+    if (isValid === 'busy') return BUSY;
+    this.#cacheResult(key, isValid);
+    return isValid ? { outcome: 'user', user: credentials.user } : UNAUTHORIZED;
   }
 
-  async #ask(password: string, hash: string | undefined): Promise<boolean | 'busy'> {
+  async #verify(password: string, hash: string | undefined): Promise<boolean | 'busy'> {
     if (this.#waiting >= MAX_WAITING) return 'busy';
     const matches = await this.#compare(password, hash ?? DUMMY_HASH);
     return matches && hash !== undefined;
@@ -62,8 +62,8 @@ export class BasicAuth {
 
   async #compare(password: string, hash: string): Promise<boolean> {
     this.#waiting++;
-    const comparing = this.#last.then(() => compare(password, hash));
-    this.#last = comparing.catch(() => undefined);
+    const comparing = this.#queueTail.then(() => compare(password, hash));
+    this.#queueTail = comparing.catch(() => undefined);
     try {
       return await comparing;
     } finally {
@@ -71,11 +71,11 @@ export class BasicAuth {
     }
   }
 
-  #remember(key: string, verdict: boolean): void {
-    this.#verdicts.delete(key);
-    const [oldest] = this.#verdicts.keys();
-    if (oldest !== undefined && this.#verdicts.size >= MAX_REMEMBERED) this.#verdicts.delete(oldest);
-    this.#verdicts.set(key, verdict);
+  #cacheResult(key: string, verdict: boolean): void {
+    this.#cache.delete(key);
+    const [oldest] = this.#cache.keys();
+    if (oldest !== undefined && this.#cache.size >= MAX_CACHED) this.#cache.delete(oldest);
+    this.#cache.set(key, verdict);
   }
 }
 
@@ -84,7 +84,7 @@ interface Credentials {
   readonly password: string;
 }
 
-function credentialsOf(authorization: string | undefined): Credentials | undefined {
+function parseCredentials(authorization: string | undefined): Credentials | undefined {
   const [, encoded] = /^basic ([\w+/=-]+)$/iu.exec(authorization ?? '') ?? [];
   if (encoded === undefined) return undefined;
   const text = Buffer.from(encoded, 'base64').toString('utf8');

@@ -79,15 +79,15 @@ export class TenantSecurity implements ServerSecurity {
   #byToken({ authorization = '' }: IncomingHttpHeaders): readonly Credential[] | Admission | undefined {
     const [, token] = /^bearer +(\S+)$/iu.exec(authorization) ?? [];
     if (token === undefined) return undefined;
-    const credentials = this.#credentialsOf(token);
+    const credentials = this.#findCredentials(token);
     return credentials.length === 0 ? this.#unauthorized : credentials;
   }
 
   /** A known token refreshes only its own files. An unknown token refreshes all of them. */
-  #credentialsOf(token: string): readonly TokenCredential[] {
+  #findCredentials(token: string): readonly TokenCredential[] {
     const digest = digestOf(token);
-    const found = this.#credentialsWith(digest);
-    if (found.length > 0 && !found.some(({ file }) => file.refresh())) return found;
+    const matches = this.#credentialsWith(digest);
+    if (matches.length > 0 && !matches.some(({ file }) => file.refresh())) return matches;
     for (const { file } of this.#tokens) file.refresh();
     return this.#credentialsWith(digest);
   }
@@ -106,8 +106,8 @@ export class TenantSecurity implements ServerSecurity {
 
   #asTenant(headers: IncomingHttpHeaders, credentials: readonly Credential[]): Admission {
     if (credentials.some(({ any_tenant: any }) => any)) return { outcome: 'admitted', headers };
-    const named = headers[this.#header] ?? '';
-    const credential = named === '' ? credentials[0] : credentials.find(({ tenant }) => tenant === named);
+    const requested = headers[this.#header] ?? '';
+    const credential = requested === '' ? credentials[0] : credentials.find(({ tenant }) => tenant === requested);
     if (credential === undefined) return refused(403, `the credentials do not belong to the tenant in ${this.#header}`);
     return { outcome: 'admitted', headers: { ...headers, [this.#header]: credential.tenant } };
   }

@@ -8,8 +8,8 @@ import { TLS13_SUITES, CIPHER_SUITES, CURVES, TLS_VERSIONS, type TlsServerConfig
 
 export function wantsTls(tls: TlsServerConfig): boolean {
   const { cert, cert_file: certFile, key, key_file: keyFile, client_ca: ca, client_ca_file: caFile } = tls;
-  const given = [cert, certFile, key, keyFile, ca, caFile].some((value) => value !== undefined);
-  return given || tls.client_auth_type !== '';
+  const isConfigured = [cert, certFile, key, keyFile, ca, caFile].some((value) => value !== undefined);
+  return isConfigured || tls.client_auth_type !== '';
 }
 
 /** Returns the first problem with the TLS settings, if any. */
@@ -20,7 +20,7 @@ export function tlsProblem(tls: TlsServerConfig): string | undefined {
     tls.client_ca !== undefined && tls.client_ca_file !== undefined
       ? 'expected one of client_ca and client_ca_file, got both'
       : undefined,
-    verifies(tls) && tls.client_ca === undefined && tls.client_ca_file === undefined
+    verifiesClientCert(tls) && tls.client_ca === undefined && tls.client_ca_file === undefined
       ? `client_auth_type ${tls.client_auth_type} needs client_ca or client_ca_file`
       : undefined,
   ];
@@ -31,12 +31,12 @@ export function tlsProblem(tls: TlsServerConfig): string | undefined {
 export function secureContextOf(tls: TlsServerConfig): SecureContextOptions {
   const { curve_preferences: curves, cipher_suites: suites, max_version: maxVersion } = tls;
   return defined({
-    cert: textOf(tls.cert, tls.cert_file),
-    key: textOf(tls.key?.reveal(), tls.key_file),
-    ca: textOf(tls.client_ca, tls.client_ca_file),
+    cert: inlineOrFile(tls.cert, tls.cert_file),
+    key: inlineOrFile(tls.key?.reveal(), tls.key_file),
+    ca: inlineOrFile(tls.client_ca, tls.client_ca_file),
     minVersion: TLS_VERSIONS[tls.min_version],
     maxVersion: maxVersion && TLS_VERSIONS[maxVersion],
-    ciphers: suites.length === 0 ? undefined : ciphersOf(suites),
+    ciphers: suites.length === 0 ? undefined : formatCiphers(suites),
     ecdhCurve: curves.length === 0 ? undefined : curves.map((curve) => CURVES[curve]).join(':'),
     honorCipherOrder: tls.prefer_server_cipher_suites,
   });
@@ -55,34 +55,34 @@ export function requestsClientCert({ client_auth_type: type }: TlsServerConfig):
 export function refusalOf(tls: TlsServerConfig, socket: TLSSocket): string | undefined {
   if (!requestsClientCert(tls)) return undefined;
   const certificate = socket.getPeerCertificate();
-  const shown = Object.keys(certificate).length > 0;
-  if (!shown) return requires(tls) ? 'no certificate' : undefined;
-  if (verifies(tls) && !socket.authorized) return String(socket.authorizationError);
+  const hasCertificate = Object.keys(certificate).length > 0;
+  if (!hasCertificate) return requiresClientCert(tls) ? 'no certificate' : undefined;
+  if (verifiesClientCert(tls) && !socket.authorized) return String(socket.authorizationError);
   const allowed = tls.client_allowed_sans;
-  if (allowed.length === 0 || namesIn(certificate.subjectaltname).some((name) => allowed.includes(name)))
+  if (allowed.length === 0 || parseAltNames(certificate.subjectaltname).some((name) => allowed.includes(name)))
     return undefined;
   return 'the certificate has no allowed SAN';
 }
 
-function requires({ client_auth_type: type }: TlsServerConfig): boolean {
+function requiresClientCert({ client_auth_type: type }: TlsServerConfig): boolean {
   return type === 'RequireAnyClientCert' || type === 'RequireAndVerifyClientCert';
 }
 
-function verifies({ client_auth_type: type }: TlsServerConfig): boolean {
+function verifiesClientCert({ client_auth_type: type }: TlsServerConfig): boolean {
   return type === 'VerifyClientCertIfGiven' || type === 'RequireAndVerifyClientCert';
 }
 
 /** Extracts the names from a list such as `DNS:localhost, IP Address:127.0.0.1`. */
-function namesIn(subjectAltName: string | undefined): readonly string[] {
+function parseAltNames(subjectAltName: string | undefined): readonly string[] {
   return (subjectAltName ?? '').split(', ').map((name) => name.slice(name.indexOf(':') + 1));
 }
 
-function ciphersOf(suites: TlsServerConfig['cipher_suites']): string {
-  const older: Readonly<Record<string, string>> = CIPHER_SUITES;
-  return [...TLS13_SUITES, ...suites.flatMap((suite) => older[suite] ?? [])].join(':');
+function formatCiphers(suites: TlsServerConfig['cipher_suites']): string {
+  const tls12Suites: Readonly<Record<string, string>> = CIPHER_SUITES;
+  return [...TLS13_SUITES, ...suites.flatMap((suite) => tls12Suites[suite] ?? [])].join(':');
 }
 
-function textOf(text: string | undefined, file: string | undefined): string | undefined {
+function inlineOrFile(text: string | undefined, file: string | undefined): string | undefined {
   return text ?? (file === undefined ? undefined : read(file));
 }
 

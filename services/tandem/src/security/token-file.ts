@@ -24,7 +24,7 @@ export class TokenFile {
     this.#file = file;
     this.#logger = logger;
     this.#signature = signatureOf(file);
-    this.#digests = read(file);
+    this.#digests = readDigests(file);
   }
 
   /** Checks a digest against the last version read. Every miss takes the same time. */
@@ -38,7 +38,7 @@ export class TokenFile {
     if (signature === this.#signature) return false;
     this.#signature = signature;
     try {
-      this.#digests = read(this.#file);
+      this.#digests = readDigests(this.#file);
       this.#logger.info({ file: this.#file }, 'bearer tokens reloaded');
     } catch (error) {
       this.#logger.error({ file: this.#file, error }, 'invalid bearer token file, keeping the previous tokens');
@@ -51,26 +51,27 @@ export function digestOf(token: string): Buffer {
   return createHash('sha256').update(token).digest();
 }
 
-function read(file: string): readonly Buffer[] {
-  const lines = textOf(file)
+function readDigests(file: string): readonly Buffer[] {
+  const lines = readText(file)
     .split('\n')
     .map((line) => line.trim());
-  const odd = lines.findIndex((line) => line !== '' && !TOKEN.test(line));
+  const invalidLine = lines.findIndex((line) => line !== '' && !TOKEN.test(line));
   // The message omits the line because it may be a secret.
-  if (odd !== -1) throw unusable(file, `line ${odd + 1} is not a token: expected printable ASCII without spaces`);
+  if (invalidLine !== -1)
+    throw invalidFileError(file, `line ${invalidLine + 1} is not a token: expected printable ASCII without spaces`);
   const tokens = lines.filter((line) => line !== '');
-  if (tokens.length === 0) throw unusable(file, 'it is empty');
+  if (tokens.length === 0) throw invalidFileError(file, 'it is empty');
   return tokens.map(digestOf);
 }
 
-function textOf(file: string): string {
+function readText(file: string): string {
   try {
     return readTextFile(file);
   } catch (error) {
-    throw unusable(file, describeError(error));
+    throw invalidFileError(file, describeError(error));
   }
 }
 
-function unusable(file: string, problem: string): TandemError {
+function invalidFileError(file: string, problem: string): TandemError {
   return new TandemError('TANDEM_SERVER_CREDENTIALS', `cannot use "${file}" as bearer_token_file: ${problem}`);
 }

@@ -33,9 +33,9 @@ export class WebSecurity implements ServerSecurity {
     this.#file = file;
     this.#logger = logger;
     this.#config = readWebConfig(file);
-    this.#signature = this.#signatureNow();
+    this.#signature = this.#currentSignature();
     const secured = wantsTls(this.#config.tls_server_config);
-    this.#take(this.#config, secured ? contextOf(this.#config) : undefined);
+    this.#apply(this.#config, secured ? loadSecureContext(this.#config) : undefined);
     this.tls = secured ? this.#serverTls() : undefined;
   }
 
@@ -70,14 +70,14 @@ export class WebSecurity implements ServerSecurity {
   }
 
   #refresh(): void {
-    const signature = this.#signatureNow();
+    const signature = this.#currentSignature();
     if (signature === this.#signature) return;
     this.#signature = signature;
     try {
       const config = readWebConfig(this.#file);
-      this.#checkFixed(config);
-      this.#take(config, this.tls === undefined ? undefined : contextOf(config));
-      this.#signature = this.#signatureNow();
+      this.#checkReloadable(config);
+      this.#apply(config, this.tls === undefined ? undefined : loadSecureContext(config));
+      this.#signature = this.#currentSignature();
       this.#logger.info({ file: this.#file }, 'web configuration reloaded');
     } catch (error) {
       this.#logger.error(
@@ -87,7 +87,7 @@ export class WebSecurity implements ServerSecurity {
     }
   }
 
-  #checkFixed({ tls_server_config: tls }: WebConfig): void {
+  #checkReloadable({ tls_server_config: tls }: WebConfig): void {
     const before = this.#config.tls_server_config;
     if (wantsTls(tls) === wantsTls(before) && requestsClientCert(tls) === requestsClientCert(before)) return;
     throw new TandemError(
@@ -96,7 +96,7 @@ export class WebSecurity implements ServerSecurity {
     );
   }
 
-  #take(config: WebConfig, context: SecureContextOptions | undefined): void {
+  #apply(config: WebConfig, context: SecureContextOptions | undefined): void {
     this.#config = config;
     this.#context = context;
     const headers = Object.entries(config.http_server_config.headers);
@@ -104,13 +104,13 @@ export class WebSecurity implements ServerSecurity {
     this.#version++;
   }
 
-  #signatureNow(): string {
+  #currentSignature(): string {
     return [this.#file, ...filesOf(this.#config.tls_server_config)].map(signatureOf).join(' ');
   }
 }
 
 /** @throws {TandemError} if the certificate or key is unreadable, or they do not match */
-function contextOf({ tls_server_config: tls }: WebConfig): SecureContextOptions {
+function loadSecureContext({ tls_server_config: tls }: WebConfig): SecureContextOptions {
   const context = secureContextOf(tls);
   try {
     createSecureContext(context);
@@ -126,15 +126,15 @@ function contextOf({ tls_server_config: tls }: WebConfig): SecureContextOptions 
  * @throws {TandemError} `TANDEM_SERVER_WEB_CONFIG`, listing every problem
  */
 export function readWebConfig(file: string): WebConfig {
-  const outcome = parseConfig(webConfigSchema, { argv: [], env: {}, file, text: textOf(file) });
-  if (!outcome.ok) throw unusable(file, outcome.problems.map(formatProblem).join('\n'));
+  const outcome = parseConfig(webConfigSchema, { argv: [], env: {}, file, text: readText(file) });
+  if (!outcome.ok) throw invalidFileError(file, outcome.problems.map(formatProblem).join('\n'));
   const { tls_server_config: tls } = outcome.config;
   const problem = wantsTls(tls) ? tlsProblem(tls) : undefined;
-  if (problem !== undefined) throw unusable(file, `${file}: tls_server_config: ${problem}`);
-  return { ...outcome.config, tls_server_config: located(tls, path.dirname(file)) };
+  if (problem !== undefined) throw invalidFileError(file, `${file}: tls_server_config: ${problem}`);
+  return { ...outcome.config, tls_server_config: resolvePaths(tls, path.dirname(file)) };
 }
 
-function textOf(file: string): string {
+function readText(file: string): string {
   try {
     return readTextFile(file);
   } catch (cause) {
@@ -142,17 +142,17 @@ function textOf(file: string): string {
   }
 }
 
-function unusable(file: string, problems: string): TandemError {
+function invalidFileError(file: string, problems: string): TandemError {
   return new TandemError('TANDEM_SERVER_WEB_CONFIG', `cannot use "${file}": ${problems}`);
 }
 
-function located(tls: WebConfig['tls_server_config'], folder: string): WebConfig['tls_server_config'] {
-  const at = (name: string | undefined): string | undefined =>
+function resolvePaths(tls: WebConfig['tls_server_config'], folder: string): WebConfig['tls_server_config'] {
+  const resolve = (name: string | undefined): string | undefined =>
     name === undefined ? undefined : path.resolve(folder, name);
   return {
     ...tls,
-    cert_file: at(tls.cert_file),
-    key_file: at(tls.key_file),
-    client_ca_file: at(tls.client_ca_file),
+    cert_file: resolve(tls.cert_file),
+    key_file: resolve(tls.key_file),
+    client_ca_file: resolve(tls.client_ca_file),
   };
 }

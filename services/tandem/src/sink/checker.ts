@@ -69,9 +69,9 @@ export class StreamChecker {
       samples,
       twice,
       late,
-      holes: holes.reduce((sum, found) => sum + found.holes, 0),
-      missing: holes.reduce((sum, found) => sum + found.missing, 0),
-      longestSpacingMs: holes.reduce((longest, found) => Math.max(longest, found.longestMs), 0),
+      holes: holes.reduce((sum, stats) => sum + stats.holes, 0),
+      missing: holes.reduce((sum, stats) => sum + stats.missing, 0),
+      longestSpacingMs: holes.reduce((longest, stats) => Math.max(longest, stats.longestMs), 0),
       seriesWithReplicaLabel: this.#labelled.size,
       seriesNotChecked: notChecked,
       examples: [...this.#examples],
@@ -80,19 +80,19 @@ export class StreamChecker {
 
   #addSeries(series: DecodedSeries): void {
     const name = seriesName(series.labels, this.#replicaLabel);
-    const record = this.#recordOf(name);
+    const record = this.#getOrCreateRecord(name);
     if (record === undefined) return;
     if (series.labels.some((label) => label.name === this.#replicaLabel)) {
       this.#labelled.add(name);
-      this.#note(`${name} still has the label ${this.#replicaLabel}`);
+      this.#addExample(`${name} still has the label ${this.#replicaLabel}`);
     }
     for (const sample of series.samples) this.#addSample(name, record, sample.timestampMs);
     for (const timestampMs of series.histogramTimestampsMs) this.#addSample(name, record, timestampMs);
   }
 
-  #recordOf(name: string): SeriesRecord | undefined {
-    const known = this.#records.get(name);
-    if (known !== undefined) return known;
+  #getOrCreateRecord(name: string): SeriesRecord | undefined {
+    const existing = this.#records.get(name);
+    if (existing !== undefined) return existing;
     if (this.#records.size >= this.#maxSeries) {
       this.#counts.notChecked += 1;
       return undefined;
@@ -110,10 +110,10 @@ export class StreamChecker {
       return;
     }
     this.#counts[verdict] += 1;
-    this.#note(`${name} at ${new Date(timestampMs).toISOString()}: ${verdict}`);
+    this.#addExample(`${name} at ${new Date(timestampMs).toISOString()}: ${verdict}`);
   }
 
-  #note(example: string): void {
+  #addExample(example: string): void {
     if (this.#examples.length < MAX_EXAMPLES) this.#examples.push(example);
   }
 }
@@ -167,16 +167,17 @@ class SeriesRecord {
 
   #countSpacing(spacingMs: number): void {
     const rounded = Math.max(SPACING_STEP_MS, Math.round(spacingMs / SPACING_STEP_MS) * SPACING_STEP_MS);
-    const known = this.#spacings.has(rounded) || this.#spacings.size < MAX_SPACINGS;
-    const spacing = known ? rounded : Math.max(...this.#spacings.keys());
+    const fits = this.#spacings.has(rounded) || this.#spacings.size < MAX_SPACINGS;
+    const spacing = fits ? rounded : Math.max(...this.#spacings.keys());
     this.#spacings.set(spacing, (this.#spacings.get(spacing) ?? 0) + 1);
   }
 
   #usualSpacing(): number | undefined {
     let usual: number | undefined;
-    let most = 0;
+    let maxCount = 0;
     for (const [spacing, count] of this.#spacings) {
-      if (count > most || (count === most && usual !== undefined && spacing < usual)) [usual, most] = [spacing, count];
+      if (count > maxCount || (count === maxCount && usual !== undefined && spacing < usual))
+        [usual, maxCount] = [spacing, count];
     }
     return usual;
   }

@@ -80,7 +80,7 @@ export function createSink(options: SinkOptions): Sink {
     logger: options.logger,
     metrics: options.metrics,
     routes: [
-      { method: 'POST', path: '/api/v1/write', handler: (request) => write(request, checker) },
+      { method: 'POST', path: '/api/v1/write', handler: (request) => handleWrite(request, checker) },
       {
         method: 'GET',
         path: '/report',
@@ -95,16 +95,16 @@ export function createSink(options: SinkOptions): Sink {
   return { server, report: () => checker.report() };
 }
 
-async function write(request: HttpRequest, checker: StreamChecker): Promise<HttpResponse> {
+async function handleWrite(request: HttpRequest, checker: StreamChecker): Promise<HttpResponse> {
   const body = await request.readBody();
   if (body.outcome === 'refused') return body.response;
-  const result = read(request, body.bytes);
+  const result = decodeRequest(request, body.bytes);
   if (!result.ok) return { status: 400, body: `${result.problem.message}\n` };
   checker.add(result.series);
   return { status: 204 };
 }
 
-function read(
+function decodeRequest(
   request: HttpRequest,
   body: Uint8Array,
 ): { readonly ok: true; readonly series: readonly DecodedSeries[] } | Failure {

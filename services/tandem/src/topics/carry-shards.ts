@@ -67,12 +67,12 @@ export async function actualSpread(
 ): Promise<readonly SpreadClusterLayout[]> {
   const { clusters } = await readClusters(log, topicName(stream.kafka.topic_prefix, 'clusters'));
   const nameOf = ({ tenant, cluster }: ClusterName): string => JSON.stringify([tenant, cluster]);
-  const shards = new Map(clusters.map((one) => [nameOf(one), one.shards]));
+  const shards = new Map(clusters.map((entry) => [nameOf(entry), entry.shards]));
   const listed = new Set(stream.spread.map(nameOf));
   return [
-    ...stream.spread.map((one) => ({ ...one, shards: shards.get(nameOf(one)) ?? one.shards })),
+    ...stream.spread.map((entry) => ({ ...entry, shards: shards.get(nameOf(entry)) ?? entry.shards })),
     ...clusters
-      .filter((one) => one.shards > 1 && !listed.has(nameOf(one)))
+      .filter((entry) => entry.shards > 1 && !listed.has(nameOf(entry)))
       .map(({ tenant, cluster, shards: count }) => ({ tenant, cluster, shards: count })),
   ];
 }
@@ -106,16 +106,22 @@ export async function carryCluster(cluster: MovedCluster, options: CarryOptions)
       const start = await from.offsetAt(topic, partition, Date.now() - reachMs);
       const { end } = await from.bounds(topic, partition);
       for await (const { records } of from.read({ topic, partition, from: start, until: end, signal })) {
-        const own = records.filter((record) => isBody(record.headers) && isSame(record.key, key));
-        const parts = own.flatMap((record) => partsOf(record, cluster, config));
+        const clusterRecords = records.filter((record) => isBody(record.headers) && isSameKey(record.key, key));
+        const parts = clusterRecords.flatMap((record) => splitByShard(record, cluster, config));
         const carried = parts.map(({ shard, ...part }): OutgoingRecord => {
-          const into = keysOf(cluster, cluster.after)[shard] ?? key;
+          const targetKey = keysOf(cluster, cluster.after)[shard] ?? key;
           const headers =
             id === 'deduped' ? { ...withPastWatermark(part.headers), [HEADER.kind]: CARRIED_KIND } : part.headers;
-          return { topic: nameOf(id), partition: partitionOf(into, partitions), key: into, value: part.value, headers };
+          return {
+            topic: nameOf(id),
+            partition: partitionOf(targetKey, partitions),
+            key: targetKey,
+            value: part.value,
+            headers,
+          };
         });
         await appendAll(to, carried);
-        if (id === 'samples') for (const { headers } of own) noteNewest(highs, headers);
+        if (id === 'samples') for (const { headers } of clusterRecords) updateNewest(highs, headers);
       }
       signal.throwIfAborted();
     }
@@ -123,7 +129,7 @@ export async function carryCluster(cluster: MovedCluster, options: CarryOptions)
   return highs;
 }
 
-function noteNewest(highs: Map<string, number>, headers: RecordHeaders): void {
+function updateNewest(highs: Map<string, number>, headers: RecordHeaders): void {
   const { [HEADER.replica]: replica, [HEADER.maxTimestamp]: high } = headers;
   if (replica !== undefined && high !== undefined)
     highs.set(replica, Math.max(Number(high), highs.get(replica) ?? -Infinity));
@@ -136,7 +142,11 @@ interface CarriedPart {
 }
 
 /** Splits a record by shard. Unreadable records are skipped, as dedup skipped them. */
-function partsOf(record: LogRecord, { after }: MovedCluster, { dedup, ingest }: TandemConfig): readonly CarriedPart[] {
+function splitByShard(
+  record: LogRecord,
+  { after }: MovedCluster,
+  { dedup, ingest }: TandemConfig,
+): readonly CarriedPart[] {
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok || decoded.headers.pair === undefined || record.value === null) return [];
   const { protocol, pair } = decoded.headers;
@@ -152,14 +162,14 @@ function partsOf(record: LogRecord, { after }: MovedCluster, { dedup, ingest }: 
   if (!inflated.ok || !inflated.value.ok) return [];
   return inflated.value.groups.flatMap(({ key, body, summary }) =>
     key.kind === 'pair'
-      ? [{ shard: key.shard ?? 0, value: compress(body), headers: headersOf(record, key.shard, summary) }]
+      ? [{ shard: key.shard ?? 0, value: compress(body), headers: partHeaders(record, key.shard, summary) }]
       : [],
   );
 }
 
 /** Builds the headers of one part. Every shard keeps the full list of down targets. */
-function headersOf({ headers }: LogRecord, shard: number | undefined, summary: Group['summary']): RecordHeaders {
-  const own = new Set<string>([
+function partHeaders({ headers }: LogRecord, shard: number | undefined, summary: Group['summary']): RecordHeaders {
+  const replacedNames = new Set<string>([
     HEADER.shard,
     HEADER.minTimestamp,
     HEADER.maxTimestamp,
@@ -175,11 +185,11 @@ function headersOf({ headers }: LogRecord, shard: number | undefined, summary: G
     [HEADER.upSamples]: upSamples === 0 ? undefined : upSamples,
     [HEADER.downSamples]: downSamples === 0 ? undefined : downSamples,
   };
-  const kept = Object.entries(headers).filter(([name]) => !own.has(name));
+  const unchanged = Object.entries(headers).filter(([name]) => !replacedNames.has(name));
   const counted = Object.entries(numbers).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, String(value)]],
   );
-  return Object.fromEntries([...kept, ...counted]) as RecordHeaders;
+  return Object.fromEntries([...unchanged, ...counted]) as RecordHeaders;
 }
 
 async function appendAll(to: RecordAppender, records: readonly OutgoingRecord[]): Promise<void> {
@@ -196,6 +206,6 @@ async function appendAll(to: RecordAppender, records: readonly OutgoingRecord[])
   if (batch.length > 0) await to.append(batch);
 }
 
-function isSame(a: Uint8Array | null, b: Uint8Array): boolean {
+function isSameKey(a: Uint8Array | null, b: Uint8Array): boolean {
   return a !== null && Buffer.compare(a, b) === 0;
 }

@@ -44,7 +44,7 @@ export async function growPartitions(options: GrowOptions): Promise<LogLayout | 
   const change = new LayoutChange(options);
   for (;;) {
     try {
-      return await withLayoutLock(options, (claim, held) => change.make(claim, held));
+      return await withLayoutLock(options, (claim, lockSignal) => change.apply(claim, lockSignal));
     } catch (error) {
       if (isLayoutLost(error) && !signal.aborted) {
         report('the log was unavailable, retrying');
@@ -73,20 +73,20 @@ class LayoutChange {
     return this.#hasSealed;
   }
 
-  async make(claim: Claim, signal: AbortSignal): Promise<LogLayout | undefined> {
+  async apply(claim: Claim, signal: AbortSignal): Promise<LogLayout | undefined> {
     const options = { ...this.#options, signal };
     const { log, config, report } = options;
     const done = await this.active(signal);
     if (done !== undefined) return done;
-    const before = await retryWhileUnavailable(signal, () => currentLayout(log, config));
-    const { partitions = before.partitions, spread } = options;
-    const problem = validateGrowth(before, partitions);
+    const current = await retryWhileUnavailable(signal, () => currentLayout(log, config));
+    const { partitions = current.partitions, spread } = options;
+    const problem = validateGrowth(current, partitions);
     if (problem !== undefined) throw new RangeError(`cannot have ${partitions} partitions: ${problem}`);
-    if (partitions === before.partitions && spread === undefined) return undefined;
+    if (partitions === current.partitions && spread === undefined) return undefined;
     this.#hasSealed = true;
     await retryWhileUnavailable(signal, () => sealSamples(options, true));
     report('ingestion is paused: senders buffer their samples');
-    const layout = await drainedLayout({ ...options, partitions }, before);
+    const layout = await drainedLayout({ ...options, partitions }, current);
     const record = layoutRecord(topicName(config.stream.kafka.topic_prefix, 'layout'), layout);
     if ((record.value?.length ?? 0) > MAX_LAYOUT_BYTES) {
       throw new RangeError(
@@ -105,7 +105,7 @@ class LayoutChange {
     const written = this.#written;
     if (written === undefined) return undefined;
     const { version, past } = await retryWhileUnavailable(signal, () => currentLayout(log, config));
-    return [version, ...past.map((one) => one.version)].includes(written.version) ? written : undefined;
+    return [version, ...past.map((layout) => layout.version)].includes(written.version) ? written : undefined;
   }
 }
 
@@ -114,9 +114,9 @@ async function resumeIngestion(options: GrowOptions, change: LayoutChange): Prom
   const { report, abandoned: signal = new AbortController().signal } = options;
   report('resuming ingestion; if this is interrupted, run "tandem topics open"');
   try {
-    const active = await withLayoutLock({ ...options, signal }, async (_, held) => {
-      const done = await change.active(held);
-      if (done === undefined) await retryWhileUnavailable(held, () => sealSamples(options, false));
+    const active = await withLayoutLock({ ...options, signal }, async (_, lockSignal) => {
+      const done = await change.active(lockSignal);
+      if (done === undefined) await retryWhileUnavailable(lockSignal, () => sealSamples(options, false));
       return done;
     });
     if (active === undefined) report('ingestion has resumed; nothing was changed');
@@ -130,7 +130,7 @@ async function resumeIngestion(options: GrowOptions, change: LayoutChange): Prom
 /** Drains the pipeline, then creates and populates the topics of the next layout. */
 async function drainedLayout(
   options: GrowOptions & { readonly partitions: number },
-  before: LogLayout,
+  current: LogLayout,
 ): Promise<LogLayout> {
   const { log, config, partitions, report, signal } = options;
   const prefix = config.stream.kafka.topic_prefix;
@@ -138,16 +138,16 @@ async function drainedLayout(
   for (;;) {
     const ends = await waitUntilDrained(options);
     const next = await retryWhileUnavailable(signal, async () => {
-      const spread = options.spread ?? before.spread ?? (await actualSpread(view, config));
+      const spread = options.spread ?? current.spread ?? (await actualSpread(view, config));
       const moved = await movedClusters(view, prefix, spread);
       const past: PastLayout = {
-        version: before.version,
-        partitions: before.partitions,
-        ends: await physicalEnds(options, before),
+        version: current.version,
+        partitions: current.partitions,
+        ends: await physicalEnds(options, current),
         moved: moved.flatMap((cluster) => keysOf(cluster, cluster.before).map(keyText)),
       };
-      const version = await unusedVersion(options, before.version + 1);
-      const layout: LogLayout = { version, partitions, past: [...before.past, past], spread };
+      const version = await unusedVersion(options, current.version + 1);
+      const layout: LogLayout = { version, partitions, past: [...current.past, past], spread };
       await log.createTopics(physicalTopics(config, layout));
       return { layout, moved };
     });

@@ -55,31 +55,31 @@ export async function endOffsets(
 
 /** Returns whether a consumer has reached the given offset in every partition. */
 export async function hasRead(log: LagLog, { group, topic }: Consumer, ends: readonly number[]): Promise<boolean> {
-  const left = await Promise.all(ends.map((until, partition) => unread(log, group, { topic, partition, until })));
-  return left.every((count) => count === 0);
+  const lags = await Promise.all(ends.map((until, partition) => partitionLag(log, group, { topic, partition, until })));
+  return lags.every((count) => count === 0);
 }
 
 /** Describes the lag of each consumer that has not caught up. */
-export async function describeLag(log: LagLog, readers: readonly Consumer[]): Promise<readonly string[]> {
-  const open = await Promise.all(
-    readers.map(async ({ name, group, topic }) => {
+export async function describeLag(log: LagLog, consumers: readonly Consumer[]): Promise<readonly string[]> {
+  const descriptions = await Promise.all(
+    consumers.map(async ({ name, group, topic }) => {
       const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
-      const left = await Promise.all(partitions.map((partition) => unread(log, group, { topic, partition })));
-      const records = left.reduce((sum, count) => sum + count, 0);
-      const behind = partitions.filter((partition) => left[partition] !== 0);
-      return records === 0 ? [] : [`${name} (${records} unread in ${topic}, partitions ${listed(behind)})`];
+      const lags = await Promise.all(partitions.map((partition) => partitionLag(log, group, { topic, partition })));
+      const records = lags.reduce((sum, count) => sum + count, 0);
+      const behind = partitions.filter((partition) => lags[partition] !== 0);
+      return records === 0 ? [] : [`${name} (${records} unread in ${topic}, partitions ${formatPartitions(behind)})`];
     }),
   );
-  return open.flat();
+  return descriptions.flat();
 }
 
-function listed(partitions: readonly number[]): string {
+function formatPartitions(partitions: readonly number[]): string {
   const more = partitions.length - MAX_LISTED;
   return partitions.slice(0, MAX_LISTED).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 /** Returns a group's lag in offsets, or 0 if the remaining offsets hold no records. */
-async function unread(
+async function partitionLag(
   log: LagLog,
   group: string,
   { topic, partition, until = Infinity }: Pick<ReadRequest, 'topic' | 'partition' | 'until'>,

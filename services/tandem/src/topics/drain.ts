@@ -21,41 +21,43 @@ const QUIET_MS = 3000;
  * If a follower stalls, an append that was in flight when `samples` was sealed can be acknowledged until the request
  * timeout. After that it fails and the sender still has the samples.
  */
-function quietOf({ stream }: TandemConfig): number {
+function defaultQuietMs({ stream }: TandemConfig): number {
   return stream.driver === 'kafka' ? Math.max(QUIET_MS, stream.kafka.request_timeout) : QUIET_MS;
 }
 
 /** Waits until all consumers have caught up and the log is idle. Returns a snapshot of the end offsets. */
 export async function waitUntilDrained(options: LayoutOptions): Promise<string> {
-  const { log, config, report, signal, quietMs = quietOf(options.config) } = options;
+  const { log, config, report, signal, quietMs = defaultQuietMs(options.config) } = options;
   const view = withActiveLayout(log, config);
-  const readers = consumersOf(config);
+  const consumers = consumersOf(config);
   const elector = electorOf(config);
   let reported = '';
   let ends = '';
   let sinceMs = performance.now();
-  const standstill = new StallDetector(2 * Math.min(quietMs, QUIET_MS));
+  const stall = new StallDetector(2 * Math.min(quietMs, QUIET_MS));
   let failures = 0;
   const onUnavailable = (): void => {
     failures++;
   };
   for (;;) {
     const failuresBefore = failures;
-    const open = await retryWhileUnavailable(signal, () => describeLag(view, readers), onUnavailable);
-    const now = await retryWhileUnavailable(
+    const lagging = await retryWhileUnavailable(signal, () => describeLag(view, consumers), onUnavailable);
+    const currentEnds = await retryWhileUnavailable(
       signal,
       () => snapshotEndOffsets(view, config.stream.kafka.topic_prefix),
       onUnavailable,
     );
     // An outage does not count as idle time, because it blocks writers.
-    if (now !== ends || open.length > 0 || failures !== failuresBefore) sinceMs = performance.now();
-    ends = now;
+    if (currentEnds !== ends || lagging.length > 0 || failures !== failuresBefore) sinceMs = performance.now();
+    ends = currentEnds;
     if (performance.now() - sinceMs >= quietMs) return ends;
     // Failed transactions also move the end offsets, so a stall is detected from the elector's lag.
-    const elections = open.filter((one) => one.includes(elector.topic));
-    if (standstill.isReached(elections.join())) await flushPendingElections(options, view);
+    const elections = lagging.filter((description) => description.includes(elector.topic));
+    if (stall.isReached(elections.join())) await flushPendingElections(options, view);
     const waiting =
-      open.length === 0 ? 'all consumers have caught up; waiting for writes to stop' : `waiting for ${open.join('; ')}`;
+      lagging.length === 0
+        ? 'all consumers have caught up; waiting for writes to stop'
+        : `waiting for ${lagging.join('; ')}`;
     if (waiting !== reported) report(waiting);
     reported = waiting;
     await delay(Math.min(POLL_MS, quietMs), undefined, { signal });
@@ -95,11 +97,11 @@ async function flushPendingElections(options: LayoutOptions, view: LagLog): Prom
   const { config, report, signal } = options;
   const elector = electorOf(config);
   const due = await retryWhileUnavailable(signal, () => endOffsets(view, elector.topic));
-  const areThrough = (): Promise<boolean> => retryWhileUnavailable(signal, () => hasRead(view, elector, due));
-  if (await areThrough()) return;
+  const hasCaughtUp = (): Promise<boolean> => retryWhileUnavailable(signal, () => hasRead(view, elector, due));
+  if (await hasCaughtUp()) return;
   report('pending elections need the samples topic: ingestion resumes until they are written');
   await retryWhileUnavailable(signal, () => sealSamples(options, false));
   const untilMs = performance.now() + OPEN_MS;
-  while (!(await areThrough()) && performance.now() < untilMs) await delay(ELECTION_POLL_MS, undefined, { signal });
+  while (!(await hasCaughtUp()) && performance.now() < untilMs) await delay(ELECTION_POLL_MS, undefined, { signal });
   await retryWhileUnavailable(signal, () => sealSamples(options, true));
 }

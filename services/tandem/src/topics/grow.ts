@@ -30,8 +30,8 @@ export async function growTopics(args: readonly string[], flags: GrowTopicsFlags
   }
   return withLog(args, flags, async (options) => {
     const layout = await growPartitions({ ...options, partitions });
-    const what = layout === undefined ? ' already' : ': running processes restart automatically';
-    options.report(`there are ${partitions} partitions${what}`);
+    const suffix = layout === undefined ? ' already' : ': running processes restart automatically';
+    options.report(`there are ${partitions} partitions${suffix}`);
   });
 }
 
@@ -63,18 +63,24 @@ async function withLog(
 ): Promise<number> {
   const { config } = loadConfig(args);
   const timeoutMs = durationFlag('--timeout', timeout, '10m') ?? DEFAULT_TIMEOUT_MS;
-  const ended = new AbortController();
+  const cancelled = new AbortController();
   const abandoned = new AbortController();
-  const giveUp = (why: string): void => ended.abort(new CommandExit(EXIT_CODES.failed, `aborted: ${why}`));
+  const cancel = (reason: string): void => cancelled.abort(new CommandExit(EXIT_CODES.failed, `aborted: ${reason}`));
   const onSignal = (): void => {
-    if (ended.signal.aborted) abandoned.abort();
-    else giveUp('received a stop signal');
+    if (cancelled.signal.aborted) abandoned.abort();
+    else cancel('received a stop signal');
   };
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, onSignal);
-  const timer = setTimeout(() => giveUp(`the pipeline did not drain within ${timeoutMs / 1000} s`), timeoutMs);
+  const timer = setTimeout(() => cancel(`the pipeline did not drain within ${timeoutMs / 1000} s`), timeoutMs);
   const log = await open(config);
   try {
-    await work({ log, config, report: (text) => console.log(text), signal: ended.signal, abandoned: abandoned.signal });
+    await work({
+      log,
+      config,
+      report: (text) => console.log(text),
+      signal: cancelled.signal,
+      abandoned: abandoned.signal,
+    });
     return EXIT_CODES.clean;
   } catch (error) {
     throw error instanceof RangeError ? new CommandExit(EXIT_CODES.usage, error.message) : error;

@@ -18,25 +18,25 @@ export async function withLayoutLock<T>(
   const prefix = config.stream.kafka.topic_prefix;
   const topic = topicName(prefix, 'layout');
   await retryWhileUnavailable(signal, () => expectTopic(log, topic));
-  let take: (claim: Claim) => void = () => undefined;
-  const taken = new Promise<Claim>((resolve) => (take = resolve));
+  let onAcquired: (claim: Claim) => void = () => undefined;
+  const acquired = new Promise<Claim>((resolve) => (onAcquired = resolve));
   const request = {
     group: `${prefix}layout`,
     topics: [topic],
     onClaim: async (claim: Claim) => {
-      if (claim.partition === LAYOUT_PARTITION) take(claim);
+      if (claim.partition === LAYOUT_PARTITION) onAcquired(claim);
       await aborted(claim.signal);
     },
   };
   const membership = await retryWhileUnavailable(signal, () => log.join(request));
-  const waiting = setTimeout(
+  const reportTimer = setTimeout(
     () => report('waiting for another command that is running or was just killed'),
     REPORT_WAIT_MS,
   );
   let claim: Claim | undefined;
   try {
-    claim = await Promise.race([taken, aborted(signal)]);
-    clearTimeout(waiting);
+    claim = await Promise.race([acquired, aborted(signal)]);
+    clearTimeout(reportTimer);
     signal.throwIfAborted();
     if (claim === undefined) throw new Error('unreachable: the lock was neither acquired nor aborted');
     return await work(claim, AbortSignal.any([signal, claim.signal]));
@@ -44,7 +44,7 @@ export async function withLayoutLock<T>(
     if (signal.aborted || claim?.signal.aborted !== true || !isCausedByLostClaim(error)) throw error;
     throw new LogError('fenced', 'lost the layout lock because the log was unavailable', { cause: error });
   } finally {
-    clearTimeout(waiting);
+    clearTimeout(reportTimer);
     await membership.leave();
   }
 }

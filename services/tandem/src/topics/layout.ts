@@ -46,7 +46,7 @@ export function physicalTopics(config: TandemConfig, layout: LogLayout): readonl
   const map = new LayoutMap(layout, names);
   return topicSettings(topicOptions(config))
     .filter(({ name }) => names.has(name))
-    .map((one) => map.settings(one));
+    .map((topic) => map.settings(topic));
 }
 
 export function physicalName(config: TandemConfig, { version }: LogLayout, id: RepartitionedTopic): string {

@@ -50,7 +50,7 @@ export interface PartitionSettings extends HaLabels {
   readonly spread: readonly SpreadCluster[];
 }
 
-interface Place {
+interface KeyLocation {
   readonly topic: 'samples' | 'heartbeats';
   readonly key: string;
   /** Null for heartbeats and for clusters that are not spread. */
@@ -75,17 +75,17 @@ export function partitionOfSeries(query: PartitionQuery, settings: PartitionSett
   return formatTable(['TOPIC', 'KEY', 'SHARD', 'PARTITION'], rows);
 }
 
-function locationsOf({ tenant, cluster, series }: PartitionQuery, settings: PartitionSettings): readonly Place[] {
+function locationsOf({ tenant, cluster, series }: PartitionQuery, settings: PartitionSettings): readonly KeyLocation[] {
   const { partitions, spread } = settings;
   const shards = shardCountLookup(spread)(tenant, cluster);
-  const location = (topic: Place['topic'], key: Uint8Array, shard: number | null): Place => {
+  const location = (topic: KeyLocation['topic'], key: Uint8Array, shard: number | null): KeyLocation => {
     return { topic, key: new TextDecoder().decode(key), shard, partition: partitionOf(key, partitions) };
   };
-  const ofShard = (shard: number): Place => location('samples', shardKey(tenant, cluster, shard), shard);
+  const shardLocation = (shard: number): KeyLocation => location('samples', shardKey(tenant, cluster, shard), shard);
   const high = series === undefined ? undefined : fingerprint(series, cluster, settings).high;
   if (shards === 1) return [location('samples', clusterKey(tenant, cluster), null)];
-  if (high !== undefined) return [ofShard(shardOf({ high }, shards))];
-  const all = Array.from({ length: shards }, (_, shard) => ofShard(shard));
+  if (high !== undefined) return [shardLocation(shardOf({ high }, shards))];
+  const all = Array.from({ length: shards }, (_, shard) => shardLocation(shard));
   return [...all, location('heartbeats', clusterKey(tenant, cluster), null)];
 }
 
@@ -96,9 +96,9 @@ function fingerprint(
 ): { readonly high: number } {
   const parsed = parseSelector(series);
   if (!parsed.ok) throw new CommandExit(EXIT_CODES.usage, `cannot read SERIES: ${parsed.problem}`);
-  const named = parsed.matchers.get(clusterLabel);
-  if (named !== undefined && named !== cluster) {
-    throw new CommandExit(EXIT_CODES.usage, `SERIES belongs to cluster ${JSON.stringify(named)}`);
+  const seriesCluster = parsed.matchers.get(clusterLabel);
+  if (seriesCluster !== undefined && seriesCluster !== cluster) {
+    throw new CommandExit(EXIT_CODES.usage, `SERIES belongs to cluster ${JSON.stringify(seriesCluster)}`);
   }
   const labels = new Map([...parsed.matchers, [clusterLabel, cluster]]);
   return fingerprintOf(

@@ -45,7 +45,7 @@ export async function populateLayout(options: PopulateOptions): Promise<void> {
     copy: physicalName(config, next, 'clusters'),
     partitions: next.partitions,
     signal,
-    replace: replacerOf(elections, options),
+    replace: createReplacer(elections, options),
   };
   // The copy is idempotent, so it can be retried.
   const copied = await retryWhileUnavailable(signal, () => copyClusters(copy));
@@ -63,8 +63,8 @@ async function carryAll({
   moved,
 }: PopulateOptions): Promise<MovedElections> {
   const elections = new Map<string, MovedElection | null>();
-  const nameIn = (id: 'samples' | 'deduped'): string => physicalName(config, next, id);
-  const options = { from, to, nameOf: nameIn, config, partitions: next.partitions, signal };
+  const nameOf = (id: 'samples' | 'deduped'): string => physicalName(config, next, id);
+  const options = { from, to, nameOf, config, partitions: next.partitions, signal };
   for (const cluster of moved) {
     report(`moving the recent samples of ${cluster.cluster} from ${cluster.before} to ${cluster.after} shards`);
     // A retry is safe because dedup drops samples that were copied twice.
@@ -76,10 +76,10 @@ async function carryAll({
   return elections;
 }
 
-function replacerOf(elections: MovedElections, { config, next }: PopulateOptions): ClustersCopy['replace'] {
+function createReplacer(elections: MovedElections, { config, next }: PopulateOptions): ClustersCopy['replace'] {
   const prefix = config.stream.kafka.topic_prefix;
   const map = new LayoutMap(next, repartitionedTopicsByName(prefix));
-  const place: ElectionDestination = {
+  const destination: ElectionDestination = {
     topic: physicalName(config, next, 'clusters'),
     partitions: next.partitions,
     beginOf: (id, partition) => map.baseOf(topicName(prefix, id), partition),
@@ -87,7 +87,7 @@ function replacerOf(elections: MovedElections, { config, next }: PopulateOptions
   return (record) => {
     const moved = record.key === null ? undefined : elections.get(keyText(record.key));
     if (moved === undefined) return undefined;
-    return moved === null ? [] : movedElection(record, moved, place);
+    return moved === null ? [] : movedElection(record, moved, destination);
   };
 }
 
@@ -131,8 +131,11 @@ async function copyClusters({ from, topic, to, copy, partitions, signal, replace
     const parts = Array.from({ length: partitions / before }, (_, index) => partition + index * before);
     const records = [...newest.values()].flatMap((record) => {
       const { key, value, headers } = record;
-      const places = placesOf(record, parts, partitions);
-      return replace(record) ?? places.map((place) => ({ topic: copy, partition: place, key, value, headers }));
+      const targets = targetPartitions(record, parts, partitions);
+      return (
+        replace(record) ??
+        targets.map((targetPartition) => ({ topic: copy, partition: targetPartition, key, value, headers }))
+      );
     });
     for (let at = 0; at < records.length; at += BATCH_RECORDS) await to.append(records.slice(at, at + BATCH_RECORDS));
     count += records.length;
@@ -141,17 +144,17 @@ async function copyClusters({ from, topic, to, copy, partitions, signal, replace
 }
 
 /** A record about a whole partition is copied to every partition that it splits into. */
-function placesOf(
+function targetPartitions(
   { key, headers }: Pick<LogRecord, 'key' | 'headers'>,
   parts: readonly number[],
   partitions: number,
 ): readonly number[] {
   if (key === null || isSettings(headers) || forgottenRecord.is(headers)) return parts;
-  return [partitionOf(senderRecord.is(headers) ? tenantOf(key) : key, partitions)];
+  return [partitionOf(senderRecord.is(headers) ? tenantPrefix(key) : key, partitions)];
 }
 
 /** Unpaired senders are partitioned like their tenant's metadata, whose key is a prefix of theirs. */
-function tenantOf(key: Uint8Array): Uint8Array {
+function tenantPrefix(key: Uint8Array): Uint8Array {
   return key.subarray(0, key.indexOf(SLASH));
 }
 
@@ -195,17 +198,20 @@ export function movedElection(
     seams: [],
     fills: [],
     watch: null,
-    replicas: replicas.map((one) => ({ ...one, highTimestampMs: highs.get(one.replica) ?? one.highTimestampMs })),
+    replicas: replicas.map((entry) => ({
+      ...entry,
+      highTimestampMs: highs.get(entry.replica) ?? entry.highTimestampMs,
+    })),
   };
   const shards = replica === null || after === 1 ? [] : Array.from({ length: after }, (_, shard) => shard);
-  const nothing = { seams: [], fills: [], watch: null, steps: [], atMs: null, waitingFromOffset: null };
+  const emptyState = { seams: [], fills: [], watch: null, steps: [], atMs: null, waitingFromOffset: null };
   return [
     { topic, partition, key, ...clusterRecord.encode(moved) },
     ...shards.map((shard): OutgoingRecord => {
-      const ownKey = shardKey(tenant, cluster, shard);
-      const place = partitionOf(ownKey, partitions);
-      const sourceOffset = beginOf('samples', place) - 1;
-      const follows = {
+      const recordKey = shardKey(tenant, cluster, shard);
+      const targetPartition = partitionOf(recordKey, partitions);
+      const sourceOffset = beginOf('samples', targetPartition) - 1;
+      const shardState = {
         tenant,
         cluster,
         shard,
@@ -215,7 +221,12 @@ export function movedElection(
         doubtFromOffset: null,
         doubtUntilMs: null,
       };
-      return { topic, partition: place, key: ownKey, ...shardRecord.encode({ ...nothing, ...follows }) };
+      return {
+        topic,
+        partition: targetPartition,
+        key: recordKey,
+        ...shardRecord.encode({ ...emptyState, ...shardState }),
+      };
     }),
   ];
 }

@@ -7,7 +7,7 @@ import { until } from '@tandem/testing';
 
 import { CommandExit } from '../../src/common/command-exit.ts';
 import { countFlag } from '../../src/common/flags.ts';
-import { filterOf, pointInTime } from '../../src/nflog/flags.ts';
+import { parseFilterFlags, pointInTime } from '../../src/nflog/flags.ts';
 import { searchDecisions } from '../../src/nflog/search.ts';
 import { tailDecisions } from '../../src/nflog/tail.ts';
 import { whyJson, whyText } from '../../src/nflog/why.ts';
@@ -121,8 +121,8 @@ describe('tandem nflog', () => {
     whyText(await findWhy(log, { notifications: TOPIC, alerts: 'alerts' }, query(over)), query(over));
 
   describe('search', () => {
-    const search = (flags: Parameters<typeof filterOf>[0], limit = 100): ReturnType<typeof searchDecisions> =>
-      searchDecisions(log, TOPIC, { filter: filterOf(flags, T), cluster: flags.cluster, limit, json: false });
+    const search = (flags: Parameters<typeof parseFilterFlags>[0], limit = 100): ReturnType<typeof searchDecisions> =>
+      searchDecisions(log, TOPIC, { filter: parseFilterFlags(flags, T), cluster: flags.cluster, limit, json: false });
 
     it('lists the newest matching decisions, oldest first', async () => {
       await append(at(-20), at(-10, { receiver: 'other' }), at(-5, unchanged(T - 20 * MINUTE)), at(-30));
@@ -138,7 +138,7 @@ describe('tandem nflog', () => {
 
     it('prints JSON, and notes an empty result', async () => {
       await append(at(-20));
-      const filter = filterOf({ filter: ['job="node"'], since: '1h' }, T);
+      const filter = parseFilterFlags({ filter: ['job="node"'], since: '1h' }, T);
       const { text } = await searchDecisions(log, TOPIC, { filter, cluster: 'main', limit: 1, json: true });
       expect(JSON.parse(text)).toMatchObject([{ time: '2026-03-01T02:52:00.000Z', outcome: 'sent', instance: 'a' }]);
       expect(await search({ since: '5m' })).toEqual({ text: '', notes: ['no decisions'] });
@@ -271,9 +271,9 @@ describe('tandem nflog', () => {
 
     it.each([
       [() => pointInTime('24:00', T), 'TIME: expected RFC 3339'],
-      [() => filterOf({ since: 'noon' }, T), '--since: expected a duration'],
-      [() => filterOf({ outcome: ['lost'] }, T), 'bad outcome "lost"'],
-      [() => filterOf({ filter: ['a'] }, T), 'bad matcher format'],
+      [() => parseFilterFlags({ since: 'noon' }, T), '--since: expected a duration'],
+      [() => parseFilterFlags({ outcome: ['lost'] }, T), 'bad outcome "lost"'],
+      [() => parseFilterFlags({ filter: ['a'] }, T), 'bad matcher format'],
       [() => countFlag('--limit', '0'), '--limit: expected a positive integer, got "0"'],
     ])('are rejected if they are invalid', (read, problem) => {
       expect(read).toThrow(CommandExit);

@@ -18,7 +18,7 @@ export interface GroupPartial {
   readonly partial: PartialState;
 }
 
-/** Partials keyed by the leaf's index in the rule group. */
+/** Partials keyed by the index of their leaf (a subexpression that the source stage computes) in the rule group. */
 export type PartialsByLeaf = ReadonlyMap<number, readonly GroupPartial[]>;
 
 /** Builds partials from the values of groups, which are identified by index. */
@@ -92,11 +92,11 @@ export class Aggregator implements PartialBuilder {
 
   /** Histograms that cannot be added (exponential and custom buckets) leave the group without a result. */
   #addHistogram(group: number, value: FloatHistogram, count: number): void {
-    const before = this.#histograms.get(group);
-    if (before === undefined) this.#histograms.set(group, { sum: value, count });
+    const existing = this.#histograms.get(group);
+    if (existing === undefined) this.#histograms.set(group, { sum: value, count });
     else {
-      before.sum = before.sum === 'incompatible' ? before.sum : add(before.sum, value);
-      before.count += count;
+      existing.sum = existing.sum === 'incompatible' ? existing.sum : add(existing.sum, value);
+      existing.count += count;
     }
   }
 }

@@ -49,18 +49,18 @@ const counting = {
 
 /** The state is the count and the best value so far, which is NaN only if all values are. */
 function extremum(isBetter: (value: number, than: number) => boolean): MergeableOperator {
-  const take = (state: Float64Array, at: number, value: number): void => {
+  const updateBest = (state: Float64Array, at: number, value: number): void => {
     const best = state[at + 1] ?? NaN;
     if (state[at] === 0 || isBetter(value, best) || Number.isNaN(best)) state[at + 1] = value;
   };
   return {
     width: 2,
     add(state, at, value) {
-      take(state, at, value);
+      updateBest(state, at, value);
       state[at] = (state[at] ?? 0) + 1;
     },
     merge(state, at, partial) {
-      take(state, at, partial[1] ?? NaN);
+      updateBest(state, at, partial[1] ?? NaN);
       state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
     },
     result: (state, at) => state[at + 1] ?? NaN,
@@ -81,19 +81,19 @@ const varianceState = {
   merge(state: Float64Array, at: number, partial: ArrayLike<number>): void {
     const [count, other] = [state[at] ?? 0, partial[0] ?? 0];
     const delta = (partial[1] ?? NaN) - (state[at + 1] ?? 0);
-    const all = count + other;
-    state[at] = all;
-    state[at + 1] = count === 0 ? (partial[1] ?? NaN) : (state[at + 1] ?? 0) + (delta * other) / all;
-    state[at + 2] = (state[at + 2] ?? 0) + (partial[2] ?? NaN) + (delta * delta * count * other) / all;
+    const total = count + other;
+    state[at] = total;
+    state[at + 1] = count === 0 ? (partial[1] ?? NaN) : (state[at + 1] ?? 0) + (delta * other) / total;
+    state[at + 2] = (state[at + 2] ?? 0) + (partial[2] ?? NaN) + (delta * delta * count * other) / total;
   },
 };
 
 /**
  * The state is the count and the newest timestamp and value. The largest value breaks ties, so order is irrelevant.
  */
-function takeNewest(state: Float64Array, at: number, value: number, timeMs: number): void {
-  const [known, newestMs, newest] = [state[at], state[at + 1] ?? 0, state[at + 2] ?? 0];
-  if (known !== 0 && (timeMs < newestMs || (timeMs === newestMs && value <= newest))) return;
+function updateNewest(state: Float64Array, at: number, value: number, timeMs: number): void {
+  const [count, newestMs, newest] = [state[at], state[at + 1] ?? 0, state[at + 2] ?? 0];
+  if (count !== 0 && (timeMs < newestMs || (timeMs === newestMs && value <= newest))) return;
   state[at + 1] = timeMs;
   state[at + 2] = value;
 }
@@ -101,11 +101,11 @@ function takeNewest(state: Float64Array, at: number, value: number, timeMs: numb
 const newest: MergeableOperator = {
   width: 3,
   add(state, at, value, timeMs) {
-    takeNewest(state, at, value, timeMs);
+    updateNewest(state, at, value, timeMs);
     state[at] = (state[at] ?? 0) + 1;
   },
   merge(state, at, partial) {
-    takeNewest(state, at, partial[2] ?? NaN, partial[1] ?? NaN);
+    updateNewest(state, at, partial[2] ?? NaN, partial[1] ?? NaN);
     state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
   },
   result: (state, at) => state[at + 2] ?? NaN,

@@ -20,17 +20,17 @@ export function filterLabels(labels: readonly Label[], { mode, labels: names }: 
 }
 
 /** Returns a filter that keeps only the labels that both filters keep. */
-export function intersect(one: LabelFilter, other: LabelFilter): LabelFilter {
-  if (one.mode === 'without' && other.mode === 'without') {
-    return { mode: 'without', labels: [...new Set([...one.labels, ...other.labels])] };
+export function intersect(a: LabelFilter, b: LabelFilter): LabelFilter {
+  if (a.mode === 'without' && b.mode === 'without') {
+    return { mode: 'without', labels: [...new Set([...a.labels, ...b.labels])] };
   }
-  const [kept, rest] = one.mode === 'by' ? [one, other] : [other, one];
-  return { mode: 'by', labels: kept.labels.filter((name) => rest.labels.includes(name) === (rest.mode === 'by')) };
+  const [byFilter, rest] = a.mode === 'by' ? [a, b] : [b, a];
+  return { mode: 'by', labels: byFilter.labels.filter((name) => rest.labels.includes(name) === (rest.mode === 'by')) };
 }
 
 /** Returns a filter that also drops the given labels. */
-export function except(choice: LabelFilter, names: readonly string[]): LabelFilter {
-  return names.length === 0 ? choice : intersect(choice, { mode: 'without', labels: names });
+export function except(filter: LabelFilter, names: readonly string[]): LabelFilter {
+  return names.length === 0 ? filter : intersect(filter, { mode: 'without', labels: names });
 }
 
 /** Returns a map key for labels that are sorted by name. */

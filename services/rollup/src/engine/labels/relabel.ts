@@ -46,17 +46,17 @@ export function createRelabeling(rule: RelabelRule): Outcome<Relabeling> {
   const compiled = compileRule(rule);
   if (!compiled.ok) return compiled;
   const { condition, action } = rule;
-  return success((before) => {
-    if (condition?.(before) === false) return action === 'keep' ? undefined : before;
-    const labels = new Map(before.map(({ name, value }) => [name, value]));
-    return APPLY[action](labels, compiled.value) ? labelsOf(labels) : undefined;
+  return success((input) => {
+    if (condition?.(input) === false) return action === 'keep' ? undefined : input;
+    const labels = new Map(input.map(({ name, value }) => [name, value]));
+    return APPLY[action](labels, compiled.value) ? toSortedLabels(labels) : undefined;
   });
 }
 
 /** Applies several relabelings in order. */
 export function chainRelabelings(relabelings: readonly Relabeling[]): Relabeling {
   return (labels) =>
-    relabelings.reduce<readonly Label[] | undefined>((last, relabeling) => last && relabeling(last), labels);
+    relabelings.reduce<readonly Label[] | undefined>((current, relabeling) => current && relabeling(current), labels);
 }
 
 function compileRule(rule: RelabelRule): Outcome<CompiledRule> {
@@ -65,17 +65,17 @@ function compileRule(rule: RelabelRule): Outcome<CompiledRule> {
   if (!compiled.ok) return compiled;
   const pattern = compiled.value;
   const match: CompiledRule['match'] = (text) => {
-    const found = pattern.matcher(text);
-    return found.find() ? found : undefined;
+    const matcher = pattern.matcher(text);
+    return matcher.find() ? matcher : undefined;
   };
-  return success({ ...rule, match, expand: templatesOf(pattern) });
+  return success({ ...rule, match, expand: createTemplateExpander(pattern) });
 }
 
 /** Removes empty labels, and drops the series if none remain. */
-function labelsOf(labels: ReadonlyMap<string, string>): readonly Label[] | undefined {
-  const kept = [...labels].filter(([name, value]) => name !== '' && value !== '');
-  if (kept.length === 0) return undefined;
-  return kept.map(([name, value]) => ({ name, value })).sort((a, b) => compareText(a.name, b.name));
+function toSortedLabels(labels: ReadonlyMap<string, string>): readonly Label[] | undefined {
+  const nonEmpty = [...labels].filter(([name, value]) => name !== '' && value !== '');
+  if (nonEmpty.length === 0) return undefined;
+  return nonEmpty.map(([name, value]) => ({ name, value })).sort((a, b) => compareText(a.name, b.name));
 }
 
 /** A rule with its compiled regex. */
@@ -91,42 +91,42 @@ type Labels = Map<string, string>;
 type Apply = (labels: Labels, rule: CompiledRule) => boolean;
 
 const APPLY: Readonly<Record<RelabelAction, Apply>> = {
-  replace: changing(replace),
-  replace_all: changing((labels, rule) => {
-    const source = sourceOf(labels, rule);
+  replace: mutating(replace),
+  replace_all: mutating((labels, rule) => {
+    const source = joinSourceValues(labels, rule);
     const value = replaceEach(source, rule);
     if (value !== source) labels.set(rule.targetLabel, value);
   }),
-  keep: (labels, rule) => rule.match(sourceOf(labels, rule)) !== undefined,
-  drop: (labels, rule) => rule.match(sourceOf(labels, rule)) === undefined,
-  keepequal: (labels, rule) => sourceOf(labels, rule) === valueOf(labels, rule.targetLabel),
-  dropequal: (labels, rule) => sourceOf(labels, rule) !== valueOf(labels, rule.targetLabel),
+  keep: (labels, rule) => rule.match(joinSourceValues(labels, rule)) !== undefined,
+  drop: (labels, rule) => rule.match(joinSourceValues(labels, rule)) === undefined,
+  keepequal: (labels, rule) => joinSourceValues(labels, rule) === valueOf(labels, rule.targetLabel),
+  dropequal: (labels, rule) => joinSourceValues(labels, rule) !== valueOf(labels, rule.targetLabel),
   keep_if_equal: areEqual,
   drop_if_equal: (labels, rule) => !areEqual(labels, rule),
   keep_if_contains: containsAll,
   drop_if_contains: (labels, rule) => !containsAll(labels, rule),
-  labelmap: changing((labels, rule) => {
+  labelmap: mutating((labels, rule) => {
     for (const [name, value] of [...labels]) {
       const match = rule.match(name);
       if (match !== undefined) labels.set(rule.expand(rule.replacement, match), value);
     }
   }),
-  labelmap_all: changing((labels, rule) => {
+  labelmap_all: mutating((labels, rule) => {
     const renamed = [...labels].map(([name, value]) => [replaceEach(name, rule), value] as const);
     labels.clear();
     for (const [name, value] of renamed) labels.set(name, value);
   }),
-  labeldrop: changing((labels, rule) => {
+  labeldrop: mutating((labels, rule) => {
     for (const name of [...labels.keys()]) if (rule.match(name) !== undefined) labels.delete(name);
   }),
-  labelkeep: changing((labels, rule) => {
+  labelkeep: mutating((labels, rule) => {
     for (const name of [...labels.keys()]) if (rule.match(name) === undefined) labels.delete(name);
   }),
-  lowercase: changing((labels, rule) => labels.set(rule.targetLabel, sourceOf(labels, rule).toLowerCase())),
-  uppercase: changing((labels, rule) => labels.set(rule.targetLabel, sourceOf(labels, rule).toUpperCase())),
+  lowercase: mutating((labels, rule) => labels.set(rule.targetLabel, joinSourceValues(labels, rule).toLowerCase())),
+  uppercase: mutating((labels, rule) => labels.set(rule.targetLabel, joinSourceValues(labels, rule).toUpperCase())),
 };
 
-function changing(change: (labels: Labels, rule: CompiledRule) => unknown): Apply {
+function mutating(change: (labels: Labels, rule: CompiledRule) => unknown): Apply {
   return (labels, rule) => {
     change(labels, rule);
     return true;
@@ -134,7 +134,7 @@ function changing(change: (labels: Labels, rule: CompiledRule) => unknown): Appl
 }
 
 function replace(labels: Labels, rule: CompiledRule): void {
-  const match = rule.match(sourceOf(labels, rule));
+  const match = rule.match(joinSourceValues(labels, rule));
   if (match === undefined) return;
   // `{{label}}` is a VictoriaMetrics extension.
   const template = rule.replacement.replaceAll(/\{\{(.*?)\}\}/gsu, (_, name: string) => valueOf(labels, name));
@@ -142,13 +142,13 @@ function replace(labels: Labels, rule: CompiledRule): void {
 }
 
 function replaceEach(text: string, { match, expand, replacement }: CompiledRule): string {
-  const found = match(text);
-  if (found === undefined) return text;
+  const matcher = match(text);
+  if (matcher === undefined) return text;
   let [replaced, end] = ['', 0];
   do {
-    replaced += text.slice(end, found.start()) + expand(replacement, found);
-    end = found.end();
-  } while (found.find());
+    replaced += text.slice(end, matcher.start()) + expand(replacement, matcher);
+    end = matcher.end();
+  } while (matcher.find());
   return replaced + text.slice(end);
 }
 
@@ -161,7 +161,7 @@ function containsAll(labels: Labels, { sourceLabels, targetLabel }: CompiledRule
   return sourceLabels.every((name) => value.includes(valueOf(labels, name)));
 }
 
-function sourceOf(labels: Labels, { sourceLabels, separator }: CompiledRule): string {
+function joinSourceValues(labels: Labels, { sourceLabels, separator }: CompiledRule): string {
   return sourceLabels.map((name) => valueOf(labels, name)).join(separator);
 }
 
@@ -174,7 +174,7 @@ type Pattern = Extract<ReturnType<typeof compilePattern>, { readonly ok: true }>
 type Match = ReturnType<Pattern['matcher']>;
 
 /** Returns a function that expands `$1` and `${name}` in a template like Go does. `$$` is a literal dollar sign. */
-export function templatesOf(pattern: Pattern): (template: string, match: Match) => string {
+export function createTemplateExpander(pattern: Pattern): (template: string, match: Match) => string {
   const names = new Map(Object.entries(pattern.namedGroups()));
   const groups = pattern.groupCount();
   return (template, match) =>
@@ -186,9 +186,9 @@ export function templatesOf(pattern: Pattern): (template: string, match: Match) 
 
 /** `$name` matches the longest possible name. */
 function expand(template: string, valueOf: (group: string) => string): string {
-  return template.replaceAll(/\$(?:\$|(?<name>\w+)|\{(?<braced>\w+)\})/gu, (found, ...rest) => {
+  return template.replaceAll(/\$(?:\$|(?<name>\w+)|\{(?<braced>\w+)\})/gu, (reference, ...rest) => {
     const { name, braced } = rest.at(-1) as Readonly<Record<string, string | undefined>>;
     const group = name ?? braced;
-    return group === undefined ? found.slice(1) : valueOf(group);
+    return group === undefined ? reference.slice(1) : valueOf(group);
   });
 }

@@ -46,7 +46,7 @@ export function evaluateRules(
     const last = context.lastOf?.(index) ?? NOTHING_RECORDED;
     try {
       const elements = recordElements(program({ ...inputs, last }), rule);
-      if (group.limit <= 0 || elements.length <= group.limit) return recordedOf(elements);
+      if (group.limit <= 0 || elements.length <= group.limit) return dropUnstorable(elements);
       return { ok: false, problem: `exceeded limit of ${group.limit} with ${elements.length} series` };
     } catch (error) {
       if (error instanceof EvaluationError) return { ok: false, problem: error.message };
@@ -65,8 +65,8 @@ export function updateHistory(
   const partialsOf = (leaf: Leaf): readonly GroupPartial[] =>
     history?.evaluate(leaf, timeMs) ?? partials.get(leaves.indexOf(leaf)) ?? [];
   const elementsOf = (leaf: Leaf): readonly Element[] => {
-    const known = merged.get(leaf);
-    if (known !== undefined) return known;
+    const existing = merged.get(leaf);
+    if (existing !== undefined) return existing;
     const elements = mergePartials(leaf, partialsOf(leaf));
     merged.set(leaf, elements);
     return elements;
@@ -76,7 +76,7 @@ export function updateHistory(
   return inputs;
 }
 
-function recordedOf(elements: readonly Element[]): RuleOutcome {
+function dropUnstorable(elements: readonly Element[]): RuleOutcome {
   const recorded = storable(elements);
   if (recorded.length === elements.length) return { ok: true, elements };
   const problem = `${elements.length - recorded.length} histograms whose observation count is negative`;
@@ -89,14 +89,14 @@ function mergePartials({ aggregation }: Leaf, partials: readonly GroupPartial[])
   const groups = new Map<string, { readonly labels: readonly Label[]; readonly partials: PartialState[] }>();
   for (const { labels, partial } of partials) {
     const key = labelsKey(labels);
-    const known = groups.get(key);
-    if (known === undefined) groups.set(key, { labels, partials: [partial] });
-    else known.partials.push(partial);
+    const existing = groups.get(key);
+    if (existing === undefined) groups.set(key, { labels, partials: [partial] });
+    else existing.partials.push(partial);
   }
   const aggregator = new Aggregator(aggregation.operator);
   aggregator.clear(groups.size);
-  return [...groups.values()].flatMap(({ labels, partials: own }, group) => {
-    for (const partial of own) aggregator.merge(group, partial);
+  return [...groups.values()].flatMap(({ labels, partials: groupPartials }, group) => {
+    for (const partial of groupPartials) aggregator.merge(group, partial);
     const value = aggregator.resultOf(group);
     return value === undefined ? [] : [{ labels, value }];
   });

@@ -53,17 +53,17 @@ export class PendingEvaluations {
   readonly #waiting = new Map<number, Pending>();
   /** The last evaluation that each source partition has sent in full. */
   readonly #emittedMs: number[];
-  readonly #before: ResumePoint;
+  readonly #resumePoint: ResumePoint;
   #lastMs: number;
   /** The first offsets of completed evaluations that are still within the history. */
   #history: readonly { readonly timeMs: number; readonly from: number }[] = [];
 
   /** @param sources the number of source partitions */
-  constructor(sources: number, limits: PendingLimits, before: ResumePoint) {
+  constructor(sources: number, limits: PendingLimits, resumePoint: ResumePoint) {
     this.#sources = sources;
     this.#limits = limits;
-    this.#before = before;
-    this.#lastMs = before.recordedMs - before.historyMs - 1;
+    this.#resumePoint = resumePoint;
+    this.#lastMs = resumePoint.recordedMs - resumePoint.historyMs - 1;
     this.#emittedMs = Array.from({ length: sources }, () => -Infinity);
   }
 
@@ -78,7 +78,7 @@ export class PendingEvaluations {
   }
 
   /** Adds a source's partials. Duplicates and partials of finished evaluations are ignored. */
-  take(partials: SourcePartials, offset: number, appendedMs: number): Progress {
+  add(partials: SourcePartials, offset: number, appendedMs: number): Progress {
     const { source, timeMs, isOpen } = partials;
     if (timeMs <= this.#lastMs || timeMs <= (this.#emittedMs[source] ?? Infinity)) return { complete: [], skipped: 0 };
     const pending = this.#waiting.get(timeMs) ?? { from: offset, sinceMs: appendedMs, closed: new Set(), partials: [] };
@@ -103,10 +103,10 @@ export class PendingEvaluations {
       this.#waiting.delete(timeMs);
       this.#lastMs = timeMs;
       if (isComplete) {
-        const history = this.#history.filter((one) => one.timeMs >= timeMs - this.#before.historyMs);
+        const history = this.#history.filter((entry) => entry.timeMs >= timeMs - this.#resumePoint.historyMs);
         this.#history = [...history, { timeMs, from: pending.from }];
         complete.push({ timeMs, tenants: combineSources(pending.partials) });
-      } else if (timeMs > this.#before.recordedMs) skipped++;
+      } else if (timeMs > this.#resumePoint.recordedMs) skipped++;
     }
     return { complete, skipped };
   }
@@ -118,11 +118,11 @@ export class PendingEvaluations {
 
 function combineSources(partials: readonly SourcePartials[]): CompleteEvaluation['tenants'] {
   const tenants = new Map<string, Map<number, GroupPartial[]>>();
-  for (const { tenants: given } of partials.toSorted((a, b) => a.source - b.source)) {
-    for (const [tenant, leaves] of given) {
-      const known = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
-      tenants.set(tenant, known);
-      for (const [leaf, groups] of leaves) known.set(leaf, [...(known.get(leaf) ?? []), ...groups]);
+  for (const { tenants: sourceTenants } of partials.toSorted((a, b) => a.source - b.source)) {
+    for (const [tenant, leaves] of sourceTenants) {
+      const byLeaf = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
+      tenants.set(tenant, byLeaf);
+      for (const [leaf, groups] of leaves) byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...groups]);
     }
   }
   return tenants;

@@ -39,7 +39,7 @@ export class RecordedHistory {
 
   /** Loads samples that were recorded before the first evaluation. They must be in time order. */
   restore(window: RecordedWindow, labels: readonly Label[], samples: readonly RecordedSample[]): void {
-    const state = this.#windows.find((one) => one.window === window);
+    const state = this.#windows.find((candidate) => candidate.window === window);
     if (state === undefined) return;
     const series = seriesIdOf(state.stage, labels);
     for (const sample of samples) appendSample(state.stage, series, sample);
@@ -49,7 +49,7 @@ export class RecordedHistory {
   /** Adds the output of the current evaluation, which that evaluation's own rules also read. */
   add(inputs: Inputs): void {
     for (const state of this.#windows) {
-      const elements = recordedNow(state.window, inputs);
+      const elements = tryEvaluate(state.window, inputs);
       // A failed rule records nothing, not even stale markers, so its series stay as they were.
       if (elements === undefined) continue;
       appendAndMarkStale(state, elements, inputs.timeMs);
@@ -64,7 +64,7 @@ export class RecordedHistory {
   }
 }
 
-function recordedNow({ program }: RecordedWindow, inputs: Inputs): readonly Element[] | undefined {
+function tryEvaluate({ program }: RecordedWindow, inputs: Inputs): readonly Element[] | undefined {
   try {
     return program(inputs);
   } catch (error) {
@@ -94,7 +94,7 @@ function seriesIdOf(stage: SourceStage, labels: readonly Label[]): number {
 
 function appendSample(stage: SourceStage, series: number, { timeMs, value }: RecordedSample): void {
   if (series === UNSELECTED) return;
-  if (value === 'stale') stage.end(series, timeMs);
+  if (value === 'stale') stage.addStaleMarker(series, timeMs);
   else if (typeof value === 'number') stage.add(series, timeMs, value);
   else stage.addHistogram(series, timeMs, value);
 }

@@ -42,9 +42,9 @@ function checkDuplicate(
 ): string | undefined {
   const names = labels.map(({ name, value }) => [name, value]).sort();
   const key = JSON.stringify([record, names]);
-  const before = seen.get(key);
-  if (before === undefined) seen.set(key, `${file}:${line}`);
-  return before && `records the same metric with the same labels as ${before}: their series may collide`;
+  const firstLocation = seen.get(key);
+  if (firstLocation === undefined) seen.set(key, `${file}:${line}`);
+  return firstLocation && `records the same metric with the same labels as ${firstLocation}: their series may collide`;
 }
 
 function checkInstanceLabel(rule: RecordingRule, chains: RuleChains): string | undefined {
@@ -70,14 +70,14 @@ class RuleChains {
 
   /** Returns the metric names along the longest chain of rules that ends in this rule. */
   chainOf(rule: RecordingRule): readonly string[] {
-    const known = this.#chains.get(rule);
-    if (known !== undefined) return known;
+    const cached = this.#chains.get(rule);
+    if (cached !== undefined) return cached;
     // A rule that reads itself sees its own earlier output, which does not lengthen the chain.
     this.#chains.set(rule, []);
-    const before = selectorsOf(rule.expression)
+    const inputChains = collectSelectors(rule.expression)
       .flatMap((selector) => this.#rulesOf(selector) ?? [])
       .map((other) => this.chainOf(other));
-    const chain = [...(before.toSorted((a, b) => b.length - a.length)[0] ?? []), rule.record];
+    const chain = [...(inputChains.toSorted((a, b) => b.length - a.length)[0] ?? []), rule.record];
     this.#chains.set(rule, chain);
     return chain;
   }
@@ -92,12 +92,12 @@ class RuleChains {
     const rules = this.#rulesOf(selector);
     if (rules === undefined) return undefined;
     const key = JSON.stringify([label, selector.matchers]);
-    const known = this.#labelled.get(key);
-    if (known !== undefined) return known;
+    const cached = this.#labelled.get(key);
+    if (cached !== undefined) return cached;
     this.#labelled.set(key, false);
-    const may = rules.some((rule) => this.mayHaveLabel(rule, label));
-    this.#labelled.set(key, may);
-    return may;
+    const result = rules.some((rule) => this.mayHaveLabel(rule, label));
+    this.#labelled.set(key, result);
+    return result;
   }
 
   #rulesOf(selector: Selector): readonly RecordingRule[] | undefined {
@@ -106,7 +106,7 @@ class RuleChains {
   }
 }
 
-function selectorsOf(expression: Expression): readonly Selector[] {
+function collectSelectors(expression: Expression): readonly Selector[] {
   switch (expression.kind) {
     case 'selector':
       return [expression];
@@ -114,16 +114,16 @@ function selectorsOf(expression: Expression): readonly Selector[] {
     case 'string':
       return [];
     case 'call':
-      return expression.args.flatMap(selectorsOf);
+      return expression.args.flatMap(collectSelectors);
     case 'binary':
-      return [expression.left, expression.right].flatMap(selectorsOf);
+      return [expression.left, expression.right].flatMap(collectSelectors);
     case 'aggregation':
       return [...(expression.parameter === undefined ? [] : [expression.parameter]), expression.body].flatMap(
-        selectorsOf,
+        collectSelectors,
       );
     case 'subquery':
     case 'negation':
-      return selectorsOf(expression.body);
+      return collectSelectors(expression.body);
   }
 }
 
@@ -136,20 +136,21 @@ const WITHOUT_LABELS: ReadonlySet<string> = new Set(['absent', 'absent_over_time
 const PICKING: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'limit_ratio']);
 
 /** Whether the results of an expression may have a label. */
-function mayHaveLabel(expression: Expression, label: string, ofMetric: LabelOfMetric): boolean {
-  const check = (child: Expression): boolean => mayHaveLabel(child, label, ofMetric);
-  if (expression.kind === 'selector') return !isWithout(expression, label) && (ofMetric(expression) ?? true);
-  if (expression.kind === 'aggregation') return isKept(expression, label) && check(expression.body);
+function mayHaveLabel(expression: Expression, label: string, recordedHasLabel: LabelOfMetric): boolean {
+  const check = (child: Expression): boolean => mayHaveLabel(child, label, recordedHasLabel);
+  if (expression.kind === 'selector')
+    return !requiresAbsent(expression, label) && (recordedHasLabel(expression) ?? true);
+  if (expression.kind === 'aggregation') return preservesLabel(expression, label) && check(expression.body);
   if (expression.kind === 'call') return callMayHaveLabel(expression, label, check);
   if (expression.kind === 'binary') return binaryMayHaveLabel(expression, label, check);
   return 'body' in expression && check(expression.body);
 }
 
-function isWithout({ matchers }: Selector, label: string): boolean {
+function requiresAbsent({ matchers }: Selector, label: string): boolean {
   return matchers.some(({ name, type, value }) => name === label && type === '=' && value === '');
 }
 
-function isKept({ operator, grouping }: Aggregation, label: string): boolean {
+function preservesLabel({ operator, grouping }: Aggregation, label: string): boolean {
   return PICKING.has(operator) || grouping.labels.includes(label) === (grouping.mode === 'by');
 }
 

@@ -6,13 +6,13 @@ import { groupingFilter } from '../labels/grouping.ts';
 import { type Leaf } from './program.ts';
 import { mayRecord, type RecordingRule } from './rule.ts';
 import { refuse, type Scope } from './scope.ts';
-import { type SeriesProgram, seriesProgramOf } from './series-program.ts';
+import { type SeriesProgram, compileSeriesProgram } from './series-program.ts';
 
 /** Returns the expression as a leaf, or `undefined` if the merge stage has to compute it. */
-export function leafOf(expression: Expression, scope: Scope): Leaf | undefined {
+export function compileLeaf(expression: Expression, scope: Scope): Leaf | undefined {
   const isAggregation = expression.kind === 'aggregation' && MERGEABLE.has(expression.operator);
   const body = isAggregation ? expression.body : expression;
-  const program = seriesProgramOf(body);
+  const program = compileSeriesProgram(body);
   if (program === undefined || readsRecorded(program, body, scope)) return undefined;
   checkWindow(program, body, scope);
   if (isAggregation && program.nameless && program.metric === undefined) {
@@ -41,12 +41,12 @@ function readsRecorded({ matchers, metric }: SeriesProgram, at: Expression, scop
   if (metric !== undefined && scope.isAggregated(metric)) {
     refuse(`"${metric}" is recorded by a stream aggregation, which rules cannot read`, at);
   }
-  const read = [...scope.groupOf.keys()].filter((rule) => rule.record !== '' && mayRecord(rule, matchers));
-  for (const other of read) {
+  const sourceRules = [...scope.groupOf.keys()].filter((rule) => rule.record !== '' && mayRecord(rule, matchers));
+  for (const other of sourceRules) {
     if (scope.recorded.get(other.record)?.some(({ rule }) => rule === other) !== true)
       refuse(whyUnreadable(other, scope), at);
   }
-  const recorded = read[0]?.record;
+  const recorded = sourceRules[0]?.record;
   if (recorded !== undefined && metric === undefined) {
     refuse(`may select "${recorded}", which a rule records, and other metrics: name the metric`, at);
   }
@@ -55,18 +55,18 @@ function readsRecorded({ matchers, metric }: SeriesProgram, at: Expression, scop
 
 /** Explains why another rule's output is unavailable to this rule, and how to fix that. */
 function whyUnreadable(other: RecordingRule, { rule, groupOf }: Scope): string {
-  const [own, its] = [groupOf.get(rule), groupOf.get(other)];
-  if (other === rule || own === undefined || its === undefined) {
+  const [readerGroup, sourceGroup] = [groupOf.get(rule), groupOf.get(other)];
+  if (other === rule || readerGroup === undefined || sourceGroup === undefined) {
     return `the rule reads "${other.record}", which it records itself: record it under another name`;
   }
-  const by = `"${other.record}" is recorded by group "${its.name}"`;
-  if (its.intervalMs !== own.intervalMs) {
-    return `${by} every ${formatPrometheusDuration(its.intervalMs)}, and read every ${formatPrometheusDuration(own.intervalMs)}: give both groups one interval`;
+  const by = `"${other.record}" is recorded by group "${sourceGroup.name}"`;
+  if (sourceGroup.intervalMs !== readerGroup.intervalMs) {
+    return `${by} every ${formatPrometheusDuration(sourceGroup.intervalMs)}, and read every ${formatPrometheusDuration(readerGroup.intervalMs)}: give both groups one interval`;
   }
-  if (its.evaluationOffsetMs !== own.evaluationOffsetMs) {
+  if (sourceGroup.evaluationOffsetMs !== readerGroup.evaluationOffsetMs) {
     return `${by} at other times: put both rules into one group, or set rollup.evaluation_offset to none`;
   }
-  return `"${other.record}" is recorded by a later rule (${its.file}:${other.line}): move that rule before this one`;
+  return `"${other.record}" is recorded by a later rule (${sourceGroup.file}:${other.line}): move that rule before this one`;
 }
 
 /** Names the setting that would allow a window. */

@@ -4,7 +4,7 @@ import { recordElements, storable } from './rule.ts';
 import { type EarlierRule, PlanRefusal, refuse, rulesReadBy, type Scope } from './scope.ts';
 import { checkWindow, leafIdOf } from './compile-leaf.ts';
 import { type Leaf, type RecordedWindow, type VectorProgram } from './program.ts';
-import { seriesProgramOf } from './series-program.ts';
+import { compileSeriesProgram } from './series-program.ts';
 
 /** The expression compiler is passed in, because it and this file call each other recursively. */
 type Compile = (expression: Expression, scope: Scope) => VectorProgram;
@@ -28,7 +28,7 @@ export function compileRecorded(selector: Selector, scope: Scope, compile: Compi
 
 /** Inlines another rule's expression. The labels that this rule sets cannot be used to partition its input. */
 function inlineRule({ rule, before }: EarlierRule, reader: Selector, scope: Scope, compile: Compile): VectorProgram {
-  const given = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
+  const ruleLabelNames = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
   scope.dependencies.read.add(rule);
   try {
     return compile(rule.expression, {
@@ -36,7 +36,7 @@ function inlineRule({ rule, before }: EarlierRule, reader: Selector, scope: Scop
       rule,
       text: rule.text,
       recorded: before,
-      partitionBy: except(scope.partitionBy, given),
+      partitionBy: except(scope.partitionBy, ruleLabelNames),
     });
   } catch (error) {
     if (!(error instanceof PlanRefusal)) throw error;
@@ -48,12 +48,12 @@ function inlineRule({ rule, before }: EarlierRule, reader: Selector, scope: Scop
  * Returns the leaf for an expression that reads a recorded metric with a range or an offset. Returns `undefined` for
  * any other expression.
  */
-export function recordedLeafOf(expression: Expression, scope: Scope, compile: Compile): Leaf | undefined {
-  const selector = selectorOf(expression);
+export function compileRecordedLeaf(expression: Expression, scope: Scope, compile: Compile): Leaf | undefined {
+  const selector = findWindowSelector(expression);
   if (selector === undefined) return undefined;
-  const program = seriesProgramOf(expression);
+  const program = compileSeriesProgram(expression);
   if (program === undefined) return undefined;
-  const window = windowOf(selector, scope, compile);
+  const window = getOrCreateWindow(selector, scope, compile);
   if (window === undefined) return undefined;
   checkWindow(program, expression, scope);
   scope.reads.add(window);
@@ -63,16 +63,16 @@ export function recordedLeafOf(expression: Expression, scope: Scope, compile: Co
   return leaf;
 }
 
-function windowOf(selector: Selector, scope: Scope, compile: Compile): RecordedWindow | undefined {
+function getOrCreateWindow(selector: Selector, scope: Scope, compile: Compile): RecordedWindow | undefined {
   const metric = metricOf(selector);
   const rules = rulesReadBy(selector, scope);
   if (metric === undefined || rules.length === 0) return undefined;
-  const given = rules.flatMap(({ rule }) => rule.labels.map(({ name }) => name));
-  const partitionBy = except(scope.partitionBy, [METRIC_NAME, ...given]);
-  const which = rules.map((rule) => scope.recorded.get(metric)?.indexOf(rule));
-  const id = JSON.stringify([metric, which, partitionBy.mode, partitionBy.labels]);
-  const known = scope.dependencies.windows.get(id);
-  if (known !== undefined) return known;
+  const ruleLabelNames = rules.flatMap(({ rule }) => rule.labels.map(({ name }) => name));
+  const partitionBy = except(scope.partitionBy, [METRIC_NAME, ...ruleLabelNames]);
+  const ruleIndexes = rules.map((rule) => scope.recorded.get(metric)?.indexOf(rule));
+  const id = JSON.stringify([metric, ruleIndexes, partitionBy.mode, partitionBy.labels]);
+  const existing = scope.dependencies.windows.get(id);
+  if (existing !== undefined) return existing;
   const reads = new Set<RecordedWindow>();
   const program = compileRecorded(
     wholeMetricSelector(selector),
@@ -87,10 +87,11 @@ function windowOf(selector: Selector, scope: Scope, compile: Compile): RecordedW
 }
 
 /** Finds a selector with a range or an offset, either the expression itself or one of its arguments. */
-function selectorOf(expression: Expression): Selector | undefined {
+function findWindowSelector(expression: Expression): Selector | undefined {
   const candidates = expression.kind === 'call' ? expression.args : [expression];
   return candidates.find(
-    (one): one is Selector => one.kind === 'selector' && (one.rangeMs !== undefined || (one.offsetMs ?? 0) !== 0),
+    (candidate): candidate is Selector =>
+      candidate.kind === 'selector' && (candidate.rangeMs !== undefined || (candidate.offsetMs ?? 0) !== 0),
   );
 }
 

@@ -14,9 +14,9 @@ import { combineVectors } from '../vector/combine-vectors.ts';
 import { bucketFunctionOf } from '../vector/bucket-functions.ts';
 import { DATE_FUNCTIONS, mapperOf } from '../vector/value-functions.ts';
 import { applyOperator } from '../vector/binary-operators.ts';
-import { constantOf } from './series-program.ts';
-import { compileRecorded, recordedLeafOf } from './compile-recorded.ts';
-import { leafOf, refuseSelector } from './compile-leaf.ts';
+import { compileConstant } from './series-program.ts';
+import { compileRecorded, compileRecordedLeaf } from './compile-recorded.ts';
+import { compileLeaf, refuseSelector } from './compile-leaf.ts';
 import { refuse, type Scope } from './scope.ts';
 import { joinedValue, type LabelValue, relabel, replacedValue } from '../vector/label-functions.ts';
 import { type Inputs, type VectorProgram } from './program.ts';
@@ -30,7 +30,7 @@ type ScalarProgram = (inputs: Inputs) => number;
  * @throws {PlanRefusal} if the expression cannot be computed on the stream
  */
 export function compileVector(expression: Expression, scope: Scope): VectorProgram {
-  const leaf = leafOf(expression, scope) ?? recordedLeafOf(expression, scope, compileVector);
+  const leaf = compileLeaf(expression, scope) ?? compileRecordedLeaf(expression, scope, compileVector);
   if (leaf !== undefined) return ({ elementsOf }) => elementsOf(leaf);
   const { kind } = expression;
   if (kind === 'selector') return compileRecorded(expression, scope, compileVector) ?? refuseSelector(expression);
@@ -71,16 +71,19 @@ function compileCall(call: Call, scope: Scope): VectorProgram {
   const mapping = MAPPINGS.get(name);
   if (mapping !== undefined) return compileMapped(body, scope, mapping);
   const numbers = args.filter((_, index) => index !== vectorAt);
-  const ofBuckets = bucketFunctionOf(name);
+  const bucketFunction = bucketFunctionOf(name);
   const map = mapperOf(name);
-  if (ofBuckets === undefined && map === undefined) return refuseCall(call);
-  const needsAll = numbers.some((number) => constantOf(number) === undefined);
-  const here = { ...scope, partitionBy: needsAll ? NO_LABELS : except(scope.partitionBy, ofBuckets ? ['le'] : []) };
-  const elements = compileVector(body, { ...here, partitionBy: intersect(here.partitionBy, WITHOUT_NAME) });
-  const parameters = numbers.map((number) => compileScalar(number, here));
+  if (bucketFunction === undefined && map === undefined) return refuseCall(call);
+  const needsAll = numbers.some((number) => compileConstant(number) === undefined);
+  const innerScope = {
+    ...scope,
+    partitionBy: needsAll ? NO_LABELS : except(scope.partitionBy, bucketFunction ? ['le'] : []),
+  };
+  const elements = compileVector(body, { ...innerScope, partitionBy: intersect(innerScope.partitionBy, WITHOUT_NAME) });
+  const parameters = numbers.map((number) => compileScalar(number, innerScope));
   return (inputs) => {
     const values = parameters.map((parameter) => parameter(inputs));
-    if (ofBuckets !== undefined) return ofBuckets(elements(inputs), values);
+    if (bucketFunction !== undefined) return bucketFunction(elements(inputs), values);
     return mapElements(elements(inputs), (value) => map?.(value, values), true);
   };
 }
@@ -93,9 +96,9 @@ function refuseCall({ name, args, span }: Call): never {
 
 /** Compiles a date function without an argument, such as `hour()`, which uses the evaluation time. */
 function compileDate(call: Call): VectorProgram {
-  const partOf = DATE_FUNCTIONS.get(call.name);
-  if (partOf === undefined) return refuseCall(call);
-  return ({ isHome, timeMs }) => (isHome ? [{ labels: [], value: partOf(timeMs / 1000) }] : []);
+  const datePart = DATE_FUNCTIONS.get(call.name);
+  if (datePart === undefined) return refuseCall(call);
+  return ({ isHome, timeMs }) => (isHome ? [{ labels: [], value: datePart(timeMs / 1000) }] : []);
 }
 
 /** Compiles `vector(1)`, which yields one element in the home partition. */
@@ -107,7 +110,7 @@ function compileConstantVector({ args: [number], span }: Call, scope: Scope): Ve
 
 /** Compiles a scalar. Unless it is constant, its value is known in only one merge partition. */
 function compileScalar(expression: Expression, scope: Scope): ScalarProgram {
-  const constant = constantOf(expression);
+  const constant = compileConstant(expression);
   if (constant !== undefined) return ({ timeMs }) => constant(timeMs);
   if (expression.kind === 'call' && expression.name === 'scalar' && expression.args[0] !== undefined) {
     const elements = compileVector(expression.args[0], { ...scope, partitionBy: NO_LABELS });
@@ -148,9 +151,9 @@ function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram
 function compileWithScalar({ operator, bool, left, right }: BinaryOperation, scope: Scope): VectorProgram {
   const isLeft = typeOf(left) === 'scalar';
   const [number, vector] = isLeft ? [left, right] : [right, left];
-  const here = constantOf(number) === undefined ? { ...scope, partitionBy: NO_LABELS } : scope;
-  const scalar = compileScalar(number, here);
-  const elements = compileVector(vector, here);
+  const innerScope = compileConstant(number) === undefined ? { ...scope, partitionBy: NO_LABELS } : scope;
+  const scalar = compileScalar(number, innerScope);
+  const elements = compileVector(vector, innerScope);
   const dropsName = bool || !['==', '!=', '>', '<', '>=', '<='].includes(operator);
   return (inputs) => {
     const other = scalar(inputs);
@@ -211,7 +214,7 @@ function withoutName(labels: readonly Label[]): readonly Label[] {
 
 /** Compiles `label_replace(v, "label", "$1", "source", "(.*)")`. */
 function compileLabelReplace(call: Call, scope: Scope): VectorProgram {
-  const [label = '', template = '', source = '', pattern = ''] = textsOf(call);
+  const [label = '', template = '', source = '', pattern = ''] = stringArguments(call);
   const value = replacedValue(template, source, pattern);
   if (!value.ok) return refuse(`invalid regular expression in label_replace(): ${value.error}`, call);
   return compileRelabeled(call, scope, label, value.value);
@@ -219,7 +222,7 @@ function compileLabelReplace(call: Call, scope: Scope): VectorProgram {
 
 /** Compiles `label_join(v, "label", "-", "source", …)`. */
 function compileLabelJoin(call: Call, scope: Scope): VectorProgram {
-  const [label = '', separator = '', ...sources] = textsOf(call);
+  const [label = '', separator = '', ...sources] = stringArguments(call);
   return compileRelabeled(call, scope, label, joinedValue(separator, sources));
 }
 
@@ -231,7 +234,7 @@ function compileRelabeled(call: Call, scope: Scope, label: string, value: LabelV
   return (inputs) => relabel(elements(inputs), label, value);
 }
 
-function textsOf({ args }: Call): readonly string[] {
+function stringArguments({ args }: Call): readonly string[] {
   return args.slice(1).map((argument: Expression) => (argument.kind === 'string' ? argument.value : ''));
 }
 
@@ -243,8 +246,8 @@ function compileAbsent(call: Call, scope: Scope): VectorProgram {
   const body: Expression =
     call.name === 'absent' ? argument : { kind: 'call', span, name: 'present_over_time', args: [argument] };
   // Presence is aggregated to a single value across all partitions.
-  const anything: Aggregation = { kind: 'aggregation', span, operator: 'group', grouping: NO_LABELS, body };
-  const elements = compileVector(anything, { ...scope, partitionBy: NO_LABELS });
+  const presence: Aggregation = { kind: 'aggregation', span, operator: 'group', grouping: NO_LABELS, body };
+  const elements = compileVector(presence, { ...scope, partitionBy: NO_LABELS });
   const labels = absentLabels(argument);
   return (inputs) => (inputs.isHome && elements(inputs).length === 0 ? [{ labels, value: 1 }] : []);
 }

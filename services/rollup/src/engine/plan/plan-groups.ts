@@ -61,13 +61,14 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
   const allLeaves = new Map<string, Leaf>();
   const planned = groups.map((group): PlannedGroup => {
     const dependencies = emptyDependencies();
-    const times = `${group.intervalMs} ${group.evaluationOffsetMs}`;
+    const scheduleKey = `${group.intervalMs} ${group.evaluationOffsetMs}`;
     const rules: PlannedRule[] = [];
     for (const rule of group.rules) {
-      const recorded = recordedAt.get(times) ?? new Map<string, readonly EarlierRule[]>();
-      const given = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
+      const recorded = recordedAt.get(scheduleKey) ?? new Map<string, readonly EarlierRule[]>();
+      const ruleLabelNames = [METRIC_NAME, ...rule.labels.map(({ name }) => name)];
       // A limit applies to a rule's whole output, so all of it must go to one merge partition.
-      const partitionBy = group.limit > 0 ? ({ mode: 'by', labels: [] } as const) : except(WITHOUT_NAME, given);
+      const partitionBy =
+        group.limit > 0 ? ({ mode: 'by', labels: [] } as const) : except(WITHOUT_NAME, ruleLabelNames);
       const scope = {
         text: rule.text,
         partitionBy,
@@ -80,13 +81,13 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
         dependencies,
         allLeaves,
       };
-      const refusal = attempt(() => rules.push({ rule, program: compileRule(rule, scope) }));
+      const refusal = catchRefusal(() => rules.push({ rule, program: compileRule(rule, scope) }));
       if (refusal !== undefined) refused.push({ group, rule, refusal });
-      if (isNamed(rule)) recordedAt.set(times, withRule(recorded, rule));
+      if (isNamed(rule)) recordedAt.set(scheduleKey, withRule(recorded, rule));
     }
     const windows = [...dependencies.windows.values()];
     return {
-      id: identityOf(group, rules, dependencies),
+      id: computeGroupId(group, rules, dependencies),
       group,
       rules,
       leaves: [...dependencies.leaves.values()],
@@ -103,9 +104,9 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
  * often be spread wider, but its results would then not be in the same partition as the others'.
  */
 function compileRule({ expression }: RecordingRule, scope: Scope): VectorProgram {
-  const apart = emptyDependencies();
-  compileVector(expression, { ...scope, dependencies: apart, allLeaves: new Map() });
-  const partitionBy = [...apart.leaves.values()].reduce(
+  const trial = emptyDependencies();
+  compileVector(expression, { ...scope, dependencies: trial, allLeaves: new Map() });
+  const partitionBy = [...trial.leaves.values()].reduce(
     (common, leaf) => intersect(common, leaf.partitionBy),
     scope.partitionBy,
   );
@@ -118,7 +119,7 @@ function isNamed({ record }: RecordingRule): boolean {
 }
 
 /** The id also covers the rules that this group reads, because they are inlined into it. */
-function identityOf(
+function computeGroupId(
   { file, name, intervalMs, evaluationOffsetMs, limit }: RuleGroup,
   rules: readonly PlannedRule[],
   { read }: Dependencies,
@@ -137,7 +138,7 @@ export function groupNameOf(id: string): string {
   return id.slice(0, id.lastIndexOf(';'));
 }
 
-function attempt(compile: () => void): Refusal | undefined {
+function catchRefusal(compile: () => void): Refusal | undefined {
   try {
     compile();
     return undefined;

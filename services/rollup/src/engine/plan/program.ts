@@ -18,7 +18,11 @@ export interface Inputs {
   readonly last: LastRecorded;
 }
 
-/** A subexpression that the source stage computes, either per series or as partial aggregates. */
+/**
+ * A leaf is a subexpression that a source partition can compute from its own series: one selector with per-series
+ * functions and at most one mergeable aggregation, such as `sum(rate(x[5m]))`. The merge stage combines the leaves'
+ * partial results and computes the rest of the expression tree. It also evaluates leaves over recorded metrics.
+ */
 export interface Leaf {
   /** Identical computations share an id, even across rules. */
   readonly id: string;
@@ -56,6 +60,6 @@ export function reachOf(leaves: readonly Leaf[]): number {
 
 /** Returns the length of history that a window and its dependencies need, in ms. */
 export function windowReachOf({ leaves, reads }: RecordedWindow): number {
-  const own = [...leaves.values()].map(({ program }) => program.rangeMs + program.offsetMs);
-  return Math.max(...own) + Math.max(0, ...[...reads].map(windowReachOf));
+  const leafReaches = [...leaves.values()].map(({ program }) => program.rangeMs + program.offsetMs);
+  return Math.max(...leafReaches) + Math.max(0, ...[...reads].map(windowReachOf));
 }

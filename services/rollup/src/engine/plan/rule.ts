@@ -52,25 +52,28 @@ export interface Refusal {
  * @throws {EvaluationError} if two results end up with the same labels
  */
 export function recordElements(elements: readonly Element[], { record, labels }: RecordedAs): readonly Element[] {
-  const own = record === '' ? labels : [{ name: METRIC_NAME, value: record }, ...labels];
-  const replaced = new Set(own.map(({ name }) => name));
+  const ruleLabels = record === '' ? labels : [{ name: METRIC_NAME, value: record }, ...labels];
+  const replaced = new Set(ruleLabels.map(({ name }) => name));
   const seen = new Set<string>();
-  return elements.map(({ labels: before, value }) => {
-    const named = [...before.filter(({ name }) => !replaced.has(name)), ...own.filter((label) => label.value !== '')];
-    named.sort((a, b) => compareText(a.name, b.name));
-    const key = labelsKey(named);
+  return elements.map(({ labels: inputLabels, value }) => {
+    const outputLabels = [
+      ...inputLabels.filter(({ name }) => !replaced.has(name)),
+      ...ruleLabels.filter((label) => label.value !== ''),
+    ];
+    outputLabels.sort((a, b) => compareText(a.name, b.name));
+    const key = labelsKey(outputLabels);
     if (seen.has(key)) {
       throw new EvaluationError('vector contains metrics with the same labelset after applying rule labels');
     }
     seen.add(key);
-    return { labels: named, value };
+    return { labels: outputLabels, value };
   });
 }
 
 /** Drops values that a store would reject. Prometheus drops them too, so dependent rules never see them. */
 export function storable(elements: readonly Element[]): readonly Element[] {
-  const isTaken = ({ value }: Element): boolean => typeof value === 'number' || isStorable(value);
-  return elements.every(isTaken) ? elements : elements.filter(isTaken);
+  const canStore = ({ value }: Element): boolean => typeof value === 'number' || isStorable(value);
+  return elements.every(canStore) ? elements : elements.filter(canStore);
 }
 
 /** Whether a rule's output may match, judging by its name and the labels whose values are fixed. */
@@ -93,7 +96,7 @@ function fixedValue(expression: Expression, label: string): string | undefined {
 
 /** Returns the subexpressions from which all results inherit a label. */
 function sourcesOf(expression: Expression, label: string): readonly Expression[] {
-  if (expression.kind === 'aggregation') return keeps(expression, label) ? [expression.body] : [];
+  if (expression.kind === 'aggregation') return preservesLabel(expression, label) ? [expression.body] : [];
   if (expression.kind === 'negation') return [expression.body];
   if (expression.kind === 'call') return label === 'le' || CHANGE_LABELS.test(expression.name) ? [] : expression.args;
   return expression.kind === 'binary' ? matchedSides(expression, label) : [];
@@ -112,6 +115,6 @@ function matchedSides(
   return isMatched ? [left, right] : [];
 }
 
-function keeps({ operator, grouping }: Aggregation, label: string): boolean {
+function preservesLabel({ operator, grouping }: Aggregation, label: string): boolean {
   return operator !== 'count_values' && grouping.labels.includes(label) === (grouping.mode === 'by');
 }

@@ -31,17 +31,17 @@ export const LOOKBACK_MS = 300_000;
  * Compiles an expression that consists of one selector, per-series functions and constants. Returns `undefined` for
  * any other expression.
  */
-export function seriesProgramOf(expression: Expression): SeriesProgram | undefined {
+export function compileSeriesProgram(expression: Expression): SeriesProgram | undefined {
   const { kind } = expression;
   if (kind === 'selector') return expression.rangeMs === undefined ? compileInstantSelector(expression) : undefined;
   if (kind === 'call')
     return compileRangeFunction(expression) ?? compileTimestamp(expression) ?? compileValueFunction(expression);
-  if (kind === 'negation') return mapped(expression.body, (value) => applyOperator('*', value, -1), true);
+  if (kind === 'negation') return compileMapped(expression.body, (value) => applyOperator('*', value, -1), true);
   return kind === 'binary' ? withConstant(expression) : undefined;
 }
 
 /** Builds a program that applies a function to the window of each selected series. */
-function selected(
+function selectorProgram(
   selector: Selector,
   rest: Pick<SeriesProgram, 'evaluate' | 'nameless'> & { readonly rangeMs: number },
 ): SeriesProgram | undefined {
@@ -50,7 +50,7 @@ function selected(
 }
 
 function compileInstantSelector(selector: Selector): SeriesProgram | undefined {
-  return selected(selector, {
+  return selectorProgram(selector, {
     rangeMs: LOOKBACK_MS,
     nameless: false,
     evaluate: ({ ended, floats, histograms }) => {
@@ -65,8 +65,8 @@ function compileInstantSelector(selector: Selector): SeriesProgram | undefined {
 /** Compiles `timestamp()`, which yields the sample's time for a selector and the evaluation time otherwise. */
 function compileTimestamp({ name, args: [body] }: Call): SeriesProgram | undefined {
   if (name !== 'timestamp' || body === undefined) return undefined;
-  if (body.kind !== 'selector') return mapped(body, (_value, timeMs) => timeMs / 1000, true);
-  return selected(body, {
+  if (body.kind !== 'selector') return compileMapped(body, (_value, timeMs) => timeMs / 1000, true);
+  return selectorProgram(body, {
     rangeMs: LOOKBACK_MS,
     nameless: true,
     evaluate: ({ ended, floats, histograms }) => {
@@ -82,9 +82,9 @@ function compileRangeFunction({ name, args }: Call): SeriesProgram | undefined {
   const compute = rangeFunctionOf(name);
   if (selector?.kind !== 'selector' || compute === undefined) return undefined;
   const other = args.find((argument) => argument !== selector);
-  const parameter = other === undefined ? () => 0 : constantOf(other);
+  const parameter = other === undefined ? () => 0 : compileConstant(other);
   if (parameter === undefined) return undefined;
-  return selected(selector, {
+  return selectorProgram(selector, {
     rangeMs: selector.rangeMs ?? 0,
     // `last_over_time` returns an original sample, so it keeps the metric name.
     nameless: name !== 'last_over_time',
@@ -95,9 +95,9 @@ function compileRangeFunction({ name, args }: Call): SeriesProgram | undefined {
 function compileValueFunction({ name, args }: Call): SeriesProgram | undefined {
   const [body, ...rest] = args;
   const map = mapperOf(name);
-  const parameters = rest.map(constantOf);
+  const parameters = rest.map(compileConstant);
   if (body === undefined || map === undefined || parameters.includes(undefined)) return undefined;
-  return mapped(
+  return compileMapped(
     body,
     (value, timeMs) =>
       map(
@@ -109,25 +109,29 @@ function compileValueFunction({ name, args }: Call): SeriesProgram | undefined {
 }
 
 function withConstant({ operator, bool, left, right }: BinaryOperation): SeriesProgram | undefined {
-  const [before, after] = [constantOf(left), constantOf(right)];
+  const [leftConstant, rightConstant] = [compileConstant(left), compileConstant(right)];
   const isNameless = bool || !['==', '!=', '>', '<', '>=', '<='].includes(operator);
-  if (after !== undefined) {
-    return mapped(left, (value, timeMs) => applyOperator(operator, value, after(timeMs), { bool }), isNameless);
+  if (rightConstant !== undefined) {
+    return compileMapped(
+      left,
+      (value, timeMs) => applyOperator(operator, value, rightConstant(timeMs), { bool }),
+      isNameless,
+    );
   }
-  if (before === undefined) return undefined;
-  return mapped(
+  if (leftConstant === undefined) return undefined;
+  return compileMapped(
     right,
-    (value, timeMs) => applyOperator(operator, before(timeMs), value, { bool, keep: 'right' }),
+    (value, timeMs) => applyOperator(operator, leftConstant(timeMs), value, { bool, keep: 'right' }),
     isNameless,
   );
 }
 
-function mapped(
+function compileMapped(
   body: Expression,
   map: (value: Value, timeMs: number) => Value | undefined,
   nameless: boolean,
 ): SeriesProgram | undefined {
-  const program = seriesProgramOf(body);
+  const program = compileSeriesProgram(body);
   if (program === undefined) return undefined;
   return {
     ...program,
@@ -143,15 +147,15 @@ function mapped(
 type Constant = (timeMs: number) => number;
 
 /** Compiles a scalar that reads no series. Returns `undefined` for any other expression. */
-export function constantOf(expression: Expression): Constant | undefined {
+export function compileConstant(expression: Expression): Constant | undefined {
   if (expression.kind === 'number') return () => expression.value;
   if (expression.kind === 'call') return FUNCTIONS.get(expression.name);
   if (expression.kind === 'negation') {
-    const body = constantOf(expression.body);
+    const body = compileConstant(expression.body);
     return body && ((timeMs) => -body(timeMs));
   }
   if (expression.kind !== 'binary') return undefined;
-  const [left, right] = [constantOf(expression.left), constantOf(expression.right)];
+  const [left, right] = [compileConstant(expression.left), compileConstant(expression.right)];
   if (left === undefined || right === undefined) return undefined;
   const calculate = operationOf(expression.operator);
   return (timeMs) => calculate(left(timeMs), right(timeMs));

@@ -52,9 +52,9 @@ export class LeafState {
 
   #groupLabels(labels: readonly Label[]): readonly Label[] {
     const { aggregation, program, relabel } = this.leaf;
-    const own = relabel?.(labels) ?? labels;
-    if (aggregation !== undefined) return filterLabels(own, aggregation.by);
-    return program.nameless ? filterLabels(own, WITHOUT_NAME) : own;
+    const relabeled = relabel?.(labels) ?? labels;
+    if (aggregation !== undefined) return filterLabels(relabeled, aggregation.by);
+    return program.nameless ? filterLabels(relabeled, WITHOUT_NAME) : relabeled;
   }
 
   evaluate(timeMs: number, store: SampleStore, window: WindowSamples): readonly GroupPartial[] {
@@ -70,18 +70,18 @@ export class LeafState {
       if (window.floats.length === 0 && window.histograms.length === 0) continue;
       const group = this.#memberGroups.at(index);
       if (program.samplesOf !== undefined) {
-        this.#addEach(group, program.samplesOf(window, range));
+        this.#addSamples(group, program.samplesOf(window, range));
         continue;
       }
       const value = program.evaluate(window, range, timeMs);
       if (value === undefined) continue;
-      if (aggregation === undefined) singles.push({ labels: this.#labelsOf(group), partial: partialOf(value) });
+      if (aggregation === undefined) singles.push({ labels: this.#labelsOf(group), partial: toPartial(value) });
       else this.#aggregator.add(group, value, timeMs);
     }
     return aggregation === undefined ? singles : this.#partials();
   }
 
-  #addEach(group: number, { length, times, values }: Samples): void {
+  #addSamples(group: number, { length, times, values }: Samples): void {
     for (let index = 0; index < length; index++) {
       this.#aggregator.add(group, values[index] ?? NaN, times[index] ?? 0);
     }
@@ -89,17 +89,17 @@ export class LeafState {
 
   /** Removes closed series and any groups that become empty. */
   sweep(isClosed: (series: number) => boolean): void {
-    const kept: { readonly series: number; readonly labels: readonly Label[] }[] = [];
+    const remaining: { readonly series: number; readonly labels: readonly Label[] }[] = [];
     for (let index = 0; index < this.#members.length; index++) {
       const series = this.#members.at(index);
-      if (!isClosed(series)) kept.push({ series, labels: this.#labelsOf(this.#memberGroups.at(index)) });
+      if (!isClosed(series)) remaining.push({ series, labels: this.#labelsOf(this.#memberGroups.at(index)) });
     }
-    if (kept.length === this.#members.length) return;
+    if (remaining.length === this.#members.length) return;
     this.#members.clear();
     this.#memberGroups.clear();
     this.#groups.length = 0;
     this.#groupByKey.clear();
-    for (const { series, labels } of kept) {
+    for (const { series, labels } of remaining) {
       this.#members.push(series);
       this.#memberGroups.push(this.#groupOf(labels));
     }
@@ -107,8 +107,8 @@ export class LeafState {
 
   #groupOf(labels: readonly Label[]): number {
     const key = labelsKey(labels);
-    const known = this.#groupByKey.get(key);
-    if (known !== undefined) return known;
+    const existing = this.#groupByKey.get(key);
+    if (existing !== undefined) return existing;
     const group = this.#groups.length;
     this.#groups.push({ labels });
     this.#groupByKey.set(key, group);
@@ -127,7 +127,7 @@ export class LeafState {
 }
 
 /** Wraps a single value as a partial. */
-function partialOf(value: Value): PartialState {
+function toPartial(value: Value): PartialState {
   return typeof value === 'number'
     ? { numbers: [1, value, 0] }
     : { numbers: [0, 0, 0], histogram: value, histograms: 1 };

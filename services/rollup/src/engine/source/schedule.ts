@@ -42,16 +42,16 @@ export class Schedule {
     this.#groups = groups;
     this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
     this.#watermarkMs = watermarkMs;
-    const beginMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
+    const startMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
     this.#lastMs = groups.map(({ id, group }) => {
       const progress = emittedMs?.get(id);
       if (progress !== undefined) return progress;
-      const due = beginMs === undefined ? undefined : lastDue(group, beginMs);
+      const due = startMs === undefined ? undefined : lastDue(group, startMs);
       const recorded = recordedMs.get(id);
       if (due === undefined) return recorded;
       return Math.max(due, recorded ?? lastDue(group, this.#beginsAfterMs));
     });
-    this.#noteNewest();
+    this.#updateNewest();
   }
 
   /** Returns the newly due evaluations, ordered by time and then by group. */
@@ -67,7 +67,7 @@ export class Schedule {
       }
       this.#lastMs[index] = Math.max(lastMs, untilMs);
     }
-    this.#noteNewest();
+    this.#updateNewest();
     return due.sort((a, b) => a.timeMs - b.timeMs);
   }
 
@@ -78,7 +78,7 @@ export class Schedule {
       watermarkMs: this.#watermarkMs,
       beginsAfterMs: this.#beginsAfterMs,
       recordedMs: new Map(),
-      emittedMs: new Map(last.filter((one): one is readonly [string, number] => one[1] !== undefined)),
+      emittedMs: new Map(last.filter((entry): entry is readonly [string, number] => entry[1] !== undefined)),
     };
   }
 
@@ -98,7 +98,7 @@ export class Schedule {
     return this.#groups.filter((_, index) => (this.#lastMs[index] ?? -Infinity) >= timeMs);
   }
 
-  #noteNewest(): void {
+  #updateNewest(): void {
     this.newestMs = Math.max(-Infinity, ...this.#lastMs.map((lastMs) => lastMs ?? -Infinity));
   }
 }

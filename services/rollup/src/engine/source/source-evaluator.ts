@@ -20,11 +20,11 @@ export class SourceEvaluator {
   readonly #stages = new Map<string, SourceStage>();
   #schedule: Schedule;
   /** Windows are complete for evaluations at or after this time, Unix ms. */
-  #keptFromMs = -Infinity;
+  #retainedFromMs = -Infinity;
 
-  constructor(groups: readonly PlannedGroup[], before: SourceProgress) {
+  constructor(groups: readonly PlannedGroup[], progress: SourceProgress) {
     this.#leaves = new Map(groups.flatMap(({ leaves }) => leaves.map((leaf) => [leaf.id, leaf])));
-    this.#schedule = new Schedule(groups, before);
+    this.#schedule = new Schedule(groups, progress);
   }
 
   /** The time before a watermark from which later evaluations read samples. */
@@ -40,7 +40,7 @@ export class SourceEvaluator {
   change(groups: readonly PlannedGroup[]): boolean {
     const schedule = new Schedule(groups, this.#schedule.progress);
     const hasWindows = groups.every(({ leaves }) => leaves.every(({ id }) => this.#leaves.has(id)));
-    if (!hasWindows || schedule.oldestMs < this.#keptFromMs) return false;
+    if (!hasWindows || schedule.oldestMs < this.#retainedFromMs) return false;
     this.#schedule = schedule;
     const used = new Set(groups.flatMap(({ leaves }) => leaves.map(({ id }) => id)));
     if (used.size < this.#leaves.size) {
@@ -51,8 +51,8 @@ export class SourceEvaluator {
   }
 
   /** Takes over the schedule of an evaluator that has consumed the same samples. */
-  takeOver(before: SourceEvaluator, groups: readonly PlannedGroup[]): void {
-    this.#schedule = new Schedule(groups, before.#schedule.progress);
+  takeOver(previous: SourceEvaluator, groups: readonly PlannedGroup[]): void {
+    this.#schedule = new Schedule(groups, previous.#schedule.progress);
   }
 
   /** The number of selected series across all tenants. */
@@ -61,8 +61,8 @@ export class SourceEvaluator {
   }
 
   stageOf(tenant: string): SourceStage {
-    const known = this.#stages.get(tenant);
-    if (known !== undefined) return known;
+    const existing = this.#stages.get(tenant);
+    if (existing !== undefined) return existing;
     const stage = new SourceStage([...this.#leaves.values()]);
     this.#stages.set(tenant, stage);
     return stage;
@@ -80,18 +80,18 @@ export class SourceEvaluator {
     const due = this.#schedule.advance(watermarkMs);
     for (const { group, timeMs } of due) yield { group, timeMs, tenants: this.#evaluate(group, timeMs) };
     if (due.length === 0) return;
-    this.#keptFromMs = this.#schedule.oldestMs;
+    this.#retainedFromMs = this.#schedule.oldestMs;
     for (const [tenant, stage] of this.#stages) {
-      stage.sweep(this.#keptFromMs);
-      if (stage.series === 0 && !stage.isActive(this.#keptFromMs)) this.#stages.delete(tenant);
+      stage.sweep(this.#retainedFromMs);
+      if (stage.series === 0 && !stage.isActive(this.#retainedFromMs)) this.#stages.delete(tenant);
     }
   }
 
   #evaluate({ leaves }: PlannedGroup, timeMs: number): ReadonlyMap<string, PartialsByLeaf> {
     const indexes = new Map(leaves.map(({ id }, index) => [id, index]));
-    const wanted = new Set([...this.#leaves.values()].filter(({ id }) => indexes.has(id)));
+    const groupLeaves = new Set([...this.#leaves.values()].filter(({ id }) => indexes.has(id)));
     const tenants = [...this.#stages].flatMap(([tenant, stage]): [string, PartialsByLeaf][] => {
-      const partials = stage.evaluate(timeMs, wanted).filter(({ groups }) => groups.length > 0);
+      const partials = stage.evaluate(timeMs, groupLeaves).filter(({ groups }) => groups.length > 0);
       if (partials.length === 0 && !stage.isActive(timeMs)) return [];
       return [[tenant, new Map(partials.map(({ leaf, groups }) => [indexes.get(leaf.id) ?? -1, groups]))]];
     });

@@ -10,7 +10,7 @@ import { createSamples } from '../window/samples.ts';
 import { LeafState } from './leaf-state.ts';
 
 /** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
-const REMEMBER_UNSELECTED_MS = 3_600_000;
+const UNSELECTED_TTL_MS = 3_600_000;
 
 /** The id of any series that no rule selects. */
 export const UNSELECTED = -1;
@@ -38,7 +38,7 @@ export class SourceStage {
   #leaves: readonly LeafState[] = [];
   /** Leaves that name a single metric are indexed by that name. */
   readonly #byMetric = new Map<string, LeafState[]>();
-  readonly #ofAnyMetric: LeafState[] = [];
+  readonly #anyMetricLeaves: LeafState[] = [];
   #maxWindowMs = 0;
   /** The id of every series, including unselected ones. */
   readonly #ids = new FingerprintMap();
@@ -53,18 +53,18 @@ export class SourceStage {
   readonly #listByKey = new Map<string, number>();
 
   constructor(leaves: readonly Leaf[]) {
-    this.#arrange(leaves.map((leaf) => new LeafState(leaf)));
+    this.#indexLeaves(leaves.map((leaf) => new LeafState(leaf)));
   }
 
-  #arrange(leaves: readonly LeafState[]): void {
+  #indexLeaves(leaves: readonly LeafState[]): void {
     this.#leaves = leaves;
     this.#maxWindowMs = Math.max(0, ...leaves.map(({ leaf: { program } }) => program.rangeMs + program.offsetMs));
     this.#listByKey.clear();
     this.#byMetric.clear();
-    this.#ofAnyMetric.length = 0;
+    this.#anyMetricLeaves.length = 0;
     for (const state of leaves) {
       const { metric } = state.leaf.program;
-      if (metric === undefined) this.#ofAnyMetric.push(state);
+      if (metric === undefined) this.#anyMetricLeaves.push(state);
       else this.#byMetric.set(metric, [...(this.#byMetric.get(metric) ?? []), state]);
     }
   }
@@ -92,7 +92,7 @@ export class SourceStage {
 
   /** Registers a series and returns its id. The labels must be sorted by name. */
   open(high: number, low: number, labels: readonly Label[]): number {
-    const list = this.#selecting(labels);
+    const list = this.#leafListIndex(labels);
     const selecting = this.#lists[list] ?? [];
     if (selecting.length === 0) {
       this.#ids.set(high, low, UNSELECTED);
@@ -117,8 +117,8 @@ export class SourceStage {
   }
 
   /** Adds a stale marker. */
-  end(series: number, timeMs: number): boolean {
-    return this.#store.end(series, timeMs);
+  addStaleMarker(series: number, timeMs: number): boolean {
+    return this.#store.addStaleMarker(series, timeMs);
   }
 
   /** Returns the leaves that select a series. */
@@ -126,10 +126,10 @@ export class SourceStage {
     return this.#leavesIn(series).map(({ leaf }) => leaf);
   }
 
-  /** Evaluates the wanted leaves at a time (Unix ms). */
-  evaluate(timeMs: number, wanted: ReadonlySet<Leaf>): readonly LeafPartials[] {
+  /** Evaluates the given leaves at a time (Unix ms). */
+  evaluate(timeMs: number, leaves: ReadonlySet<Leaf>): readonly LeafPartials[] {
     return this.#leaves
-      .filter(({ leaf }) => wanted.has(leaf))
+      .filter(({ leaf }) => leaves.has(leaf))
       .map((state) => ({ leaf: state.leaf, groups: state.evaluate(timeMs, this.#store, this.#window) }));
   }
 
@@ -137,7 +137,7 @@ export class SourceStage {
   sweep(timeMs: number): void {
     const oldestMs = timeMs - this.#maxWindowMs;
     this.#unselectedFromMs ??= timeMs;
-    const forgetsUnselected = timeMs - this.#unselectedFromMs >= REMEMBER_UNSELECTED_MS;
+    const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
     this.#ids.prune((series) => {
       if (series === UNSELECTED) return forgetsUnselected;
@@ -148,19 +148,19 @@ export class SourceStage {
       this.#close(series);
       return true;
     });
-    this.#forgetClosed();
+    this.#compactClosed();
   }
 
   /** Keeps only the given leaves and the series that they select. */
   retain(leaves: ReadonlySet<Leaf>): void {
-    this.#arrange(this.#leaves.filter(({ leaf }) => leaves.has(leaf)));
+    this.#indexLeaves(this.#leaves.filter(({ leaf }) => leaves.has(leaf)));
     this.#lists = this.#lists.map((list) => list.filter(({ leaf }) => leaves.has(leaf)));
     this.#ids.prune((series) => {
       if (series === UNSELECTED || this.#leavesIn(series).length > 0) return false;
       this.#close(series);
       return true;
     });
-    this.#forgetClosed();
+    this.#compactClosed();
   }
 
   #leavesIn(series: number): readonly LeafState[] {
@@ -173,7 +173,7 @@ export class SourceStage {
   }
 
   /** Leaves skip closed series, so they are compacted only once there are many. */
-  #forgetClosed(): void {
+  #compactClosed(): void {
     if (this.#closed.size * 8 <= this.series) return;
     for (const leaf of this.#leaves) leaf.sweep((series) => this.#closed.has(series));
     for (const series of this.#closed) this.#free.push(series);
@@ -181,13 +181,13 @@ export class SourceStage {
   }
 
   /** Returns the index of the list of leaves that select a series. */
-  #selecting(labels: readonly Label[]): number {
+  #leafListIndex(labels: readonly Label[]): number {
     const values = new Map(labels.map(({ name, value }) => [name, value]));
     const named = this.#byMetric.get(values.get('__name__') ?? '') ?? [];
-    const selecting = [...named, ...this.#ofAnyMetric].filter((leaf) => leaf.selects(labels, values));
+    const selecting = [...named, ...this.#anyMetricLeaves].filter((leaf) => leaf.selects(labels, values));
     const key = selecting.map((leaf) => this.#leaves.indexOf(leaf)).join();
-    const known = this.#listByKey.get(key);
-    if (known !== undefined) return known;
+    const existing = this.#listByKey.get(key);
+    if (existing !== undefined) return existing;
     this.#listByKey.set(key, this.#lists.push(selecting) - 1);
     return this.#lists.length - 1;
   }

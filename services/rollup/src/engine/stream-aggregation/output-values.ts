@@ -68,15 +68,15 @@ const BUCKETS = (LAST_POWER - FIRST_POWER) * PER_DECADE;
 function valueRangeOf(value: number): string | undefined {
   if (!(value >= 0)) return undefined;
   const position = (Math.log10(value) - FIRST_POWER) * PER_DECADE;
-  if (position < 0) return `0...${boundOf(0)}`;
-  if (position >= BUCKETS) return `${boundOf(BUCKETS)}...+Inf`;
+  if (position < 0) return `0...${formatBound(0)}`;
+  if (position >= BUCKETS) return `${formatBound(BUCKETS)}...+Inf`;
   // A value on a boundary belongs to the lower bucket.
   const bucket = Number.isInteger(position) && position > 0 ? position - 1 : Math.floor(position);
-  return `${boundOf(bucket)}...${boundOf(bucket + 1)}`;
+  return `${formatBound(bucket)}...${formatBound(bucket + 1)}`;
 }
 
 /** Formats a bound like Go, with at least two exponent digits. */
-function boundOf(bucket: number): string {
+function formatBound(bucket: number): string {
   const [digits = '', exponent = ''] = (10 ** (FIRST_POWER + bucket / PER_DECADE)).toExponential(3).split('e');
   return `${digits}e${exponent.slice(0, 1)}${exponent.slice(1).padStart(2, '0')}`;
 }
@@ -99,12 +99,14 @@ const WITHOUT_RANGE: LabelFilter = except({ mode: 'without', labels: [] }, [RANG
 /** Returns the previous totals of buckets that got no samples, for groups that still exist. */
 export function unchangedBuckets(
   groups: readonly Element[],
-  now: readonly Element[],
+  current: readonly Element[],
   { series }: LastRecorded,
 ): readonly Element[] {
-  const there = new Set(groups.map(({ labels }) => labelsKey(labels)));
-  const given = new Set(now.map(({ labels }) => labelsKey(labels)));
+  const liveGroups = new Set(groups.map(({ labels }) => labelsKey(labels)));
+  const updatedKeys = new Set(current.map(({ labels }) => labelsKey(labels)));
   return [...series]
-    .filter(([key, { labels }]) => !given.has(key) && there.has(labelsKey(filterLabels(labels, WITHOUT_RANGE))))
+    .filter(
+      ([key, { labels }]) => !updatedKeys.has(key) && liveGroups.has(labelsKey(filterLabels(labels, WITHOUT_RANGE))),
+    )
     .map(([, element]) => element);
 }

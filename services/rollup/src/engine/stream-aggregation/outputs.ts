@@ -62,9 +62,9 @@ function eachSample(window: AggregationWindow, { untilStale = false } = {}): Win
     rangeMs: untilStale ? stalenessIntervalMs : intervalMs,
     samplesOf: ({ floats }, { toMs }) => {
       dropNaNsAndDuplicates(floats, window);
-      const isKnown = floats.length > 0;
+      const hasSamples = floats.length > 0;
       dropUpTo(floats, toMs - intervalMs);
-      if (!isKnown || floats.length > 0 || !untilStale) return floats;
+      if (!hasSamples || floats.length > 0 || !untilStale) return floats;
       floats.length = 1;
       floats.times[0] = toMs;
       floats.values[0] = 0;
@@ -97,11 +97,11 @@ function increase(window: AggregationWindow, { fromZero, untilStale }: IncreaseO
       if (first === floats.length) {
         return untilStale && newestMs(floats) > toMs - stalenessIntervalMs ? 0 : undefined;
       }
-      const grown = increaseFrom(floats, Math.max(0, first - 1));
-      if (first > 0 || !fromZero) return grown;
+      const total = increaseFrom(floats, Math.max(0, first - 1));
+      if (first > 0 || !fromZero) return total;
       const [value = 0] = floats.values;
       const [timeMs = 0] = floats.times;
-      return ignoredMs === 0 || timeMs >= activeSinceMs + ignoredMs ? value + grown : grown;
+      return ignoredMs === 0 || timeMs >= activeSinceMs + ignoredMs ? value + total : total;
     },
   };
 }
@@ -157,10 +157,10 @@ function newestMs({ length, times }: Samples): number {
 }
 
 function increaseFrom({ length, values }: Samples, from: number): number {
-  let grown = 0;
+  let total = 0;
   for (let index = from + 1; index < length; index++) {
-    const [before, value] = [values[index - 1] ?? 0, values[index] ?? 0];
-    grown += value >= before ? value - before : value;
+    const [previous, value] = [values[index - 1] ?? 0, values[index] ?? 0];
+    total += value >= previous ? value - previous : value;
   }
-  return grown;
+  return total;
 }

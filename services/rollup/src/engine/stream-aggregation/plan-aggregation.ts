@@ -39,19 +39,19 @@ function compileOutput(
   leaves: Map<string, Leaf>,
 ): VectorProgram {
   const elements = compileElements(output, aggregation, leaves);
-  const rename = renamingOf(output, aggregation);
-  const renamed = (found: readonly Element[]): readonly Element[] =>
-    found.flatMap(({ labels, value }) => {
-      const own = rename(labels);
-      return own === undefined ? [] : [{ labels: own, value }];
+  const rename = outputRelabeling(output, aggregation);
+  const renamed = (results: readonly Element[]): readonly Element[] =>
+    results.flatMap(({ labels, value }) => {
+      const outputLabels = rename(labels);
+      return outputLabels === undefined ? [] : [{ labels: outputLabels, value }];
     });
   if (!OUTPUTS[output.name].isCumulative) return (inputs) => renamed(elements(inputs));
   if (output.name !== 'histogram_bucket') return (inputs) => accumulate(renamed(elements(inputs)), inputs.last);
   const program: OutputPlan['program'] = (window) => isPresent(window, { untilStale: true });
-  const known = leafOf(aggregation, leaves, { key: 'known', operator: 'group', program });
+  const presence = getOrCreateLeaf(aggregation, leaves, { key: 'known', operator: 'group', program });
   return (inputs) => {
-    const now = accumulate(renamed(elements(inputs)), inputs.last);
-    return [...now, ...unchangedBuckets(renamed(inputs.elementsOf(known)), now, inputs.last)];
+    const totals = accumulate(renamed(elements(inputs)), inputs.last);
+    return [...totals, ...unchangedBuckets(renamed(inputs.elementsOf(presence)), totals, inputs.last)];
   };
 }
 
@@ -64,7 +64,11 @@ function compileElements(
   if (name === 'count_series' && aggregation.relabelInput !== undefined) return countRelabeled(aggregation, leaves);
   const { operator, program } = OUTPUTS[name];
   // All outputs that need every value share one leaf.
-  const leaf = leafOf(aggregation, leaves, { key: operator === ALL_VALUES ? operator : name, operator, program });
+  const leaf = getOrCreateLeaf(aggregation, leaves, {
+    key: operator === ALL_VALUES ? operator : name,
+    operator,
+    program,
+  });
   const valuesOf = ({ partialsOf }: Inputs): ReturnType<typeof groupValues> => groupValues(partialsOf(leaf));
   if (name === 'quantiles') return (inputs) => quantiles(valuesOf(inputs), phis);
   if (name === 'unique_samples') return (inputs) => uniqueValues(valuesOf(inputs));
@@ -75,8 +79,13 @@ function compileElements(
 /** Counts series that relabeling has made identical only once, even across partitions. */
 function countRelabeled(aggregation: StreamAggregation, leaves: Map<string, Leaf>): VectorProgram {
   const { grouping } = aggregation;
-  const each = { ...aggregation, grouping: ALL_LABELS };
-  const series = leafOf(each, leaves, { key: 'series', operator: 'group', program: isPresent, partitionBy: grouping });
+  const perSeries = { ...aggregation, grouping: ALL_LABELS };
+  const series = getOrCreateLeaf(perSeries, leaves, {
+    key: 'series',
+    operator: 'group',
+    program: isPresent,
+    partitionBy: grouping,
+  });
   return ({ elementsOf }) =>
     aggregate(elementsOf(series), { operator: 'count', by: grouping, parameter: 0, label: '' });
 }
@@ -87,7 +96,7 @@ interface LeafPlan extends Pick<OutputPlan, 'operator' | 'program'> {
   readonly partitionBy?: LabelFilter;
 }
 
-function leafOf(
+function getOrCreateLeaf(
   aggregation: StreamAggregation,
   leaves: Map<string, Leaf>,
   { key, operator, program, partitionBy = ALL_LABELS }: LeafPlan,
@@ -95,7 +104,7 @@ function leafOf(
   const { text, match, window, grouping } = aggregation;
   const [selector, ...others] = match;
   const only = others.length === 0 ? selector : undefined;
-  const relabel = relabelingOf(aggregation);
+  const relabel = inputRelabeling(aggregation);
   const leaf: Leaf = leaves.get(key) ?? {
     id: JSON.stringify([text, key]),
     program: {
@@ -114,7 +123,7 @@ function leafOf(
 }
 
 /** A leaf has only one selector, so multiple selectors are applied as a filter before relabeling. */
-function relabelingOf({ match, relabelInput }: StreamAggregation): Relabeling | undefined {
+function inputRelabeling({ match, relabelInput }: StreamAggregation): Relabeling | undefined {
   const steps: readonly Relabeling[] = [
     ...(match.length > 1 ? [(labels: readonly Label[]) => (isSelected(match, labels) ? labels : undefined)] : []),
     ...(relabelInput === undefined ? [] : [relabelInput]),
@@ -122,7 +131,7 @@ function relabelingOf({ match, relabelInput }: StreamAggregation): Relabeling | 
   return steps.length === 0 ? undefined : chainRelabelings(steps);
 }
 
-function renamingOf({ name }: AggregationOutput, { suffix, relabelOutput }: StreamAggregation): Relabeling {
+function outputRelabeling({ name }: AggregationOutput, { suffix, relabelOutput }: StreamAggregation): Relabeling {
   return (labels) => {
     const metric = labels.find((label) => label.name === METRIC_NAME)?.value ?? '';
     const others = labels.filter((label) => label.name !== METRIC_NAME);

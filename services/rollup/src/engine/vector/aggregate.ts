@@ -25,23 +25,23 @@ export function aggregate(elements: readonly Element[], aggregation: VectorAggre
   for (const element of elements) {
     const labels = filterLabels(element.labels, aggregation.by);
     const key = labelsKey(labels);
-    const known = groups.get(key);
-    if (known === undefined) groups.set(key, { labels, elements: [element] });
-    else known.elements.push(element);
+    const existing = groups.get(key);
+    if (existing === undefined) groups.set(key, { labels, elements: [element] });
+    else existing.elements.push(element);
   }
   return [...groups.values()].flatMap((group) => aggregateGroup(group, aggregation));
 }
 
 function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly Element[] {
   const { operator, parameter, label } = aggregation;
-  if (MERGEABLE.has(operator)) return merged(group, operator);
+  if (MERGEABLE.has(operator)) return aggregateMergeable(group, operator);
   const floats = group.elements.filter((element): element is Element & { readonly value: number } => {
     return typeof element.value === 'number';
   });
   switch (operator) {
     case 'topk':
     case 'bottomk':
-      return best(floats, Math.trunc(parameter), operator === 'topk' ? -1 : 1);
+      return topK(floats, Math.trunc(parameter), operator === 'topk' ? -1 : 1);
     case 'quantile': {
       const ascending = floats.map(({ value }) => value).sort(compareValues);
       return floats.length === 0 ? [] : [{ labels: group.labels, value: quantileOf(parameter, ascending) }];
@@ -51,7 +51,7 @@ function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly 
   }
 }
 
-function merged({ labels, elements }: Group, operator: string): readonly Element[] {
+function aggregateMergeable({ labels, elements }: Group, operator: string): readonly Element[] {
   const aggregator = new Aggregator(operator);
   aggregator.clear(1);
   for (const { value } of elements) aggregator.add(0, value);
@@ -60,7 +60,7 @@ function merged({ labels, elements }: Group, operator: string): readonly Element
 }
 
 /** Returns the first `count` elements with all their labels. NaN sorts last in both directions. */
-function best(
+function topK(
   elements: readonly (Element & { readonly value: number })[],
   count: number,
   order: 1 | -1,
@@ -79,7 +79,7 @@ function countValues(
 ): readonly Element[] {
   const counts = new Map<string, number>();
   for (const { value } of elements) {
-    const text = plainNumber(value);
+    const text = formatDecimal(value);
     counts.set(text, (counts.get(text) ?? 0) + 1);
   }
   const others = labels.filter((label) => label.name !== name);
@@ -90,7 +90,7 @@ function countValues(
 }
 
 /** Formats a number without an exponent, like Go's `f` format. */
-function plainNumber(value: number): string {
+function formatDecimal(value: number): string {
   if (Math.abs(value) === Infinity) return value > 0 ? '+Inf' : '-Inf';
   const text = String(value);
   const [, sign = '', whole = '', fraction = '', exponent = '0'] =

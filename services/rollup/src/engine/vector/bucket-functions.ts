@@ -39,8 +39,8 @@ const FUNCTIONS: ReadonlyMap<string, BucketFunction> = new Map<string, BucketFun
 export function bucketFunctionOf(
   name: string,
 ): ((elements: readonly Element[], parameters: readonly number[]) => readonly Element[]) | undefined {
-  const found = FUNCTIONS.get(name);
-  return found && ((elements, parameters) => apply(found, elements, parameters));
+  const bucketFunction = FUNCTIONS.get(name);
+  return bucketFunction && ((elements, parameters) => apply(bucketFunction, elements, parameters));
 }
 
 function apply(
@@ -51,24 +51,24 @@ function apply(
   const results: Element[] = [];
   const classic = new Map<string, { readonly labels: readonly Label[]; readonly buckets: ClassicBucket[] }>();
   for (const { labels, value } of elements) {
-    const own = filterLabels(labels, HISTOGRAM);
+    const histogramLabels = filterLabels(labels, HISTOGRAM);
     if (typeof value !== 'number') {
-      results.push({ labels: own, value: ofNative(value, parameters) });
+      results.push({ labels: histogramLabels, value: ofNative(value, parameters) });
       continue;
     }
-    const upperBound = boundOf(labels);
+    const upperBound = parseUpperBound(labels);
     if (upperBound === undefined) continue;
-    const key = labelsKey(own);
-    const known = classic.get(key);
-    if (known === undefined) classic.set(key, { labels: own, buckets: [{ upperBound, count: value }] });
-    else known.buckets.push({ upperBound, count: value });
+    const key = labelsKey(histogramLabels);
+    const existing = classic.get(key);
+    if (existing === undefined) classic.set(key, { labels: histogramLabels, buckets: [{ upperBound, count: value }] });
+    else existing.buckets.push({ upperBound, count: value });
   }
   for (const { labels, buckets } of classic.values()) results.push({ labels, value: ofBuckets(buckets, parameters) });
   return results;
 }
 
 /** Returns a bucket's upper bound, or `undefined` if `le` is missing or not a number. */
-function boundOf(labels: readonly Label[]): number | undefined {
+function parseUpperBound(labels: readonly Label[]): number | undefined {
   const text = labels.find(({ name }) => name === 'le')?.value ?? '';
   if (/^\+?inf$/iu.test(text)) return Infinity;
   return text.trim() === '' || Number.isNaN(Number(text)) ? undefined : Number(text);

@@ -28,10 +28,10 @@ export function combineVectors(
   // With one side empty, the other is not even checked for duplicates.
   if (lefts.length === 0 || rights.length === 0) return [];
   const isSwapped = combination.group?.many === 'right';
-  const [many, ones] = isSwapped ? [rights, lefts] : [lefts, rights];
-  const partners = partnersOf(ones, combination, isSwapped ? 'left' : 'right');
+  const [manySide, oneSide] = isSwapped ? [rights, lefts] : [lefts, rights];
+  const partners = indexByMatchKey(oneSide, combination, isSwapped ? 'left' : 'right');
   const seen = new Set<string>();
-  return many.flatMap((element) => {
+  return manySide.flatMap((element) => {
     const key = labelsKey(filterLabels(element.labels, combination.by));
     const partner = partners.get(key);
     if (partner === undefined) return [];
@@ -39,12 +39,12 @@ export function combineVectors(
     const value = applyOperator(combination.operator, left.value, right.value, { bool: combination.bool });
     if (value === undefined) return [];
     const labels = resultLabels(element.labels, partner.labels, combination);
-    refuseTwice(seen, combination.group === undefined ? key : labelsKey(labels), combination);
+    checkUniqueMatch(seen, combination.group === undefined ? key : labelsKey(labels), combination);
     return [{ labels, value }];
   });
 }
 
-function refuseTwice(seen: Set<string>, identity: string, { group }: Combination): void {
+function checkUniqueMatch(seen: Set<string>, identity: string, { group }: Combination): void {
   if (!seen.has(identity)) {
     seen.add(identity);
     return;
@@ -56,13 +56,13 @@ function refuseTwice(seen: Set<string>, identity: string, { group }: Combination
   throw new EvaluationError(`multiple matches for labels: ${remedy}`);
 }
 
-function partnersOf(
-  ones: readonly Element[],
+function indexByMatchKey(
+  oneSide: readonly Element[],
   { by }: Combination,
   side: 'left' | 'right',
 ): ReadonlyMap<string, Element> {
   const partners = new Map<string, Element>();
-  for (const element of ones) {
+  for (const element of oneSide) {
     const key = labelsKey(filterLabels(element.labels, by));
     if (partners.has(key)) {
       throw new EvaluationError(
@@ -81,15 +81,15 @@ function resultLabels(
   { operator, bool, by, group }: Combination,
 ): readonly Label[] {
   const keepsName = comparisonOf(operator) !== undefined && !bool;
-  const own = keepsName ? labels : filterLabels(labels, WITHOUT_NAME);
+  const baseLabels = keepsName ? labels : filterLabels(labels, WITHOUT_NAME);
   if (group === undefined) {
-    if (by.mode === 'by') return filterLabels(own, by);
-    return own.filter(({ name }) => name === '__name__' || !by.labels.includes(name));
+    if (by.mode === 'by') return filterLabels(baseLabels, by);
+    return baseLabels.filter(({ name }) => name === '__name__' || !by.labels.includes(name));
   }
-  if (group.include.length === 0) return own;
-  const kept = own.filter(({ name }) => !group.include.includes(name));
+  if (group.include.length === 0) return baseLabels;
+  const retained = baseLabels.filter(({ name }) => !group.include.includes(name));
   const included = partner.filter(({ name }) => group.include.includes(name));
-  return [...kept, ...included].sort((a, b) => compareText(a.name, b.name));
+  return [...retained, ...included].sort((a, b) => compareText(a.name, b.name));
 }
 
 function combineSets(
@@ -99,9 +99,9 @@ function combineSets(
 ): readonly Element[] {
   const keyOf = ({ labels }: Element): string => labelsKey(filterLabels(labels, by));
   if (operator === 'or') {
-    const known = new Set(lefts.map(keyOf));
-    return [...lefts, ...rights.filter((element) => !known.has(keyOf(element)))];
+    const keys = new Set(lefts.map(keyOf));
+    return [...lefts, ...rights.filter((element) => !keys.has(keyOf(element)))];
   }
-  const known = new Set(rights.map(keyOf));
-  return lefts.filter((element) => known.has(keyOf(element)) === (operator === 'and'));
+  const keys = new Set(rights.map(keyOf));
+  return lefts.filter((element) => keys.has(keyOf(element)) === (operator === 'and'));
 }

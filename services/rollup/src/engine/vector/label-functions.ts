@@ -1,7 +1,7 @@
 import { compareText, compilePattern, type Label, type Outcome, success } from '@tandem/prometheus/series';
 
 import { labelsKey } from '../labels/grouping.ts';
-import { templatesOf } from '../labels/relabel.ts';
+import { createTemplateExpander } from '../labels/relabel.ts';
 import { type Element, EvaluationError } from '../value.ts';
 
 /** Computes a label's value from other labels. Returning `undefined` leaves it unchanged. */
@@ -12,7 +12,7 @@ export function replacedValue(template: string, source: string, pattern: string)
   const compiled = compilePattern(`^(?s:${pattern})$`);
   if (!compiled.ok) return compiled;
   const expression = compiled.value;
-  const expand = templatesOf(expression);
+  const expand = createTemplateExpander(expression);
   return success((valueOf) => {
     const match = expression.matcher(valueOf(source));
     return match.find() ? expand(template, match) : undefined;
@@ -32,8 +32,8 @@ export function joinedValue(separator: string, sources: readonly string[]): Labe
 export function relabel(elements: readonly Element[], name: string, makeValue: LabelValue): readonly Element[] {
   const seen = new Set<string>();
   return elements.map((element) => {
-    const made = makeValue((label) => element.labels.find((one) => one.name === label)?.value ?? '');
-    const labels = made === undefined ? element.labels : withLabel(element.labels, { name, value: made });
+    const value = makeValue((label) => element.labels.find((candidate) => candidate.name === label)?.value ?? '');
+    const labels = value === undefined ? element.labels : withLabel(element.labels, { name, value });
     const key = labelsKey(labels);
     if (seen.has(key)) throw new EvaluationError('vector cannot contain metrics with the same labelset');
     seen.add(key);

@@ -46,12 +46,12 @@ export class BlockPool {
   readonly #slabs: Slab[] = [];
   /** The head of the free list. */
   #free = NO_BLOCK;
-  #made = 0;
+  #allocated = 0;
   #capacity = 0;
 
   /** Allocates a block that holds one sample. */
-  take(timeMs: number, kind: number, value: number): number {
-    const block = this.#unused();
+  allocate(timeMs: number, kind: number, value: number): number {
+    const block = this.#nextFreeBlock();
     const { doubles, words, bytes } = this.#slabOf(block);
     const at = indexOf(block);
     doubles[at * DOUBLES + FIRST_TIME] = timeMs;
@@ -62,14 +62,14 @@ export class BlockPool {
     return block;
   }
 
-  #unused(): number {
+  #nextFreeBlock(): number {
     const free = this.#free;
     if (free !== NO_BLOCK) {
       this.#free = this.next(free);
       return free;
     }
-    if (this.#made === this.#capacity) this.#grow();
-    return this.#made++;
+    if (this.#allocated === this.#capacity) this.#grow();
+    return this.#allocated++;
   }
 
   /** The first slab begins small and doubles, so that a tenant with a few series costs little. */
@@ -107,15 +107,15 @@ export class BlockPool {
     return this.#slabOf(block).bytes[indexOf(block) * BYTES + COUNT] ?? 0;
   }
 
-  /** Appends a sample `peerTimeoutMs` after the previous one. Returns `false` if it does not fit. */
+  /** Appends a sample `stepMs` after the previous one. Returns `false` if it does not fit. */
   append(block: number, stepMs: number, kind: number, value: number): boolean {
     const slab = this.#slabOf(block);
     const { shorts, bytes } = slab;
     const at = indexOf(block);
     const count = bytes[at * BYTES + COUNT] ?? 0;
     if (count === BLOCK_SAMPLES || stepMs > MAX_STEP_MS) return false;
-    const own = bytes[at * BYTES + KIND] ?? FLOATS;
-    if (kind === FLOATS ? !addValue(slab, at, count, value) : kind !== own) return false;
+    const blockKind = bytes[at * BYTES + KIND] ?? FLOATS;
+    if (kind === FLOATS ? !addValue(slab, at, count, value) : kind !== blockKind) return false;
     shorts[at * SHORTS + STEPS + count - 1] = stepMs;
     bytes[at * BYTES + COUNT] = count + 1;
     return true;
@@ -146,8 +146,8 @@ export class BlockPool {
       if (timeMs > fromMs) times[length++] = timeMs;
       timeMs += slab.shorts[steps + index++] ?? 0;
     }
-    const before = index - length + into.length;
-    readValues(slab, at, before, index, into);
+    const skipped = index - length + into.length;
+    readValues(slab, at, skipped, index, into);
     return index === count;
   }
 

@@ -17,7 +17,7 @@ export class FingerprintMap {
   /** The end of the entries, including removed ones. */
   #end = 0;
   #size = 0;
-  #found = 0;
+  #lastHit = 0;
 
   get size(): number {
     return this.#size;
@@ -26,12 +26,12 @@ export class FingerprintMap {
   /** Returns a series' id, if it has one. The halves are signed integers. */
   get(high: number, low: number): number | undefined {
     const entries = this.#entries;
-    let at = this.#found + WORDS;
+    let at = this.#lastHit + WORDS;
     if (entries[at] !== high || entries[at + 1] !== low || at >= this.#end) {
       at = this.#slots[this.#slotOf(high, low)] ?? EMPTY;
       if (at === EMPTY) return undefined;
     }
-    this.#found = at;
+    this.#lastHit = at;
     const id = entries[at + 2];
     return id === REMOVED ? undefined : id;
   }
@@ -49,7 +49,7 @@ export class FingerprintMap {
       this.#size++;
     } else if (this.#entries[at + 2] === REMOVED) this.#size++;
     this.#entries[at + 2] = id;
-    this.#found = at;
+    this.#lastHit = at;
   }
 
   /** Removes the series whose id satisfies the predicate, which is called once per series in insertion order. */
@@ -74,15 +74,15 @@ export class FingerprintMap {
 
   /** Discards removed entries, and doubles the capacity if the map is more than three quarters full. */
   #rebuild(): void {
-    const before = this.#entries;
+    const oldEntries = this.#entries;
     if (this.#size * 4 > this.#capacity * 3) this.#capacity *= 2;
     this.#entries = new Int32Array(this.#capacity * WORDS);
     this.#slots = new Int32Array(this.#capacity * 2).fill(EMPTY);
     this.#end = 0;
     this.#size = 0;
-    for (let at = 0; at < before.length; at += WORDS) {
-      const id = before[at + 2] ?? REMOVED;
-      if (id !== REMOVED) this.set(before[at] ?? 0, before[at + 1] ?? 0, id);
+    for (let at = 0; at < oldEntries.length; at += WORDS) {
+      const id = oldEntries[at + 2] ?? REMOVED;
+      if (id !== REMOVED) this.set(oldEntries[at] ?? 0, oldEntries[at + 1] ?? 0, id);
     }
   }
 }

@@ -57,21 +57,21 @@ function variance({ length, values }: Samples): number {
   return squares.total / length;
 }
 
-function countSteps({ length, values }: Samples, isOne: (before: number, value: number) => boolean): number {
+function countSteps({ length, values }: Samples, predicate: (previous: number, value: number) => boolean): number {
   let count = 0;
   for (let index = 1; index < length; index++) {
-    if (isOne(values[index - 1] ?? NaN, values[index] ?? NaN)) count++;
+    if (predicate(values[index - 1] ?? NaN, values[index] ?? NaN)) count++;
   }
   return count;
 }
 
 /** Computes `irate` and `idelta` from the last two samples. */
 function lastStep({ length, times, values }: Samples, isRate: boolean): number | undefined {
-  const [before, last] = [values[length - 2] ?? NaN, values[length - 1] ?? NaN];
+  const [previous, last] = [values[length - 2] ?? NaN, values[length - 1] ?? NaN];
   const seconds = ((times[length - 1] ?? 0) - (times[length - 2] ?? 0)) / 1000;
   if (length < 2 || seconds === 0) return undefined;
-  if (!isRate) return last - before;
-  return (last < before ? last : last - before) / seconds;
+  if (!isRate) return last - previous;
+  return (last < previous ? last : last - previous) / seconds;
 }
 
 /** Fits a least-squares line, and returns its slope per second and its value at a time. */
@@ -114,9 +114,9 @@ export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<strin
   [
     'changes',
     (samples) =>
-      countSteps(samples, (before, value) => value !== before && !(Number.isNaN(value) && Number.isNaN(before))),
+      countSteps(samples, (previous, value) => value !== previous && !(Number.isNaN(value) && Number.isNaN(previous))),
   ],
-  ['resets', (samples) => countSteps(samples, (before, value) => value < before)],
+  ['resets', (samples) => countSteps(samples, (previous, value) => value < previous)],
   [
     'quantile_over_time',
     ({ length, values }, _range, phi) => quantileOf(phi, [...values.subarray(0, length)].sort(compareValues)),
@@ -134,13 +134,13 @@ export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<strin
 
 /** Returns the increase from the first to the last sample. For a counter, a decrease is a reset to 0. */
 function increase({ length, values }: Samples, isCounter: boolean): number {
-  let grown = (values[length - 1] ?? NaN) - (values[0] ?? NaN);
-  if (!isCounter) return grown;
+  let total = (values[length - 1] ?? NaN) - (values[0] ?? NaN);
+  if (!isCounter) return total;
   for (let index = 1; index < length; index++) {
-    const before = values[index - 1] ?? NaN;
-    if ((values[index] ?? NaN) < before) grown += before;
+    const previous = values[index - 1] ?? NaN;
+    if ((values[index] ?? NaN) < previous) total += previous;
   }
-  return grown;
+  return total;
 }
 
 /**

@@ -43,16 +43,17 @@ const MIXED_FUNCTIONS: ReadonlyMap<string, (values: readonly Value[]) => Value |
 ]);
 
 export function rangeFunctionOf(name: string): RangeEvaluator | undefined {
-  const ofFloats = RANGE_FUNCTIONS.get(name);
-  if (ofFloats === undefined) return undefined;
-  const [ofHistograms, ofAll] = [HISTOGRAM_FUNCTIONS.get(name), MIXED_FUNCTIONS.get(name)];
+  const floatFunction = RANGE_FUNCTIONS.get(name);
+  if (floatFunction === undefined) return undefined;
+  const [histogramFunction, mixedFunction] = [HISTOGRAM_FUNCTIONS.get(name), MIXED_FUNCTIONS.get(name)];
   return (window, range, parameter) => {
     const { floats, histograms } = window;
-    if (histograms.length === 0) return floats.length === 0 ? undefined : ofFloats(floats, range, parameter);
-    if (ofAll !== undefined) return ofAll(inOrder(window));
-    if (ofHistograms === undefined) return floats.length === 0 ? undefined : ofFloats(floats, range, parameter);
+    if (histograms.length === 0) return floats.length === 0 ? undefined : floatFunction(floats, range, parameter);
+    if (mixedFunction !== undefined) return mixedFunction(valuesByTime(window));
+    if (histogramFunction === undefined)
+      return floats.length === 0 ? undefined : floatFunction(floats, range, parameter);
     if (floats.length > 0) return undefined;
-    const result = ofHistograms(histograms.points.slice(0, histograms.length), range);
+    const result = histogramFunction(histograms.points.slice(0, histograms.length), range);
     return result === 'incompatible' ? undefined : result;
   };
 }
@@ -62,30 +63,31 @@ function extrapolated(
   range: TimeRange,
   { isCounter, perSecond }: { readonly isCounter: boolean; readonly perSecond: boolean },
 ): FloatHistogram | Incompatible | undefined {
-  const grown = histogramIncrease(
+  const increase = histogramIncrease(
     points.map(({ histogram }) => histogram),
     isCounter,
   );
   const [first, last] = [points[0], points.at(-1)];
-  if (grown === undefined || grown === 'incompatible' || first === undefined || last === undefined) return grown;
-  const start = isCounter ? { first: first.histogram.count, grown: grown.count } : undefined;
+  if (increase === undefined || increase === 'incompatible' || first === undefined || last === undefined)
+    return increase;
+  const start = isCounter ? { first: first.histogram.count, grown: increase.count } : undefined;
   const factor = extrapolationFactor(
     range,
     { firstMs: first.timeMs, lastMs: last.timeMs, samples: points.length },
     start,
   );
-  return multiply(grown, perSecond ? factor / ((range.toMs - range.fromMs) / 1000) : factor);
+  return multiply(increase, perSecond ? factor / ((range.toMs - range.fromMs) / 1000) : factor);
 }
 
 function lastStep(points: readonly HistogramPoint[], isRate: boolean): FloatHistogram | Incompatible | undefined {
-  const [before, last] = points.slice(-2);
-  if (before === undefined || last === undefined) return undefined;
-  const grown = histogramIncrease([before.histogram, last.histogram], isRate);
-  if (grown === undefined || grown === 'incompatible' || !isRate) return grown;
-  return divide(grown, (last.timeMs - before.timeMs) / 1000);
+  const [previous, last] = points.slice(-2);
+  if (previous === undefined || last === undefined) return undefined;
+  const increase = histogramIncrease([previous.histogram, last.histogram], isRate);
+  if (increase === undefined || increase === 'incompatible' || !isRate) return increase;
+  return divide(increase, (last.timeMs - previous.timeMs) / 1000);
 }
 
-function inOrder({ floats, histograms }: WindowSamples): readonly Value[] {
+function valuesByTime({ floats, histograms }: WindowSamples): readonly Value[] {
   const points: { readonly timeMs: number; readonly value: Value }[] = histograms.points
     .slice(0, histograms.length)
     .map(({ timeMs, histogram }) => ({ timeMs, value: histogram }));
@@ -95,23 +97,23 @@ function inOrder({ floats, histograms }: WindowSamples): readonly Value[] {
   return points.sort((a, b) => a.timeMs - b.timeMs).map(({ value }) => value);
 }
 
-function countSteps(values: readonly Value[], isOne: (before: Value, value: Value) => boolean): number {
+function countSteps(values: readonly Value[], predicate: (previous: Value, value: Value) => boolean): number {
   return values.filter((value, index) => {
-    const before = values[index - 1];
-    return before !== undefined && isOne(before, value);
+    const previous = values[index - 1];
+    return previous !== undefined && predicate(previous, value);
   }).length;
 }
 
-function hasChanged(before: Value, value: Value): boolean {
-  if (typeof before === 'number' && typeof value === 'number') {
-    return before !== value && !(Number.isNaN(before) && Number.isNaN(value));
+function hasChanged(previous: Value, value: Value): boolean {
+  if (typeof previous === 'number' && typeof value === 'number') {
+    return previous !== value && !(Number.isNaN(previous) && Number.isNaN(value));
   }
-  if (typeof before === 'number' || typeof value === 'number') return true;
-  return !isSameHistogram(before, value);
+  if (typeof previous === 'number' || typeof value === 'number') return true;
+  return !isSameHistogram(previous, value);
 }
 
 /** A change between float and histogram also counts as a reset. */
-function isReset(before: Value, value: Value): boolean {
-  if (typeof before === 'number') return typeof value !== 'number' || value < before;
-  return typeof value === 'number' || detectReset(value, before);
+function isReset(previous: Value, value: Value): boolean {
+  if (typeof previous === 'number') return typeof value !== 'number' || value < previous;
+  return typeof value === 'number' || detectReset(value, previous);
 }

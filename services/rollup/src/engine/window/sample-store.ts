@@ -50,7 +50,7 @@ export class SampleStore {
   }
 
   /** Adds a stale marker. */
-  end(series: number, timeMs: number): boolean {
+  addStaleMarker(series: number, timeMs: number): boolean {
     return this.#append(series, timeMs, STALE_MARKERS, 0) !== undefined;
   }
 
@@ -92,7 +92,7 @@ export class SampleStore {
     if (last !== NO_BLOCK && this.#pool.append(last, timeMs - newestMs, kind, value)) {
       return last * BLOCK_SAMPLES + this.#pool.countOf(last) - 1;
     }
-    const block = this.#pool.take(timeMs, kind, value);
+    const block = this.#pool.allocate(timeMs, kind, value);
     if (last === NO_BLOCK) this.#first[series] = block;
     else this.#pool.link(last, block);
     this.#last[series] = block;

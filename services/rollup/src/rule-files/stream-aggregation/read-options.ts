@@ -13,8 +13,12 @@ export function readWindow(node: AggregationNode, refuse: Refuse): AggregationWi
   const intervalMs = msOf(node.interval, 0);
   const stalenessIntervalMs = msOf(node.staleness_interval, intervalMs);
   const dedupIntervalMs = Math.max(0, msOf(node.dedup_interval, 0));
-  const expect = (key: 'interval' | 'dedup_interval' | 'staleness_interval', holds: boolean, what: string): void => {
-    if (!holds) refuse(`${key}: expected ${what}, got ${node[key]?.text ?? 'none'}`, key);
+  const expect = (
+    key: 'interval' | 'dedup_interval' | 'staleness_interval',
+    holds: boolean,
+    expected: string,
+  ): void => {
+    if (!holds) refuse(`${key}: expected ${expected}, got ${node[key]?.text ?? 'none'}`, key);
   };
   const isInterval = intervalMs >= MIN_INTERVAL_MS && Number.isInteger(intervalMs);
   expect('interval', isInterval, '1s or more in whole milliseconds');
@@ -24,16 +28,16 @@ export function readWindow(node: AggregationNode, refuse: Refuse): AggregationWi
   return { intervalMs, dedupIntervalMs, stalenessIntervalMs, ignoreFirstSampleIntervalMs };
 }
 
-function msOf(duration: WrittenDuration | undefined, otherwise: number): number {
-  return duration?.ms ?? otherwise;
+function msOf(duration: WrittenDuration | undefined, fallback: number): number {
+  return duration?.ms ?? fallback;
 }
 
 const QUANTILES = /^quantiles\((?<phis>.*)\)$/su;
 
 /** Parses and validates the list of outputs. */
-export function readOutputs(written: readonly string[], refuse: Refuse): readonly AggregationOutput[] {
-  if (written.length === 0) refuse(`outputs: expected at least one of ${OUTPUT_NAMES.join(', ')}`);
-  const outputs = written.flatMap((text) => readOutput(text, refuse));
+export function readOutputs(texts: readonly string[], refuse: Refuse): readonly AggregationOutput[] {
+  if (texts.length === 0) refuse(`outputs: expected at least one of ${OUTPUT_NAMES.join(', ')}`);
+  const outputs = texts.flatMap((text) => readOutput(text, refuse));
   const seen = new Set<string>();
   for (const { name } of outputs) {
     if (seen.has(name))
@@ -45,15 +49,15 @@ export function readOutputs(written: readonly string[], refuse: Refuse): readonl
 
 function readOutput(text: string, refuse: Refuse): readonly AggregationOutput[] {
   if (text.startsWith('quantiles')) return readQuantiles(text, refuse);
-  const name = OUTPUT_NAMES.find((known) => known === text);
+  const name = OUTPUT_NAMES.find((candidate) => candidate === text);
   if (name !== undefined) return [{ name, phis: [] }];
   refuse(`outputs: unknown output ${JSON.stringify(text)}; expected ${OUTPUT_NAMES.join(', ')}`, 'outputs');
   return [];
 }
 
 function readQuantiles(text: string, refuse: Refuse): readonly AggregationOutput[] {
-  const written = QUANTILES.exec(text)?.groups?.['phis']?.split(',') ?? [];
-  const phis = written.map((phi) => (phi.trim() === '' ? NaN : Number(phi)));
+  const texts = QUANTILES.exec(text)?.groups?.['phis']?.split(',') ?? [];
+  const phis = texts.map((phi) => (phi.trim() === '' ? NaN : Number(phi)));
   if (phis.length > 0 && phis.every((phi) => phi >= 0 && phi <= 1)) return [{ name: 'quantiles', phis }];
   refuse(`outputs: ${JSON.stringify(text)}: expected quantiles(0.5, 0.9) with numbers from 0 to 1`, 'outputs');
   return [];

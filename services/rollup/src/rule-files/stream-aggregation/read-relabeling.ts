@@ -28,26 +28,26 @@ const UNSUPPORTED_ACTIONS: ReadonlyMap<string, string> = new Map([
 
 /** Parses a relabeling rule. If it is invalid, this reports the problems and returns `undefined`. */
 export function readRelabeling(node: RelabelNode, refuse: Refuse): RelabelOutcome | undefined {
-  const written = node.action === '' ? 'replace' : node.action.toLowerCase();
-  const reason = UNSUPPORTED_ACTIONS.get(written);
+  const actionName = node.action === '' ? 'replace' : node.action.toLowerCase();
+  const reason = UNSUPPORTED_ACTIONS.get(actionName);
   if (reason !== undefined) return { ok: false, reason };
-  const isMetricAction = METRIC_ACTIONS.has(written);
-  const action = METRIC_ACTIONS.get(written) ?? RELABEL_ACTIONS.find((known) => known === written);
+  const isMetricAction = METRIC_ACTIONS.has(actionName);
+  const action = METRIC_ACTIONS.get(actionName) ?? RELABEL_ACTIONS.find((candidate) => candidate === actionName);
   if (action === undefined) {
-    refuse(`action: unknown action ${JSON.stringify(written)}`, 'action');
+    refuse(`action: unknown action ${JSON.stringify(actionName)}`, 'action');
     return undefined;
   }
   const problems = fieldProblems(action, node, isMetricAction);
-  for (const problem of problems) refuse(`action ${written}: ${problem}`);
+  for (const problem of problems) refuse(`action ${actionName}: ${problem}`);
   if (problems.length > 0) return undefined;
-  const rule = ruleOf(action, node);
+  const rule = toRelabelRule(action, node);
   const relabeling = createRelabeling(isMetricAction ? { ...rule, sourceLabels: ['__name__'] } : rule);
   if (relabeling.ok) return { ok: true, relabeling: relabeling.value };
   refuse(`regex: ${relabeling.error}`, 'regex');
   return undefined;
 }
 
-function ruleOf(action: RelabelAction, node: RelabelNode): RelabelRule {
+function toRelabelRule(action: RelabelAction, node: RelabelNode): RelabelRule {
   const selectors = node.if.map(({ selector }) => selector);
   return {
     action,
@@ -111,7 +111,7 @@ function labelActionProblems(action: RelabelAction, node: RelabelNode): readonly
     [target === false && hasTarget, 'target_label is not allowed'],
     [regex === false && node.regex !== undefined, 'regex is not allowed'],
   ];
-  return checks.flatMap(([isWrong, what]) => (isWrong ? [what] : []));
+  return checks.flatMap(([isWrong, message]) => (isWrong ? [message] : []));
 }
 
 function metricActionProblems(node: RelabelNode): readonly string[] {

@@ -64,9 +64,9 @@ export function readStreamAggregation(text: string, options: StreamAggregationOp
       readEntry(node, { number: index + 1, decoding, before, keys, ...options }),
     );
     if (decoding.problems.length === 0) return { ok: true, aggregations };
-  } catch (stopped) {
-    if (!(stopped instanceof DecodingAborted)) throw stopped;
-    decoding.fail(stopped.at, stopped.message);
+  } catch (error) {
+    if (!(error instanceof DecodingAborted)) throw error;
+    decoding.fail(error.at, error.message);
   }
   return { ok: false, problems: decoding.problems };
 }
@@ -93,7 +93,7 @@ function readEntry(node: AggregationNode, options: EntryOptions): ReadAggregatio
   const output = readRelabelings(node.output_relabel_configs, name, decoding);
   const aggregation: StreamAggregation = {
     name,
-    key: keyOf(node, options.keys),
+    key: uniqueKey(node, options.keys),
     file,
     text: JSON.stringify(node),
     match: node.match.map(({ selector }) => selector),
@@ -101,13 +101,13 @@ function readEntry(node: AggregationNode, options: EntryOptions): ReadAggregatio
     queryOffsetMs,
     grouping: groupingOf(node),
     outputs,
-    ...(!node.keep_metric_names && { suffix: suffixOf(node) }),
-    ...chained('relabelInput', [...dropping(node.drop_input_labels), ...input.relabelings]),
+    ...(!node.keep_metric_names && { suffix: formatSuffix(node) }),
+    ...chained('relabelInput', [...dropLabels(node.drop_input_labels), ...input.relabelings]),
     ...chained('relabelOutput', output.relabelings),
   };
   const group: PlannedGroup = planAggregation(aggregation);
   const records = recordsOf(aggregation);
-  const refusals = [...refusalsOf(node, group, options), ...input.refusals, ...output.refusals];
+  const refusals = [...findRefusals(node, group, options), ...input.refusals, ...output.refusals];
   return {
     name,
     line: decoding.positionOf(node).line,
@@ -115,7 +115,7 @@ function readEntry(node: AggregationNode, options: EntryOptions): ReadAggregatio
     keepsNames: node.keep_metric_names,
     ...(refusals.length === 0 && { group }),
     refusals,
-    notes: [...notesOn(node, decoding), ...repeatsOf([...records.values()], name, options, node)],
+    notes: [...notesOn(node, decoding), ...duplicateWarnings([...records.values()], name, options, node)],
   };
 }
 
@@ -128,9 +128,9 @@ function readRelabelings(
   const relabelings: Relabeling[] = [];
   const refusals: Problem[] = [];
   for (const rule of rules) {
-    const read = readRelabeling(rule, refuserOf(rule, decoding, `${name}: `));
-    if (read?.ok === true) relabelings.push(read.relabeling);
-    else if (read !== undefined) refusals.push({ ...decoding.positionOf(rule, 'action'), message: read.reason });
+    const outcome = readRelabeling(rule, refuserOf(rule, decoding, `${name}: `));
+    if (outcome?.ok === true) relabelings.push(outcome.relabeling);
+    else if (outcome !== undefined) refusals.push({ ...decoding.positionOf(rule, 'action'), message: outcome.reason });
   }
   return { relabelings, refusals };
 }
@@ -140,22 +140,22 @@ function chained<K extends string>(key: K, relabelings: readonly Relabeling[]): 
   return { [key]: chainRelabelings(relabelings) } as Record<K, Relabeling>;
 }
 
-function dropping(names: readonly string[]): readonly Relabeling[] {
+function dropLabels(names: readonly string[]): readonly Relabeling[] {
   if (names.length === 0) return [];
   return [
     (labels) => {
-      const kept = labels.filter(({ name }) => !names.includes(name));
-      return kept.length === 0 ? undefined : kept;
+      const remaining = labels.filter(({ name }) => !names.includes(name));
+      return remaining.length === 0 ? undefined : remaining;
     },
   ];
 }
 
 /** Keys an entry by its name or content, so inserting another entry does not change it. Duplicates are numbered. */
-function keyOf(node: AggregationNode, keys: Map<string, number>): string {
+function uniqueKey(node: AggregationNode, keys: Map<string, number>): string {
   const key = node.name === '' ? toHex(fingerprintOf([{ name: 'entry', value: JSON.stringify(node) }])) : node.name;
-  const alike = keys.get(key) ?? 0;
-  keys.set(key, alike + 1);
-  return alike === 0 ? key : `${key} ${alike + 1}`;
+  const duplicates = keys.get(key) ?? 0;
+  keys.set(key, duplicates + 1);
+  return duplicates === 0 ? key : `${key} ${duplicates + 1}`;
 }
 
 function groupingOf({ by, without }: AggregationNode): StreamAggregation['grouping'] {
@@ -163,10 +163,10 @@ function groupingOf({ by, without }: AggregationNode): StreamAggregation['groupi
 }
 
 /** Builds a suffix like `:1m_by_instance_job_`. */
-function suffixOf({ interval, by, without }: AggregationNode): string {
+function formatSuffix({ interval, by, without }: AggregationNode): string {
   const labels = (word: string, names: readonly string[]): string => {
-    const own = [...new Set(names)].filter((name) => name !== METRIC_NAME).sort();
-    return own.length === 0 ? '' : `_${word}_${own.join('_')}`;
+    const sorted = [...new Set(names)].filter((name) => name !== METRIC_NAME).sort();
+    return sorted.length === 0 ? '' : `_${word}_${sorted.join('_')}`;
   };
   return `:${interval?.text ?? ''}${labels('by', by)}${labels('without', without)}_`;
 }
@@ -178,7 +178,7 @@ function recordsOf({ match, outputs, suffix }: StreamAggregation): ReadAggregati
 }
 
 /** Warns about metrics that an earlier entry also records. Entries that match several metrics cannot be checked. */
-function repeatsOf(
+function duplicateWarnings(
   metrics: readonly string[],
   name: string,
   { before, decoding }: EntryOptions,
@@ -196,7 +196,7 @@ function repeatsOf(
 }
 
 /** Lists the reasons, other than relabeling, why an entry that vmagent accepts is unsupported. */
-function refusalsOf(
+function findRefusals(
   node: AggregationNode,
   { leaves }: PlannedGroup,
   { decoding, maxWindowMs, isInputForwarded }: StreamAggregationOptions & { readonly decoding: Decoding },

@@ -30,9 +30,9 @@ const duration = parsed<WrittenDuration | undefined>({
   name: 'a duration',
   zero: undefined,
   isZero: (value) => value === undefined,
-  parse: (written) => {
-    const nanoseconds = parseGoDuration(written);
-    return nanoseconds.ok ? success({ text: written, ms: nanoseconds.value / NANOSECONDS_PER_MS }) : nanoseconds;
+  parse: (source) => {
+    const nanoseconds = parseGoDuration(source);
+    return nanoseconds.ok ? success({ text: source, ms: nanoseconds.value / NANOSECONDS_PER_MS }) : nanoseconds;
   },
   format: (value) => value?.text ?? null,
 });
@@ -42,8 +42,8 @@ const textOrTexts: Type<readonly string[]> = {
   name: 'a string or a list of them',
   decode: (node, decoding) => {
     if (node.kind === 'list') return texts.decode(node, decoding, []);
-    const one = text.decode(node, decoding, '');
-    return one === FAILED ? FAILED : [one];
+    const item = text.decode(node, decoding, '');
+    return item === FAILED ? FAILED : [item];
   },
 };
 
@@ -60,24 +60,24 @@ const selectors: Type<readonly WrittenSelector[]> = {
   isZero: (value) => value.length === 0,
   decode: (node, decoding) => {
     const items = node.kind === 'list' ? node.items : [node];
-    const read = items.map((item) => {
-      const written = decoding.read(text, item, '');
-      if (written === FAILED) return FAILED;
-      const selector = parseSelector(written);
+    const results = items.map((item) => {
+      const source = decoding.read(text, item, '');
+      if (source === FAILED) return FAILED;
+      const selector = parseSelector(source);
       return selector.ok
-        ? { text: written, selector: selector.value }
-        : decoding.fail(item.at, describeParseError(written, selector.problem));
+        ? { text: source, selector: selector.value }
+        : decoding.fail(item.at, describeParseError(source, selector.problem));
     });
-    const good = read.filter((selector) => selector !== FAILED);
-    return good.length === read.length ? good : FAILED;
+    const valid = results.filter((selector) => selector !== FAILED);
+    return valid.length === results.length ? valid : FAILED;
   },
-  encode: (value) => texts.encode(value.map((one) => one.text)),
+  encode: (value) => texts.encode(value.map((item) => item.text)),
 };
 
 /** Formats a parse error, with a hint for VictoriaMetrics' `or` extension. */
-function describeParseError(written: string, problem: PromqlProblem): string {
+function describeParseError(source: string, problem: PromqlProblem): string {
   const hint = problem.message === 'unexpected "or"' ? ': use a list of selectors instead' : '';
-  return `${formatProblem(written, problem)}${hint}`;
+  return `${formatProblem(source, problem)}${hint}`;
 }
 
 const relabelFields = {

@@ -6,40 +6,40 @@ const WIDTH = 80;
 
 /** Formats the output of `--help`. */
 export function formatFlagHelp(usage: string, flags: FlagTable): string {
-  const own: readonly (readonly [string, string])[] = [
+  const rows: readonly (readonly [string, string])[] = [
     ['  -h, --[no-]help', 'Show this help.'],
-    ...Object.entries(flags).map(([name, flag]) => [`      ${signature(name, flag)}`, helpOf(flag)] as const),
+    ...Object.entries(flags).map(([name, flag]) => [`      ${signature(name, flag)}`, helpText(flag)] as const),
     ['      --[no-]version', 'Show the version.'],
   ];
-  return [`usage: ${usage}`, '', '', 'Flags:', ...own.flatMap(([left, help]) => paragraph(left, help)), ''].join('\n');
+  return [`usage: ${usage}`, '', '', 'Flags:', ...rows.flatMap(([left, help]) => paragraph(left, help)), ''].join('\n');
 }
 
 /** Formats a flag with its default, such as `--data.retention=120h`. */
 function signature(name: string, flag: Flag<unknown>): string {
   if (flag.kind === 'switch') return `--[no-]${name}`;
   const placeholder = flag.placeholder ?? name.toUpperCase();
-  const value = flag.fallback === undefined ? placeholder : shown(flag.fallback);
+  const value = flag.fallback === undefined ? placeholder : formatDefault(flag.fallback);
   return `--${name}=${value}${flag.kind === 'list' ? ' ...' : ''}`;
 }
 
 /** Quotes a default that would otherwise be ambiguous. */
-function shown(fallback: string): string {
+function formatDefault(fallback: string): string {
   return fallback === '' || /\s/u.test(fallback) ? JSON.stringify(fallback) : fallback;
 }
 
-function helpOf({ help, ignored }: Flag<unknown>): string {
+function helpText({ help, ignored }: Flag<unknown>): string {
   return ignored === undefined ? help : `${help} Accepted but ignored: ${ignored}`;
 }
 
 function paragraph(left: string, help: string): readonly string[] {
-  const lines = wrapped(help, WIDTH - HELP_COLUMN);
+  const lines = wrapText(help, WIDTH - HELP_COLUMN);
   const margin = ' '.repeat(HELP_COLUMN);
   if (left.length + 2 > HELP_COLUMN) return [left, ...lines.map((line) => margin + line)];
   const [first = '', ...rest] = lines;
   return [left.padEnd(HELP_COLUMN) + first, ...rest.map((line) => margin + line)];
 }
 
-function wrapped(help: string, width: number): readonly string[] {
+function wrapText(help: string, width: number): readonly string[] {
   const lines: string[] = [];
   let line = '';
   for (const word of help.split(' ')) {

@@ -40,7 +40,7 @@ export function optionalText(about: FlagText): Flag<string | undefined> {
 /** Defines a repeatable flag. Explicit values replace the default. */
 export function texts(fallback: string | undefined, about: FlagText): Flag<readonly string[]> {
   const initial = fallback === undefined ? [] : [fallback];
-  return { ...about, kind: 'list', fallback, initial, read: (given) => success(given) };
+  return { ...about, kind: 'list', fallback, initial, read: (args) => success(args) };
 }
 
 /** Defines a boolean flag, written `--name` or `--no-name`. */
@@ -50,48 +50,48 @@ export function toggle(about: FlagText): Flag<boolean> {
     kind: 'switch',
     fallback: undefined,
     initial: false,
-    read: (given) => success(last(given) === 'true'),
+    read: (args) => success(last(args) === 'true'),
   };
 }
 
 /** Defines a Go duration that also accepts days and weeks (`36h`, `5d`). The value is in ms. */
 export function duration(fallback: string, initialMs: number, about: FlagText): Flag<number> {
-  return { ...about, kind: 'value', fallback, initial: initialMs, read: (given) => durationMs(last(given)) };
+  return { ...about, kind: 'value', fallback, initial: initialMs, read: (args) => parseDurationMs(last(args)) };
 }
 
 /** Defines an integer flag. Fractions are truncated. */
 export function integer(fallback: number, about: FlagText): Flag<number> {
-  const read = (given: readonly string[]): Outcome<number> => {
-    const number = parseNumber(last(given));
+  const read = (args: readonly string[]): Outcome<number> => {
+    const number = parseNumber(last(args));
     return number.ok ? success(Math.trunc(number.value)) : number;
   };
   return { ...about, kind: 'value', fallback: String(fallback), initial: fallback, read };
 }
 
 export function decimal(fallback: number, about: FlagText): Flag<number> {
-  const read = (given: readonly string[]): Outcome<number> => parseNumber(last(given));
+  const read = (args: readonly string[]): Outcome<number> => parseNumber(last(args));
   return { ...about, kind: 'value', fallback: String(fallback), initial: fallback, read };
 }
 
-/** Defines a case-insensitive enum. `what` names it in error messages, such as `log level`. */
+/** Defines a case-insensitive enum. `description` names it in error messages, such as `log level`. */
 export function word<const Word extends string>(
-  what: string,
+  description: string,
   words: readonly [Word, ...Word[]],
   about: FlagText & { readonly fallback: Word },
 ): Flag<Word> {
-  const read = (given: readonly string[]): Outcome<Word> => {
-    const found = words.find((known) => known === last(given).toLowerCase());
-    return found === undefined ? failure(`unrecognized ${what} ${last(given)}`) : success(found);
+  const read = (args: readonly string[]): Outcome<Word> => {
+    const match = words.find((candidate) => candidate === last(args).toLowerCase());
+    return match === undefined ? failure(`unrecognized ${description} ${last(args)}`) : success(match);
   };
   return { ...about, kind: 'value', initial: about.fallback, read };
 }
 
-function last(given: readonly string[]): string {
-  return given.at(-1) ?? '';
+function last(args: readonly string[]): string {
+  return args.at(-1) ?? '';
 }
 
-function durationMs(given: string): Outcome<number> {
-  const inHours = given.replaceAll(
+function parseDurationMs(input: string): Outcome<number> {
+  const inHours = input.replaceAll(
     /(\d*\.?\d+)([dw])/gu,
     (_, amount: string, unit: string) => `${Number(amount) * (HOURS[unit] ?? 1)}h`,
   );
@@ -99,7 +99,7 @@ function durationMs(given: string): Outcome<number> {
   return nanoseconds.ok ? success(nanoseconds.value / MS_NANOSECONDS) : nanoseconds;
 }
 
-function parseNumber(given: string): Outcome<number> {
-  const isNumber = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/iu.test(given);
-  return isNumber ? success(Number(given)) : failure(`strconv.ParseFloat: parsing "${given}": invalid syntax`);
+function parseNumber(input: string): Outcome<number> {
+  const isNumber = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/iu.test(input);
+  return isNumber ? success(Number(input)) : failure(`strconv.ParseFloat: parsing "${input}": invalid syntax`);
 }

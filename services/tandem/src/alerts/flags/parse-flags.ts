@@ -37,7 +37,7 @@ export function parseFlags<Table extends FlagTable>(
   const error = reader.read();
   if (error !== undefined) return { kind: 'refused', error };
   if (reader.asked !== undefined) return { kind: reader.asked };
-  const values = valuesOf(syntax.flags, reader.texts);
+  const values = parseValues(syntax.flags, reader.texts);
   if (!values.ok) return { kind: 'refused', error: values.error };
   const given = new Set(reader.texts.keys());
   return { kind: 'parsed', flags: { values: values.value, given, prefixed: reader.prefixed } };
@@ -49,7 +49,7 @@ export function defaultValues<Table extends FlagTable>(flags: Table): FlagValues
   return Object.fromEntries(values) as FlagValues<Table>;
 }
 
-const ASKS: ReadonlyMap<string, 'help' | 'version'> = new Map([
+const INFO_FLAGS: ReadonlyMap<string, 'help' | 'version'> = new Map([
   ['help', 'help'],
   ['no-help', 'help'],
   ['help-long', 'help'],
@@ -61,17 +61,17 @@ class FlagsReader {
   readonly texts = new Map<string, string[]>();
   readonly prefixed: string[] = [];
   asked: 'help' | 'version' | undefined;
-  readonly #left: string[];
+  readonly #remaining: string[];
   readonly #syntax: FlagSyntax<FlagTable>;
 
   constructor(argv: readonly string[], syntax: FlagSyntax<FlagTable>) {
-    this.#left = [...argv];
+    this.#remaining = [...argv];
     this.#syntax = syntax;
   }
 
   /** Returns the first error, if any. */
   read(): string | undefined {
-    for (let argument = this.#left.shift(); argument !== undefined; argument = this.#left.shift()) {
+    for (let argument = this.#remaining.shift(); argument !== undefined; argument = this.#remaining.shift()) {
       const error = this.#argument(argument);
       if (error !== undefined) return error;
     }
@@ -79,7 +79,7 @@ class FlagsReader {
   }
 
   #argument(argument: string): string | undefined {
-    if (argument === '--') return this.#left.length === 0 ? undefined : `unexpected ${this.#left[0] ?? ''}`;
+    if (argument === '--') return this.#remaining.length === 0 ? undefined : `unexpected ${this.#remaining[0] ?? ''}`;
     if (argument.startsWith('--')) return this.#long(argument.slice(2));
     if (argument === '-h') this.asked = 'help';
     else if (argument.length > 1 && argument.startsWith('-')) {
@@ -93,7 +93,7 @@ class FlagsReader {
     const mark = argument.indexOf('=');
     const name = mark === -1 ? argument : argument.slice(0, mark);
     const inline = mark === -1 ? undefined : argument.slice(mark + 1);
-    const asked = ASKS.get(name);
+    const asked = INFO_FLAGS.get(name);
     if (asked !== undefined) {
       this.asked ??= asked;
       return unexpected(inline);
@@ -102,7 +102,7 @@ class FlagsReader {
     if (flag !== undefined) return flag.kind === 'switch' ? this.#switch(name, inline) : this.#valued(name, inline);
     const negated = name.startsWith('no-') ? this.#flag(name.slice('no-'.length)) : undefined;
     if (negated?.kind === 'switch') return this.#switch(name, inline);
-    return this.#foreign(name, inline);
+    return this.#parsePrefixed(name, inline);
   }
 
   #flag(name: string): Flag<unknown> | undefined {
@@ -110,51 +110,51 @@ class FlagsReader {
     return Object.hasOwn(flags, name) ? flags[name] : undefined;
   }
 
-  #switch(written: string, inline: string | undefined): string | undefined {
-    const off = this.#flag(written) === undefined;
-    const name = off ? written.slice('no-'.length) : written;
-    return unexpected(inline) ?? this.#note(name, off ? 'false' : 'true');
+  #switch(rawName: string, inline: string | undefined): string | undefined {
+    const off = this.#flag(rawName) === undefined;
+    const name = off ? rawName.slice('no-'.length) : rawName;
+    return unexpected(inline) ?? this.#addValue(name, off ? 'false' : 'true');
   }
 
   #valued(name: string, inline: string | undefined): string | undefined {
     const value = inline ?? this.#value();
-    return value === undefined ? `expected argument for flag '--${name}'` : this.#note(name, value);
+    return value === undefined ? `expected argument for flag '--${name}'` : this.#addValue(name, value);
   }
 
-  #note(name: string, value: string): string | undefined {
-    const noted = this.texts.get(name);
-    if (noted === undefined) this.texts.set(name, [value]);
+  #addValue(name: string, value: string): string | undefined {
+    const values = this.texts.get(name);
+    if (values === undefined) this.texts.set(name, [value]);
     else if (this.#flag(name)?.kind !== 'list') return `flag '${name}' cannot be repeated`;
-    else noted.push(value);
+    else values.push(value);
     return undefined;
   }
 
   /** Consumes the next argument unless it is a flag. */
   #value(): string | undefined {
-    const [next] = this.#left;
+    const [next] = this.#remaining;
     if (next === undefined || (next.startsWith('-') && next !== '-')) return undefined;
-    return this.#left.shift();
+    return this.#remaining.shift();
   }
 
-  #foreign(name: string, inline: string | undefined): string | undefined {
-    const foreign = this.#foreignFlag(name);
-    if (foreign === undefined) return `unknown long flag '--${name}'`;
-    const value = inline ?? (foreign.isSwitch ? undefined : this.#value());
-    if (value === undefined && !foreign.isSwitch) return `expected argument for flag '--${name}'`;
-    this.prefixed.push(value === undefined ? foreign.flag : `${foreign.flag}=${value}`);
+  #parsePrefixed(name: string, inline: string | undefined): string | undefined {
+    const prefixed = this.#findPrefixed(name);
+    if (prefixed === undefined) return `unknown long flag '--${name}'`;
+    const value = inline ?? (prefixed.isSwitch ? undefined : this.#value());
+    if (value === undefined && !prefixed.isSwitch) return `expected argument for flag '--${name}'`;
+    this.prefixed.push(value === undefined ? prefixed.flag : `${prefixed.flag}=${value}`);
     return undefined;
   }
 
   /** Looks up a prefixed flag and strips the prefix. */
-  #foreignFlag(name: string): { readonly flag: string; readonly isSwitch: boolean } | undefined {
+  #findPrefixed(name: string): { readonly flag: string; readonly isSwitch: boolean } | undefined {
     const { prefix, isPrefixedSwitch } = this.#syntax;
     const negation = name.startsWith(`no-${prefix}`) ? 'no-' : '';
     const bare = name.slice(negation.length);
     if (!bare.startsWith(prefix)) return undefined;
-    const own = bare.slice(prefix.length);
-    const isSwitch = isPrefixedSwitch(own);
+    const key = bare.slice(prefix.length);
+    const isSwitch = isPrefixedSwitch(key);
     if (isSwitch === undefined || (!isSwitch && negation !== '')) return undefined;
-    return { flag: `--${negation}${own}`, isSwitch };
+    return { flag: `--${negation}${key}`, isSwitch };
   }
 }
 
@@ -162,14 +162,14 @@ function unexpected(inline: string | undefined): string | undefined {
   return inline === undefined ? undefined : `unexpected ${inline}`;
 }
 
-function valuesOf<Table extends FlagTable>(
+function parseValues<Table extends FlagTable>(
   flags: Table,
   texts: ReadonlyMap<string, readonly string[]>,
 ): Outcome<FlagValues<Table>> {
   const values: [string, unknown][] = [];
   for (const [name, flag] of Object.entries(flags)) {
-    const given = texts.get(name);
-    const value = given === undefined ? success(flag.initial) : flag.read(given);
+    const args = texts.get(name);
+    const value = args === undefined ? success(flag.initial) : flag.read(args);
     if (!value.ok) return failure(value.error);
     values.push([name, value.value]);
   }

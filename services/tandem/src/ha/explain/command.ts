@@ -13,7 +13,7 @@ import { type HaLog, type HaTopics, withExistingLog } from '../../log/existing-l
 import type { ClusterName } from '../cluster-name.ts';
 import { type ClusterState, locateCluster, readClusters } from '../read-clusters.ts';
 import { readElections } from '../read-elections.ts';
-import { judgeCopies, unmatchedOf, type Explanation } from './explanation.ts';
+import { judgeCopies, findUnmatched, type Explanation } from './explanation.ts';
 import { findSeriesCluster, isWholeSeries, type SeriesQuery, shardsOfSeries } from './locate-series.ts';
 import { readSeries, type SeriesRead } from './read-series.ts';
 import { explanationJson, explanationText } from './report.ts';
@@ -35,8 +35,8 @@ export async function haExplain(args: readonly string[], flags: HaExplainFlags):
   const { tenant, cluster, json = false } = flags;
   const windowMs = durationFlag('--window', flags.window, '30s') ?? 0;
   const searchMs = durationFlag('--search', flags.search, '1h') ?? 0;
-  const wanted = ['series', 'time'].map((name) => ({ name, usage: USAGE }));
-  const { operands, argv } = takeOperands(args, wanted);
+  const expected = ['series', 'time'].map((name) => ({ name, usage: USAGE }));
+  const { operands, argv } = takeOperands(args, expected);
   const [series = '', time = ''] = operands;
   const selector = parseSelector(series);
   if (!selector.ok) throw new CommandExit(EXIT_CODES.usage, `cannot read SERIES: ${selector.problem}: ${series}`);
@@ -94,17 +94,24 @@ export async function explainSeries(
   const name = findSeriesCluster(state.clusters, query, settings.labelsOf);
   // Elections are read first, so that their barriers are among the records read from `samples`.
   const elected = await readElections(log, topics.elections, name);
-  const locations = await locationsOf(log, topics, name, state.clusters, matchers, settings);
+  const locations = await searchLocations(log, topics, name, state.clusters, matchers, settings);
   const result = await searchPartitions(locations, matchers, (location) =>
     search(log, topics, { ...query, name, location, settings }),
   );
   const { found, read, location } = result;
-  const turns = electionsOf(result, stateOf(state.clusters, name), elected.elections);
+  const applicable = applicableElections(result, findSpreadState(state.clusters, name), elected.elections);
   const { outputs } = found;
   const shown = outputs.filter(({ timestampMs }) => Math.abs(timestampMs - timeMs) <= windowMs);
   const { reached, hasMoreDeduped } = read;
   const { seamWindowMs } = settings;
-  const evidence = { ...turns.evidence, outputs, position: result.position, reached, hasMoreDeduped, seamWindowMs };
+  const evidence = {
+    ...applicable.evidence,
+    outputs,
+    position: result.position,
+    reached,
+    hasMoreDeduped,
+    seamWindowMs,
+  };
   const explanation: Explanation = {
     name,
     partition: location.partition,
@@ -113,8 +120,8 @@ export async function explainSeries(
     timeMs,
     windowMs,
     copies: judgeCopies(found.copies, evidence),
-    unmatched: unmatchedOf(shown, found.copies, read.samples),
-    elections: turns.reported,
+    unmatched: findUnmatched(shown, found.copies, read.samples),
+    elections: applicable.reported,
   };
   const notes = [
     ...unreadableNote(topics.clusters, state.unreadable),
@@ -140,7 +147,7 @@ interface SearchResult {
   readonly read: SeriesRead;
 }
 
-async function locationsOf(
+async function searchLocations(
   log: HaLog,
   topics: HaTopics,
   name: ClusterName,
@@ -201,7 +208,7 @@ async function searchPartitions(
 }
 
 /** Returns the elections that apply to the searched partition. For a shard, they come from its barriers. */
-function electionsOf(
+function applicableElections(
   { location, read }: SearchResult,
   state: ClusterState | undefined,
   elections: readonly Election[],
@@ -216,7 +223,7 @@ function electionsOf(
   return { reported, evidence: { elections: effective, ends } };
 }
 
-function stateOf(clusters: readonly ClusterState[], name: ClusterName): ClusterState | undefined {
+function findSpreadState(clusters: readonly ClusterState[], name: ClusterName): ClusterState | undefined {
   return clusters.find(
     ({ tenant, cluster, shards }) => tenant === name.tenant && cluster === name.cluster && shards > 1,
   );

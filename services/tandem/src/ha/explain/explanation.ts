@@ -48,28 +48,29 @@ export function judgeCopies(copies: readonly SampleCopy[], evidence: Evidence): 
   const judged = copies.map((copy): JudgedCopy => {
     const verdict = verdictOn(copy, evidence);
     const location = `${copy.offset}/${copy.timestampMs}`;
-    const isSecond = seen.has(location) && isEmitted(verdict);
+    const isDuplicate = seen.has(location) && isEmitted(verdict);
     seen.add(location);
     const elected = electedAt(evidence, copy.offset);
     // A record may contain a timestamp twice, but it is emitted only once.
     return {
       ...copy,
       elected,
-      verdict: isSecond && isEmitted(verdict) ? { kind: 'repeat', of: copy.offset, deduped: verdict.deduped } : verdict,
+      verdict:
+        isDuplicate && isEmitted(verdict) ? { kind: 'repeat', of: copy.offset, deduped: verdict.deduped } : verdict,
     };
   });
   return judged.toSorted((a, b) => a.timestampMs - b.timestampMs || a.offset - b.offset);
 }
 
-export function unmatchedOf(
+export function findUnmatched(
   outputs: readonly SampleOutput[],
   copies: readonly SampleCopy[],
-  read: { readonly from: number; readonly until: number },
+  range: { readonly from: number; readonly until: number },
 ): readonly Unmatched[] {
   const sources = new Set(copies.map(({ offset, timestampMs }) => `${offset}/${timestampMs}`));
   return outputs
     .filter(({ sourceOffset, timestampMs }) => !sources.has(`${sourceOffset}/${timestampMs}`))
-    .map((output) => ({ ...output, origin: originOf(output, read) }))
+    .map((output) => ({ ...output, origin: originOf(output, range) }))
     .toSorted((a, b) => a.timestampMs - b.timestampMs || a.offset - b.offset);
 }
 
@@ -90,10 +91,11 @@ export function conclusion(explanation: Explanation): string {
     return `Nothing was emitted: no sample of this series ${around} is in the records that were read.`;
   }
   const emitted = emittedBy(explanation);
-  const out = emitted.length === 0 ? 'Nothing was emitted' : `Emitted ${around}: ${emitted.join(', ')}`;
+  const emittedText = emitted.length === 0 ? 'Nothing was emitted' : `Emitted ${around}: ${emitted.join(', ')}`;
   const rest = notEmittedBy(copies);
-  const notOut = rest.length === 0 ? '' : `; ${emitted.length === 0 ? 'received' : 'not emitted'}: ${rest.join(', ')}`;
-  return [`${out}${notOut}.`, ...changesOf(explanation)].join(' ');
+  const notEmittedText =
+    rest.length === 0 ? '' : `; ${emitted.length === 0 ? 'received' : 'not emitted'}: ${rest.join(', ')}`;
+  return [`${emittedText}${notEmittedText}.`, ...describeElections(explanation)].join(' ');
 }
 
 function emittedBy({ copies, unmatched }: Explanation): readonly string[] {
@@ -108,7 +110,7 @@ function emittedBy({ copies, unmatched }: Explanation): readonly string[] {
       `${MARKER_TEXTS[origin] ?? `from ${replica ?? 'an unpaired sender'} whose record was not read`}${epochText(epoch, '')}`,
     );
   }
-  return Array.from(counts, ([what, number]) => `${number} ${what}`);
+  return Array.from(counts, ([description, number]) => `${number} ${description}`);
 }
 
 const EMISSION_SUFFIXES: Readonly<Record<EmittedVerdict['kind'], string>> = {
@@ -122,8 +124,8 @@ const MARKER_TEXTS: Readonly<Partial<Record<Unmatched['origin'], string>>> = {
   'made-in-fill': 'stale marker generated when its target was filled',
 };
 
-function epochText(epoch: number | null, how: string): string {
-  return epoch === null ? '' : ` (epoch ${epoch}${how})`;
+function epochText(epoch: number | null, suffix: string): string {
+  return epoch === null ? '' : ` (epoch ${epoch}${suffix})`;
 }
 
 function notEmittedBy(copies: readonly JudgedCopy[]): readonly string[] {
@@ -132,21 +134,21 @@ function notEmittedBy(copies: readonly JudgedCopy[]): readonly string[] {
     if (isEmitted(verdict)) continue;
     count(counts, `from ${replica} (${VERDICT_WORDS[verdict.kind]})`);
   }
-  return Array.from(counts, ([what, number]) => `${number} ${what}`);
+  return Array.from(counts, ([description, number]) => `${number} ${description}`);
 }
 
-function count(counts: Map<string, number>, what: string): void {
-  counts.set(what, (counts.get(what) ?? 0) + 1);
+function count(counts: Map<string, number>, description: string): void {
+  counts.set(description, (counts.get(description) ?? 0) + 1);
 }
 
 /** Describes the elections that took place between the samples shown. */
-function changesOf({ copies, unmatched, elections }: Explanation): readonly string[] {
+function describeElections({ copies, unmatched, elections }: Explanation): readonly string[] {
   const epochs = [
     ...copies.flatMap(({ verdict, elected }) => ['epoch' in verdict ? verdict.epoch : null, elected?.epoch ?? null]),
     ...unmatched.map(({ epoch }) => epoch),
   ].filter((epoch) => epoch !== null);
-  const [least, most] = [Math.min(...epochs), Math.max(...epochs)];
-  return elections.filter(({ epoch }) => epoch > least && epoch <= most).map(changeText);
+  const [minEpoch, maxEpoch] = [Math.min(...epochs), Math.max(...epochs)];
+  return elections.filter(({ epoch }) => epoch > minEpoch && epoch <= maxEpoch).map(changeText);
 }
 
 function changeText(election: Election): string {

@@ -37,24 +37,24 @@ function clusterOfSeries(
   { tenant, matchers }: SeriesQuery,
   labelsOf: LabelsOf,
 ): ClusterName {
-  const labelOf = (of: string | undefined): string => labelsOf(of).clusterLabel;
+  const labelOf = (tenantName: string | undefined): string => labelsOf(tenantName).clusterLabel;
   const candidates = known.filter((name) => tenant === undefined || name.tenant === tenant);
-  const meant = candidates.filter((name) => matchers.get(labelOf(name.tenant)) === name.cluster);
-  const [cluster, other] = new Set(meant.map((name) => name.cluster));
+  const matching = candidates.filter((name) => matchers.get(labelOf(name.tenant)) === name.cluster);
+  const [cluster, other] = new Set(matching.map((name) => name.cluster));
   if (other !== undefined) {
     throw new CommandExit(EXIT_CODES.usage, 'SERIES names clusters of several tenants: name one with --tenant');
   }
-  if (cluster !== undefined) return findCluster(meant, { tenant, cluster });
+  if (cluster !== undefined) return findCluster(matching, { tenant, cluster });
   const labels = [...new Set([tenant, ...candidates.map((name) => name.tenant)].map(labelOf))];
-  const wanted = labels.map((label) => matchers.get(label) ?? '').find((value) => value !== '');
-  if (wanted === undefined) throw new CommandExit(EXIT_CODES.usage, missingMatcher(labels));
-  const named = known.filter((name) => matchers.get(labelOf(name.tenant)) === wanted);
-  const others = known.filter((name) => name.cluster === wanted);
-  if (others.length === 0 || named.some((name) => name.cluster === wanted)) {
-    return findCluster(named, { tenant, cluster: wanted });
+  const requested = labels.map((label) => matchers.get(label) ?? '').find((value) => value !== '');
+  if (requested === undefined) throw new CommandExit(EXIT_CODES.usage, missingMatcher(labels));
+  const named = known.filter((name) => matchers.get(labelOf(name.tenant)) === requested);
+  const others = known.filter((name) => name.cluster === requested);
+  if (others.length === 0 || named.some((name) => name.cluster === requested)) {
+    return findCluster(named, { tenant, cluster: requested });
   }
   const owners = others.map((name) => `${JSON.stringify(name.tenant)} (label ${JSON.stringify(labelOf(name.tenant))})`);
-  const message = `cannot find cluster ${JSON.stringify(wanted)} by this label: it belongs to tenant ${owners.join(', ')}`;
+  const message = `cannot find cluster ${JSON.stringify(requested)} by this label: it belongs to tenant ${owners.join(', ')}`;
   throw new CommandExit(EXIT_CODES.failed, message);
 }
 
@@ -83,21 +83,21 @@ export function shardsOfSeries(
   { shards, partitions, replicaLabel }: ShardLayout,
 ): readonly [ShardLocation, ...ShardLocation[]] {
   const labels = Array.from(matchers, ([name, value]) => ({ name, value }));
-  const own = shardOf(fingerprintOf(labels, replicaLabel), shards);
+  const likelyShard = shardOf(fingerprintOf(labels, replicaLabel), shards);
   const location = (shard: number): ShardLocation => {
     return { shard, partition: partitionOf(shardKey(tenant, cluster, shard), partitions) };
   };
-  const others = Array.from({ length: shards }, (_, shard) => shard).filter((shard) => shard !== own);
-  return [location(own), ...others.map(location)];
+  const others = Array.from({ length: shards }, (_, shard) => shard).filter((shard) => shard !== likelyShard);
+  return [location(likelyShard), ...others.map(location)];
 }
 
 /** Returns whether the matchers name every label of a series, in which case no other shard has to be searched. */
 export function isWholeSeries(series: string, matchers: Matchers): boolean {
-  const read = parseSelector(series);
-  const wanted = [...matchers].filter(([, value]) => value !== '');
+  const parsed = parseSelector(series);
+  const nonEmpty = [...matchers].filter(([, value]) => value !== '');
   return (
-    read.ok &&
-    read.matchers.size === wanted.length &&
-    wanted.every(([name, value]) => read.matchers.get(name) === value)
+    parsed.ok &&
+    parsed.matchers.size === nonEmpty.length &&
+    nonEmpty.every(([name, value]) => parsed.matchers.get(name) === value)
   );
 }

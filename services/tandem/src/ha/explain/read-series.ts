@@ -62,28 +62,28 @@ export interface SeriesRead {
 /** Reads a series' received samples around a time, and then its emitted samples. */
 export async function readSeries(reader: RecordReader, request: SeriesRequest): Promise<SeriesRead> {
   const search = new SeriesSearch(request);
-  const samples = await eachRecord(reader, request, request.topics.samples, (record) => {
-    search.ofSamples(record);
+  const samples = await forEachRecord(reader, request, request.topics.samples, (record) => {
+    search.onSamplesRecord(record);
   });
-  const deduped = await eachRecord(reader, request, request.topics.deduped, (record) => {
-    search.ofDeduped(record);
+  const deduped = await forEachRecord(reader, request, request.topics.deduped, (record) => {
+    search.onDedupedRecord(record);
   });
   const { reached, barriers, unreadable } = search;
-  return { samples, fromMs: fromMsOf(request), barriers, hasMoreDeduped: deduped.hasMore, reached, unreadable };
+  return { samples, fromMs: searchStartMs(request), barriers, hasMoreDeduped: deduped.hasMore, reached, unreadable };
 }
 
-function fromMsOf({ timeMs, windowMs }: Pick<SeriesRequest, 'timeMs' | 'windowMs'>): number {
+function searchStartMs({ timeMs, windowMs }: Pick<SeriesRequest, 'timeMs' | 'windowMs'>): number {
   return Math.max(0, timeMs - Math.max(SKEW_MS, windowMs));
 }
 
-async function eachRecord(
+async function forEachRecord(
   reader: RecordReader,
   { partition, timeMs, windowMs, searchMs }: SeriesRequest,
   topic: string,
   visit: (record: LogRecord) => void,
 ): Promise<OffsetSpan & { readonly hasMore: boolean }> {
   const { end } = await reader.bounds(topic, partition);
-  const from = await reader.offsetAt(topic, partition, fromMsOf({ timeMs, windowMs }));
+  const from = await reader.offsetAt(topic, partition, searchStartMs({ timeMs, windowMs }));
   const until = Math.min(end, await reader.offsetAt(topic, partition, timeMs + searchMs));
   if (from < until) {
     for await (const { records } of reader.read({ topic, partition, from, until })) {
@@ -110,8 +110,8 @@ class SeriesSearch {
     this.#key = latin1.decode(shard === undefined ? clusterKey(tenant, cluster) : shardKey(tenant, cluster, shard));
   }
 
-  ofSamples(record: LogRecord): void {
-    if (barrierRecord.is(record.headers)) this.#ofBarrier(record);
+  onSamplesRecord(record: LogRecord): void {
+    if (barrierRecord.is(record.headers)) this.#onBarrier(record);
     if (!isBody(record.headers)) return;
     const decoded = decodeSamplesHeaders(record.headers);
     if (!decoded.ok) {
@@ -123,7 +123,7 @@ class SeriesSearch {
     const { replicaLabel = this.#request.replicaLabel } = decoded.headers;
     if (tenant !== name.tenant || pair?.cluster !== name.cluster || decoded.headers.shard !== shard) return;
     const { offset, timestampMs: appendedMs } = record;
-    for (const series of this.#seriesOf(record, decoded.headers, 'samples')) {
+    for (const series of this.#decodeMatching(record, decoded.headers, 'samples')) {
       const shown = samplesOf(series).filter((sample) => this.#isShown(sample));
       found.addCopies(
         { ...series, labels: series.labels.filter((label) => label.name !== replicaLabel) },
@@ -132,19 +132,19 @@ class SeriesSearch {
     }
   }
 
-  #ofBarrier(record: LogRecord): void {
+  #onBarrier(record: LogRecord): void {
     const decoded = barrierRecord.decode(record);
     if (!decoded.ok) {
       this.unreadable.samples++;
       return;
     }
     const { tenant, cluster, shard } = decoded.value;
-    const { name, shard: wanted } = this.#request;
-    if (tenant !== name.tenant || cluster !== name.cluster || shard !== wanted) return;
+    const { name, shard: requestedShard } = this.#request;
+    if (tenant !== name.tenant || cluster !== name.cluster || shard !== requestedShard) return;
     this.barriers.push({ ...decoded.value, offset: record.offset, appendedMs: record.timestampMs });
   }
 
-  ofDeduped(record: LogRecord): void {
+  onDedupedRecord(record: LogRecord): void {
     if (record.key === null || latin1.decode(record.key) !== this.#key) return;
     const decoded = decodeDedupedHeaders(record.headers);
     if (!decoded.ok) {
@@ -154,7 +154,7 @@ class SeriesSearch {
     const { headers } = decoded;
     const { epoch = null, pair, sourceOffset, fill, outOfOrder = false } = headers;
     if (epoch !== null) this.reached.set(epoch, Math.max(sourceOffset, this.reached.get(epoch) ?? -1));
-    for (const series of this.#seriesOf(record, headers, 'deduped')) {
+    for (const series of this.#decodeMatching(record, headers, 'deduped')) {
       const outputs = samplesOf(series).map((sample) => {
         const location = { offset: record.offset, sourceOffset, filled: fill !== undefined, outOfOrder };
         return { ...sample, epoch, replica: pair?.replica ?? null, ...location };
@@ -171,18 +171,18 @@ class SeriesSearch {
     return Math.abs(timestampMs - this.#request.timeMs) <= this.#request.windowMs;
   }
 
-  #mayHold(span: SampleSpan | undefined): boolean {
+  #overlapsWindow(span: SampleSpan | undefined): boolean {
     const { timeMs, windowMs } = this.#request;
     const aroundMs = Math.max(SKEW_MS, windowMs);
     return span !== undefined && span.minTimestampMs <= timeMs + aroundMs && span.maxTimestampMs >= timeMs - aroundMs;
   }
 
-  #seriesOf(
+  #decodeMatching(
     { value }: LogRecord,
     { protocol, span }: SamplesHeaders | DedupedHeaders,
     topic: 'samples' | 'deduped',
   ): readonly DecodedSeries[] {
-    if (!this.#mayHold(span)) return [];
+    if (!this.#overlapsWindow(span)) return [];
     const series = value === null ? undefined : decodeBody(value, protocol, this.#request.maxDecodedBytes);
     if (series === undefined) {
       this.unreadable[topic]++;

@@ -88,7 +88,7 @@ export class FoundSeries {
 
   /** The series must not include the replica label. */
   addCopies(series: DecodedSeries, copies: readonly SampleCopy[]): void {
-    if (copies.length > 0 && this.#isTheOnly(series)) this.#copies.push(...copies);
+    if (copies.length > 0 && this.#registerIfUnique(series)) this.#copies.push(...copies);
   }
 
   /**
@@ -97,10 +97,10 @@ export class FoundSeries {
    */
   addOutputs(series: DecodedSeries, outputs: readonly SampleOutput[], isShown: boolean): void {
     const isKnown = this.#names.size === 1 && this.#names.has(formatSeries(series.labels));
-    if (isShown ? this.#isTheOnly(series) : isKnown) this.#outputs.push(...outputs);
+    if (isShown ? this.#registerIfUnique(series) : isKnown) this.#outputs.push(...outputs);
   }
 
-  #isTheOnly(series: DecodedSeries): boolean {
+  #registerIfUnique(series: DecodedSeries): boolean {
     if (this.#names.size < MAX_SERIES) this.#names.add(formatSeries(series.labels));
     if (this.#names.size <= 1) return true;
     this.#copies = [];

@@ -33,12 +33,12 @@ interface BeforeBarriers {
 
 /** Reconstructs the elections that a shard followed from the barriers in a range of its partition. */
 export function shardElections(barriers: readonly LoggedBarrier[], before: BeforeBarriers): ShardElections {
-  const begun = electedBefore(barriers[0], before);
-  const elections: ShardElection[] = begun === undefined ? [] : [{ ...begun, sourceOffset: -1 }];
+  const initial = electedBefore(barriers[0], before);
+  const elections: ShardElection[] = initial === undefined ? [] : [{ ...initial, sourceOffset: -1 }];
   const ends: number[] = [];
-  let epoch = begun?.epoch ?? 0;
+  let epoch = initial?.epoch ?? 0;
   for (const barrier of barriers) {
-    const election = electionOf(barrier);
+    const election = toElection(barrier);
     // An end carries the epoch that it ends. An election is repeated when the cluster gets more shards.
     if (election === undefined ? barrier.epoch < epoch : barrier.epoch <= epoch) continue;
     ({ epoch } = barrier);
@@ -53,16 +53,16 @@ function electedBefore(
   { elections, state, fromMs }: BeforeBarriers,
 ): ShardElection | undefined {
   if (first !== undefined && first.replica !== null && first.previousReplica === null) return undefined;
-  const known = [...currentElection(state), ...elections];
+  const candidates = [...currentElection(state), ...elections];
   const isBefore = ({ epoch, electedAtMs }: Election): boolean => {
     if (electedAtMs >= fromMs) return false;
     return first === undefined || epoch < first.epoch || (first.replica === null && epoch === first.epoch);
   };
-  const found = known
+  const latest = candidates
     .filter(isBefore)
     .toSorted((a, b) => a.electedAtMs - b.electedAtMs)
     .at(-1);
-  return found && { ...found, effectiveMs: found.electedAtMs };
+  return latest && { ...latest, effectiveMs: latest.electedAtMs };
 }
 
 /** Rebuilds the current election from the cluster's state, since its own record may have expired. */
@@ -88,7 +88,7 @@ function currentElection(state: ClusterState | undefined): readonly Election[] {
   ];
 }
 
-function electionOf(barrier: LoggedBarrier): ShardElection | undefined {
+function toElection(barrier: LoggedBarrier): ShardElection | undefined {
   const { replica, offset: sourceOffset, appendedMs: effectiveMs, ...reported } = barrier;
   return replica === null
     ? undefined

@@ -74,27 +74,29 @@ export function electedAt(
 /** Determines what happened to a copy. It returns `unknown` instead of guessing. */
 export function verdictOn(copy: SampleCopy, evidence: Evidence): Verdict {
   const elected = electedAt(evidence, copy.offset);
-  const output = evidence.outputs.find((one) => one.sourceOffset === copy.offset && isSameTime(one, copy));
-  if (output !== undefined) return emitted(output, elected, evidence);
+  const output = evidence.outputs.find(
+    (candidate) => candidate.sourceOffset === copy.offset && isSameTime(candidate, copy),
+  );
+  if (output !== undefined) return explainEmitted(output, elected, evidence);
   const position = Math.max(evidence.position ?? 0, 1 + Math.max(-1, ...evidence.reached.values()));
   if (copy.offset >= position) return { kind: 'not-yet', position };
-  if (elected === undefined && evidence.ends !== undefined) return waited(copy, evidence);
+  if (elected === undefined && evidence.ends !== undefined) return explainUnelected(copy, evidence);
   if (elected === undefined) {
     return { kind: 'unknown', detail: 'no copy was emitted, and the log retains no earlier election of the cluster' };
   }
-  return notEmitted(copy, elected, evidence);
+  return explainNotEmitted(copy, elected, evidence);
 }
 
 /** Explains a copy that arrived in a shard while no replica was elected. */
-function waited(copy: SampleCopy, evidence: Evidence): Verdict {
+function explainUnelected(copy: SampleCopy, evidence: Evidence): Verdict {
   const next = evidence.elections.find(({ sourceOffset }) => sourceOffset > copy.offset);
   if (next === undefined) return { kind: 'unelected' };
   // The newly elected replica's records are read again, starting with the first one that was waiting.
-  if (next.replica === copy.replica) return notContinued(copy, next, next, evidence);
+  if (next.replica === copy.replica) return explainAtSeam(copy, next, next, evidence);
   return { kind: 'standby', elected: next.replica, epoch: next.epoch };
 }
 
-function emitted(
+function explainEmitted(
   { epoch, sourceOffset, offset: deduped, filled, outOfOrder }: SampleOutput,
   elected: Election | undefined,
   { elections }: Evidence,
@@ -109,7 +111,7 @@ function emitted(
 }
 
 /** Finds the election whose seam covers the copy. The election may precede or follow it. */
-function seamOf(copy: SampleCopy, elected: Election, evidence: Evidence): Election | undefined {
+function findSeam(copy: SampleCopy, elected: Election, evidence: Evidence): Election | undefined {
   const { elections, seamWindowMs } = evidence;
   return elections.find(({ epoch, replica, sourceOffset, electedAtMs, previousReceivedAtMs }) => {
     if (epoch < elected.epoch || replica !== copy.replica || previousReceivedAtMs === null) return false;
@@ -119,12 +121,14 @@ function seamOf(copy: SampleCopy, elected: Election, evidence: Evidence): Electi
 }
 
 /** Explains a copy that dedup processed but did not emit. */
-function notEmitted(copy: SampleCopy, elected: Election, evidence: Evidence): Verdict {
-  const seam = seamOf(copy, elected, evidence);
-  if (seam !== undefined) return notContinued(copy, elected, seam, evidence);
+function explainNotEmitted(copy: SampleCopy, elected: Election, evidence: Evidence): Verdict {
+  const seam = findSeam(copy, elected, evidence);
+  if (seam !== undefined) return explainAtSeam(copy, elected, seam, evidence);
   if (copy.replica !== elected.replica) return { kind: 'standby', elected: elected.replica, epoch: elected.epoch };
-  const known = superseded(copy, emittedBefore(copy, elected.epoch, evidence), elected.epoch);
-  return known ?? heldInFill(copy, elected, evidence) ?? { kind: 'unknown', detail: unknownDetail(elected, evidence) };
+  const verdict = superseded(copy, emittedBefore(copy, elected.epoch, evidence), elected.epoch);
+  return (
+    verdict ?? heldInFill(copy, elected, evidence) ?? { kind: 'unknown', detail: unknownDetail(elected, evidence) }
+  );
 }
 
 /** Looks for a filled sample close enough to explain why the copy was held back. */
@@ -137,15 +141,15 @@ function heldInFill(copy: SampleCopy, { epoch }: Election, { outputs }: Evidence
 }
 
 /** Explains a copy that was not emitted at the seam of `seam`. `elected` was active when it arrived. */
-function notContinued(copy: SampleCopy, elected: Election, seam: Election, evidence: Evidence): Verdict {
+function explainAtSeam(copy: SampleCopy, elected: Election, seam: Election, evidence: Evidence): Verdict {
   const { epoch } = seam;
   const before = emittedBefore(copy, epoch, evidence);
   const continued = before.find((output) => output.epoch === epoch);
   // A sample that was held back is held back again if it is resent.
   const isBefore = continued !== undefined && copy.timestampMs < continued.timestampMs;
-  const known = superseded(copy, isBefore ? before.filter((output) => output.epoch !== epoch) : before, epoch);
-  if (known !== undefined && copy.replica === elected.replica) return known;
-  if (known !== undefined) return { kind: 'standby', elected: elected.replica, epoch: elected.epoch, seam: epoch };
+  const verdict = superseded(copy, isBefore ? before.filter((output) => output.epoch !== epoch) : before, epoch);
+  if (verdict !== undefined && copy.replica === elected.replica) return verdict;
+  if (verdict !== undefined) return { kind: 'standby', elected: elected.replica, epoch: elected.epoch, seam: epoch };
   if ((evidence.reached.get(epoch) ?? -1) <= copy.offset) {
     const detail = `no copy was emitted, and it is not known whether the seam of epoch ${epoch} has been read this far`;
     return { kind: 'unknown', detail };
@@ -181,7 +185,7 @@ function isOutOfOrder({ timestampMs }: SampleCopy, before: readonly SampleOutput
 
 function newestOf(outputs: readonly SampleOutput[]): SampleOutput | undefined {
   return outputs.reduce<SampleOutput | undefined>(
-    (found, output) => (output.timestampMs > (found?.timestampMs ?? -Infinity) ? output : found),
+    (newest, output) => (output.timestampMs > (newest?.timestampMs ?? -Infinity) ? output : newest),
     undefined,
   );
 }
@@ -206,13 +210,13 @@ function isSameTime(a: { readonly timestampMs: number }, b: { readonly timestamp
 
 export function verdictText(verdict: Verdict, partition: number): string {
   const at = (offset: number): string => `${partition}/${offset}`;
-  if (isEmitted(verdict)) return `${outText(verdict)}: deduped ${at(verdict.deduped)}`;
+  if (isEmitted(verdict)) return `${emittedText(verdict)}: deduped ${at(verdict.deduped)}`;
   if ('deduped' in verdict) return supersededText(verdict, at);
   switch (verdict.kind) {
     case 'held-in-fill':
       return `held back: the target was filled from ${verdict.standby} (epoch ${verdict.epoch})`;
     case 'standby':
-      return `standby: ${verdict.elected} was elected (epoch ${verdict.epoch})${againText(verdict.seam)}`;
+      return `standby: ${verdict.elected} was elected (epoch ${verdict.epoch})${seamSuffix(verdict.seam)}`;
     case 'held-back':
       return `held back at the seam of epoch ${verdict.epoch}${behindText(verdict.behindMs)}`;
     case 'unelected':
@@ -238,7 +242,7 @@ function supersededText(
     : `out of order, dropped: older than the last emitted sample, ${newest}`;
 }
 
-function outText(verdict: EmittedVerdict): string {
+function emittedText(verdict: EmittedVerdict): string {
   const { kind, epoch } = verdict;
   if (kind === 'read-again') return `emitted, read again at the seam of epoch ${epoch}`;
   const order = kind === 'emitted' && verdict.outOfOrder ? ', out of order' : '';
@@ -247,7 +251,7 @@ function outText(verdict: EmittedVerdict): string {
   return `emitted${order}${under}${filled}`;
 }
 
-function againText(seam: number | undefined): string {
+function seamSuffix(seam: number | undefined): string {
   return seam === undefined ? '' : `; at the seam of epoch ${seam} an equal or newer timestamp had been emitted`;
 }
 

@@ -47,29 +47,29 @@ export interface HistoryQuery extends ClusterQuery {
 export async function clusterHistory(reader: RecordReader, topics: HaTopics, query: HistoryQuery): Promise<Report> {
   const { sinceMs, nowMs, limit, json } = query;
   const from = sinceMs === undefined ? undefined : Math.max(0, nowMs - sinceMs);
-  const read = await readElections(reader, topics.elections, { ...query, sinceMs: from });
+  const history = await readElections(reader, topics.elections, { ...query, sinceMs: from });
   // A cluster can exist without having had an election in the range.
   const state = await readClusters(reader, topics.clusters);
-  const name = findCluster([...state.clusters, ...read.names], query);
-  const elections = read.elections.filter(({ tenant }) => tenant === name.tenant);
+  const name = findCluster([...state.clusters, ...history.names], query);
+  const elections = history.elections.filter(({ tenant }) => tenant === name.tenant);
   const location = locateCluster(state.clusters, name);
-  const noted = await readSettingsNotes(reader, topics.commands, location);
-  const settings = settingsEvents(name, location, noted.notes).filter(({ notedMs }) => notedMs >= (from ?? 0));
+  const settingsLog = await readSettingsNotes(reader, topics.commands, location);
+  const settings = settingsEvents(name, location, settingsLog.notes).filter(({ notedMs }) => notedMs >= (from ?? 0));
   const events = mergeEvents(elections, settings);
   const shown = events.slice(-limit);
   const notes = [
     ...(elections.length === 0 ? ['no elections'] : []),
-    ...(shown.length < events.length ? [cutNote(shown.length, events.length, settings.length)] : []),
-    ...unreadableNote(topics.elections, read.unreadable),
-    ...unreadableNote(topics.commands, noted.unreadable),
+    ...(shown.length < events.length ? [truncationNote(shown.length, events.length, settings.length)] : []),
+    ...unreadableNote(topics.elections, history.unreadable),
+    ...unreadableNote(topics.commands, settingsLog.unreadable),
   ];
   if (json) return { text: historyJson(shown), notes };
   return { text: shown.length === 0 ? '' : historyText(shown, nowMs), notes };
 }
 
-function cutNote(shown: number, all: number, settings: number): string {
-  const what = settings === 0 ? 'elections' : 'elections and settings';
-  return `the newest ${shown} of ${all} ${what}: raise --limit to see more`;
+function truncationNote(shown: number, total: number, settings: number): string {
+  const noun = settings === 0 ? 'elections' : 'elections and settings';
+  return `the newest ${shown} of ${total} ${noun}: raise --limit to see more`;
 }
 
 function historyJson(events: readonly HistoryEvent[]): string {

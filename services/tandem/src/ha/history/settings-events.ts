@@ -45,13 +45,13 @@ export function mergeEvents(
   settings: readonly SettingsEvent[],
 ): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [];
-  const left = settings.values();
-  let next = left.next();
+  const remaining = settings.values();
+  let next = remaining.next();
   for (const election of elections) {
-    for (; next.done !== true && isBefore(next.value, election); next = left.next()) events.push(next.value);
+    for (; next.done !== true && isBefore(next.value, election); next = remaining.next()) events.push(next.value);
     events.push({ kind: 'election', election });
   }
-  for (; next.done !== true; next = left.next()) events.push(next.value);
+  for (; next.done !== true; next = remaining.next()) events.push(next.value);
   return events;
 }
 
@@ -76,10 +76,10 @@ function changedSettings(
   before: DecisionSettings | undefined,
   after: DecisionSettings,
 ): readonly ChangedSetting[] {
-  const known = before === undefined ? undefined : formatSettings(name, before);
+  const previous = before === undefined ? undefined : formatSettings(name, before);
   return Array.from(formatSettings(name, after), ([setting, to]) => ({
     setting,
-    from: known?.get(setting) ?? null,
+    from: previous?.get(setting) ?? null,
     to,
   })).filter(({ from, to }) => from !== to);
 }

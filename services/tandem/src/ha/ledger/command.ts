@@ -23,14 +23,14 @@ export interface HaLedgerFlags {
 export async function haLedger(args: readonly string[], flags: HaLedgerFlags): Promise<number> {
   const { tenant, json = false } = flags;
   const rangeMs = durationFlag('--range', flags.range, '1h') ?? 0;
-  const by = byOf(flags.by);
+  const by = parseGroupBy(flags.by);
   const { cluster, argv } = takeCluster(args);
   const query = { tenant, cluster, json, rangeMs, by, nowMs: Date.now() };
   printReport(await withExistingLog(argv, (log, topics) => clusterLedger(log, topics, query)));
   return 0;
 }
 
-function byOf(text: string): LedgerBy {
+function parseGroupBy(text: string): LedgerBy {
   if (text === 'minute' || text === 'replica') return text;
   throw new CommandExit(EXIT_CODES.usage, `--by: expected minute or replica, got "${text}"`);
 }
@@ -57,22 +57,22 @@ export async function clusterLedger(reader: RecordReader, topics: HaTopics, quer
   const state = await readClusters(reader, topics.clusters);
   const name = findCluster(state.clusters, query);
   const fromMs = Math.max(0, Math.floor((nowMs - rangeMs) / MINUTE_MS) * MINUTE_MS);
-  const read = await readLedger(reader, topics, { ...name, fromMs });
+  const counts = await readLedger(reader, topics, { ...name, fromMs });
   const elections = await readElections(reader, topics.elections, { ...name, sinceMs: fromMs });
   const ledger = {
     name,
     fromMs,
     untilMs: nowMs,
     by,
-    rows: sumRows(read.rows, by),
-    total: sumRows(read.rows, 'replica'),
-    switches: switchesOf(elections.elections, read.rows),
+    rows: sumRows(counts.rows, by),
+    total: sumRows(counts.rows, 'replica'),
+    switches: switchesOf(elections.elections, counts.rows),
   };
   const notes = [
-    ...(read.rows.length === 0 ? ['nothing was counted in this range: try a longer --range'] : []),
+    ...(counts.rows.length === 0 ? ['nothing was counted in this range: try a longer --range'] : []),
     ...unreadableNote(topics.clusters, state.unreadable),
     ...unreadableNote(topics.elections, elections.unreadable),
-    ...unreadableNote(topics.ledger, read.unreadable),
+    ...unreadableNote(topics.ledger, counts.unreadable),
   ];
   return { text: json ? ledgerJson(ledger) : ledgerText(ledger), notes };
 }
@@ -88,22 +88,22 @@ function sumRows(rows: readonly TallyRow[], by: LedgerBy): readonly TallyRow[] {
 function switchesOf(elections: readonly Election[], rows: readonly TallyRow[]): readonly LedgerSwitch[] {
   const switches = elections.filter(({ previousReplica }) => previousReplica !== null);
   return switches.map((election) => {
-    const ofSeam = rows.filter(({ epoch }) => epoch === election.epoch);
+    const seamRows = rows.filter(({ epoch }) => epoch === election.epoch);
     return {
       election,
-      caughtUp: sumOf(ofSeam, ({ caughtUp }) => caughtUp),
-      held: sumOf(ofSeam, ({ held }) => held),
-      markers: sumOf(ofSeam, ({ markers }) => markers),
-      widestSeamMs: Math.max(0, ...ofSeam.map(({ widestSeamMs }) => widestSeamMs)),
+      caughtUp: sumBy(seamRows, ({ caughtUp }) => caughtUp),
+      held: sumBy(seamRows, ({ held }) => held),
+      markers: sumBy(seamRows, ({ markers }) => markers),
+      widestSeamMs: Math.max(0, ...seamRows.map(({ widestSeamMs }) => widestSeamMs)),
     };
   });
 }
 
-function sumOf(rows: readonly TallyRow[], valueOf: (row: TallyRow) => number): number {
+function sumBy(rows: readonly TallyRow[], valueOf: (row: TallyRow) => number): number {
   return rows.reduce((sum, row) => sum + valueOf(row), 0);
 }
 
-/** Allows for clock skew between brokers, which can make a row search older than the minute it covers. */
+/** Allows for clock skew between brokers, which can make a row look older than the minute it covers. */
 const CLOCK_MARGIN_MS = 60_000;
 
 interface LedgerRequest extends ClusterName {
@@ -112,7 +112,7 @@ interface LedgerRequest extends ClusterName {
 }
 
 /** Holds one summed row per minute, replica and epoch. */
-interface LedgerRead {
+interface LedgerCounts {
   readonly rows: readonly TallyRow[];
   readonly unreadable: number;
 }
@@ -127,10 +127,10 @@ async function readLedger(
   reader: RecordReader,
   topics: Pick<HaTopics, 'ledger' | 'tallies'>,
   { tenant, cluster, fromMs }: LedgerRequest,
-): Promise<LedgerRead> {
+): Promise<LedgerCounts> {
   let unreadable = 0;
   const open = await readTallies(reader, topics.tallies, () => unreadable++);
-  const written = new Map<number, number>();
+  const writtenOffsets = new Map<number, number>();
   const total = new Tally();
   const add = (row: TallyRow): void => {
     if (row.tenant === tenant && row.cluster === cluster && row.minuteMs >= fromMs) total.addRow(row);
@@ -141,12 +141,12 @@ async function readLedger(
       unreadable++;
       return;
     }
-    written.set(partition, Math.max(written.get(partition) ?? 0, decoded.value.throughOffset));
+    writtenOffsets.set(partition, Math.max(writtenOffsets.get(partition) ?? 0, decoded.value.throughOffset));
     add(decoded.value);
   };
   await readTopic(reader, { topic: topics.ledger, fromMs: Math.max(0, fromMs - CLOCK_MARGIN_MS), apply });
   for (const [partition, { generation, tally }] of open.entries()) {
-    if (generation >= (written.get(partition) ?? 0)) tally.rows.forEach(add);
+    if (generation >= (writtenOffsets.get(partition) ?? 0)) tally.rows.forEach(add);
   }
   return { rows: total.rows, unreadable };
 }

@@ -29,17 +29,17 @@ export function ledgerText({ name, fromMs, untilMs, by, rows, total, switches }:
   if (rows.length === 0) return fields;
   const parts = [fields];
   if (by === 'minute') {
-    const minutes = rows.map((row) => [formatTime(row.minuteMs), ...cellsOf(row)]);
+    const minutes = rows.map((row) => [formatTime(row.minuteMs), ...rowCells(row)]);
     parts.push(formatTable(['MINUTE', ...HEAD], minutes), 'Total:');
   }
-  parts.push(formatTable(HEAD, total.map(cellsOf)));
+  parts.push(formatTable(HEAD, total.map(rowCells)));
   if (switches.length > 0) parts.push('Switches:', formatTable(SWITCH_HEAD, switches.map(switchCells)));
   return parts.join('\n\n');
 }
 
-function cellsOf(row: TallyRow): readonly string[] {
+function rowCells(row: TallyRow): readonly string[] {
   const { replica, records, samples, emitted, caughtUp, filled, markers, dropped } = row;
-  const drops = reasonsOf(dropped).map(([reason, count]) => `${reason} ${count}`);
+  const drops = sortedReasons(dropped).map(([reason, count]) => `${reason} ${count}`);
   const counts = [records, samples, emitted, caughtUp, filled, markers].map(String);
   return [replica ?? NOTHING, ...counts, drops.length === 0 ? NOTHING : drops.join(', ')];
 }
@@ -67,7 +67,7 @@ export function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: Cluste
       caught_up: row.caughtUp,
       filled: row.filled,
       stale_markers: row.markers,
-      dropped: Object.fromEntries(reasonsOf(row.dropped)),
+      dropped: Object.fromEntries(sortedReasons(row.dropped)),
     })),
     switches: switches.map(({ election, caughtUp, held, markers, widestSeamMs }) => ({
       epoch: election.epoch,
@@ -83,7 +83,7 @@ export function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: Cluste
   });
 }
 
-function reasonsOf(dropped: Readonly<Record<string, number>>): readonly (readonly [string, number])[] {
+function sortedReasons(dropped: Readonly<Record<string, number>>): readonly (readonly [string, number])[] {
   return Object.entries(dropped).toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 

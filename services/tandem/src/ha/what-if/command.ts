@@ -47,8 +47,8 @@ export async function haWhatIf(args: readonly string[], flags: HaWhatIfFlags): P
     handover: flags.handover,
   });
   if (Object.keys(changes).length === 0) {
-    const wanted = '--failover-timeout, --failover-sample-timeout, --handover or --no-handover';
-    throw new CommandExit(EXIT_CODES.usage, `nothing to compare with: expected ${wanted}`);
+    const expected = '--failover-timeout, --failover-sample-timeout, --handover or --no-handover';
+    throw new CommandExit(EXIT_CODES.usage, `nothing to compare with: expected ${expected}`);
   }
   const { cluster, argv } = takeCluster(args);
   const onProgress = progressLines({ doing: 'replaying', write: console.error, now: Date.now });
@@ -88,19 +88,19 @@ export async function whatIf(reader: RecordReader, topics: HaTopics, query: What
   const { of, partition } = location;
   const configured = query.settingsOf(name.tenant, clusterId(name.tenant, name.cluster));
   const timeline = new SettingsTimeline(name, await readSettingsChanges(reader, topics, location), configured);
-  const read = await readElections(reader, topics.elections, name);
-  const elections = read.elections.filter(({ sourcePartition }) => sourcePartition === partition);
+  const history = await readElections(reader, topics.elections, name);
+  const elections = history.elections.filter(({ sourcePartition }) => sourcePartition === partition);
   const fromMs = Math.max(0, nowMs - rangeMs);
   const override = (active: ElectionSettings): ElectionSettings => withOverrides(active, changes);
-  const start = await startOf(reader, topics, { name, location, elections, fromMs, timeline, override });
+  const start = await findReplayStart(reader, topics, { name, location, elections, fromMs, timeline, override });
   const { from, judgedFrom, until, elected, pinned } = start;
-  const replayOf = (changed?: typeof override): ElectionReplay => {
+  const createReplay = (changed?: typeof override): ElectionReplay => {
     const replay = new ElectionReplay(timeline.at(from), changed);
     const id = { tenant: name.tenant, cluster: clusterId(name.tenant, name.cluster) };
-    if (elected !== undefined) replay.begin(id, { ...elected, pinned }, start.sinceMs);
+    if (elected !== undefined) replay.start(id, { ...elected, pinned }, start.sinceMs);
     return replay;
   };
-  const replays = { baseline: replayOf(), modified: replayOf(override) };
+  const replays = { baseline: createReplay(), modified: createReplay(override) };
   const replayed = await replayRecords(reader, {
     ...name,
     of,
@@ -126,10 +126,10 @@ export async function whatIf(reader: RecordReader, topics: HaTopics, query: What
   };
   const inRange = elections.filter(({ electedAtMs }) => electedAtMs >= fromMs).length;
   const notes = [
-    ...notesOf(result, start.isOldest),
+    ...replayNotes(result, start.isOldest),
     ...differsFromLog(result, inRange),
     ...unreadableNote(topics.clusters, state.unreadable),
-    ...unreadableNote(topics.elections, read.unreadable),
+    ...unreadableNote(topics.elections, history.unreadable),
     ...unreadableNote(topics[of], replayed.unreadable),
   ];
   return { text: query.json ? whatIfJson(result) : whatIfText(result), notes };
@@ -158,7 +158,7 @@ interface ReplayStart {
   readonly isOldest: boolean;
 }
 
-async function startOf(
+async function findReplayStart(
   reader: RecordReader,
   topics: HaTopics,
   { name, location, elections, fromMs, timeline, override }: StartQuery,
@@ -172,10 +172,10 @@ async function startOf(
   const sinceMs = Math.max(0, fromMs - longestMemoryMs(settings));
   const rest = { judgedFrom, until: end, elected, sinceMs, isOldest: start === judgedFrom };
   if (elected === undefined) return { ...rest, from: judgedFrom, pinned: false };
-  const recalled = await recallFrom(reader, topic, partition, elected, sinceMs);
+  const warmUpFrom = await warmUpOffset(reader, topic, partition, elected, sinceMs);
   const pin = { ...name, epoch: elected.epoch, beforeOffset: judgedFrom };
   const pinned = await wasPinned(reader, topics.commands, pin);
-  return { ...rest, from: Math.min(Math.max(recalled, start), judgedFrom), pinned };
+  return { ...rest, from: Math.min(Math.max(warmUpFrom, start), judgedFrom), pinned };
 }
 
 function overrideSpans(
@@ -199,12 +199,12 @@ function withOverrides(
   return {
     ...active,
     ...more,
-    ...(failoverTimeoutMs === undefined ? {} : timeoutOf(active, failoverTimeoutMs)),
+    ...(failoverTimeoutMs === undefined ? {} : timeoutOverride(active, failoverTimeoutMs)),
     ...(handover === undefined ? {} : { handover: { ...active.handover, enabled: handover } }),
   };
 }
 
-function timeoutOf({ learned }: ElectionSettings, timeout: number | 'auto') {
+function timeoutOverride({ learned }: ElectionSettings, timeout: number | 'auto') {
   if (timeout !== 'auto') return { failoverTimeoutMs: timeout, learned: null };
   const { failoverTimeoutMs } = DEFAULT_ELECTION_SETTINGS;
   return { failoverTimeoutMs, learned: learned ?? DEFAULT_LEARNED_TIMEOUT };
@@ -222,7 +222,7 @@ function longestMemoryMs(settings: readonly ElectionSettings[]): number {
 }
 
 /** Returns the offset at which the warm-up starts: after the election, but no earlier than `sinceMs`. */
-async function recallFrom(
+async function warmUpOffset(
   reader: RecordReader,
   topic: string,
   partition: number,
@@ -233,7 +233,7 @@ async function recallFrom(
   return elected.electedAtMs >= sinceMs ? Math.max(since, elected.sourceOffset + 1) : since;
 }
 
-function notesOf({ electedAtStart, read, other }: WhatIf, fromOldest: boolean): readonly string[] {
+function replayNotes({ electedAtStart, read, other }: WhatIf, fromOldest: boolean): readonly string[] {
   const notes: string[] = [];
   if (electedAtStart === null) {
     notes.push('no election before the range is known: the first replica to send samples is elected');
@@ -244,14 +244,14 @@ function notesOf({ electedAtStart, read, other }: WhatIf, fromOldest: boolean): 
   const [problem] = other.spans.flatMap(({ settings }) => checkElectionSettings(settings) ?? []);
   if (problem !== undefined) {
     notes.push(
-      `Tandem would reject these settings at startup: ${KEY_OF[problem.setting] ?? problem.setting}: ${problem.problem}`,
+      `Tandem would reject these settings at startup: ${CONFIG_KEYS[problem.setting] ?? problem.setting}: ${problem.problem}`,
     );
   }
   return notes;
 }
 
 /** The configuration keys of the settings that an override can make invalid. */
-const KEY_OF: Readonly<Partial<Record<keyof ElectionSettings, string>>> = {
+const CONFIG_KEYS: Readonly<Partial<Record<keyof ElectionSettings, string>>> = {
   failoverTimeoutMs: 'dedup.failover_timeout',
   learned: 'dedup.failover_timeout_min',
   failoverSampleTimeoutMs: 'dedup.failover_sample_timeout',
@@ -264,10 +264,10 @@ function lostNote({ lost }: ReplayRead): readonly string[] {
 
 /** Warns if the baseline replay disagrees with the elections in the log, which is authoritative. */
 function differsFromLog({ configured, read }: WhatIf, inLog: number): readonly string[] {
-  const { electionCount: held } = configured.outcome;
-  if (held === inLog || read.judged === 0) return [];
+  const { electionCount } = configured.outcome;
+  if (electionCount === inLog || read.judged === 0) return [];
   return [
-    `the log has ${inLog} elections in this range, the replay as configured ${held}: ` +
+    `the log has ${inLog} elections in this range, the replay as configured ${electionCount}: ` +
       'the replay lacks earlier state, or the settings of that time have expired',
   ];
 }

@@ -75,7 +75,7 @@ export class ElectionReplay {
   }
 
   /** Starts with an elected replica whose records before `sinceMs` are unknown. */
-  begin(cluster: Pick<JudgedRecord, 'tenant' | 'cluster'>, elected: InitialElection, sinceMs: number): void {
+  start(cluster: Pick<JudgedRecord, 'tenant' | 'cluster'>, elected: InitialElection, sinceMs: number): void {
     const { electedAtMs, replica } = elected;
     const timestampMs = Math.max(electedAtMs, sinceMs);
     this.#table.advance(timestampMs);
@@ -102,7 +102,7 @@ export class ElectionReplay {
   judge(record: JudgedRecord, offset: number): void {
     const decision = this.#table.judge(record);
     const { effect } = decision;
-    if (effect?.kind === 'elect') this.#elected(effect.election, offset);
+    if (effect?.kind === 'elect') this.#recordElection(effect.election, offset);
     if (decision.verdict !== 'accept') return;
     this.#closeGap();
     this.#acceptedMs = this.#table.nowMs;
@@ -115,7 +115,7 @@ export class ElectionReplay {
     offset: number,
   ): void {
     const { effect } = this.#table.applyOperatorCommand(cluster, command);
-    if (effect?.kind === 'elect') this.#elected(effect.election, offset);
+    if (effect?.kind === 'elect') this.#recordElection(effect.election, offset);
   }
 
   /** Returns the result so far, counting the time since the last accepted record as a gap. */
@@ -130,7 +130,7 @@ export class ElectionReplay {
     };
   }
 
-  #elected(election: Pick<Election, 'replica' | 'reason' | 'detail' | 'previous'>, offset: number): void {
+  #recordElection(election: Pick<Election, 'replica' | 'reason' | 'detail' | 'previous'>, offset: number): void {
     const timeMs = this.#table.nowMs;
     const from = election.previous?.replica ?? null;
     const silenceMs = from === null || this.#acceptedMs === undefined ? null : timeMs - this.#acceptedMs;

@@ -61,7 +61,7 @@ export async function replayRecords(reader: RecordReader, request: ReplayRequest
   for await (const batch of reader.read({ topic, partition, from, until })) {
     const { lostFrom, records, nextOffset } = batch;
     if (lostFrom !== undefined) run.lost((records[0]?.offset ?? nextOffset) - lostFrom);
-    for (const record of records) run.show(record);
+    for (const record of records) run.process(record);
     onProgress((nextOffset - from) / (until - from));
   }
   return run.read;
@@ -98,7 +98,7 @@ class ReplayRun {
     this.#lost += count;
   }
 
-  show(record: LogRecord): void {
+  process(record: LogRecord): void {
     this.#clockMs = Math.max(this.#clockMs, record.timestampMs);
     const isJudged = record.offset >= this.#request.judgedFrom;
     this.#configure(record.offset);
@@ -133,15 +133,15 @@ class ReplayRun {
 
   /** Only commands within the range are applied. The initial state already reflects earlier ones. */
   #applyCommand(record: LogRecord): void {
-    const given = decodeCommand(record);
-    if (given === undefined) {
+    const decoded = decodeCommand(record);
+    if (decoded === undefined) {
       this.#unreadable++;
       return;
     }
     const { tenant, cluster } = this.#request;
-    if (given.tenant !== tenant || given.cluster !== cluster) return;
+    if (decoded.tenant !== tenant || decoded.cluster !== cluster) return;
     for (const replay of this.#request.replays) {
-      replay.applyOperatorCommand({ tenant, cluster: this.#cluster }, given.command, record.offset);
+      replay.applyOperatorCommand({ tenant, cluster: this.#cluster }, decoded.command, record.offset);
     }
   }
 
@@ -157,9 +157,9 @@ class ReplayRun {
 }
 
 /** Undefined for a record that plays no part in elections. */
-type Electing = JudgedRecord | 'unreadable' | undefined;
+type ElectionInput = JudgedRecord | 'unreadable' | undefined;
 
-function sampleRecord(record: LogRecord, clockMs: number): Electing {
+function sampleRecord(record: LogRecord, clockMs: number): ElectionInput {
   if (!isBody(record.headers)) return undefined;
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok) return 'unreadable';
@@ -167,7 +167,7 @@ function sampleRecord(record: LogRecord, clockMs: number): Electing {
   return decoded.headers.shard === undefined ? judgedRecord(record, decoded.headers, clockMs) : undefined;
 }
 
-function heartbeat(record: LogRecord, clockMs: number): Electing {
+function heartbeat(record: LogRecord, clockMs: number): ElectionInput {
   const decoded = heartbeatRecord.decode(record);
   if (!decoded.ok) return 'unreadable';
   const { replica, shards } = decoded.value;
@@ -201,7 +201,7 @@ export async function wasPinned(reader: RecordReader, topic: string, query: PinQ
   const apply = (record: LogRecord): void => {
     if (isSettings(record.headers)) return;
     const decoded = commandRecord.decode(record);
-    if (!decoded.ok || !isOf(decoded.value, query)) return;
+    if (!decoded.ok || !matchesEpoch(decoded.value, query)) return;
     const { outcome, sourceOffset } = decoded.value;
     const offset = sourceOffset ?? Infinity;
     if ((outcome !== 'pinned' && outcome !== 'released') || offset >= query.beforeOffset || offset < newestOffset)
@@ -213,6 +213,6 @@ export async function wasPinned(reader: RecordReader, topic: string, query: PinQ
   return pinned;
 }
 
-function isOf({ tenant, cluster, epoch }: Command, query: PinQuery): boolean {
+function matchesEpoch({ tenant, cluster, epoch }: Command, query: PinQuery): boolean {
   return tenant === query.tenant && cluster === query.cluster && epoch === query.epoch;
 }

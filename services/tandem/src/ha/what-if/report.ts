@@ -95,7 +95,7 @@ function difference(configured: number | null, other: number | null): number | n
 export function whatIfText(result: WhatIf): string {
   const { configured, other } = result;
   return [
-    formatFields(fieldsOf(result)),
+    formatFields(summaryFields(result)),
     formatTable(['REPLAYED', 'CONFIGURED', 'WHAT-IF', 'DIFFERENCE'], comparison(configured, other)),
     electionsText('as configured', configured.outcome, result.location.partition),
     electionsText('what if', other.outcome, result.location.partition),
@@ -104,7 +104,7 @@ export function whatIfText(result: WhatIf): string {
 
 type Field = readonly [name: string, value: string];
 
-function fieldsOf({ name, location, fromMs, untilMs, read, electedAtStart }: WhatIf): readonly Field[] {
+function summaryFields({ name, location, fromMs, untilMs, read, electedAtStart }: WhatIf): readonly Field[] {
   const { firstMs, lastMs, judged } = read;
   const { replica = 'unknown', epoch, pinned = false } = electedAtStart ?? {};
   const elected = `${replica}${epoch === undefined ? '' : ` (epoch ${epoch}${pinned ? ', pinned' : ''})`}`;
@@ -121,7 +121,8 @@ function fieldsOf({ name, location, fromMs, untilMs, read, electedAtStart }: Wha
 }
 
 function comparison(a: Replayed, b: Replayed): readonly (readonly string[])[] {
-  const setting = (name: string, ...how: SettingText): readonly string[] => settingRow(name, [a.spans, b.spans], how);
+  const setting = (name: string, ...accessors: SettingText): readonly string[] =>
+    settingRow(name, [a.spans, b.spans], accessors);
   const count = (name: string, key: 'electionCount' | 'flaps'): readonly string[] => [
     name,
     String(a.outcome[key]),
@@ -162,7 +163,7 @@ function settingRow(
 ): readonly string[] {
   const texts = [a, b].map((spans) => {
     const all = spans.map(({ settings }) => text(settings));
-    return all.filter((each, index) => each !== all[index - 1]).join(' → ');
+    return all.filter((value, index) => value !== all[index - 1]).join(' → ');
   });
   // A difference is shown only if it is constant over the range.
   const differences = new Set(
@@ -199,15 +200,15 @@ function signed(value: number, format: (value: number) => string): string {
   return value > 0 ? `+${format(value)}` : format(value);
 }
 
-function electionsText(which: string, { elections, electionCount: held }: ReplayOutcome, partition: number): string {
-  if (held === 0) return `No elections, ${which}.`;
-  const some = elections.length < held ? ` (the newest ${elections.length} of ${held})` : '';
-  const rows = elections.map((election) => rowOf(election, partition));
+function electionsText(title: string, { elections, electionCount }: ReplayOutcome, partition: number): string {
+  if (electionCount === 0) return `No elections, ${title}.`;
+  const truncation = elections.length < electionCount ? ` (the newest ${elections.length} of ${electionCount})` : '';
+  const rows = elections.map((election) => electionRow(election, partition));
   const head = ['TIME', 'FROM', 'TO', 'REASON', 'SILENCE', 'PARTITION/OFFSET'];
-  return `Elections, ${which}${some}:\n\n${formatTable(head, rows)}`;
+  return `Elections, ${title}${truncation}:\n\n${formatTable(head, rows)}`;
 }
 
-function rowOf(
+function electionRow(
   { timeMs, from, to, reason, detail, silenceMs, offset }: ReplayedElection,
   partition: number,
 ): readonly string[] {

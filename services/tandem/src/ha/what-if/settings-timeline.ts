@@ -55,13 +55,13 @@ export class SettingsTimeline {
 
   /** Returns the settings active in an offset range, oldest first, omitting changes that do not affect the cluster. */
   between(from: number, until: number): readonly [SettingsSpan, ...SettingsSpan[]] {
-    let before: SettingsSpan = { fromOffset: from, settings: this.at(from) };
+    let previous: SettingsSpan = { fromOffset: from, settings: this.at(from) };
     const later: SettingsSpan[] = [];
-    const first = before;
+    const first = previous;
     for (const { fromOffset, elections } of this.#changes) {
-      if (fromOffset <= from || fromOffset >= until || isSame(elections, before.settings)) continue;
-      before = { fromOffset, settings: elections };
-      later.push(before);
+      if (fromOffset <= from || fromOffset >= until || isSame(elections, previous.settings)) continue;
+      previous = { fromOffset, settings: elections };
+      later.push(previous);
     }
     return [first, ...later];
   }
