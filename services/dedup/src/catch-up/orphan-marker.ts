@@ -41,7 +41,7 @@ export class OrphanMarker {
     state.index.table(keyText(key)).setEpoch(epoch);
     const waiting = new Map(orphans.map(({ high, low, timestampMs }) => [seriesKey(high, low), timestampMs]));
     const range = { key: keyText(key), sinceMs, unwritten: unwritten().flatMap(({ outputs }) => outputs) };
-    await state.history.each(range, (record, headers) => {
+    await state.history.forEach(range, (record, headers) => {
       if (waiting.size === 0) return 'enough';
       const { span } = headers;
       if (span === undefined || span.maxTimestampMs < sinceMs || (headers.epoch ?? 0) >= beforeEpoch) return undefined;

@@ -175,11 +175,11 @@ export class FailoverCatchUp extends CatchUp {
     const emitted = { key: keyText(key), sinceMs, unwritten: unwritten().flatMap(({ outputs }) => outputs) };
     await state.history.feed(emitted, ({ epoch = 0, fill, receivedAtMs }) => {
       if (epoch >= seam.epoch) return undefined;
-      table.begin(epoch, fill !== undefined);
+      table.setSource(epoch, fill !== undefined);
       return {
         advance: (high, low, timestampMs, item) => {
           const counts = !isFarAhead(timestampMs, receivedAtMs + leadMs);
-          if (counts && timestampMs >= sinceMs) table.note(high, low, timestampMs, item);
+          if (counts && timestampMs >= sinceMs) table.recordEmitted(high, low, timestampMs, item);
           return true;
         },
       };

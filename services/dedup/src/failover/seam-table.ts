@@ -93,12 +93,12 @@ export class SeamTable {
   }
 
   /** Sets the source of the next samples. The distance between two sources is an earlier seam, not an interval. */
-  begin(epoch: number, isFilled = false): void {
+  setSource(epoch: number, isFilled = false): void {
     this.#source = 2 * epoch + Number(isFilled);
   }
 
   /** Records an emitted sample of the previous replica. Each series must be given in order. */
-  note(high: number, low: number, timestampMs: number, sample: SeamSample): void {
+  recordEmitted(high: number, low: number, timestampMs: number, sample: SeamSample): void {
     let slot = this.#findSlot(high, low);
     if (this.#flags(slot) === 0) slot = this.#insert(slot, high, low);
     const at = slot * NUMBERS;

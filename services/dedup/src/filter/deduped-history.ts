@@ -101,7 +101,7 @@ export class DedupedHistory {
   async lookBack(range: HistoryRange, index: SeriesIndex): Promise<void> {
     const { key } = range;
     const table = new SeriesTable({ capacity: 0 });
-    const floorMs = await this.each(range, (record, headers): undefined => {
+    const floorMs = await this.forEach(range, (record, headers): undefined => {
       this.#recall(record, headers, table);
       this.noteAhead(record, headers, index, key);
     });
@@ -114,14 +114,14 @@ export class DedupedHistory {
    * @param getTracker returns the tracker for a record, or `undefined` to skip it
    */
   async feed(range: HistoryRange, getTracker: (headers: DedupedHeaders) => SeriesTracker | undefined): Promise<void> {
-    await this.each(range, (record, headers): undefined => {
+    await this.forEach(range, (record, headers): undefined => {
       const tracker = getTracker(headers);
       if (tracker !== undefined) this.observe(record, headers, tracker);
     });
   }
 
   /** Visits a key's records in order, including all with samples from `sinceMs` on. Returns the floor. */
-  async each({ key, sinceMs, unwritten }: HistoryRange, visit: HistoryVisitor): Promise<number> {
+  async forEach({ key, sinceMs, unwritten }: HistoryRange, visit: HistoryVisitor): Promise<number> {
     const { reader, source } = this.#options;
     const { end } = await reader.bounds(source.topic, source.partition);
     const { from, floorMs } = await this.#startBefore(sinceMs, end);

@@ -87,7 +87,7 @@ export class EmittedSamples {
     if (missing.size === 0) return needed;
     if (this.#memoryBytes > MAX_BYTES) this.#byKey.clear();
     const sinceMs = [...missing.keys()].reduce((a, b) => Math.min(a, b));
-    await this.#history.each({ ...range, sinceMs }, (record, headers): undefined => {
+    await this.#history.forEach({ ...range, sinceMs }, (record, headers): undefined => {
       this.#enter(missing, record, headers);
     });
     this.#byKey.set(range.key, new Map([...(this.#byKey.get(range.key) ?? []), ...needed]));

@@ -107,7 +107,7 @@ export class PartitionProcessor {
     if (isSettings(record.headers)) {
       if (this.#settings.take(record, transaction)) this.#configure(record, transaction);
     } else if (isCommand(record.headers)) this.#handleCommand(record, transaction);
-    else if (senderRecord.is(record.headers)) this.#unpaired.take(record, transaction);
+    else if (senderRecord.is(record.headers)) this.#unpaired.handleReport(record, transaction);
     else return this.#external.control(record, transaction);
     return true;
   }

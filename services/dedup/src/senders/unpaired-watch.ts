@@ -20,7 +20,7 @@ export class UnpairedWatch {
   }
 
   /** Handles one report. */
-  take(record: LogRecord, transaction: Transaction): void {
+  handleReport(record: LogRecord, transaction: Transaction): void {
     const { metrics, logger, state } = this.#options;
     const decoded = senderRecord.decode(record);
     const problem = decoded.ok ? validateSender(decoded.value) : decoded.problem;

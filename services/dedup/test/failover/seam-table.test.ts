@@ -10,7 +10,7 @@ const MARKER: SeamSample = { value: NaN, stale: true, monotonic: false };
 /** Returns a seam whose previous replica sent these samples of series 1/1. Times are in seconds. */
 function seamOf(samples: readonly (readonly [number, SeamSample])[]): SeamTable {
   const table = new SeamTable();
-  for (const [seconds, sample] of samples) table.note(1, 1, seconds * 1000, sample);
+  for (const [seconds, sample] of samples) table.recordEmitted(1, 1, seconds * 1000, sample);
   return table;
 }
 
@@ -123,7 +123,7 @@ test('S6: a suppressed counter is not an orphan and ends with the successor’s 
 
 test('S6: at the last record, a series seen only once is assumed to be slow', () => {
   const table = seamOf([[0, gauge(1)]]);
-  for (const timestampMs of [0, 5000]) table.note(3, 3, timestampMs, gauge(1));
+  for (const timestampMs of [0, 5000]) table.recordEmitted(3, 3, timestampMs, gauge(1));
   table.admits(2, 2, 89_000, gauge(1));
   expect(table.takeOrphans(true).map(({ high }) => high)).toEqual([3]);
   table.admits(2, 2, 90_000, gauge(1));
@@ -298,7 +298,7 @@ test('tracks any number of series independently', () => {
       fc.uniqueArray(fc.tuple(fc.integer(), fc.integer()), { selector: String, maxLength: 500 }),
       (series) => {
         const table = new SeamTable();
-        series.forEach(([high, low], i) => table.note(high, low, i + 1, gauge(i)));
+        series.forEach(([high, low], i) => table.recordEmitted(high, low, i + 1, gauge(i)));
         expect(table.size).toBe(series.length);
         series.forEach(([high, low], i) => {
           expect(table.admits(high, low, i + 1, gauge(0))).toBe(false);
@@ -319,7 +319,7 @@ test('S3: the seam is 0.5 to 1.5 intervals wide for any scrape offset', () => {
     fc.property(phases, ({ interval, phase, died }) => {
       const table = new SeamTable();
       const step = interval * 1000;
-      for (let i = 0; i <= died; i++) table.note(1, 1, i * step, counter(i));
+      for (let i = 0; i <= died; i++) table.recordEmitted(1, 1, i * step, counter(i));
       const first = Array.from({ length: died + 4 }, (_, i) => Math.floor((i + phase) * step)).find((ms) =>
         table.admits(1, 1, ms, counter(ms / step)),
       );

@@ -38,8 +38,8 @@ class ClusterModel {
     const sinceMs = times.endMs - SETTINGS.seamWindowMs;
     const table = new SeamTable();
     for (const { series, timestampMs, value, epoch: of } of this.out.flat()) {
-      table.begin(of);
-      if (timestampMs >= sinceMs) table.note(...fingerprintOf(series), timestampMs, sampleOf(value));
+      table.setSource(of);
+      if (timestampMs >= sinceMs) table.recordEmitted(...fingerprintOf(series), timestampMs, sampleOf(value));
     }
     const ends = new MarkerSchedule(times.nowMs);
     this.#seam = { table, ends, epoch, sinceMs, untilMs: times.nowMs + SETTINGS.seamWindowMs };
