@@ -22,12 +22,12 @@ function manifestOf(folder) {
 function locate(file) {
   let folder = dirname(file);
   while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder);
-  const { root = 'src', layers, pure = [] } = manifestOf(folder).tandem ?? {};
+  const { root = 'src', layers = [], pure = [] } = manifestOf(folder).tandem ?? {};
   const path = relative(join(folder, root), file);
   if (path.startsWith('..')) return undefined;
   const holdsFile = (entry) => (entry === '.' ? !path.includes('/') : `${path}/`.startsWith(`${entry}/`));
-  const [layer] = (layers ?? []).filter(holdsFile).sort((a, b) => b.length - a.length);
-  return { folder, path, layer, rank: layers?.indexOf(layer), isPure: pure.some(holdsFile) };
+  const [layer] = layers.filter(holdsFile).sort((a, b) => b.length - a.length);
+  return { folder, path, layer, rank: layers.indexOf(layer), isPure: pure.some(holdsFile) };
 }
 
 /** Returns the source file that an import names, or undefined for a library. */

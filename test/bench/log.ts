@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+
 import { type Log, type OutgoingRecord, partitionOf, topicName, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { clusterKey, encodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';

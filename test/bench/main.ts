@@ -1,5 +1,6 @@
 // The entry point of `npm run bench`.
 import { parseArgs } from 'node:util';
+
 import { benchAlerts } from './alerts/benchmark.ts';
 import { benchDedup } from './dedup/benchmark.ts';
 import { benchHistory } from './history/benchmark.ts';
@@ -7,7 +8,7 @@ import { benchIngest } from './ingest/cost.ts';
 import { benchGrowth } from './ingest/growth.ts';
 import { benchLatency } from './ingest/latency.ts';
 import { benchMemory } from './ingest/memory.ts';
-import { type Selection } from './ingest/run.ts';
+import type { Selection } from './ingest/run.ts';
 import { SUBJECTS } from './ingest/subject.ts';
 import { renderBenchmarks, RESULTS, writeResult } from './report.ts';
 import { benchRollup } from './rollup/benchmark.ts';

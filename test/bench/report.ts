@@ -1,4 +1,5 @@
 import { machineText } from '@tandem/testing';
+
 import { writeSections } from '../harness/report/page.ts';
 import { ResultFiles } from '../harness/report/result-files.ts';
 import { type AlertsResult, renderAlerts } from './alerts/benchmark.ts';

@@ -1,5 +1,6 @@
-import { type Protocol } from '@tandem/remote-write';
-import { type BodySpec } from '../harness/load/bodies.ts';
+import type { Protocol } from '@tandem/remote-write';
+
+import type { BodySpec } from '../harness/load/bodies.ts';
 
 export interface Workload {
   readonly id: string;

@@ -3,11 +3,11 @@ import {
   AlertsFleet,
   delay,
   kafkaProcess,
+  type KafkaProcess,
   postAlert,
   startKafka,
   until,
   Webhook,
-  type KafkaProcess,
   type WebhookBehaviour,
   type WebhookDelivery,
 } from '@tandem/testing';

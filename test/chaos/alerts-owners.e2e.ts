@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { acquireKafka, AlertsFleet, delay, kafka, postAlert, until, Webhook, type Kafka } from '@tandem/testing';
+import { acquireKafka, AlertsFleet, delay, kafka, type Kafka, postAlert, until, Webhook } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 /** With this many groups, each instance owns some. */

@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { KafkaCluster, kafkaProcess, redisServer } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
 import { rounds, RUN_TIMEOUT_MS } from './run.ts';
 import { type BrokerFailure, expectToSurviveBrokers } from './scenarios/broker-failures.ts';

@@ -1,8 +1,9 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
-import { type Log } from '@tandem/log';
+import type { Log } from '@tandem/log';
 import { openKafkaLog } from '@tandem/log/kafka';
 import { KafkaCluster, kafkaProcess, redisServer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
 import { RUN_TIMEOUT_MS } from './run.ts';
 import { expectToSurviveBrokers } from './scenarios/broker-failures.ts';

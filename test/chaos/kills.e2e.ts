@@ -1,4 +1,5 @@
 import { test } from '@jest/globals';
+
 import { describeOnBothLogs, RUN_TIMEOUT_MS } from './run.ts';
 import { expectToSurviveKills } from './scenarios/kills.ts';
 

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
+
 import { describeOnBothLogs, RUN_TIMEOUT_MS } from './run.ts';
 import { expectFailoversAmidRebalances, expectOneFailover } from './scenarios/failovers.ts';
 import { expectFillsAmidKills, takeTurnsAmidKills } from './scenarios/fills.ts';

@@ -9,6 +9,7 @@ import {
   startRedisServer,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { KafkaAndRedis } from '../harness/stage/backend.ts';
 import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
 import { RUN_TIMEOUT_MS, withRun } from './run.ts';

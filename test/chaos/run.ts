@@ -1,19 +1,20 @@
 import { afterAll, afterEach, beforeAll, describe } from '@jest/globals';
-import { type Log } from '@tandem/log';
+import type { Log } from '@tandem/log';
 import { kafka, Random, redis, testSeed, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { Findings } from '../harness/judge/findings.ts';
 import { auditDeduped } from '../harness/judge/log/audit-deduped.ts';
 import { auditDelivery, longestRepeatMs } from '../harness/judge/log/audit-delivery.ts';
 import { auditRollups, EVALUATION_INTERVAL_MS, rollupConfig } from '../harness/judge/log/audit-rollups.ts';
 import { auditSamples } from '../harness/judge/log/audit-samples.ts';
-import { readContents, type LogContents } from '../harness/judge/log/contents.ts';
-import { Oracle, type ExpectedElection } from '../harness/judge/log/oracle.ts';
+import { type LogContents, readContents } from '../harness/judge/log/contents.ts';
+import { type ExpectedElection, Oracle } from '../harness/judge/log/oracle.ts';
 import { Load } from '../harness/load/load.ts';
 import { FlakyReceiver } from '../harness/servers/flaky-receiver.ts';
 import { type Backend, type BackendSource, EMBEDDED, KafkaAndRedis, PARTITIONS } from '../harness/stage/backend.ts';
 import { cleanUpOpenRuns, runAllSteps, withCleanup } from '../harness/stage/cleanup.ts';
-import { type Fleet, type FleetSize } from '../harness/stage/fleet.ts';
+import type { Fleet, FleetSize } from '../harness/stage/fleet.ts';
 import { launchPipeline, type Pipeline } from '../harness/stage/pipeline.ts';
 import { RollupProgress, untilDeduped } from '../harness/stage/topics.ts';
 

@@ -18,6 +18,7 @@ import {
   Webhook,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { post } from '../harness/load/write-request.ts';
 import { HangingServer } from '../harness/servers/loopback-server.ts';
 import { dedupStatus } from '../harness/stage/tandem-api.ts';

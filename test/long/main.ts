@@ -1,5 +1,6 @@
 // The entry point of `npm run long`.
 import { parseArgs } from 'node:util';
+
 import { writeSections } from '../harness/report/page.ts';
 import { type Outcome, outcomeOf } from './pairs/outcome.ts';
 import { FAULTS, INTERVALS, type Plan, plansOf } from './pairs/plan.ts';

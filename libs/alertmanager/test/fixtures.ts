@@ -1,7 +1,8 @@
 import { createMatcher, type Matcher, type MatchType } from '@tandem/prometheus/series';
-import { type Alert } from '../src/alerts/alert.ts';
-import { type LabelSet } from '../src/labels/label-set.ts';
-import { type RouteSpec } from '../src/routing/route.ts';
+
+import type { Alert } from '../src/alerts/alert.ts';
+import type { LabelSet } from '../src/labels/label-set.ts';
+import type { RouteSpec } from '../src/routing/route.ts';
 
 /** Creates a matcher, and throws if it is invalid. */
 export function matcher(type: MatchType, name: string, value: string): Matcher {

@@ -1,4 +1,4 @@
-import { type Lease, type LeaseClaim, type LeaseOutcome, type LeaseRefusal } from './lease.ts';
+import type { Lease, LeaseClaim, LeaseOutcome, LeaseRefusal } from './lease.ts';
 
 export type LeaseOperation = 'acquire' | 'renew' | 'handOver';
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
 import { checkLeaseRequest, decideLease, type LeaseOperation, parseLease } from '../src/lease-decision.ts';
-import { type Lease } from '../src/lease.ts';
+import type { Lease } from '../src/lease.ts';
 
 // The contract suite checks every cell of the transition table on every store.
 

@@ -1,4 +1,4 @@
-import { type RecordHeaders } from './record.ts';
+import type { RecordHeaders } from './record.ts';
 import { TextCache } from './text-cache.ts';
 
 /** Writers use only a handful of shapes. */

@@ -1,5 +1,5 @@
-import { type OutgoingRecord, type Position, type RecordBatch } from './record.ts';
-import { type TopicSettings } from './topics.ts';
+import type { OutgoingRecord, Position, RecordBatch } from './record.ts';
+import type { TopicSettings } from './topics.ts';
 
 /** Writes to the log. */
 export interface RecordAppender {

@@ -1,5 +1,5 @@
-import { type ReadRequest, type RecordReader } from './log.ts';
-import { type LogRecord } from './record.ts';
+import type { ReadRequest, RecordReader } from './log.ts';
+import type { LogRecord } from './record.ts';
 
 /** A partition to read, and a signal that ends the read. */
 export interface PartitionSource {

@@ -1,6 +1,7 @@
-import { assignPartitions, type GroupMember, partitionKey, type TopicPartition } from '../src/assignment.ts';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
+
+import { assignPartitions, type GroupMember, partitionKey, type TopicPartition } from '../src/assignment.ts';
 
 const ids = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd', 'e'), { minLength: 1 });
 const topicsOf = fc.uniqueArray(fc.constantFrom('x', 'y', 'z'), { minLength: 1 });

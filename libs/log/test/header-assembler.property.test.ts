@@ -1,6 +1,7 @@
-import { HeaderAssembler } from '../src/header-assembler.ts';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
+
+import { HeaderAssembler } from '../src/header-assembler.ts';
 
 const name = fc.oneof(
   fc.constantFrom('tenant', 'cluster', 'min-ts', '__proto__', 'constructor', ''),

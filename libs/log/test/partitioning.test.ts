@@ -1,5 +1,6 @@
-import { murmur2, partitionOf } from '../src/partitioning.ts';
 import { describe, expect, test } from '@jest/globals';
+
+import { murmur2, partitionOf } from '../src/partitioning.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { type LogRecord, readToBarrier, type ReadRequest, type RecordBatch, type RecordReader } from '../src/index.ts';
+
+import { type LogRecord, type ReadRequest, readToBarrier, type RecordBatch, type RecordReader } from '../src/index.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const entry = (offset: number, key: string | null, value: string | null): LogRecord => ({

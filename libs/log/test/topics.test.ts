@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { TOPICS, topicName, topicSettings } from '../src/index.ts';
+
+import { topicName, TOPICS, topicSettings } from '../src/index.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

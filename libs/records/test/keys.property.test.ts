@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { clusterId, clusterKey, shardKey, tenantKey, unpairedKey } from '../src/index.ts';
 import fc from 'fast-check';
+
+import { clusterId, clusterKey, shardKey, tenantKey, unpairedKey } from '../src/index.ts';
 
 /** Names made of characters that could cause key collisions, including lone surrogates. */
 const awkward = fc.string({

@@ -1,4 +1,4 @@
-import { type SampleList } from '@tandem/prometheus/series';
+import type { SampleList } from '@tandem/prometheus/series';
 
 /** Tracks the newest sample of each series. `SeriesTable` implements it. */
 export interface SeriesTracker {

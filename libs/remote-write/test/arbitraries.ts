@@ -1,7 +1,8 @@
 import fc from 'fast-check';
+
+import type { Protocol } from '../src/index.ts';
 import { prometheus as v1 } from './generated/remote-write-v1.js';
 import { io } from './generated/remote-write-v2.js';
-import { type Protocol } from '../src/index.ts';
 
 const v2 = io.prometheus.write.v2;
 

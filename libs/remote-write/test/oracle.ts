@@ -1,14 +1,9 @@
-import { type Protocol } from '../src/index.ts';
-import {
-  type FamilyModel,
-  type HistogramModel,
-  type Pair,
-  type RequestModel,
-  type SeriesModel,
-} from './arbitraries.ts';
+import { expect } from '@jest/globals';
+
+import type { Protocol } from '../src/index.ts';
+import type { FamilyModel, HistogramModel, Pair, RequestModel, SeriesModel } from './arbitraries.ts';
 import { prometheus as v1 } from './generated/remote-write-v1.js';
 import { io } from './generated/remote-write-v2.js';
-import { expect } from '@jest/globals';
 
 const v2 = io.prometheus.write.v2;
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { NoMemoryError, throwIfNoMemory, type Problem } from '../src/index.ts';
+
+import { NoMemoryError, type Problem, throwIfNoMemory } from '../src/index.ts';
 
 describe('throwIfNoMemory', () => {
   it.each<Problem['code']>(['malformed', 'too-large', 'invalid-labels'])(

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { checkEncoding, protocolOf, REQUEST_HEADERS, type Protocol } from '../src/index.ts';
+
+import { checkEncoding, type Protocol, protocolOf, REQUEST_HEADERS } from '../src/index.ts';
 
 describe('the protocol of a request', () => {
   it.each<[string | undefined, Protocol]>([

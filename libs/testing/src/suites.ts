@@ -1,4 +1,5 @@
 import { describe, test } from '@jest/globals';
+
 import { availability, isMandatory, type Requirement } from './launch/requirement.ts';
 
 /** `describe`, for tests that need something. */

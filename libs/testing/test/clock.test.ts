@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { VirtualClock } from '../src/clock.ts';
 
 test('a virtual clock runs due timers in order, each at its own time', () => {

@@ -9,7 +9,7 @@ import {
   type RecordReader,
 } from '@tandem/log';
 
-import { type VirtualTime } from './virtual-time.ts';
+import type { VirtualTime } from './virtual-time.ts';
 
 /** The network conditions between an instance and the log. */
 export interface NetworkConditions {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { type AlertsClock } from '../src/index.ts';
+import type { AlertsClock } from '../src/index.ts';
 
 interface Timer {
   readonly atMs: number;

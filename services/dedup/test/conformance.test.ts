@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { emitted, createInstance, recordOf, runToEnd, TOPICS, type TestRequest } from './support/pipeline.ts';
+import { createInstance, emitted, recordOf, runToEnd, type TestRequest, TOPICS } from './support/pipeline.ts';
 import { ScriptedLeases } from './support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type StepOutcome } from './support/simulated-log.ts';
 

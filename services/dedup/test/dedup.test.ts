@@ -3,22 +3,22 @@ import { decodeDedupedHeaders, electionRecord, HEADER, rejectRecord } from '@tan
 import { compress, decompress, encode } from '@tandem/remote-write';
 import { createMetrics, type LogFields, type Logger, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { type DedupService, type DedupSettings } from '../src/index.ts';
+import type { DedupService, DedupSettings } from '../src/index.ts';
 import {
   bodiesOf,
-  emitted,
   createInstance,
+  emitted,
   recordOf,
   runToEnd,
   samplesOf,
   SETTINGS,
   T0,
+  type TestRequest,
   TOPICS,
   waitFor,
-  type TestRequest,
 } from './support/pipeline.ts';
 import { ScriptedLeases } from './support/scripted-leases.ts';
-import { type TestRecord, SimulatedLog, SimulatedStorage } from './support/simulated-log.ts';
+import { SimulatedLog, SimulatedStorage, type TestRecord } from './support/simulated-log.ts';
 
 const request = (replica: string, at: number, more: Partial<TestRequest> = {}): TestRequest => ({
   at,

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
-import { openEmbeddedLog } from '@tandem/log/embedded';
-import { encodeSamplesHeaders, clusterKey, decodeDedupedHeaders, isWatermark } from '@tandem/records';
-import { compress, encode } from '@tandem/remote-write';
-import { partitionOf, topicSettings, type Log, type LogRecord, type OutgoingRecord } from '@tandem/log';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { MemoryLeaseServer, MemoryLeaseStore } from '@tandem/leases/memory';
-import { tempDir, until, type TempDir } from '@tandem/testing';
+import { type Log, type LogRecord, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
+import { openEmbeddedLog } from '@tandem/log/embedded';
+import { clusterKey, decodeDedupedHeaders, encodeSamplesHeaders, isWatermark } from '@tandem/records';
+import { compress, encode } from '@tandem/remote-write';
+import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { tempDir, type TempDir, until } from '@tandem/testing';
 
-import { createDedup, dedupTopics, type DedupService } from '../src/index.ts';
+import { createDedup, type DedupService, dedupTopics } from '../src/index.ts';
 import { samplesOf, SETTINGS, T0 } from './support/pipeline.ts';
 
 const PREFIX = 'tandem.';

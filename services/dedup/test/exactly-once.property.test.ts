@@ -1,21 +1,20 @@
 import { describe, expect, test } from '@jest/globals';
-import { isWatermark, settingsRecord, type Settings } from '@tandem/records';
+import { isWatermark, type Settings, settingsRecord } from '@tandem/records';
 import fc from 'fast-check';
 
-import { type DedupSettings } from '../src/index.ts';
-import { type TallyRow } from '../src/ledger/tally.ts';
+import type { DedupSettings } from '../src/index.ts';
+import type { TallyRow } from '../src/ledger/tally.ts';
 import { readSettings } from '../src/settings/settings-document.ts';
-
 import { ledgerOf } from './support/ledger.ts';
 import {
-  emittedByCluster,
   createInstance,
+  emittedByCluster,
   recordOf,
   runToEnd,
-  SETTINGS,
-  TOPICS,
   type Sample,
+  SETTINGS,
   type TestRequest,
+  TOPICS,
 } from './support/pipeline.ts';
 import { ScriptedLeases } from './support/scripted-leases.ts';
 import { expectedOutput } from './support/seam-model.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { type DedupService } from '../src/index.ts';
+import type { DedupService } from '../src/index.ts';
 import {
   createInstance,
   emitted,

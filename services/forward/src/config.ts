@@ -1,4 +1,4 @@
-import { duration, filePath, secret, secretKeys, secretUrl, section, type ConfigOf } from '@tandem/runtime/config';
+import { type ConfigOf, duration, filePath, secret, secretKeys, secretUrl, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 const target = z

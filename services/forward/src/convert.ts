@@ -1,6 +1,6 @@
+import type { Claim, LogRecord, OutgoingRecord } from '@tandem/log';
 import { decodeDedupedHeaders, rejectRecord } from '@tandem/records';
 import { compress, decompress, throwIfNoMemory, toV1, type WantsMetadata } from '@tandem/remote-write';
-import { type Claim, type LogRecord, type OutgoingRecord } from '@tandem/log';
 
 /** A record converted to remote write 1.0. */
 export interface Body {

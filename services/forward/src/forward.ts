@@ -1,6 +1,6 @@
+import type { ConsumerGroups, RecordReader } from '@tandem/log';
 import { RemoteWriteClient } from '@tandem/remote-write/client';
-import { type ConsumerGroups, type RecordReader } from '@tandem/log';
-import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from './metrics.ts';
 import { type ForwardSettings, TargetForwarder } from './target-forwarder.ts';

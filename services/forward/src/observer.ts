@@ -1,8 +1,9 @@
-import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
-import { type LogRecord } from '@tandem/log';
-import { type Body, type RejectReason } from './convert.ts';
-import { type FailedAttempt, type Sender } from './delivery.ts';
-import { type FORWARD_METRICS } from './metrics.ts';
+import type { LogRecord } from '@tandem/log';
+import type { Instruments, Logger } from '@tandem/runtime/telemetry';
+
+import type { Body, RejectReason } from './convert.ts';
+import type { FailedAttempt, Sender } from './delivery.ts';
+import type { FORWARD_METRICS } from './metrics.ts';
 
 /** Records metrics and logs for one partition and target. */
 export class PartitionObserver {

@@ -1,17 +1,17 @@
-import { isBody } from '@tandem/records';
 import {
-  lostBefore,
   type Claim,
   type LogRecord,
+  lostBefore,
   type LostRange,
   type OutgoingRecord,
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
+import { isBody } from '@tandem/records';
 
-import { buildBody, type RejectContext, buildReject, type RejectReason } from './convert.ts';
+import { buildBody, buildReject, type RejectContext, type RejectReason } from './convert.ts';
 import { deliver, type DeliveryOptions } from './delivery.ts';
-import { type PartitionObserver } from './observer.ts';
+import type { PartitionObserver } from './observer.ts';
 
 export interface PartitionForwarderOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds'>;

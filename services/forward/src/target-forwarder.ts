@@ -1,9 +1,10 @@
-import { type RemoteWriteClientOptions } from '@tandem/remote-write/client';
+import type { Claim, ConsumerGroups, LostRange, Membership, RecordReader } from '@tandem/log';
+import type { RemoteWriteClientOptions } from '@tandem/remote-write/client';
 import { every, wait } from '@tandem/runtime/lifecycle';
-import { type Claim, type ConsumerGroups, type LostRange, type Membership, type RecordReader } from '@tandem/log';
-import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
-import { type Sender } from './delivery.ts';
-import { type FORWARD_METRICS } from './metrics.ts';
+import type { Instruments, Logger } from '@tandem/runtime/telemetry';
+
+import type { Sender } from './delivery.ts';
+import type { FORWARD_METRICS } from './metrics.ts';
 import { PartitionObserver, TargetOutage } from './observer.ts';
 import { PartitionForwarder } from './partition-forwarder.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { type LogRecord } from '@tandem/log';
-import { createMetrics, NO_LOGGER, type Metrics } from '@tandem/runtime/telemetry';
+import type { LogRecord } from '@tandem/log';
+import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from '../src/metrics.ts';
 import { PartitionObserver, TargetOutage } from '../src/observer.ts';

@@ -1,17 +1,18 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { describe, expect, it } from '@jest/globals';
-import { encodeDedupedHeaders, encodeWatermark, rejectRecord, type BodyProtocol } from '@tandem/records';
-import { compress, decode, decompress, encode } from '@tandem/remote-write';
-import { type WriteOutcome, type WriteRequest } from '@tandem/remote-write/client';
 import {
-  LogError,
   type Claim,
+  LogError,
   type LogRecord,
   type LostRange,
   type OutgoingRecord,
   type ReadRequest,
   type RecordBatch,
 } from '@tandem/log';
+import { type BodyProtocol, encodeDedupedHeaders, encodeWatermark, rejectRecord } from '@tandem/records';
+import { compress, decode, decompress, encode } from '@tandem/remote-write';
+import type { WriteOutcome, WriteRequest } from '@tandem/remote-write/client';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { FORWARD_METRICS } from '../src/metrics.ts';

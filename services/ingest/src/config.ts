@@ -1,8 +1,8 @@
-import { duration, filePath, section, size, type ConfigOf } from '@tandem/runtime/config';
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
+import { type ConfigOf, duration, filePath, section, size } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-import { type LimitSettings, type TenantLimits } from './limits.ts';
+import type { LimitSettings, TenantLimits } from './limits.ts';
 
 const count = (): z.ZodInt => z.int().min(1);
 const rate = (): z.ZodInt => z.int().min(0);

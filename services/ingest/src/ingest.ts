@@ -1,9 +1,9 @@
-import { type Clock, type Component } from '@tandem/runtime/lifecycle';
-import { type Route } from '@tandem/runtime/server';
-import { type Metrics } from '@tandem/runtime/telemetry';
+import type { Clock, Component } from '@tandem/runtime/lifecycle';
+import type { Route } from '@tandem/runtime/server';
+import type { Metrics } from '@tandem/runtime/telemetry';
 
 import { INGEST_METRICS } from './metrics.ts';
-import { type TenantSettings } from './settings.ts';
+import type { TenantSettings } from './settings.ts';
 import { createSpread } from './spread/spread.ts';
 import { WriteHandler, type WriteHandlerOptions } from './write-handler.ts';
 

@@ -1,10 +1,11 @@
-import { type Identity, type HaLabels, inflate, scan, type Summary } from '@tandem/remote-write';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type IngestMetrics } from './metrics.ts';
+import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { type HaPair, senderId, senderRecord, tenantKey } from '@tandem/records';
-import { partitionOf, type OutgoingRecord } from '@tandem/log';
-import { type PlanSettings } from './plan/records.ts';
-import { type IncomingRequest } from './plan/request.ts';
+import { type HaLabels, type Identity, inflate, scan, type Summary } from '@tandem/remote-write';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { IngestMetrics } from './metrics.ts';
+import type { PlanSettings } from './plan/records.ts';
+import type { IncomingRequest } from './plan/request.ts';
 
 type MissingLabel = 'cluster' | 'replica';
 

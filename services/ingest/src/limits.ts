@@ -1,4 +1,5 @@
-import { type SeriesLimits, type Summary } from '@tandem/remote-write';
+import type { SeriesLimits, Summary } from '@tandem/remote-write';
+
 import { type Refusal, type RefusalReason, refuse } from './refusal.ts';
 
 export interface TenantLimits extends SeriesLimits {

@@ -1,8 +1,8 @@
 import { decodeSamplesHeaders } from '@tandem/records';
-import { type Instruments } from '@tandem/runtime/telemetry';
+import type { Instruments } from '@tandem/runtime/telemetry';
 
-import { type INGEST_METRICS } from './metrics.ts';
-import { type Plan } from './plan/records.ts';
+import type { INGEST_METRICS } from './metrics.ts';
+import type { Plan } from './plan/records.ts';
 
 /** Further clusters are not exported. */
 const MAX_CLUSTERS = 4096;

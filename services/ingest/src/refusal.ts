@@ -1,4 +1,4 @@
-import { type Failure, type ProblemCode, type SeriesProblem } from '@tandem/remote-write';
+import type { Failure, ProblemCode, SeriesProblem } from '@tandem/remote-write';
 
 /** A bounded set of reasons, shared by metrics, logs and responses. */
 export type RefusalReason =

@@ -1,7 +1,7 @@
-import { type SpreadCluster } from '@tandem/records';
-import { type TenantLabels } from '@tandem/remote-write';
+import type { SpreadCluster } from '@tandem/records';
+import type { TenantLabels } from '@tandem/remote-write';
 
-import { type LimitSettings } from './limits.ts';
+import type { LimitSettings } from './limits.ts';
 
 /** Settings resolved from the configuration. */
 export interface IngestSettings {

@@ -1,19 +1,19 @@
-import { isValidTenant, TENANT_RULE } from '@tandem/records';
-import { checkEncoding, protocolOf, WRITTEN_HEADERS, type Protocol, type Summary } from '@tandem/remote-write';
-import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
-import { throttleLogger, type Logger } from '@tandem/runtime/telemetry';
+import { isValidTenant, TENANT_RULE } from '@tandem/records';
+import { checkEncoding, type Protocol, protocolOf, type Summary, WRITTEN_HEADERS } from '@tandem/remote-write';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
+import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
 import { DefaultLabelCheck, reportMissingLabel, SenderNotes } from './label-warnings.ts';
 import { ActiveTenants, limitsOf, RateLimiter } from './limits.ts';
-import { type IngestMetrics } from './metrics.ts';
-import { parseNamedPair } from './plan/request.ts';
+import type { IngestMetrics } from './metrics.ts';
 import { NewestSamples } from './newest-samples.ts';
-import { type Partitioner } from './plan/partitioner.ts';
+import type { Partitioner } from './plan/partitioner.ts';
 import { planRequest } from './plan/plan.ts';
-import { type Plan, type PlanSettings } from './plan/records.ts';
-import { toRefusal, refuse, type Refusal } from './refusal.ts';
-import { type IngestSettings, type TenantSettings } from './settings.ts';
+import type { Plan, PlanSettings } from './plan/records.ts';
+import { parseNamedPair } from './plan/request.ts';
+import { type Refusal, refuse, toRefusal } from './refusal.ts';
+import type { IngestSettings, TenantSettings } from './settings.ts';
 
 export interface WriteHandlerOptions {
   readonly log: RecordAppender & Pick<RecordReader, 'partitions'>;

@@ -1,12 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Identity } from '@tandem/remote-write';
+import { partitionOf } from '@tandem/log';
+import { senderRecord, tenantKey } from '@tandem/records';
+import type { Identity } from '@tandem/remote-write';
 import { createMetrics, type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
+
 import { DefaultLabelCheck, missingLabel, reportMissingLabel, SenderNotes } from '../src/label-warnings.ts';
 import { INGEST_METRICS } from '../src/metrics.ts';
-import { senderRecord, tenantKey } from '@tandem/records';
-import { partitionOf } from '@tandem/log';
 import { planRequest } from '../src/plan/plan.ts';
-import { body, LABELS, SENDER, SETTINGS, T0, type SeriesSpec } from './requests.ts';
+import { body, LABELS, SENDER, type SeriesSpec, SETTINGS, T0 } from './requests.ts';
 
 const of = (cluster?: string, replica?: string): Identity => ({ kind: 'uniform', cluster, replica });
 

@@ -3,8 +3,8 @@ import { compress, decode, decompress, encode, type Protocol, type SeriesInput }
 
 import { RateLimiter } from '../src/limits.ts';
 import { planRequest } from '../src/plan/plan.ts';
-import { type Plan } from '../src/plan/records.ts';
-import { series, SENDER, SETTINGS, T0, type SeriesSpec } from './requests.ts';
+import type { Plan } from '../src/plan/records.ts';
+import { SENDER, series, type SeriesSpec, SETTINGS, T0 } from './requests.ts';
 
 const PAIR = { cluster: 'c', replica: 'a' };
 

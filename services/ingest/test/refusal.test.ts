@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type ProblemCode } from '@tandem/remote-write';
+import type { ProblemCode } from '@tandem/remote-write';
 
 import { toRefusal } from '../src/refusal.ts';
 

@@ -1,7 +1,8 @@
 import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 import { compress, encode, type HaLabels, type Protocol, type SeriesInput } from '@tandem/remote-write';
+
 import { BY_CLUSTER } from '../src/plan/partitioner.ts';
-import { type Plan, type PlanSettings } from '../src/plan/records.ts';
+import type { Plan, PlanSettings } from '../src/plan/records.ts';
 
 export const LABELS: HaLabels = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 

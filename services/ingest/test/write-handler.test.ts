@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { compress } from '@tandem/remote-write';
-import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
 import { LogError, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
-import { createMetrics, NO_LOGGER, type LogFields, type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import { compress } from '@tandem/remote-write';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
+import { createMetrics, type LogFields, type Logger, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { VirtualClock } from '@tandem/testing';
 
 import { createIngest, type Ingest } from '../src/ingest.ts';

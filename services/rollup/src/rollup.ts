@@ -1,13 +1,14 @@
+import type { Claim, ConsumerGroups, Membership, RecordReader } from '@tandem/log';
 import { every } from '@tandem/runtime/lifecycle';
-import { type Claim, type ConsumerGroups, type Membership, type RecordReader } from '@tandem/log';
-import { type Instruments, type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
+
+import type { ActiveRules } from './active-rules.ts';
+import type { PlannedGroup } from './engine/plan/plan-groups.ts';
 import { type MergeObserver, MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { readCommonProgress } from './records/rollups.ts';
-import { type ActiveRules } from './active-rules.ts';
-import { type RollupSettings } from './settings.ts';
+import type { RollupSettings } from './settings.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
-import { type PlannedGroup } from './engine/plan/plan-groups.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;

@@ -1,6 +1,6 @@
+import type { OutgoingRecord } from '@tandem/log';
 import { encodeDedupedHeaders } from '@tandem/records';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
-import { type OutgoingRecord } from '@tandem/log';
 
 export interface BodyAddress {
   readonly topic: string;

@@ -23,7 +23,7 @@ async function load(pipeline: Pipeline, minute: number): Promise<void> {
   }
 }
 
-test("a new rule reads earlier output from any partition", async () => {
+test('a new rule reads earlier output from any partition', async () => {
   const pipeline = new Pipeline({ groups: [{ name: 'load', rules: [SUM] }] });
   const recorded = (key: string): Promise<unknown> => until(() => pipeline.recorded().has(key), { what: key });
   await pipeline.startInstance();
@@ -72,7 +72,7 @@ test('the first rules of a running process have full windows from the first valu
   expect(pipeline.recorded().get(first() ?? '')).toEqual([5 * JOBS.length * PARTITIONS]);
 });
 
-test("only series that a changed rule relabels go stale, just before the new ones start", async () => {
+test('only series that a changed rule relabels go stale, just before the new ones start', async () => {
   const steady = { record: 'load:sum', expr: 'sum(load)' };
   const pipeline = new Pipeline({ groups: [{ name: 'load', rules: [SUM, steady] }] });
   const first = (text: string): number =>

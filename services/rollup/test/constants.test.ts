@@ -16,7 +16,7 @@ const RULES = {
 };
 const MINUTES = 8;
 
-test("rules that need no series are recorded for as long as the tenant is active", async () => {
+test('rules that need no series are recorded for as long as the tenant is active', async () => {
   const pipeline = new Pipeline(RULES);
   await pipeline.startInstance();
   for (let minute = 0; minute < MINUTES; minute++) {

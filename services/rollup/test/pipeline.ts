@@ -1,21 +1,21 @@
+import type { Claim, JoinRequest, Membership } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import type { Label } from '@tandem/prometheus/series';
 import { encodeWatermark, isBody } from '@tandem/records';
 import { decode, decompress, type SeriesInput } from '@tandem/remote-write';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+
 import { labelsKey } from '../src/engine/labels/grouping.ts';
 import { planGroups, type PlannedGroup } from '../src/engine/plan/plan-groups.ts';
-import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
-import { type Label } from '@tandem/prometheus/series';
-import { type Claim, type JoinRequest, type Membership } from '@tandem/log';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-
 import {
+  ActiveRules,
   createRollup,
   type RollupOptions,
   type RollupRules,
   type RollupService,
   type RollupSettings,
-  ActiveRules,
 } from '../src/index.ts';
+import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
 import { bodyRecord } from './body-record.ts';
 import { groupsOf } from './stream-aggregation/run-aggregation.ts';
 

@@ -76,11 +76,11 @@ async function run(
 const ofSteady = (values: RecordedValues): unknown =>
   Object.fromEntries([...values].filter(([key]) => Number.parseInt(key, 10) <= MINUTES && !/version|only/u.test(key)));
 
-describe("reloaded rules", () => {
+describe('reloaded rules', () => {
   const undisturbed = run(() => undefined);
 
   test.each(Array.from({ length: 12 }, (_, seed) => seed))(
-    "take effect at the same evaluation in all partitions and leave other groups alone (seed %i)",
+    'take effect at the same evaluation in all partitions and leave other groups alone (seed %i)',
     async (seed) => {
       const random = randomOf(seed);
       const values = await run(
@@ -112,7 +112,7 @@ describe("reloaded rules", () => {
   test.each([
     ['0s', '3m'],
     ['3m', '0s'],
-  ])("miss nothing when query_offset changes from %s to %s", async (before, now) => {
+  ])('miss nothing when query_offset changes from %s to %s', async (before, now) => {
     const pipeline = new Pipeline(versionOf(1, { query_offset: before }));
     const isRecorded = (minute: number): boolean => pipeline.recorded().has(`${minute} __name__ job:version job db `);
     let last = 0;
@@ -136,7 +136,7 @@ describe("reloaded rules", () => {
     expect(versions).toEqual(versions.map((_, index) => [index < taken ? 1 : 2]));
   });
 
-  test("drop the series and gauges of removed groups, and releasing a partition drops its gauges", async () => {
+  test('drop the series and gauges of removed groups, and releasing a partition drops its gauges', async () => {
     const pipeline = new Pipeline(versionOf(1));
     const gauges = async (): Promise<readonly string[]> =>
       (await pipeline.metrics.render()).split('\n').filter((line) => /_last_evaluation_|_lag_records\{/u.test(line));

@@ -89,10 +89,10 @@ async function run(
   return pipeline.recorded();
 }
 
-describe("every evaluation is recorded once across restarts, with the value of an undisturbed run", () => {
+describe('every evaluation is recorded once across restarts, with the value of an undisturbed run', () => {
   const undisturbed = run(() => Promise.resolve());
 
-  test("an undisturbed run records every minute and marks vanished series stale", async () => {
+  test('an undisturbed run records every minute and marks vanished series stale', async () => {
     const values = await undisturbed;
     expect(values.get('10 __name__ job:requests:rate5m job api ')).toHaveLength(1);
     expect(values.get('10 __name__ temperature:avg ')).toHaveLength(1);
@@ -126,7 +126,7 @@ describe("every evaluation is recorded once across restarts, with the value of a
     },
   );
 
-  test("a restarted instance rebuilds its history even if other merge partitions lag", async () => {
+  test('a restarted instance rebuilds its history even if other merge partitions lag', async () => {
     const kept = '__name__ requests:kept ';
     const isRecorded = (minute: number, keys: Iterable<string>): boolean => [...keys].includes(`${minute} ${kept}`);
     const values = await run(

@@ -4,7 +4,7 @@ import { summarize, type Summary } from '../../harness/measure/statistics.ts';
 import { formatSummary, settingsItem, table } from '../../harness/report/markdown.ts';
 import { type AlertsLoad, type AlertsRun, runAlerts } from './run.ts';
 import { ALERTS_SUBJECTS, type AlertsSubjectId } from './subject.ts';
-import { type AlertsShape } from './workload.ts';
+import type { AlertsShape } from './workload.ts';
 
 /** The contents of `results/alerts.json`. */
 export interface AlertsResult {

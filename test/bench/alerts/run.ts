@@ -1,9 +1,10 @@
 import { delay, until } from '@tandem/testing';
+
 import { cpuBetween, cpuOf, cpuSeconds, peakMemoryOf, resetPeakMemory } from '../../harness/measure/process-usage.ts';
 import { percentile } from '../../harness/measure/statistics.ts';
 import { WebhookSink } from '../../harness/servers/webhook-sink.ts';
-import { startSubject, type AlertsSubject, type AlertsSubjectId } from './subject.ts';
-import { labelsOf, posted, silence, SILENCED_EVERY, type AlertsShape } from './workload.ts';
+import { type AlertsSubject, type AlertsSubjectId, startSubject } from './subject.ts';
+import { type AlertsShape, labelsOf, posted, silence, SILENCED_EVERY } from './workload.ts';
 
 export interface AlertsLoad {
   readonly shape: AlertsShape;

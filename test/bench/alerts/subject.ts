@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import {
   acquireBinary,
   freePort,
@@ -11,7 +12,8 @@ import {
   tempDir,
   withoutTestVariables,
 } from '@tandem/testing';
-import { pinned, type Command } from '../../harness/measure/machine.ts';
+
+import { type Command, pinned } from '../../harness/measure/machine.ts';
 import { configuration } from './workload.ts';
 
 const TANDEM = join(ROOT, 'services/tandem/bin/tandem.js');

@@ -2,7 +2,7 @@ import { describeEnvironment, type Environment } from '../../harness/measure/mac
 import { MIB } from '../../harness/measure/process-usage.ts';
 import { summarize } from '../../harness/measure/statistics.ts';
 import { formatSummary, table } from '../../harness/report/markdown.ts';
-import { WORKLOADS, type WorkloadId } from '../workloads.ts';
+import { type WorkloadId, WORKLOADS } from '../workloads.ts';
 import { bodyCost, type BodyCost } from './body-cost.ts';
 import { type CatchUpRun, runCatchUp } from './catch-up.ts';
 import { type MemoryRun, runMemory } from './memory.ts';

@@ -1,8 +1,9 @@
 import { SeriesTable } from '@tandem/prometheus/series';
-import { compress, inflate, patchBlock, rewrite, type Protocol, type Rewritten } from '@tandem/remote-write';
+import { compress, inflate, patchBlock, type Protocol, rewrite, type Rewritten } from '@tandem/remote-write';
+
 import { summarize } from '../../harness/measure/statistics.ts';
-import { WORKLOADS, type WorkloadId } from '../workloads.ts';
-import { type RecordedBodies } from './record-bodies.ts';
+import { type WorkloadId, WORKLOADS } from '../workloads.ts';
+import type { RecordedBodies } from './record-bodies.ts';
 
 /** The cost of each step that dedup applies to a body, in CPU seconds per million samples. */
 export interface BodyCost {

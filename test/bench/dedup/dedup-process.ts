@@ -1,5 +1,6 @@
-import { type Log } from '@tandem/log';
+import type { Log } from '@tandem/log';
 import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+
 import { pin } from '../../harness/measure/machine.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { committedTotal } from '../../harness/stage/topics.ts';

@@ -1,9 +1,10 @@
 import { delay } from '@tandem/testing';
+
 import { anonymousMemoryOf } from '../../harness/measure/process-usage.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
-import { type WorkloadId } from '../workloads.ts';
+import type { WorkloadId } from '../workloads.ts';
 import { untilCommitted, withDedup } from './dedup-process.ts';
-import { type RecordedBodies } from './record-bodies.ts';
+import type { RecordedBodies } from './record-bodies.ts';
 import { fill, timesOf } from './replay.ts';
 
 export interface MemoryRun {

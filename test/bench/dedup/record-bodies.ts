@@ -1,9 +1,10 @@
 import { launchPrometheus, until } from '@tandem/testing';
+
 import { inflateBody } from '../../harness/data/decode-body.ts';
 import { TimedBody } from '../../harness/data/timed-body.ts';
 import { KubernetesExporter } from '../../harness/servers/kubernetes-exporter.ts';
 import { BodyRecorder } from '../../harness/servers/recorder.ts';
-import { WORKLOADS, type WorkloadId } from '../workloads.ts';
+import { type WorkloadId, WORKLOADS } from '../workloads.ts';
 
 /** The bodies that a real Prometheus sent, by workload. */
 export interface RecordedBodies {

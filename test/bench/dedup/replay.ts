@@ -1,7 +1,8 @@
-import { type Log, type OutgoingRecord } from '@tandem/log';
-import { type EncodedBody, type TimedBody } from '../../harness/data/timed-body.ts';
+import type { Log, OutgoingRecord } from '@tandem/log';
+
+import type { EncodedBody, TimedBody } from '../../harness/data/timed-body.ts';
 import { samplesRecord } from '../log.ts';
-import { type WorkloadId } from '../workloads.ts';
+import type { WorkloadId } from '../workloads.ts';
 
 /** The records of one append share an append time, so their newest samples may be at most this far apart. */
 const APPEND_SPAN_MS = 2000;

@@ -1,15 +1,17 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { topicName, type Log } from '@tandem/log';
+
+import { type Log, topicName } from '@tandem/log';
 import { decodeDedupedHeaders } from '@tandem/records';
-import { tempDir, type TandemPeer, type TempDir } from '@tandem/testing';
+import { type TandemPeer, tempDir, type TempDir } from '@tandem/testing';
+
 import { cpuBetween, cpuOf, cpuSeconds, type CpuUsage } from '../../harness/measure/process-usage.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
 import { openLogOf, PREFIX } from '../log.ts';
-import { type WorkloadId } from '../workloads.ts';
+import type { WorkloadId } from '../workloads.ts';
 import { committedRecords, launchDedup, untilCommitted } from './dedup-process.ts';
-import { type RecordedBodies } from './record-bodies.ts';
-import { fill, timesOf, type Filled } from './replay.ts';
+import type { RecordedBodies } from './record-bodies.ts';
+import { fill, type Filled, timesOf } from './replay.ts';
 
 type SenderId = 'single' | 'pair';
 

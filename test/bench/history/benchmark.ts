@@ -1,7 +1,9 @@
 import { join } from 'node:path';
+
 import { topicName, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { type AlertsPeer, delay, launchAlerts, tempDir } from '@tandem/testing';
+
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
 import { anonymousMemoryOf, cpuOf, cpuSeconds, MIB } from '../../harness/measure/process-usage.ts';
 import { summarize } from '../../harness/measure/statistics.ts';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { type OutgoingRecord } from '@tandem/log';
-import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
+
+import type { OutgoingRecord } from '@tandem/log';
+import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 
 /** The history of a three-instance cluster whose groups fire continuously. */
 export interface MonthShape {

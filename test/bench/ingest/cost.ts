@@ -1,9 +1,10 @@
-import { type KafkaProcess } from '@tandem/testing';
+import type { KafkaProcess } from '@tandem/testing';
+
 import { type BodyShape, makeBodies, shapeOf } from '../../harness/load/bodies.ts';
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
 import { summarize } from '../../harness/measure/statistics.ts';
 import { cell, mebibytes, settingsItem, table } from '../../harness/report/markdown.ts';
-import { bodiesOf, WORKLOADS, type Workload } from '../workloads.ts';
+import { bodiesOf, type Workload, WORKLOADS } from '../workloads.ts';
 import {
   brokerCpuPerMillion,
   CONNECTIONS,
@@ -19,7 +20,7 @@ import {
   startersOf,
   withSubjects,
 } from './run.ts';
-import { type Subject, type SubjectDescription } from './subject.ts';
+import type { Subject, SubjectDescription } from './subject.ts';
 import { BROKER_JVM, withBroker } from './tandem-subject.ts';
 
 /** The contents of `results/ingest.json`. */

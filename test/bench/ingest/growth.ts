@@ -1,4 +1,5 @@
 import { delay, type KafkaProcess } from '@tandem/testing';
+
 import { AVAILABLE_CORES, describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
 import { anonymousMemoryOf, cpuSeconds, MIB, watchMemory } from '../../harness/measure/process-usage.ts';
 import { cell, table } from '../../harness/report/markdown.ts';
@@ -19,7 +20,7 @@ import {
   send,
   withSubjects,
 } from './run.ts';
-import { type Subject, type SubjectDescription } from './subject.ts';
+import type { Subject, SubjectDescription } from './subject.ts';
 import { tandemOnKafka, withBroker } from './tandem-subject.ts';
 
 interface ProcessesRun extends IngestRun {

@@ -1,7 +1,8 @@
-import { type Log } from '@tandem/log';
+import type { Log } from '@tandem/log';
 import { openKafkaLog } from '@tandem/log/kafka';
 import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
 import { createTopics, type KafkaProcess } from '@tandem/testing';
+
 import { type Body, type BodySpec, makeBodies } from '../../harness/load/bodies.ts';
 import {
   type Channel,
@@ -14,8 +15,8 @@ import { describeEnvironment, type Environment } from '../../harness/measure/mac
 import { type Percentiles, summarize, type Summary } from '../../harness/measure/statistics.ts';
 import { syncDisk, timeSyncs } from '../../harness/measure/sync-time.ts';
 import { cell, formatSummary, table } from '../../harness/report/markdown.ts';
-import { samplesRecord, SAMPLES_TOPIC } from '../log.ts';
-import { bodiesOf, WORKLOADS, type Workload } from '../workloads.ts';
+import { SAMPLES_TOPIC, samplesRecord } from '../log.ts';
+import { bodiesOf, type Workload, WORKLOADS } from '../workloads.ts';
 import {
   CONNECTIONS,
   describeRun,
@@ -28,7 +29,7 @@ import {
   startersOf,
   withSubjects,
 } from './run.ts';
-import { type Subject, type SubjectDescription, type SubjectId } from './subject.ts';
+import type { Subject, SubjectDescription, SubjectId } from './subject.ts';
 import { kafkaConfiguration, logArrival, withBroker } from './tandem-subject.ts';
 
 interface EqualLoad {

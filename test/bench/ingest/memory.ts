@@ -12,7 +12,7 @@ import {
   type Starter,
   withSubjects,
 } from './run.ts';
-import { type Subject, type SubjectDescription } from './subject.ts';
+import type { Subject, SubjectDescription } from './subject.ts';
 import { tandemEmbedded, tandemOnKafka, withBroker } from './tandem-subject.ts';
 
 interface MemoryRun {

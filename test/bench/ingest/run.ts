@@ -1,6 +1,7 @@
-import { type KafkaProcess } from '@tandem/testing';
+import type { KafkaProcess } from '@tandem/testing';
+
 import { bodyFileOf, type BodySpec } from '../../harness/load/bodies.ts';
-import { type Pace } from '../../harness/load/generator/loop.ts';
+import type { Pace } from '../../harness/load/generator/loop.ts';
 import { type CpuAffinity, type LoadResult, runLoad } from '../../harness/load/generator/run-load.ts';
 import {
   cpuBetween,

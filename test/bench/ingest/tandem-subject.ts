@@ -1,13 +1,15 @@
 import { join } from 'node:path';
+
 import { type Log, lostBefore } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { openKafkaLog } from '@tandem/log/kafka';
 import { decodeSamplesHeaders } from '@tandem/records';
 import { createTopics, type KafkaProcess, launchTandem, runTandem, startKafka, type TandemPeer } from '@tandem/testing';
+
 import { AVAILABLE_CORES, CORES, pin } from '../../harness/measure/machine.ts';
 import { endOffsets } from '../../harness/stage/topics.ts';
 import { PARTITIONS, SAMPLES_TOPIC } from '../log.ts';
-import { type Arrival, type ArrivalCounts, type Subject, type SubjectDescription } from './subject.ts';
+import type { Arrival, ArrivalCounts, Subject, SubjectDescription } from './subject.ts';
 
 interface TandemSubjectOptions {
   /** Retention per partition of `samples`, such as `256MiB`. By default everything is kept. */

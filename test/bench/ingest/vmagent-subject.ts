@@ -1,8 +1,10 @@
 import { join } from 'node:path';
+
 import { acquireBinary, delay, freePort, httpOk, launch, programVersion, tempDir } from '@tandem/testing';
+
 import { pinned } from '../../harness/measure/machine.ts';
 import { launchNullSink, type NullSink, type SinkCounts } from '../../harness/servers/null-sink.ts';
-import { type Arrival, type Subject, type ArrivalCounts } from './subject.ts';
+import type { Arrival, ArrivalCounts, Subject } from './subject.ts';
 
 /** vmagent flushes once a second whatever has waited for a second, so it is drained after this much silence. */
 const QUIET_MS = 2500;

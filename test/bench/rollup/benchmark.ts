@@ -1,4 +1,5 @@
 import { loadavg } from 'node:os';
+
 import { describeEnvironment, type Environment } from '../../harness/measure/machine.ts';
 import { table } from '../../harness/report/markdown.ts';
 import { MAX_RULES, METRICS, rulesOf, type RuleTimes } from './rules.ts';

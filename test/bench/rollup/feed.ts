@@ -1,6 +1,7 @@
 import { delay } from '@tandem/testing';
+
 import { postOrThrow } from '../../harness/load/write-request.ts';
-import { type Scrapes } from './scrapes.ts';
+import type { Scrapes } from './scrapes.ts';
 
 /** If sending lags by more than this many scrapes, intervals miss samples. */
 export const MAX_LAG_SCRAPES = 2;

@@ -1,6 +1,6 @@
 import { decodeBody } from '../../harness/data/decode-body.ts';
-import { type RateRule } from './rules.ts';
-import { type Scrapes } from './scrapes.ts';
+import type { RateRule } from './rules.ts';
+import type { Scrapes } from './scrapes.ts';
 
 /** Each program adds floats in a different order. */
 const TOLERANCE = 1e-9;

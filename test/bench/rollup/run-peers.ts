@@ -1,13 +1,15 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { delay, launchPrometheus, launchVmagent, tempDir, until, type Peer } from '@tandem/testing';
+
+import { delay, launchPrometheus, launchVmagent, type Peer, tempDir, until } from '@tandem/testing';
+
 import { anonymousMemoryOf, cpuOf, cpuSeconds } from '../../harness/measure/process-usage.ts';
 import { BodyRecorder } from '../../harness/servers/recorder.ts';
 import { queryMatrix } from '../../harness/stage/query.ts';
 import { Feed, MAX_LAG_SCRAPES } from './feed.ts';
 import { type Expected, expectValues, type RecordedValue, valuesIn } from './recorded.ts';
-import { ruleFile, rulesOf, streamAggregation, type RateRule, type RuleTimes } from './rules.ts';
-import { type Scrapes } from './scrapes.ts';
+import { type RateRule, ruleFile, rulesOf, type RuleTimes, streamAggregation } from './rules.ts';
+import type { Scrapes } from './scrapes.ts';
 
 const PEERS = ['vmagent', 'prometheus'] as const;
 

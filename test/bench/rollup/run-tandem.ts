@@ -1,15 +1,17 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { type Log, type OutgoingRecord, topicName } from '@tandem/log';
 import { clusterKey, encodeDedupedHeaders, encodeWatermark, isBody } from '@tandem/records';
-import { type Protocol } from '@tandem/remote-write';
-import { delay, launchTandem, tempDir, until, type TandemPeer } from '@tandem/testing';
+import type { Protocol } from '@tandem/remote-write';
+import { delay, launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+
 import { anonymousMemoryOf, cpuBetween, cpuOf, cpuSeconds } from '../../harness/measure/process-usage.ts';
 import { committedOffsets, committedTotal, readTopic, RollupProgress } from '../../harness/stage/topics.ts';
 import { openLogOf, PARTITIONS, PREFIX } from '../log.ts';
 import { expectValues, valuesIn } from './recorded.ts';
-import { ruleFile, type RateRule, type RuleTimes } from './rules.ts';
-import { type Scrapes } from './scrapes.ts';
+import { type RateRule, ruleFile, type RuleTimes } from './rules.ts';
+import type { Scrapes } from './scrapes.ts';
 
 export interface TandemRun {
   readonly protocol: Protocol;

@@ -1,5 +1,6 @@
 import { encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
-import { TimedBody, type EncodedBody } from '../../harness/data/timed-body.ts';
+
+import { type EncodedBody, TimedBody } from '../../harness/data/timed-body.ts';
 import { METRICS, type RateRule } from './rules.ts';
 
 interface ScrapeShape {

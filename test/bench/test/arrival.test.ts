@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+
 import { expectArrived } from '../ingest/run.ts';
-import { type SubjectDescription } from '../ingest/subject.ts';
+import type { SubjectDescription } from '../ingest/subject.ts';
 import { logArrival } from '../ingest/tandem-subject.ts';
-import { PARTITIONS, PREFIX, samplesRecord, SAMPLES_TOPIC } from '../log.ts';
+import { PARTITIONS, PREFIX, SAMPLES_TOPIC, samplesRecord } from '../log.ts';
 
 const description: SubjectDescription = { id: 'tandem-kafka', title: '', version: '', settings: [] };
 const record = samplesRecord(new Uint8Array([1]), {

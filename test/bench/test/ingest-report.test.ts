@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { fifthsOf } from '../../harness/measure/process-usage.ts';
 import { beyondPeerAndLog } from '../ingest/latency.ts';
 import { growthOf } from '../ingest/memory.ts';
-import { type IngestRun } from '../ingest/run.ts';
+import type { IngestRun } from '../ingest/run.ts';
 
 const workload = '1.0/500';
 const latency = (p99: number) => ({ p50: 1, p99, max: p99 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { encode } from '@tandem/remote-write';
+
 import { TimedBody } from '../../harness/data/timed-body.ts';
 import { timesOf } from '../dedup/replay.ts';
 

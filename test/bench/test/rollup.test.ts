@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { decode, decompress } from '@tandem/remote-write';
+
 import { expectValues, type RecordedValue } from '../rollup/recorded.ts';
 import { MAX_RULES, rulesOf } from '../rollup/rules.ts';
 import { Scrapes } from '../rollup/scrapes.ts';

@@ -1,5 +1,6 @@
 import { expect } from '@jest/globals';
 import { acquireRedis, type KafkaCluster, type KafkaProcess } from '@tandem/testing';
+
 import { PositionWatch } from '../../harness/judge/log/position-watch.ts';
 import { KafkaAndRedis } from '../../harness/stage/backend.ts';
 import { type AuditResult, type ChaosRun, type RunOptions, TARGET, withRun } from '../run.ts';

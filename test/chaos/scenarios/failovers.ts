@@ -1,6 +1,7 @@
 import { expect } from '@jest/globals';
 import { delay, type KafkaProcess, redisCommand, type RedisServer, until } from '@tandem/testing';
-import { type BackendSource } from '../../harness/stage/backend.ts';
+
+import type { BackendSource } from '../../harness/stage/backend.ts';
 import { settleAll } from '../../harness/stage/cleanup.ts';
 import { type ChaosRun, rounds, type RunOptions, withRun } from '../run.ts';
 import { untilShared } from './membership.ts';

@@ -1,12 +1,13 @@
 import { expect } from '@jest/globals';
 import { delay, Random, testSeed } from '@tandem/testing';
+
 import { auditFill, type FillResult } from '../../harness/judge/log/audit-fill.ts';
 import { type LogContents, readContents } from '../../harness/judge/log/contents.ts';
 import { Scraper } from '../../harness/load/scraper.ts';
 import { FlakyReceiver } from '../../harness/servers/flaky-receiver.ts';
-import { type Backend, type BackendSource } from '../../harness/stage/backend.ts';
-import { settleAll, runAllSteps, withCleanup } from '../../harness/stage/cleanup.ts';
-import { type Fleet } from '../../harness/stage/fleet.ts';
+import type { Backend, BackendSource } from '../../harness/stage/backend.ts';
+import { runAllSteps, settleAll, withCleanup } from '../../harness/stage/cleanup.ts';
+import type { Fleet } from '../../harness/stage/fleet.ts';
 import { forwardTo, launchPipeline } from '../../harness/stage/pipeline.ts';
 import { untilElected } from '../../harness/stage/tandem-api.ts';
 import { untilDeduped } from '../../harness/stage/topics.ts';

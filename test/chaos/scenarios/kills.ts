@@ -1,6 +1,7 @@
 import { expect } from '@jest/globals';
 import { delay } from '@tandem/testing';
-import { type BackendSource } from '../../harness/stage/backend.ts';
+
+import type { BackendSource } from '../../harness/stage/backend.ts';
 import { type Service, SERVICES } from '../../harness/stage/instance.ts';
 import { type ChaosRun, rounds, type RunOptions, withRun } from '../run.ts';
 

@@ -1,7 +1,8 @@
 import { expect } from '@jest/globals';
 import { until } from '@tandem/testing';
+
 import { type BackendSource, PARTITIONS } from '../../harness/stage/backend.ts';
-import { type Instance, type Service } from '../../harness/stage/instance.ts';
+import type { Instance, Service } from '../../harness/stage/instance.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
 import { type ChaosRun, rounds, withRun } from '../run.ts';
 

@@ -1,5 +1,6 @@
-import { type LeaseStore } from '@tandem/leases';
+import type { LeaseStore } from '@tandem/leases';
 import { delay, type KafkaProcess, redisCommand, type RedisServer, until } from '@tandem/testing';
+
 import { RollupProgress } from '../../harness/stage/topics.ts';
 import { type ChaosRun, rounds } from '../run.ts';
 import { untilShared } from './membership.ts';

@@ -17,9 +17,10 @@ import {
   until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { countOf, within } from '../../harness/data/samples.ts';
 import { compare, NO_DIFFERENCE } from '../../harness/judge/compare.ts';
-import { type WriteResponse, bodyOf, post, write } from '../../harness/load/write-request.ts';
+import { bodyOf, post, write, type WriteResponse } from '../../harness/load/write-request.ts';
 import { anonymousMemoryOf, MIB } from '../../harness/measure/process-usage.ts';
 import { scrapedSamples } from '../../harness/stage/query.ts';
 import { metric, readiness } from '../../harness/stage/tandem-api.ts';

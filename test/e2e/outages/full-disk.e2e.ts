@@ -1,5 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   launchTandem,
@@ -11,7 +12,8 @@ import {
   withSmallFileSystem,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-import { type WriteResponse, write } from '../../harness/load/write-request.ts';
+
+import { write, type WriteResponse } from '../../harness/load/write-request.ts';
 import { MIB } from '../../harness/measure/process-usage.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openKafkaLog } from '@tandem/log/kafka';
 import {
@@ -18,6 +19,7 @@ import {
   withKafkaAdmin,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { SteadySender } from '../../harness/load/steady-sender.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';

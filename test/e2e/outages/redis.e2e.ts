@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { launchTandem, type RedisServer, redisServer, startRedisServer, type TandemPeer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { countOf } from '../../harness/data/samples.ts';
 import { write } from '../../harness/load/write-request.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import { launchTandem, nodeExporter, prometheus, prometheus3, type TandemPeer, victoriaMetrics } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import {
   describeFailovers,
   launchSurroundings,

@@ -16,6 +16,7 @@ import {
   victoriaMetrics,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { kafkaConfig, redisConfig, writeConfig } from '../../harness/stage/backend.ts';
 import { dedupStatus, metric } from '../../harness/stage/tandem-api.ts';
 import {

@@ -9,6 +9,7 @@ import {
   untilPasses,
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
+
 import { completeUntil, countOf, type Samples, scrapeTimes, type Span, within } from '../../harness/data/samples.ts';
 import { compare, NO_DIFFERENCE, seamFaults, SPACING_MS } from '../../harness/judge/compare.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';

@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   launchPrometheus,
@@ -16,7 +17,8 @@ import {
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-import { type Span } from '../../harness/data/samples.ts';
+
+import type { Span } from '../../harness/data/samples.ts';
 import { differences, type Recorded, recordedOf } from '../../harness/judge/recorded-rules.ts';
 import { STEP_MS, SteppingTargets } from '../../harness/servers/stepping-targets.ts';
 import { FAST_DISCOVERY } from '../../harness/stage/prometheus.ts';

@@ -8,6 +8,7 @@ import {
   untilPasses,
   type VictoriaMetricsPeer,
 } from '@tandem/testing';
+
 import { type Sample, type Samples, type Span, within } from '../../harness/data/samples.ts';
 import { compare, NO_DIFFERENCE, seamFaults, SPACING_MS, widestMs } from '../../harness/judge/compare.ts';
 import { GuardedTarget, READERS } from '../../harness/servers/guarded-target.ts';

@@ -1,5 +1,6 @@
 import { availability, prometheus, prometheus3, victoriaMetrics } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { describeFills, type FillScenario } from './fill-scenario.ts';
 
 const PACKAGED: FillScenario = { title: 'the packaged Prometheus', packaged: true, namesTenants: false };

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   launchPrometheus,
@@ -12,6 +13,7 @@ import {
   until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { countOf } from '../../harness/data/samples.ts';
 import { expectSameCopy } from '../../harness/judge/same-copy.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';

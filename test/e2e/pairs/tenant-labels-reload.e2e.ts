@@ -1,8 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { compress, encode } from '@tandem/remote-write';
 import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+
 import { post } from '../../harness/load/write-request.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type ClusterStatus } from '@tandem/tandem';
+import type { ClusterStatus } from '@tandem/tandem';
 import {
   launchNodeExporter,
   launchTandem,
@@ -14,6 +15,7 @@ import {
   until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { within } from '../../harness/data/samples.ts';
 import { seamFaults, SPACING_MS } from '../../harness/judge/compare.ts';
 import { expectSameCopy } from '../../harness/judge/same-copy.ts';

@@ -11,6 +11,7 @@ import {
   vmagent,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { expectSameCopy } from '../../harness/judge/same-copy.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { writeConfig } from '../../harness/stage/backend.ts';

@@ -1,7 +1,9 @@
 import { connect, type Socket } from 'node:net';
+
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { compress } from '@tandem/remote-write';
 import { launchTandem, type TandemPeer, until } from '@tandem/testing';
+
 import { countOf } from '../../harness/data/samples.ts';
 import { bodyOf, post, write } from '../../harness/load/write-request.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';

@@ -1,7 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { runTandem, tempDir } from '@tandem/testing';
+
 import { writeConfig } from '../../harness/stage/backend.ts';
 
 const folder = tempDir('e2e-config');

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { launchTandem, smallFileSystem, tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { write } from '../../harness/load/write-request.ts';
 
 // The permission to mount a file system implies the permission to create a PID namespace.

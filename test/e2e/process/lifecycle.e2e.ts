@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { launchSink, launchTandem, runTandem, type TandemPeer, until } from '@tandem/testing';
+
 import { countOf } from '../../harness/data/samples.ts';
 import { write } from '../../harness/load/write-request.ts';
 import { HangingServer } from '../../harness/servers/loopback-server.ts';

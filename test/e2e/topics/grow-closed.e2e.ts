@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { acquireKafka, kafka, type Kafka, runTandem, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { compare, NO_DIFFERENCE } from '../../harness/judge/compare.ts';
 import { SteadySender } from '../../harness/load/steady-sender.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';

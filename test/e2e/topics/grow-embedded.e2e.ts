@@ -1,8 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
-import { type Sample } from '../../harness/data/samples.ts';
+
+import type { Sample } from '../../harness/data/samples.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { describeGrowth } from './grow-scenario.ts';

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import { acquireKafka, kafka, type Kafka } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { kafkaBackend } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';

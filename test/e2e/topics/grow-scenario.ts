@@ -1,9 +1,10 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { runTandem, until } from '@tandem/testing';
-import { type Sample, type Samples } from '../../harness/data/samples.ts';
+
+import type { Sample, Samples } from '../../harness/data/samples.ts';
 import { compare, NO_DIFFERENCE } from '../../harness/judge/compare.ts';
 import { SteadySender } from '../../harness/load/steady-sender.ts';
-import { type Recorder } from '../../harness/servers/recorder.ts';
+import type { Recorder } from '../../harness/servers/recorder.ts';
 import { clusterStatus } from '../../harness/stage/tandem-api.ts';
 
 export interface GrowStage {

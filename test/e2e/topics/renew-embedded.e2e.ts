@@ -1,6 +1,8 @@
 import { join } from 'node:path';
+
 import { afterAll, beforeAll, describe } from '@jest/globals';
 import { launchTandem, type TandemPeer } from '@tandem/testing';
+
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { describeRenewal, SPREAD_BEFORE } from './renew-scenario.ts';

@@ -1,11 +1,13 @@
 import { readFile, writeFile } from 'node:fs/promises';
+
 import { afterAll, expect, test } from '@jest/globals';
 import { runTandem, until } from '@tandem/testing';
-import { type Sample } from '../../harness/data/samples.ts';
+
+import type { Sample } from '../../harness/data/samples.ts';
 import { compare, NO_DIFFERENCE } from '../../harness/judge/compare.ts';
 import { SteadySender } from '../../harness/load/steady-sender.ts';
 import { clusterStatus } from '../../harness/stage/tandem-api.ts';
-import { type GrowStage } from './grow-scenario.ts';
+import type { GrowStage } from './grow-scenario.ts';
 
 const SERIES = 12;
 const INTERVAL_MS = 250;

@@ -1,4 +1,5 @@
 import { compress, type Protocol } from '@tandem/remote-write';
+
 import { inflateBody } from './decode-body.ts';
 
 export interface EncodedBody {

@@ -1,4 +1,5 @@
-import { type Protocol } from '@tandem/remote-write';
+import type { Protocol } from '@tandem/remote-write';
+
 import { decodeBody } from './decode-body.ts';
 import { REPLICA_LABEL } from './samples.ts';
 

@@ -1,4 +1,4 @@
-import { type Sample, type Samples } from '../data/samples.ts';
+import type { Sample, Samples } from '../data/samples.ts';
 
 /** The widest step allowed at a 1 s scrape interval: one and a half intervals plus jitter. */
 export const SPACING_MS = 1500 + 150;

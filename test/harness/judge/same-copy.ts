@@ -1,7 +1,8 @@
 import { expect } from '@jest/globals';
 import { until } from '@tandem/testing';
+
 import { countOf, type Span, within } from '../data/samples.ts';
-import { type Recorder } from '../servers/recorder.ts';
+import type { Recorder } from '../servers/recorder.ts';
 import { compare, NO_DIFFERENCE } from './compare.ts';
 
 /**

@@ -1,8 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { compress, encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
 import { Random, tempDir } from '@tandem/testing';
-import { scrapeOfTarget, type Labels } from '../servers/kubernetes-exporter.ts';
+
+import { type Labels, scrapeOfTarget } from '../servers/kubernetes-exporter.ts';
 
 /** The same specification yields the same bytes in every process. */
 export interface BodySpec {

@@ -1,6 +1,7 @@
 import { type Random, until } from '@tandem/testing';
 import { Pool } from 'undici';
-import { type Source } from '../data/traced-samples.ts';
+
+import type { Source } from '../data/traced-samples.ts';
 import { TcpProxy } from '../servers/tcp-proxy.ts';
 import { SentLedger } from './ledger.ts';
 import { Sender, type SenderOptions } from './sender.ts';

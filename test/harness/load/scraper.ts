@@ -1,5 +1,6 @@
 import { compress, encode, REQUEST_HEADERS, type SeriesInput } from '@tandem/remote-write';
 import { delay } from '@tandem/testing';
+
 import { REPLICA_LABEL } from '../data/samples.ts';
 
 /** Timestamps lie on this grid, so a missing scrape is visible. */

@@ -1,9 +1,10 @@
-import { compress, encode, REQUEST_HEADERS, type Protocol, type SeriesInput } from '@tandem/remote-write';
+import { compress, encode, type Protocol, REQUEST_HEADERS, type SeriesInput } from '@tandem/remote-write';
 import { delay, type Random } from '@tandem/testing';
-import { type Pool } from 'undici';
+import type { Pool } from 'undici';
+
 import { REPLICA_LABEL } from '../data/samples.ts';
-import { seriesName, type TracedSample, type Source } from '../data/traced-samples.ts';
-import { type SentLedger } from './ledger.ts';
+import { seriesName, type Source, type TracedSample } from '../data/traced-samples.ts';
+import type { SentLedger } from './ledger.ts';
 
 const FIRST_BACKOFF_MS = 30;
 const LONGEST_BACKOFF_MS = 500;

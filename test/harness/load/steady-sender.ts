@@ -1,6 +1,7 @@
 import { compress, encode } from '@tandem/remote-write';
 import { delay } from '@tandem/testing';
-import { type Sample } from '../data/samples.ts';
+
+import type { Sample } from '../data/samples.ts';
 import { post } from './write-request.ts';
 
 interface SteadySenderOptions {

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+
 import { compress, encode, type Protocol, REQUEST_HEADERS } from '@tandem/remote-write';
 
 interface WriteRequest {

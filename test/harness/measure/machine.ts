@@ -1,4 +1,5 @@
 import { availableParallelism, totalmem } from 'node:os';
+
 import { describeMachine, findBinary, type Machine, runToEnd } from '@tandem/testing';
 
 export interface Environment extends Machine {

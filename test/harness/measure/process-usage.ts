@@ -1,5 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
+
 import { delay } from '@tandem/testing';
+
 import { summarize } from './statistics.ts';
 
 /** The CPU time of all threads of a process, with a resolution of 10 ms. */

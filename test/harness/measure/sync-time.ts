@@ -2,8 +2,10 @@ import { execFile } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+
 import { tempDir } from '@tandem/testing';
-import { percentilesOf, type Percentiles } from './statistics.ts';
+
+import { type Percentiles, percentilesOf } from './statistics.ts';
 
 const run = promisify(execFile);
 

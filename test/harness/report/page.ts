@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { ROOT } from '@tandem/testing';
 import { format, resolveConfig } from 'prettier';
 
@@ -40,7 +41,6 @@ export async function writeSections(sections: Sections): Promise<void> {
   const formatted = await format(generated, {
     ...(await resolveConfig(PAGE)),
     parser: 'markdown',
-    proseWrap: 'always',
   });
   await writeFile(PAGE, handWritten === '' ? formatted : `${formatted}\n${handWritten}`);
   process.stderr.write(`wrote ${PAGE}\n`);

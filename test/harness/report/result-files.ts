@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
 import { ROOT } from '@tandem/testing';
 
 /** The JSON files in `test/<suite>/results`. `Results` maps each file's name to its contents. */

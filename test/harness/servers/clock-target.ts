@@ -1,4 +1,5 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { LoopbackServer, serveMetrics } from './loopback-server.ts';
 
 /** A scrape target whose values are a function of time. It records when it was scraped. */

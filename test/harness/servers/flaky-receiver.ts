@@ -1,6 +1,8 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { protocolOf } from '@tandem/remote-write';
-import { type Random } from '@tandem/testing';
+import type { Random } from '@tandem/testing';
+
 import { sampleKey, samplesOf, type TracedSample } from '../data/traced-samples.ts';
 import { LoopbackServer, readBody } from './loopback-server.ts';
 

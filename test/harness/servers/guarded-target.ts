@@ -1,4 +1,5 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { LoopbackServer, serveMetrics } from './loopback-server.ts';
 
 /** The value of the gauge `reader` for each replica. */

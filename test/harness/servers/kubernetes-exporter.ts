@@ -1,5 +1,7 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { Random } from '@tandem/testing';
+
 import { LoopbackServer, serveMetrics } from './loopback-server.ts';
 
 const SERIES_PER_TARGET = 500;

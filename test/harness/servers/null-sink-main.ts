@@ -1,7 +1,9 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+
 import { decompress, scan } from '@tandem/remote-write';
+
 import { readBody } from './loopback-server.ts';
-import { type SinkCounts } from './null-sink.ts';
+import type { SinkCounts } from './null-sink.ts';
 
 const MAX_DECODED_BYTES = 256 * 1_048_576;
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };

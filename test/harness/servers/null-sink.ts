@@ -1,5 +1,7 @@
 import { join } from 'node:path';
+
 import { freePort, httpOk, launch, ROOT } from '@tandem/testing';
+
 import { pinned } from '../measure/machine.ts';
 
 export interface SinkCounts {

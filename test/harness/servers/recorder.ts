@@ -1,5 +1,7 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { checkEncoding, protocolOf, WRITTEN_HEADERS } from '@tandem/remote-write';
+
 import { decodeBody } from '../data/decode-body.ts';
 import { type Sample, type Samples, scrapeTimes, seriesKey } from '../data/samples.ts';
 import { LoopbackServer, readBody } from './loopback-server.ts';

@@ -1,6 +1,8 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { protocolOf, WRITTEN_HEADERS } from '@tandem/remote-write';
-import { type Recording } from '../data/recording.ts';
+
+import type { Recording } from '../data/recording.ts';
 import { shiftTimestamps } from '../data/timed-body.ts';
 import { LoopbackServer, readBody } from './loopback-server.ts';
 import { TcpProxy } from './tcp-proxy.ts';

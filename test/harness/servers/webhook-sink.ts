@@ -1,4 +1,5 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { LoopbackServer, readBody } from './loopback-server.ts';
 
 interface WebhookBody {

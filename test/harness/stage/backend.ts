@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type LeaseStore } from '@tandem/leases';
+
+import type { LeaseStore } from '@tandem/leases';
 import { openRedisLeaseStore } from '@tandem/leases/redis';
-import { type Log } from '@tandem/log';
+import type { Log } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { openKafkaLog } from '@tandem/log/kafka';
 import {

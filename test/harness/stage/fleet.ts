@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+
 import { settleAll } from './cleanup.ts';
 import { Instance, type InstanceOptions, type Service, SERVICES } from './instance.ts';
 

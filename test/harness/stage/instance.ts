@@ -1,6 +1,8 @@
 import { appendFileSync } from 'node:fs';
-import { type DedupStatus } from '@tandem/tandem';
+
+import type { DedupStatus } from '@tandem/tandem';
 import { launchTandem, type TandemPeer } from '@tandem/testing';
+
 import { dedupStatus } from './tandem-api.ts';
 
 export const SERVICES = ['ingest', 'dedup', 'rollup', 'forward'] as const;

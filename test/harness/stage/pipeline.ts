@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+
 import { type Backend, writeConfig } from './backend.ts';
 import { runAllSteps } from './cleanup.ts';
 import { Fleet, type FleetSize } from './fleet.ts';

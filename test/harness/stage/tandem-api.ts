@@ -1,5 +1,6 @@
-import { type ClusterStatus, type DedupStatus } from '@tandem/tandem';
+import type { ClusterStatus, DedupStatus } from '@tandem/tandem';
 import { until, type UntilOptions } from '@tandem/testing';
+
 import { getJson } from './query.ts';
 
 export async function dedupStatus(url: string, timeoutMs?: number): Promise<DedupStatus> {

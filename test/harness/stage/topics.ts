@@ -1,6 +1,7 @@
 import { lastRecordBefore, type Log, type LogRecord, type RecordReader, type TopicId, topicName } from '@tandem/log';
 import { decodeSamplesHeaders, isBody, rollupProgressRecord, watermarkOf } from '@tandem/records';
 import { until } from '@tandem/testing';
+
 import { decodeBody, type SentSeries } from '../data/decode-body.ts';
 import { type Sample, type Samples, seriesKey } from '../data/samples.ts';
 

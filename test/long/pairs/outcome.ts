@@ -1,4 +1,4 @@
-import { type Samples } from '../../harness/data/samples.ts';
+import type { Samples } from '../../harness/data/samples.ts';
 import { copyOf, markersOf, metricOf, readStored, requestsOf } from '../../harness/judge/store/copies.ts';
 import { type Figures, figuresOf, type Measure } from '../../harness/judge/store/figures.ts';
 import { passedByTracker, TRACKER_DEFAULTS } from '../../harness/judge/store/ha-tracker.ts';
@@ -7,8 +7,8 @@ import { penalty } from '../../harness/judge/store/penalty.ts';
 import { victoriaDedup } from '../../harness/judge/store/victoria-dedup.ts';
 import { kindOf } from '../../harness/servers/clock-target.ts';
 import { UPDATE_TIMEOUT_MS } from './plan.ts';
-import { type PairRun } from './run.ts';
-import { type Stage } from './setup.ts';
+import type { PairRun } from './run.ts';
+import type { Stage } from './setup.ts';
 
 /** The allowed scrape jitter as a share of the interval. */
 const TOLERANCE = 0.1;

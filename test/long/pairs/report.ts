@@ -1,7 +1,8 @@
 import { acquireBinary, describeMachine, type Machine, machineText, programVersion } from '@tandem/testing';
+
 import { table, violations } from '../../harness/report/markdown.ts';
 import { ResultFiles } from '../../harness/report/result-files.ts';
-import { type Outcome } from './outcome.ts';
+import type { Outcome } from './outcome.ts';
 import { CLOCK_OFFSET_MS, type Fault, FAULTS, INTERVALS, PAUSE_MS, plansOf, UPDATE_TIMEOUT_MS } from './plan.ts';
 
 interface PairsEnvironment extends Machine {

@@ -1,4 +1,5 @@
 import { delay, until } from '@tandem/testing';
+
 import { Recording } from '../../harness/data/recording.ts';
 import { newestStoredMs } from '../../harness/judge/store/copies.ts';
 import { CLOCK_SERIES, ClockTarget } from '../../harness/servers/clock-target.ts';

@@ -1,12 +1,14 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { launchVictoriaMetrics, type PrometheusPeer, type VictoriaMetricsPeer } from '@tandem/testing';
-import { type Recording } from '../../harness/data/recording.ts';
-import { type ClockTarget } from '../../harness/servers/clock-target.ts';
+
+import type { Recording } from '../../harness/data/recording.ts';
+import type { ClockTarget } from '../../harness/servers/clock-target.ts';
 import { RecordingProxy } from '../../harness/servers/recording-proxy.ts';
 import { KafkaAndRedis } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
-import { type Instance } from '../../harness/stage/instance.ts';
+import type { Instance } from '../../harness/stage/instance.ts';
 import { forwardTo, launchPipeline } from '../../harness/stage/pipeline.ts';
 import { launchReplica } from '../../harness/stage/prometheus.ts';
 import { untilElected } from '../../harness/stage/tandem-api.ts';

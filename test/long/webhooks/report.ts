@@ -6,6 +6,7 @@ import {
   machineText,
   programVersion,
 } from '@tandem/testing';
+
 import { table, violations } from '../../harness/report/markdown.ts';
 import { ResultFiles } from '../../harness/report/result-files.ts';
 import { type AlertsPlan, GROUP_INTERVAL_MS, PLANS } from './plan.ts';

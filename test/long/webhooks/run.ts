@@ -1,13 +1,14 @@
 import {
   attemptsOf,
   delay,
-  postAlert,
   fetchDecisions,
+  postAlert,
+  type ShownDecision,
   until,
   Webhook,
-  type ShownDecision,
   type WebhookDelivery,
 } from '@tandem/testing';
+
 import { type AlertsPlan, type Cluster, GROUP_INTERVAL_MS, startCluster } from './plan.ts';
 
 export interface AlertsOutcome {

@@ -1,4 +1,5 @@
 import { failure, type Outcome, success } from '@tandem/prometheus/series';
+
 import { isLabelName, type LabelSet, type MatcherMode, sortedNames } from '../labels/label-set.ts';
 import { quote } from '../labels/quote.ts';
 

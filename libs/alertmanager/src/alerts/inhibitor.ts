@@ -1,5 +1,6 @@
-import { type Matcher } from '@tandem/prometheus/series';
-import { type LabelSet } from '../labels/label-set.ts';
+import type { Matcher } from '@tandem/prometheus/series';
+
+import type { LabelSet } from '../labels/label-set.ts';
 import { matchesAll } from '../matchers/matcher.ts';
 import { type Alert, isResolved } from './alert.ts';
 

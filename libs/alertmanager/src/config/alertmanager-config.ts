@@ -1,5 +1,5 @@
 import { list, optionalStruct, texts } from '../go-yaml/collections.ts';
-import { type Decoding } from '../go-yaml/decoding.ts';
+import type { Decoding } from '../go-yaml/decoding.ts';
 import { always, omitEmpty, struct, type StructOf } from '../go-yaml/struct.ts';
 import { addTrailingSlashes, inheritAll } from './inherit.ts';
 import { receiver, type ReceiverConfig } from './receivers/receiver.ts';

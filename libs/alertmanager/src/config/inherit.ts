@@ -1,17 +1,17 @@
 import { formatGoUrl, type GoUrl } from './go/go-url.ts';
-import {
-  type MattermostConfig,
-  type MsteamsV2Config,
-  type RocketchatConfig,
-  type TelegramConfig,
-  type WechatConfig,
+import type {
+  MattermostConfig,
+  MsteamsV2Config,
+  RocketchatConfig,
+  TelegramConfig,
+  WechatConfig,
 } from './receivers/chat.ts';
-import { type EmailConfig } from './receivers/email.ts';
-import { type OpsgenieConfig, type VictoropsConfig } from './receivers/incident.ts';
-import { type ReceiverConfig } from './receivers/receiver.ts';
-import { type SlackConfig } from './receivers/slack.ts';
-import { type GlobalConfig } from './schema/global.ts';
-import { type RouteConfig } from './schema/route.ts';
+import type { EmailConfig } from './receivers/email.ts';
+import type { OpsgenieConfig, VictoropsConfig } from './receivers/incident.ts';
+import type { ReceiverConfig } from './receivers/receiver.ts';
+import type { SlackConfig } from './receivers/slack.ts';
+import type { GlobalConfig } from './schema/global.ts';
+import type { RouteConfig } from './schema/route.ts';
 import { countSet, isSet, SecretText } from './schema/secret.ts';
 
 /** Fills in the receivers' unset values from `global`. */

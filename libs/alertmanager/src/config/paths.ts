@@ -1,7 +1,7 @@
-import { type AlertmanagerConfig } from './alertmanager-config.ts';
-import { type ReceiverConfig } from './receivers/receiver.ts';
-import { type HeaderValues, type HttpConfig } from './schema/http-config.ts';
-import { type TlsConfig } from './schema/tls.ts';
+import type { AlertmanagerConfig } from './alertmanager-config.ts';
+import type { ReceiverConfig } from './receivers/receiver.ts';
+import type { HeaderValues, HttpConfig } from './schema/http-config.ts';
+import type { TlsConfig } from './schema/tls.ts';
 
 /**
  * Converts a path relative to the configuration file into one that is absolute or relative to the working directory.

@@ -1,9 +1,9 @@
 import { anyValue, type AnyValue } from '../go-yaml/collections.ts';
-import { Decoding, FAILED, isNull, DecodingAborted } from '../go-yaml/decoding.ts';
+import { Decoding, DecodingAborted, FAILED, isNull } from '../go-yaml/decoding.ts';
 import { emitYaml } from '../go-yaml/emit.ts';
-import { type Problem, type YamlNode } from '../go-yaml/node.ts';
+import type { Problem, YamlNode } from '../go-yaml/node.ts';
 import { readDocument } from '../go-yaml/read-document.ts';
-import { type MatcherMode } from '../labels/label-set.ts';
+import type { MatcherMode } from '../labels/label-set.ts';
 import { type AlertmanagerConfig, configFile } from './alertmanager-config.ts';
 import { withEmailHeaders } from './inherit.ts';
 import { type ResolvePath, resolvePaths } from './paths.ts';

@@ -1,9 +1,10 @@
 import { anchored, createMatcher, type Matcher, type MatchType } from '@tandem/prometheus/series';
-import { type InhibitRule } from '../alerts/inhibitor.ts';
-import { type RouteSpec } from '../routing/route.ts';
-import { type NamedTimeIntervals } from '../routing/time-intervals.ts';
-import { type AlertmanagerConfig } from './alertmanager-config.ts';
-import { type NamedIntervalsConfig } from './schema/intervals.ts';
+
+import type { InhibitRule } from '../alerts/inhibitor.ts';
+import type { RouteSpec } from '../routing/route.ts';
+import type { NamedTimeIntervals } from '../routing/time-intervals.ts';
+import type { AlertmanagerConfig } from './alertmanager-config.ts';
+import type { NamedIntervalsConfig } from './schema/intervals.ts';
 import { ALL_LABELS, type RouteConfig } from './schema/route.ts';
 
 /** Converts a configured route for `buildRoutes`. `match` and `match_re` become ordinary matchers. */

@@ -1,5 +1,5 @@
-import { type MatcherMode } from '../labels/label-set.ts';
-import { type Emitted } from './emit.ts';
+import type { MatcherMode } from '../labels/label-set.ts';
+import type { Emitted } from './emit.ts';
 import { isMergeKey, type Position, type Problem, type YamlNode } from './node.ts';
 import { resolveScalar } from './resolve-scalar.ts';
 

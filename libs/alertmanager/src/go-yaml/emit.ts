@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+
 import { styleOfText } from './scalar-style.ts';
 import { INDENT, LineWriter, writeBlock, writeDoubleQuoted, writePlain, writeSingleQuoted } from './write-scalar.ts';
 

@@ -10,8 +10,9 @@ import {
   Scalar,
   type YAMLMap,
 } from 'yaml';
+
 import { DecodingAborted, TOO_DEEP } from './decoding.ts';
-import { type MapEntry, type Position, type Problem, type YamlNode } from './node.ts';
+import type { MapEntry, Position, Problem, YamlNode } from './node.ts';
 
 const LONG_TAG = 'tag:yaml.org,2002:';
 /** Aliases of aliases grow exponentially. This bounds every walk over the tree, including merge keys and copies. */

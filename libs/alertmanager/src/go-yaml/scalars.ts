@@ -1,8 +1,10 @@
 import { Buffer } from 'node:buffer';
-import { type Outcome } from '@tandem/prometheus/series';
+
+import type { Outcome } from '@tandem/prometheus/series';
+
 import { type Decoding, type Failed, FAILED, type Type } from './decoding.ts';
 import { emitLiteral, emitText } from './emit.ts';
-import { type ScalarNode, type YamlNode } from './node.ts';
+import type { ScalarNode, YamlNode } from './node.ts';
 import { resolveScalar, type ScalarValue } from './resolve-scalar.ts';
 
 type Resolved = Exclude<YamlNode, { kind: 'alias' }>;

@@ -1,4 +1,4 @@
-import { type GroupSchedule } from './group-ticks.ts';
+import type { GroupSchedule } from './group-ticks.ts';
 
 /** Records when a group was opened. Times are Unix ms. */
 export interface GroupOpening extends Pick<GroupSchedule, 'openedAtMs' | 'firstStartsAtMs'> {

@@ -1,8 +1,9 @@
 import { compareText } from '@tandem/prometheus/series';
+
 import { type Alert, isResolved } from '../alerts/alert.ts';
 import { compareLabelSets, fingerprint as fingerprintOf } from '../labels/label-set.ts';
 import { type AlertGroup, groupOf, matchRoutes, type Route } from '../routing/route.ts';
-import { type GroupSchedule } from './group-ticks.ts';
+import type { GroupSchedule } from './group-ticks.ts';
 
 /** The alerts of a route that share a notification. */
 export interface Group {

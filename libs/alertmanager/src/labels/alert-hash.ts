@@ -1,5 +1,7 @@
 import { Buffer } from 'node:buffer';
+
 import xxhash from 'xxhash-wasm';
+
 import { type LabelSet, memoizeByLabels, sortedNames } from './label-set.ts';
 
 const hasher = await xxhash();

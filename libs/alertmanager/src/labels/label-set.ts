@@ -1,5 +1,7 @@
 import { Buffer } from 'node:buffer';
+
 import { compareText } from '@tandem/prometheus/series';
+
 import { quote } from './quote.ts';
 
 /** Label values by name. A missing label is equivalent to "". */

@@ -1,5 +1,6 @@
 import { compareText, MATCH_TYPES, type Matcher } from '@tandem/prometheus/series';
-import { type LabelSet } from '../labels/label-set.ts';
+
+import type { LabelSet } from '../labels/label-set.ts';
 import { quote } from '../labels/quote.ts';
 
 /** A missing label is matched as "". */

@@ -1,5 +1,6 @@
 import { failure, type Matcher, type Outcome, success } from '@tandem/prometheus/series';
-import { type MatcherMode } from '../labels/label-set.ts';
+
+import type { MatcherMode } from '../labels/label-set.ts';
 import { parseClassicMatcher, parseClassicMatchers } from './classic-matchers.ts';
 import { formatMatcher } from './matcher.ts';
 import { parseUtf8Matchers } from './utf8-matchers.ts';

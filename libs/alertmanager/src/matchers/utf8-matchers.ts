@@ -1,4 +1,5 @@
 import { createMatcher, failure, type Matcher, type MatchType, type Outcome, success } from '@tandem/prometheus/series';
+
 import { unquote } from '../labels/quote.ts';
 import { isReserved } from './matcher.ts';
 

@@ -1,4 +1,5 @@
 import { compareText } from '@tandem/prometheus/series';
+
 import { xxh64 } from '../labels/alert-hash.ts';
 
 /** An instance of an alerts cluster, as described by its heartbeat. */

@@ -1,4 +1,4 @@
-import { type NotificationEntry } from './notification-log.ts';
+import type { NotificationEntry } from './notification-log.ts';
 
 /** The content that a flush would send to a target. */
 export interface Flush {

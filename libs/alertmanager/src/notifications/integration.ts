@@ -1,7 +1,7 @@
-import { type FlushedAlert } from '../groups/group-table.ts';
-import { type LabelSet } from '../labels/label-set.ts';
-import { type NotificationReason } from './decide-notification.ts';
-import { type NotificationTarget, type ReceiverData } from './notification-log.ts';
+import type { FlushedAlert } from '../groups/group-table.ts';
+import type { LabelSet } from '../labels/label-set.ts';
+import type { NotificationReason } from './decide-notification.ts';
+import type { NotificationTarget, ReceiverData } from './notification-log.ts';
 
 export interface Notification {
   readonly target: NotificationTarget;

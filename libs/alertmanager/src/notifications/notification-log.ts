@@ -1,4 +1,4 @@
-import { type RouteOptions } from '../routing/route.ts';
+import type { RouteOptions } from '../routing/route.ts';
 
 /** One integration of a receiver, for one group. */
 export interface NotificationTarget {

@@ -1,8 +1,8 @@
-import { type InhibitedBy, type Inhibitor } from '../alerts/inhibitor.ts';
-import { type FlushedAlert } from '../groups/group-table.ts';
-import { type RouteOptions } from '../routing/route.ts';
-import { type MutedBy, type TimeIntervals } from '../routing/time-intervals.ts';
-import { type SilenceTable } from '../silences/silence-table.ts';
+import type { InhibitedBy, Inhibitor } from '../alerts/inhibitor.ts';
+import type { FlushedAlert } from '../groups/group-table.ts';
+import type { RouteOptions } from '../routing/route.ts';
+import type { MutedBy, TimeIntervals } from '../routing/time-intervals.ts';
+import type { SilenceTable } from '../silences/silence-table.ts';
 
 export interface Suppressors {
   readonly inhibitor: Inhibitor;

@@ -1,5 +1,6 @@
 import { failure, type Outcome, success } from '@tandem/prometheus/series';
-import { type InclusiveRange, type TimeRange } from './time-intervals.ts';
+
+import type { InclusiveRange, TimeRange } from './time-intervals.ts';
 
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'] as const;
 const MONTHS = [

@@ -1,4 +1,5 @@
-import { type Matcher } from '@tandem/prometheus/series';
+import type { Matcher } from '@tandem/prometheus/series';
+
 import { fingerprint, formatLabelSet, type LabelSet } from '../labels/label-set.ts';
 import { compareMatchers, formatMatchers, matchesAll } from '../matchers/matcher.ts';
 

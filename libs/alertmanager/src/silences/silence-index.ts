@@ -1,5 +1,6 @@
-import { type Matcher } from '@tandem/prometheus/series';
-import { type LabelSet } from '../labels/label-set.ts';
+import type { Matcher } from '@tandem/prometheus/series';
+
+import type { LabelSet } from '../labels/label-set.ts';
 import { type Silence, silenceMatches } from './silence.ts';
 
 /** Indexes each matcher set under its most selective matcher, so that an alert is tested against few silences. */

@@ -1,6 +1,6 @@
-import { type LabelSet } from '../labels/label-set.ts';
+import type { LabelSet } from '../labels/label-set.ts';
 import { SilenceIndex } from './silence-index.ts';
-import { newerSilence, type Silence, silenceRetainedUntilMs, silenceMatches, silenceState } from './silence.ts';
+import { newerSilence, type Silence, silenceMatches, silenceRetainedUntilMs, silenceState } from './silence.ts';
 
 /** A silence with the table version at which it was stored. */
 interface Entry {

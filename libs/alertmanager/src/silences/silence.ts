@@ -8,6 +8,7 @@ import {
   patternSizeProblem,
   success,
 } from '@tandem/prometheus/series';
+
 import { isLabelName, type LabelSet, type MatcherMode } from '../labels/label-set.ts';
 import { quote } from '../labels/quote.ts';
 import { formatMatcher, matchesAll } from '../matchers/matcher.ts';

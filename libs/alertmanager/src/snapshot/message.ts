@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+
 import protobuf from 'protobufjs/minimal.js';
 
 const VARINT = 0;

@@ -1,6 +1,7 @@
 import { createMatcher, type Matcher, type MatchType } from '@tandem/prometheus/series';
-import { type NotificationEntry } from '../notifications/notification-log.ts';
-import { type Silence } from '../silences/silence.ts';
+
+import type { NotificationEntry } from '../notifications/notification-log.ts';
+import type { Silence } from '../silences/silence.ts';
 import { Message, SnapshotError } from './message.ts';
 
 /** Operators, indexed by `silencepb.Matcher.Type`. */

@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
+
 import {
+  acceptAlert,
   type IntakeSettings,
   isResolved,
   mergeAlerts,
-  type PostedAlert,
   mergeOrReplace,
-  acceptAlert,
+  type PostedAlert,
 } from '../../src/alerts/alert.ts';
 import { alert, labels } from '../fixtures.ts';
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Alert } from '../../src/alerts/alert.ts';
+
+import type { Alert } from '../../src/alerts/alert.ts';
 import { Inhibitor, type InhibitRule } from '../../src/alerts/inhibitor.ts';
 import { fingerprint } from '../../src/labels/label-set.ts';
 import { alert, labels, matcher } from '../fixtures.ts';

@@ -1,7 +1,9 @@
 import { inspect } from 'node:util';
+
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { type AlertmanagerConfig } from '../../src/config/alertmanager-config.ts';
+
+import type { AlertmanagerConfig } from '../../src/config/alertmanager-config.ts';
 import { formatAlertmanagerConfig, readAlertmanagerConfig, type ReadOptions } from '../../src/config/read-config.ts';
 
 function config(text: string, options: ReadOptions = {}): AlertmanagerConfig {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { formatGoDuration, parseGoDuration } from '../../src/config/go/go-duration.ts';
 import { formatGoUrl, parseGoUrl } from '../../src/config/go/go-url.ts';
 import { formatHostPort, parseHostPort } from '../../src/config/go/host-port.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { readAlertmanagerConfig } from '../../src/config/read-config.ts';
 import { anyValue, type AnyValue } from '../../src/go-yaml/collections.ts';
 import { emitYaml } from '../../src/go-yaml/emit.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { anyValue, list, listOf, optional, optionalList, textMap, texts } from '../../src/go-yaml/collections.ts';
 import { count, flag, fraction, integer, text } from '../../src/go-yaml/scalars.ts';
 import { always, omitEmpty, struct } from '../../src/go-yaml/struct.ts';

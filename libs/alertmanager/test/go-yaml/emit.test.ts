@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { anyValue, texts } from '../../src/go-yaml/collections.ts';
 import { copyNode } from '../../src/go-yaml/copy-node.ts';
 import { emitYaml } from '../../src/go-yaml/emit.ts';
 import { flag, text } from '../../src/go-yaml/scalars.ts';
-import { always, omitEmpty, inline, struct } from '../../src/go-yaml/struct.ts';
+import { always, inline, omitEmpty, struct } from '../../src/go-yaml/struct.ts';
 import { decode, rootOf } from './fixtures.ts';
 
 describe('Y2: emitYaml', () => {

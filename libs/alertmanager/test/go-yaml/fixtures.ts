@@ -1,5 +1,5 @@
 import { Decoding, FAILED, type Type } from '../../src/go-yaml/decoding.ts';
-import { type YamlNode } from '../../src/go-yaml/node.ts';
+import type { YamlNode } from '../../src/go-yaml/node.ts';
 import { readDocument } from '../../src/go-yaml/read-document.ts';
 
 /** Parses a document, and throws if it is empty or invalid. */

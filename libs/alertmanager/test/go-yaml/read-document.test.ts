@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { readDocument } from '../../src/go-yaml/read-document.ts';
 import { rootOf } from './fixtures.ts';
 

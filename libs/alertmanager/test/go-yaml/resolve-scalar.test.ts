@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { resolveScalar } from '../../src/go-yaml/resolve-scalar.ts';
 
 // The expectations follow resolve.go of yaml.v2 2.4.0.

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
 import { anyValue, type AnyValue, texts } from '../../src/go-yaml/collections.ts';
 import { emitYaml } from '../../src/go-yaml/emit.ts';
 import { inline, struct } from '../../src/go-yaml/struct.ts';

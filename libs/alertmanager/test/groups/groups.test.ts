@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { GroupTable, sortAlerts } from '../../src/groups/group-table.ts';
 import {
   firstTickMs,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { compareText } from '@tandem/prometheus/series';
 import fc from 'fast-check';
+
 import { compareLabelSets, fingerprint, formatLabelSet } from '../../src/labels/label-set.ts';
 import { labels } from '../fixtures.ts';
 

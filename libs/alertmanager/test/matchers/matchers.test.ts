@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { createMatcher, MATCH_TYPES } from '@tandem/prometheus/series';
 import fc from 'fast-check';
-import { type MatcherMode } from '../../src/labels/label-set.ts';
+
+import type { MatcherMode } from '../../src/labels/label-set.ts';
 import { quote, unquote } from '../../src/labels/quote.ts';
 import { formatMatcher, formatMatchers, matchesAll } from '../../src/matchers/matcher.ts';
 import { parseMatcher, parseMatchers } from '../../src/matchers/parse-matchers.ts';

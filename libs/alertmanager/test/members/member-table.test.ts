@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { type Member, MemberTable } from '../../src/members/member-table.ts';
 
 const member = (name: string, life = '1'): Member => ({

@@ -1,16 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { alertHash } from '../../src/labels/alert-hash.ts';
 import { decideNotification } from '../../src/notifications/decide-notification.ts';
 import {
   applyNotification,
+  claimStatusOf,
   entryExpiresAtMs,
   isUncertain,
   newerEntry,
   type NotificationEntry,
   notificationKey,
   type NotificationRecord,
-  claimStatusOf,
   type TargetState,
 } from '../../src/notifications/notification-log.ts';
 import { labels } from '../fixtures.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { Inhibitor } from '../../src/alerts/inhibitor.ts';
-import { type FlushedAlert } from '../../src/groups/group-table.ts';
+import type { FlushedAlert } from '../../src/groups/group-table.ts';
 import { fingerprint } from '../../src/labels/label-set.ts';
 import { suppress, type Suppressors } from '../../src/notifications/suppress.ts';
 import { parseTimeRange } from '../../src/routing/parse-time-interval.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { anchored } from '@tandem/prometheus/series';
+
 import { buildRoutes, groupOf, matchRoutes } from '../../src/routing/route.ts';
 import { labels, matcher, routeSpec } from '../fixtures.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Outcome } from '@tandem/prometheus/series';
+import type { Outcome } from '@tandem/prometheus/series';
 import fc from 'fast-check';
+
 import {
   formatMinute,
   formatRange,

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { type Matcher } from '@tandem/prometheus/series';
+import type { Matcher } from '@tandem/prometheus/series';
 import fc from 'fast-check';
+
 import { SilenceIndex } from '../../src/silences/silence-index.ts';
 import { SilenceTable } from '../../src/silences/silence-table.ts';
 import { type Silence, silenceMatches } from '../../src/silences/silence.ts';

@@ -1,15 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { SilenceTable } from '../../src/silences/silence-table.ts';
 import {
   checkSilence,
   expireSilence,
   newerSilence,
+  type RequestedSilence,
   setSilence,
   type Silence,
   silenceMatches,
   silenceState,
-  type RequestedSilence,
 } from '../../src/silences/silence.ts';
 import { labels, matcher } from '../fixtures.ts';
 

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
+
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
+
 import { alertHash } from '../../src/labels/alert-hash.ts';
 import { formatMatchers } from '../../src/matchers/matcher.ts';
 import { readNflogSnapshot, readSilencesSnapshot } from '../../src/snapshot/read-snapshot.ts';

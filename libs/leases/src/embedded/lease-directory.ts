@@ -1,7 +1,9 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LeaseListener, LeaseStoreError } from '../lease.ts';
+
 import { ProcessLock } from '@tandem/runtime/lifecycle';
+
+import { type LeaseListener, LeaseStoreError } from '../lease.ts';
 import { LeaseTables, messageOf } from './lease-tables.ts';
 
 /** The polling interval for changes by other processes. Polling only reads shared memory, so it is nearly free. */

@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
-import { type Lease, LeaseStoreError } from '../lease.ts';
-import { parseLease } from '../lease-decision.ts';
+
 import { lockProcessId } from '@tandem/runtime/lifecycle';
 import * as lmdb from 'lmdb';
+
+import { parseLease } from '../lease-decision.ts';
+import { type Lease, LeaseStoreError } from '../lease.ts';
 
 /** The version of the storage format. A directory with a newer format is rejected. */
 const FORMAT = 1;

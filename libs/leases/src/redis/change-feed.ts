@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type LeaseListener } from '../lease.ts';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type Redis } from 'ioredis';
+
+import type { Logger } from '@tandem/runtime/telemetry';
+import type { Redis } from 'ioredis';
+
+import type { LeaseListener } from '../lease.ts';
 import { backoffMs } from './connection.ts';
 import { messageOf, RedisError, withTimeout } from './errors.ts';
 import { parseStored, type StoredLease } from './scripts.ts';

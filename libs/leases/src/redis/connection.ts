@@ -1,6 +1,7 @@
-import { LeaseStoreError } from '../lease.ts';
-import { type Logger } from '@tandem/runtime/telemetry';
+import type { Logger } from '@tandem/runtime/telemetry';
 import { Cluster, Redis, type RedisOptions } from 'ioredis';
+
+import { LeaseStoreError } from '../lease.ts';
 import { leaseStoreError, messageOf, RedisError, withTimeout } from './errors.ts';
 import { type Endpoint, type RedisLeaseOptions, type RedisTls, resolveTarget, type Target } from './options.ts';
 

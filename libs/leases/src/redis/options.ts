@@ -1,4 +1,4 @@
-import { type Logger } from '@tandem/runtime/telemetry';
+import type { Logger } from '@tandem/runtime/telemetry';
 
 /** TLS settings. Certificates and keys are PEM contents, not file names. */
 export interface RedisTls {

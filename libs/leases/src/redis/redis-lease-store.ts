@@ -1,3 +1,6 @@
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import type { Cluster, Redis } from 'ioredis';
+
 import { checkLeaseRequest, checkPurgeRequest, isExpiredFor, type LeaseOperation } from '../lease-decision.ts';
 import {
   type Lease,
@@ -7,12 +10,10 @@ import {
   type LeaseStore,
   LeaseStoreError,
 } from '../lease.ts';
-import { NO_LOGGER } from '@tandem/runtime/telemetry';
-import { type Cluster, type Redis } from 'ioredis';
 import { ChangeFeed } from './change-feed.ts';
 import { Connection, type Connector, createConnector } from './connection.ts';
-import { keyNames, type RedisLeaseOptions } from './options.ts';
 import { leaseStoreError } from './errors.ts';
+import { keyNames, type RedisLeaseOptions } from './options.ts';
 import { CHANGE_LEASE, changeArguments, parseStored, PURGE_LEASES, readOutcome, type StoredLease } from './scripts.ts';
 
 /** The commands registered for the Lua scripts. They use EVALSHA and fall back to EVAL. */

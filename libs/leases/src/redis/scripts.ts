@@ -1,5 +1,5 @@
-import { type Lease, type LeaseClaim, type LeaseOutcome } from '../lease.ts';
 import { type LeaseOperation, parseLease } from '../lease-decision.ts';
+import type { Lease, LeaseClaim, LeaseOutcome } from '../lease.ts';
 
 /**
  * The compare-and-set. It mirrors `decideLease` and uses the server's clock.

@@ -1,9 +1,10 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import { until } from '@tandem/testing';
+
 import { decideLease } from '../../src/lease-decision.ts';
 import { type Lease, type LeaseClaim, type LeaseStore, LeaseStoreError } from '../../src/lease.ts';
-import { until } from '@tandem/testing';
-import { type LeaseHarness } from './support.ts';
 import * as support from './support.ts';
+import type { LeaseHarness } from './support.ts';
 import { LEASE_OPERATIONS, LEASE_TABLE } from './table.ts';
 import { testLeaseWatching } from './watch.ts';
 

@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { type Lease, type LeaseClaim, type LeaseOutcome, type LeaseStore } from '../../src/lease.ts';
-import { type LeaseOperation } from '../../src/lease-decision.ts';
+
 import { until } from '@tandem/testing';
+
+import type { LeaseOperation } from '../../src/lease-decision.ts';
+import type { Lease, LeaseClaim, LeaseOutcome, LeaseStore } from '../../src/lease.ts';
 
 /** Long enough that nothing expires by itself during a test. */
 export const LONG_TTL_MS = 600_000;

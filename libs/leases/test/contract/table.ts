@@ -1,5 +1,5 @@
-import { type LeaseClaim } from '../../src/lease.ts';
-import { type LeaseOperation } from '../../src/lease-decision.ts';
+import type { LeaseOperation } from '../../src/lease-decision.ts';
+import type { LeaseClaim } from '../../src/lease.ts';
 
 /** A row of the transition table in SPEC.md. The stored lease has epoch 5, replica `a` and owner `x`. */
 export interface LeaseTableRow {

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { type Lease, type LeaseStore, LeaseStoreError } from '../../src/lease.ts';
 import { settlesWithin, until } from '@tandem/testing';
+
+import { type Lease, type LeaseStore, LeaseStoreError } from '../../src/lease.ts';
 import {
   claimOf,
   granted,

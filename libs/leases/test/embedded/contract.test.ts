@@ -1,6 +1,7 @@
 import { tempDir, VirtualClock } from '@tandem/testing';
-import { describeLeaseContract } from '../contract/lease-contract.ts';
+
 import { openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import { describeLeaseContract } from '../contract/lease-contract.ts';
 
 const dir = tempDir('leases');
 const clock = new VirtualClock();

@@ -1,10 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
 import { afterAll, expect, test } from '@jest/globals';
-import { LeaseStoreError } from '../../src/lease.ts';
 import { tempDir } from '@tandem/testing';
 import { open } from 'lmdb';
+
 import { openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import { LeaseStoreError } from '../../src/lease.ts';
 
 const dir = tempDir('leases');
 afterAll(() => dir.remove());

@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+
 import { expect, test } from '@jest/globals';
 import { runToEnd, smallFileSystem, tempDir, withSmallFileSystem } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';

@@ -1,8 +1,10 @@
 import { fileURLToPath } from 'node:url';
+
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
-import { type Lease, type LeaseClaim } from '../../src/lease.ts';
 import { launch, type LaunchedProcess, settlesWithin, tempDir, until } from '@tandem/testing';
+
 import { type EmbeddedLeaseStore, openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import type { Lease, LeaseClaim } from '../../src/lease.ts';
 
 const TIMEOUT_MS = 1000;
 const SCRIPT = fileURLToPath(new URL('claimant.mjs', import.meta.url));

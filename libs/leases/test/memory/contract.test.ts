@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { LeaseStoreError } from '../../src/lease.ts';
 import { VirtualClock } from '@tandem/testing';
-import { describeLeaseContract } from '../contract/lease-contract.ts';
+
+import { LeaseStoreError } from '../../src/lease.ts';
 import { MemoryLeaseServer, MemoryLeaseStore } from '../../src/memory/memory-lease-store.ts';
+import { describeLeaseContract } from '../contract/lease-contract.ts';
 
 const clock = new VirtualClock();
 const server = new MemoryLeaseServer();

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { LeaseStoreError } from '../../src/lease.ts';
 import { freePort, redisCommand, type RedisServer, redisServer, startRedisServer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
+import { LeaseStoreError } from '../../src/lease.ts';
 import { openRedisLeaseStore, type RedisLeaseStore } from '../../src/redis/index.ts';
 import { TIMEOUT_MS } from './harness.ts';
 

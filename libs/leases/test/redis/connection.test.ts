@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { isDemoted } from '../../src/redis/connection.ts';
 
 const READONLY = "READONLY You can't write against a read only replica.";

@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { redisCommand, type RedisAddress } from '@tandem/testing';
+
+import { type RedisAddress, redisCommand } from '@tandem/testing';
+
 import { openRedisLeaseStore, type RedisLeaseOptions, type RedisLeaseStore } from '../../src/redis/index.ts';
 
 /** The timeout of a call in tests that wait for it to pass. */

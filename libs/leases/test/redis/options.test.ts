@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { openRedisLeaseStore, type RedisLeaseOptions } from '../../src/redis/index.ts';
 import { keyNames, resolveTarget } from '../../src/redis/options.ts';
 

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { LeaseStoreError } from '../../src/lease.ts';
 import {
   redisCommand,
   redisServer,
@@ -9,9 +9,11 @@ import {
   startRedisWithTls,
   startRedisWithUser,
 } from '@tandem/testing';
-import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { requires } from '@tandem/testing/suites';
+
+import { LeaseStoreError } from '../../src/lease.ts';
 import { openRedisLeaseStore, type RedisLeaseOptions } from '../../src/redis/index.ts';
+import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { LONG_TIMEOUTS, serverTimeMs, TIMEOUT_MS } from './harness.ts';
 
 const describeWith = await requires(redisServer);

@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { redisCommand, redisServer, type RedisSentinels, startRedisSentinels, until } from '@tandem/testing';
-import { describeLeaseContract } from '../contract/lease-contract.ts';
+import { redisCommand, type RedisSentinels, redisServer, startRedisSentinels, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { openRedisLeaseStore } from '../../src/redis/index.ts';
+import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { opener, serverTimeMs, TIMEOUT_MS } from './harness.ts';
 
 const describeWith = await requires(redisServer);

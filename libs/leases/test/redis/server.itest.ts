@@ -1,6 +1,7 @@
 import { redisCommand, type RedisServer, redisServer, startRedisServer } from '@tandem/testing';
-import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { requires } from '@tandem/testing/suites';
+
+import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { opener, serverTimeMs, TIMEOUT_MS } from './harness.ts';
 
 const describeWith = await requires(redisServer);

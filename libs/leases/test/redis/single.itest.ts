@@ -1,6 +1,7 @@
 import { acquireRedis, redis, type RedisAddress, type RedisEndpoint } from '@tandem/testing';
-import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { requires } from '@tandem/testing/suites';
+
+import { describeLeaseContract } from '../contract/lease-contract.ts';
 import { opener, serverTimeMs } from './harness.ts';
 
 const describeWith = await requires(redis);

@@ -1,23 +1,24 @@
-import {
-  type JoinRequest,
-  type Log,
-  type Membership,
-  type PartitionBounds,
-  type ReadRequest,
-  type TopicMismatch,
-  type TopicOutcome,
-} from '../log.ts';
-import { LogError, messageOf } from '../log-error.ts';
-import { type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
-import { type TopicSettings } from '../topics.ts';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { committedPosition } from './group/group-tables.ts';
+
+import { LogError, messageOf } from '../log-error.ts';
+import type {
+  JoinRequest,
+  Log,
+  Membership,
+  PartitionBounds,
+  ReadRequest,
+  TopicMismatch,
+  TopicOutcome,
+} from '../log.ts';
+import type { OutgoingRecord, Position, RecordBatch } from '../record.ts';
+import type { TopicSettings } from '../topics.ts';
 import { GroupMember } from './group/group-member.ts';
-import { appendAll, checkSpace, prepare, type WriteTransaction } from './storage/write-transaction.ts';
-import { checkRange } from './storage/partition-reader.ts';
-import { expectUnsealed, setSealed } from './storage/topic-catalogue.ts';
+import { committedPosition } from './group/group-tables.ts';
 import { Session } from './group/session.ts';
+import { checkRange } from './storage/partition-reader.ts';
 import { Store } from './storage/store.ts';
+import { expectUnsealed, setSealed } from './storage/topic-catalogue.ts';
+import { appendAll, checkSpace, prepare, type WriteTransaction } from './storage/write-transaction.ts';
 
 const MIB = 1_048_576;
 const MAX_GROUP_LENGTH = 249;

@@ -1,25 +1,26 @@
-import {
-  type JoinRequest,
-  type Log,
-  type Membership,
-  type PartitionBounds,
-  type ReadRequest,
-  type TopicMismatch,
-  type TopicOutcome,
-} from '../log.ts';
-import { LogError, messageOf } from '../log-error.ts';
-import { type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
-import { type TopicSettings } from '../topics.ts';
 import { type Logger, NO_LOGGER, throttleLogger } from '@tandem/runtime/telemetry';
+
+import { LogError, messageOf } from '../log-error.ts';
+import type {
+  JoinRequest,
+  Log,
+  Membership,
+  PartitionBounds,
+  ReadRequest,
+  TopicMismatch,
+  TopicOutcome,
+} from '../log.ts';
+import type { OutgoingRecord, Position, RecordBatch } from '../record.ts';
+import type { TopicSettings } from '../topics.ts';
 import { Appender } from './append/appender.ts';
 import { parseAddress } from './cluster/brokers.ts';
 import { Cluster, retryOrFail } from './cluster/cluster.ts';
-import { committedOffset, Offsets } from './read/offsets.ts';
 import { GroupMembership, type MembershipContext } from './group/group-membership.ts';
 import { FetchConnections } from './read/fetch-connections.ts';
-import { readPartition, type ReadContext } from './read/partition-reader.ts';
+import { committedOffset, Offsets } from './read/offsets.ts';
+import { type ReadContext, readPartition } from './read/partition-reader.ts';
 import { KafkaTopicAdmin } from './topics/topic-admin.ts';
-import { type SocketFactory } from './wire/connection.ts';
+import type { SocketFactory } from './wire/connection.ts';
 import { asLogError } from './wire/errors.ts';
 
 const DEFAULT_TIMEOUT_MS = 10_000;

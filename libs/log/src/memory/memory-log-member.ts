@@ -1,9 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Claim, type JoinRequest, type Membership } from '../log.ts';
-import { LogError } from '../log-error.ts';
-import { type OutgoingRecord } from '../record.ts';
+
 import { partitionKey, type TopicPartition } from '../assignment.ts';
-import { type MemoryLogStorage, type MemoryMember } from './memory-log-storage.ts';
+import { LogError } from '../log-error.ts';
+import type { Claim, JoinRequest, Membership } from '../log.ts';
+import type { OutgoingRecord } from '../record.ts';
+import type { MemoryLogStorage, MemoryMember } from './memory-log-storage.ts';
 
 const BACK_OFF_MS = 5;
 

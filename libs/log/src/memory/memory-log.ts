@@ -1,18 +1,11 @@
-import { endOfRead } from '../read.ts';
-import {
-  type JoinRequest,
-  type Log,
-  type PartitionBounds,
-  type ReadRequest,
-  type TopicMismatch,
-  type TopicOutcome,
-} from '../log.ts';
-import { LogError } from '../log-error.ts';
-import { type LogRecord, type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
 import { partitionKey } from '../assignment.ts';
-import { type TopicSettings } from '../topics.ts';
+import { LogError } from '../log-error.ts';
+import type { JoinRequest, Log, PartitionBounds, ReadRequest, TopicMismatch, TopicOutcome } from '../log.ts';
+import { endOfRead } from '../read.ts';
+import type { LogRecord, OutgoingRecord, Position, RecordBatch } from '../record.ts';
+import type { TopicSettings } from '../topics.ts';
 import { MemoryMembership } from './memory-log-member.ts';
-import { type MemoryLogStorage, type MemoryPartition } from './memory-log-storage.ts';
+import type { MemoryLogStorage, MemoryPartition } from './memory-log-storage.ts';
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
 const CHECKED = ['partitions', 'policy', 'retentionMs', 'retentionBytes', 'maxRecordBytes'] as const;

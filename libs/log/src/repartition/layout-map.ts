@@ -1,12 +1,12 @@
-import { type OutgoingRecord } from '../record.ts';
+import type { OutgoingRecord } from '../record.ts';
 import { type TopicId, topicName, type TopicSettings } from '../topics.ts';
 import {
+  type LogLayout,
   originalPartitions,
+  partitionsOf,
+  physicalTopicName,
   REPARTITIONED_TOPICS,
   type RepartitionedTopic,
-  type LogLayout,
-  physicalTopicName,
-  partitionsOf,
   type Segment,
   segmentsOf,
 } from './layout.ts';

@@ -1,8 +1,8 @@
-import { type TopicId } from '../topics.ts';
 import { LogError } from '../log-error.ts';
-import { type RecordReader } from '../log.ts';
-import { type OutgoingRecord } from '../record.ts';
+import type { RecordReader } from '../log.ts';
 import { readToBarrier } from '../read.ts';
+import type { OutgoingRecord } from '../record.ts';
+import type { TopicId } from '../topics.ts';
 
 /** The log's current partition count and the history of its changes. */
 export interface LogLayout {

@@ -1,27 +1,27 @@
-import {
-  type Claim,
-  type JoinRequest,
-  type Log,
-  type Membership,
-  type PartitionBounds,
-  type ReadRequest,
-  type RecordAppender,
-  type TopicMismatch,
-  type TopicOutcome,
+import { LogError } from '../log-error.ts';
+import type {
+  Claim,
+  JoinRequest,
+  Log,
+  Membership,
+  PartitionBounds,
+  ReadRequest,
+  RecordAppender,
+  TopicMismatch,
+  TopicOutcome,
 } from '../log.ts';
 import { firstRecordFrom } from '../read.ts';
-import { type LogRecord, type OutgoingRecord, type Position, type RecordBatch } from '../record.ts';
+import type { LogRecord, OutgoingRecord, Position, RecordBatch } from '../record.ts';
 import { topicName, type TopicSettings } from '../topics.ts';
-import { repartitionedTopicsByName, LayoutMap } from './layout-map.ts';
+import { LayoutMap, repartitionedTopicsByName } from './layout-map.ts';
 import {
-  type RepartitionedTopic,
   type LogLayout,
   physicalTopicName,
   readLayout,
+  type RepartitionedTopic,
   type Segment,
   waitForNewerLayout,
 } from './layout.ts';
-import { LogError } from '../log-error.ts';
 
 /** A partition number together with the topic's partition count. */
 interface PartitionRef {

@@ -1,5 +1,5 @@
+import type { RecordReader } from '../../src/log.ts';
 import { readToBarrier } from '../../src/read.ts';
-import { type RecordReader } from '../../src/log.ts';
 import { bytes, expect, expectLogError, type LogCaseGroup, type LogCases, readAll, record, text } from './support.ts';
 
 const topics: LogCases = {

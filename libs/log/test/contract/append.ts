@@ -1,4 +1,4 @@
-import { type OutgoingRecord } from '../../src/record.ts';
+import type { OutgoingRecord } from '../../src/record.ts';
 import {
   bytes,
   expect,

@@ -1,4 +1,4 @@
-import { type Claim, type Log } from '../../src/log.ts';
+import type { Claim, Log } from '../../src/log.ts';
 import {
   expect,
   expectLogError,

@@ -1,5 +1,5 @@
-import { type Log } from '../../src/log.ts';
 import { LogError } from '../../src/log-error.ts';
+import type { Log } from '../../src/log.ts';
 import { eventually, expect, type LogCaseGroup, type LogCases, readAll, record, text } from './support.ts';
 
 const RESTARTS = 3;

@@ -1,5 +1,6 @@
-import { type Claim, type Log } from '../../src/log.ts';
 import { Random, testSeed } from '@tandem/testing';
+
+import type { Claim, Log } from '../../src/log.ts';
 import { expect, type LogCaseGroup, type LogSuite, readTexts, record, type WatchedMember } from './support.ts';
 
 const PARTITIONS = 2;

@@ -1,4 +1,4 @@
-import { type Claim } from '../../src/log.ts';
+import type { Claim } from '../../src/log.ts';
 import {
   expect,
   expectLogError,

@@ -1,5 +1,5 @@
-import { type Log } from '../../src/log.ts';
-import { type TopicSettings } from '../../src/topics.ts';
+import type { Log } from '../../src/log.ts';
+import type { TopicSettings } from '../../src/topics.ts';
 
 /** The optional harness hooks, which not every driver supports. */
 export type LogCapability = 'crash' | 'restart' | 'durability' | 'trim';

@@ -1,15 +1,16 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { WAIT_TIMEOUT_MS } from '@tandem/testing';
+
 import { adminCases } from './admin.ts';
 import { appendCases } from './append.ts';
-import { type LogCaseGroup, LogFixture, type LogSuite } from './support.ts';
 import { commitCases } from './commit.ts';
 import { durabilityCases } from './durability.ts';
 import { exactlyOnceCases } from './exactly-once.ts';
 import { fencingCases } from './fencing.ts';
 import { groupCases } from './groups.ts';
+import type { LogHarness } from './harness.ts';
 import { readCases } from './read.ts';
-import { type LogHarness } from './harness.ts';
+import { type LogCaseGroup, LogFixture, type LogSuite } from './support.ts';
 
 const GROUPS: readonly LogCaseGroup[] = [
   ...adminCases,

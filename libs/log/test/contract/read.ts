@@ -1,4 +1,4 @@
-import { type RecordBatch } from '../../src/record.ts';
+import type { RecordBatch } from '../../src/record.ts';
 import {
   expect,
   expectLogError,

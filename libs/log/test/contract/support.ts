@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
+
 import { expect } from '@jest/globals';
-import { type Claim, type JoinRequest, type Log, type Membership, type ReadRequest } from '../../src/log.ts';
+
 import { LogError, type LogErrorReason } from '../../src/log-error.ts';
-import { type LogRecord, type OutgoingRecord, type RecordBatch } from '../../src/record.ts';
-import { type TopicSettings } from '../../src/topics.ts';
-import { type LogCapability, type LogHarness } from './harness.ts';
+import type { Claim, JoinRequest, Log, Membership, ReadRequest } from '../../src/log.ts';
+import type { LogRecord, OutgoingRecord, RecordBatch } from '../../src/record.ts';
+import type { TopicSettings } from '../../src/topics.ts';
+import type { LogCapability, LogHarness } from './harness.ts';
 
 /** Re-exported for the cases, which run inside the single `test` in log-contract.ts. */
 export { expect };

@@ -1,13 +1,15 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { type Claim } from '../../src/log.ts';
-import { type LogError } from '../../src/log-error.ts';
-import { type OutgoingRecord } from '../../src/record.ts';
-import { type TopicSettings } from '../../src/topics.ts';
 import { tempDir, type TempDir } from '@tandem/testing';
 import { open } from 'lmdb';
+
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
+import type { LogError } from '../../src/log-error.ts';
+import type { Claim } from '../../src/log.ts';
+import type { OutgoingRecord } from '../../src/record.ts';
+import type { TopicSettings } from '../../src/topics.ts';
 
 const TOPIC: TopicSettings = { name: 'topic', partitions: 1, policy: 'delete', maxRecordBytes: 100_000 };
 const record = (bytes: number): OutgoingRecord => ({

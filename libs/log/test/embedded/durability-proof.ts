@@ -1,8 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { runToEnd, tempDir } from '@tandem/testing';
-import { type DurabilityHook } from '../contract/harness.ts';
+
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
+import type { DurabilityHook } from '../contract/harness.ts';
 import { childArgs } from './child/launch-child.ts';
 
 const TOPIC = 'proof';

@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { program } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { stracedDurability } from './durability-proof.ts';
 
 const describeTraced = await requires(program({ binary: 'strace', debianPackage: 'strace' }));

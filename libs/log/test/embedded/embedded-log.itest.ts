@@ -1,6 +1,7 @@
 import { tempDir } from '@tandem/testing';
-import { describeLogContract } from '../contract/log-contract.ts';
+
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
+import { describeLogContract } from '../contract/log-contract.ts';
 
 const directory = tempDir('log-embedded');
 

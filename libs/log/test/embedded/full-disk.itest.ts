@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { runToEnd, smallFileSystem, tempDir, withSmallFileSystem } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { childArgs } from './child/launch-child.ts';
 
 const describeWith = await requires(smallFileSystem);

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { type Log } from '../../src/log.ts';
 import { type LaunchedProcess, Random, tempDir, type TempDir, testSeed, until } from '@tandem/testing';
+
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
+import type { Log } from '../../src/log.ts';
 import { launchChild } from './child/launch-child.ts';
 
 const KILLS = 12;

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { launch, runToEnd, tempDir, type Requirement } from '@tandem/testing';
+import { launch, type Requirement, runToEnd, tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
 import { childArgs, launchChild } from './child/launch-child.ts';
 

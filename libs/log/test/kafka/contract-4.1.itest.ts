@@ -1,6 +1,7 @@
 import { kafkaProcess } from '@tandem/testing';
-import { describeLogContract } from '../contract/log-contract.ts';
 import { requires } from '@tandem/testing/suites';
+
+import { describeLogContract } from '../contract/log-contract.ts';
 import { KafkaHarness } from './support/kafka-harness.ts';
 
 const describeWith = await requires(kafkaProcess);

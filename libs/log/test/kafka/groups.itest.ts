@@ -1,13 +1,15 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { join } from 'node:path';
-import { type Log } from '../../src/log.ts';
-import { LogError } from '../../src/log-error.ts';
+
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { acquireKafka, type Kafka, kafka, launch, type LaunchedProcess, typeScriptArgs, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-import { Cluster } from '../../src/kafka/cluster/cluster.ts';
+
 import { parseAddress } from '../../src/kafka/cluster/brokers.ts';
+import { Cluster } from '../../src/kafka/cluster/cluster.ts';
 import { TransactionalProducer } from '../../src/kafka/group/transaction.ts';
-import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { LogError } from '../../src/log-error.ts';
+import type { Log } from '../../src/log.ts';
 import { append, copyTopics, PARTITIONS, values } from './support/copy-topics.ts';
 import { openOn } from './support/kafka-harness.ts';
 import { SeverableSockets } from './support/severable-sockets.ts';

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type KafkaLogOptions, openKafkaLog } from '../../src/kafka/index.ts';
-import { type Log, type Membership } from '../../src/log.ts';
-import { type OutgoingRecord } from '../../src/record.ts';
 import { freePort, type KafkaProcess, kafkaProcess, startKafka, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
+import { type KafkaLogOptions, openKafkaLog } from '../../src/kafka/index.ts';
+import type { Log, Membership } from '../../src/log.ts';
+import type { OutgoingRecord } from '../../src/record.ts';
 import { append, copyTopics, values } from './support/copy-topics.ts';
 import { SESSION_TIMEOUT_MS } from './support/kafka-harness.ts';
 

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { openKafkaLog, type KafkaLogOptions } from '../../src/kafka/index.ts';
 import {
   KAFKA_VERSIONS,
   type KafkaProcess,
@@ -9,6 +8,8 @@ import {
   startKafka,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
+import { type KafkaLogOptions, openKafkaLog } from '../../src/kafka/index.ts';
 
 const describeWith = await requires(kafkaProcess);
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
-import { type LogRecord, type ReadRequest, type RecordBatch } from '../../src/index.ts';
-import { waitForNewerLayout, layoutRecord } from '../../src/repartition/layout.ts';
+import type { LogRecord, ReadRequest, RecordBatch } from '../../src/index.ts';
+import { layoutRecord, waitForNewerLayout } from '../../src/repartition/layout.ts';
 
 /** A `layout` topic that returns one record per batch, as separate Kafka segments do, and then blocks. */
 function layoutsOf(versions: readonly number[]) {

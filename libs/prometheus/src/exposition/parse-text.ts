@@ -1,4 +1,4 @@
-import { type Label } from '../series/label.ts';
+import type { Label } from '../series/label.ts';
 
 export type MetricType = 'counter' | 'gauge' | 'histogram' | 'summary' | 'untyped';
 

@@ -1,4 +1,5 @@
 import protobuf from 'protobufjs/minimal.js';
+
 import { cumulativeBuckets } from '../histogram/classic-buckets.ts';
 import { type FloatHistogram, hasCustomBuckets } from '../histogram/float-histogram.ts';
 import { toMessage } from '../histogram/remote-write.ts';

@@ -1,6 +1,6 @@
 import { cumulativeBuckets } from '../histogram/classic-buckets.ts';
-import { type FloatHistogram } from '../histogram/float-histogram.ts';
-import { type Label } from '../series/label.ts';
+import type { FloatHistogram } from '../histogram/float-histogram.ts';
+import type { Label } from '../series/label.ts';
 import {
   escapeName,
   type Escaping,

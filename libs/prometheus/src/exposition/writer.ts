@@ -1,5 +1,5 @@
-import { type FloatHistogram } from '../histogram/float-histogram.ts';
-import { type Label } from '../series/label.ts';
+import type { FloatHistogram } from '../histogram/float-histogram.ts';
+import type { Label } from '../series/label.ts';
 
 /** `gaugehistogram` is for native histograms that are not counters. */
 export type FamilyType = 'counter' | 'gauge' | 'untyped' | 'histogram' | 'gaugehistogram';

@@ -1,5 +1,5 @@
-import { type Bucket } from './buckets.ts';
-import { type FloatHistogram } from './float-histogram.ts';
+import type { Bucket } from './buckets.ts';
+import type { FloatHistogram } from './float-histogram.ts';
 import { observationsBelow, outOfRangeQuantile, valueAt } from './interpolate.ts';
 
 /** A series of a classic histogram. */

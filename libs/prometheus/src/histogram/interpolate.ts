@@ -1,4 +1,4 @@
-import { type Bucket } from './buckets.ts';
+import type { Bucket } from './buckets.ts';
 
 /**
  * The assumed distribution inside a bucket. Custom, classic and zero buckets are `linear`. Other buckets are

@@ -1,4 +1,4 @@
-import { type Matcher } from '../series/matcher.ts';
+import type { Matcher } from '../series/matcher.ts';
 
 /** A range of characters in the source. `to` is exclusive. */
 export interface Span {

@@ -1,11 +1,12 @@
-import { type SyntaxNode } from '@lezer/common';
+import type { SyntaxNode } from '@lezer/common';
 import { parser } from '@prometheus-io/lezer-promql';
+
 import { checkTypes } from './check-types.ts';
-import { type Aggregation, type Expression, type Grouping, type Selector } from './expression.ts';
+import type { Aggregation, Expression, Grouping, Selector } from './expression.ts';
 import { readChain } from './precedence.ts';
 import { fail, MAX_DEPTH, type PromqlResult, resultOf, TOO_DEEP } from './problem.ts';
 import { readSelector, strayToken } from './selector.ts';
-import { childrenOf, readDuration, readLabels, parseNumber, spanOf, readString, textOf } from './syntax.ts';
+import { childrenOf, parseNumber, readDuration, readLabels, readString, spanOf, textOf } from './syntax.ts';
 
 /** Parses and type-checks an expression like Prometheus 3.14 with no feature flags enabled. */
 export function parseExpression(text: string): PromqlResult<Expression> {

@@ -1,4 +1,5 @@
-import { type SyntaxNode } from '@lezer/common';
+import type { SyntaxNode } from '@lezer/common';
+
 import {
   BINARY_OPERATORS,
   type BinaryOperator,

@@ -1,4 +1,4 @@
-import { type Span } from './expression.ts';
+import type { Span } from './expression.ts';
 
 export interface PromqlProblem {
   readonly message: string;

@@ -1,9 +1,10 @@
-import { type SyntaxNode } from '@lezer/common';
+import type { SyntaxNode } from '@lezer/common';
+
 import { compilePattern, createMatcher, type Matcher, type MatchType } from '../series/matcher.ts';
 import { type Outcome, success } from '../series/outcome.ts';
 import { METRIC_NAME, type Selector, type Span } from './expression.ts';
 import { fail } from './problem.ts';
-import { childrenOf, readLabelName, spanOf, readString, textOf } from './syntax.ts';
+import { childrenOf, readLabelName, readString, spanOf, textOf } from './syntax.ts';
 
 /** Parses `name{label="value", "UTF-8 label"=~"…"}` or `{"UTF-8 name", …}`. */
 export function readSelector(source: string, node: SyntaxNode): Selector {

@@ -1,7 +1,8 @@
-import { type SyntaxNode } from '@lezer/common';
+import type { SyntaxNode } from '@lezer/common';
+
 import { parsePrometheusDuration } from '../series/duration.ts';
 import { readQuoted } from '../series/quoted-text.ts';
-import { type Span } from './expression.ts';
+import type { Span } from './expression.ts';
 import { fail } from './problem.ts';
 
 export function spanOf({ from, to }: SyntaxNode): Span {

@@ -1,4 +1,5 @@
 import { RE2JS, RE2JSException } from 're2js';
+
 import { failure, type Outcome, success } from './outcome.ts';
 
 /** The operators, in the sort order of matchers with equal name and value. */

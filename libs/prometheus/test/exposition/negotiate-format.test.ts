@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
 
 const PROTOBUF = 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited';

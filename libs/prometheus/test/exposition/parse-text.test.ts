@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { type ExpositionSample, parseText } from '../../src/exposition/parse-text.ts';
 
 function samplesOf(text: string): readonly ExpositionSample[] {

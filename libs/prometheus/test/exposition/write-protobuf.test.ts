@@ -1,8 +1,10 @@
 import { join } from 'node:path';
+
 import { describe, expect, test } from '@jest/globals';
 import protobuf from 'protobufjs';
+
 import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
-import { type ExpositionWriter } from '../../src/exposition/writer.ts';
+import type { ExpositionWriter } from '../../src/exposition/writer.ts';
 import { CUSTOM, EXPONENTIAL } from './histograms.ts';
 
 const schema = new protobuf.Root().loadSync(join(import.meta.dirname, '../../../../proto/metric_family.proto'));

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
 import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
 import { parseText } from '../../src/exposition/parse-text.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
-import { type FamilyHead, type WrittenSample } from '../../src/exposition/writer.ts';
+import type { FamilyHead, WrittenSample } from '../../src/exposition/writer.ts';
 import { CUSTOM } from './histograms.ts';
 
 type Family = Partial<FamilyHead> & { readonly samples?: readonly Partial<WrittenSample>[] };

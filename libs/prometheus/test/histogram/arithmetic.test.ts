@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { add, compact, divide, multiply, subtract } from '../../src/histogram/arithmetic.ts';
-import { type FloatHistogram } from '../../src/histogram/float-histogram.ts';
+import type { FloatHistogram } from '../../src/histogram/float-histogram.ts';
 import { reduceSchema } from '../../src/histogram/layout.ts';
 import { buckets, custom, exponential } from './histograms.ts';
 

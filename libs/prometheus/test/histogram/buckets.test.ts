@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { exponentialBound } from '../../src/histogram/buckets.ts';
 
 test.each([

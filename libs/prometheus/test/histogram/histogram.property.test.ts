@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
 import { add, averageHistograms, compact, subtract, sumHistograms } from '../../src/histogram/arithmetic.ts';
 import { emptyLike, type FloatHistogram, type Incompatible } from '../../src/histogram/float-histogram.ts';
 import { detectReset } from '../../src/histogram/increase.ts';

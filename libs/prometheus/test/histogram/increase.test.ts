@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { detectReset, histogramIncrease } from '../../src/histogram/increase.ts';
 import { buckets, custom, exponential } from './histograms.ts';
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { CUSTOM_BUCKETS } from '../../src/histogram/float-histogram.ts';
 import { fromMessage, type HistogramMessage, toMessage } from '../../src/histogram/remote-write.ts';
 import { buckets, custom, exponential } from './histograms.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { bucketFraction, bucketQuantile } from '../../src/histogram/classic-buckets.ts';
 import {
   histogramAverage,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { typeOf } from '../../src/promql/check-types.ts';
 import { type Expression, metricOf } from '../../src/promql/expression.ts';
 import { parseExpression, parseSelector } from '../../src/promql/parse-expression.ts';

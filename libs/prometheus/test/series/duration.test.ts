@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { formatPrometheusDuration, parsePrometheusDuration } from '../../src/series/duration.ts';
 
 describe('Prometheus durations', () => {

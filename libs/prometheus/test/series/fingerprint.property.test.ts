@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { type Fingerprint, fingerprintOf, LabelHasher, toHex } from '../../src/series/fingerprint.ts';
 import { SeriesTable } from '../../src/series/series-table.ts';
 

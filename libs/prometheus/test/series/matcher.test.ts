@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { createMatcher, patternSizeProblem } from '../../src/series/matcher.ts';
 
 test.each([

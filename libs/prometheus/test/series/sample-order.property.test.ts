@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
 import { type SampleOrder, SeriesTable } from '../../src/series/series-table.ts';
 
 const MAX_DISTANCE_MS = 0xffffffff;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { SeriesTable } from '../../src/series/series-table.ts';
 
 const half = fc.oneof(fc.integer({ min: -3, max: 3 }), fc.integer());

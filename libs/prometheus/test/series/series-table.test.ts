@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { SeriesTable } from '../../src/series/series-table.ts';
 
 describe('the series table', () => {

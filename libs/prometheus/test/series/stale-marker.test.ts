@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { isStaleMarker, STALE_MARKER_HIGH, STALE_MARKER_LOW } from '../../src/series/stale-marker.ts';
 
 describe('the stale marker', () => {

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { type RecordHeaders } from '@tandem/log';
+import type { RecordHeaders } from '@tandem/log';
 import avro from 'avsc';
 
 import { HEADER, isReadableVersion, RECORD_VERSION } from '../headers/common.ts';

@@ -1,13 +1,13 @@
-import { type LogRecord } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
 
-import { AvroRecord, type AvroResult } from './avro-record.ts';
 import {
   NOTIFICATION_DECISION_FINGERPRINT,
   NOTIFICATION_DECISION_SCHEMA,
   type NotificationDecision,
 } from '../generated/notification-decision.ts';
-import { notificationDecisionRecord } from './records.ts';
 import { HEADER, RECORD_VERSION } from '../headers/common.ts';
+import { AvroRecord, type AvroResult } from './avro-record.ts';
+import { notificationDecisionRecord } from './records.ts';
 
 const FIELDS = [
   'cluster',

@@ -1,29 +1,13 @@
 import { Buffer } from 'node:buffer';
-import { AvroRecord, type AvroResult, type EncodedRecord, KindRecord } from './avro-record.ts';
-import { ALERT_FINGERPRINT, ALERT_SCHEMA, type Alert } from '../generated/alert.ts';
-import { CLUSTER_FINGERPRINT, CLUSTER_SCHEMA, type Cluster } from '../generated/cluster.ts';
-import { COMMAND_FINGERPRINT, COMMAND_SCHEMA, type Command } from '../generated/command.ts';
-import { ELECTION_FINGERPRINT, ELECTION_SCHEMA, type Election } from '../generated/election.ts';
-import { LEDGER_ROW_FINGERPRINT, LEDGER_ROW_SCHEMA, type LedgerRow } from '../generated/ledger-row.ts';
-import { MEMBER_FINGERPRINT, MEMBER_SCHEMA, type Member } from '../generated/member.ts';
-import {
-  NOTIFICATION_ENTRY_FINGERPRINT,
-  NOTIFICATION_ENTRY_SCHEMA,
-  type NotificationEntry,
-} from '../generated/notification-entry.ts';
-import { PARTS_FINGERPRINT, PARTS_SCHEMA, type Parts } from '../generated/parts.ts';
-import { REJECT_FINGERPRINT, REJECT_SCHEMA, type Reject } from '../generated/reject.ts';
-import {
-  SETTINGS_IN_FORCE_FINGERPRINT,
-  SETTINGS_IN_FORCE_SCHEMA,
-  type SettingsInForce,
-} from '../generated/settings-in-force.ts';
-import { SETTINGS_FINGERPRINT, SETTINGS_SCHEMA, type Settings } from '../generated/settings.ts';
-import { SILENCE_FINGERPRINT, SILENCE_SCHEMA, type Silence } from '../generated/silence.ts';
-import { TALLY_FINGERPRINT, TALLY_SCHEMA, type Tally } from '../generated/tally.ts';
-import { SETTINGS_KIND } from '../headers/common.ts';
+
 import { ALERT_GROUP_FINGERPRINT, ALERT_GROUP_SCHEMA, type AlertGroup } from '../generated/alert-group.ts';
-import { FORGOTTEN_FINGERPRINT, FORGOTTEN_SCHEMA, type Forgotten } from '../generated/forgotten.ts';
+import { type Alert, ALERT_FINGERPRINT, ALERT_SCHEMA } from '../generated/alert.ts';
+import { type Cluster, CLUSTER_FINGERPRINT, CLUSTER_SCHEMA } from '../generated/cluster.ts';
+import { type Command, COMMAND_FINGERPRINT, COMMAND_SCHEMA } from '../generated/command.ts';
+import { type Election, ELECTION_FINGERPRINT, ELECTION_SCHEMA } from '../generated/election.ts';
+import { type Forgotten, FORGOTTEN_FINGERPRINT, FORGOTTEN_SCHEMA } from '../generated/forgotten.ts';
+import { LEDGER_ROW_FINGERPRINT, LEDGER_ROW_SCHEMA, type LedgerRow } from '../generated/ledger-row.ts';
+import { type Member, MEMBER_FINGERPRINT, MEMBER_SCHEMA } from '../generated/member.ts';
 import {
   NOTIFICATION_CLAIM_FINGERPRINT,
   NOTIFICATION_CLAIM_SCHEMA,
@@ -35,11 +19,28 @@ import {
   type NotificationDecision,
 } from '../generated/notification-decision.ts';
 import {
+  NOTIFICATION_ENTRY_FINGERPRINT,
+  NOTIFICATION_ENTRY_SCHEMA,
+  type NotificationEntry,
+} from '../generated/notification-entry.ts';
+import { type Parts, PARTS_FINGERPRINT, PARTS_SCHEMA } from '../generated/parts.ts';
+import { type Reject, REJECT_FINGERPRINT, REJECT_SCHEMA } from '../generated/reject.ts';
+import {
   ROLLUP_PROGRESS_FINGERPRINT,
   ROLLUP_PROGRESS_SCHEMA,
   type RollupProgress,
 } from '../generated/rollup-progress.ts';
-import { SENDER_FINGERPRINT, SENDER_SCHEMA, type Sender } from '../generated/sender.ts';
+import { type Sender, SENDER_FINGERPRINT, SENDER_SCHEMA } from '../generated/sender.ts';
+import {
+  SETTINGS_IN_FORCE_FINGERPRINT,
+  SETTINGS_IN_FORCE_SCHEMA,
+  type SettingsInForce,
+} from '../generated/settings-in-force.ts';
+import { type Settings, SETTINGS_FINGERPRINT, SETTINGS_SCHEMA } from '../generated/settings.ts';
+import { type Silence, SILENCE_FINGERPRINT, SILENCE_SCHEMA } from '../generated/silence.ts';
+import { type Tally, TALLY_FINGERPRINT, TALLY_SCHEMA } from '../generated/tally.ts';
+import { SETTINGS_KIND } from '../headers/common.ts';
+import { AvroRecord, type AvroResult, type EncodedRecord, KindRecord } from './avro-record.ts';
 
 /** Records of the topic `elections`. */
 export const electionRecord = new AvroRecord<Election>({ schema: ELECTION_SCHEMA, fingerprint: ELECTION_FINGERPRINT });

@@ -1,4 +1,4 @@
-import { type RecordHeaders } from '@tandem/log';
+import type { RecordHeaders } from '@tandem/log';
 
 /** Format version of every record's headers and value schema. */
 export const RECORD_VERSION = 1;

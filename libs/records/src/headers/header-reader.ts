@@ -1,4 +1,4 @@
-import { type RecordHeaders } from '@tandem/log';
+import type { RecordHeaders } from '@tandem/log';
 
 export interface HeaderProblem {
   readonly ok: false;

@@ -1,7 +1,7 @@
-import { type RecordHeaders } from '@tandem/log';
+import type { RecordHeaders } from '@tandem/log';
 
-import { HeaderReader, type HeaderResult } from './header-reader.ts';
 import { HEADER, isReadableVersion, RECORD_VERSION } from './common.ts';
+import { HeaderReader, type HeaderResult } from './header-reader.ts';
 
 /** Remote-write version: `1.0` is `prometheus.WriteRequest`, `2.0` is `io.prometheus.write.v2.Request`. */
 export type BodyProtocol = '1.0' | '2.0';

@@ -1,7 +1,7 @@
-import { type RecordHeaders } from '@tandem/log';
+import type { RecordHeaders } from '@tandem/log';
 
-import { HeaderReader } from './header-reader.ts';
 import { HEADER, RECORD_VERSION } from './common.ts';
+import { HeaderReader } from './header-reader.ts';
 
 const WATERMARK_KIND = 'watermark';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { decodeDecisionOutline, notificationDecisionRecord, type NotificationDecision } from '../../src/index.ts';
+import { decodeDecisionOutline, type NotificationDecision, notificationDecisionRecord } from '../../src/index.ts';
 
 const alert = (n: number): NotificationDecision['alerts'][number] => ({
   fingerprint: String(n),

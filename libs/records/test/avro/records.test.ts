@@ -2,11 +2,11 @@ import { describe, expect, test } from '@jest/globals';
 
 import {
   AvroRecord,
+  type Cluster,
   clusterRecord,
+  type Election,
   electionRecord,
   rejectRecord,
-  type Cluster,
-  type Election,
 } from '../../src/index.ts';
 
 const ELECTION: Election = {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import {
   decodeDedupedHeaders,
   decodeSamplesHeaders,
@@ -6,8 +7,8 @@ import {
   encodeSamplesHeaders,
   encodeWatermark,
   isWatermark,
-  watermarkOf,
   type SamplesHeaders,
+  watermarkOf,
 } from '../../src/index.ts';
 
 const HEADERS: SamplesHeaders = {

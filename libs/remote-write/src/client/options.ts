@@ -1,5 +1,5 @@
 import { followFile, readPemFile, readSecretFile } from '@tandem/runtime/config/text-file';
-import { type buildConnector } from 'undici';
+import type { buildConnector } from 'undici';
 
 /** Credential files are reloaded when they change. */
 export type RemoteWriteAuth =

@@ -1,6 +1,8 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { REQUEST_HEADERS, type Protocol } from '../protocol.ts';
-import { Pool, type Dispatcher } from 'undici';
+
+import { type Dispatcher, Pool } from 'undici';
+
+import { type Protocol, REQUEST_HEADERS } from '../protocol.ts';
 import { type Authorization, authorizationOf, connectOptions, type RemoteWriteClientOptions } from './options.ts';
 import { outcomeOf, type TargetResponse, type WriteOutcome } from './outcome.ts';
 
@@ -123,7 +125,10 @@ function oneLine(text: string): string {
   return line.length > MAX_MESSAGE_CHARS ? `${line.slice(0, MAX_MESSAGE_CHARS)}…` : line;
 }
 
-/** Undici's errors never contain headers, so they are safe to log. An AggregateError over several addresses has no message of its own. */
+/**
+ * Undici's errors never contain headers, so they are safe to log. An AggregateError over several addresses has no
+ * message of its own.
+ */
 function errorMessage(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return error.errors.map(errorMessage).join(', ');
   return error instanceof Error ? error.message : String(error);

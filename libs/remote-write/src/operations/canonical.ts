@@ -1,11 +1,12 @@
-import { type Failure } from '../problem.ts';
-import { type Protocol } from '../protocol.ts';
-import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
+import { fromMessage } from '@tandem/prometheus/histogram';
+
+import type { Failure } from '../problem.ts';
+import { textOf } from '../protobuf/cursor.ts';
+import { readHistogram } from '../protobuf/histogram-message.ts';
+import type { Protocol } from '../protocol.ts';
 import { builderFor, copyMetadata } from '../wire/request-builder.ts';
 import { type LabelSpan, NATIVE } from '../wire/series-state.ts';
-import { textOf } from '../protobuf/cursor.ts';
-import { fromMessage } from '@tandem/prometheus/histogram';
-import { readHistogram } from '../protobuf/histogram-message.ts';
+import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
 
 /** The series that were dropped for one reason. */
 export interface DroppedSeries {

@@ -1,12 +1,13 @@
+import type { HistogramMessage } from '@tandem/prometheus/histogram';
 import { isStaleMarker, type Label } from '@tandem/prometheus/series';
-import { type Failure } from '../problem.ts';
-import { type Protocol } from '../protocol.ts';
-import { FLOAT, type LabelSpan, NATIVE } from '../wire/series-state.ts';
+
+import type { Failure } from '../problem.ts';
 import { textOf } from '../protobuf/cursor.ts';
-import { type Walker, walkOver } from '../wire/walker.ts';
-import { type HistogramMessage } from '@tandem/prometheus/histogram';
-import { CurrentItem } from '../wire/current-item.ts';
 import { readHistogram } from '../protobuf/histogram-message.ts';
+import type { Protocol } from '../protocol.ts';
+import { CurrentItem } from '../wire/current-item.ts';
+import { FLOAT, type LabelSpan, NATIVE } from '../wire/series-state.ts';
+import { type Walker, walkOver } from '../wire/walker.ts';
 
 export interface DecodedSample {
   /** NaN for a stale marker. */

@@ -1,9 +1,10 @@
-import { type HistogramMessage } from '@tandem/prometheus/histogram';
-import { STALE_MARKER_HIGH, STALE_MARKER_LOW, type Label } from '@tandem/prometheus/series';
-import { type Protocol } from '../protocol.ts';
+import type { HistogramMessage } from '@tandem/prometheus/histogram';
+import { type Label, STALE_MARKER_HIGH, STALE_MARKER_LOW } from '@tandem/prometheus/series';
+
 import { writeHistogram } from '../protobuf/histogram-message.ts';
 import { SAMPLE, V1, V2 } from '../protobuf/tags.ts';
 import { Writer } from '../protobuf/writer.ts';
+import type { Protocol } from '../protocol.ts';
 
 export interface SampleInput {
   readonly value: number;

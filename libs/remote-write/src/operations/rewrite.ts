@@ -1,11 +1,12 @@
-import { type Failure } from '../problem.ts';
+import type { SampleList } from '@tandem/prometheus/series';
+
+import type { Failure } from '../problem.ts';
+import { V2 } from '../protobuf/tags.ts';
+import type { Protocol } from '../protocol.ts';
 import { SampleIndexFilter, type SeriesTracker } from '../series-tracker.ts';
-import { type Protocol } from '../protocol.ts';
-import { type ByteSpan } from '../wire/wasm-instance.ts';
 import { CurrentItem } from '../wire/current-item.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
-import { type SampleList } from '@tandem/prometheus/series';
-import { V2 } from '../protobuf/tags.ts';
+import type { ByteSpan } from '../wire/wasm-instance.ts';
 
 export interface RewriteOptions {
   /** Label to remove from every series and its fingerprint, or `null` for none. */

@@ -1,10 +1,11 @@
-import { type Failure } from '../problem.ts';
 import { toHex } from '@tandem/prometheus/series';
-import { type Protocol } from '../protocol.ts';
-import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
-import { FLOAT } from '../wire/series-state.ts';
-import { TargetHasher } from '../wire/current-item.ts';
+
+import type { Failure } from '../problem.ts';
 import { textOf } from '../protobuf/cursor.ts';
+import type { Protocol } from '../protocol.ts';
+import { TargetHasher } from '../wire/current-item.ts';
+import { FLOAT } from '../wire/series-state.ts';
+import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
 
 /** Names of the HA labels. The HA tracker's defaults are `cluster` and `__replica__`. */
 export interface HaLabels {

@@ -1,11 +1,12 @@
 import { shardOf } from '@tandem/prometheus/series';
-import { type Failure } from '../problem.ts';
-import { type Protocol } from '../protocol.ts';
-import { type HaLabels, scan, type Summary } from './scan.ts';
-import { WalkError } from '../wire/walk-error.ts';
-import { builderFor, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
+
+import type { Failure } from '../problem.ts';
 import { spanEquals, textOf } from '../protobuf/cursor.ts';
+import type { Protocol } from '../protocol.ts';
+import { builderFor, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
+import { WalkError } from '../wire/walk-error.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
+import { type HaLabels, scan, type Summary } from './scan.ts';
 
 const DEFAULT_MAX_GROUPS = 4096;
 

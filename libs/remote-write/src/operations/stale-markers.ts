@@ -1,12 +1,12 @@
-import { sampleBytes } from './encode.ts';
-import { type Failure } from '../problem.ts';
-import { type Protocol } from '../protocol.ts';
-import { WalkError } from '../wire/walk-error.ts';
-import { type LabelSpan } from '../wire/series-state.ts';
-import { SymbolSelection } from '../wire/request-builder.ts';
+import type { Failure } from '../problem.ts';
 import { V1, V2 } from '../protobuf/tags.ts';
-import { type Walker, walkOver } from '../wire/walker.ts';
 import { Writer } from '../protobuf/writer.ts';
+import type { Protocol } from '../protocol.ts';
+import { SymbolSelection } from '../wire/request-builder.ts';
+import type { LabelSpan } from '../wire/series-state.ts';
+import { WalkError } from '../wire/walk-error.ts';
+import { type Walker, walkOver } from '../wire/walker.ts';
+import { sampleBytes } from './encode.ts';
 
 export interface StaleMarkersOptions {
   /** Label to exclude from markers and fingerprints, or `null` for none. */

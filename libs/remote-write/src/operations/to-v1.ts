@@ -1,12 +1,13 @@
 import { Int32List } from '@tandem/prometheus/series';
-import { type Failure } from '../problem.ts';
-import { WalkError } from '../wire/walk-error.ts';
-import { FLOAT } from '../wire/series-state.ts';
+
+import type { Failure } from '../problem.ts';
+import { type Cursor, textOf } from '../protobuf/cursor.ts';
 import { HISTOGRAM, METRIC_TYPE, SAMPLE, V1, V2 } from '../protobuf/tags.ts';
 import { varintLength } from '../protobuf/varint.ts';
-import { type Walker, walkOver } from '../wire/walker.ts';
 import { Writer } from '../protobuf/writer.ts';
-import { type Cursor, textOf } from '../protobuf/cursor.ts';
+import { FLOAT } from '../wire/series-state.ts';
+import { WalkError } from '../wire/walk-error.ts';
+import { type Walker, walkOver } from '../wire/walker.ts';
 
 /** Version 1.0 repeats labels in every series, so a small request could otherwise expand without bound. */
 const DEFAULT_MAX_BYTES = 128 * 1024 * 1024;

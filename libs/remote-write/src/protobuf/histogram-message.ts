@@ -1,8 +1,8 @@
-import { type HistogramMessage, type Span } from '@tandem/prometheus/histogram';
+import type { HistogramMessage, Span } from '@tandem/prometheus/histogram';
 
 import { type Cursor, FIXED64, LENGTH_DELIMITED, VARINT } from './cursor.ts';
 import { uint64At } from './varint.ts';
-import { type Writer } from './writer.ts';
+import type { Writer } from './writer.ts';
 
 /** Field numbers of `Histogram`, the same in 1.0 and 2.0. */
 const FIELD = {

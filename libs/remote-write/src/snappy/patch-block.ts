@@ -1,6 +1,6 @@
-import { compress } from './snappy.ts';
-import { type ByteSpan } from '../wire/wasm-instance.ts';
 import { elementsOfLent } from '../wire/instance-pool.ts';
+import type { ByteSpan } from '../wire/wasm-instance.ts';
+import { compress } from './snappy.ts';
 
 /** A literal up to this length stores its length in the tag byte. */
 const SHORT = 60;

@@ -1,7 +1,8 @@
 import { compressSync, uncompressSync } from 'snappy';
+
 import { failure, type Failure } from '../problem.ts';
-import { WasmInstance } from '../wire/wasm-instance.ts';
 import { lendInflated } from '../wire/instance-pool.ts';
+import { WasmInstance } from '../wire/wasm-instance.ts';
 
 export type DecompressResult = { readonly ok: true; readonly data: Uint8Array } | Failure;
 

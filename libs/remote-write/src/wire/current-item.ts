@@ -1,10 +1,11 @@
 import { isStaleMarker, LabelHasher } from '@tandem/prometheus/series';
-import { type ItemView } from '../series-tracker.ts';
-import { type LabelSpan, NATIVE } from './series-state.ts';
-import { METRIC_TYPE, HISTOGRAM, RESET_HINT_GAUGE } from '../protobuf/tags.ts';
-import { enumAt, uint64At } from '../protobuf/varint.ts';
-import { type Walker } from './walker.ts';
+
 import { spanEquals } from '../protobuf/cursor.ts';
+import { HISTOGRAM, METRIC_TYPE, RESET_HINT_GAUGE } from '../protobuf/tags.ts';
+import { enumAt, uint64At } from '../protobuf/varint.ts';
+import type { ItemView } from '../series-tracker.ts';
+import { type LabelSpan, NATIVE } from './series-state.ts';
+import type { Walker } from './walker.ts';
 
 /** A lazy view of one item in the walker's current series. */
 export class CurrentItem implements ItemView {

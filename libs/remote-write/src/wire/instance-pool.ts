@@ -1,7 +1,7 @@
-import { type Failure } from '../problem.ts';
-import { type Protocol } from '../protocol.ts';
-import { type BlockElement, type ByteSpan, DATA, elementsOf, WasmInstance } from './wasm-instance.ts';
+import type { Failure } from '../problem.ts';
+import type { Protocol } from '../protocol.ts';
 import { guard, WalkError } from './walk-error.ts';
+import { type BlockElement, type ByteSpan, DATA, elementsOf, WasmInstance } from './wasm-instance.ts';
 
 /** The primary reused instance and its current use. */
 let shared: WasmInstance | undefined;

@@ -1,6 +1,6 @@
-import { type Walker } from './walker.ts';
 import { V1, V2 } from '../protobuf/tags.ts';
 import { Writer } from '../protobuf/writer.ts';
+import type { Walker } from './walker.ts';
 
 /** Builds a request from series of another request. */
 export interface RequestBuilder {

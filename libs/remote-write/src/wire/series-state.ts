@@ -1,4 +1,4 @@
-import { type WasmInstance } from './wasm-instance.ts';
+import type { WasmInstance } from './wasm-instance.ts';
 
 /** Word index of the current series' fields. It must match `memory.as`. */
 const SERIES = 0x400 / 4;

@@ -1,10 +1,11 @@
 import { Int32List } from '@tandem/prometheus/series';
-import { type Failure } from '../problem.ts';
-import { type Protocol } from '../protocol.ts';
+
+import type { Failure } from '../problem.ts';
 import { Cursor } from '../protobuf/cursor.ts';
-import { DATA, REQUEST, type WasmInstance, type WalkExports } from './wasm-instance.ts';
-import { withInstance, type LoadedRequest } from './instance-pool.ts';
-import { SeriesState, type LabelSpan } from './series-state.ts';
+import type { Protocol } from '../protocol.ts';
+import { type LoadedRequest, withInstance } from './instance-pool.ts';
+import { type LabelSpan, SeriesState } from './series-state.ts';
+import { DATA, REQUEST, type WalkExports, type WasmInstance } from './wasm-instance.ts';
 
 export interface SeriesLimits {
   readonly maxLabels: number;

@@ -1,6 +1,6 @@
+import type { Protocol } from '../protocol.ts';
 import { SNAPPY_WASM } from './generated/snappy-wasm.ts';
 import { WALK_WASM } from './generated/walk-wasm.ts';
-import { type Protocol } from '../protocol.ts';
 import { problemOf, WalkError } from './walk-error.ts';
 
 /** Node's type definitions lack WebAssembly, so the parts in use are declared here. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { outcomeOf, retryAfterMs, type WriteOutcome } from '../../src/client/outcome.ts';
+
 import { backoffMs } from '../../src/client/index.ts';
+import { outcomeOf, retryAfterMs, type WriteOutcome } from '../../src/client/outcome.ts';
 
 const NOW = Date.UTC(2026, 0, 1, 12, 0, 0);
 const answer = (status: number, retryAfter?: string): WriteOutcome =>

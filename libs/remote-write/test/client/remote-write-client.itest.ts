@@ -2,7 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
+
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+
 import { RemoteWriteClient, type RemoteWriteClientOptions } from '../../src/client/index.ts';
 import { Target } from './target.ts';
 

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createCertificates, tempDir, type Certificates, type TempDir } from '@tandem/testing';
+import { type Certificates, createCertificates, tempDir, type TempDir } from '@tandem/testing';
+
 import { RemoteWriteClient, type RemoteWriteTls, type WriteOutcome } from '../../src/client/index.ts';
 import { Target } from './target.ts';
 

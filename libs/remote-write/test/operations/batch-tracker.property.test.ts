@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 import fc from 'fast-check';
-import { encode, observe, rewrite, type Protocol, type SeriesTracker } from '../../src/index.ts';
+
+import { encode, observe, type Protocol, rewrite, type SeriesTracker } from '../../src/index.ts';
 import { bytesOf, damaged, protocol, request } from '../arbitraries.ts';
 import { expectOk } from '../oracle.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 import fc from 'fast-check';
+
 import {
   compress,
   decode,
@@ -9,10 +10,10 @@ import {
   observe,
   patchBlock,
   rewrite,
-  toV1,
   type Rewritten,
+  toV1,
 } from '../../src/index.ts';
-import { bytesOf, request, type Pair, type RequestModel } from '../arbitraries.ts';
+import { bytesOf, type Pair, request, type RequestModel } from '../arbitraries.ts';
 import { expectOk, readBack } from '../oracle.ts';
 
 const REPLICA = '__replica__';

@@ -1,17 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { scan, toCanonical, type SeriesProblem } from '../../src/index.ts';
+import { scan, type SeriesProblem, toCanonical } from '../../src/index.ts';
 import {
   bytesOf,
+  type HistogramModel,
   protocol,
   request,
-  type HistogramModel,
   type RequestModel,
   type SeriesModel,
 } from '../arbitraries.ts';
-import { expectOk, readBack } from '../oracle.ts';
 import { prometheus as v1 } from '../generated/remote-write-v1.js';
+import { expectOk, readBack } from '../oracle.ts';
 
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 const LIMITS = { maxLabels: 6, maxNameBytes: 130, maxValueBytes: 135 };

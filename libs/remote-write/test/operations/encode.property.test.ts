@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { decode, encode, type SeriesInput } from '../../src/index.ts';
 import { protocol } from '../arbitraries.ts';
 import { expectOk, readBack } from '../oracle.ts';

@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { type HistogramMessage } from '@tandem/prometheus/histogram';
+import type { HistogramMessage } from '@tandem/prometheus/histogram';
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import fc from 'fast-check';
+
 import { encode, type Protocol, readSamples, type SeriesInput } from '../../src/index.ts';
 import { protocol } from '../arbitraries.ts';
-import { expectOk } from '../oracle.ts';
 import { prometheus as v1 } from '../generated/remote-write-v1.js';
+import { expectOk } from '../oracle.ts';
 
 interface Read {
   readonly labels: readonly Label[];

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf, SeriesTable } from '@tandem/prometheus/series';
 import fc from 'fast-check';
+
 import { observe, rewrite } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
 import { expectOk, readBack, timesOf } from '../oracle.ts';

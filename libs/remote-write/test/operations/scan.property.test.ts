@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { decode, scan, type Identity, type Summary } from '../../src/index.ts';
+
+import { decode, type Identity, scan, type Summary } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
 import { asCarried, expectOk, labelOf, readBack, timesOf } from '../oracle.ts';
 

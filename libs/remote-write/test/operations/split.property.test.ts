@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import fc from 'fast-check';
-import { scan, split, splitBySize, type GroupKey } from '../../src/index.ts';
+
+import { type GroupKey, scan, split, splitBySize } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
-import { expectOk, labelOf, readBack } from '../oracle.ts';
 import { io } from '../generated/remote-write-v2.js';
+import { expectOk, labelOf, readBack } from '../oracle.ts';
 
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 const PARTITIONS = 3;

@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf } from '@tandem/prometheus/series';
 import fc from 'fast-check';
-import { decode, observe, scan, staleMarkers, type Protocol } from '../../src/index.ts';
+
+import { decode, observe, type Protocol, scan, staleMarkers } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
 import { fixed64, integer, message, request as bytesFrom, text } from '../bytes.ts';
-import { expectOk, readBack } from '../oracle.ts';
 import { io } from '../generated/remote-write-v2.js';
+import { expectOk, readBack } from '../oracle.ts';
 
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 const times = fc.oneof(fc.integer({ min: -3, max: 20 }), fc.integer({ min: -(2 ** 52) + 1, max: 2 ** 52 - 1 }));

@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+
 import { toV1 } from '../../src/index.ts';
+import { bytesOf, type Pair, request, type SeriesModel } from '../arbitraries.ts';
 import { integer, message, request as requestOf, text } from '../bytes.ts';
-import { bytesOf, request, type Pair, type SeriesModel } from '../arbitraries.ts';
-import { expectOk, readBack, timesOf } from '../oracle.ts';
 import { prometheus as v1 } from '../generated/remote-write-v1.js';
+import { expectOk, readBack, timesOf } from '../oracle.ts';
 
 const CUSTOM_BUCKETS = -53;
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { compress, decompress, inflate, type DecompressResult, type InflateResult } from '../../src/index.ts';
+
+import { compress, decompress, type DecompressResult, inflate, type InflateResult } from '../../src/index.ts';
 import { WasmInstance } from '../../src/wire/wasm-instance.ts';
 import { bytesOf, protocol, request } from '../arbitraries.ts';
 

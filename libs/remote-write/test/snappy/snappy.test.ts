@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+
 import { compress, declaredLength, decompress } from '../../src/index.ts';
 
 describe('a snappy block', () => {

@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { rewrite, scan, type Protocol } from '../../src/index.ts';
-import { WasmInstance, REQUEST } from '../../src/wire/wasm-instance.ts';
+
+import { type Protocol, rewrite, scan } from '../../src/index.ts';
 import { WalkError } from '../../src/wire/walk-error.ts';
+import { REQUEST, WasmInstance } from '../../src/wire/wasm-instance.ts';
 import { damaged } from '../arbitraries.ts';
 import { expectOk } from '../oracle.ts';
 

@@ -1,11 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 import fc from 'fast-check';
+
 import {
   compress,
   declaredLength,
   decode,
   decompress,
+  type ItemView,
+  type Protocol,
   rewrite,
   scan,
   split,
@@ -13,8 +16,6 @@ import {
   staleMarkers,
   toCanonical,
   toV1,
-  type ItemView,
-  type Protocol,
 } from '../../src/index.ts';
 import { damaged, protocol } from '../arbitraries.ts';
 import { readBack } from '../oracle.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, it, test } from '@jest/globals';
+
 import { compress, encode, inflate, type Protocol, rewrite, scan, type SeriesInput } from '../../src/index.ts';
-import { expectOk } from '../oracle.ts';
 import { withInstance } from '../../src/wire/instance-pool.ts';
+import { expectOk } from '../oracle.ts';
 
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 const LIMIT = 1 << 30;

@@ -1,14 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
+
 import {
   decode,
+  type Failure,
   observe,
+  type Protocol,
   rewrite,
   scan,
   split,
   splitBySize,
   toV1,
-  type Failure,
-  type Protocol,
 } from '../../src/index.ts';
 import { fixed64, integer, message, request, text, varint } from '../bytes.ts';
 

@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { observe, rewrite, type ItemView, type Protocol, type SeriesTracker } from '../../src/index.ts';
+
+import { type ItemView, observe, type Protocol, rewrite, type SeriesTracker } from '../../src/index.ts';
 import { protocol } from '../arbitraries.ts';
-import { expectOk } from '../oracle.ts';
+import { STALE_STANDIN, withStaleMarkers } from '../bytes.ts';
 import { prometheus as v1 } from '../generated/remote-write-v1.js';
 import { io } from '../generated/remote-write-v2.js';
-import { STALE_STANDIN, withStaleMarkers } from '../bytes.ts';
+import { expectOk } from '../oracle.ts';
 
 const v2 = io.prometheus.write.v2;
 const REPLICA = '__replica__';

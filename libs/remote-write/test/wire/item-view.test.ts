@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { observe, type ItemView, type Protocol } from '../../src/index.ts';
+
+import { type ItemView, observe, type Protocol } from '../../src/index.ts';
 import { fixed64, integer, message, request, text } from '../bytes.ts';
 import { expectOk } from '../oracle.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf, SeriesTable, toHex } from '@tandem/prometheus/series';
-import { decode, rewrite, scan, split, toV1, type Protocol } from '../../src/index.ts';
+
+import { decode, type Protocol, rewrite, scan, split, toV1 } from '../../src/index.ts';
 import { fixed64, integer, message, request, text, varint } from '../bytes.ts';
 import { expectOk } from '../oracle.ts';
 

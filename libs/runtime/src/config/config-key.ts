@@ -1,4 +1,4 @@
-import { type z } from 'zod';
+import type { z } from 'zod';
 
 import { nodeOf, type SchemaNode } from './schema-tree.ts';
 

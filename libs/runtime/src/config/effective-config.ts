@@ -1,7 +1,8 @@
 import { stringify } from 'yaml';
-import { type z } from 'zod';
-import { Secret } from './secret.ts';
+import type { z } from 'zod';
+
 import { nodeOf } from './schema-tree.ts';
+import { Secret } from './secret.ts';
 
 /** Renders the effective configuration as YAML, with readable durations and sizes and with secrets masked. */
 export function printConfig(schema: z.core.$ZodType, config: unknown): string {

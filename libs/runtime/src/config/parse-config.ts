@@ -1,15 +1,16 @@
-import { type z } from 'zod';
-import { type ConfigProblem } from './problem.ts';
-import { type Secret } from './secret.ts';
+import type { z } from 'zod';
+
 import { describeError } from '../errors/describe-error.ts';
 import { settableKeys } from './config-key.ts';
-import { ENV_CONFIG_FILE, type Flags, readEnv, readFlags } from './sources/flags-and-env.ts';
+import type { ConfigProblem } from './problem.ts';
+import type { Secret } from './secret.ts';
 import { readSecretFiles, resolveFilePaths } from './sources/file-references.ts';
-import { problemsOf } from './zod-issues.ts';
+import { ENV_CONFIG_FILE, type Flags, readEnv, readFlags } from './sources/flags-and-env.ts';
 import { Origins } from './sources/origins.ts';
 import { assign, coerce, isRawMap, type RawMap } from './sources/raw-tree.ts';
-import { readTextFile } from './text-file.ts';
 import { YamlSource } from './sources/yaml-source.ts';
+import { readTextFile } from './text-file.ts';
+import { problemsOf } from './zod-issues.ts';
 
 /** Makes a type read-only recursively, except for secrets and URLs. */
 export type DeepReadonly<Value> = Value extends Secret | URL | string | number | boolean | null | undefined

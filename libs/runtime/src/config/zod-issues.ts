@@ -1,8 +1,9 @@
-import { type z } from 'zod';
+import type { z } from 'zod';
+
 import { type ConfigProblem, suggestion } from './problem.ts';
-import { type Origins, pathText } from './sources/origins.ts';
 import { EXPECTATION, nodeOf, type SchemaNode } from './schema-tree.ts';
-import { type KeyPath } from './sources/yaml-source.ts';
+import { type Origins, pathText } from './sources/origins.ts';
+import type { KeyPath } from './sources/yaml-source.ts';
 
 interface IssueContext {
   readonly schema: z.core.$ZodType;

@@ -1,5 +1,5 @@
 import { TandemError } from '../errors/tandem-error.ts';
-import { type Logger } from '../telemetry/logger.ts';
+import type { Logger } from '../telemetry/logger.ts';
 import { type Clock, runWithin, type StepOutcome, SYSTEM_CLOCK } from './clock.ts';
 import { type AppEvent, type AppState, transition } from './transition.ts';
 

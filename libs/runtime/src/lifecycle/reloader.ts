@@ -1,7 +1,7 @@
 import { describeError } from '../errors/describe-error.ts';
+import type { Logger } from '../telemetry/logger.ts';
 import { gauge } from '../telemetry/metric-definition.ts';
-import { type Logger } from '../telemetry/logger.ts';
-import { type Metrics } from '../telemetry/metrics.ts';
+import type { Metrics } from '../telemetry/metrics.ts';
 
 /** These mirror Prometheus' reload metrics. */
 export const RELOAD_METRICS = {

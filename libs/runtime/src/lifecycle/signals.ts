@@ -1,6 +1,5 @@
-import { type Logger } from '../telemetry/logger.ts';
-
-import { type App } from './app.ts';
+import type { Logger } from '../telemetry/logger.ts';
+import type { App } from './app.ts';
 
 export const EXIT_CODES = {
   /** The process stopped on request and finished all in-flight work. */

@@ -1,19 +1,15 @@
-import {
-  type IncomingHttpHeaders,
-  type IncomingMessage,
-  type OutgoingHttpHeaders,
-  type ServerResponse,
-} from 'node:http';
-import { TandemError } from '../errors/tandem-error.ts';
-import { type Instruments } from '../telemetry/metrics.ts';
-import { type Logger } from '../telemetry/logger.ts';
-import { type ByteBudget, Exchange, type IncomingExchange } from './exchange.ts';
-import { type HttpResponse } from './http.ts';
-import { type SERVER_METRICS } from './metrics.ts';
-import { type Match, type Router } from './router.ts';
-import { type ServerSecurity } from './security.ts';
+import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
+
+import { TandemError } from '../errors/tandem-error.ts';
+import type { Logger } from '../telemetry/logger.ts';
+import type { Instruments } from '../telemetry/metrics.ts';
+import { type ByteBudget, Exchange, type IncomingExchange } from './exchange.ts';
+import type { HttpResponse } from './http.ts';
+import type { SERVER_METRICS } from './metrics.ts';
+import type { Match, Router } from './router.ts';
+import type { ServerSecurity } from './security.ts';
 
 interface DispatcherOptions {
   readonly router: Router;

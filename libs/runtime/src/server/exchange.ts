@@ -1,5 +1,6 @@
-import { type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
-import { type BodyOutcome, type BodyRefusal, type HttpRequest, type HttpResponse } from './http.ts';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+
+import type { BodyOutcome, BodyRefusal, HttpRequest, HttpResponse } from './http.ts';
 
 export interface IncomingExchange {
   readonly incoming: IncomingMessage;

@@ -1,4 +1,4 @@
-import { type IncomingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 
 /** String bodies are sent as UTF-8. The server sets `content-length`. */
 export interface HttpResponse {

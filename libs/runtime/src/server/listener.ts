@@ -6,15 +6,16 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
-import { type Socket } from 'node:net';
-import { type TLSSocket } from 'node:tls';
-import { describeError } from '../errors/describe-error.ts';
-import { type Logger } from '../telemetry/logger.ts';
-import { type ListenAddress, type ServerOptions } from './options.ts';
-import { type ServerTls } from './security.ts';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+
 import { formatAddress } from '../config/address.ts';
+import { describeError } from '../errors/describe-error.ts';
 import { TandemError } from '../errors/tandem-error.ts';
-import { type Duplex } from 'node:stream';
+import type { Logger } from '../telemetry/logger.ts';
+import type { ListenAddress, ServerOptions } from './options.ts';
+import type { ServerTls } from './security.ts';
 
 interface ListenerEvents {
   readonly onRequest: (incoming: IncomingMessage, outgoing: ServerResponse, expectsContinue: boolean) => void;

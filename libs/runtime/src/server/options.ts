@@ -1,8 +1,7 @@
-import { type Logger } from '../telemetry/logger.ts';
-import { type Metrics } from '../telemetry/metrics.ts';
-
-import { type ReadinessCheck, type Route } from './http.ts';
-import { type ServerSecurity } from './security.ts';
+import type { Logger } from '../telemetry/logger.ts';
+import type { Metrics } from '../telemetry/metrics.ts';
+import type { ReadinessCheck, Route } from './http.ts';
+import type { ServerSecurity } from './security.ts';
 
 /** A listen address. Port 0 picks a free port, and an empty host means all interfaces. */
 export interface ListenAddress {

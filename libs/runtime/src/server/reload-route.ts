@@ -1,4 +1,4 @@
-import { type HttpResponse, type Route } from './http.ts';
+import type { HttpResponse, Route } from './http.ts';
 
 export type ReloadAnswer =
   | { readonly ok: true; readonly applied: readonly string[]; readonly restart: readonly string[] }

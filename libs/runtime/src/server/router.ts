@@ -1,4 +1,4 @@
-import { type Handler, type Route } from './http.ts';
+import type { Handler, Route } from './http.ts';
 
 /** A route with its template, which labels it in metrics. */
 interface ResolvedRoute {

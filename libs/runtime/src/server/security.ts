@@ -1,7 +1,7 @@
-import { type IncomingHttpHeaders } from 'node:http';
-import { type SecureContextOptions, type TLSSocket } from 'node:tls';
+import type { IncomingHttpHeaders } from 'node:http';
+import type { SecureContextOptions, TLSSocket } from 'node:tls';
 
-import { type HttpResponse } from './http.ts';
+import type { HttpResponse } from './http.ts';
 
 /** A server's TLS settings, which may change while it runs. */
 export interface ServerTls {

@@ -1,15 +1,15 @@
 import { formatAddress } from '../config/address.ts';
+import { describeError } from '../errors/describe-error.ts';
 import { TandemError } from '../errors/tandem-error.ts';
+import type { Metrics } from '../telemetry/metrics.ts';
 import { throttleLogger } from '../telemetry/throttled-logger.ts';
-import { type Metrics } from '../telemetry/metrics.ts';
-import { ByteBudget } from './exchange.ts';
 import { Dispatcher } from './dispatcher.ts';
-import { type HttpResponse, type ReadinessCheck, type Route } from './http.ts';
+import { ByteBudget } from './exchange.ts';
+import type { HttpResponse, ReadinessCheck, Route } from './http.ts';
 import { Listener } from './listener.ts';
 import { SERVER_METRICS } from './metrics.ts';
-import { type HttpServer, type ListenAddress, type ServerOptions } from './options.ts';
+import type { HttpServer, ListenAddress, ServerOptions } from './options.ts';
 import { Router } from './router.ts';
-import { describeError } from '../errors/describe-error.ts';
 
 const MIB = 1024 * 1024;
 /** The interval at which a stopping server closes newly idle connections. */

@@ -1,6 +1,7 @@
-import { describeError } from '../errors/describe-error.ts';
 import pino from 'pino';
-import { type LogFields, type LogFormat, type LogLevel, type RootLogger } from './logger.ts';
+
+import { describeError } from '../errors/describe-error.ts';
+import type { LogFields, LogFormat, LogLevel, RootLogger } from './logger.ts';
 
 export interface LogDestination {
   write(line: string): unknown;

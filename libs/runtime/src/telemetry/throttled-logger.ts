@@ -1,4 +1,4 @@
-import { type LogFields, type Logger, type LogLevel } from './logger.ts';
+import type { LogFields, Logger, LogLevel } from './logger.ts';
 
 export interface ThrottleOptions {
   /** The minimum time between lines with the same level and message. Defaults to 5 s. */

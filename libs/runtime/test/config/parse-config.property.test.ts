@@ -31,7 +31,7 @@ const { tree } = fc.letrec((tie) => ({
   ),
 }));
 
-describe("any input yields a configuration or well-formed problems", () => {
+describe('any input yields a configuration or well-formed problems', () => {
   function expectOutcome(outcome: ReturnType<typeof parse>): void {
     const lines = outcome.ok ? [] : outcome.problems.map(formatProblem);
     expect(outcome.ok || lines.length > 0).toBe(true);

@@ -1,4 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { z } from 'zod';
+
 import {
   address,
   configKeys,
@@ -14,7 +16,6 @@ import {
   size,
   url,
 } from '../../src/config/index.ts';
-import { z } from 'zod';
 
 const schema = section({
   web: section({ listen_address: address().prefault(':9460').describe('Where to listen.') }),

@@ -20,7 +20,7 @@ describe('a secret', () => {
     expect(text).not.toContain('hunter2');
   });
 
-  test("prints as <secret> and reveals its value on request", () => {
+  test('prints as <secret> and reveals its value on request', () => {
     expect([String(secret), JSON.stringify(secret), inspect(secret)]).toEqual(['<secret>', '"<secret>"', '<secret>']);
     expect(secret.reveal()).toBe('hunter2');
   });
@@ -33,7 +33,7 @@ describe('a secret', () => {
     ['redis://u:hunter2:more@host', 'redis://u:<secret>@host'],
     ['redis://u:hunter2@more@host', 'redis://u:<secret>@host'],
     ['redis://host?password=hunter2&x=1', 'redis://host?password=<secret>&x=<secret>'],
-  ])("is masked in the URL %s", (url, printed) => {
+  ])('is masked in the URL %s', (url, printed) => {
     expect(String(new SecretUrl(url))).toBe(printed);
     expect(JSON.stringify([new SecretUrl(url)])).not.toContain('hunter2');
   });

@@ -45,18 +45,18 @@ test('a bundle of certificates may have comments in Latin-1', () => {
 const schema = section({ ...secretKeys('password', 'A password.') });
 const parse = (text: string) => parseConfig(schema, { argv: [], env: {}, text });
 
-test("a secret file is stripped of its byte-order mark and line breaks", () => {
+test('a secret file is stripped of its byte-order mark and line breaks', () => {
   const file = saved('\uFEFFhorse\r\n\r\n');
   const outcome = parse(`password_file: ${file}`);
   expect([readSecretFile(file), outcome.ok && outcome.config.password?.reveal()]).toEqual(['horse', 'horse']);
 });
 
-test("a trailing \"---\" is accepted, and a second document is rejected", () => {
+test('a trailing "---" is accepted, and a second document is rejected', () => {
   expect(parse('---\npassword: a\n---\n# the end\n').ok).toBe(true);
   expect(parse('password: a\n---\npassword: b\n')).toMatchObject({ problems: [{ where: 'configuration:2:1' }] });
 });
 
-test("a URL prints without its query values", () => {
+test('a URL prints without its query values', () => {
   expect(String(new SecretUrl('https://store/write?api-key=abc&YWJjZA=='))).toBe(
     'https://store/write?api-key=<secret>&<secret>',
   );

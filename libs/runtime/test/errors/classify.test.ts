@@ -44,14 +44,14 @@ describe('classify', () => {
     [{ toString: null }],
     ['a\r\n\u2028b'.repeat(1000)],
     [Object.assign(new Error(''), { name: '' })],
-  ])("any thrown value gets a known label and one printable line (%#)", (thrown: unknown) => {
+  ])('any thrown value gets a known label and one printable line (%#)', (thrown: unknown) => {
     expect(ERROR_CLASSES).toContain(classify(thrown));
     const line = describeError(thrown);
     expect(line).not.toMatch(/[\r\n\u2028]/u);
     expect(line.length).toBeLessThanOrEqual(2000);
   });
 
-  test("tolerates getters that throw", () => {
+  test('tolerates getters that throw', () => {
     const hostile = new Proxy(new Error('x'), {
       get: () => {
         throw new Error('no');
@@ -63,7 +63,7 @@ describe('classify', () => {
 });
 
 describe('describeError', () => {
-  test("lists each cause once, on one line", () => {
+  test('lists each cause once, on one line', () => {
     const cause = new Error('connect ECONNREFUSED\n127.0.0.1:9092', { cause: 'reset' });
     expect(describeError(new Error('cannot append', { cause }))).toBe(
       'cannot append: connect ECONNREFUSED 127.0.0.1:9092: reset',
@@ -73,7 +73,7 @@ describe('describeError', () => {
     );
   });
 
-  test("describes an aggregate without a message by its code and first error", () => {
+  test('describes an aggregate without a message by its code and first error', () => {
     const error = Object.assign(new AggregateError([new Error('connect ECONNREFUSED ::1:1')]), {
       code: 'ECONNREFUSED',
     });

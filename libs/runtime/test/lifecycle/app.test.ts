@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 import { App, type AppOptions, type Clock, type Component } from '../../src/lifecycle/index.ts';
+import { NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 class ManualClock implements Clock {
   #nowMs = 0;
@@ -78,7 +78,7 @@ describe('an app', () => {
     expect(app.failure).toEqual(new Error('no disk'));
   });
 
-  test("a start that throws synchronously also fails the app", async () => {
+  test('a start that throws synchronously also fails the app', async () => {
     const { app } = bench([
       {
         start: () => {
@@ -90,7 +90,7 @@ describe('an app', () => {
     expect(app.state).toBe('failed');
   });
 
-  test("a start that times out fails with a code and has its signal aborted", async () => {
+  test('a start that times out fails with a code and has its signal aborted', async () => {
     let aborted = false;
     const start = (signal: AbortSignal) => {
       signal.addEventListener('abort', () => (aborted = true));
@@ -113,7 +113,7 @@ describe('an app', () => {
     expect(app.state).toBe('stopped');
   });
 
-  test("L5: the whole shutdown meets the deadline", async () => {
+  test('L5: the whole shutdown meets the deadline', async () => {
     const { app, clock } = bench([{ stop: NEVER }, { stop: NEVER }, { stop: NEVER }], {
       stopDeadlineMs: 8000,
       drainDeadlineMs: 9000,
@@ -137,7 +137,7 @@ describe('an app', () => {
     expect(states).toEqual(['starting', 'draining', 'stopped']);
   });
 
-  test("L6: a start that ignores its signal gets half of the deadline and is then stopped anyway", async () => {
+  test('L6: a start that ignores its signal gets half of the deadline and is then stopped anyway', async () => {
     const { app, calls, clock } = bench([{ start: NEVER }], { drainDeadlineMs: 1000 });
     void app.start();
     await settled();
@@ -148,7 +148,7 @@ describe('an app', () => {
     expect(calls).toEqual(['start a', 'stop a']);
   });
 
-  test("L7: repeated starts and stops return the same promise", async () => {
+  test('L7: repeated starts and stops return the same promise', async () => {
     const { app, calls } = bench([{}]);
     expect(app.start()).toBe(app.start());
     await app.start();
@@ -158,7 +158,7 @@ describe('an app', () => {
     await expect(app.start()).rejects.toMatchObject({ code: 'TANDEM_LIFECYCLE_STATE' });
   });
 
-  test("L8: a fatal error fails the app, which keeps the first error", async () => {
+  test('L8: a fatal error fails the app, which keeps the first error', async () => {
     const { app, calls } = bench([{}]);
     await app.start();
     app.fail(new Error('first'));
@@ -169,7 +169,7 @@ describe('an app', () => {
     expect(calls).toEqual(['start a', 'stop a']);
   });
 
-  test("starts nothing if it was stopped first", async () => {
+  test('starts nothing if it was stopped first', async () => {
     const { app, calls } = bench([{}]);
     await app.stop();
     expect(app.state).toBe('stopped');

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { type ProcessIdentity, thisProcess, ProcessLock } from '../../src/lifecycle/index.ts';
+
+import { type ProcessIdentity, ProcessLock, thisProcess } from '../../src/lifecycle/index.ts';
 
 describe('the lock between processes', () => {
   let folder = '';

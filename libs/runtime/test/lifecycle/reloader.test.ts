@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { createMetrics } from '../../src/telemetry/metrics.ts';
-import { type LogFields, NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 import { type Reloaded, Reloader } from '../../src/lifecycle/index.ts';
+import { type LogFields, NO_LOGGER } from '../../src/telemetry/logger.ts';
+import { createMetrics } from '../../src/telemetry/metrics.ts';
 
 function reloaderOf(read: () => Reloaded | Promise<Reloaded>) {
   const metrics = createMetrics({ version: 'test', processMetrics: false });

@@ -1,7 +1,6 @@
 import { EventEmitter } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
-import { type Logger, NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 import {
   App,
@@ -11,6 +10,7 @@ import {
   type ProcessEvent,
   runUntilSignal,
 } from '../../src/lifecycle/index.ts';
+import { type Logger, NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 /** A fake process that emits signals and records its exit codes. */
 class FakeHost extends EventEmitter implements HostProcess {

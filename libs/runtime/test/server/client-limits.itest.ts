@@ -3,8 +3,6 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { createMetrics } from '../../src/telemetry/metrics.ts';
-import { NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 import {
   type BodyOutcome,
@@ -13,6 +11,8 @@ import {
   type HttpServer,
   type ServerOptions,
 } from '../../src/server/index.ts';
+import { NO_LOGGER } from '../../src/telemetry/logger.ts';
+import { createMetrics } from '../../src/telemetry/metrics.ts';
 
 const cleanups: (() => Promise<void> | void)[] = [];
 

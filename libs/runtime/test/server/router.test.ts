@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type Route } from '../../src/server/index.ts';
+import type { Route } from '../../src/server/index.ts';
 import { Router } from '../../src/server/router.ts';
 
 const route = (method: Route['method'], path: string): Route => ({ method, path, handler: () => ({ status: 200 }) });
@@ -22,11 +22,11 @@ describe('the router', () => {
     });
   });
 
-  test("routes HEAD to GET", () => {
+  test('routes HEAD to GET', () => {
     expect(router.find('HEAD', '/api/v1/clusters').outcome).toBe('found');
   });
 
-  test("lists the allowed methods of a path", () => {
+  test('lists the allowed methods of a path', () => {
     expect(router.find('PUT', '/api/v1/clusters')).toMatchObject({
       outcome: 'method-not-allowed',
       allow: 'GET, HEAD, POST',
@@ -35,13 +35,13 @@ describe('the router', () => {
   });
 
   test.each(['/', '', '*', '/api/v1/clusters/', '/api/v1/clusters/a', '/api/v1/clusters//b', '/api/v1/clusters/a/%'])(
-    "finds no route for %j",
+    'finds no route for %j',
     (path) => {
       expect(router.find('GET', path).outcome).toBe('not-found');
     },
   );
 
-  test("matches a prefix unless a more specific route exists", () => {
+  test('matches a prefix unless a more specific route exists', () => {
     const api = new Router([
       route('*', '/*'),
       route('*', '/api/v2/*'),
@@ -57,7 +57,7 @@ describe('the router', () => {
     expect(templateOf('POST', '/api/v2/known')).toMatchObject({ outcome: 'method-not-allowed' });
   });
 
-  test.each(['GET', 'HEAD', 'OPTIONS', 'PATCH'])("a wildcard method matches %s", (method) => {
+  test.each(['GET', 'HEAD', 'OPTIONS', 'PATCH'])('a wildcard method matches %s', (method) => {
     expect(new Router([route('*', '/all')]).find(method, '/all').outcome).toBe('found');
   });
 

@@ -2,8 +2,6 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { createMetrics } from '../../src/telemetry/metrics.ts';
-import { NO_LOGGER } from '../../src/telemetry/logger.ts';
 
 import {
   createServer,
@@ -12,6 +10,8 @@ import {
   type ServerOptions,
   type ServerSecurity,
 } from '../../src/server/index.ts';
+import { NO_LOGGER } from '../../src/telemetry/logger.ts';
+import { createMetrics } from '../../src/telemetry/metrics.ts';
 
 const cleanups: (() => Promise<void> | void)[] = [];
 

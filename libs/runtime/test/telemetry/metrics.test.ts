@@ -24,7 +24,7 @@ describe('metrics', () => {
     expect(metrics.contentType).toContain('text/plain');
   });
 
-  test("the same definitions return the same instruments, and a conflicting metric is rejected", async () => {
+  test('the same definitions return the same instruments, and a conflicting metric is rejected', async () => {
     const metrics = createMetrics({ version: '1', processMetrics: false });
     metrics.instruments(DEFINITIONS).records.inc({ reason: 'a' });
     metrics.instruments(DEFINITIONS).records.inc({ reason: 'a' });

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
+
 import { containerEngineAnswers } from '../launch/container-engine.ts';
 import { freePort } from '../launch/ports.ts';
-import { type Requirement } from '../launch/requirement.ts';
+import type { Requirement } from '../launch/requirement.ts';
 import { KAFKA_VERSIONS, kafkaArtifacts, type KafkaVersion } from './artifacts.ts';
 import { startKafka } from './process.ts';
 
@@ -13,7 +14,9 @@ export interface Kafka {
 
 const CONTAINER_PORT = 9092;
 
-/** Nobody kills this broker, and it collects many topics: a late heartbeat must not fence it, and it tidies up rarely. */
+/**
+ * Nobody kills this broker, and it collects many topics: a late heartbeat must not fence it, and it tidies up rarely.
+ */
 const STEADY = {
   'broker.session.timeout.ms': '60000',
   'log.retention.check.interval.ms': '60000',

@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+import type { Admin } from 'kafkajs';
+
 import { freePorts } from '../launch/ports.ts';
 import { until } from '../until.ts';
 import { type KafkaProcess, startKafka } from './process.ts';
-import type { Admin } from 'kafkajs';
 
 const REPLICATED = {
   'default.replication.factor': '3',
@@ -54,7 +56,9 @@ export class KafkaCluster {
     return until(ask, { what: `a leader of ${topic}` });
   }
 
-  /** Waits until every broker says that all replicas are in sync, and each partition is back at its preferred leader. */
+  /**
+   * Waits until every broker says that all replicas are in sync, and each partition is back at its preferred leader.
+   */
   async untilInSync(): Promise<void> {
     for (const { brokers } of this.nodes) {
       const isWhole = async (): Promise<boolean> => {

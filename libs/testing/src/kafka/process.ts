@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { freePorts } from '../launch/ports.ts';
 import { type Exit, launch, type LaunchedProcess, type LaunchOptions, runToEnd } from '../launch/process.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';

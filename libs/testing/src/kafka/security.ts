@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { createCertificates } from '../launch/certificates.ts';
 import { freePort } from '../launch/ports.ts';
 

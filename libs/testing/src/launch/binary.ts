@@ -1,10 +1,11 @@
 import { constants, existsSync } from 'node:fs';
 import { access, rm, stat, writeFile } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
-import { type Requirement } from './requirement.ts';
 import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+
 import { withFileLock } from './file-lock.ts';
 import { runToEnd } from './process.ts';
+import type { Requirement } from './requirement.ts';
 
 export interface Program {
   readonly binary: string;

@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { acquireBinary } from './binary.ts';
 import { runToEnd } from './process.ts';
 

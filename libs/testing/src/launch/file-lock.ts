@@ -1,4 +1,5 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
+
 import { until } from '../until.ts';
 
 /** Runs something while no other process holds the same lock file. A lock of a process that died is taken over. */

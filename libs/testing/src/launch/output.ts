@@ -1,5 +1,5 @@
+import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import { type Readable } from 'node:stream';
 
 /** Keeps the newest lines of a process's standard output and error, in the order of their arrival. */
 export class Output {

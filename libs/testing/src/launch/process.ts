@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+
+import { type Truthy, until } from '../until.ts';
 import { Output } from './output.ts';
 import { reapProcess, spareProcess } from './reaper.ts';
-import { type Truthy, until } from '../until.ts';
 
 const OUTPUT_GRACE_MS = 500;
 

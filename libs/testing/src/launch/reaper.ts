@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { type Writable } from 'node:stream';
+import type { Writable } from 'node:stream';
 
 /**
  * This script removes the processes and directories that a test leaves behind. Exit handlers cannot do that: Jest

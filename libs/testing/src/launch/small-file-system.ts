@@ -1,5 +1,5 @@
 import { runToEnd } from './process.ts';
-import { type Requirement } from './requirement.ts';
+import type { Requirement } from './requirement.ts';
 import { tempDir } from './temp-dir.ts';
 
 const MOUNT = 'mount -t tmpfs -o size="$0" tmpfs "$1" && shift && exec "$@"';

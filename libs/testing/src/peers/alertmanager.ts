@@ -1,7 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { acquireBinary } from '../launch/binary.ts';
-import { type Requirement } from '../launch/requirement.ts';
+import type { Requirement } from '../launch/requirement.ts';
 import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.ts';
 
 const PROGRAM = { binary: 'alertmanager' };

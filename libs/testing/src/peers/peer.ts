@@ -1,6 +1,6 @@
 import { acquireBinary, type Program } from '../launch/binary.ts';
 import { freePort, httpOk } from '../launch/ports.ts';
-import { type LaunchedProcess, launch, runToEnd } from '../launch/process.ts';
+import { launch, type LaunchedProcess, runToEnd } from '../launch/process.ts';
 import { type TempDir, tempDir } from '../launch/temp-dir.ts';
 
 /** A running third-party program, such as Prometheus. */

@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { findBinary } from '../launch/binary.ts';
 import { runToEnd } from '../launch/process.ts';
-import { type Requirement } from '../launch/requirement.ts';
+import type { Requirement } from '../launch/requirement.ts';
 import { tempDir } from '../launch/temp-dir.ts';
 import { programVersion } from './peer.ts';
 

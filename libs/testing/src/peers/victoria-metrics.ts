@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+
 import { acquireBinary, findBinary, program } from '../launch/binary.ts';
 import { type Exit, runToEnd } from '../launch/process.ts';
-import { type Requirement } from '../launch/requirement.ts';
+import type { Requirement } from '../launch/requirement.ts';
 import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.ts';
 
 const DATABASE = { binary: 'victoria-metrics', debianPackage: 'victoria-metrics' };

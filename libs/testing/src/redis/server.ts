@@ -1,14 +1,16 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
+import type { StartedTestContainer } from 'testcontainers';
+
 import { acquireBinary } from '../launch/binary.ts';
 import { containerEngineAnswers } from '../launch/container-engine.ts';
 import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
-import { type Requirement } from '../launch/requirement.ts';
+import type { Requirement } from '../launch/requirement.ts';
 import { type TempDir, tempDir } from '../launch/temp-dir.ts';
 import { until } from '../until.ts';
 import { type RedisAddress, redisCommand } from './command.ts';
-import { type StartedTestContainer } from 'testcontainers';
 
 /** Controls a server, whether it runs as a process or in a container. */
 export interface RedisControl {

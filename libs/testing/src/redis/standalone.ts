@@ -1,6 +1,6 @@
 import { type Certificates, createCertificates } from '../launch/certificates.ts';
 import { freePort } from '../launch/ports.ts';
-import { type Requirement } from '../launch/requirement.ts';
+import type { Requirement } from '../launch/requirement.ts';
 import { type RedisServer, redisServer, startRedisServer } from './server.ts';
 
 export interface RedisEndpoint {

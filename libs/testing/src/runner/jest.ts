@@ -1,9 +1,10 @@
+import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+
 import { tempDir } from '../launch/temp-dir.ts';
 import { type Command, inBackground, ROOT, run } from './command.ts';
 import { failure, type Result } from './results.ts';
-import { execFileSync } from 'node:child_process';
 
 /** Starts Jest with the files of all lanes. Without `--testMatch` it finds only those of the check. */
 export const JEST: Command = [

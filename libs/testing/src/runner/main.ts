@@ -3,10 +3,9 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 
 import { acquireKafka, kafka, type Kafka } from '../kafka/acquire.ts';
-import { acquireRedis, redis, type RedisEndpoint } from '../redis/standalone.ts';
 import { availability } from '../launch/requirement.ts';
 import { testSeed } from '../random.ts';
-
+import { acquireRedis, redis, type RedisEndpoint } from '../redis/standalone.ts';
 import { ROOT, say } from './command.ts';
 import { inLanes, listTestFiles, runJest } from './jest.ts';
 import { type Options, parseOptions, USAGE } from './options.ts';
@@ -15,7 +14,9 @@ import { failure, hasFailed, type Result, summary } from './results.ts';
 import { build, checkGenerated, checkStyle } from './static-checks.ts';
 
 const CORES = availableParallelism();
-/** Files that start processes wait about half of the time. Memory sets the upper limit: a file may have three brokers. */
+/**
+ * Files that start processes wait about half of the time. Memory sets the upper limit: a file may have three brokers.
+ */
 const WAITING_WORKERS = Math.min(2 * CORES, 8);
 
 // A daemon would outlive the run.

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 
 import { describeMachine, machineText } from '../machine.ts';
 import { testSeed } from '../random.ts';
-
 import { ROOT, run, say } from './command.ts';
 
 const REPORT = 'docs/release-check.md';

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-import { type Result } from './results.ts';
+import type { Result } from './results.ts';
 
 type Entries = Record<string, { readonly hash: string; readonly result: Result } | undefined>;
 
@@ -9,8 +9,9 @@ type Entries = Record<string, { readonly hash: string; readonly result: Result }
 export type PackageHashes = ReadonlyMap<string, string>;
 
 /**
- * Asks Nx for the hashes of the target `test`, whose inputs `nx.json` defines. Nx does not run the tests itself, because
- * it would start one Jest for each package, and the slow files of different packages could not share one pool of workers.
+ * Asks Nx for the hashes of the target `test`, whose inputs `nx.json` defines. Nx does not run the tests itself,
+ * because it would start one Jest for each package, and the slow files of different packages could not share one pool
+ * of workers.
  */
 export async function hashPackages(): Promise<PackageHashes> {
   const { readNxJson } = await import('nx/src/config/nx-json');

@@ -1,6 +1,6 @@
 import { type Command, inBackground, run, say } from './command.ts';
-import { type ResultCache } from './result-cache.ts';
-import { type Result } from './results.ts';
+import type { ResultCache } from './result-cache.ts';
+import type { Result } from './results.ts';
 
 /** Checks the types, and makes the one build from which all processes under test start. */
 export function build(): Promise<Result> {

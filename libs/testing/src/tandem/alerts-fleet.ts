@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { uniquePrefix } from '../kafka/acquire.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 import { type AlertsPeer, launchAlerts } from './launch-alerts.ts';

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
 import { STOP_TIMEOUT_MS, TANDEM, withoutTestVariables } from './launch-tandem.ts';

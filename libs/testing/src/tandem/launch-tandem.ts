@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+
 import { freePort, httpOk } from '../launch/ports.ts';
-import { LaunchedProcess, runToEnd, type Exit } from '../launch/process.ts';
+import { type Exit, LaunchedProcess, runToEnd } from '../launch/process.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 
 /** The built command line. */

@@ -1,6 +1,8 @@
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterAll, afterEach, expect, test } from '@jest/globals';
+
 import { acquireBinary, findBinary, freePorts, launch, runToEnd, tempDir, withFileLock } from '../../src/index.ts';
 
 const dir = tempDir('packages');

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { launch } from '../../src/index.ts';
 import { reservePort } from '../../src/launch/ports.ts';
 

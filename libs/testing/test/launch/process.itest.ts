@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+
 import { freePort, launch, type LaunchedProcess, type LaunchOptions, portOpen, until } from '../../src/index.ts';
 
 const started: LaunchedProcess[] = [];

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+
 import { afterAll, expect, test } from '@jest/globals';
 import { transform } from '@swc/core';
+
 import { launch, tempDir, until } from '../../src/index.ts';
 
 const dir = tempDir('reaper');

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { availability, isMandatory } from '../../src/launch/requirement.ts';
 
 test('a missing requirement reports its reason and is acquired only once', async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { delay, settlesWithin, until, UntilError } from '../../src/until.ts';
 
 test('until returns the first truthy value', async () => {

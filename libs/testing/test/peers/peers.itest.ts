@@ -1,4 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
+
 import {
   launchNodeExporter,
   launchPrometheus,

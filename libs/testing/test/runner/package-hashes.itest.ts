@@ -2,9 +2,9 @@ import { appendFile, cp, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+
 import { runToEnd } from '../../src/launch/process.ts';
 import { tempDir } from '../../src/launch/temp-dir.ts';
-
 import { ROOT } from '../../src/runner/command.ts';
 
 const PRINT_HASHES = `

@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, beforeEach, expect, test } from '@jest/globals';
-import { tempDir } from '../../src/launch/temp-dir.ts';
 
+import { tempDir } from '../../src/launch/temp-dir.ts';
 import { ResultCache } from '../../src/runner/result-cache.ts';
 
 const PASSED = { name: 'libs/log-kafka/test/a.test.ts', durationMs: 5, passed: 3, failed: [], skipped: [] };

@@ -1,15 +1,16 @@
-import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
-import { getAlerts, getGroups } from './get-alerts.ts';
-import { postAlerts } from './post-alerts.ts';
-import { getReceivers } from './receivers.ts';
-import { getStatus } from './status.ts';
-import { messageResponse, openApiError } from './responses.ts';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
+
+import type { Operation, OperationContext } from './backend.ts';
 import { isPreflight, preflight, withApiHeaders } from './cors.ts';
-import { hasBody, checkMediaTypes } from './media-types.ts';
+import { getAlerts, getGroups } from './get-alerts.ts';
 import { countValues, type JsonBody, readJson } from './json/read-json.ts';
-import { type Operation, type OperationContext } from './backend.ts';
-import { deleteSilence, getSilence, getSilences } from './silences.ts';
+import { checkMediaTypes, hasBody } from './media-types.ts';
+import { postAlerts } from './post-alerts.ts';
 import { postSilence } from './post-silence.ts';
+import { getReceivers } from './receivers.ts';
+import { messageResponse, openApiError } from './responses.ts';
+import { deleteSilence, getSilence, getSilences } from './silences.ts';
+import { getStatus } from './status.ts';
 
 /** Relative to the route prefix. */
 export const API_PATH = '/api/v2';

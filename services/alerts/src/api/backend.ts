@@ -1,17 +1,18 @@
-import {
-  type Alert,
-  type Group,
-  type MatcherMode,
-  type Member,
-  type Outcome,
-  type PostedAlert,
-  type Route,
-  type Silence,
-  type RequestedSilence,
+import type {
+  Alert,
+  Group,
+  MatcherMode,
+  Member,
+  Outcome,
+  PostedAlert,
+  RequestedSilence,
+  Route,
+  Silence,
 } from '@tandem/alertmanager';
-import { type HttpResponse } from '@tandem/runtime/server';
-import { type ExpireSilenceOutcome, type SetSilenceOutcome } from '../silences/silence-topic.ts';
-import { type JsonBody } from './json/read-json.ts';
+import type { HttpResponse } from '@tandem/runtime/server';
+
+import type { ExpireSilenceOutcome, SetSilenceOutcome } from '../silences/silence-topic.ts';
+import type { JsonBody } from './json/read-json.ts';
 import { messageResponse } from './responses.ts';
 
 /** The current reasons why an alert is suppressed. Both lists are sorted. */

@@ -1,4 +1,4 @@
-import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 
 /** `DELETE` is omitted so that a page from another origin cannot expire a silence. */
 const METHODS: ReadonlySet<string> = new Set(['GET', 'POST', 'HEAD', 'OPTIONS']);

@@ -9,12 +9,13 @@ import {
   matchRoutes,
   sortAlerts,
 } from '@tandem/alertmanager';
+
 import { inSlices } from '../time/slices.ts';
-import { listResponse, messageResponse } from './responses.ts';
-import { parseFlag, parseMatcherParameter } from './parameters.ts';
-import { jsonLabels, JsonList, jsonString, jsonStrings, jsonTime } from './json/render-json.ts';
-import { parseReceiverFilter, selectReceivers } from './receivers.ts';
 import { type AlertSuppression, type ApiBackend, type Operation, whenLoaded } from './backend.ts';
+import { jsonLabels, JsonList, jsonString, jsonStrings, jsonTime } from './json/render-json.ts';
+import { parseFlag, parseMatcherParameter } from './parameters.ts';
+import { parseReceiverFilter, selectReceivers } from './receivers.ts';
+import { listResponse, messageResponse } from './responses.ts';
 
 /** `GET /alerts` */
 export const getAlerts: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {

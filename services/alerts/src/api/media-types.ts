@@ -1,5 +1,5 @@
 import { quote } from '@tandem/alertmanager';
-import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 
 import { openApiError } from './responses.ts';
 

@@ -1,11 +1,11 @@
 import { type Alert, type LabelSet, type Outcome, type PostedAlert, quote, success } from '@tandem/alertmanager';
-import { type HttpResponse } from '@tandem/runtime/server';
-import { inSlices } from '../time/slices.ts';
-import { type ApiBackend, type Operation } from './backend.ts';
+import type { HttpResponse } from '@tandem/runtime/server';
 
-import { emptyResponse, messageResponse, openApiError } from './responses.ts';
+import { inSlices } from '../time/slices.ts';
+import type { ApiBackend, Operation } from './backend.ts';
 import { GoDecoder } from './json/go-decoding.ts';
 import { isRequestUri } from './json/request-uri.ts';
+import { emptyResponse, messageResponse, openApiError } from './responses.ts';
 
 const PARSING = 'parsing alerts body from "" failed, because';
 /** Go's name for the anonymous struct with the fields that `Alert` lacks. */

@@ -1,18 +1,12 @@
-import {
-  type LabelSet,
-  type MatchType,
-  type Outcome,
-  type RequestedMatcher,
-  type RequestedSilence,
-} from '@tandem/alertmanager';
-import { type HttpResponse } from '@tandem/runtime/server';
-import { type SetSilenceOutcome } from '../silences/silence-topic.ts';
+import type { LabelSet, MatchType, Outcome, RequestedMatcher, RequestedSilence } from '@tandem/alertmanager';
+import type { HttpResponse } from '@tandem/runtime/server';
 
-import { unlessZeroTime } from './post-alerts.ts';
-import { jsonResponse, messageResponse, openApiError } from './responses.ts';
+import type { SetSilenceOutcome } from '../silences/silence-topic.ts';
+import type { Operation } from './backend.ts';
 import { GoDecoder } from './json/go-decoding.ts';
 import { jsonString } from './json/render-json.ts';
-import { type Operation } from './backend.ts';
+import { unlessZeroTime } from './post-alerts.ts';
+import { jsonResponse, messageResponse, openApiError } from './responses.ts';
 
 const PARSING = 'parsing silence body from "" failed, because';
 /** Go's name for the anonymous struct with the field that `Silence` lacks. */

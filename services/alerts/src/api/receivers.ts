@@ -9,10 +9,10 @@ import {
   success,
 } from '@tandem/alertmanager';
 
-import { jsonResponse, messageResponse } from './responses.ts';
+import type { ActiveConfig, Operation } from './backend.ts';
 import { jsonLabels, jsonString } from './json/render-json.ts';
-import { type ActiveConfig, type Operation } from './backend.ts';
 import { parseMatcherParameter } from './parameters.ts';
+import { jsonResponse, messageResponse } from './responses.ts';
 
 /** Returns the configured receivers, each with a `name` label added. */
 function shownReceivers({ receivers }: ActiveConfig): readonly ShownReceiver[] {

@@ -1,4 +1,4 @@
-import { type HttpResponse } from '@tandem/runtime/server';
+import type { HttpResponse } from '@tandem/runtime/server';
 
 import { type JsonList, jsonString } from './json/render-json.ts';
 

@@ -8,12 +8,13 @@ import {
   type SilenceState,
   success,
 } from '@tandem/alertmanager';
+import type { HttpResponse } from '@tandem/runtime/server';
+
 import { inSlices } from '../time/slices.ts';
-import { emptyResponse, jsonResponse, listResponse, messageResponse, openApiError } from './responses.ts';
-import { parseFlag, parseMatcherParameter } from './parameters.ts';
-import { jsonLabels, JsonList, jsonString, jsonTime } from './json/render-json.ts';
 import { type Operation, whenLoaded } from './backend.ts';
-import { type HttpResponse } from '@tandem/runtime/server';
+import { jsonLabels, JsonList, jsonString, jsonTime } from './json/render-json.ts';
+import { parseFlag, parseMatcherParameter } from './parameters.ts';
+import { emptyResponse, jsonResponse, listResponse, messageResponse, openApiError } from './responses.ts';
 
 /** `GET /silences` */
 export const getSilences: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {

@@ -1,6 +1,6 @@
-import { jsonResponse } from './responses.ts';
+import type { ApiBackend, Operation } from './backend.ts';
 import { jsonString, jsonTime } from './json/render-json.ts';
-import { type ApiBackend, type Operation } from './backend.ts';
+import { jsonResponse } from './responses.ts';
 
 /** Renders `versionInfo`. amtool requires every field, and clients check the compatible Alertmanager version. */
 export function renderVersionInfo(compatible: string, version: string): string {

@@ -6,8 +6,9 @@ import {
   type SendOutcome,
   type Suppression,
 } from '@tandem/alertmanager';
-import { type NotificationDecision } from '@tandem/records';
-import { type BegunFlush, type FlushDetails, type TargetFlush, type TargetOutcome } from '../dispatch/observer.ts';
+import type { NotificationDecision } from '@tandem/records';
+
+import type { BegunFlush, FlushDetails, TargetFlush, TargetOutcome } from '../dispatch/observer.ts';
 
 /** A decision before repeat detection and sequence numbering. */
 export type DraftDecision = Omit<NotificationDecision, 'writer' | 'sequence' | 'repeats' | 'lastRepeatMs'>;

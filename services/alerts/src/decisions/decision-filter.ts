@@ -10,7 +10,7 @@ import {
   parseMatchers,
   success,
 } from '@tandem/alertmanager';
-import { type NotificationDecision } from '@tandem/records';
+import type { NotificationDecision } from '@tandem/records';
 
 export const OUTCOMES = ['sent', 'skipped', 'suppressed', 'failed', 'held', 'stopped'] as const;
 

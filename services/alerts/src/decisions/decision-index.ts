@@ -1,14 +1,14 @@
-import { type DecisionOutline } from '@tandem/records';
+import type { DecisionOutline } from '@tandem/records';
 
-import { matchesAlerts, matchesSubject, type DecisionFilter } from './decision-filter.ts';
+import { type DecisionFilter, matchesAlerts, matchesSubject } from './decision-filter.ts';
 import { IndexColumns, ROW_BYTES } from './index-columns.ts';
 import {
   comparePositions,
-  RowTable,
+  type DecisionLabels,
   type DecisionPosition,
   type IndexRow,
   type RecordPosition,
-  type DecisionLabels,
+  RowTable,
 } from './index-row.ts';
 
 interface DecisionIndexLimits {

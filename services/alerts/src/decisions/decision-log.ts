@@ -1,16 +1,16 @@
+import type { RecordAppender, RecordReader } from '@tandem/log';
 import { notificationDecisionRecord } from '@tandem/records';
-import { type RecordAppender, type RecordReader } from '@tandem/log';
-import { type Metrics } from '@tandem/runtime/telemetry';
+import type { Metrics } from '@tandem/runtime/telemetry';
 
-import { type AlertsClock } from '../time/clock.ts';
+import type { AlertsObserver, TargetFlush } from '../dispatch/observer.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
-import { type AlertsObserver, type TargetFlush } from '../dispatch/observer.ts';
+import type { AlertsClock } from '../time/clock.ts';
 import {
   AttemptHistory,
-  type DraftDecision,
   type Decider,
   decisionBeforeWait,
   decisionOfTarget,
+  type DraftDecision,
 } from './build-decision.ts';
 import { DecisionQueue } from './decision-queue.ts';
 import { decisionKey, RepeatDetector } from './repeats.ts';

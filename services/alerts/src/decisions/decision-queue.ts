@@ -1,6 +1,6 @@
-import { LogError, partitionOf, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
+import { LogError, type OutgoingRecord, partitionOf, type RecordAppender, type RecordReader } from '@tandem/log';
 
-import { type AlertsClock } from '../time/clock.ts';
+import type { AlertsClock } from '../time/clock.ts';
 
 type DropReason = 'queue-full' | 'too-large' | 'stopped';
 

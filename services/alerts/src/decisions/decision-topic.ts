@@ -1,13 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import type { LogRecord, RecordReader } from '@tandem/log';
 import { decodeDecisionOutline, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/log';
-import { type Metrics } from '@tandem/runtime/telemetry';
-import { type AlertsClock } from '../time/clock.ts';
+import type { Metrics } from '@tandem/runtime/telemetry';
+
 import { TopicTail } from '../log/topic-tail.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
-import { type DecisionFilter } from './decision-filter.ts';
+import type { AlertsClock } from '../time/clock.ts';
+import type { DecisionFilter } from './decision-filter.ts';
 import { DecisionIndex } from './decision-index.ts';
-import { type DecisionPosition, type DecisionLabels } from './index-row.ts';
+import type { DecisionLabels, DecisionPosition } from './index-row.ts';
 
 interface DecisionTopicOptions {
   readonly reader: RecordReader;

@@ -1,5 +1,6 @@
-import { type NotificationDecision } from '@tandem/records';
+import type { NotificationDecision } from '@tandem/records';
 import { formatDuration } from '@tandem/runtime/config/duration';
+
 import { type Attempt, type DecidedAlert, NO_INTEGRATIONS } from './build-decision.ts';
 
 /**

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
-import { type LabelSet } from '@tandem/alertmanager';
-import { type DecisionOutline, type NotificationDecision } from '@tandem/records';
-import { toLabelSet, type DecisionSubject } from './decision-filter.ts';
+
+import type { LabelSet } from '@tandem/alertmanager';
+import type { DecisionOutline, NotificationDecision } from '@tandem/records';
+
+import { type DecisionSubject, toLabelSet } from './decision-filter.ts';
 
 /** The sort key of a decision, which also locates it in the log. */
 export interface DecisionPosition {

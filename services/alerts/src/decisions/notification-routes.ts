@@ -1,11 +1,13 @@
+import { Buffer } from 'node:buffer';
+
 import { failure, type MatcherMode, type Outcome, patternSizeProblem, success } from '@tandem/alertmanager';
 import { parseTime } from '@tandem/runtime/config/point-in-time';
-import { type HttpRequest, type HttpResponse, type Route } from '@tandem/runtime/server';
-import { decisionJson, formatTime } from './format-decision.ts';
-import { type DecisionQuery, type DecisionTopic, type FoundDecisions } from './decision-topic.ts';
+import type { HttpRequest, HttpResponse, Route } from '@tandem/runtime/server';
+
 import { parseDecisionFilter } from './decision-filter.ts';
-import { Buffer } from 'node:buffer';
-import { type DecisionPosition } from './index-row.ts';
+import type { DecisionQuery, DecisionTopic, FoundDecisions } from './decision-topic.ts';
+import { decisionJson, formatTime } from './format-decision.ts';
+import type { DecisionPosition } from './index-row.ts';
 
 interface NotificationRoutesOptions {
   readonly decisions: Pick<DecisionTopic, 'search'>;

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 
 import { notificationKey } from '@tandem/alertmanager';
-import { type NotificationDecision } from '@tandem/records';
+import type { NotificationDecision } from '@tandem/records';
 
-import { type DraftDecision } from './build-decision.ts';
+import type { DraftDecision } from './build-decision.ts';
 
 /** A repeated decision is only counted for this long, and then written again. */
 const REWRITE_AFTER_MS = 4 * 3_600_000;

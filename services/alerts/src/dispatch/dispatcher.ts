@@ -15,12 +15,13 @@ import {
   tickAfter,
   tickBefore,
 } from '@tandem/alertmanager';
-import { type AlertsState, type TimerChange } from '../state/alerts-state.ts';
-import { type AlertsWriter } from '../state/alerts-writer.ts';
-import { notifyTarget, type NotifyContext } from './notify.ts';
-import { type AlertsObserver, type TargetOutcome } from './observer.ts';
+
+import type { AlertsState, TimerChange } from '../state/alerts-state.ts';
+import type { AlertsWriter } from '../state/alerts-writer.ts';
 import { inSlices } from '../time/slices.ts';
-import { type Routing } from './routing.ts';
+import { type NotifyContext, notifyTarget } from './notify.ts';
+import type { AlertsObserver, TargetOutcome } from './observer.ts';
+import type { Routing } from './routing.ts';
 
 /** The dependencies of a dispatcher that stay the same across reloads. */
 export interface DispatchContext extends Omit<NotifyContext, 'read' | 'stopping'> {
@@ -183,7 +184,7 @@ export class Dispatcher {
   /** Flushes a group to all integrations of its receiver concurrently. */
   async #flush(group: Group, tickMs: number): Promise<void> {
     const { groups, inhibitor, times } = this.#routing;
-    const { clock, silences, observer, peerTimeoutMs: peerTimeoutMs, state, writer } = this.#context;
+    const { clock, silences, observer, peerTimeoutMs, state, writer } = this.#context;
     const stopping = this.#stopping.signal;
     if (silences.size > MANY_SILENCES) {
       // Warm the silence table's cache in slices, so that the synchronous matching below is cheap.

@@ -1,7 +1,8 @@
-import { type SendOutcome } from '@tandem/alertmanager';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type AlertsClock } from '../time/clock.ts';
-import { type TargetFlush } from './observer.ts';
+import type { SendOutcome } from '@tandem/alertmanager';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { AlertsClock } from '../time/clock.ts';
+import type { TargetFlush } from './observer.ts';
 
 const REMINDER_MS = 60_000;
 

@@ -1,15 +1,8 @@
-import {
-  type FailureReason,
-  type Group,
-  type Integration,
-  type MutedBy,
-  type SendOutcome,
-  type Suppression,
-} from '@tandem/alertmanager';
+import type { FailureReason, Group, Integration, MutedBy, SendOutcome, Suppression } from '@tandem/alertmanager';
 import { INTEGRATION_KEYS } from '@tandem/alertmanager/config';
 import { counter, histogram, type Instruments, type Metrics } from '@tandem/runtime/telemetry';
 
-import { type AlertsObserver, type TargetFlush, type TargetOutcome } from './observer.ts';
+import type { AlertsObserver, TargetFlush, TargetOutcome } from './observer.ts';
 
 /** `receiver_name` is set only with the `receiver-name-in-metrics` feature. */
 const INTEGRATION = ['integration', 'receiver_name'] as const;

@@ -1,6 +1,7 @@
 import {
   alertHash,
   type Claim,
+  claimStatusOf,
   decideNotification,
   entryExpiresAtMs,
   type FailureReason,
@@ -12,13 +13,13 @@ import {
   type NotificationReason,
   type ReceiverData,
   type SendOutcome,
-  claimStatusOf,
   type Suppression,
   type TargetState,
 } from '@tandem/alertmanager';
+
+import type { NotificationLog } from '../nflog/notification-log.ts';
 import { type AlertsClock, CANCELLED } from '../time/clock.ts';
-import { type NotificationLog } from '../nflog/notification-log.ts';
-import { type FlushObserver, type FlushDetails, type TargetFlush, type TargetOutcome } from './observer.ts';
+import type { FlushDetails, FlushObserver, TargetFlush, TargetOutcome } from './observer.ts';
 
 export interface NotifyContext {
   readonly log: NotificationLog;

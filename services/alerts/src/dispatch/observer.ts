@@ -1,13 +1,13 @@
-import {
-  type FailureReason,
-  type FlushedAlert,
-  type Group,
-  type Integration,
-  type NotificationReason,
-  type NotificationTarget,
-  type SendOutcome,
-  type SkipReason,
-  type Suppression,
+import type {
+  FailureReason,
+  FlushedAlert,
+  Group,
+  Integration,
+  NotificationReason,
+  NotificationTarget,
+  SendOutcome,
+  SkipReason,
+  Suppression,
 } from '@tandem/alertmanager';
 
 /** A flush of a group to one integration. */

@@ -1,6 +1,7 @@
 import { buildRoutes, GroupTable, Inhibitor, type Integration, type Route, TimeIntervals } from '@tandem/alertmanager';
 import { type AlertmanagerConfig, inhibitRules, namedTimeIntervals, routeSpec } from '@tandem/alertmanager/config';
-import { type Grouping } from '../state/alerts-state.ts';
+
+import type { Grouping } from '../state/alerts-state.ts';
 
 /** A loaded alertmanager.yml and its integrations. A reload replaces it as a whole. */
 export interface AlertsConfig {

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
-import { type NotificationEntry, type Silence } from '@tandem/alertmanager';
 
+import type { NotificationEntry, Silence } from '@tandem/alertmanager';
 import type { SnapshotOutcome } from '@tandem/alertmanager/snapshot';
 import { TandemError } from '@tandem/runtime/errors';
 

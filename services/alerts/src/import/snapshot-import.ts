@@ -1,8 +1,9 @@
+import { type NotificationEntry, type Silence, silenceRetainedUntilMs } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
-import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
-import { SnapshotDirectory, type Snapshots } from './snapshot-directory.ts';
-import { silenceRetainedUntilMs, type NotificationEntry, type Silence } from '@tandem/alertmanager';
+import type { Logger, Metrics } from '@tandem/runtime/telemetry';
+
 import { IMPORT_METRICS } from '../metrics/alerts.ts';
+import { SnapshotDirectory, type Snapshots } from './snapshot-directory.ts';
 
 /** A topic that accepts imported records, unless it already has newer versions. */
 export interface ImportTopic<T> {

@@ -1,11 +1,6 @@
-import {
-  type LogRecord,
-  type PartitionBounds,
-  type ReadRequest,
-  type RecordBatch,
-  type RecordReader,
-} from '@tandem/log';
-import { retryUntilSuccess, type RetryOptions } from '../time/clock.ts';
+import type { LogRecord, PartitionBounds, ReadRequest, RecordBatch, RecordReader } from '@tandem/log';
+
+import { type RetryOptions, retryUntilSuccess } from '../time/clock.ts';
 
 export interface TopicTailOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;

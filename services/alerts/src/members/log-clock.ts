@@ -1,4 +1,4 @@
-import { type AlertsClock } from '../time/clock.ts';
+import type { AlertsClock } from '../time/clock.ts';
 
 /** Weight of a new measurement in the moving average. */
 const WEIGHT = 0.2;

@@ -1,9 +1,10 @@
 import { compareText, type Member, MemberTable, ownerOf } from '@tandem/alertmanager';
-import { type LogRecord, type RecordAppender } from '@tandem/log';
-import { type AlertsClock, withTimeout } from '../time/clock.ts';
-import { ClusterKeys, partitionByKey, type EncodedRecord } from '../log/keys.ts';
-import { type LogClock } from './log-clock.ts';
+import type { LogRecord, RecordAppender } from '@tandem/log';
 import { memberRecord } from '@tandem/records';
+
+import { ClusterKeys, type EncodedRecord, partitionByKey } from '../log/keys.ts';
+import { type AlertsClock, withTimeout } from '../time/clock.ts';
+import type { LogClock } from './log-clock.ts';
 
 /** Time after which an instance that vanished without leaving is deleted. */
 const RETENTION_MS = 24 * 3_600_000;

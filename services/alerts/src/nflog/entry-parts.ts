@@ -1,4 +1,4 @@
-import { type NotificationEntry } from '@tandem/alertmanager';
+import type { NotificationEntry } from '@tandem/alertmanager';
 
 /** At 17 bytes each, this many alerts and two copies of the group key fit in 1 MiB. */
 const ALERTS_PER_RECORD = 40_000;

@@ -1,21 +1,21 @@
 import {
-  notificationKey,
   type Claim,
   type NotificationEntry,
+  notificationKey,
   type NotificationRecord,
   type NotificationTarget,
   type ReceiverData,
 } from '@tandem/alertmanager';
-import { describeError } from '@tandem/runtime/errors';
+import type { LogRecord } from '@tandem/log';
 import {
-  type NotificationEntry as EncodedEntry,
   notificationClaimRecord,
+  type NotificationEntry as EncodedEntry,
   notificationEntryRecord,
 } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
+import { describeError } from '@tandem/runtime/errors';
 
-import { splitEntry } from './entry-parts.ts';
 import { ClusterKeys, type EncodedRecord } from '../log/keys.ts';
+import { splitEntry } from './entry-parts.ts';
 
 /** A claim as stored. Its duration counts from the append time of the record. */
 type StoredClaim = Omit<Claim, 'untilMs'> & { readonly forMs: number };

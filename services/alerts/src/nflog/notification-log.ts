@@ -1,7 +1,8 @@
-import { type Claim, type NotificationEntry, type NotificationTarget, type TargetState } from '@tandem/alertmanager';
-import { type Metrics } from '@tandem/runtime/telemetry';
-import { type AlertsClock } from '../time/clock.ts';
+import type { Claim, NotificationEntry, NotificationTarget, TargetState } from '@tandem/alertmanager';
+import type { Metrics } from '@tandem/runtime/telemetry';
+
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
+import type { AlertsClock } from '../time/clock.ts';
 
 /** The notification log as a flush sees it. Keys come from `notificationKey`. */
 export interface NotificationLog {

@@ -1,21 +1,21 @@
 import {
   applyNotification,
-  notificationKey,
   type Claim,
   type NotificationEntry,
+  notificationKey,
   type NotificationRecord,
   type NotificationTarget,
   type TargetState,
 } from '@tandem/alertmanager';
+import { LogError, type LogRecord, type OutgoingRecord, partitionOf, type RecordAppender } from '@tandem/log';
 import { alertsKey } from '@tandem/records';
-import { LogError, partitionOf, type LogRecord, type OutgoingRecord, type RecordAppender } from '@tandem/log';
 
-import { type AlertsClock, withTimeout } from '../time/clock.ts';
-import { type NotificationLog } from './notification-log.ts';
-import { EntryParts } from './entry-parts.ts';
-import { NotificationCodec, type DecodedNotification } from './notification-codec.ts';
+import type { EncodedRecord } from '../log/keys.ts';
 import { TopicTail, type TopicTailOptions } from '../log/topic-tail.ts';
-import { type EncodedRecord } from '../log/keys.ts';
+import { type AlertsClock, withTimeout } from '../time/clock.ts';
+import { EntryParts } from './entry-parts.ts';
+import { type DecodedNotification, NotificationCodec } from './notification-codec.ts';
+import type { NotificationLog } from './notification-log.ts';
 
 export interface NotificationTopicOptions extends Omit<TopicTailOptions, 'apply'> {
   readonly appender: Pick<RecordAppender, 'append'>;

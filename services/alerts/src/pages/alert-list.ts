@@ -1,6 +1,6 @@
 import { html, type Html, timestamp, webLink } from './html.ts';
 import { newSilenceLink } from './matcher-text.ts';
-import { type AlertView } from './views.ts';
+import type { AlertView } from './views.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

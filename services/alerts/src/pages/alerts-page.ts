@@ -1,8 +1,8 @@
 import { formatMatchers, type Matcher } from '@tandem/alertmanager';
 
-import { alertList, labelChips, type AlertListing } from './alert-list.ts';
-import { pluralize, html, type Html } from './html.ts';
-import { type GroupView } from './views.ts';
+import { alertList, type AlertListing, labelChips } from './alert-list.ts';
+import { html, type Html, pluralize } from './html.ts';
+import type { GroupView } from './views.ts';
 
 /** Maximum number of alerts on the page. The rest are only counted. */
 const MAX_SHOWN = 1000;

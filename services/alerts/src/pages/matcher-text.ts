@@ -3,14 +3,14 @@ import {
   failure,
   formatMatcher,
   formatMatchers,
-  parseMatchers,
-  success,
   type Matcher,
   type MatcherMode,
   type Outcome,
+  parseMatchers,
+  success,
 } from '@tandem/alertmanager';
 
-import { type MatcherView } from './views.ts';
+import type { MatcherView } from './views.ts';
 
 /** Parses a page's `filter`, a possibly empty list of matchers with optional braces, as used in notification links. */
 export function readFilter(filter: string, mode: MatcherMode): Outcome<readonly Matcher[]> {

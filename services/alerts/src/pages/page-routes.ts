@@ -1,16 +1,18 @@
 import { readFileSync } from 'node:fs';
-import { type Handler, type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
-import { type Operation, type OperationContext } from '../api/backend.ts';
-import { type Outcome, type Matcher } from '@tandem/alertmanager';
+
+import type { Matcher, Outcome } from '@tandem/alertmanager';
+import type { Handler, HttpRequest, HttpResponse } from '@tandem/runtime/server';
+
+import type { Operation, OperationContext } from '../api/backend.ts';
 import { getAlerts, getGroups } from '../api/get-alerts.ts';
-import { getStatus } from '../api/status.ts';
 import { getSilence, getSilences } from '../api/silences.ts';
+import { getStatus } from '../api/status.ts';
 import { alertsPage } from './alerts-page.ts';
 import { html, type Html } from './html.ts';
 import { filterParameters, matchersText, readFilter } from './matcher-text.ts';
 import { newSilencePage, silencePage, silencesPage } from './silences-page.ts';
 import { statusPage } from './status-page.ts';
-import { type AlertView, type GroupView, type SilenceView, type StatusView } from './views.ts';
+import type { AlertView, GroupView, SilenceView, StatusView } from './views.ts';
 
 /** Allows only same-origin resources and nothing inline. */
 const POLICY =

@@ -1,9 +1,9 @@
 import { formatMatchers, type Matcher } from '@tandem/alertmanager';
 
 import { alertList } from './alert-list.ts';
-import { pluralize, html, type Html, timestamp } from './html.ts';
+import { html, type Html, pluralize, timestamp } from './html.ts';
 import { matchersText, matcherViews } from './matcher-text.ts';
-import { type AlertView, type SilenceView } from './views.ts';
+import type { AlertView, SilenceView } from './views.ts';
 
 /** Maximum number of silences shown per state. */
 const MAX_SHOWN = 500;

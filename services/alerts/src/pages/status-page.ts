@@ -1,5 +1,5 @@
 import { html, type Html, timestamp } from './html.ts';
-import { type StatusView } from './views.ts';
+import type { StatusView } from './views.ts';
 
 export function statusPage({ cluster, config, uptime, versionInfo }: StatusView, nowMs: number): Html {
   const peers = cluster.peers.map(({ name, address }) => html`<li>${name} <code>${address}</code></li>`);

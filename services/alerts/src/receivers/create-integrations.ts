@@ -1,14 +1,14 @@
-import { type Integration } from '@tandem/alertmanager';
+import type { Integration } from '@tandem/alertmanager';
 import {
-  receiversOf,
   type AlertmanagerConfig,
   type HttpConfig,
   type ReceiverConfig,
+  receiversOf,
 } from '@tandem/alertmanager/config';
 import { TandemError } from '@tandem/runtime/errors';
 
-import { type ClientContext } from './common/connections.ts';
-import { type Environment } from './common/proxy-rule.ts';
+import type { ClientContext } from './common/connections.ts';
+import type { Environment } from './common/proxy-rule.ts';
 import { Redactor } from './common/secrets.ts';
 import { checkTls } from './common/tls-material.ts';
 import { unsupportedReceivers } from './unsupported.ts';

@@ -1,10 +1,10 @@
 import {
-  INTEGRATION_KEYS,
-  receiversOf,
   type AlertmanagerConfig,
   type HttpConfig,
+  INTEGRATION_KEYS,
   type IntegrationKey,
   type ReceiverConfig,
+  receiversOf,
   type RouteConfig,
   type TlsConfig,
   type WebhookConfig,

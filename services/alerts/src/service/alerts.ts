@@ -1,18 +1,18 @@
-import { type ConditionalLabelDrop } from '@tandem/alertmanager';
+import type { ConditionalLabelDrop } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 
-import { type AlertsOptions, type AlertsService, resolveTiming } from './options.ts';
-import { type ApiBackend } from '../api/backend.ts';
+import type { ApiBackend } from '../api/backend.ts';
 import { type DispatchContext, Dispatcher } from '../dispatch/dispatcher.ts';
 import { FailureLog } from '../dispatch/failure-log.ts';
 import { type AlertsConfig, createRouting, type Routing } from '../dispatch/routing.ts';
-import { ServiceBackend } from './api-backend.ts';
-import { type AlertsClock, withTimeout, CANCELLED, retryUntilSuccess } from '../time/clock.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/alerts.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { measuredNotificationLog } from '../nflog/notification-log.ts';
+import { type AlertsClock, CANCELLED, retryUntilSuccess, withTimeout } from '../time/clock.ts';
+import { ServiceBackend } from './api-backend.ts';
 import { registerGauges } from './gauges.ts';
 import { Intake } from './intake.ts';
+import { type AlertsOptions, type AlertsService, resolveTiming } from './options.ts';
 import { createStores, type Stores } from './stores.ts';
 
 /** Interval at which the state looks for records that are missing from the log. */

@@ -1,22 +1,22 @@
 import {
-  fingerprint as fingerprintOf,
   type Alert,
+  fingerprint as fingerprintOf,
   type Group,
   type Member,
   type Outcome,
   type PostedAlert,
-  type Silence,
   type RequestedSilence,
+  type Silence,
 } from '@tandem/alertmanager';
 import { formatAlertmanagerConfig } from '@tandem/alertmanager/config';
 
-import { type AlertsClock } from '../time/clock.ts';
-import { type Routing } from '../dispatch/routing.ts';
-import { type Membership } from '../members/membership.ts';
-import { type ExpireSilenceOutcome, type SetSilenceOutcome, type SilenceTopic } from '../silences/silence-topic.ts';
-import { type AlertsState } from '../state/alerts-state.ts';
-import { type Intake } from './intake.ts';
-import { type AlertSuppression, type ApiBackend, type ActiveConfig } from '../api/backend.ts';
+import type { ActiveConfig, AlertSuppression, ApiBackend } from '../api/backend.ts';
+import type { Routing } from '../dispatch/routing.ts';
+import type { Membership } from '../members/membership.ts';
+import type { ExpireSilenceOutcome, SetSilenceOutcome, SilenceTopic } from '../silences/silence-topic.ts';
+import type { AlertsState } from '../state/alerts-state.ts';
+import type { AlertsClock } from '../time/clock.ts';
+import type { Intake } from './intake.ts';
 
 interface ServiceBackendParts extends Pick<ApiBackend, 'isLoaded' | 'waitUntilLoaded'> {
   readonly clock: AlertsClock;

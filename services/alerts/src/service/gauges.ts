@@ -1,12 +1,12 @@
-import { isResolved, silenceState, type Alert } from '@tandem/alertmanager';
+import { type Alert, isResolved, silenceState } from '@tandem/alertmanager';
 
-import { type AlertsOptions } from './options.ts';
-import { type Stores } from './stores.ts';
-import { type ApiBackend } from '../api/backend.ts';
-import { type AlertsConfig } from '../dispatch/routing.ts';
-import { inSlices } from '../time/slices.ts';
-import { CLUSTER_METRICS } from '../metrics/instance.ts';
+import type { ApiBackend } from '../api/backend.ts';
+import type { AlertsConfig } from '../dispatch/routing.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/alerts.ts';
+import { CLUSTER_METRICS } from '../metrics/instance.ts';
+import { inSlices } from '../time/slices.ts';
+import type { AlertsOptions } from './options.ts';
+import type { Stores } from './stores.ts';
 
 interface GaugeSources {
   readonly options: Pick<AlertsOptions, 'metrics' | 'settings' | 'instance'>;

@@ -1,19 +1,19 @@
 import {
-  fingerprint as fingerprintOf,
-  isResolved,
   acceptAlert,
   type Alert,
+  fingerprint as fingerprintOf,
   type IntakeSettings,
+  isResolved,
   type LabelSet,
   type Outcome,
   type PostedAlert,
 } from '@tandem/alertmanager';
-import { type Dispatcher } from '../dispatch/dispatcher.ts';
 
-import { type AlertsClock } from '../time/clock.ts';
-import { type DispatcherMetrics, type IntakeMetrics } from '../metrics/alerts.ts';
-import { type AlertsState } from '../state/alerts-state.ts';
-import { type AlertsWriter } from '../state/alerts-writer.ts';
+import type { Dispatcher } from '../dispatch/dispatcher.ts';
+import type { DispatcherMetrics, IntakeMetrics } from '../metrics/alerts.ts';
+import type { AlertsState } from '../state/alerts-state.ts';
+import type { AlertsWriter } from '../state/alerts-writer.ts';
+import type { AlertsClock } from '../time/clock.ts';
 
 interface IntakeOptions {
   readonly state: AlertsState;

@@ -1,13 +1,13 @@
-import { type ConditionalLabelDrop, type MatcherMode } from '@tandem/alertmanager';
-import { type Component } from '@tandem/runtime/lifecycle';
-import { type Log } from '@tandem/log';
-import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import type { ConditionalLabelDrop, MatcherMode } from '@tandem/alertmanager';
+import type { Log } from '@tandem/log';
+import type { Component } from '@tandem/runtime/lifecycle';
+import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 
-import { type ApiBackend } from '../api/backend.ts';
-import { type AlertsClock } from '../time/clock.ts';
-import { type AlertsObserver } from '../dispatch/observer.ts';
-import { type AlertsConfig } from '../dispatch/routing.ts';
-import { type ImportTopics } from '../import/snapshot-import.ts';
+import type { ApiBackend } from '../api/backend.ts';
+import type { AlertsObserver } from '../dispatch/observer.ts';
+import type { AlertsConfig } from '../dispatch/routing.ts';
+import type { ImportTopics } from '../import/snapshot-import.ts';
+import type { AlertsClock } from '../time/clock.ts';
 
 /** Full topic names, including any prefix. */
 interface AlertsTopics {

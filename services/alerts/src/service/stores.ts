@@ -1,18 +1,19 @@
 import { formatMatchers, type Silence, SilenceTable } from '@tandem/alertmanager';
+import type { LogRecord } from '@tandem/log';
 import { describeError } from '@tandem/runtime/errors';
-import { type LogRecord } from '@tandem/log';
-import { type AlertsOptions, resolveTiming } from './options.ts';
-import { AlertCodec } from '../state/alert-codec.ts';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { Dispatcher } from '../dispatch/dispatcher.ts';
 import { FollowedTopic } from '../log/topic-tail.ts';
-import { NotificationTopic, type NotificationTopicOptions } from '../nflog/notification-topic.ts';
 import { LogClock } from '../members/log-clock.ts';
 import { Membership } from '../members/membership.ts';
 import { INTAKE_METRICS } from '../metrics/alerts.ts';
+import { NotificationTopic, type NotificationTopicOptions } from '../nflog/notification-topic.ts';
 import { type SilenceAction, SilenceTopic } from '../silences/silence-topic.ts';
+import { AlertCodec } from '../state/alert-codec.ts';
 import { AlertsState } from '../state/alerts-state.ts';
 import { AlertsWriter } from '../state/alerts-writer.ts';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type Dispatcher } from '../dispatch/dispatcher.ts';
+import { type AlertsOptions, resolveTiming } from './options.ts';
 
 /** Group keys are truncated to this length in log lines. */
 const MAX_LOGGED_KEY = 500;

@@ -1,6 +1,6 @@
 import { createMatcher, type Matcher, type MatchType, type Silence } from '@tandem/alertmanager';
+import type { LogRecord } from '@tandem/log';
 import { silenceRecord } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
 
 import { ClusterKeys, type EncodedRecord } from '../log/keys.ts';
 

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { type Silence, type RequestedSilence } from '@tandem/alertmanager';
+import type { RequestedSilence, Silence } from '@tandem/alertmanager';
 
 /** Each byte of a varint holds seven bits. */
 const VARINT_STEP = 0x80;

@@ -1,19 +1,19 @@
 import {
   checkSilence,
   expireSilence,
-  setSilence,
-  silenceRetainedUntilMs,
   type MatcherMode,
+  type RequestedSilence,
+  setSilence,
   type Silence,
   type SilenceChange,
+  silenceRetainedUntilMs,
   type SilenceTable,
-  type RequestedSilence,
 } from '@tandem/alertmanager';
 import { type LogRecord, partitionOf, type RecordAppender } from '@tandem/log';
 
+import { type EncodedRecord, partitionByKey } from '../log/keys.ts';
+import type { TopicTail } from '../log/topic-tail.ts';
 import { type AlertsClock, withTimeout } from '../time/clock.ts';
-import { type TopicTail } from '../log/topic-tail.ts';
-import { partitionByKey, type EncodedRecord } from '../log/keys.ts';
 import { SilenceCodec } from './silence-codec.ts';
 import { silenceSizeBytes } from './silence-size.ts';
 

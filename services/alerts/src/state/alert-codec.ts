@@ -1,6 +1,6 @@
-import { type Alert, type GroupOpening } from '@tandem/alertmanager';
+import type { Alert, GroupOpening } from '@tandem/alertmanager';
+import type { LogRecord } from '@tandem/log';
 import { alertGroupRecord, alertRecord } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
 
 import { ClusterKeys, type EncodedRecord } from '../log/keys.ts';
 

@@ -1,4 +1,4 @@
-import { isResolved, type Alert } from '@tandem/alertmanager';
+import { type Alert, isResolved } from '@tandem/alertmanager';
 
 /** Enforces `--alerts.per-alertname-limit`. */
 export class AlertnameLimit {

@@ -10,7 +10,7 @@ import {
   type SilenceTable,
 } from '@tandem/alertmanager';
 
-import { type DecodedAlertRecord } from './alert-codec.ts';
+import type { DecodedAlertRecord } from './alert-codec.ts';
 import { AlertnameLimit } from './alertname-limit.ts';
 import { Outbox } from './outbox.ts';
 

@@ -1,10 +1,10 @@
-import { type Position, type RecordAppender } from '@tandem/log';
+import type { Position, RecordAppender } from '@tandem/log';
 
-import { type AlertsClock, withTimeout } from '../time/clock.ts';
-import { type AlertCodec } from './alert-codec.ts';
-import { type TopicTail } from '../log/topic-tail.ts';
 import { partitionByKey } from '../log/keys.ts';
-import { type AlertsState } from './alerts-state.ts';
+import type { TopicTail } from '../log/topic-tail.ts';
+import { type AlertsClock, withTimeout } from '../time/clock.ts';
+import type { AlertCodec } from './alert-codec.ts';
+import type { AlertsState } from './alerts-state.ts';
 import { encodeChanges } from './outbox.ts';
 
 interface AlertsWriterOptions {

@@ -1,6 +1,7 @@
 import { type AlertTable, type GroupOpening, isResolved } from '@tandem/alertmanager';
-import { type AlertCodec } from './alert-codec.ts';
-import { type EncodedRecord } from '../log/keys.ts';
+
+import type { EncodedRecord } from '../log/keys.ts';
+import type { AlertCodec } from './alert-codec.ts';
 
 /** The records pending for a group: a tombstone, an opening, or both in that order. */
 interface GroupChange {

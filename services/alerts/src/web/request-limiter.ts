@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
+
 import { patternSizeProblem } from '@tandem/alertmanager';
+import type { Handler, HttpRequest, HttpResponse } from '@tandem/runtime/server';
+import type { Instruments } from '@tandem/runtime/telemetry';
 
-import { type Handler, type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
-import { type Instruments } from '@tandem/runtime/telemetry';
-
-import { type HTTP_METRICS } from '../metrics/instance.ts';
 import { messageResponse, plainError } from '../api/responses.ts';
+import type { HTTP_METRICS } from '../metrics/instance.ts';
 
 export interface Limits {
   /** `--web.get-concurrency`. 0 means the number of CPUs, but at least 8. */

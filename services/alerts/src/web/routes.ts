@@ -1,19 +1,14 @@
-import { type MatcherMode } from '@tandem/alertmanager';
-import {
-  type Handler,
-  type HttpRequest,
-  type HttpResponse,
-  type ReadinessCheck,
-  type Route,
-} from '@tandem/runtime/server';
-import { type Metrics } from '@tandem/runtime/telemetry';
-import { HTTP_METRICS } from '../metrics/instance.ts';
+import type { MatcherMode } from '@tandem/alertmanager';
+import type { Handler, HttpRequest, HttpResponse, ReadinessCheck, Route } from '@tandem/runtime/server';
+import type { Metrics } from '@tandem/runtime/telemetry';
+
 import { API_PATH, ApiV2 } from '../api/api-v2.ts';
-import { type ApiBackend } from '../api/backend.ts';
-import { renderVersionInfo } from '../api/status.ts';
+import type { ApiBackend } from '../api/backend.ts';
 import { plainError, redirect } from '../api/responses.ts';
-import { type Limits, RequestLimiter } from './request-limiter.ts';
+import { renderVersionInfo } from '../api/status.ts';
+import { HTTP_METRICS } from '../metrics/instance.ts';
 import { pageHandlers } from '../pages/page-routes.ts';
+import { type Limits, RequestLimiter } from './request-limiter.ts';
 
 /** The Alertmanager version whose API is implemented. */
 export const COMPATIBLE_VERSION = '0.34.0';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type HttpServer } from '@tandem/runtime/server';
+import type { HttpServer } from '@tandem/runtime/server';
 import { acquireBinary, amtool34, runToEnd } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 

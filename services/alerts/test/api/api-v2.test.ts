@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { createMetrics } from '@tandem/runtime/telemetry';
 import { createMatcher, type Matcher, type Silence } from '@tandem/alertmanager';
-import { type HttpResponse } from '@tandem/runtime/server';
+import type { HttpResponse } from '@tandem/runtime/server';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { apiRoutes } from '../../src/index.ts';
-import { type ApiOptions } from '../../src/web/routes.ts';
+import type { ApiOptions } from '../../src/web/routes.ts';
 import { callRoute, requestOf, type RequestOptions } from './call-route.ts';
 import { CONFIG } from './config.ts';
 import { TestBackend } from './test-backend.ts';

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
-import { type HttpRequest, type HttpResponse, type Route } from '@tandem/runtime/server';
+
+import type { HttpRequest, HttpResponse, Route } from '@tandem/runtime/server';
 
 export interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 
-import { type ApiRequest } from './request.ts';
+import type { ApiRequest } from './request.ts';
 
 export interface Answer {
   readonly status: number;

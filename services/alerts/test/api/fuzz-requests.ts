@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { JSON_TYPE, type ApiRequest } from './request.ts';
+import { type ApiRequest, JSON_TYPE } from './request.ts';
 
 const START = '2026-01-01T00:00:00Z';
 /** Far in the past, so that these alerts do not show up in other requests. */

@@ -1,4 +1,4 @@
-import { alert, FAR, filtered, get, post, START, JSON_TYPE, type ApiRequest } from './request.ts';
+import { alert, type ApiRequest, FAR, filtered, get, JSON_TYPE, post, START } from './request.ts';
 
 /** Requests against an empty server. */
 export const EMPTY_REQUESTS: readonly ApiRequest[] = [

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type MatcherMode } from '@tandem/alertmanager';
-import { alertmanager34, launchAlertmanager, launchAlerts, tempDir, until, type Peer } from '@tandem/testing';
+import type { MatcherMode } from '@tandem/alertmanager';
+import { alertmanager34, launchAlertmanager, launchAlerts, type Peer, tempDir, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import fc from 'fast-check';
 
@@ -9,10 +9,10 @@ import { Exchange } from './exchange.ts';
 import { anyRequest } from './fuzz-requests.ts';
 import { EMPTY_REQUESTS, INTAKE_REQUESTS, TIME_REQUESTS } from './intake-requests.ts';
 import { READ_REQUESTS } from './read-requests.ts';
-import { type ApiRequest } from './request.ts';
-import { serve, TestBackend } from './test-backend.ts';
+import type { ApiRequest } from './request.ts';
 import { SILENCE_REQUESTS } from './silence-requests.ts';
 import { SURFACE_REQUESTS } from './surface-requests.ts';
+import { serve, TestBackend } from './test-backend.ts';
 
 /** The order matters, because later requests read what earlier ones post. */
 const BEFORE = [...EMPTY_REQUESTS, ...INTAKE_REQUESTS];

@@ -1,4 +1,4 @@
-import { filtered, get, type ApiRequest } from './request.ts';
+import { type ApiRequest, filtered, get } from './request.ts';
 
 /** Requests that read alerts and receivers. */
 export const READ_REQUESTS: readonly ApiRequest[] = [

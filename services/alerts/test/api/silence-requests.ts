@@ -1,4 +1,4 @@
-import { ALERTNAME, FAR, filtered, get, post, send, silence, START, type ApiRequest } from './request.ts';
+import { ALERTNAME, type ApiRequest, FAR, filtered, get, post, send, silence, START } from './request.ts';
 
 /** Silence requests. Later ones read what earlier ones set. */
 export const SILENCE_REQUESTS: readonly ApiRequest[] = [

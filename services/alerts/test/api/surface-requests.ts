@@ -1,4 +1,4 @@
-import { get, send, type ApiRequest } from './request.ts';
+import { type ApiRequest, get, send } from './request.ts';
 
 /** Paths, methods, media types, origins. */
 export const SURFACE_REQUESTS: readonly ApiRequest[] = [

@@ -1,4 +1,7 @@
+import { randomUUID } from 'node:crypto';
+
 import {
+  acceptAlert,
   type Alert,
   buildRoutes,
   checkSilence,
@@ -9,30 +12,29 @@ import {
   Inhibitor,
   type MatcherMode,
   type Member,
+  mergeOrReplace,
   type Outcome,
   type PostedAlert,
-  mergeOrReplace,
+  type RequestedSilence,
   setSilence,
   type Silence,
   SilenceTable,
   success,
-  acceptAlert,
   TimeIntervals,
-  type RequestedSilence,
 } from '@tandem/alertmanager';
 import {
+  type AlertmanagerConfig,
   formatAlertmanagerConfig,
   namedTimeIntervals,
   readAlertmanagerConfig,
   routeSpec,
-  type AlertmanagerConfig,
 } from '@tandem/alertmanager/config';
-import { randomUUID } from 'node:crypto';
-import { apiRoutes } from '../../src/index.ts';
 import { createServer, type HttpServer } from '@tandem/runtime/server';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { type AlertSuppression, type ApiBackend, type ActiveConfig } from '../../src/api/backend.ts';
-import { type ExpireSilenceOutcome, type SetSilenceOutcome } from '../../src/silences/silence-topic.ts';
+
+import type { ActiveConfig, AlertSuppression, ApiBackend } from '../../src/api/backend.ts';
+import { apiRoutes } from '../../src/index.ts';
+import type { ExpireSilenceOutcome, SetSilenceOutcome } from '../../src/silences/silence-topic.ts';
 
 const MEMBER: Member = { name: 'one', life: '1', address: '127.0.0.1:9094', configHash: '', version: '' };
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { createMatcher, type Matcher, type MatchType } from '@tandem/alertmanager';
-import { type NotificationDecision } from '@tandem/records';
+import type { NotificationDecision } from '@tandem/records';
 import fc from 'fast-check';
 
-import { decodeCursor, encodeCursor } from '../../src/decisions/notification-routes.ts';
-import { matchesDecision, OUTCOMES, type DecisionFilter } from '../../src/decisions/decision-filter.ts';
+import { type DecisionFilter, matchesDecision, OUTCOMES } from '../../src/decisions/decision-filter.ts';
 import { DecisionIndex } from '../../src/decisions/decision-index.ts';
 import { comparePositions, type DecisionPosition } from '../../src/decisions/index-row.ts';
+import { decodeCursor, encodeCursor } from '../../src/decisions/notification-routes.ts';
 import { decisionOf } from './fixtures.ts';
 
 interface Placed extends DecisionPosition {

@@ -1,21 +1,21 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { fingerprint, type Suppression } from '@tandem/alertmanager';
 import { LogError } from '@tandem/log';
-import { type MemoryLog } from '@tandem/log/memory';
+import type { MemoryLog } from '@tandem/log/memory';
+import type { Metrics } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
-import { type Metrics } from '@tandem/runtime/telemetry';
-import { type DecisionLogOptions } from '../../src/decisions/decision-log.ts';
 
+import type { DecisionLogOptions } from '../../src/decisions/decision-log.ts';
 import { DecisionLog } from '../../src/index.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import {
   alertOf,
   decisionsIn,
+  detailsOf,
   emptyLog,
   flushOf,
   groupWith,
   nothingSuppressed,
-  detailsOf,
   quietMetrics,
   T0,
   TOPIC,

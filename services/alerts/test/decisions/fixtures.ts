@@ -1,17 +1,18 @@
 import {
+  type Alert,
   buildRoutes,
   fingerprint,
-  GroupTable,
-  type Alert,
   type FlushedAlert,
   type Group,
+  GroupTable,
   type Suppression,
 } from '@tandem/alertmanager';
-import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
-import { topicSettings, type LogRecord } from '@tandem/log';
-import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
+import { type LogRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { type FlushDetails, type TargetFlush } from '../../src/dispatch/observer.ts';
+import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
+
+import type { FlushDetails, TargetFlush } from '../../src/dispatch/observer.ts';
 
 export const T0 = Date.UTC(2026, 2, 1, 3, 12);
 export const TOPIC = 'notifications';

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { alertHash, type NotificationEntry, type SendOutcome, type TargetState } from '@tandem/alertmanager';
-import { type NotificationDecision } from '@tandem/records';
-import { type MemoryLog } from '@tandem/log/memory';
+import type { MemoryLog } from '@tandem/log/memory';
+import type { NotificationDecision } from '@tandem/records';
 
-import { DecisionLog } from '../../src/index.ts';
 import { notifyTarget } from '../../src/dispatch/notify.ts';
-import { type TargetFlush } from '../../src/dispatch/observer.ts';
-import { type NotificationLog } from '../../src/nflog/notification-log.ts';
+import type { TargetFlush } from '../../src/dispatch/observer.ts';
+import { DecisionLog } from '../../src/index.ts';
+import type { NotificationLog } from '../../src/nflog/notification-log.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import {
   alertOf,

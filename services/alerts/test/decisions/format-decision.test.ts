@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type NotificationDecision } from '@tandem/records';
+import type { NotificationDecision } from '@tandem/records';
 
 import { summarizeDecision } from '../../src/decisions/format-decision.ts';
 import { decisionOf, T0 } from './fixtures.ts';

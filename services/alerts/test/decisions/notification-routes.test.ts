@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
-import { type HttpRequest, type HttpResponse } from '@tandem/runtime/server';
-import { type MemoryLog } from '@tandem/log/memory';
+import type { MemoryLog } from '@tandem/log/memory';
+import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 
 import { DecisionTopic, notificationRoutes } from '../../src/index.ts';
 import { VirtualTime } from '../virtual-time.ts';

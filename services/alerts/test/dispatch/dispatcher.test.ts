@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { FAILED, firing, SENT, Harness, START_MS, type Instance } from './harness.ts';
+import { FAILED, firing, Harness, type Instance, SENT, START_MS } from './harness.ts';
 
 const both = async (harness: Harness): Promise<readonly [Instance, Instance]> => [
   await harness.instance({ name: 'a', position: () => 0 }),

@@ -1,24 +1,24 @@
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
+  type Alert,
   buildRoutes,
   GroupTable,
   Inhibitor,
-  SilenceTable,
-  TimeIntervals,
-  type Alert,
   type Integration,
   type Notification,
   type Route,
   type RouteSpec,
   type SendOutcome,
+  SilenceTable,
   type Suppression,
+  TimeIntervals,
 } from '@tandem/alertmanager';
-import { type DispatchContext, Dispatcher } from '../../src/dispatch/dispatcher.ts';
-import { type TargetFlush, type TargetOutcome } from '../../src/dispatch/observer.ts';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
+import { type DispatchContext, Dispatcher } from '../../src/dispatch/dispatcher.ts';
+import type { TargetFlush, TargetOutcome } from '../../src/dispatch/observer.ts';
 import { NotificationTopic } from '../../src/nflog/notification-topic.ts';
 import { AlertsState } from '../../src/state/alerts-state.ts';
-import { UnreliableLog, type NetworkConditions } from '../unreliable-log.ts';
+import { type NetworkConditions, UnreliableLog } from '../unreliable-log.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
 export const START_MS = 1_700_000_000_000;

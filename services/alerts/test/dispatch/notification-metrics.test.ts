@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { type Integration, type Suppression } from '@tandem/alertmanager';
-import { type Metrics } from '@tandem/runtime/telemetry';
-import { type TargetFlush } from '../../src/dispatch/observer.ts';
+import type { Integration, Suppression } from '@tandem/alertmanager';
+import type { Metrics } from '@tandem/runtime/telemetry';
 
+import type { TargetFlush } from '../../src/dispatch/observer.ts';
 import { NotificationMetrics } from '../../src/index.ts';
 import { alertOf, flushOf, groupWith, nothingSuppressed, quietMetrics } from '../decisions/fixtures.ts';
 

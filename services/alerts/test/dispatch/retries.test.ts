@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Integration, type Notification, type SendOutcome } from '@tandem/alertmanager';
+import type { Integration, Notification, SendOutcome } from '@tandem/alertmanager';
 
 import { sendWithRetries } from '../../src/dispatch/notify.ts';
 

@@ -1,22 +1,22 @@
 import { describe, expect, it } from '@jest/globals';
 import {
+  type Alert,
   alertHash,
   decideNotification,
-  type Alert,
   type Notification,
   type NotificationEntry,
 } from '@tandem/alertmanager';
 import fc from 'fast-check';
 
 import {
+  type Delivery,
   FAILED,
   firing,
-  SENT,
   Harness,
-  START_MS,
-  type Delivery,
   type Instance,
   type InstanceOptions,
+  SENT,
+  START_MS,
 } from './harness.ts';
 
 const INTERVAL_MS = 20_000;

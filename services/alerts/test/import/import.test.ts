@@ -5,15 +5,15 @@ import { afterAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   alertHash,
   decideNotification,
-  notificationKey,
   type NotificationEntry,
+  notificationKey,
   type Silence,
 } from '@tandem/alertmanager';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
-import { appendSnapshots, type ImportTopic, prepareSnapshotImport } from '../../src/import/snapshot-import.ts';
 import { SnapshotDirectory, type Snapshots } from '../../src/import/snapshot-directory.ts';
+import { appendSnapshots, type ImportTopic, prepareSnapshotImport } from '../../src/import/snapshot-import.ts';
 import { quietMetrics } from '../decisions/fixtures.ts';
 
 const FIXTURES = new URL('../../../../libs/alertmanager/test/snapshot/fixtures/', import.meta.url);

@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+
 import { describe, expect, it } from '@jest/globals';
 import { LogError, type PartitionBounds, type ReadRequest, type RecordBatch } from '@tandem/log';
 

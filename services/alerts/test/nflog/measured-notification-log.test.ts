@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
-import { type TargetState } from '@tandem/alertmanager';
-import { measuredNotificationLog, type NotificationLog } from '../../src/nflog/notification-log.ts';
+import type { TargetState } from '@tandem/alertmanager';
 
+import { measuredNotificationLog, type NotificationLog } from '../../src/nflog/notification-log.ts';
 import { quietMetrics } from '../decisions/fixtures.ts';
 
 it('measures the number, duration and failures of notification log queries', async () => {

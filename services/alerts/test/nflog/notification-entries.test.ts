@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { notificationKey, type NotificationEntry, type NotificationTarget } from '@tandem/alertmanager';
-import { alertsKey } from '@tandem/records';
+import { type NotificationEntry, notificationKey, type NotificationTarget } from '@tandem/alertmanager';
 import { LogError, type OutgoingRecord, type Position } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { alertsKey } from '@tandem/records';
 
 import { NotificationTopic } from '../../src/nflog/notification-topic.ts';
 import { START_MS } from '../dispatch/harness.ts';

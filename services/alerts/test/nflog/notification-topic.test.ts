@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { type NotificationEntry, notificationKey } from '@tandem/alertmanager';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { notificationKey, type NotificationEntry } from '@tandem/alertmanager';
 
 import { NotificationTopic } from '../../src/nflog/notification-topic.ts';
-import { UnreliableLog } from '../unreliable-log.ts';
 import { START_MS } from '../dispatch/harness.ts';
+import { UnreliableLog } from '../unreliable-log.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
 const LATENCY_MS = 10;

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type HttpServer } from '@tandem/runtime/server';
+import type { HttpServer } from '@tandem/runtime/server';
 import { acquireBinary, program, tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
-import { chromium, type BrowserContext, type Page } from 'playwright-core';
+import { type BrowserContext, chromium, type Page } from 'playwright-core';
 
 import { CONFIG } from '../api/config.ts';
 import { serve, TestBackend } from '../api/test-backend.ts';

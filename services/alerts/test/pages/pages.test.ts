@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import type { HttpResponse } from '@tandem/runtime/server';
 import { createMetrics } from '@tandem/runtime/telemetry';
-import { type HttpResponse } from '@tandem/runtime/server';
 
 import { apiRoutes } from '../../src/index.ts';
 import { html } from '../../src/pages/html.ts';

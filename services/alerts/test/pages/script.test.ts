@@ -1,7 +1,7 @@
-import { describe, expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { createContext, runInContext } from 'node:vm';
 
+import { describe, expect, test } from '@jest/globals';
 import { until } from '@tandem/testing';
 
 const SCRIPT = readFileSync(new URL('../../assets/page.js', import.meta.url), 'utf8');

@@ -1,5 +1,5 @@
 import { fingerprint, type FlushedAlert, type Notification } from '@tandem/alertmanager';
-import { readAlertmanagerConfig, type AlertmanagerConfig } from '@tandem/alertmanager/config';
+import { type AlertmanagerConfig, readAlertmanagerConfig } from '@tandem/alertmanager/config';
 
 /** Parses a configuration that must be valid. */
 export function configOf(text: string): AlertmanagerConfig {

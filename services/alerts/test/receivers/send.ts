@@ -1,4 +1,4 @@
-import { type Integration, type Notification, type SendOutcome } from '@tandem/alertmanager';
+import type { Integration, Notification, SendOutcome } from '@tandem/alertmanager';
 
 import { createIntegrations, type Environment, type Integrations } from '../../src/receivers/index.ts';
 import { notification, webhookConfig } from './fixtures.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Group } from '@tandem/alertmanager';
+import type { Group } from '@tandem/alertmanager';
 import { MemoryLog } from '@tandem/log/memory';
 
-import { CONFIG, SENT, START_MS, SimulatedCluster, type Process } from './simulated-cluster.ts';
+import { CONFIG, type Process, SENT, SimulatedCluster, START_MS } from './simulated-cluster.ts';
 
 const reasons = (world: SimulatedCluster): readonly string[] =>
   world.deliveries.map(({ instance, notification }) => `${instance}: ${notification.reason}`);

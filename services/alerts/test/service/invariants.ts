@@ -1,7 +1,7 @@
 import { alertHash, decideNotification, type Notification, type NotificationEntry } from '@tandem/alertmanager';
 
 import { endOfTrouble, type Scenario } from './scenarios.ts';
-import { START_MS, type Delivery, type SimulatedCluster } from './simulated-cluster.ts';
+import { type Delivery, type SimulatedCluster, START_MS } from './simulated-cluster.ts';
 
 /** Allowed delay after a post or after the last fault. It covers a tick, the longest wait and retries. */
 const BOUND_MS = 45_000;

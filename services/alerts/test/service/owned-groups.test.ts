@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { type Process, START_MS, SimulatedCluster } from './simulated-cluster.ts';
+import { type Process, SimulatedCluster, START_MS } from './simulated-cluster.ts';
 
 const groupsOf = ({ service }: Process): readonly unknown[] => [...service.backend.groups()];
 

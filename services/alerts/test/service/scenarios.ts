@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { FAILED, SENT, START_MS, SimulatedCluster, type Process } from './simulated-cluster.ts';
+import { FAILED, type Process, SENT, SimulatedCluster, START_MS } from './simulated-cluster.ts';
 
 const CONFIG = `
 route: { receiver: team, group_by: [alertname], group_wait: 1s, group_interval: 12s, repeat_interval: 1h }

@@ -1,18 +1,18 @@
-import { type Alert, type Integration, type Notification, type Outcome, type SendOutcome } from '@tandem/alertmanager';
+import type { Alert, Integration, Notification, Outcome, SendOutcome } from '@tandem/alertmanager';
 import { readAlertmanagerConfig } from '@tandem/alertmanager/config';
 import { LogError } from '@tandem/log';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { type TargetFlush, type TargetOutcome } from '../../src/dispatch/observer.ts';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
+import type { TargetFlush, TargetOutcome } from '../../src/dispatch/observer.ts';
 import {
-  createAlerts,
   type AlertsClock,
   type AlertsConfig,
   type AlertsService,
   type AlertsSettings,
+  createAlerts,
 } from '../../src/index.ts';
-import { type AlertsLog } from '../../src/service/options.ts';
+import type { AlertsLog } from '../../src/service/options.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
 export const START_MS = 1_700_000_000_000;

@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { testSeed } from '@tandem/testing';
 import fc from 'fast-check';
 
-import { play, world, type Played, type Scenario } from './scenarios.ts';
 import { duplicates, isRecordedLate, isUncertainEnd, lateFor, sentFailOpen, unresolved } from './invariants.ts';
-import { type Process } from './simulated-cluster.ts';
+import { play, type Played, type Scenario, world } from './scenarios.ts';
+import type { Process } from './simulated-cluster.ts';
 
 /** These seeds always run. Try others too when you change the service. */
 const SEEDS = [-1061833557, 5, 20 + testSeed()] as const;

@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import {
+  acceptAlert,
   buildRoutes,
   fingerprint as fingerprintOf,
   GroupTable,
   Inhibitor,
   type PostedAlert,
   SilenceTable,
-  acceptAlert,
 } from '@tandem/alertmanager';
-import { type LogRecord } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
 import fc from 'fast-check';
 
+import type { EncodedRecord } from '../../src/log/keys.ts';
 import { AlertCodec } from '../../src/state/alert-codec.ts';
-import { type EncodedRecord } from '../../src/log/keys.ts';
 import { AlertsState } from '../../src/state/alerts-state.ts';
 import { encodeChanges } from '../../src/state/outbox.ts';
 

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { inSlices } from '../../src/time/slices.ts';
 
 test('long work yields to other work and to the event loop, and stops when aborted', async () => {

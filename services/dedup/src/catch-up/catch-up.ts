@@ -1,9 +1,9 @@
-import { type ReplicaRecord } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type OutputOptions } from '../filter/deduped-output.ts';
-import { type RecordFilter } from '../filter/record-filter.ts';
-import { type WatermarkHold } from '../filter/watermark.ts';
-import { type OffsetRange, type ReadRecord, type ReplicaSlice, type ReplicaSource } from './replica-reader.ts';
+import type { ReplicaRecord } from '../core/records.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { OutputOptions } from '../filter/deduped-output.ts';
+import type { RecordFilter } from '../filter/record-filter.ts';
+import type { WatermarkHold } from '../filter/watermark.ts';
+import type { OffsetRange, ReadRecord, ReplicaSlice, ReplicaSource } from './replica-reader.ts';
 
 export interface CatchUpOptions extends OutputOptions, ReplicaSource {
   readonly filter: RecordFilter;

@@ -1,14 +1,15 @@
-import { type DedupedHeaders, type SamplesHeaders } from '@tandem/records';
+import type { LogRecord } from '@tandem/log';
+import type { DedupedHeaders, SamplesHeaders } from '@tandem/records';
 import { compress, inflate, staleMarkers, throwIfNoMemory } from '@tandem/remote-write';
-import { type LogRecord } from '@tandem/log';
+
 import { keyText } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type Part } from '../filter/body-rewriter.ts';
-import { type HistoryRecord } from '../filter/deduped-history.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { Part } from '../filter/body-rewriter.ts';
+import type { HistoryRecord } from '../filter/deduped-history.ts';
 import { writeDeduped } from '../filter/deduped-output.ts';
 import { tallyKeyOf } from '../ledger/tally.ts';
-import { type CatchUpOptions } from './catch-up.ts';
-import { type Orphan } from './orphans.ts';
+import type { CatchUpOptions } from './catch-up.ts';
+import type { Orphan } from './orphans.ts';
 
 /** Series to be marked as ended. */
 export interface Marking {

@@ -1,7 +1,8 @@
+import type { LogRecord, RecordReader } from '@tandem/log';
 import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
-import { type LogRecord, type RecordReader } from '@tandem/log';
-import { type PartitionContext } from '../core/partition-context.ts';
-import { type ClusterName, type ReplicaRecord } from '../core/records.ts';
+
+import type { PartitionContext } from '../core/partition-context.ts';
+import type { ClusterName, ReplicaRecord } from '../core/records.ts';
 import { isElectable } from '../election/cluster-state.ts';
 
 /** The records under one key that follow one election. An ordinary cluster is exactly one stream. */

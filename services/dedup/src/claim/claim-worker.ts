@@ -1,23 +1,24 @@
-import { type Lease } from '@tandem/leases';
-import { type Claim, type LostRange, type RecordAppender, type RecordReader } from '@tandem/log';
-import { type SettingsScope } from '@tandem/records';
-import { type Clock } from '@tandem/runtime/lifecycle';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type ClusterLimit, type ClusterSlots, type HeldElections } from '../clusters/cluster-limit.ts';
+import type { Lease } from '@tandem/leases';
+import type { Claim, LostRange, RecordAppender, RecordReader } from '@tandem/log';
+import type { SettingsScope } from '@tandem/records';
+import type { Clock } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { ClusterLimit, ClusterSlots, HeldElections } from '../clusters/cluster-limit.ts';
 import { leaseOf } from '../clusters/cluster-records.ts';
-import { type DedupMetrics } from '../core/metrics.ts';
-import { type PartitionContext } from '../core/partition-context.ts';
-import { type ClusterName } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type ElectedState } from '../election/cluster-state.ts';
-import { type LeaseHolder, type LeaseKeeper } from '../leases/lease-keeper.ts';
+import type { DedupMetrics } from '../core/metrics.ts';
+import type { PartitionContext } from '../core/partition-context.ts';
+import type { ClusterName } from '../core/records.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { ElectedState } from '../election/cluster-state.ts';
+import type { LeaseHolder, LeaseKeeper } from '../leases/lease-keeper.ts';
 import { SenderWatches } from '../senders/sender-watches.ts';
-import { type ConfiguredSettings } from '../settings/partition-settings.ts';
-import { type DedupTopics, type WorkSettings } from '../settings/settings.ts';
+import type { ConfiguredSettings } from '../settings/partition-settings.ts';
+import type { DedupTopics, WorkSettings } from '../settings/settings.ts';
 import { type ClusterStatus, clusterStatuses } from './cluster-status.ts';
-import { DedupObserver } from './observer.ts';
 import { CommitLoop } from './commit-loop.ts';
-import { type ClaimState, type TakeOverOptions } from './restore-elections.ts';
+import { DedupObserver } from './observer.ts';
+import type { ClaimState, TakeOverOptions } from './restore-elections.ts';
 import { SettingsPublisher } from './settings-sync.ts';
 
 /** The dependencies that all partitions of an instance share. */

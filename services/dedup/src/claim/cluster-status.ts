@@ -1,10 +1,10 @@
-import { type ClusterName } from '../core/records.ts';
-import { type ClusterState, type ElectedState, type ReplicaState } from '../election/cluster-state.ts';
+import type { ClusterName } from '../core/records.ts';
+import type { ClusterState, ElectedState, ReplicaState } from '../election/cluster-state.ts';
 import { type ReplicaScore, scoresOf } from '../election/score.ts';
-import { type ClusterFills } from '../fill/cluster-fills.ts';
-import { type SenderReport } from '../senders/sender-watch.ts';
-import { type SenderWatches } from '../senders/sender-watches.ts';
-import { type ClaimState } from './restore-elections.ts';
+import type { ClusterFills } from '../fill/cluster-fills.ts';
+import type { SenderReport } from '../senders/sender-watch.ts';
+import type { SenderWatches } from '../senders/sender-watches.ts';
+import type { ClaimState } from './restore-elections.ts';
 
 /** A cluster as this instance sees it. */
 export interface ClusterStatus extends ClusterName {

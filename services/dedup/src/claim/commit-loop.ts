@@ -1,17 +1,18 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { type Clock } from '@tandem/runtime/lifecycle';
 import {
-  lostBefore,
   type Claim,
   type LogRecord,
+  lostBefore,
   type LostRange,
   type OutgoingRecord,
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
+import type { Clock } from '@tandem/runtime/lifecycle';
+
 import { Transaction } from '../core/transaction.ts';
-import { type DedupSettings } from '../settings/settings.ts';
+import type { DedupSettings } from '../settings/settings.ts';
 
 interface RunnerOptions {
   readonly reader: Pick<RecordReader, 'read'>;

@@ -1,12 +1,13 @@
-import { type Command } from '@tandem/records';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type ClusterLimit } from '../clusters/cluster-limit.ts';
-import { type DedupMetrics } from '../core/metrics.ts';
-import { type ClusterName } from '../core/records.ts';
-import { type ElectedState } from '../election/cluster-state.ts';
-import { type CommandOutcome, type Election } from '../election/decide.ts';
-import { type TallyRow } from '../ledger/tally.ts';
-import { type SenderReport, type SenderVerdict } from '../senders/sender-watch.ts';
+import type { Command } from '@tandem/records';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { ClusterLimit } from '../clusters/cluster-limit.ts';
+import type { DedupMetrics } from '../core/metrics.ts';
+import type { ClusterName } from '../core/records.ts';
+import type { ElectedState } from '../election/cluster-state.ts';
+import type { CommandOutcome, Election } from '../election/decide.ts';
+import type { TallyRow } from '../ledger/tally.ts';
+import type { SenderReport, SenderVerdict } from '../senders/sender-watch.ts';
 
 const FORGET_TENANT_MS = 3_600_000;
 

@@ -1,12 +1,13 @@
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import { clusterId, clusterKey, type Command, commandRecord } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/log';
+
 import { writeReject } from '../core/partition-context.ts';
-import { type ClusterName, type SourcePosition } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type ElectedState } from '../election/cluster-state.ts';
-import { type CommandOutcome, type ElectionEffect, type OperatorCommand } from '../election/decide.ts';
-import { type ElectionTable } from '../election/election-table.ts';
-import { type ClaimContext } from './claim-worker.ts';
+import type { ClusterName, SourcePosition } from '../core/records.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { ElectedState } from '../election/cluster-state.ts';
+import type { CommandOutcome, ElectionEffect, OperatorCommand } from '../election/decide.ts';
+import type { ElectionTable } from '../election/election-table.ts';
+import type { ClaimContext } from './claim-worker.ts';
 
 interface CommandedChange {
   /** The cluster id, which includes the tenant. */

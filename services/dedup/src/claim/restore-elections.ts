@@ -1,11 +1,12 @@
 import { type Claim, lastRecordBefore, type LogRecord, type RecordReader } from '@tandem/log';
-import { type SettingsScope } from '@tandem/records';
-import { type StoredCluster } from '../clusters/cluster-records.ts';
-import { type StoredClusters } from '../clusters/stored-clusters.ts';
-import { type ClusterName } from '../core/records.ts';
+import type { SettingsScope } from '@tandem/records';
+
+import type { StoredCluster } from '../clusters/cluster-records.ts';
+import type { StoredClusters } from '../clusters/stored-clusters.ts';
+import type { ClusterName } from '../core/records.ts';
 import { ElectionTable } from '../election/election-table.ts';
 import { type OfferedSettings, PartitionSettings } from '../settings/partition-settings.ts';
-import { type DecisionSettings, type DedupTopics, type WorkSettings } from '../settings/settings.ts';
+import type { DecisionSettings, DedupTopics, WorkSettings } from '../settings/settings.ts';
 
 /** The state that every claimed partition has. */
 export interface ClaimState {

@@ -1,15 +1,12 @@
-import { type SettingsScope } from '@tandem/records';
-import { type LogRecord, type RecordAppender } from '@tandem/log';
-import { type Clock } from '@tandem/runtime/lifecycle';
-import { type Logger } from '@tandem/runtime/telemetry';
+import type { LogRecord, RecordAppender } from '@tandem/log';
+import type { SettingsScope } from '@tandem/records';
+import type { Clock } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import { type PartitionContext, writeReject } from '../core/partition-context.ts';
 import { retryWhileUnavailable } from '../core/retry.ts';
-import { type Transaction } from '../core/transaction.ts';
-import {
-  type ConfiguredSettings,
-  type PartitionSettings,
-  type SettingsChange,
-} from '../settings/partition-settings.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { ConfiguredSettings, PartitionSettings, SettingsChange } from '../settings/partition-settings.ts';
 import { settingsOutcome, type SettingsOutcome } from '../settings/precedence.ts';
 import {
   activeSettingsOutput,
@@ -18,8 +15,8 @@ import {
   settingsOffer,
   type SettingsSource,
 } from '../settings/settings-records.ts';
-import { type DedupTopics } from '../settings/settings.ts';
-import { type ClaimState } from './restore-elections.ts';
+import type { DedupTopics } from '../settings/settings.ts';
+import type { ClaimState } from './restore-elections.ts';
 
 /** Applies the settings records of a partition and stores the active settings. */
 export class SettingsKeeper {
@@ -37,7 +34,7 @@ export class SettingsKeeper {
   }
 
   /** Stores a new partition's initial settings in the same transaction as its first decisions. */
-  begin(transaction: Transaction): void {
+  storeInitial(transaction: Transaction): void {
     if (this.#written) return;
     this.#written = true;
     const { topics } = this.#context;
@@ -46,7 +43,7 @@ export class SettingsKeeper {
   }
 
   /** Handles a settings record and returns whether the active settings changed. */
-  take(record: LogRecord, transaction: Transaction): boolean {
+  handleRecord(record: LogRecord, transaction: Transaction): boolean {
     const { topics, metrics, logger } = this.#context;
     const offer = readOfferedSettings(record);
     if (typeof offer === 'string') {

@@ -1,7 +1,8 @@
-import { type Clock } from '@tandem/runtime/lifecycle';
+import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 import { forgottenRecord, isSettings, reservedCluster, senderRecord, shardRecord } from '@tandem/records';
-import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
-import { type Logger } from '@tandem/runtime/telemetry';
+import type { Clock } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import { retryWhileUnavailable } from '../core/retry.ts';
 import { readCluster } from './cluster-records.ts';
 

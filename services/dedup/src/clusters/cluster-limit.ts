@@ -1,9 +1,10 @@
-import { clusterId, reservationKey, tenantKey } from '@tandem/records';
 import { partitionOf, type RecordAppender } from '@tandem/log';
-import { type Clock } from '@tandem/runtime/lifecycle';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type ClusterName } from '../core/records.ts';
-import { type ElectionTable, type JudgedRecord } from '../election/election-table.ts';
+import { clusterId, reservationKey, tenantKey } from '@tandem/records';
+import type { Clock } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { ClusterName } from '../core/records.ts';
+import type { ElectionTable, JudgedRecord } from '../election/election-table.ts';
 import { type CensusOptions, ClusterCensus, type ElectedFrom } from './cluster-census.ts';
 
 /** The elections of a partition that this instance holds. */

@@ -1,4 +1,5 @@
-import { type LeaseClaim } from '@tandem/leases';
+import type { LeaseClaim } from '@tandem/leases';
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import {
   type Cluster,
   clusterId,
@@ -9,16 +10,16 @@ import {
   forgottenRecord,
   type Shard,
 } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/log';
-import { type ClusterName, type SourcePosition } from '../core/records.ts';
-import { type ClusterState, type ElectedState, type ReplicaState } from '../election/cluster-state.ts';
-import { type Election } from '../election/decide.ts';
-import { type OpenSeam } from '../failover/open-seam.ts';
-import { type StoredFills } from '../fill/cluster-fills.ts';
-import { type FillStep } from '../fill/fill-plan.ts';
-import { type SenderReport } from '../senders/sender-watch.ts';
-import { type SettingsSource } from '../settings/settings-records.ts';
-import { type DedupTopics } from '../settings/settings.ts';
+
+import type { ClusterName, SourcePosition } from '../core/records.ts';
+import type { ClusterState, ElectedState, ReplicaState } from '../election/cluster-state.ts';
+import type { Election } from '../election/decide.ts';
+import type { OpenSeam } from '../failover/open-seam.ts';
+import type { StoredFills } from '../fill/cluster-fills.ts';
+import type { FillStep } from '../fill/fill-plan.ts';
+import type { SenderReport } from '../senders/sender-watch.ts';
+import type { SettingsSource } from '../settings/settings-records.ts';
+import type { DedupTopics } from '../settings/settings.ts';
 
 /** A cluster as read from the `clusters` topic. */
 export interface StoredCluster extends ClusterName, StoredFills {

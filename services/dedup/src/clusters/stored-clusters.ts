@@ -1,3 +1,4 @@
+import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
 import {
   clusterId,
   forgottenRecord,
@@ -9,13 +10,13 @@ import {
   type SettingsScope,
   shardCountLookup,
 } from '@tandem/records';
-import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
+
 import { keyText } from '../core/records.ts';
-import { type VacantState } from '../election/cluster-state.ts';
+import type { VacantState } from '../election/cluster-state.ts';
 import { type UnpairedSender, UnpairedSenders } from '../senders/unpaired-senders.ts';
-import { type StoredSettings } from '../settings/partition-settings.ts';
+import type { StoredSettings } from '../settings/partition-settings.ts';
 import { decodeActiveSettings } from '../settings/settings-records.ts';
-import { type WorkSettings } from '../settings/settings.ts';
+import type { WorkSettings } from '../settings/settings.ts';
 import { readCluster, type StoredCluster } from './cluster-records.ts';
 
 export interface StoredClusters {

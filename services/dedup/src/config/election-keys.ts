@@ -1,6 +1,7 @@
-import { duration, durationOr } from '@tandem/runtime/config';
 import { clusterId } from '@tandem/records';
+import { duration, durationOr } from '@tandem/runtime/config';
 import { z } from 'zod';
+
 import { EVALUATION_INTERVAL_MS } from '../election/replica-health.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionOverride, type ElectionSettings } from '../election/settings.ts';
 import { labelOverrideKeys } from './label-keys.ts';

@@ -1,4 +1,4 @@
-import { type HaLabels, type TenantLabels } from '@tandem/remote-write';
+import type { HaLabels, TenantLabels } from '@tandem/remote-write';
 import { z } from 'zod';
 
 const label = (): z.ZodString => z.string().min(1);

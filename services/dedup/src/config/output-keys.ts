@@ -1,12 +1,13 @@
 import { clusterId } from '@tandem/records';
-import { z } from 'zod';
 import { duration } from '@tandem/runtime/config';
-import {
-  type FillChoices,
-  type FillSettings,
-  type OutOfOrderRule,
-  type OutOfOrderSettings,
-  type WatermarkSettings,
+import { z } from 'zod';
+
+import type {
+  FillChoices,
+  FillSettings,
+  OutOfOrderRule,
+  OutOfOrderSettings,
+  WatermarkSettings,
 } from '../settings/output-settings.ts';
 
 const up = (): z.ZodEnum<{ leader: 'leader'; any: 'any' }> => z.enum(['leader', 'any']);

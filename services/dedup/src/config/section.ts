@@ -1,7 +1,8 @@
-import { duration, section, size, type ConfigOf } from '@tandem/runtime/config';
-import { type SpreadCluster } from '@tandem/records';
+import type { SpreadCluster } from '@tandem/records';
+import { type ConfigOf, duration, section, size } from '@tandem/runtime/config';
+
 import { checkElectionSettings } from '../election/settings.ts';
-import { type DedupSettings } from '../settings/settings.ts';
+import type { DedupSettings } from '../settings/settings.ts';
 import { electionKeys, electionOverrides, electionSettings, KEY_OF } from './election-keys.ts';
 import { labelKeys, labelProblems } from './label-keys.ts';
 import { dedupedChoices, dedupedKeys, fillChoices, fillKeys } from './output-keys.ts';

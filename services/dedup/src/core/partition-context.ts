@@ -1,10 +1,11 @@
+import type { LogRecord } from '@tandem/log';
 import { decodeSamplesHeaders, rejectRecord } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
-import { type Logger } from '@tandem/runtime/telemetry';
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import { tallyKeyOf } from '../ledger/tally.ts';
-import { type DedupTopics, type WorkSettings } from '../settings/settings.ts';
-import { type DedupMetrics } from './metrics.ts';
-import { type Transaction } from './transaction.ts';
+import type { DedupTopics, WorkSettings } from '../settings/settings.ts';
+import type { DedupMetrics } from './metrics.ts';
+import type { Transaction } from './transaction.ts';
 
 /** The surroundings of any code that processes a claimed partition. */
 export interface PartitionContext {

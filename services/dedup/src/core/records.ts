@@ -1,7 +1,8 @@
 import { type LogRecord, TextCache } from '@tandem/log';
 import { clusterId, type SamplesHeaders } from '@tandem/records';
+
 import { isElectable } from '../election/cluster-state.ts';
-import { type JudgedRecord } from '../election/election-table.ts';
+import type { JudgedRecord } from '../election/election-table.ts';
 
 export interface ClusterName {
   readonly tenant: string;

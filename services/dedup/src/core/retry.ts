@@ -1,6 +1,6 @@
 import { classify } from '@tandem/runtime/errors';
-import { type Clock } from '@tandem/runtime/lifecycle';
-import { type Logger } from '@tandem/runtime/telemetry';
+import type { Clock } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 5000;

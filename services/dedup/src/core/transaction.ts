@@ -1,5 +1,6 @@
-import { type LeaseClaim } from '@tandem/leases';
-import { type OutgoingRecord } from '@tandem/log';
+import type { LeaseClaim } from '@tandem/leases';
+import type { OutgoingRecord } from '@tandem/log';
+
 import { Tally } from '../ledger/tally.ts';
 import { keyText } from './records.ts';
 

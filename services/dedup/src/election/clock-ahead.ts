@@ -1,6 +1,6 @@
-import { type ElectedState, failoverTimeoutMs, type ReplicaState, type ObservedRecord } from './cluster-state.ts';
+import { type ElectedState, failoverTimeoutMs, type ObservedRecord, type ReplicaState } from './cluster-state.ts';
 import { scoresOf } from './score.ts';
-import { type ElectionSettings } from './settings.ts';
+import type { ElectionSettings } from './settings.ts';
 
 /** A timestamp more than this after its arrival is "far ahead", which means that its clock is wrong. */
 const FAR_AHEAD_MS = 30_000;

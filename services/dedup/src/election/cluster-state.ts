@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
+
 import { cadenceOf, type HealthRecord, type ReplicaHealth } from './replica-health.ts';
-import { type ElectionSettings } from './settings.ts';
+import type { ElectionSettings } from './settings.ts';
 
 export interface ReplicaState {
   readonly replica: string;

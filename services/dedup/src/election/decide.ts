@@ -1,15 +1,9 @@
 import { standbyWithRightClock } from './clock-ahead.ts';
-import {
-  type ClusterState,
-  type ElectedState,
-  type ReplicaState,
-  type ObservedRecord,
-  type VacantState,
-} from './cluster-state.ts';
-import { newReplicaState, observeRecord } from './observe-record.ts';
-import { type ScoreDetail } from './score.ts';
-import { type ElectionSettings } from './settings.ts';
+import type { ClusterState, ElectedState, ObservedRecord, ReplicaState, VacantState } from './cluster-state.ts';
 import { coveringStandby, newestSampleMs, successionOf } from './failover-rules.ts';
+import { newReplicaState, observeRecord } from './observe-record.ts';
+import type { ScoreDetail } from './score.ts';
+import type { ElectionSettings } from './settings.ts';
 
 /** The fields of a record that an election uses. */
 export interface RecordInput extends ObservedRecord {

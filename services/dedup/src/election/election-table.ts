@@ -1,9 +1,9 @@
 import { type ClusterState, failoverTimeoutMs, type VacantState } from './cluster-state.ts';
 import {
+  applyOperatorCommand,
+  type CommandResult,
   decide,
   type Decision,
-  type CommandResult,
-  applyOperatorCommand,
   type OperatorCommand,
   type RecordInput,
 } from './decide.ts';

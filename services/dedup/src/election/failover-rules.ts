@@ -2,13 +2,13 @@ import {
   type ElectedState,
   failoverTimeoutMs,
   longestPauseMs,
-  type ReplicaState,
   type ObservedRecord,
+  type ReplicaState,
   replicaStateOf,
 } from './cluster-state.ts';
 import { lagOf, newestStepOf, NO_HEALTH, stepTo, usualStepOf } from './replica-health.ts';
 import { detailOf, type ReplicaScore, type ScoreDetail, scoresOf } from './score.ts';
-import { type ElectionSettings } from './settings.ts';
+import type { ElectionSettings } from './settings.ts';
 
 /** A standby's record, which may get it elected. */
 export interface Candidate {

@@ -2,12 +2,12 @@ import {
   type ElectedState,
   failoverTimeoutMs,
   longestPauseMs,
-  type ReplicaState,
   type ObservedRecord,
+  type ReplicaState,
 } from './cluster-state.ts';
 import { healthAfter, healthAtMark, NO_HEALTH, windowOf } from './replica-health.ts';
 import { COMPARED_WITHIN_MS, scoresOf } from './score.ts';
-import { type ElectionSettings } from './settings.ts';
+import type { ElectionSettings } from './settings.ts';
 
 /** A pause of all replicas counts for at most this much of a gap between one replica's records. */
 const LONGEST_ACTIVE_PAUSE_MS = 15_000;

@@ -36,7 +36,10 @@ export interface ReplicaHealth {
   readonly gapsMs: readonly number[];
   /** The longest gap in the open window, or 0. */
   readonly openGapMs: number;
-  /** The widest step from its newest sample to a later record's oldest in each of the last windows with one, newest last. */
+  /**
+   * The widest step from its newest sample to a later record's oldest in each of the last windows with one, newest
+   * last.
+   */
   readonly stepsMs: readonly number[];
   /** The widest step in the open window, or 0. */
   readonly openStepMs: number;

@@ -1,4 +1,4 @@
-import { type ReplicaState } from './cluster-state.ts';
+import type { ReplicaState } from './cluster-state.ts';
 import { densityOf, lagOf, targetsUpOf } from './replica-health.ts';
 
 /** A replica's score relative to the others in its cluster. The score and its factors range from 0 to 1. */

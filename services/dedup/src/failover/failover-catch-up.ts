@@ -1,13 +1,13 @@
-import { type CatchUpStep, CatchUp, type CatchUpOptions } from '../catch-up/catch-up.ts';
+import { CatchUp, type CatchUpOptions, type CatchUpStep } from '../catch-up/catch-up.ts';
 import { OrphanMarker } from '../catch-up/orphan-marker.ts';
 import { MarkerSchedule } from '../catch-up/orphans.ts';
 import { type OffsetRange, type ReadRecord, readReplicas, type ReplicaSlice } from '../catch-up/replica-reader.ts';
 import { keyText, type ReplicaRecord } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
+import type { Transaction } from '../core/transaction.ts';
 import { isFarAhead, ON_TIME_MS } from '../election/clock-ahead.ts';
-import { type SampleJudge } from '../filter/repeat-tracker.ts';
-import { type WatermarkHold } from '../filter/watermark.ts';
-import { previousEndMs, isEndOfReading, type OpenSeam } from './open-seam.ts';
+import type { SampleJudge } from '../filter/repeat-tracker.ts';
+import type { WatermarkHold } from '../filter/watermark.ts';
+import { isEndOfReading, type OpenSeam, previousEndMs } from './open-seam.ts';
 import { SeamTable, SEND_SKEW_MS } from './seam-table.ts';
 
 /** The watermark waits this long, one slow scrape, for a seam's last record and its stale markers. */

@@ -1,4 +1,4 @@
-import { type Election } from '../election/decide.ts';
+import type { Election } from '../election/decide.ts';
 
 /** The stored form of an open seam, which is enough to repeat its catch-up. Field names follow the Avro schema. */
 export interface OpenSeam {

@@ -1,4 +1,4 @@
-import { type Orphan } from '../catch-up/orphans.ts';
+import type { Orphan } from '../catch-up/orphans.ts';
 
 /** The fields of a sample that a seam needs besides its timestamp. */
 export interface SeamSample {
@@ -117,8 +117,8 @@ export class SeamTable {
   }
 
   /**
-   * The interval is the shortest distance that was seen twice in a row, or else the shortest. So a missed scrape does not
-   * make a series look slower, nor a late one faster.
+   * The interval is the shortest distance that was seen twice in a row, or else the shortest. So a missed scrape does
+   * not make a series look slower, nor a late one faster.
    */
   #recordDistance(slot: number, distanceMs: number): void {
     const isSteady = Math.abs(distanceMs - (this.#words[slot * WORDS + 4] ?? 0)) <= JITTER * distanceMs;

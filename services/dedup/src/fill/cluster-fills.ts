@@ -1,8 +1,9 @@
 import { clusterId, type SamplesHeaders } from '@tandem/records';
-import { type ClusterName } from '../core/records.ts';
+
+import type { ClusterName } from '../core/records.ts';
 import { type FillChoices, type FillSettingsOf, fillSettingsResolver } from '../settings/output-settings.ts';
 import { FillPlan, type FillPlanState, type FillStep } from './fill-plan.ts';
-import { type TargetRecord } from './target-watch.ts';
+import type { TargetRecord } from './target-watch.ts';
 
 export interface StoredFills {
   /** The steps of the open fill, oldest first. */

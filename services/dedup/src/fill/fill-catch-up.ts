@@ -1,18 +1,19 @@
 import { firstRecordFrom, type LogRecord } from '@tandem/log';
 import { clusterId, decodeSamplesHeaders, type DedupedHeaders } from '@tandem/records';
-import { type SeriesTracker } from '@tandem/remote-write';
-import { type CatchUpStep, CatchUp, type CatchUpOptions } from '../catch-up/catch-up.ts';
+import type { SeriesTracker } from '@tandem/remote-write';
+
+import { CatchUp, type CatchUpOptions, type CatchUpStep } from '../catch-up/catch-up.ts';
 import { type Marking, OrphanMarker } from '../catch-up/orphan-marker.ts';
 import { MarkerSchedule, type Orphan } from '../catch-up/orphans.ts';
 import { readReplicas } from '../catch-up/replica-reader.ts';
 import { keyText, type ReplicaRecord } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
+import type { Transaction } from '../core/transaction.ts';
 import { samplesEndMs } from '../failover/open-seam.ts';
-import { type WatermarkHold } from '../filter/watermark.ts';
+import type { WatermarkHold } from '../filter/watermark.ts';
 import { fillSettingsResolver } from '../settings/output-settings.ts';
-import { type FillEnds } from './fill-markers.ts';
-import { type FillStep } from './fill-plan.ts';
-import { type FillSource } from './fill-series.ts';
+import type { FillEnds } from './fill-markers.ts';
+import type { FillStep } from './fill-plan.ts';
+import type { FillSource } from './fill-series.ts';
 import { FillTable } from './fill-table.ts';
 import { extractSamples, PendingBodies } from './pending-bodies.ts';
 

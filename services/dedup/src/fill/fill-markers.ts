@@ -1,4 +1,4 @@
-import { type Orphan } from '../catch-up/orphans.ts';
+import type { Orphan } from '../catch-up/orphans.ts';
 import { SEND_SKEW_MS } from '../failover/seam-table.ts';
 import {
   ABSENT,
@@ -11,7 +11,7 @@ import {
   LAST_MS,
   STALE,
 } from './fill-series.ts';
-import { type FillTargets } from './fill-targets.ts';
+import type { FillTargets } from './fill-targets.ts';
 
 /** The standby must be this far past a held marker before it counts as lacking the series. Its queues may lag. */
 const GRACE_MS = 30_000;

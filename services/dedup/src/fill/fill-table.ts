@@ -1,5 +1,5 @@
 import { SEND_SKEW_MS } from '../failover/seam-table.ts';
-import { type FillUp } from '../settings/output-settings.ts';
+import type { FillUp } from '../settings/output-settings.ts';
 import { FillEnds, FillMarkers } from './fill-markers.ts';
 import {
   ABSENT,
@@ -12,11 +12,11 @@ import {
   type FillVisitor,
   HELD_MS,
   INTERVAL_MS,
-  reportsMissing,
   LAST_MS,
   LAST_VALUE,
   LEADER_MS,
   LEADER_VALUE,
+  reportsMissing,
   STALE,
   STANDBY_MS,
   STANDBY_VALUE,

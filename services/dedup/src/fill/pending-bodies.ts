@@ -1,6 +1,7 @@
-import { compress, inflate, rewrite, throwIfNoMemory, type SeriesTracker } from '@tandem/remote-write';
-import { type CatchUpOptions } from '../catch-up/catch-up.ts';
-import { type ReplicaRecord } from '../core/records.ts';
+import { compress, inflate, rewrite, type SeriesTracker, throwIfNoMemory } from '@tandem/remote-write';
+
+import type { CatchUpOptions } from '../catch-up/catch-up.ts';
+import type { ReplicaRecord } from '../core/records.ts';
 
 /** The size limit of one buffer, in compressed bytes. */
 const MAX_PENDING_BYTES = 16_777_216;

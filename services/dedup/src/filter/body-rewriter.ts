@@ -1,16 +1,16 @@
-import { type BodyProtocol } from '@tandem/records';
+import type { BodyProtocol } from '@tandem/records';
 import {
   compress,
   inflate,
   patchBlock,
-  rewrite,
-  scan,
-  splitBySize,
-  throwIfNoMemory,
   type Problem,
   type Protocol,
+  rewrite,
   type Rewritten,
+  scan,
   type SeriesTracker,
+  splitBySize,
+  throwIfNoMemory,
 } from '@tandem/remote-write';
 
 /** A body that is ready to be written to `deduped`. */

@@ -1,6 +1,3 @@
-import { decodeDedupedHeaders, isWatermark, watermarkOf, type DedupedHeaders } from '@tandem/records';
-import { inflate, observe, throwIfNoMemory, type SeriesTracker } from '@tandem/remote-write';
-import { SeriesTable, type SampleList } from '@tandem/prometheus/series';
 import {
   firstRecordFrom,
   lastRecordBefore,
@@ -9,9 +6,13 @@ import {
   type PartitionSource,
   type RecordReader,
 } from '@tandem/log';
+import { type SampleList, SeriesTable } from '@tandem/prometheus/series';
+import { decodeDedupedHeaders, type DedupedHeaders, isWatermark, watermarkOf } from '@tandem/records';
+import { inflate, observe, type SeriesTracker, throwIfNoMemory } from '@tandem/remote-write';
+
 import { keyText } from '../core/records.ts';
 import { isFarAhead } from '../election/clock-ahead.ts';
-import { type WatermarkSettings } from '../settings/output-settings.ts';
+import type { WatermarkSettings } from '../settings/output-settings.ts';
 import { SeriesIndex } from './series-index.ts';
 import { Watermark } from './watermark.ts';
 

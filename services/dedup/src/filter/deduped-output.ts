@@ -1,15 +1,16 @@
-import { encodeDedupedHeaders, encodeWatermark, type DedupedHeaders, type SamplesHeaders } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
-import { type PartitionContext } from '../core/partition-context.ts';
+import type { LogRecord } from '@tandem/log';
+import { type DedupedHeaders, encodeDedupedHeaders, encodeWatermark, type SamplesHeaders } from '@tandem/records';
+
+import type { PartitionContext } from '../core/partition-context.ts';
 import { keyText } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type ElectionTable } from '../election/election-table.ts';
-import { type PartitionSettings } from '../settings/partition-settings.ts';
-import { type Part } from './body-rewriter.ts';
-import { type DedupedHistory } from './deduped-history.ts';
-import { type EmittedSamples } from './emitted-samples.ts';
-import { type SeriesIndex } from './series-index.ts';
-import { type Watermark } from './watermark.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { ElectionTable } from '../election/election-table.ts';
+import type { PartitionSettings } from '../settings/partition-settings.ts';
+import type { Part } from './body-rewriter.ts';
+import type { DedupedHistory } from './deduped-history.ts';
+import type { EmittedSamples } from './emitted-samples.ts';
+import type { SeriesIndex } from './series-index.ts';
+import type { Watermark } from './watermark.ts';
 
 /** The part of a partition's state that the filter uses. */
 export interface FilterState {

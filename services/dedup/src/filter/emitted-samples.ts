@@ -1,7 +1,8 @@
-import { type DedupedHeaders } from '@tandem/records';
 import { SampleSet } from '@tandem/prometheus/series';
+import type { DedupedHeaders } from '@tandem/records';
+
 import { isFarAhead } from '../election/clock-ahead.ts';
-import { type DedupedHistory, type HistoryRecord, type HistoryRange } from './deduped-history.ts';
+import type { DedupedHistory, HistoryRange, HistoryRecord } from './deduped-history.ts';
 
 /** A sample that the series index cannot distinguish from a repeat. */
 export interface PossibleRepeat {

@@ -1,13 +1,14 @@
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
+import type { SeriesTable } from '@tandem/prometheus/series';
 import { clusterId, type SamplesHeaders } from '@tandem/records';
 import { SampleIndexFilter } from '@tandem/remote-write';
-import { type LogRecord, type OutgoingRecord } from '@tandem/log';
-import { type SeriesTable } from '@tandem/prometheus/series';
+
 import { writeReject } from '../core/partition-context.ts';
 import { keyText } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { tallyKeyOf, type SampleDrop, type TallyCount } from '../ledger/tally.ts';
+import type { Transaction } from '../core/transaction.ts';
+import { type SampleDrop, type TallyCount, tallyKeyOf } from '../ledger/tally.ts';
 import { type OutOfOrderRule, OutOfOrderRules, type OutOfOrderSettings } from '../settings/output-settings.ts';
-import { BodyRewriter, type BodyRewrite, type RewrittenBody, type Unreadable } from './body-rewriter.ts';
+import { type BodyRewrite, BodyRewriter, type RewrittenBody, type Unreadable } from './body-rewriter.ts';
 import { type OutputOptions, writeDeduped } from './deduped-output.ts';
 import { RepeatTracker, type SampleJudge } from './repeat-tracker.ts';
 

@@ -1,9 +1,10 @@
-import { type ItemView, type SeriesTracker } from '@tandem/remote-write';
-import { type SampleList, type SampleOrder, type SeriesTable } from '@tandem/prometheus/series';
+import type { SampleList, SampleOrder, SeriesTable } from '@tandem/prometheus/series';
+import type { ItemView, SeriesTracker } from '@tandem/remote-write';
+
 import { isFarAhead } from '../election/clock-ahead.ts';
-import { type TallyCount } from '../ledger/tally.ts';
-import { type OutOfOrderRule } from '../settings/output-settings.ts';
-import { type PossibleRepeat } from './emitted-samples.ts';
+import type { TallyCount } from '../ledger/tally.ts';
+import type { OutOfOrderRule } from '../settings/output-settings.ts';
+import type { PossibleRepeat } from './emitted-samples.ts';
 
 /** Under `pass`, a sample may be at most this much older than the newest in its series. */
 const OUT_OF_ORDER_WINDOW_MS = 3_600_000;

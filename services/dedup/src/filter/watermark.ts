@@ -1,4 +1,4 @@
-import { type WatermarkSettings } from '../settings/output-settings.ts';
+import type { WatermarkSettings } from '../settings/output-settings.ts';
 
 /** Emitted samples of one key. */
 interface PassedSamples {

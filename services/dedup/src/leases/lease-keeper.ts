@@ -1,14 +1,15 @@
 import {
-  LeaseStoreError,
   type Lease,
   type LeaseClaim,
   type LeaseOutcome,
   type LeaseRefusal,
   type LeaseStore,
+  LeaseStoreError,
 } from '@tandem/leases';
-import { type Clock } from '@tandem/runtime/lifecycle';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type DedupMetrics } from '../core/metrics.ts';
+import type { Clock } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { DedupMetrics } from '../core/metrics.ts';
 
 /** The holder of a partition, on whose behalf leases are kept. */
 export interface LeaseHolder {

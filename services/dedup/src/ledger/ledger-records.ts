@@ -1,6 +1,7 @@
+import type { LogRecord, OutgoingRecord, PartitionSource, RecordReader } from '@tandem/log';
 import { clusterKey, ledgerRowRecord, tallyRecord } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord, type PartitionSource, type RecordReader } from '@tandem/log';
-import { type DedupTopics } from '../settings/settings.ts';
+
+import type { DedupTopics } from '../settings/settings.ts';
 import { type CatchUpProgress, Tally, type TallyRow } from './tally.ts';
 
 /** One record of `tallies`. */

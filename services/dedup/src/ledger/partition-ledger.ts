@@ -1,5 +1,6 @@
-import { type OutgoingRecord } from '@tandem/log';
-import { type DedupTopics } from '../settings/settings.ts';
+import type { OutgoingRecord } from '@tandem/log';
+
+import type { DedupTopics } from '../settings/settings.ts';
 import { ledgerOutput, type OpenLedger, tallyOutput } from './ledger-records.ts';
 import { Tally } from './tally.ts';
 

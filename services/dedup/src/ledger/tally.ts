@@ -1,6 +1,7 @@
-import { type LedgerRow, type SamplesHeaders } from '@tandem/records';
+import type { LedgerRow, SamplesHeaders } from '@tandem/records';
+
 import { isElectable } from '../election/cluster-state.ts';
-import { type DropReason } from '../election/decide.ts';
+import type { DropReason } from '../election/decide.ts';
 
 /** The reasons for dropping samples. */
 export type SampleDrop = DropReason | 'unelected' | 'repeat' | 'out-of-order' | 'seam' | 'fill' | 'reject';

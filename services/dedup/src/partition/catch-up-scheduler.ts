@@ -1,10 +1,10 @@
-import { type CatchUp, type CatchUpOptions } from '../catch-up/catch-up.ts';
-import { type Transaction } from '../core/transaction.ts';
+import type { CatchUp, CatchUpOptions } from '../catch-up/catch-up.ts';
+import type { Transaction } from '../core/transaction.ts';
 import { FailoverCatchUp } from '../failover/failover-catch-up.ts';
 import { endOfReading, type OpenSeam } from '../failover/open-seam.ts';
 import { FillCatchUp } from '../fill/fill-catch-up.ts';
-import { type FillStep } from '../fill/fill-plan.ts';
-import { type WatermarkHold } from '../filter/watermark.ts';
+import type { FillStep } from '../fill/fill-plan.ts';
+import type { WatermarkHold } from '../filter/watermark.ts';
 
 /** The limit on concurrent catch-ups, which bounds memory when a whole site fails over. */
 const MAX_READING = 4;

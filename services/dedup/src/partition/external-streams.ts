@@ -1,15 +1,16 @@
-import { type LogRecord } from '@tandem/log';
-import { type SamplesHeaders } from '@tandem/records';
-import { type Stream } from '../catch-up/replica-reader.ts';
-import { type Checkpoint } from '../claim/restore-elections.ts';
-import { type StateLoader } from '../clusters/stored-clusters.ts';
-import { type ReplicaRecord } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type ClusterFills } from '../fill/cluster-fills.ts';
-import { type Watermark } from '../filter/watermark.ts';
-import { type CatchUpScheduler } from './catch-up-scheduler.ts';
-import { type ProcessorOptions, type RestoredStreams } from './partition-state.ts';
-import { type RecordRouter } from './record-router.ts';
+import type { LogRecord } from '@tandem/log';
+import type { SamplesHeaders } from '@tandem/records';
+
+import type { Stream } from '../catch-up/replica-reader.ts';
+import type { Checkpoint } from '../claim/restore-elections.ts';
+import type { StateLoader } from '../clusters/stored-clusters.ts';
+import type { ReplicaRecord } from '../core/records.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { ClusterFills } from '../fill/cluster-fills.ts';
+import type { Watermark } from '../filter/watermark.ts';
+import type { CatchUpScheduler } from './catch-up-scheduler.ts';
+import type { ProcessorOptions, RestoredStreams } from './partition-state.ts';
+import type { RecordRouter } from './record-router.ts';
 
 /**
  * The streams in a partition whose replica is elected somewhere else. They share the partition's catch-ups, filter

@@ -1,7 +1,8 @@
+import type { LogRecord } from '@tandem/log';
 import { clusterKey, decodeSamplesHeaders, isCommand, isSettings, senderRecord } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
-import { type CatchUpOptions } from '../catch-up/catch-up.ts';
-import { type Stream } from '../catch-up/replica-reader.ts';
+
+import type { CatchUpOptions } from '../catch-up/catch-up.ts';
+import type { Stream } from '../catch-up/replica-reader.ts';
 import { isLimit } from '../claim/observer.ts';
 import { handleCommand } from '../claim/operator-commands.ts';
 import { SettingsKeeper } from '../claim/settings-sync.ts';
@@ -14,10 +15,10 @@ import {
 } from '../clusters/cluster-records.ts';
 import { writeReject } from '../core/partition-context.ts';
 import { type ClusterName, judgedRecord, type ReplicaRecord } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type ClusterState, type ElectedState } from '../election/cluster-state.ts';
-import { type DropReason, type ElectionEffect } from '../election/decide.ts';
-import { type ForgottenCluster, type JudgedRecord, type VacatedCluster } from '../election/election-table.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { ClusterState, ElectedState } from '../election/cluster-state.ts';
+import type { DropReason, ElectionEffect } from '../election/decide.ts';
+import type { ForgottenCluster, JudgedRecord, VacatedCluster } from '../election/election-table.ts';
 import { seamOf } from '../failover/open-seam.ts';
 import { writeWatermark } from '../filter/deduped-output.ts';
 import { RecordFilter } from '../filter/record-filter.ts';
@@ -26,9 +27,9 @@ import { tallyKeyOf } from '../ledger/tally.ts';
 import { StandbyTargets } from '../senders/standby-targets.ts';
 import { UnpairedWatch } from '../senders/unpaired-watch.ts';
 import { CatchUpScheduler } from './catch-up-scheduler.ts';
-import { type ExternalProcessor, type ExternalStreams } from './external-streams.ts';
-import { type ProcessorOptions } from './partition-state.ts';
-import { RecordRouter, type AcceptedRecord } from './record-router.ts';
+import type { ExternalProcessor, ExternalStreams } from './external-streams.ts';
+import type { ProcessorOptions } from './partition-state.ts';
+import { type AcceptedRecord, RecordRouter } from './record-router.ts';
 
 /** Processes the records of one `samples` partition in order and writes the results into transactions. */
 export class PartitionProcessor {
@@ -69,7 +70,7 @@ export class PartitionProcessor {
 
   /** Processes the next record. Returns a promise only if it has to access the log. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    this.#settings.begin(transaction);
+    this.#settings.storeInitial(transaction);
     this.#advance(record, transaction);
     if (this.#control(record, transaction)) return undefined;
     const decoded = decodeSamplesHeaders(record.headers);
@@ -105,7 +106,7 @@ export class PartitionProcessor {
   /** Handles a control record. Returns false for any other record. */
   #control(record: LogRecord, transaction: Transaction): boolean {
     if (isSettings(record.headers)) {
-      if (this.#settings.take(record, transaction)) this.#configure(record, transaction);
+      if (this.#settings.handleRecord(record, transaction)) this.#configure(record, transaction);
     } else if (isCommand(record.headers)) this.#handleCommand(record, transaction);
     else if (senderRecord.is(record.headers)) this.#unpaired.handleReport(record, transaction);
     else return this.#external.control(record, transaction);

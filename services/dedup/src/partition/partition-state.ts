@@ -1,12 +1,13 @@
-import { type RecordReader } from '@tandem/log';
-import { type ClaimContext } from '../claim/claim-worker.ts';
-import { type ClaimState } from '../claim/restore-elections.ts';
-import { type OpenSeam } from '../failover/open-seam.ts';
-import { type ClusterFills } from '../fill/cluster-fills.ts';
-import { type FillStep } from '../fill/fill-plan.ts';
-import { type FilterState, type OutputOptions } from '../filter/deduped-output.ts';
-import { type OpenLedger } from '../ledger/ledger-records.ts';
-import { type UnpairedSenders } from '../senders/unpaired-senders.ts';
+import type { RecordReader } from '@tandem/log';
+
+import type { ClaimContext } from '../claim/claim-worker.ts';
+import type { ClaimState } from '../claim/restore-elections.ts';
+import type { OpenSeam } from '../failover/open-seam.ts';
+import type { ClusterFills } from '../fill/cluster-fills.ts';
+import type { FillStep } from '../fill/fill-plan.ts';
+import type { FilterState, OutputOptions } from '../filter/deduped-output.ts';
+import type { OpenLedger } from '../ledger/ledger-records.ts';
+import type { UnpairedSenders } from '../senders/unpaired-senders.ts';
 
 /** The state of a `samples` partition, derived from the log up to the committed position. */
 export interface PartitionState extends ClaimState, FilterState, RestoredStreams {

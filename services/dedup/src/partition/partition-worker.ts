@@ -1,11 +1,12 @@
-import { type Lease } from '@tandem/leases';
+import type { Lease } from '@tandem/leases';
 import { type Claim, LogError, type LostRange } from '@tandem/log';
+
 import { type ClaimContext, type ClaimStatus, ClaimWorker, type WorkerContext } from '../claim/claim-worker.ts';
-import { type TakeOverOptions } from '../claim/restore-elections.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type ExternalStreams } from './external-streams.ts';
+import type { TakeOverOptions } from '../claim/restore-elections.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { ExternalStreams } from './external-streams.ts';
 import { PartitionProcessor } from './partition-processor.ts';
-import { type PartitionState, type ProcessorOptions } from './partition-state.ts';
+import type { PartitionState, ProcessorOptions } from './partition-state.ts';
 import { takeOver } from './take-over.ts';
 
 export interface PartitionStatus extends ClaimStatus {

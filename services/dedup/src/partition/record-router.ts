@@ -1,11 +1,12 @@
-import { type SamplesHeaders } from '@tandem/records';
-import { type ClusterName, type ReplicaRecord } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
+import type { SamplesHeaders } from '@tandem/records';
+
+import type { ClusterName, ReplicaRecord } from '../core/records.ts';
+import type { Transaction } from '../core/transaction.ts';
 import { targetRecordOf } from '../fill/cluster-fills.ts';
-import { type FillStep } from '../fill/fill-plan.ts';
-import { type RecordFilter } from '../filter/record-filter.ts';
-import { type CatchUpScheduler } from './catch-up-scheduler.ts';
-import { type ProcessorOptions } from './partition-state.ts';
+import type { FillStep } from '../fill/fill-plan.ts';
+import type { RecordFilter } from '../filter/record-filter.ts';
+import type { CatchUpScheduler } from './catch-up-scheduler.ts';
+import type { ProcessorOptions } from './partition-state.ts';
 
 /** A record of the elected replica. */
 export interface AcceptedRecord {

@@ -1,21 +1,22 @@
 import { clusterKey, decodeSamplesHeaders } from '@tandem/records';
+
 import {
-  createClaimState,
   checkpointsOf,
-  type RecordReplayer,
+  createClaimState,
   HeaderReplay,
+  type RecordReplayer,
   type TakeOverOptions,
 } from '../claim/restore-elections.ts';
 import { electedFrom, readClusters } from '../clusters/stored-clusters.ts';
 import { judgedRecord, keyText } from '../core/records.ts';
-import { type OpenSeam } from '../failover/open-seam.ts';
+import type { OpenSeam } from '../failover/open-seam.ts';
 import { ClusterFills, targetRecordOf } from '../fill/cluster-fills.ts';
-import { type FillStep } from '../fill/fill-plan.ts';
+import type { FillStep } from '../fill/fill-plan.ts';
 import { DedupedHistory } from '../filter/deduped-history.ts';
 import { EmittedSamples } from '../filter/emitted-samples.ts';
 import { readOpenLedger } from '../ledger/ledger-records.ts';
-import { type ExternalStreams } from './external-streams.ts';
-import { type PartitionState } from './partition-state.ts';
+import type { ExternalStreams } from './external-streams.ts';
+import type { PartitionState } from './partition-state.ts';
 
 /**
  * Rebuilds a partition's state as of its committed position. Elections come from `clusters` and the later headers in

@@ -1,7 +1,8 @@
-import { type SamplesHeaders } from '@tandem/records';
-import { type SeriesTable } from '@tandem/prometheus/series';
-import { type LogRecord } from '@tandem/log';
-import { type ClusterName } from '../core/records.ts';
+import type { LogRecord } from '@tandem/log';
+import type { SeriesTable } from '@tandem/prometheus/series';
+import type { SamplesHeaders } from '@tandem/records';
+
+import type { ClusterName } from '../core/records.ts';
 import { type SenderReport, type SenderVerdict, SenderWatch } from './sender-watch.ts';
 
 /** Receives each change of a sender's verdict. */

@@ -1,9 +1,10 @@
+import type { SeriesTable } from '@tandem/prometheus/series';
 import { clusterId } from '@tandem/records';
 import { inflate, observe, type SeriesTracker } from '@tandem/remote-write';
-import { type SeriesTable } from '@tandem/prometheus/series';
+
 import { keyText, type ReplicaRecord } from '../core/records.ts';
-import { type OutputOptions } from '../filter/deduped-output.ts';
-import { type SenderWatches } from './sender-watches.ts';
+import type { OutputOptions } from '../filter/deduped-output.ts';
+import type { SenderWatches } from './sender-watches.ts';
 
 /** An `up` series of a standby that the elected replica has not sent recently. */
 interface Suspect {

@@ -1,8 +1,9 @@
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import { senderId, senderKey, senderRecord } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/log';
+
 import { writeReject } from '../core/partition-context.ts';
-import { type Transaction } from '../core/transaction.ts';
-import { type OutputOptions } from '../filter/deduped-output.ts';
+import type { Transaction } from '../core/transaction.ts';
+import type { OutputOptions } from '../filter/deduped-output.ts';
 import { type UnpairedSender, type UnpairedSenders, unpairedVerdict } from './unpaired-senders.ts';
 
 /** Silent senders are swept whenever log time passes a multiple of this. */

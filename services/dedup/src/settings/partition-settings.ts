@@ -1,5 +1,5 @@
 import { settingsOutcome, type SettingsOutcome, type SettingsVersion } from './precedence.ts';
-import { type DecisionSettings } from './settings.ts';
+import type { DecisionSettings } from './settings.ts';
 
 /** Settings and the offset from which they apply. */
 export interface SettingsChange extends SettingsVersion {

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 
 import { z } from 'zod';
-import { type ElectionSettings } from '../election/settings.ts';
+
+import type { ElectionSettings } from '../election/settings.ts';
 import { DEFAULT_FILL_SETTINGS } from './output-settings.ts';
-import { type DecisionSettings } from './settings.ts';
+import type { DecisionSettings } from './settings.ts';
 
 /** The serialized form of the decision settings. */
 interface SettingsDocument {

@@ -1,8 +1,9 @@
-import { activeSettingsRecord, settingsKey, settingsRecord, type Settings, type SettingsScope } from '@tandem/records';
-import { type LogRecord, type OutgoingRecord } from '@tandem/log';
-import { type OfferedSettings, type SettingsChange, type StoredSettings } from './partition-settings.ts';
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
+import { activeSettingsRecord, type Settings, settingsKey, settingsRecord, type SettingsScope } from '@tandem/records';
+
+import type { OfferedSettings, SettingsChange, StoredSettings } from './partition-settings.ts';
 import { readSettings } from './settings-document.ts';
-import { type DedupTopics } from './settings.ts';
+import type { DedupTopics } from './settings.ts';
 
 /** An input partition, which has its own settings. */
 export interface SettingsSource {

@@ -1,7 +1,8 @@
-import { type SpreadCluster } from '@tandem/records';
 import { topicName } from '@tandem/log';
-import { type ElectionOverride, type ElectionSettings } from '../election/settings.ts';
-import { type FillChoices, type OutOfOrderSettings, type WatermarkSettings } from './output-settings.ts';
+import type { SpreadCluster } from '@tandem/records';
+
+import type { ElectionOverride, ElectionSettings } from '../election/settings.ts';
+import type { FillChoices, OutOfOrderSettings, WatermarkSettings } from './output-settings.ts';
 
 /** Full names of the topics dedup reads and writes. */
 export interface DedupTopics {

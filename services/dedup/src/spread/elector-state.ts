@@ -1,16 +1,17 @@
-import { clusterId, heartbeatRecord, isCommand, isSettings, type Heartbeat } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
+import { clusterId, type Heartbeat, heartbeatRecord, isCommand, isSettings } from '@tandem/records';
+
 import {
+  checkpointsOf,
   type ClaimState,
   createClaimState,
-  checkpointsOf,
-  type RecordReplayer,
   HeaderReplay,
+  type RecordReplayer,
   type TakeOverOptions,
 } from '../claim/restore-elections.ts';
 import { electedFrom, readClusters } from '../clusters/stored-clusters.ts';
 import { isElectable } from '../election/cluster-state.ts';
-import { type ElectionTable, type JudgedRecord } from '../election/election-table.ts';
+import type { ElectionTable, JudgedRecord } from '../election/election-table.ts';
 import { PartitionShards } from './partition-shards.ts';
 
 /** The state of a `heartbeats` partition, derived from the log up to the committed position. */

@@ -1,8 +1,9 @@
-import { type Lease } from '@tandem/leases';
+import type { Lease } from '@tandem/leases';
 import { type Claim, LogError, type LostRange } from '@tandem/log';
+
 import { type ClaimContext, ClaimWorker, type WorkerContext } from '../claim/claim-worker.ts';
-import { type TakeOverOptions } from '../claim/restore-elections.ts';
-import { type Transaction } from '../core/transaction.ts';
+import type { TakeOverOptions } from '../claim/restore-elections.ts';
+import type { Transaction } from '../core/transaction.ts';
 import { type ElectorState, takeOverHeartbeats } from './elector-state.ts';
 import { Elector } from './elector.ts';
 

@@ -1,17 +1,18 @@
+import type { LogRecord } from '@tandem/log';
+import { MAX_SHARDS } from '@tandem/prometheus/series';
 import {
   clusterId,
+  type Heartbeat,
   heartbeatRecord,
   isCommand,
   isSettings,
   shardCountLookup,
-  type Heartbeat,
   type ShardsOf,
 } from '@tandem/records';
-import { MAX_SHARDS } from '@tandem/prometheus/series';
-import { type LogRecord } from '@tandem/log';
-import { type ClaimContext } from '../claim/claim-worker.ts';
+
+import type { ClaimContext } from '../claim/claim-worker.ts';
+import type { RecordProcessor } from '../claim/commit-loop.ts';
 import { handleCommand } from '../claim/operator-commands.ts';
-import { type RecordProcessor } from '../claim/commit-loop.ts';
 import { SettingsKeeper } from '../claim/settings-sync.ts';
 import {
   clusterOutput,
@@ -21,13 +22,13 @@ import {
   tombstoneOutput,
 } from '../clusters/cluster-records.ts';
 import { writeReject } from '../core/partition-context.ts';
-import { type ClusterName } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
+import type { ClusterName } from '../core/records.ts';
+import type { Transaction } from '../core/transaction.ts';
 import { type ClusterState, type ElectedState, isElectable } from '../election/cluster-state.ts';
-import { type ElectionEffect } from '../election/decide.ts';
-import { type ForgottenCluster, type VacatedCluster } from '../election/election-table.ts';
+import type { ElectionEffect } from '../election/decide.ts';
+import type { ForgottenCluster, VacatedCluster } from '../election/election-table.ts';
 import { type ElectorState, judgedHeartbeat, spanOf } from './elector-state.ts';
-import { barrierOutputs, FORGOTTEN_REASON, currentElection, type BarrierContent } from './shard-records.ts';
+import { type BarrierContent, barrierOutputs, currentElection, FORGOTTEN_REASON } from './shard-records.ts';
 
 interface ElectorOptions extends ClaimContext {
   readonly state: ElectorState;
@@ -56,10 +57,10 @@ export class Elector implements RecordProcessor {
 
   /** Processes the next heartbeat, command or settings. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    this.#settings.begin(transaction);
+    this.#settings.storeInitial(transaction);
     this.#advance(record, transaction);
     if (isSettings(record.headers)) {
-      if (this.#settings.take(record, transaction)) this.#configure(record, transaction);
+      if (this.#settings.handleRecord(record, transaction)) this.#configure(record, transaction);
     } else if (isCommand(record.headers)) this.#handleCommand(record, transaction);
     else return this.#handleHeartbeat(record, transaction);
     return undefined;

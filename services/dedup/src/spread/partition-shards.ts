@@ -1,14 +1,15 @@
-import { type LogRecord } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
 import { type SamplesHeaders, shardId, shardKey, shardRecord } from '@tandem/records';
+
 import { fillStatus, type FillStatus } from '../claim/cluster-status.ts';
-import { type Checkpoint } from '../claim/restore-elections.ts';
+import type { Checkpoint } from '../claim/restore-elections.ts';
 import { keyText } from '../core/records.ts';
 import { type ClusterFills, targetRecordOf } from '../fill/cluster-fills.ts';
-import { type Watermark } from '../filter/watermark.ts';
-import { type CatchUpScheduler } from '../partition/catch-up-scheduler.ts';
-import { type ExternalProcessor, type ExternalStreams } from '../partition/external-streams.ts';
-import { type ProcessorOptions, type RestoredStreams } from '../partition/partition-state.ts';
-import { type RecordRouter } from '../partition/record-router.ts';
+import type { Watermark } from '../filter/watermark.ts';
+import type { CatchUpScheduler } from '../partition/catch-up-scheduler.ts';
+import type { ExternalProcessor, ExternalStreams } from '../partition/external-streams.ts';
+import type { ProcessorOptions, RestoredStreams } from '../partition/partition-state.ts';
+import type { RecordRouter } from '../partition/record-router.ts';
 import { ScrapeSteps } from './scrape-steps.ts';
 import { type FollowedShard, ShardFollowers } from './shard-followers.ts';
 import { readShard, type ShardName, type StoredShard } from './shard-records.ts';

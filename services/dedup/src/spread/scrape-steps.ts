@@ -1,5 +1,5 @@
-import { MAX_WINDOWS, stepTo, usualStepOf, windowOf } from '../election/replica-health.ts';
 import { leastHoleMs } from '../election/failover-rules.ts';
+import { MAX_WINDOWS, stepTo, usualStepOf, windowOf } from '../election/replica-health.ts';
 
 /** Beyond this many replicas per shard, the least recently seen is evicted. */
 const MAX_REPLICAS = 16;

@@ -1,24 +1,25 @@
+import type { LogRecord } from '@tandem/log';
 import { barrierRecord, clusterId, type SamplesHeaders, shardId, shardKey } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
-import { type Stream } from '../catch-up/replica-reader.ts';
+
+import type { Stream } from '../catch-up/replica-reader.ts';
 import { writeReject } from '../core/partition-context.ts';
 import { keyText, type ReplicaRecord } from '../core/records.ts';
-import { type Transaction } from '../core/transaction.ts';
+import type { Transaction } from '../core/transaction.ts';
 import { settingsResolver } from '../election/settings.ts';
-import { type OpenSeam } from '../failover/open-seam.ts';
+import type { OpenSeam } from '../failover/open-seam.ts';
 import { tallyKeyOf } from '../ledger/tally.ts';
-import { type CatchUpScheduler } from '../partition/catch-up-scheduler.ts';
-import { type ExternalProcessor } from '../partition/external-streams.ts';
-import { type ProcessorOptions } from '../partition/partition-state.ts';
-import { type RecordRouter } from '../partition/record-router.ts';
+import type { CatchUpScheduler } from '../partition/catch-up-scheduler.ts';
+import type { ExternalProcessor } from '../partition/external-streams.ts';
+import type { ProcessorOptions } from '../partition/partition-state.ts';
+import type { RecordRouter } from '../partition/record-router.ts';
 import { ScrapeSteps } from './scrape-steps.ts';
 import { readBarrier, type ShardName, shardOutput } from './shard-records.ts';
 import {
   decideShard,
+  NEW_SHARD,
   type ShardDecision,
   type ShardDropReason,
   type ShardState,
-  NEW_SHARD,
   withoutDoubt,
 } from './shard-state.ts';
 

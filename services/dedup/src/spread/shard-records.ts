@@ -1,13 +1,14 @@
-import { type Barrier, barrierRecord, type Shard, shardKey, shardRecord } from '@tandem/records';
 import { type LogRecord, type OutgoingRecord, partitionOf } from '@tandem/log';
+import { type Barrier, barrierRecord, type Shard, shardKey, shardRecord } from '@tandem/records';
+
 import { fillsOf } from '../clusters/cluster-records.ts';
-import { type ClusterName, type SourcePosition } from '../core/records.ts';
-import { type ElectedState } from '../election/cluster-state.ts';
-import { type Election } from '../election/decide.ts';
-import { type OpenSeam } from '../failover/open-seam.ts';
-import { type StoredFills } from '../fill/cluster-fills.ts';
-import { type ReplicaSteps } from './scrape-steps.ts';
-import { type BarrierInput, type ShardInput, type ShardState } from './shard-state.ts';
+import type { ClusterName, SourcePosition } from '../core/records.ts';
+import type { ElectedState } from '../election/cluster-state.ts';
+import type { Election } from '../election/decide.ts';
+import type { OpenSeam } from '../failover/open-seam.ts';
+import type { StoredFills } from '../fill/cluster-fills.ts';
+import type { ReplicaSteps } from './scrape-steps.ts';
+import type { BarrierInput, ShardInput, ShardState } from './shard-state.ts';
 
 export interface ShardName extends ClusterName {
   readonly shard: number;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
 import { judgeRemainder } from '../../src/catch-up/catch-up.ts';
-import { type ReplicaSlice } from '../../src/catch-up/replica-reader.ts';
+import type { ReplicaSlice } from '../../src/catch-up/replica-reader.ts';
 
 /** Yields 1 MiB slices without matching records. */
 async function* slices(count: number, read: () => void): AsyncGenerator<ReplicaSlice> {

@@ -11,15 +11,15 @@ import {
 import { createMetrics } from '@tandem/runtime/telemetry';
 
 import {
-  emitted,
   createInstance,
+  emitted,
   isSettled,
   recordOf,
   runToEnd,
   T0,
+  type TestRequest,
   TOPICS,
   waitFor,
-  type TestRequest,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';

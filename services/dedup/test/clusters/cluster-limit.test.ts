@@ -1,11 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { createMetrics, type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { ClusterLimit } from '../../src/clusters/cluster-limit.ts';
-import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
-import { clusterKey } from '@tandem/records';
 import { partitionOf, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { clusterKey } from '@tandem/records';
+import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
+import { createMetrics, type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
+
+import { ClusterLimit } from '../../src/clusters/cluster-limit.ts';
 import { createDedup } from '../../src/dedup.ts';
 import { recordOf, SETTINGS, TOPICS } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';

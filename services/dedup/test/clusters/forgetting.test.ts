@@ -3,16 +3,16 @@ import { clusterKey, electionRecord, forgottenRecord } from '@tandem/records';
 import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
 
 import {
-  emittedByCluster,
   createInstance,
+  emittedByCluster,
   recordOf,
   runToEnd,
   SETTINGS,
-  TOPICS,
   type TestRequest,
+  TOPICS,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type ClientOptions } from '../support/simulated-log.ts';
+import { type ClientOptions, SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 
 const elections = { ...SETTINGS.elections, idleTimeoutMs: 60_000, forgetAfterMs: 180_000 };
 const settings = { ...SETTINGS, commitBytes: 400, elections };

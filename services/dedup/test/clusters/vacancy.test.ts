@@ -2,16 +2,16 @@ import { describe, expect, test } from '@jest/globals';
 import { clusterRecord } from '@tandem/records';
 
 import {
-  emittedByCluster,
   createInstance,
+  emittedByCluster,
   recordOf,
   runToEnd,
   SETTINGS,
-  TOPICS,
   type TestRequest,
+  TOPICS,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type ClientOptions } from '../support/simulated-log.ts';
+import { type ClientOptions, SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 
 const settings = { ...SETTINGS, commitBytes: 400, elections: { ...SETTINGS.elections, idleTimeoutMs: 60_000 } };
 

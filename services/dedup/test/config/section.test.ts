@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { settingsDocument } from '../../src/settings/settings-document.ts';
 import { dedupSection, dedupSettings, labelsOfTenants, replicaLabelsOfTenants } from '../../src/index.ts';
+import { settingsDocument } from '../../src/settings/settings-document.ts';
 
 const ENVIRONMENT = { prefix: 'tandem.', spread: [], maxDecodedBytes: 1000, maxRecordBytes: 2000 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { jitterMs, type Decision } from '../../src/election/decide.ts';
+import { type Decision, jitterMs } from '../../src/election/decide.ts';
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 
@@ -58,7 +58,7 @@ describe('elections', () => {
     );
   });
 
-  test("E5: no failover happens before the failover timeout", () => {
+  test('E5: no failover happens before the failover timeout', () => {
     fc.assert(
       fc.property(records, (log) => {
         for (const { effect } of run(new ElectionTable(SETTINGS), log)) {
@@ -70,7 +70,7 @@ describe('elections', () => {
     );
   });
 
-  test("E7, E13: epochs increase by one and intervals are contiguous", () => {
+  test('E7, E13: epochs increase by one and intervals are contiguous', () => {
     fc.assert(
       fc.property(records, (log) => {
         const last = new Map<string, { epoch: number; from: number | null }>();
@@ -87,7 +87,7 @@ describe('elections', () => {
     );
   });
 
-  test("E8: a table restored at any offset makes the same decisions", () => {
+  test('E8: a table restored at any offset makes the same decisions', () => {
     fc.assert(
       fc.property(records, fc.nat(80), (log, cut) => {
         const whole = new ElectionTable(SETTINGS);
@@ -103,7 +103,7 @@ describe('elections', () => {
     );
   });
 
-  test("E10: update timeout and jitter do not affect verdicts or elections", () => {
+  test('E10: update timeout and jitter do not affect verdicts or elections', () => {
     fc.assert(
       fc.property(records, fc.nat(60_000), fc.nat(60_000), (log, updateTimeoutMs, updateTimeoutJitterMs) => {
         const other = new ElectionTable({ ...SETTINGS, updateTimeoutMs, updateTimeoutJitterMs });
@@ -142,7 +142,7 @@ describe('elections', () => {
     );
   });
 
-  test("E18: the announcement lags by less than the update timeout plus jitter", () => {
+  test('E18: the announcement lags by less than the update timeout plus jitter', () => {
     const boundMs = SETTINGS.updateTimeoutMs + SETTINGS.updateTimeoutJitterMs;
     fc.assert(
       fc.property(records, (log) => {
@@ -156,7 +156,7 @@ describe('elections', () => {
     );
   });
 
-  test("E17: jitter is bounded, deterministic and evenly distributed", () => {
+  test('E17: jitter is bounded, deterministic and evenly distributed', () => {
     fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 1e6 }), fc.nat(60_000), (cluster, epoch, maxMs) => {
         const jitter = jitterMs(cluster, epoch, maxMs);

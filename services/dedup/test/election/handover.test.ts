@@ -2,14 +2,18 @@ import { describe, expect, test } from '@jest/globals';
 
 import { ElectionTable } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
-import { START_MS, elections, recordsOf, type ElectionSummary, type Sender } from './senders.ts';
+import { elections, type ElectionSummary, recordsOf, type Sender, START_MS } from './senders.ts';
 
 const A: Sender = { replica: 'a', every: 5 };
 const B: Sender = { replica: 'b', every: 5, from: 2 };
 const HOUR = 3600;
 
 /** Returns all elections after the first. */
-function run(senders: readonly Sender[], seconds: number, settings: Partial<ElectionSettings> = {}): readonly ElectionSummary[] {
+function run(
+  senders: readonly Sender[],
+  seconds: number,
+  settings: Partial<ElectionSettings> = {},
+): readonly ElectionSummary[] {
   const table = new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, ...settings });
   const results = elections(table, recordsOf(senders, seconds)).slice(1);
   // A jump of several minutes also counts as lost scrapes, which lost-scrapes.test.ts covers.
@@ -31,32 +35,32 @@ function expectOne(
 /** Returns a lag in seconds that grows steadily after `since`. */
 const fallingBehind = (since: number) => (at: number) => 1 + Math.max(0, at - since) / 2;
 
-describe("a live elected replica is replaced", () => {
-  test("E22, E24: once, after it has lagged for a minute", () => {
+describe('a live elected replica is replaced', () => {
+  test('E22, E24: once, after it has lagged for a minute', () => {
     // At 720 s the lag reaches 60 s, which lowers the freshness score by the handover margin.
     expectOne(run([{ ...A, lag: fallingBehind(600) }, B], HOUR), ['b', 'score lagging'], 720 + 45, 720 + 105);
   });
 
-  test("E22: immediately when its clock is far ahead", () => {
+  test('E22: immediately when its clock is far ahead', () => {
     expectOne(run([{ ...A, lag: () => -90 }, B], HOUR), ['b', 'score clock-ahead'], 0, 15);
   });
 
-  test("E22: when it silently loses half of its targets", () => {
+  test('E22: when it silently loses half of its targets', () => {
     const samples = (at: number) => (at < 1200 ? 100 : 50);
     expectOne(run([{ ...A, samples }, B], 2 * HOUR), ['b', 'score partial'], 1200 + 360, 1200 + 600);
   });
 
-  test("E22: when half of its targets are down", () => {
+  test('E22: when half of its targets are down', () => {
     const up = (at: number) => [10, at < 600 ? 0 : 5] as const;
     expectOne(run([{ ...A, up }, B], HOUR), ['b', 'score targets-down'], 600 + 60, 600 + 300);
   });
 
-  test("E22, E25: when it keeps retrying the same request", () => {
+  test('E22, E25: when it keeps retrying the same request', () => {
     const stuck = (at: number) => 1 + Math.max(0, at - 600);
     expectOne(run([{ ...A, lag: stuck }, B], HOUR), ['b', 'score lagging'], 660 + 45, 660 + 105);
   });
 
-  test("E23: at any scrape interval up to two minutes", () => {
+  test('E23: at any scrape interval up to two minutes', () => {
     for (const every of [1, 15, 30, 60, 120]) {
       const half = (at: number) => (at < 2400 ? 100 : 50);
       const results = run(
@@ -71,7 +75,7 @@ describe("a live elected replica is replaced", () => {
   });
 });
 
-test("E22: far-future samples from both replicas do not hide a later loss of targets", () => {
+test('E22: far-future samples from both replicas do not hide a later loss of targets', () => {
   const samples = (at: number) => (at < 1300 ? 100 : 50);
   const lag = (at: number) => (at === 1200 ? -590 : 1);
   expectOne(
@@ -88,7 +92,7 @@ test("E22: far-future samples from both replicas do not hide a later loss of tar
   );
 });
 
-test("E22: a standby’s old down reports decay when it stops reporting targets", () => {
+test('E22: a standby’s old down reports decay when it stops reporting targets', () => {
   const once = (at: number) => (at < 60 ? ([10, 10] as const) : ([0, 0] as const));
   const half = (at: number) => [10, at < 3600 ? 0 : 5] as const;
   const results = run(
@@ -101,12 +105,12 @@ test("E22: a standby’s old down reports decay when it stops reporting targets"
   expectOne(results, ['b', 'score targets-down'], 3600 + 60, 3600 + 300);
 });
 
-describe("a live elected replica is not replaced", () => {
-  test("E25: by a standby that sent a single far-future sample", () => {
+describe('a live elected replica is not replaced', () => {
+  test('E25: by a standby that sent a single far-future sample', () => {
     expect(run([A, { ...B, lag: (at) => (at === 1202 ? -590 : 1) }], 2 * HOUR)).toEqual([]);
   });
 
-  test("E25: by a standby that repeats each request sixty requests later", () => {
+  test('E25: by a standby that repeats each request sixty requests later', () => {
     const once = recordsOf([A, B], HOUR);
     const again = recordsOf([B], HOUR - 300).map((record) => ({
       ...record,
@@ -127,13 +131,13 @@ describe("a live elected replica is not replaced", () => {
     expect(run(behind.slice(0, 1), HOUR)).toEqual([]);
   });
 
-  test("E24: when the standby’s lead is within the margin", () => {
+  test('E24: when the standby’s lead is within the margin', () => {
     const samples = () => 80;
     const up = () => [10, 0] as const;
     expect(run([{ ...A, samples, up }, B], 2 * HOUR)).toEqual([]);
   });
 
-  test("E24: when the standby is no better", () => {
+  test('E24: when the standby is no better', () => {
     expect(
       run(
         [
@@ -166,7 +170,7 @@ describe("a live elected replica is not replaced", () => {
     expect(elections(table, records.slice(10))).toEqual([]);
   });
 
-  test("E24: during the cool-down of the last handover", () => {
+  test('E24: during the cool-down of the last handover', () => {
     // The replicas take turns lagging for five minutes.
     const turn = (which: number) => (at: number) => (Math.floor(at / 300) % 2 === which ? 200 : 1);
     const results = run(
@@ -182,7 +186,7 @@ describe("a live elected replica is not replaced", () => {
     expect(results.length).toBeLessThanOrEqual(6);
   });
 
-  test("E24: during the cool-down of a manual failover", () => {
+  test('E24: during the cool-down of a manual failover', () => {
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const records = recordsOf([A, { ...B, lag: () => 300 }], HOUR);
     const name = { tenant: 'user', cluster: 'user/c' };
@@ -194,13 +198,13 @@ describe("a live elected replica is not replaced", () => {
     expectOne(results, ['a', 'score lagging'], commandAt + 600, commandAt + 660);
   });
 
-  test("E25: when the standby sends every request twice", () => {
+  test('E25: when the standby sends every request twice', () => {
     const records = recordsOf([A, B], 2 * HOUR);
     const twice = records.flatMap((record) => (record.replica === 'b' ? [record, record] : [record]));
     expect(elections(new ElectionTable(DEFAULT_ELECTION_SETTINGS), twice)).toHaveLength(1);
   });
 
-  test("E21: when the better standby has since died", () => {
+  test('E21: when the better standby has since died', () => {
     expect(
       run(
         [
@@ -213,21 +217,21 @@ describe("a live elected replica is not replaced", () => {
   });
 });
 
-describe("with several standbys", () => {
+describe('with several standbys', () => {
   const dead: Sender = { ...A, until: 600 };
   const lagging: Sender = { ...B, lag: () => 300 };
   const well: Sender = { replica: 'c', every: 5, from: 4 };
 
-  test("row x6, E26: a failover elects the healthy standby regardless of arrival order", () => {
+  test('row x6, E26: a failover elects the healthy standby regardless of arrival order', () => {
     expectOne(run([dead, lagging, well], HOUR), ['c', 'failover'], 625, 640);
     expectOne(run([dead, { ...lagging, from: 4 }, { ...well, from: 2 }], HOUR), ['c', 'failover'], 625, 640);
   });
 
-  test("E26: a failover does not wait for a better standby that is also silent", () => {
+  test('E26: a failover does not wait for a better standby that is also silent', () => {
     expectOne(run([dead, lagging, { ...well, until: 600 }], HOUR), ['b', 'failover'], 625, 640);
   });
 
-  test("E26: a failover waits at most twice the failover timeout", () => {
+  test('E26: a failover waits at most twice the failover timeout', () => {
     // The better standby sends only metadata, so it cannot be elected.
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const records = recordsOf([dead, lagging, well], 900).map((record) => {
@@ -238,7 +242,7 @@ describe("with several standbys", () => {
     expectOne(elections(table, records).slice(1), ['b', 'failover'], 655, 670);
   });
 
-  test("E24, E26: a handover elects the best standby", () => {
+  test('E24, E26: a handover elects the best standby', () => {
     const worse: Sender = { ...B, from: 1, lag: () => 90 };
     const results = run([{ ...A, lag: () => 500 }, worse, well], 900);
     expectOne(results, ['c', 'score lagging'], 45, 120);

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
-import { START_MS, elections, recordsOf, type ElectionSummary, type Sender } from './senders.ts';
+import { elections, type ElectionSummary, recordsOf, type Sender, START_MS } from './senders.ts';
 
 const HOUR = 3600;
 const HANDOVER = DEFAULT_ELECTION_SETTINGS.handover;
@@ -51,13 +51,13 @@ function delayed([from, until]: readonly [number, number]): (
       .toSorted((one, other) => one.timestampMs - other.timestampMs);
 }
 
-describe("an elected replica that lost scrapes", () => {
-  test("E28: is replaced at its first record after the gap", () => {
+describe('an elected replica that lost scrapes', () => {
+  test('E28: is replaced at its first record after the gap', () => {
     // Replica a loses the single scrape between 600 s and 630 s, which is too short a gap for a failover.
     expect(run([601, 629])).toEqual([[630, 'b', 'lost-scrapes']]);
   });
 
-  test("E28: is replaced once, at any scrape interval", () => {
+  test('E28: is replaced once, at any scrape interval', () => {
     const settings = { failoverTimeoutMs: 200_000 };
     for (const every of [1, 15, 60]) {
       const [from, until] = [1200 + every / 2, 1200 + 2.5 * every];
@@ -65,7 +65,7 @@ describe("an elected replica that lost scrapes", () => {
     }
   });
 
-  test("E28: is re-elected when its successor loses scrapes a minute later", () => {
+  test('E28: is re-elected when its successor loses scrapes a minute later', () => {
     const loses = (records: readonly JudgedRecord[]) =>
       records.filter((record) => record.replica !== 'b' || !isWithin(record, [691, 709]));
     expect(run([601, 629], { change: loses })).toEqual([
@@ -74,11 +74,11 @@ describe("an elected replica that lost scrapes", () => {
     ]);
   });
 
-  test("E3: is not replaced if its samples were only late", () => {
+  test('E3: is not replaced if its samples were only late', () => {
     expect(run([0, 0], { change: delayed([601, 629]) })).toEqual([]);
   });
 
-  test("E3: is not replaced if no standby has the scrapes or there is too little history", () => {
+  test('E3: is not replaced if no standby has the scrapes or there is too little history', () => {
     const bothLose = (records: readonly JudgedRecord[]) => records.filter((record) => !isWithin(record, [590, 629]));
     expect(run([601, 629], { change: bothLose })).toEqual([]);
     const alone = (records: readonly JudgedRecord[]) => records.filter(({ replica }) => replica === 'a');
@@ -86,7 +86,7 @@ describe("an elected replica that lost scrapes", () => {
     expect(run([61, 89])).toEqual([]);
   });
 
-  test("E3: is not replaced if handovers are off or it is pinned", () => {
+  test('E3: is not replaced if handovers are off or it is pinned', () => {
     expect(run([601, 629], { settings: { handover: { ...HANDOVER, enabled: false } } })).toEqual([]);
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const senders: readonly Sender[] = [
@@ -101,18 +101,18 @@ describe("an elected replica that lost scrapes", () => {
     expect(elections(table, records.slice(2))).toEqual([]);
   });
 
-  test("E28: is replaced by the standby whose timestamps are closest to log time", () => {
+  test('E28: is replaced by the standby whose timestamps are closest to log time', () => {
     const further: readonly Sender[] = [{ replica: 'c', every: 15, from: 7, lag: () => -20 }];
     expect(run([601, 629], { further })).toEqual([[630, 'b', 'lost-scrapes']]);
   });
 
-  test("E28: is not replaced by a standby that scores worse by the margin", () => {
+  test('E28: is not replaced by a standby that scores worse by the margin', () => {
     const behind = (records: readonly JudgedRecord[]): readonly JudgedRecord[] =>
       records.map((record) => (record.replica === 'b' ? { ...record, upSamples: 10, downSamples: 4 } : record));
     expect(run([601, 629], { change: behind })).toEqual([]);
   });
 
-  test("E28: is not replaced by a standby that covers the gap only because its clock is ahead", () => {
+  test('E28: is not replaced by a standby that covers the gap only because its clock is ahead', () => {
     // Both replicas have an outage. Replica b returns after a, and its clock is 20 s ahead.
     const change = (records: readonly JudgedRecord[]): readonly JudgedRecord[] =>
       records
@@ -121,24 +121,21 @@ describe("an elected replica that lost scrapes", () => {
     expect(run([601, 629], { change })).toEqual([]);
   });
 
-  test.each([30, 60, 120])(
-    "E28: is replaced at most once when both scrape intervals grow to %i s",
-    (every) => {
-      const settings = { ...DEFAULT_ELECTION_SETTINGS, failoverTimeoutMs: 300_000 };
-      for (let second = 600; second <= 600 + 2 * every; second += 7) {
-        const senders: readonly Sender[] = [
-          { replica: 'a', every: 15, until: 600 },
-          { replica: 'a', every, from: 600 + every / 2 },
-          { replica: 'b', every: 15, from: 5, until: second },
-          { replica: 'b', every, from: second + every / 3 },
-        ];
-        const results = elections(new ElectionTable(settings), recordsOf(senders, HOUR));
-        expect(results.length).toBeLessThanOrEqual(2);
-      }
-    },
-  );
+  test.each([30, 60, 120])('E28: is replaced at most once when both scrape intervals grow to %i s', (every) => {
+    const settings = { ...DEFAULT_ELECTION_SETTINGS, failoverTimeoutMs: 300_000 };
+    for (let second = 600; second <= 600 + 2 * every; second += 7) {
+      const senders: readonly Sender[] = [
+        { replica: 'a', every: 15, until: 600 },
+        { replica: 'a', every, from: 600 + every / 2 },
+        { replica: 'b', every: 15, from: 5, until: second },
+        { replica: 'b', every, from: second + every / 3 },
+      ];
+      const results = elections(new ElectionTable(settings), recordsOf(senders, HOUR));
+      expect(results.length).toBeLessThanOrEqual(2);
+    }
+  });
 
-  test("is recorded in the election with its last sample time and becomes a standby", () => {
+  test('is recorded in the election with its last sample time and becomes a standby', () => {
     const table = new ElectionTable(DEFAULT_ELECTION_SETTINGS);
     const senders: readonly Sender[] = [
       { replica: 'a', every: 15 },

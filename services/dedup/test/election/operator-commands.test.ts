@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type OperatorCommand } from '../../src/election/decide.ts';
+import type { OperatorCommand } from '../../src/election/decide.ts';
 import { ElectionTable } from '../../src/election/election-table.ts';
 import { ClusterLog, settingsOf } from './cluster-log.ts';
 

@@ -1,5 +1,5 @@
-import { type Decision } from '../../src/election/decide.ts';
-import { type ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
+import type { Decision } from '../../src/election/decide.ts';
+import type { ElectionTable, JudgedRecord } from '../../src/election/election-table.ts';
 
 /** A simulated sender. Its functions take the time in seconds. */
 export interface Sender {

@@ -4,7 +4,7 @@ import { checkElectionSettings, DEFAULT_ELECTION_SETTINGS } from '../../src/elec
 import { settingsOf } from './cluster-log.ts';
 
 describe('settings', () => {
-  test("the defaults are valid", () => {
+  test('the defaults are valid', () => {
     expect(checkElectionSettings(DEFAULT_ELECTION_SETTINGS)).toBeUndefined();
   });
 
@@ -22,7 +22,7 @@ describe('settings', () => {
     expect(checkElectionSettings(settingsOf(4, 7, { updateTimeoutJitterMs: 2000 }))).toBeUndefined();
   });
 
-  test("the idle timeout must not be below the failover timeout", () => {
+  test('the idle timeout must not be below the failover timeout', () => {
     expect(checkElectionSettings(settingsOf(15, 30, { idleTimeoutMs: 29_999 }))).toMatchObject({
       setting: 'idleTimeoutMs',
     });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { SeamTable, SEND_SKEW_MS, type SeamSample } from '../../src/failover/seam-table.ts';
+import { type SeamSample, SeamTable, SEND_SKEW_MS } from '../../src/failover/seam-table.ts';
 
 const gauge = (value: number): SeamSample => ({ value, stale: false, monotonic: false });
 const counter = (value: number): SeamSample => ({ value, stale: false, monotonic: true });

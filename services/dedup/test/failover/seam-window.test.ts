@@ -1,20 +1,20 @@
 import { describe, expect, test } from '@jest/globals';
 import { clusterRecord, HEADER, isSettings, settingsKey, settingsRecord } from '@tandem/records';
 
-import { type DedupSettings } from '../../src/index.ts';
+import type { DedupSettings } from '../../src/index.ts';
 import { settingsDocument } from '../../src/settings/settings-document.ts';
 import {
-  emittedByCluster,
   createInstance,
+  emittedByCluster,
   recordOf,
   runToEnd,
   SETTINGS,
   T0,
-  TOPICS,
   type TestRequest,
+  TOPICS,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type TestRecord, type ClientOptions } from '../support/simulated-log.ts';
+import { type ClientOptions, SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
 
 const FILLED: DedupSettings = { ...SETTINGS, fill: { enabled: true, up: 'leader' } };
 const TARGET = '0123456789abcdef';

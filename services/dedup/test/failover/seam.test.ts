@@ -1,23 +1,23 @@
 import { describe, expect, test } from '@jest/globals';
-import { type ReadRequest, type RecordBatch } from '@tandem/log';
+import type { ReadRequest, RecordBatch } from '@tandem/log';
 import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { type TallyRow } from '../../src/ledger/tally.ts';
+import type { TallyRow } from '../../src/ledger/tally.ts';
 import { ledgerOf } from '../support/ledger.ts';
 import {
   bodiesOf,
+  createInstance,
   emitted,
   emittedByCluster,
-  createInstance,
   recordOf,
   runToEnd,
-  SETTINGS,
-  TOPICS,
   type Sample,
+  SETTINGS,
   type TestRequest,
+  TOPICS,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type ClientOptions, type StepOutcome } from '../support/simulated-log.ts';
+import { type ClientOptions, SimulatedLog, SimulatedStorage, type StepOutcome } from '../support/simulated-log.ts';
 
 const SERIES = ['s0', 's1'];
 /** These settings commit every few records. */

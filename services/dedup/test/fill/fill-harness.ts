@@ -1,4 +1,4 @@
-import { type FillSample } from '../../src/fill/fill-series.ts';
+import type { FillSample } from '../../src/fill/fill-series.ts';
 import { FillTable } from '../../src/fill/fill-table.ts';
 
 /** The hash of the filled target. */

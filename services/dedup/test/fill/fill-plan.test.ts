@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { FILL_TERM_MS, FillPlan, type FillInput, type FillStep } from '../../src/fill/fill-plan.ts';
+import { FILL_TERM_MS, type FillInput, FillPlan, type FillStep } from '../../src/fill/fill-plan.ts';
 import { TargetWatch } from '../../src/fill/target-watch.ts';
 
 const T = 1_700_000_000_000;

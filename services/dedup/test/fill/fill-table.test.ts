@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { type FillEnds } from '../../src/fill/fill-markers.ts';
-import { FillHarness, sampleOf, TARGET, type Value } from './fill-harness.ts';
 import fc from 'fast-check';
+
+import type { FillEnds } from '../../src/fill/fill-markers.ts';
+import { FillHarness, sampleOf, TARGET, type Value } from './fill-harness.ts';
 
 /** Both replicas scrape every 15 s, and the elected replica sent a stale marker at 45 s. */
 const lost = (): FillHarness => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { HEADER } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
-import { type DedupSettings } from '../../src/index.ts';
+import type { DedupSettings } from '../../src/index.ts';
 import {
   bodiesOf,
   createInstance,
@@ -14,9 +14,9 @@ import {
   T0,
   TOPICS,
 } from '../support/pipeline.ts';
-import { formatOutput, pairLog, recordOf, scrape } from './scraped-targets.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type TestRecord, type ClientOptions } from '../support/simulated-log.ts';
+import { type ClientOptions, SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
+import { formatOutput, pairLog, recordOf, scrape } from './scraped-targets.ts';
 
 /** Processes the records with one instance after another. */
 async function runInstances(

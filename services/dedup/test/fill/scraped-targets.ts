@@ -1,9 +1,9 @@
+import type { LogRecord } from '@tandem/log';
 import { clusterKey, decodeDedupedHeaders, encodeSamplesHeaders } from '@tandem/records';
 import { compress, decode, decompress, encode, scan } from '@tandem/remote-write';
-import { type LogRecord } from '@tandem/log';
 
 import { T0 } from '../support/pipeline.ts';
-import { type TestRecord } from '../support/simulated-log.ts';
+import type { TestRecord } from '../support/simulated-log.ts';
 
 /** Times are in seconds from T0, and `stale` stands for a stale marker. */
 type Sample = readonly [metric: string, target: string, seconds: number, value: number | 'stale'];

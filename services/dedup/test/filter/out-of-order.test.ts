@@ -3,16 +3,16 @@ import { decodeDedupedHeaders } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
 import fc from 'fast-check';
 
-import { type DedupSettings } from '../../src/index.ts';
+import type { DedupSettings } from '../../src/index.ts';
 import {
   bodiesOf,
-  emitted,
   createInstance,
+  emitted,
   recordOf,
   runToEnd,
   samplesOf,
-  type TestRequest,
   SETTINGS,
+  type TestRequest,
   TOPICS,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';

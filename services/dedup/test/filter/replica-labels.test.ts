@@ -3,13 +3,13 @@ import { decode, decompress } from '@tandem/remote-write';
 
 import {
   bodiesOf,
-  emitted,
   createInstance,
+  emitted,
   recordOf,
   runToEnd,
   SETTINGS,
-  TOPICS,
   type TestRequest,
+  TOPICS,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';

@@ -7,9 +7,9 @@ import {
   recordOf,
   runToEnd,
   T0,
+  type TestRequest,
   TOPICS,
   watermarksOf,
-  type TestRequest,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';

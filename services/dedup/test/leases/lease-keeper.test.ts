@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Lease, type LeaseClaim } from '@tandem/leases';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import type { Lease, LeaseClaim } from '@tandem/leases';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { VirtualClock } from '@tandem/testing';
 
 import { DEDUP_METRICS } from '../../src/core/metrics.ts';
-import { LeaseKeeper, type LeaseHolder } from '../../src/leases/lease-keeper.ts';
+import { type LeaseHolder, LeaseKeeper } from '../../src/leases/lease-keeper.ts';
 import { waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
-import { VirtualClock } from '@tandem/testing';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { VirtualClock } from '@tandem/testing';
 
 import { LeasePurge } from '../../src/leases/lease-purge.ts';
 import { waitFor } from '../support/pipeline.ts';

@@ -1,17 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
-import { type ElectionSettings } from '../../src/election/settings.ts';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
+import type { ElectionSettings } from '../../src/election/settings.ts';
 import {
   bodiesOf,
-  emitted,
   createInstance,
+  emitted,
   recordOf,
   runToEnd,
   SETTINGS,
   T0,
-  TOPICS,
   type TestRequest,
+  TOPICS,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { SenderWatch, WATCH_WINDOW_MS, type Distances } from '../../src/senders/sender-watch.ts';
+import { type Distances, SenderWatch, WATCH_WINDOW_MS } from '../../src/senders/sender-watch.ts';
 
 interface SenderProfile {
   readonly replica: string;

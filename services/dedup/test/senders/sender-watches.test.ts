@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { createInstance, recordOf, TOPICS, waitFor, type Sample, type TestRequest } from '../support/pipeline.ts';
+import { createInstance, recordOf, type Sample, type TestRequest, TOPICS, waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { rejectRecord, senderRecord, tenantKey, type Sender } from '@tandem/records';
+import { rejectRecord, type Sender, senderRecord, tenantKey } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
-import { emitted, createInstance, isSettled, recordOf, T0, TOPICS, waitFor } from '../support/pipeline.ts';
+import { createInstance, emitted, isSettled, recordOf, T0, TOPICS, waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
 

@@ -1,30 +1,30 @@
 import { describe, expect, test } from '@jest/globals';
+import type { LogRecord } from '@tandem/log';
 import {
+  activeSettingsRecord,
   rejectRecord,
   SETTINGS_KIND,
-  activeSettingsRecord,
+  type SettingsInForce,
   settingsKey,
   settingsRecord,
-  type SettingsInForce,
 } from '@tandem/records';
-import { type LogRecord } from '@tandem/log';
 import { type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { type DedupService, type DedupSettings } from '../../src/index.ts';
+import type { DedupService, DedupSettings } from '../../src/index.ts';
 import { settingsDocument } from '../../src/settings/settings-document.ts';
 import {
-  emitted,
   createInstance,
+  emitted,
   recordOf,
   runToEnd,
   SETTINGS,
   T0,
+  type TestRequest,
   TOPICS,
   waitFor,
-  type TestRequest,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { type TestRecord, SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
+import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
 
 const QUICK: DedupSettings = { ...SETTINGS, elections: { ...SETTINGS.elections, failoverTimeoutMs: 22_000 } };
 const SLOW: DedupSettings = { ...SETTINGS, elections: { ...SETTINGS.elections, failoverTimeoutMs: 90_000 } };

@@ -1,21 +1,23 @@
-import { type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/leases';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import type { LeaseClaim, LeaseOutcome, LeaseStore } from '@tandem/leases';
+import type { ReadRequest, RecordBatch } from '@tandem/log';
 import { clusterId } from '@tandem/records';
-import { type DedupSettings } from '../../src/index.ts';
+
+import type { DedupSettings } from '../../src/index.ts';
+import { settingsDocument } from '../../src/settings/settings-document.ts';
+import { activeSettingsOutput } from '../../src/settings/settings-records.ts';
 import { createInstance, isSettled, SETTINGS, TOPICS } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import {
-  type TestRecord,
   type ClientOptions,
-  type StepOutcome,
   SimulatedLog,
   SimulatedStorage,
+  type StepOutcome,
+  type TestRecord,
 } from '../support/simulated-log.ts';
-import { type Random } from './world/random.ts';
+import type { Random } from './world/random.ts';
 import { TENANT, type World } from './world/world.ts';
-import { settingsDocument } from '../../src/settings/settings-document.ts';
-import { activeSettingsOutput } from '../../src/settings/settings-records.ts';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type ReadRequest, type RecordBatch } from '@tandem/log';
 
 /** Describes how the log is consumed, which must not affect the output. All lists except `deaths` are cycled. */
 export interface Consumer {

@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import { parseArgs } from 'node:util';
 
-import { type Findings } from './checks/findings.ts';
+import type { Findings } from './checks/findings.ts';
 import { Report } from './report.ts';
 import { simulate } from './simulation.ts';
 import { simulateSpread, traceOfSpread } from './spread/simulate-spread.ts';
 import { traceOf } from './trace.ts';
-import { type World } from './world/world.ts';
+import type { World } from './world/world.ts';
 
 /** This many failing seeds print a full trace. Later ones print only their first violation. */
 const MAX_TRACES = 3;

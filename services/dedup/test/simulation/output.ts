@@ -1,8 +1,8 @@
-import { decodeDedupedHeaders, electionRecord, isWatermark, type Election } from '@tandem/records';
+import { decodeDedupedHeaders, type Election, electionRecord, isWatermark } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
 
 import { T0, TOPICS } from '../support/pipeline.ts';
-import { type SimulatedStorage } from '../support/simulated-log.ts';
+import type { SimulatedStorage } from '../support/simulated-log.ts';
 
 export interface EmittedSample {
   /** The series as `name{target}`. */

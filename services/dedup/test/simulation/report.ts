@@ -1,5 +1,5 @@
-import { type Findings, type SeamWidth } from './checks/findings.ts';
-import { type Scenario } from './world/world.ts';
+import type { Findings, SeamWidth } from './checks/findings.ts';
+import type { Scenario } from './world/world.ts';
 
 /** The upper bounds of the seam width buckets, in scrape intervals. */
 const BUCKETS = [0.5, 0.75, 1, 1.25, 1.5, 2.5, 3.5, Infinity];

@@ -1,20 +1,20 @@
 import { TOPICS } from '../support/pipeline.ts';
-import { type SimulatedStorage } from '../support/simulated-log.ts';
-import { checkWrongClock, hasWrongClock } from './checks/samples.ts';
-import { checkLedger } from './checks/ledger.ts';
+import type { SimulatedStorage } from '../support/simulated-log.ts';
 import { checkElections, checkForgotten, checkHandovers } from './checks/elections.ts';
-import { checkKey } from './checks/seams.ts';
+import { Findings } from './checks/findings.ts';
+import { checkLedger } from './checks/ledger.ts';
 import { checkOutOfOrder } from './checks/out-of-order.ts';
+import { checkWrongClock, hasWrongClock } from './checks/samples.ts';
+import { checkKey } from './checks/seams.ts';
 import { checkWatermarks } from './checks/watermarks.ts';
 import { consume, type Consumer, type InputRecord, roughConsumer, SMOOTH } from './consumer.ts';
-import { Findings } from './checks/findings.ts';
-import { makeWorld } from './world/make-world.ts';
-import { bytesByKey, keyTextOf, outputOf, type Output } from './output.ts';
-import { Random } from './world/random.ts';
-import { historyOf, keyOf, type Entry } from './world/records.ts';
-import { successionsOf, type Term, termsOf } from './model/terms.ts';
 import { viewsOf } from './model/term-view.ts';
-import { type Cluster, type World } from './world/world.ts';
+import { successionsOf, type Term, termsOf } from './model/terms.ts';
+import { bytesByKey, keyTextOf, type Output, outputOf } from './output.ts';
+import { makeWorld } from './world/make-world.ts';
+import { Random } from './world/random.ts';
+import { type Entry, historyOf, keyOf } from './world/records.ts';
+import type { Cluster, World } from './world/world.ts';
 
 export interface Simulation {
   readonly world: World;

@@ -1,10 +1,10 @@
-import { type Findings } from './checks/findings.ts';
-import { keyTextOf, type EmittedSample } from './output.ts';
-import { keyOf, type Entry } from './world/records.ts';
+import type { Findings } from './checks/findings.ts';
 import { successionsOf, type Term, termsOf } from './model/terms.ts';
-import { type Simulation } from './simulation.ts';
+import { type EmittedSample, keyTextOf } from './output.ts';
+import type { Simulation } from './simulation.ts';
 import { sampleText } from './world/prometheus.ts';
-import { type Cluster, type Replica, type World } from './world/world.ts';
+import { type Entry, keyOf } from './world/records.ts';
+import type { Cluster, Replica, World } from './world/world.ts';
 
 /** The maximum number of event lines per key. */
 const MAX_EVENTS = 400;

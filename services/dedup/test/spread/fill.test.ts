@@ -4,10 +4,10 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { barrierRecord, encodeSamplesHeaders, shardId, shardKey, shardRecord } from '@tandem/records';
 import { compress, encode, scan } from '@tandem/remote-write';
 
+import { outputOf } from '../simulation/output.ts';
 import { bodiesOf, createInstance, isSettled, runToEnd, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type TestRecord, type ClientOptions } from '../support/simulated-log.ts';
-import { outputOf } from '../simulation/output.ts';
+import { type ClientOptions, SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
 
 const SPREAD = { ...SETTINGS, spread: [{ tenant: 't', cluster: 'c', shards: 2 }] };
 /** The target's series by shard. Only the first shard has `up`. */

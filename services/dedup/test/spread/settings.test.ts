@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { clusterKey, isSettings, settingsKey, settingsRecord } from '@tandem/records';
 import { partitionOf } from '@tandem/log';
+import { clusterKey, isSettings, settingsKey, settingsRecord } from '@tandem/records';
 
-import { type DedupSettings } from '../../src/index.ts';
+import type { DedupSettings } from '../../src/index.ts';
 import { T0, TOPICS } from '../support/pipeline.ts';
 import { PARTITIONS, SPREAD_SETTINGS, type SpreadHarness, startHarness, stopHarnesses } from './spread-harness.ts';
 

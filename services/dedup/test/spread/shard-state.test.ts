@@ -5,9 +5,9 @@ import {
   decideShard,
   DOUBT_MS,
   NEW_SHARD,
-  withoutDoubt,
   type ShardInput,
   type ShardState,
+  withoutDoubt,
 } from '../../src/spread/shard-state.ts';
 
 const following = (epoch: number, replica: string): ShardState => ({ kind: 'following', epoch, replica });

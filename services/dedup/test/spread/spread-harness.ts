@@ -1,32 +1,32 @@
+import { partitionOf } from '@tandem/log';
 import {
+  type Barrier,
   barrierRecord,
   clusterKey,
+  type Command,
   COMMAND_KIND,
   commandRecord,
+  type Election,
   electionRecord,
   HEADER,
   heartbeatRecord,
-  shardKey,
-  type Barrier,
-  type Command,
-  type Election,
   type SampleSpan,
+  shardKey,
 } from '@tandem/records';
-import { partitionOf } from '@tandem/log';
 import { createMetrics, type Metrics } from '@tandem/runtime/telemetry';
 
-import { type DedupService, type DedupSettings } from '../../src/index.ts';
+import type { DedupService, DedupSettings } from '../../src/index.ts';
 import {
   createInstance,
+  type InstanceOptions,
   isSettled,
   recordOf,
   samplesOf,
   SETTINGS,
   T0,
+  type TestRequest,
   TOPICS,
   waitFor,
-  type InstanceOptions,
-  type TestRequest,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';

@@ -2,10 +2,10 @@ import { describe, expect, test } from '@jest/globals';
 import { barrierRecord } from '@tandem/records';
 import fc from 'fast-check';
 
-import { TOPICS } from '../support/pipeline.ts';
 import { bytesByKey } from '../simulation/output.ts';
-import { type SimulatedStorage } from '../support/simulated-log.ts';
-import { PARTITIONS, partitionOfShard, SpreadHarness } from './spread-harness.ts';
+import { TOPICS } from '../support/pipeline.ts';
+import type { SimulatedStorage } from '../support/simulated-log.ts';
+import { partitionOfShard, PARTITIONS, SpreadHarness } from './spread-harness.ts';
 
 const SHARDS = [0, 1, 2, 3] as const;
 const INTERVAL_S = 5;

@@ -1,20 +1,20 @@
-import { type LeaseStore } from '@tandem/leases';
+import type { LeaseStore } from '@tandem/leases';
+import type { LogRecord } from '@tandem/log';
 import {
+  type BodyProtocol,
   clusterKey,
   decodeDedupedHeaders,
   encodeSamplesHeaders,
   isWatermark,
   unpairedKey,
   watermarkOf,
-  type BodyProtocol,
 } from '@tandem/records';
 import { compress, decode, decompress, encode } from '@tandem/remote-write';
-import { type LogRecord } from '@tandem/log';
-import { createMetrics, NO_LOGGER, type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import { createMetrics, type Logger, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { createDedup, dedupTopics, type DedupService, type DedupSettings } from '../../src/index.ts';
+import { createDedup, type DedupService, type DedupSettings, dedupTopics } from '../../src/index.ts';
 import { CountingClock } from './counting-clock.ts';
-import { type TestRecord, type SimulatedLog, type SimulatedStorage } from './simulated-log.ts';
+import type { SimulatedLog, SimulatedStorage, TestRecord } from './simulated-log.ts';
 
 export const TOPICS = dedupTopics('');
 export const T0 = 1_700_000_000_000;

@@ -1,4 +1,4 @@
-import { LeaseStoreError, type Lease, type LeaseClaim, type LeaseOutcome, type LeaseStore } from '@tandem/leases';
+import { type Lease, type LeaseClaim, type LeaseOutcome, type LeaseStore, LeaseStoreError } from '@tandem/leases';
 
 /** A fake lease store that grants every request unless a test overrides it. */
 export class ScriptedLeases implements LeaseStore {

@@ -1,9 +1,9 @@
+import { clusterId } from '@tandem/records';
+
 import { MarkerSchedule } from '../../src/catch-up/orphans.ts';
 import { ElectionTable } from '../../src/election/election-table.ts';
 import { SeamTable } from '../../src/failover/seam-table.ts';
-import { clusterId } from '@tandem/records';
-
-import { SETTINGS, T0, valueOf, type TestRequest } from './pipeline.ts';
+import { SETTINGS, T0, type TestRequest, valueOf } from './pipeline.ts';
 
 /** A seam looks back at most this far plus the seam window. */
 const HOUR_MS = 3_600_000;

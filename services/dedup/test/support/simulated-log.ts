@@ -1,8 +1,8 @@
 import {
-  LogError,
   type Claim,
   type JoinRequest,
   type Log,
+  LogError,
   type LogRecord,
   type Membership,
   type OutgoingRecord,

@@ -1,9 +1,9 @@
 import { type Canonical, compress, inflate, rewrite, type Summary, toCanonical } from '@tandem/remote-write';
 
 import { limitsOf, tooManyEntries } from '../limits.ts';
-import { type IncomingRequest, scanRequest } from './request.ts';
-import { type Refusal, toRefusal, refuse } from '../refusal.ts';
+import { type Refusal, refuse, toRefusal } from '../refusal.ts';
 import { type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
+import { type IncomingRequest, scanRequest } from './request.ts';
 
 /** Validates a request and turns it into log records, reusing the received body if possible. It performs no I/O. */
 export function planRequest(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {

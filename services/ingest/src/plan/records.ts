@@ -1,10 +1,11 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { encodeSamplesHeaders, type SamplesHeaders, tenantKey, unpairedKey } from '@tandem/records';
 import { compress, type Group, type GroupKey, scan, splitBySize, type Summary } from '@tandem/remote-write';
-import { type Refusal, toRefusal, type RefusalReason, refuse } from '../refusal.ts';
-import { type IngestSettings } from '../settings.ts';
-import { type Partitioner } from './partitioner.ts';
-import { type IncomingRequest } from './request.ts';
+
+import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
+import type { IngestSettings } from '../settings.ts';
+import type { Partitioner } from './partitioner.ts';
+import type { IncomingRequest } from './request.ts';
 
 /** Settings completed with the log's partition counts. */
 export interface PlanSettings extends IngestSettings {

@@ -1,9 +1,10 @@
-import { type Clock, type Component } from '@tandem/runtime/lifecycle';
+import { type OutgoingRecord, partitionOf, type RecordAppender, type RecordReader } from '@tandem/log';
 import { clusterKey, type Heartbeat, heartbeatRecord, type SamplesHeaders, type ShardsOf } from '@tandem/records';
-import { partitionOf, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
-import { type Instruments, type Logger } from '@tandem/runtime/telemetry';
-import { type INGEST_METRICS } from '../metrics.ts';
-import { type Part } from '../plan/records.ts';
+import type { Clock, Component } from '@tandem/runtime/lifecycle';
+import type { Instruments, Logger } from '@tandem/runtime/telemetry';
+
+import type { INGEST_METRICS } from '../metrics.ts';
+import type { Part } from '../plan/records.ts';
 import { ResentRequests } from './resent-requests.ts';
 
 export const HEARTBEAT_INTERVAL_MS = 1000;

@@ -1,4 +1,4 @@
-import { type Part } from '../plan/records.ts';
+import type { Part } from '../plan/records.ts';
 
 /**
  * Requests remembered per replica. Each shard of a Prometheus queue retries before it sends anything new, and a queue

@@ -1,11 +1,12 @@
-import { clusterKey, shardKey, type SpreadCluster, shardCountLookup } from '@tandem/records';
+import { clusterKey, shardCountLookup, shardKey, type SpreadCluster } from '@tandem/records';
 import { type Group, type GroupKey, split } from '@tandem/remote-write';
-import { type Clock, type Component } from '@tandem/runtime/lifecycle';
+import type { Clock, Component } from '@tandem/runtime/lifecycle';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
-import { type IngestMetrics } from '../metrics.ts';
+
+import type { IngestMetrics } from '../metrics.ts';
 import { BY_CLUSTER, type PairKey, type Partitioner } from '../plan/partitioner.ts';
-import { type Plan } from '../plan/records.ts';
-import { type IngestSettings } from '../settings.ts';
+import type { Plan } from '../plan/records.ts';
+import type { IngestSettings } from '../settings.ts';
 import { type HeartbeatOptions, Heartbeats } from './heartbeats.ts';
 
 /** The rest of ingest supports spread clusters through this interface alone. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { decodeSamplesHeaders, type HaPair } from '@tandem/records';
-import { planRequest } from '../../src/plan/plan.ts';
-import { type Plan } from '../../src/plan/records.ts';
 
-import { body, SENDER, SETTINGS, T0, type SeriesSpec } from '../requests.ts';
+import { planRequest } from '../../src/plan/plan.ts';
+import type { Plan } from '../../src/plan/records.ts';
+import { body, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
 /** These tests cover ingest's rows of the HA tracker conformance table in services/dedup/SPEC.md. */
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
+import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 import { compress, decode, decompress, type Protocol } from '@tandem/remote-write';
-import { partitionOf, type OutgoingRecord } from '@tandem/log';
-import { planRequest } from '../../src/plan/plan.ts';
-import { type Plan } from '../../src/plan/records.ts';
 
-import { type Refusal } from '../../src/refusal.ts';
-import { body, SENDER, SETTINGS, T0, type SeriesSpec } from '../requests.ts';
+import { planRequest } from '../../src/plan/plan.ts';
+import type { Plan } from '../../src/plan/records.ts';
+import type { Refusal } from '../../src/refusal.ts';
+import { body, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
 const A: SeriesSpec = { cluster: 'c1', replica: 'a' };
 const B: SeriesSpec = { cluster: 'c1', replica: 'b' };

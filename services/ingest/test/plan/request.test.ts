@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { decode, decompress, type NamedPair, type Protocol } from '@tandem/remote-write';
-import { planRequest } from '../../src/plan/plan.ts';
-import { type Plan, type PlanSettings } from '../../src/plan/records.ts';
 
+import { planRequest } from '../../src/plan/plan.ts';
+import type { Plan, PlanSettings } from '../../src/plan/records.ts';
 import { parseNamedPair } from '../../src/plan/request.ts';
 import { shardPartitioner } from '../../src/spread/spread.ts';
 import { body, headersIn, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';

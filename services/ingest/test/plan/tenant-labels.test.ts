@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { HEADER } from '@tandem/records';
-import { type Protocol, type TenantLabels } from '@tandem/remote-write';
-import { planRequest } from '../../src/plan/plan.ts';
-import { type Plan, type PlanSettings } from '../../src/plan/records.ts';
-import { shardPartitioner } from '../../src/spread/spread.ts';
+import type { Protocol, TenantLabels } from '@tandem/remote-write';
 
+import { planRequest } from '../../src/plan/plan.ts';
+import type { Plan, PlanSettings } from '../../src/plan/records.ts';
+import { shardPartitioner } from '../../src/spread/spread.ts';
 import { body, headersIn, LABELS, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
 const OWN: TenantLabels = { clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica', defaults: LABELS };

@@ -1,19 +1,19 @@
 import { describe, expect, it } from '@jest/globals';
-import { decodeSamplesHeaders, heartbeatRecord, shardKey, shardCountLookup, type Heartbeat } from '@tandem/records';
-import { decode, decompress, type Protocol } from '@tandem/remote-write';
+import { LogError, type OutgoingRecord, partitionOf, type Position, type RecordAppender } from '@tandem/log';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
-import { type HttpRequest } from '@tandem/runtime/server';
-import { LogError, partitionOf, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
-import { createMetrics, NO_LOGGER, type Metrics } from '@tandem/runtime/telemetry';
+import { decodeSamplesHeaders, type Heartbeat, heartbeatRecord, shardCountLookup, shardKey } from '@tandem/records';
+import { decode, decompress, type Protocol } from '@tandem/remote-write';
+import type { HttpRequest } from '@tandem/runtime/server';
+import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { VirtualClock } from '@tandem/testing';
 
-import { Heartbeats, HEARTBEAT_INTERVAL_MS, MAX_TALLIES } from '../../src/spread/heartbeats.ts';
 import { createIngest } from '../../src/ingest.ts';
 import { INGEST_METRICS } from '../../src/metrics.ts';
 import { planRequest } from '../../src/plan/plan.ts';
-import { type Plan } from '../../src/plan/records.ts';
+import type { Plan } from '../../src/plan/records.ts';
+import { HEARTBEAT_INTERVAL_MS, Heartbeats, MAX_TALLIES } from '../../src/spread/heartbeats.ts';
 import { shardPartitioner } from '../../src/spread/spread.ts';
-import { body, SENDER, SETTINGS, T0, type SeriesSpec } from '../requests.ts';
+import { body, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
 const SPREAD = [{ tenant: 't', cluster: 'big', shards: 4 }];
 const shardsOf = shardCountLookup(SPREAD);

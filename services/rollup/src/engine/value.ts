@@ -1,5 +1,5 @@
 import { type Buckets, compact, type FloatHistogram } from '@tandem/prometheus/histogram';
-import { type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
 export type Value = number | FloatHistogram;
 

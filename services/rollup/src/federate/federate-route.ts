@@ -1,3 +1,5 @@
+import { setImmediate } from 'node:timers/promises';
+
 import {
   type ExpositionFormat,
   type ExpositionWriter,
@@ -5,14 +7,14 @@ import {
   negotiateFormat,
   type WrittenSample,
 } from '@tandem/prometheus/exposition';
-import { formatProblem, METRIC_NAME, parseSelector, type Selector } from '@tandem/prometheus/promql';
-import { type HttpRequest, type HttpResponse, type ReadinessCheck, type Route } from '@tandem/runtime/server';
-import { compareText, type Label, type Matcher, patternSizeProblem } from '@tandem/prometheus/series';
-import { type MetricMetadata } from './metadata.ts';
-import { type CachedSeries, type NewestSamples } from './newest-samples.ts';
-import { type FederationSettings } from '../settings.ts';
 import { hasCustomBuckets } from '@tandem/prometheus/histogram';
-import { setImmediate } from 'node:timers/promises';
+import { formatProblem, METRIC_NAME, parseSelector, type Selector } from '@tandem/prometheus/promql';
+import { compareText, type Label, type Matcher, patternSizeProblem } from '@tandem/prometheus/series';
+import type { HttpRequest, HttpResponse, ReadinessCheck, Route } from '@tandem/runtime/server';
+
+import type { FederationSettings } from '../settings.ts';
+import type { MetricMetadata } from './metadata.ts';
+import type { CachedSeries, NewestSamples } from './newest-samples.ts';
 
 interface FederateRouteOptions {
   readonly samples: NewestSamples;

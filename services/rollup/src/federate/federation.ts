@@ -1,15 +1,15 @@
+import type { RecordReader } from '@tandem/log';
 import { every } from '@tandem/runtime/lifecycle';
-import { type ReadinessCheck, type Route } from '@tandem/runtime/server';
-import { type RecordReader } from '@tandem/log';
-import { type Logger, type Metrics } from '@tandem/runtime/telemetry';
+import type { ReadinessCheck, Route } from '@tandem/runtime/server';
+import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 
+import type { ActiveRules } from '../active-rules.ts';
 import { ROLLUP_METRICS } from '../metrics.ts';
-import { type ActiveRules } from '../active-rules.ts';
+import type { FederationSettings } from '../settings.ts';
 import { federateRoute } from './federate-route.ts';
 import { currentMetadata } from './metadata.ts';
 import { NewestSamples } from './newest-samples.ts';
 import { RollupsReader } from './rollups-reader.ts';
-import { type FederationSettings } from '../settings.ts';
 
 /** The interval at which inactive series are evicted. */
 const EVICT_INTERVAL_MS = 15_000;

@@ -1,8 +1,9 @@
+import type { LogRecord } from '@tandem/log';
 import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { type SampleReader } from '@tandem/remote-write';
 import { type Label, toHex } from '@tandem/prometheus/series';
-import { type LogRecord } from '@tandem/log';
+import type { SampleReader } from '@tandem/remote-write';
+
 import { readBody, sortedLabels } from '../records/read-body.ts';
 
 interface NewestSamplesOptions {

@@ -1,6 +1,7 @@
-import { wait } from '@tandem/runtime/lifecycle';
-import { isFederated } from '@tandem/records';
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
+import { isFederated } from '@tandem/records';
+import { wait } from '@tandem/runtime/lifecycle';
+
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 
 interface RollupsReaderOptions {

@@ -1,12 +1,13 @@
-import { type CompleteEvaluation, PendingEvaluations } from '../engine/merge/pending-evaluations.ts';
-import { type Element, type LastRecorded } from '../engine/value.ts';
-import { evaluateRules, type RuleOutcome, updateHistory } from '../engine/merge/merge-stage.ts';
-import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
-import { RecordedHistory } from '../engine/merge/recorded-history.ts';
-import { type Label } from '@tandem/prometheus/series';
-import { type PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { type RollupSettings } from '../settings.ts';
+import type { Label } from '@tandem/prometheus/series';
+
+import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import { labelsKey } from '../engine/labels/grouping.ts';
+import { evaluateRules, type RuleOutcome, updateHistory } from '../engine/merge/merge-stage.ts';
+import { type CompleteEvaluation, PendingEvaluations } from '../engine/merge/pending-evaluations.ts';
+import { RecordedHistory } from '../engine/merge/recorded-history.ts';
+import type { PlannedGroup } from '../engine/plan/plan-groups.ts';
+import type { Element, LastRecorded } from '../engine/value.ts';
+import type { RollupSettings } from '../settings.ts';
 
 interface GroupStateOptions {
   readonly planned: PlannedGroup;

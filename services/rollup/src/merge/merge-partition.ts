@@ -1,16 +1,16 @@
+import type { Claim, LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
+import type { Label } from '@tandem/prometheus/series';
 import { rollupProgressRecord } from '@tandem/records';
-import { type CompleteEvaluation } from '../engine/merge/pending-evaluations.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/plan-groups.ts';
-import { HOME_PARTITION, type RuleOutcome } from '../engine/merge/merge-stage.ts';
-import { labelsKey } from '../engine/labels/grouping.ts';
-import { type Label } from '@tandem/prometheus/series';
-import { type Claim, type LogRecord, type OutgoingRecord, type RecordReader } from '@tandem/log';
 
+import type { ActiveRules } from '../active-rules.ts';
+import { labelsKey } from '../engine/labels/grouping.ts';
+import { HOME_PARTITION, type RuleOutcome } from '../engine/merge/merge-stage.ts';
+import type { CompleteEvaluation } from '../engine/merge/pending-evaluations.ts';
+import { groupNameOf, type PlannedGroup } from '../engine/plan/plan-groups.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
-import { type ActiveRules } from '../active-rules.ts';
-import { type RollupSettings } from '../settings.ts';
+import type { RollupSettings } from '../settings.ts';
 import { GroupState, type LastEvaluation, type MissingHistory, type TenantOutcome } from './group-state.ts';
 import { readLastRecorded, restoreHistory } from './restore.ts';
 

@@ -1,18 +1,19 @@
+import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
+import type { Label } from '@tandem/prometheus/series';
 import { HEADER, isBody } from '@tandem/records';
-import { type SampleReader } from '@tandem/remote-write';
-import { mergePartitionOf } from '../engine/merge/merge-stage.ts';
-import { type RecordedSample } from '../engine/merge/recorded-history.ts';
-import { type Label } from '@tandem/prometheus/series';
-import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
-import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
-import { type RollupSettings } from '../settings.ts';
-import { type GroupState, type MissingHistory, type SeriesByKey } from './group-state.ts';
-import { type Element } from '../engine/value.ts';
+import type { SampleReader } from '@tandem/remote-write';
+
 import { labelsKey } from '../engine/labels/grouping.ts';
-import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
-import { type RecordedWindow } from '../engine/plan/program.ts';
+import { mergePartitionOf } from '../engine/merge/merge-stage.ts';
+import type { RecordedSample } from '../engine/merge/recorded-history.ts';
+import type { PlannedGroup } from '../engine/plan/plan-groups.ts';
+import type { RecordedWindow } from '../engine/plan/program.ts';
+import type { Element } from '../engine/value.ts';
+import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
+import type { RollupSettings } from '../settings.ts';
+import type { GroupState, MissingHistory, SeriesByKey } from './group-state.ts';
 
 const SKIPPED = -1;
 

@@ -1,9 +1,10 @@
-import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
+import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import type { Label } from '@tandem/prometheus/series';
 import { type Parts, partsRecord } from '@tandem/records';
-import { type GroupPartial, type PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { type SourcePartials } from '../engine/merge/pending-evaluations.ts';
-import { type Label } from '@tandem/prometheus/series';
-import { type LogRecord, type OutgoingRecord } from '@tandem/log';
+
+import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
+import type { SourcePartials } from '../engine/merge/pending-evaluations.ts';
 
 const encoder = new TextEncoder();
 

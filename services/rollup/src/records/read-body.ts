@@ -1,7 +1,7 @@
+import type { LogRecord } from '@tandem/log';
+import { compareText, type Label } from '@tandem/prometheus/series';
 import { decodeDedupedHeaders, type SampleSpan } from '@tandem/records';
 import { inflate, readSamples, type SampleReader, throwIfNoMemory } from '@tandem/remote-write';
-import { compareText, type Label } from '@tandem/prometheus/series';
-import { type LogRecord } from '@tandem/log';
 
 /** A sender's clock may be this far ahead of the log's, so a search by sample time starts this much earlier. */
 export const CLOCK_SKEW_MS = 60_000;

@@ -1,8 +1,3 @@
-import { toMessage } from '@tandem/prometheus/histogram';
-import { encodeDedupedHeaders, FEDERATED_KIND, HEADER, rollupProgressRecord } from '@tandem/records';
-import { compress, encode, type SeriesInput } from '@tandem/remote-write';
-import { type Element } from '../engine/value.ts';
-import { type Label } from '@tandem/prometheus/series';
 import {
   lastRecordBefore,
   type OutgoingRecord,
@@ -10,6 +5,12 @@ import {
   type RecordHeaders,
   type RecordReader,
 } from '@tandem/log';
+import { toMessage } from '@tandem/prometheus/histogram';
+import type { Label } from '@tandem/prometheus/series';
+import { encodeDedupedHeaders, FEDERATED_KIND, HEADER, rollupProgressRecord } from '@tandem/records';
+import { compress, encode, type SeriesInput } from '@tandem/remote-write';
+
+import type { Element } from '../engine/value.ts';
 
 /** This keeps a typical body to a few hundred KiB before compression. */
 const SERIES_PER_RECORD = 1000;

@@ -1,7 +1,7 @@
 import { templateProblem } from '@tandem/alertmanager/config';
-import { type Decoding, type Refuse } from '@tandem/alertmanager/go-yaml';
+import type { Decoding, Refuse } from '@tandem/alertmanager/go-yaml';
 
-import { type GroupNode, type RuleNode } from './schema.ts';
+import type { GroupNode, RuleNode } from './schema.ts';
 
 /** The functions available in alerting rule templates. */
 const TEMPLATE_FUNCTIONS: ReadonlySet<string> = new Set(

@@ -1,5 +1,6 @@
-import { type RuleGroup } from '../engine/plan/rule.ts';
 import xxhash from 'xxhash-wasm';
+
+import type { RuleGroup } from '../engine/plan/rule.ts';
 
 const hasher = await xxhash();
 const encoder = new TextEncoder();

@@ -1,16 +1,16 @@
 import {
   Decoding,
+  DecodingAborted,
   FAILED,
   isNull,
   type Problem,
   readDocument,
-  DecodingAborted,
   type YamlNode,
 } from '@tandem/alertmanager/go-yaml';
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
-import { type RecordingRule, type RuleGroup } from '../engine/plan/rule.ts';
-import { type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
+import type { RecordingRule, RuleGroup } from '../engine/plan/rule.ts';
 import { checkGroup, checkRule, refuserOf } from './check-rules.ts';
 import { type GroupNode, ruleFile, type RuleFileNode, type RuleNode } from './schema.ts';
 

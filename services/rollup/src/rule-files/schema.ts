@@ -1,8 +1,8 @@
 import {
   FAILED,
-  omitEmpty,
   integer,
   list,
+  omitEmpty,
   optional,
   parsed,
   struct,

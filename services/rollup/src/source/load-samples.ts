@@ -1,9 +1,10 @@
+import type { Claim, LogRecord, RecordReader } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
-import { type SampleReader } from '@tandem/remote-write';
-import { type SourceEvaluator } from '../engine/source/source-evaluator.ts';
-import { type Claim, type LogRecord, type RecordReader } from '@tandem/log';
-import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
 import { isWatermark, watermarkOf } from '@tandem/records';
+import type { SampleReader } from '@tandem/remote-write';
+
+import type { SourceEvaluator } from '../engine/source/source-evaluator.ts';
+import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
 
 export interface SourceObserver {
   /** A sample arrived after the group's evaluation that should have included it. */

@@ -1,9 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { hasWatermark, isWatermark, watermarkOf } from '@tandem/records';
-import { HOME_PARTITION, mergePartitionOf } from '../engine/merge/merge-stage.ts';
-import { type SourceEvaluation, SourceEvaluator } from '../engine/source/source-evaluator.ts';
-import { type GroupPartial, type PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { type PlannedGroup } from '../engine/plan/plan-groups.ts';
+
 import {
   type Claim,
   type ConsumerGroups,
@@ -16,10 +12,16 @@ import {
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
+import { hasWatermark, isWatermark, watermarkOf } from '@tandem/records';
+
+import type { ActiveRules } from '../active-rules.ts';
+import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
+import { HOME_PARTITION, mergePartitionOf } from '../engine/merge/merge-stage.ts';
+import type { PlannedGroup } from '../engine/plan/plan-groups.ts';
+import { type SourceEvaluation, SourceEvaluator } from '../engine/source/source-evaluator.ts';
 import { encodePartials } from '../records/partials.ts';
 import { readCommonProgress } from '../records/rollups.ts';
-import { type ActiveRules } from '../active-rules.ts';
-import { type RollupSettings } from '../settings.ts';
+import type { RollupSettings } from '../settings.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows, type SourceObserver } from './load-samples.ts';
 
 /** A transaction is committed once it has this many records. */

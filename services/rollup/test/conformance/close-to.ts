@@ -1,4 +1,4 @@
-import { type Value } from '../../src/engine/value.ts';
+import type { Value } from '../../src/engine/value.ts';
 
 /** A rule's output by series. Histograms are flattened into their fields. */
 export type RecordedNumbers = Readonly<Record<string, number>>;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
-
 import { evaluate, fill, historyOf, keyOf } from '../prometheus/evaluate.ts';
 import { closeTo, numbersOf } from './close-to.ts';
 import { FAILING_RULES, failingRuleFile, SERIES } from './failing-rules.ts';

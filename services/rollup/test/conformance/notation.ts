@@ -1,9 +1,9 @@
 import { add, type Buckets, type FloatHistogram, type ResetHint } from '@tandem/prometheus/histogram';
 import { parseSelector } from '@tandem/prometheus/promql';
-import { type Value } from '../../src/engine/value.ts';
-import { type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
-import { type TestSample } from '../prometheus/series.ts';
+import type { Value } from '../../src/engine/value.ts';
+import type { TestSample } from '../prometheus/series.ts';
 
 /** Reads `up{job="node"}`: the labels of one series. */
 export function readSeries(text: string): readonly Label[] {

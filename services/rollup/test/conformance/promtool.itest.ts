@@ -10,7 +10,7 @@ import { pathOf, TEST_FILES } from './test-files.ts';
 
 const describeWith = await requires(promtool3);
 
-describeWith("promtool confirms that", () => {
+describeWith('promtool confirms that', () => {
   const dir = tempDir('failing-rules');
   afterAll(() => dir.remove());
 
@@ -19,7 +19,7 @@ describeWith("promtool confirms that", () => {
     expect(await runPromtool('test', 'rules', ...files)).toMatchObject({ exitCode: 0 });
   });
 
-  test("the failing rules fail with the expected errors", async () => {
+  test('the failing rules fail with the expected errors', async () => {
     const [rules, tests] = ['rules.yml', 'test.yml'].map((name) => path.join(dir.path, name)) as [string, string];
     const series = SERIES.map((one) => ({ series: one, values: '1x5' }));
     writeFileSync(rules, failingRuleFile());

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-import { type Value } from '../../src/engine/value.ts';
 import { parse } from 'yaml';
 
-import { type TestSeries } from '../prometheus/series.ts';
+import type { Value } from '../../src/engine/value.ts';
+import type { TestSeries } from '../prometheus/series.ts';
 import { readSeries, readValue, readValues } from './notation.ts';
 
 /** The `promtool test rules` files, each next to its rule file. */

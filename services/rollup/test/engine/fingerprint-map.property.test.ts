@@ -31,7 +31,7 @@ test('series are found by their fingerprints, in any order, until they are remov
   );
 });
 
-test("the map grows and reuses the space of removed series", () => {
+test('the map grows and reuses the space of removed series', () => {
   const map = new FingerprintMap();
   for (let round = 0; round < 10; round++) {
     for (let number = 0; number < 5000; number++) map.set(round, number * 7, number);

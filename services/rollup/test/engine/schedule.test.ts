@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type PlannedGroup } from '../../src/engine/index.ts';
+import type { PlannedGroup } from '../../src/engine/index.ts';
 import { Schedule } from '../../src/engine/source/schedule.ts';
 
 const MINUTE = 60_000;

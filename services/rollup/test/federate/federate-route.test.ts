@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
-import { type SeriesInput } from '@tandem/remote-write';
+import type { SeriesInput } from '@tandem/remote-write';
 import { until } from '@tandem/testing';
 
-import { type FederationSettings } from '../../src/index.ts';
+import type { FederationSettings } from '../../src/index.ts';
 import { Federated, seriesOf, textOf, type Writing } from './federated.ts';
 
 const NOW_MS = 1_700_000_000_000;

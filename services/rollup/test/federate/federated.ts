@@ -1,12 +1,12 @@
 import { Buffer } from 'node:buffer';
 
-import { type SeriesInput } from '@tandem/remote-write';
-import { type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
-import { type HttpResponse } from '@tandem/runtime/server';
-import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import type { SeriesInput } from '@tandem/remote-write';
+import type { HttpResponse } from '@tandem/runtime/server';
+import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
+import type { PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
 import { createFederation, type Federation, type FederationSettings } from '../../src/index.ts';
 import { bodyRecord } from '../body-record.ts';
 

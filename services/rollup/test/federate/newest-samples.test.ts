@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type LogRecord } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
 
 import { NewestSamples } from '../../src/federate/newest-samples.ts';
 import { bodyRecord } from '../body-record.ts';

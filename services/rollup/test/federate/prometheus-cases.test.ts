@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 
-import { type FederationSettings } from '../../src/index.ts';
+import type { FederationSettings } from '../../src/index.ts';
 import { Federated, seriesOf, textOf } from './federated.ts';
 
 const MINUTE = 60_000;
@@ -39,7 +39,7 @@ async function federated(settings: Partial<FederationSettings> = {}): Promise<Fe
 
 afterAll(() => Promise.all(instances.map((instance) => instance.stop())));
 
-describe("the federation test cases of Prometheus", () => {
+describe('the federation test cases of Prometheus', () => {
   let instance: Federated;
   beforeAll(async () => {
     instance = await federated();
@@ -78,7 +78,7 @@ describe("the federation test cases of Prometheus", () => {
     expect(await instance.ask(new URLSearchParams({ 'match[]': selector }))).toEqual({ status: 400, body });
   });
 
-  test("each family is untyped and has its samples together", async () => {
+  test('each family is untyped and has its samples together', async () => {
     const { body } = await instance.ask(new URLSearchParams({ 'match[]': "{foo='boo'}" }));
     expect(textOf(body)).toBe(
       ['# TYPE test_metric1 untyped', BOO, '# TYPE test_metric2 untyped', SECOND, ''].join('\n'),
@@ -87,7 +87,7 @@ describe("the federation test cases of Prometheus", () => {
 });
 
 describe('external labels', () => {
-  test("are added to series that lack them, along with instance=\"\"", async () => {
+  test('are added to series that lack them, along with instance=""', async () => {
     const instance = await federated({
       externalLabels: [
         { name: 'zone', value: 'ie' },
@@ -103,7 +103,7 @@ describe('external labels', () => {
     ]);
   });
 
-  test("an external instance label replaces the empty one", async () => {
+  test('an external instance label replaces the empty one', async () => {
     const instance = await federated({ externalLabels: [{ name: 'instance', value: 'baz' }] });
     expect(await instance.lines("{__name__=~'.+'}")).toEqual([
       BAR,
@@ -115,7 +115,7 @@ describe('external labels', () => {
   });
 });
 
-describe("before the reader has caught up", () => {
+describe('before the reader has caught up', () => {
   test.each([
     ['', 503],
     ['test_metric1', 503],

@@ -150,14 +150,14 @@ describeWithPrometheus('the same samples', () => {
     { selectors: ['up up'] },
     { selectors: [' '] },
     { selectors: ['5'] },
-  ])("give the same text response for $selectors", async ({ selectors }) => {
+  ])('give the same text response for $selectors', async ({ selectors }) => {
     for (const accept of ['*/*', 'text/plain;version=0.0.4;escaping=allow-utf-8', 'text/plain;escaping=values']) {
       const [theirs, ours] = await askBoth(selectors, accept);
       expect(asText(ours)).toEqual(asText(theirs));
     }
   });
 
-  test.each(['*/*', PROTOBUF])("are compressed if the client accepts gzip (%s)", async (accept) => {
+  test.each(['*/*', PROTOBUF])('are compressed if the client accepts gzip (%s)', async (accept) => {
     const headers = { accept, 'accept-encoding': 'gzip' };
     for (const { url } of [prometheus, server]) {
       const response = await fetch(`${url}/federate?match[]={job!="h"}`, { headers });
@@ -177,7 +177,7 @@ describeWithPrometheus('the same samples', () => {
     ['exponential', 'underscores', 1],
     ['gauges', 'underscores', 1],
     ['custom', 'underscores', 1],
-  ])("give the same protobuf response for %s with escaping=%s", async (selector, escaping, families) => {
+  ])('give the same protobuf response for %s with escaping=%s', async (selector, escaping, families) => {
     const [theirs, ours] = await askBoth([selector], `${PROTOBUF};escaping=${escaping}`);
     expect(ours.contentType).toBe(theirs.contentType);
     expect(familiesOf(ours.body)).toHaveLength(families);
@@ -239,7 +239,7 @@ describeWithPrometheus('a Prometheus that scrapes', () => {
     await federated.stop();
   });
 
-  test("with honor_labels gets the same series, values and metadata", async () => {
+  test('with honor_labels gets the same series, values and metadata', async () => {
     const query = '{job=~"a|b|h"}';
     const theirs = await instant(source, query, endMs);
     expect(theirs).toHaveLength(17);

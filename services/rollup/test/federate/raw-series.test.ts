@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { isBody, isFederated } from '@tandem/records';
 import { parseExpression } from '@tandem/prometheus/promql';
+import { isBody, isFederated } from '@tandem/records';
+
 import { evaluateRules } from '../../src/engine/merge/merge-stage.ts';
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
+import type { RuleGroup } from '../../src/engine/plan/rule.ts';
 import { SourceStage } from '../../src/engine/source/source-stage.ts';
-import { type RuleGroup } from '../../src/engine/plan/rule.ts';
-
 import { encodeRecorded } from '../../src/records/rollups.ts';
 
 const LIMIT = 2;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { MemoryLog } from '@tandem/log/memory';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
 import { createFederation, type Federation } from '../../src/index.ts';
@@ -65,7 +65,7 @@ async function answered(text: string): Promise<readonly string[]> {
   return (await ask()).trim().split('\n');
 }
 
-test("a recorded series can be scraped until it goes stale", async () => {
+test('a recorded series can be scraped until it goes stale', async () => {
   // Rules begin after the first watermark they find.
   await scrape(0, { api: 1, db: 1 });
   await scrape(1, { api: 2, db: 5 });

@@ -33,7 +33,7 @@ class FailingLog extends MemoryLog {
   }
 }
 
-test("retries every failure until it has caught up and is tailing the log", async () => {
+test('retries every failure until it has caught up and is tailing the log', async () => {
   const storage = new MemoryLogStorage(() => 0);
   storage.create({ name: TOPIC, partitions: 1, policy: 'delete', maxRecordBytes: 1 << 20 });
   const log = new FailingLog(storage);

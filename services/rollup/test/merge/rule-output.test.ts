@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { type FloatHistogram } from '@tandem/prometheus/histogram';
-import { type Element } from '../../src/engine/value.ts';
-import { type RuleOutcome } from '../../src/engine/merge/merge-stage.ts';
+import type { FloatHistogram } from '@tandem/prometheus/histogram';
 
-import { encodeRecorded } from '../../src/records/rollups.ts';
+import type { RuleOutcome } from '../../src/engine/merge/merge-stage.ts';
+import type { Element } from '../../src/engine/value.ts';
 import { RecordedSeries } from '../../src/merge/group-state.ts';
+import { encodeRecorded } from '../../src/records/rollups.ts';
 
 const elementOf = (name: string, value: Element['value'] = 1): Element => ({
   labels: [{ name: 'a', value: name }],

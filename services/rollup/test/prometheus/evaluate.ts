@@ -1,14 +1,14 @@
-import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
-import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
-import { type GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
-import { labelsKey } from '../../src/engine/labels/grouping.ts';
-import { planGroups, type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
-import { RecordedHistory } from '../../src/engine/merge/recorded-history.ts';
-import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
-import { type Value } from '../../src/engine/value.ts';
 import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/series';
 
-import { type TestSample, type TestSeries } from './series.ts';
+import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
+import { labelsKey } from '../../src/engine/labels/grouping.ts';
+import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
+import { RecordedHistory } from '../../src/engine/merge/recorded-history.ts';
+import { planGroups, type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
+import type { Value } from '../../src/engine/value.ts';
+import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
+import type { TestSample, TestSeries } from './series.ts';
 
 const MERGE_PARTITIONS = 3;
 const SOURCES = 2;

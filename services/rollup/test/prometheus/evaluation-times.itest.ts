@@ -2,10 +2,11 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { prometheusOffsetOf } from '../../src/rule-files/prometheus-offset.ts';
-import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import { launchPrometheus, prometheus3, type PrometheusPeer, tempDir, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
+import { prometheusOffsetOf } from '../../src/rule-files/prometheus-offset.ts';
+import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 
 const INTERVALS = ['700ms', '1300ms', '1900ms', '2300ms'];
 
@@ -32,7 +33,7 @@ describeWith('groups are evaluated when a running Prometheus evaluates them', ()
     await dir.remove();
   });
 
-  test.each(INTERVALS.map((interval, index) => [interval, index] as const))("every %s", async (_, index) => {
+  test.each(INTERVALS.map((interval, index) => [interval, index] as const))('every %s', async (_, index) => {
     const read = readRuleFile(text, file, { intervalMs: 60_000, queryOffsetMs: 0 });
     const group = read.ok ? read.groups[index] : undefined;
     if (group === undefined) throw new Error('is not read');

@@ -1,5 +1,5 @@
-import { type FloatHistogram } from '@tandem/prometheus/histogram';
-import { type Label } from '@tandem/prometheus/series';
+import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import type { Label } from '@tandem/prometheus/series';
 
 export interface TestSample {
   /** Unix ms. */

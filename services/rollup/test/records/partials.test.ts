@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { type FloatHistogram } from '@tandem/prometheus/histogram';
-import { type GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
-import { type LogRecord } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
+import type { FloatHistogram } from '@tandem/prometheus/histogram';
 
+import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
 import { decodePartials, encodePartials } from '../../src/records/partials.ts';
 
 const BUCKETS = 160;

@@ -1,12 +1,12 @@
-import { type Element } from '../../src/engine/value.ts';
-import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
-import { type GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
-import { labelsKey } from '../../src/engine/labels/grouping.ts';
-import { type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
-import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
-import { readStreamAggregation } from '../../src/rule-files/stream-aggregation/read-stream-aggregation.ts';
 import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/series';
 
+import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
+import { labelsKey } from '../../src/engine/labels/grouping.ts';
+import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
+import type { PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
+import type { Element } from '../../src/engine/value.ts';
+import { readStreamAggregation } from '../../src/rule-files/stream-aggregation/read-stream-aggregation.ts';
 import { readSeries } from '../conformance/notation.ts';
 
 const MERGE_PARTITIONS = 3;

@@ -1,6 +1,6 @@
 import { buildRoutes, type Route } from '@tandem/alertmanager';
 import { formatPrometheusDuration, routeSpec } from '@tandem/alertmanager/config';
-import { CONFIGURATION_METRICS, type AlertsConfig, type AlertsService } from '@tandem/alerts';
+import { type AlertsConfig, type AlertsService, CONFIGURATION_METRICS } from '@tandem/alerts';
 import { createIntegrations, type Integrations } from '@tandem/alerts/receivers';
 import { describeError, TandemError } from '@tandem/runtime/errors';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';

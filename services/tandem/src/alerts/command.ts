@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 
 import { describeError } from '@tandem/runtime/errors';
-import { EXIT_CODES, runUntilSignal, type HostProcess } from '@tandem/runtime/lifecycle';
+import { EXIT_CODES, type HostProcess, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { VERSION } from '../version.ts';

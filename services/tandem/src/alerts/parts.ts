@@ -17,10 +17,10 @@ import {
   notificationRoutes,
   type SnapshotImport,
 } from '@tandem/alerts';
-import { topicName, type Log } from '@tandem/log';
+import { type Log, topicName } from '@tandem/log';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
-import { throttleLogger, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
+import { type Metrics, type RootLogger, throttleLogger } from '@tandem/runtime/telemetry';
 
 import type { LogHealth } from '../log/health.ts';
 import { ActiveAlertsConfig, type AlertsReload } from './active-config.ts';

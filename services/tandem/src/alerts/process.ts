@@ -19,7 +19,7 @@ import { LogHealth } from '../log/health.ts';
 import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
 import { openWebSecurity } from '../security/open-web-security.ts';
 import type { AlertsReload } from './active-config.ts';
-import { readAlertsConfigFile, type AlertsConfigFile } from './config-file.ts';
+import { type AlertsConfigFile, readAlertsConfigFile } from './config-file.ts';
 import type { AlertFlags, AlertsCommandLine } from './flags/alert-flags.ts';
 import { machineAddresses, remotePeers, thisInstance } from './instance.ts';
 import {

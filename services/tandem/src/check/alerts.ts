@@ -1,4 +1,4 @@
-import { buildRoutes, TimeIntervals, type MatcherMode, type Route } from '@tandem/alertmanager';
+import { buildRoutes, type MatcherMode, type Route, TimeIntervals } from '@tandem/alertmanager';
 import {
   type AlertmanagerConfig,
   formatAlertmanagerConfig,

@@ -9,7 +9,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../common/command-exit.ts';
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
-import { tandemSchema, type TandemConfig } from './schema.ts';
+import { type TandemConfig, tandemSchema } from './schema.ts';
 
 export interface LoadedConfig {
   readonly config: TandemConfig;

@@ -1,6 +1,6 @@
-import { dedupSettings as settingsOfDedup, labelsOfTenants, type DedupSettings } from '@tandem/dedup';
+import { type DedupSettings, dedupSettings as settingsOfDedup, labelsOfTenants } from '@tandem/dedup';
 import type { ForwardSettings, Target, TargetConfig } from '@tandem/forward';
-import { limitSettings, type IngestSettings, type TenantSettings } from '@tandem/ingest';
+import { type IngestSettings, limitSettings, type TenantSettings } from '@tandem/ingest';
 import { topicName } from '@tandem/log';
 import type { RemoteWriteAuth, RemoteWriteTls } from '@tandem/remote-write/client';
 

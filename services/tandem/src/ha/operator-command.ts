@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname, userInfo } from 'node:os';
 
-import { partitionOf, type LogRecord, type RecordAppender, type RecordReader } from '@tandem/log';
+import { type LogRecord, partitionOf, type RecordAppender, type RecordReader } from '@tandem/log';
 import {
   clusterId,
   clusterKey,
@@ -17,7 +17,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { CommandExit } from '../common/command-exit.ts';
 import { durationFlag } from '../common/flags.ts';
 import { formatJson } from '../common/output.ts';
-import { takeOperands, type OperandSpec } from '../config/command-line.ts';
+import { type OperandSpec, takeOperands } from '../config/command-line.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { type ClusterName, findCluster } from './cluster-name.ts';
 import { locateCluster, readClusters } from './read-clusters.ts';

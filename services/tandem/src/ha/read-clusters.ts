@@ -1,4 +1,4 @@
-import { scoresOf, type ReplicaScore } from '@tandem/dedup/election';
+import { type ReplicaScore, scoresOf } from '@tandem/dedup/election';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import {
   type Cluster,

@@ -1,5 +1,5 @@
 import type { LogRecord, RecordReader } from '@tandem/log';
-import { clusterId, electionRecord, type Election } from '@tandem/records';
+import { clusterId, type Election, electionRecord } from '@tandem/records';
 
 import { readTopic } from '../log/read-topic.ts';
 import type { ClusterName, ClusterQuery } from './cluster-name.ts';

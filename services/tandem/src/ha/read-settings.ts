@@ -1,5 +1,5 @@
 import { decodeActiveSettings, readSettings, type StoredSettings } from '@tandem/dedup';
-import { readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
+import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 import { isSettings, settingsRecord, settingsScope } from '@tandem/records';
 
 import type { HaTopics } from '../log/existing-log.ts';

@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import {
-  RepartitionedLog,
-  type RepartitionedLogOptions,
+  type InheritanceFilter,
   type Log,
   type LogLayout,
   partitionOf,
-  type InheritanceFilter,
+  RepartitionedLog,
+  type RepartitionedLogOptions,
 } from '@tandem/log';
 import { isUnpairedKey, withPastWatermark } from '@tandem/records';
-import { wait, type Component } from '@tandem/runtime/lifecycle';
+import { type Component, wait } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';

@@ -2,7 +2,7 @@ import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { LeaseStore } from '@tandem/leases';
-import type { RepartitionedLog, Log, LogLayout, TopicOptions } from '@tandem/log';
+import type { Log, LogLayout, RepartitionedLog, TopicOptions } from '@tandem/log';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { LogError, topicName, type ConsumerGroups, type Log, type RecordReader } from '@tandem/log';
+import { type ConsumerGroups, type Log, LogError, type RecordReader, topicName } from '@tandem/log';
 import { createLogger, type Logger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../config/load.ts';

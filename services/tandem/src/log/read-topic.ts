@@ -1,4 +1,4 @@
-import { LogError, readToBarrier, type LogRecord, type RecordReader } from '@tandem/log';
+import { LogError, type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 
 const CONCURRENT_PARTITIONS = 8;
 

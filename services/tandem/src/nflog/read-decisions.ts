@@ -1,4 +1,4 @@
-import { matchesDecision, type DecisionFilter } from '@tandem/alerts';
+import { type DecisionFilter, matchesDecision } from '@tandem/alerts';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 

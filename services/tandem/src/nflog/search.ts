@@ -5,8 +5,8 @@ import { countFlag } from '../common/flags.ts';
 import { formatJson, printReport, type Report, unreadableNote } from '../common/output.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { decisionTable } from './decision-table.ts';
-import { parseFilterFlags, type NflogFilterFlags } from './flags.ts';
-import { readDecisions, type DecisionsQuery } from './read-decisions.ts';
+import { type NflogFilterFlags, parseFilterFlags } from './flags.ts';
+import { type DecisionsQuery, readDecisions } from './read-decisions.ts';
 
 export interface NflogSearchFlags extends NflogFilterFlags {
   readonly limit: string;

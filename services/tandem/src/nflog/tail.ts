@@ -5,7 +5,7 @@ import type { NotificationDecision } from '@tandem/records';
 import { countFlag } from '../common/flags.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { decisionLine } from './decision-table.ts';
-import { parseFilterFlags, type NflogFilterFlags } from './flags.ts';
+import { type NflogFilterFlags, parseFilterFlags } from './flags.ts';
 import { DecisionReader, type DecisionsQuery, readDecisions } from './read-decisions.ts';
 
 export interface NflogTailFlags extends NflogFilterFlags {

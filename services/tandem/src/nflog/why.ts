@@ -1,5 +1,5 @@
 import { formatLabelSet, parseMatchers } from '@tandem/alertmanager';
-import { summarizeDecision, decisionJson } from '@tandem/alerts';
+import { decisionJson, summarizeDecision } from '@tandem/alerts';
 import { topicName } from '@tandem/log';
 import type { NotificationDecision } from '@tandem/records';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';

@@ -3,10 +3,10 @@ import path from 'node:path';
 
 import {
   copyNode,
+  DecodingAborted,
   type Emitted,
   emitYaml,
   readDocument,
-  DecodingAborted,
   type YamlNode,
 } from '@tandem/alertmanager/go-yaml';
 import { labelsOfTenants } from '@tandem/dedup';

@@ -9,7 +9,7 @@ import { readAlertsConfigFile } from '../alerts/config-file.ts';
 import { ALERT_FLAGS } from '../alerts/flags/alert-flags.ts';
 import { defaultValues } from '../alerts/flags/parse-flags.ts';
 import { thisInstance } from '../alerts/instance.ts';
-import { createAlertsParts, type AlertsParts, type AlertsWeb } from '../alerts/parts.ts';
+import { type AlertsParts, type AlertsWeb, createAlertsParts } from '../alerts/parts.ts';
 import { alertsSettings, orThrow, parseFeatures, webAddress } from '../alerts/settings.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import type { ProcessOptions } from './service-parts.ts';

@@ -1,11 +1,11 @@
-import { topicName, topicSettings, type RepartitionedLog, type Log } from '@tandem/log';
-import { App, Reloader, type Component } from '@tandem/runtime/lifecycle';
+import { type Log, type RepartitionedLog, topicName, topicSettings } from '@tandem/log';
+import { App, type Component, Reloader } from '@tandem/runtime/lifecycle';
 import {
   createServer,
-  reloadRoute,
   type HttpServer,
   type ReadinessCheck,
   type ReloadAnswer,
+  reloadRoute,
   type ServerSecurity,
 } from '@tandem/runtime/server';
 

@@ -1,5 +1,5 @@
 import { type Log, topicName } from '@tandem/log';
-import { createFederation, createRollup, ActiveRules } from '@tandem/rollup';
+import { ActiveRules, createFederation, createRollup } from '@tandem/rollup';
 
 import { readRules, rollupSettings } from '../config/rollup-settings.ts';
 import type { ReadRules } from './reload.ts';

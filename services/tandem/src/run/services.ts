@@ -1,4 +1,4 @@
-import { createDedup, dedupTopics, type DedupService } from '@tandem/dedup';
+import { createDedup, type DedupService, dedupTopics } from '@tandem/dedup';
 import { createForward } from '@tandem/forward';
 import { createIngest } from '@tandem/ingest';
 import type { LeaseStore } from '@tandem/leases';
@@ -11,8 +11,8 @@ import type { TandemConfig } from '../config/schema.ts';
 import {
   dedupSettings,
   forwardSettings,
-  ingestSettings,
   forwardsRollups,
+  ingestSettings,
   tenantSettings,
 } from '../config/service-settings.ts';
 import type { BuiltServices, ProcessOptions, ServiceName } from './service-parts.ts';

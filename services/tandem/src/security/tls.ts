@@ -4,7 +4,7 @@ import { readPemFile } from '@tandem/runtime/config/text-file';
 import { TandemError } from '@tandem/runtime/errors';
 
 import { defined } from '../common/defined.ts';
-import { TLS13_SUITES, CIPHER_SUITES, CURVES, TLS_VERSIONS, type TlsServerConfig } from './web-config-schema.ts';
+import { CIPHER_SUITES, CURVES, TLS13_SUITES, TLS_VERSIONS, type TlsServerConfig } from './web-config-schema.ts';
 
 export function wantsTls(tls: TlsServerConfig): boolean {
   const { cert, cert_file: certFile, key, key_file: keyFile, client_ca: ca, client_ca_file: caFile } = tls;

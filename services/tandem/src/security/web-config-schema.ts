@@ -1,4 +1,4 @@
-import { secret, section, type ConfigOf } from '@tandem/runtime/config';
+import { type ConfigOf, secret, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 /** The client certificate policies of Go's crypto/tls. */

@@ -8,9 +8,9 @@ import { describeError, TandemError } from '@tandem/runtime/errors';
 import type { Admission, RequestHead, ServerSecurity, ServerTls } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { BasicAuth, type Authentication } from './basic-auth.ts';
+import { type Authentication, BasicAuth } from './basic-auth.ts';
 import { signatureOf } from './file-signature.ts';
-import { requestsClientCert, filesOf, refusalOf, secureContextOf, tlsProblem, wantsTls } from './tls.ts';
+import { filesOf, refusalOf, requestsClientCert, secureContextOf, tlsProblem, wantsTls } from './tls.ts';
 import { type WebConfig, webConfigSchema } from './web-config-schema.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { checkEncoding, decode, decompress, protocolOf, type DecodedSeries, type Failure } from '@tandem/remote-write';
+import { checkEncoding, decode, type DecodedSeries, decompress, type Failure, protocolOf } from '@tandem/remote-write';
 import { parseAddress } from '@tandem/runtime/config';
 import { App, EXIT_CODES, runUntilSignal } from '@tandem/runtime/lifecycle';
 import {

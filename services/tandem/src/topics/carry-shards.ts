@@ -1,12 +1,12 @@
 import {
-  partitionOf,
-  topicName,
   type LogRecord,
   type OutgoingRecord,
+  partitionOf,
   type RecordAppender,
   type RecordHeaders,
   type RecordReader,
   type SpreadClusterLayout,
+  topicName,
 } from '@tandem/log';
 import {
   CARRIED_KIND,
@@ -14,11 +14,11 @@ import {
   decodeSamplesHeaders,
   HEADER,
   isBody,
-  shardKey,
   shardCountLookup,
+  shardKey,
   withPastWatermark,
 } from '@tandem/records';
-import { compress, inflate, split, type Group } from '@tandem/remote-write';
+import { compress, type Group, inflate, split } from '@tandem/remote-write';
 
 import type { TandemConfig } from '../config/schema.ts';
 import type { ClusterName } from '../ha/cluster-name.ts';

@@ -1,24 +1,24 @@
 import {
   type Claim,
-  REPARTITIONED_TOPICS,
-  repartitionedTopicsByName,
   LayoutMap,
   layoutRecord,
   LogError,
   type LogLayout,
   type PastLayout,
+  REPARTITIONED_TOPICS,
+  repartitionedTopicsByName,
   type SpreadClusterLayout,
   topicName,
   validateGrowth,
 } from '@tandem/log';
 
 import { withActiveLayout } from '../log/active-layout.ts';
-import { keysOf, movedClusters, actualSpread } from './carry-shards.ts';
+import { actualSpread, keysOf, movedClusters } from './carry-shards.ts';
 import { snapshotEndOffsets } from './consumer-lag.ts';
 import { waitUntilDrained } from './drain.ts';
 import { isLayoutLost, withLayoutLock } from './layout-lock.ts';
 import { currentLayout, type LayoutOptions, physicalTopics, retryWhileUnavailable, sealSamples } from './layout.ts';
-import { populateLayout, keyText } from './populate-layout.ts';
+import { keyText, populateLayout } from './populate-layout.ts';
 
 interface GrowOptions extends LayoutOptions {
   /** The new partition count. The default is the current count. */

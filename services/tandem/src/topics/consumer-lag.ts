@@ -1,11 +1,11 @@
 import { dedupTopics, electorGroup } from '@tandem/dedup';
 import {
   firstRecordFrom,
-  topicName,
-  type RepartitionedLog,
   type ReadRequest,
   type RecordReader,
+  type RepartitionedLog,
   type TopicId,
+  topicName,
 } from '@tandem/log';
 
 import type { TandemConfig } from '../config/schema.ts';

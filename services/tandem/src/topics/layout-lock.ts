@@ -1,4 +1,4 @@
-import { LAYOUT_PARTITION, LogError, topicName, type Claim, type Log } from '@tandem/log';
+import { type Claim, LAYOUT_PARTITION, type Log, LogError, topicName } from '@tandem/log';
 
 import { type LayoutOptions, retryWhileUnavailable } from './layout.ts';
 

@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import {
-  repartitionedTopicsByName,
-  type RepartitionedTopic,
   LayoutMap,
   type Log,
   LogError,
   type LogLayout,
   physicalTopicName,
   readLayout,
+  type RepartitionedTopic,
+  repartitionedTopicsByName,
   topicName,
   topicSettings,
   type TopicSettings,

@@ -1,7 +1,7 @@
 import { labelsOfTenants } from '@tandem/dedup';
 import { partitionOf } from '@tandem/log';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
-import { clusterKey, shardKey, shardCountLookup, type SpreadCluster } from '@tandem/records';
+import { clusterKey, shardCountLookup, shardKey, type SpreadCluster } from '@tandem/records';
 import type { HaLabels } from '@tandem/remote-write';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 

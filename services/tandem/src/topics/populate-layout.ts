@@ -1,5 +1,4 @@
 import {
-  repartitionedTopicsByName,
   LayoutMap,
   type LogLayout,
   type LogRecord,
@@ -8,6 +7,7 @@ import {
   readToBarrier,
   type RecordAppender,
   type RecordReader,
+  repartitionedTopicsByName,
   topicName,
 } from '@tandem/log';
 import {

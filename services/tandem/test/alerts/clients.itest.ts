@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { COMPATIBLE_VERSION } from '@tandem/alerts';
 import { type AlertsPeer, launchAlerts, tempDir, until } from '@tandem/testing';
+
 import { post } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { launchAlerts, tempDir, until, type AlertsPeer, type TempDir } from '@tandem/testing';
+import { type AlertsPeer, launchAlerts, tempDir, type TempDir, until } from '@tandem/testing';
 
 import { alertnames, clusterOf, post, quickConfig, untilFlushed } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';

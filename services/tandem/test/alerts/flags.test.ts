@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 
 import { ALERT_FLAGS } from '../../src/alerts/flags/alert-flags.ts';
 import { formatFlagHelp } from '../../src/alerts/flags/flag-help.ts';
-import { parseFlags, type FlagsOutcome } from '../../src/alerts/flags/parse-flags.ts';
+import { type FlagsOutcome, parseFlags } from '../../src/alerts/flags/parse-flags.ts';
 
 const SWITCHES: ReadonlyMap<string, boolean> = new Map([
   ['stream.driver', false],

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
-import { freePort, launchAlerts, launchTandem, tempDir, until, type LaunchedProcess } from '@tandem/testing';
+import { freePort, launchAlerts, type LaunchedProcess, launchTandem, tempDir, until } from '@tandem/testing';
 
 import { post, quickConfig } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';

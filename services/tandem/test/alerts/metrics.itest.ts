@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   alertmanager34,
+  type AlertsPeer,
   launchAlertmanager,
   launchAlerts,
+  type Peer,
   tempDir,
   until,
-  type AlertsPeer,
-  type Peer,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 

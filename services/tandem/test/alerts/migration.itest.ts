@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { alertmanager34, launchAlertmanager, launchAlerts, tempDir, until, type AlertsPeer } from '@tandem/testing';
+import { alertmanager34, type AlertsPeer, launchAlertmanager, launchAlerts, tempDir, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { alertnames, quickConfig, untilFlushed } from './alerts-stage.ts';

@@ -3,14 +3,14 @@ import path from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import {
+  type AlertsPeer,
   launchAlerts,
   launchPrometheus,
   prometheus,
+  type PrometheusPeer,
   TcpBalancer,
   tempDir,
   until,
-  type AlertsPeer,
-  type PrometheusPeer,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 

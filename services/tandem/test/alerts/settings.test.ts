@@ -2,12 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 import { buildRoutes, type Route } from '@tandem/alertmanager';
 import { readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager/config';
 
-import { alertsSettings, listenAddresses, parseFeatures, webAddress } from '../../src/alerts/settings.ts';
+import { intervalWarnings } from '../../src/alerts/active-config.ts';
 import { configHashMetric } from '../../src/alerts/config-file.ts';
 import { ALERT_FLAGS, type AlertFlags } from '../../src/alerts/flags/alert-flags.ts';
 import { parseFlags } from '../../src/alerts/flags/parse-flags.ts';
 import { alertsInstance, remotePeers } from '../../src/alerts/instance.ts';
-import { intervalWarnings } from '../../src/alerts/active-config.ts';
+import { alertsSettings, listenAddresses, parseFeatures, webAddress } from '../../src/alerts/settings.ts';
 
 function flagsOf(...argv: readonly string[]): AlertFlags {
   const outcome = parseFlags(argv, { flags: ALERT_FLAGS, prefix: 'tandem.', isPrefixedSwitch: () => undefined });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { launchAlerts, runTandem, tempDir, type AlertsPeer } from '@tandem/testing';
+import { type AlertsPeer, launchAlerts, runTandem, tempDir } from '@tandem/testing';
 
 import { quickConfig } from './alerts-stage.ts';
 

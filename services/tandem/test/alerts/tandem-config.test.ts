@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 
 import {
-  alertsTandemConfig,
   ALERTS_TANDEM_DEFAULTS,
+  alertsTandemConfig,
   type AlertsTandemSources,
 } from '../../src/alerts/tandem-config.ts';
 import { configFromText } from '../../src/config/load.ts';

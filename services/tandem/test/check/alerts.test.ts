@@ -4,18 +4,18 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { buildRoutes, TimeIntervals } from '@tandem/alertmanager';
 import {
+  type AlertmanagerConfig,
   namedTimeIntervals,
   readAlertmanagerConfig,
   routeSpec,
-  type AlertmanagerConfig,
 } from '@tandem/alertmanager/config';
 import { unsupportedReceivers } from '@tandem/alerts/receivers';
 import { tempDir } from '@tandem/testing';
 
 import { checkAlertsFile, isUsable } from '../../src/alerts/config-file.ts';
+import { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from '../../src/check/alert-routes.ts';
 import { checkReport } from '../../src/check/alerts.ts';
 import { BadPattern, glob } from '../../src/common/glob.ts';
-import { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from '../../src/check/alert-routes.ts';
 import { BAD_FILES } from './alertmanager/bad-files.ts';
 import { BAD_GLOBAL } from './alertmanager/bad-global.ts';
 import { BAD_RECEIVERS } from './alertmanager/bad-receivers.ts';

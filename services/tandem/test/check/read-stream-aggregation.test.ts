@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-
-import { readStreamAggregation, type ReadAggregation } from '@tandem/rollup/rule-files';
+import { type ReadAggregation, readStreamAggregation } from '@tandem/rollup/rule-files';
 
 import { BAD_AGGREGATION_FILES, GOOD_AGGREGATION_FILES } from './aggregation-files.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { takeCluster } from '../../src/ha/cluster-name.ts';
 import { formatTable } from '../../src/common/output.ts';
 import { formatSpan, formatTimeAndAge, rfc3339 } from '../../src/common/times.ts';
+import { takeCluster } from '../../src/ha/cluster-name.ts';
 
 describe('time formatting', () => {
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { runPartitionOf } from '../../src/topics/partition-of.ts';
 import { prometheusConfig } from '../../src/prometheus-config/command.ts';
+import { runPartitionOf } from '../../src/topics/partition-of.ts';
 
 const PROBLEM = expect.objectContaining({
   exitCode: 2,

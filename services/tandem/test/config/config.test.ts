@@ -6,10 +6,10 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { configKeys, formatProblem, parseConfig, printConfig } from '@tandem/runtime/config';
 import { tempDir } from '@tandem/testing';
 
-import { dedupSettings, forwardSettings, ingestSettings } from '../../src/config/service-settings.ts';
-import { topicOptions } from '../../src/log/drivers.ts';
 import { configFromText } from '../../src/config/load.ts';
 import { tandemSchema } from '../../src/config/schema.ts';
+import { dedupSettings, forwardSettings, ingestSettings } from '../../src/config/service-settings.ts';
+import { topicOptions } from '../../src/log/drivers.ts';
 
 const folder = tempDir('config');
 afterAll(() => folder.remove());

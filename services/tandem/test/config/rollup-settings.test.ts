@@ -4,9 +4,9 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { tempDir } from '@tandem/testing';
 
+import { configFromText } from '../../src/config/load.ts';
 import { readRules } from '../../src/config/rollup-settings.ts';
 import { forwardSettings } from '../../src/config/service-settings.ts';
-import { configFromText } from '../../src/config/load.ts';
 
 const dir = tempDir('rollup-settings');
 afterAll(() => dir.remove());

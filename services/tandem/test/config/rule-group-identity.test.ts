@@ -5,8 +5,8 @@ import { afterAll, expect, test } from '@jest/globals';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
-import { readRules } from '../../src/config/rollup-settings.ts';
 import { configFromText } from '../../src/config/load.ts';
+import { readRules } from '../../src/config/rollup-settings.ts';
 
 const folder = tempDir('rule-groups');
 afterAll(() => folder.remove());

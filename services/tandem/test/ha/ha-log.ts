@@ -1,15 +1,15 @@
+import { type OutgoingRecord, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
+  type Cluster,
   clusterKey,
   clusterRecord,
+  type Election,
   electionRecord,
+  type Shard,
   shardKey,
   shardRecord,
-  type Cluster,
-  type Election,
-  type Shard,
 } from '@tandem/records';
-import { topicSettings, type OutgoingRecord } from '@tandem/log';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { haTopics, type HaTopics } from '../../src/log/existing-log.ts';
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { clusterId, HEADER } from '@tandem/records';
 
+import type { Report } from '../../src/common/output.ts';
 import { clusterHistory, type HistoryQuery } from '../../src/ha/history/command.ts';
-import { type Report } from '../../src/common/output.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from './ha-log.ts';
 import { commandOutput, SamplesLog } from './samples-log.ts';
-import { documentOf, settingsOutput, type DocumentOptions } from './settings-log.ts';
+import { documentOf, type DocumentOptions, settingsOutput } from './settings-log.ts';
 
 const SECOND = 1000;
 const MINUTE = 60_000;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { type TallyRow } from '@tandem/dedup';
+import type { TallyRow } from '@tandem/dedup';
+import type { OutgoingRecord } from '@tandem/log';
 import { clusterKey, ledgerRowRecord, tallyRecord } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/log';
 
 import { clusterLedger } from '../../src/ha/ledger/command.ts';
-import { type LedgerBy } from '../../src/ha/ledger/report.ts';
+import type { LedgerBy } from '../../src/ha/ledger/report.ts';
 import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from './ha-log.ts';
 
 const MINUTE = 60_000;

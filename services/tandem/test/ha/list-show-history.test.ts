@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { NO_HEALTH } from '@tandem/dedup/election';
-import { clusterKey, forgottenKey, forgottenRecord, HEADER } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/log';
+import type { OutgoingRecord } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { clusterKey, forgottenKey, forgottenRecord, HEADER } from '@tandem/records';
 
+import type { Report } from '../../src/common/output.ts';
 import { clusterHistory, type HistoryQuery } from '../../src/ha/history/command.ts';
 import { listClusters, type ListQuery } from '../../src/ha/list.ts';
-import { type Report } from '../../src/common/output.ts';
 import { showCluster, type ShowQuery } from '../../src/ha/show.ts';
 import { clusterOutput, electionOutput, emptyLog, shardOutput, T0, TOPICS } from './ha-log.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { compress, encode, REQUEST_HEADERS } from '@tandem/remote-write';
-import { launchTandem, runTandem, tempDir, until, type TandemPeer } from '@tandem/testing';
+import { launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 
 const CONFIG = 'dedup: { update_timeout: 1s, update_timeout_jitter: 0s, failover_timeout: 2s }';
 

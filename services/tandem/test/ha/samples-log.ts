@@ -1,18 +1,18 @@
+import { type OutgoingRecord, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
   clusterKey,
+  type Command,
   COMMAND_KIND,
   commandRecord,
   encodeDedupedHeaders,
   encodeSamplesHeaders,
-  HEADER,
-  shardKey,
-  type Command,
   type HaPair,
+  HEADER,
   type SampleSpan,
+  shardKey,
 } from '@tandem/records';
 import { compress, encode, type SampleInput } from '@tandem/remote-write';
-import { topicSettings, type OutgoingRecord } from '@tandem/log';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { T0, TOPICS } from './ha-log.ts';
 

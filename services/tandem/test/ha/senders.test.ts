@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { NO_HEALTH } from '@tandem/dedup/election';
-import { senderKey, senderRecord, type Sender } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/log';
-import { type MemoryLog } from '@tandem/log/memory';
+import type { OutgoingRecord } from '@tandem/log';
+import type { MemoryLog } from '@tandem/log/memory';
+import { type Sender, senderKey, senderRecord } from '@tandem/records';
 
+import type { Report } from '../../src/common/output.ts';
 import { listClusters } from '../../src/ha/list.ts';
-import { type Report } from '../../src/common/output.ts';
 import { showCluster } from '../../src/ha/show.ts';
 import { clusterOutput, emptyLog, T0, TOPICS } from './ha-log.ts';
 

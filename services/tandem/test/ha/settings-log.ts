@@ -1,15 +1,15 @@
 import { DEFAULT_ELECTION_SETTINGS, type ElectionOverride, type ElectionSettings } from '@tandem/dedup/election';
+import type { OutgoingRecord } from '@tandem/log';
 import {
-  HEADER,
   activeSettingsRecord,
+  HEADER,
+  type Settings,
+  SETTINGS_KIND,
+  type SettingsInForce,
   settingsKey,
   settingsRecord,
-  SETTINGS_KIND,
-  type Settings,
-  type SettingsInForce,
   type SettingsScope,
 } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/log';
 
 import { T0, TOPICS } from './ha-log.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { compress, encode, REQUEST_HEADERS } from '@tandem/remote-write';
-import { launchTandem, runTandem, tempDir, until, type TandemPeer } from '@tandem/testing';
+import { launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 
 const CONFIG = `
 stream: { spread: [{ cluster: team1, shards: 4 }] }

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
+
 import { warnAboutNetworkFileSystem } from '../../src/log/drivers.ts';
 
 test.each([

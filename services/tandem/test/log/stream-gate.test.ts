@@ -1,4 +1,6 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { LogError, partitionOf, topicName, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
   clusterKey,
   forgottenKey,
@@ -8,9 +10,7 @@ import {
   settingsKey,
   shardKey,
 } from '@tandem/records';
-import { LogError, partitionOf, topicName, topicSettings } from '@tandem/log';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { streamGate } from '../../src/log/stream-gate.ts';
 

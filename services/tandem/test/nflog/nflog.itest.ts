@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DecisionTopic, type FoundDecisions } from '@tandem/alerts';
+import type { Log } from '@tandem/log';
 import { notificationDecisionRecord } from '@tandem/records';
-import { type Log } from '@tandem/log';
 import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 import {
   acquireKafka,
@@ -20,8 +20,8 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { openLog } from '../../src/log/drivers.ts';
 import { configFromText } from '../../src/config/load.ts';
+import { openLog } from '../../src/log/drivers.ts';
 
 const WRITER = fileURLToPath(new URL('./decision-writer.mjs', import.meta.url));
 const TANDEM = fileURLToPath(new URL('../../bin/tandem.js', import.meta.url));

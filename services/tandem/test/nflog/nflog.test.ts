@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createMatcher, fingerprint, type Matcher } from '@tandem/alertmanager';
-import { alertRecord, alertsKey, notificationDecisionRecord, type NotificationDecision } from '@tandem/records';
 import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { alertRecord, alertsKey, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 import { until } from '@tandem/testing';
 
 import { CommandExit } from '../../src/common/command-exit.ts';
@@ -10,8 +10,8 @@ import { countFlag } from '../../src/common/flags.ts';
 import { parseFilterFlags, pointInTime } from '../../src/nflog/flags.ts';
 import { searchDecisions } from '../../src/nflog/search.ts';
 import { tailDecisions } from '../../src/nflog/tail.ts';
-import { whyJson, whyText } from '../../src/nflog/why.ts';
 import { findWhy, type WhyQuery } from '../../src/nflog/why-evidence.ts';
+import { whyJson, whyText } from '../../src/nflog/why.ts';
 
 const T = Date.UTC(2026, 2, 1, 3, 12);
 const MINUTE = 60_000;

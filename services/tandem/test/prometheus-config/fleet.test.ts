@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { emitYaml } from '@tandem/alertmanager/go-yaml';
 import { tempDir } from '@tandem/testing';
 
-import { fleetConfigs } from '../../src/prometheus-config/fleet.ts';
 import { movePaths, readBase } from '../../src/prometheus-config/command.ts';
+import { fleetConfigs } from '../../src/prometheus-config/fleet.ts';
 import { BASE } from './base.ts';
 
 const dir = tempDir('prometheus-config');

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type DedupStatus } from '@tandem/dedup';
+import type { DedupStatus } from '@tandem/dedup';
 import {
   acquireKafka,
   amtool34,

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { launchTandem, runTandem, tempDir, until, type TandemPeer } from '@tandem/testing';
 import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
+import { launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 import { hashSync } from 'bcryptjs';
+
 import { configFromText } from '../../src/config/load.ts';
 import { composeProcess } from '../../src/run/process.ts';
-
 import { SERVICES } from '../../src/run/service-parts.ts';
 import { alertnames, clusterOf, post, quickConfig } from '../alerts/alerts-stage.ts';
 import { WebhookSink } from '../alerts/webhook-sink.ts';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { type AddressInfo } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -8,12 +8,12 @@ import { compress, encode, REQUEST_HEADERS } from '@tandem/remote-write';
 import {
   acquireBinary,
   launchAlerts,
+  type LaunchedProcess,
   launchTandem,
   program,
   runToEnd,
   tempDir,
   until,
-  type LaunchedProcess,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 

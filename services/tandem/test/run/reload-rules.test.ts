@@ -2,15 +2,15 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
 import { ActiveRules } from '@tandem/rollup';
 import { prometheusOffsetOf } from '@tandem/rollup/rule-files';
+import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir, type TempDir } from '@tandem/testing';
 
-import { RunningConfig } from '../../src/run/reload.ts';
-import { readRules } from '../../src/config/rollup-settings.ts';
 import { configFromText } from '../../src/config/load.ts';
+import { readRules } from '../../src/config/rollup-settings.ts';
+import { RunningConfig } from '../../src/run/reload.ts';
 
 const metrics = createMetrics({ version: 'test', processMetrics: false });
 const logger = { level: 'info' as const };

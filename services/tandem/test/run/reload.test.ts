@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { labelsOfTenants } from '@tandem/dedup';
-import { type LogLevel } from '@tandem/runtime/telemetry';
+import type { LogLevel } from '@tandem/runtime/telemetry';
 
-import { RunningConfig } from '../../src/run/reload.ts';
 import { configFromText } from '../../src/config/load.ts';
-import { type TandemConfig } from '../../src/config/schema.ts';
+import type { TandemConfig } from '../../src/config/schema.ts';
+import { RunningConfig } from '../../src/run/reload.ts';
 
 function running(text: string) {
   const logger: { level: LogLevel } = { level: 'info' };

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type HostProcess, type ProcessEvent } from '@tandem/runtime/lifecycle';
+import type { HostProcess, ProcessEvent } from '@tandem/runtime/lifecycle';
 
 import { RestartableProcess } from '../../src/run/command.ts';
 

@@ -6,11 +6,11 @@ import {
   launchPrometheus,
   launchTandem,
   prometheus3,
+  type PrometheusPeer,
   runTandem,
+  type TandemPeer,
   tempDir,
   until,
-  type PrometheusPeer,
-  type TandemPeer,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { hashSync } from 'bcryptjs';

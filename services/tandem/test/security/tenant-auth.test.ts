@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { type RequestHead } from '@tandem/runtime/server';
+import type { RequestHead } from '@tandem/runtime/server';
 import { createLogger, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 import { hashSync } from 'bcryptjs';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createServer, type HttpServer, type ServerOptions } from '@tandem/runtime/server';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { createCertificates, tempDir, until, type Certificates } from '@tandem/testing';
+import { type Certificates, createCertificates, tempDir, until } from '@tandem/testing';
 import { hashSync } from 'bcryptjs';
 
 import { WebSecurity } from '../../src/security/web-security.ts';

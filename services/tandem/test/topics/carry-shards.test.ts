@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { type LogRecord, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
   clusterKey,
   clusterRecord,
@@ -9,11 +11,9 @@ import {
   shardRecord,
 } from '@tandem/records';
 import { compress, decode, decompress, encode } from '@tandem/remote-write';
-import { partitionOf, topicSettings, type LogRecord, type OutgoingRecord } from '@tandem/log';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
-import { withActiveLayout } from '../../src/log/active-layout.ts';
 import { configFromText } from '../../src/config/load.ts';
+import { withActiveLayout } from '../../src/log/active-layout.ts';
 import { growPartitions } from '../../src/topics/change-layout.ts';
 import { movedElection } from '../../src/topics/populate-layout.ts';
 import { clusterOutput } from '../ha/ha-log.ts';

@@ -1,4 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { type Claim, LogError, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
   clusterKey,
   forgottenKey,
@@ -9,15 +11,13 @@ import {
   settingsKey,
   tenantKey,
 } from '@tandem/records';
-import { LogError, partitionOf, topicSettings, type Claim, type OutgoingRecord } from '@tandem/log';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
-import { withActiveLayout } from '../../src/log/active-layout.ts';
 import { configFromText } from '../../src/config/load.ts';
-import { currentLayout } from '../../src/topics/layout.ts';
-import { waitUntilDrained } from '../../src/topics/drain.ts';
+import { withActiveLayout } from '../../src/log/active-layout.ts';
 import { growPartitions, openSamples } from '../../src/topics/change-layout.ts';
 import { electorOf } from '../../src/topics/consumer-lag.ts';
+import { waitUntilDrained } from '../../src/topics/drain.ts';
+import { currentLayout } from '../../src/topics/layout.ts';
 import { clusterOutput } from '../ha/ha-log.ts';
 import { CONFIG, newLog, PREFIX, readAll, topic } from './layout-fixture.ts';
 

@@ -1,9 +1,9 @@
 import { topicName, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
-import { withActiveLayout } from '../../src/log/active-layout.ts';
 import { configFromText } from '../../src/config/load.ts';
 import type { TandemConfig } from '../../src/config/schema.ts';
+import { withActiveLayout } from '../../src/log/active-layout.ts';
 
 export const PREFIX = 'tandem.';
 

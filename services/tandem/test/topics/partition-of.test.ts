@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { clusterKey, shardKey } from '@tandem/records';
-import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import { partitionOf } from '@tandem/log';
+import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
+import { clusterKey, shardKey } from '@tandem/records';
 
 import { partitionOfSeries, type PartitionSettings } from '../../src/topics/partition-of.ts';
 

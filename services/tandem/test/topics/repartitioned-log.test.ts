@@ -1,18 +1,18 @@
 import { describe, expect, test } from '@jest/globals';
-import { clusterKey, encodeWatermark, unpairedKey, watermarkOf } from '@tandem/records';
 import {
-  layoutRecord,
-  partitionOf,
-  topicSettings,
   type Claim,
+  layoutRecord,
   type LogLayout,
   type OutgoingRecord,
+  partitionOf,
   type ReadRequest,
+  topicSettings,
 } from '@tandem/log';
-import { type MemoryLog } from '@tandem/log/memory';
+import type { MemoryLog } from '@tandem/log/memory';
+import { clusterKey, encodeWatermark, unpairedKey, watermarkOf } from '@tandem/records';
 
-import { withActiveLayout } from '../../src/log/active-layout.ts';
 import { configFromText } from '../../src/config/load.ts';
+import { withActiveLayout } from '../../src/log/active-layout.ts';
 import { growPartitions } from '../../src/topics/change-layout.ts';
 import { CONFIG, newLog, PREFIX, readAll, topic } from './layout-fixture.ts';
 

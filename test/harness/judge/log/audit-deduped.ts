@@ -1,8 +1,9 @@
-import { type DedupedHeaders } from '@tandem/records';
-import { type TracedSample } from '../../data/traced-samples.ts';
-import { type Findings } from '../findings.ts';
-import { type LogContents, type BodyRecord } from './contents.ts';
-import { type Expectation, type ExpectedElection, type ExpectedRecord } from './oracle.ts';
+import type { DedupedHeaders } from '@tandem/records';
+
+import type { TracedSample } from '../../data/traced-samples.ts';
+import type { Findings } from '../findings.ts';
+import type { BodyRecord, LogContents } from './contents.ts';
+import type { Expectation, ExpectedElection, ExpectedRecord } from './oracle.ts';
 
 /** Checks that `deduped`, `elections` and `clusters` hold exactly the oracle's records, once and in order. */
 export function auditDeduped(contents: LogContents, expected: Expectation, findings: Findings): void {

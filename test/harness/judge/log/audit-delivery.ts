@@ -1,8 +1,9 @@
-import { type DedupedHeaders } from '@tandem/records';
-import { type TracedSample } from '../../data/traced-samples.ts';
-import { type Delivery } from '../../servers/flaky-receiver.ts';
-import { type Findings } from '../findings.ts';
-import { type BodyRecord } from './contents.ts';
+import type { DedupedHeaders } from '@tandem/records';
+
+import type { TracedSample } from '../../data/traced-samples.ts';
+import type { Delivery } from '../../servers/flaky-receiver.ts';
+import type { Findings } from '../findings.ts';
+import type { BodyRecord } from './contents.ts';
 
 interface DeliverySummary {
   /** The number of times a partition went back to an earlier record. */

@@ -1,7 +1,7 @@
-import { type TracedSample, seriesName } from '../../data/traced-samples.ts';
-import { type Scraper, SCRAPE_INTERVAL_MS, seriesOfTarget } from '../../load/scraper.ts';
+import { seriesName, type TracedSample } from '../../data/traced-samples.ts';
+import { SCRAPE_INTERVAL_MS, type Scraper, seriesOfTarget } from '../../load/scraper.ts';
 import { Findings } from '../findings.ts';
-import { type LogContents } from './contents.ts';
+import type { LogContents } from './contents.ts';
 
 export interface FillResult {
   readonly findings: readonly string[];

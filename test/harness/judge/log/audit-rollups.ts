@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TracedSample } from '../../data/traced-samples.ts';
-import { type Findings } from '../findings.ts';
-import { type LogContents } from './contents.ts';
+
+import type { TracedSample } from '../../data/traced-samples.ts';
+import type { Findings } from '../findings.ts';
+import type { LogContents } from './contents.ts';
 
 /** This is the shortest allowed interval, so that every fault hits an evaluation. */
 export const EVALUATION_INTERVAL_MS = 1000;

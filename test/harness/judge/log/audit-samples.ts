@@ -1,8 +1,9 @@
-import { type SamplesHeaders } from '@tandem/records';
+import type { SamplesHeaders } from '@tandem/records';
+
 import { sampleKey, type TracedSample } from '../../data/traced-samples.ts';
-import { type SentLedger } from '../../load/ledger.ts';
-import { type Findings } from '../findings.ts';
-import { type BodyRecord } from './contents.ts';
+import type { SentLedger } from '../../load/ledger.ts';
+import type { Findings } from '../findings.ts';
+import type { BodyRecord } from './contents.ts';
 
 /**
  * Checks that `samples` holds every acknowledged sample, with first copies in order, and nothing that was not sent.

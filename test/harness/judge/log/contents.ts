@@ -19,6 +19,7 @@ import {
   shardRecord,
   watermarkOf,
 } from '@tandem/records';
+
 import { samplesOf, type TracedSample } from '../../data/traced-samples.ts';
 import { type PartitionRecord, readTopic } from '../../stage/topics.ts';
 

@@ -1,5 +1,5 @@
-import { type Sample } from '../../data/samples.ts';
-import { type TracedSample } from '../../data/traced-samples.ts';
+import type { Sample } from '../../data/samples.ts';
+import type { TracedSample } from '../../data/traced-samples.ts';
 
 /** The default of `dedup.seam_window`. */
 const SEAM_WINDOW_MS = 120_000;

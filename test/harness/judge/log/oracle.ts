@@ -1,6 +1,7 @@
-import { type SamplesHeaders } from '@tandem/records';
-import { type TracedSample } from '../../data/traced-samples.ts';
-import { type BodyRecord } from './contents.ts';
+import type { SamplesHeaders } from '@tandem/records';
+
+import type { TracedSample } from '../../data/traced-samples.ts';
+import type { BodyRecord } from './contents.ts';
 import { OracleSeam, type Succession } from './oracle-seams.ts';
 import { OracleSteps } from './oracle-steps.ts';
 

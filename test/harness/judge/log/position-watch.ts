@@ -1,5 +1,6 @@
 import { type Log, topicName } from '@tandem/log';
 import { delay, until } from '@tandem/testing';
+
 import { PARTITIONS } from '../../stage/backend.ts';
 
 /** Polls the committed offsets of dedup and forward, and records any that move backwards. */

@@ -1,4 +1,4 @@
-import { type RecordedRequest, type Recording } from '../../data/recording.ts';
+import type { RecordedRequest, Recording } from '../../data/recording.ts';
 import { type Sample, type Samples, seriesKey } from '../../data/samples.ts';
 import { kindOf } from '../../servers/clock-target.ts';
 import { exportSeries } from '../../stage/query.ts';

@@ -1,4 +1,4 @@
-import { type Sample, type Samples } from '../../data/samples.ts';
+import type { Sample, Samples } from '../../data/samples.ts';
 import { kindOf } from '../../servers/clock-target.ts';
 import { clip, metricOf } from './copies.ts';
 

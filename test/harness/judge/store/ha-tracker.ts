@@ -1,4 +1,4 @@
-import { type RecordedRequest } from '../../data/recording.ts';
+import type { RecordedRequest } from '../../data/recording.ts';
 
 interface TrackerTimeouts {
   /** The interval of the background pass, and the maximum age of the stored timestamp. */

@@ -1,4 +1,4 @@
-import { type Sample, type Samples } from '../../data/samples.ts';
+import type { Sample, Samples } from '../../data/samples.ts';
 import { CLOCK_SERIES } from '../../servers/clock-target.ts';
 import { Findings } from '../findings.ts';
 import { clip } from './copies.ts';

@@ -1,4 +1,4 @@
-import { type Sample, type Samples } from '../../data/samples.ts';
+import type { Sample, Samples } from '../../data/samples.ts';
 
 /** Thanos' `initialPenalty`, which applies before the sample interval is known. */
 const INITIAL_PENALTY_MS = 5000;

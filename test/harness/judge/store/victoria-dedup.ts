@@ -1,6 +1,7 @@
 import { compress, encode } from '@tandem/remote-write';
 import { launchVictoriaMetrics } from '@tandem/testing';
-import { type RecordedRequest, type Recording } from '../../data/recording.ts';
+
+import type { RecordedRequest, Recording } from '../../data/recording.ts';
 import { REPLICA_LABEL, type Samples } from '../../data/samples.ts';
 import { postOrThrow } from '../../load/write-request.ts';
 import { readStored } from './copies.ts';

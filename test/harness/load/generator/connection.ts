@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
-import { type ChannelEvents } from './loop.ts';
+
+import type { ChannelEvents } from './loop.ts';
 
 const READ_BUFFER_BYTES = 64 * 1024;
 

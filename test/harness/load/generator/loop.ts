@@ -1,5 +1,6 @@
-import { type Clock } from '@tandem/runtime/lifecycle';
-import { percentilesOf, type Percentiles } from '../../measure/statistics.ts';
+import type { Clock } from '@tandem/runtime/lifecycle';
+
+import { type Percentiles, percentilesOf } from '../../measure/statistics.ts';
 
 export interface Pace {
   readonly until: { readonly requests: number } | { readonly seconds: number };

@@ -1,9 +1,10 @@
-import { REQUEST_HEADERS, type Protocol } from '@tandem/remote-write';
+import { type Protocol, REQUEST_HEADERS } from '@tandem/remote-write';
 import { SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
+
 import { readBodies } from '../bodies.ts';
 import { Connection } from './connection.ts';
-import { runLoop, type Channel, type ChannelEvents } from './loop.ts';
-import { type LoadJob, type LoadResult } from './run-load.ts';
+import { type Channel, type ChannelEvents, runLoop } from './loop.ts';
+import type { LoadJob, LoadResult } from './run-load.ts';
 
 // runLoad() runs this file as a process. The job is the first argument and the result goes to stdout, both as JSON.
 try {

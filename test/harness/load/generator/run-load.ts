@@ -1,9 +1,11 @@
 import { join } from 'node:path';
-import { type Protocol } from '@tandem/remote-write';
+
+import type { Protocol } from '@tandem/remote-write';
 import { ROOT, runToEnd } from '@tandem/testing';
+
 import { pinned } from '../../measure/machine.ts';
-import { type Percentiles } from '../../measure/statistics.ts';
-import { type Pace } from './loop.ts';
+import type { Percentiles } from '../../measure/statistics.ts';
+import type { Pace } from './loop.ts';
 
 /** A load generator's job, passed as JSON on its command line. */
 export interface LoadJob {

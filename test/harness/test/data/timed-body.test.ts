@@ -1,5 +1,6 @@
 import { describe, expect, it, test } from '@jest/globals';
 import { compress, decode, decompress, encode, type Protocol } from '@tandem/remote-write';
+
 import { shiftTimestamps, TimedBody } from '../../data/timed-body.ts';
 
 const NOW = 1_764_000_000_000;

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { seriesName } from '../../data/traced-samples.ts';
 import { auditFill } from '../../judge/log/audit-fill.ts';
-import { type LogContents } from '../../judge/log/contents.ts';
+import type { LogContents } from '../../judge/log/contents.ts';
 import { SCRAPE_INTERVAL_MS, seriesOfTarget } from '../../load/scraper.ts';
 
 const SERIES = seriesName('c', seriesOfTarget('t'));

@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { type TracedSample } from '../../data/traced-samples.ts';
+
+import type { TracedSample } from '../../data/traced-samples.ts';
 import { Findings } from '../../judge/findings.ts';
 import { auditRollups } from '../../judge/log/audit-rollups.ts';
-import { type LogContents, type BodyRecord } from '../../judge/log/contents.ts';
+import type { BodyRecord, LogContents } from '../../judge/log/contents.ts';
 
 type Rollups = LogContents['rollups'];
 type Record = Rollups[number];

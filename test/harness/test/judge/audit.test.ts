@@ -1,11 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { type DedupedHeaders, type SamplesHeaders } from '@tandem/records';
-import { type TracedSample } from '../../data/traced-samples.ts';
+import type { DedupedHeaders, SamplesHeaders } from '@tandem/records';
+
+import type { TracedSample } from '../../data/traced-samples.ts';
 import { Findings } from '../../judge/findings.ts';
 import { auditDeduped } from '../../judge/log/audit-deduped.ts';
 import { auditDelivery } from '../../judge/log/audit-delivery.ts';
 import { auditSamples } from '../../judge/log/audit-samples.ts';
-import { type LogContents, type BodyRecord } from '../../judge/log/contents.ts';
+import type { BodyRecord, LogContents } from '../../judge/log/contents.ts';
 import { Oracle } from '../../judge/log/oracle.ts';
 import { SentLedger } from '../../load/ledger.ts';
 

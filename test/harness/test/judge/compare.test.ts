@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { completeUntil, type Samples, scrapeTimes, seriesKey, within } from '../../data/samples.ts';
 import { compare, NO_DIFFERENCE } from '../../judge/compare.ts';
 

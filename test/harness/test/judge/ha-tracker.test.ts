@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { type RecordedRequest } from '../../data/recording.ts';
+
+import type { RecordedRequest } from '../../data/recording.ts';
 import { passedByTracker, TRACKER_DEFAULTS } from '../../judge/store/ha-tracker.ts';
 
 const request = (replica: string, seconds: number): RecordedRequest => ({

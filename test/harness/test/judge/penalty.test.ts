@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Samples } from '../../data/samples.ts';
+
+import type { Samples } from '../../data/samples.ts';
 import { penalty } from '../../judge/store/penalty.ts';
 
 const KEY = 'series';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Sample, type Samples } from '../../data/samples.ts';
+
+import type { Sample, Samples } from '../../data/samples.ts';
 import { copyOf } from '../../judge/store/copies.ts';
 import { figuresOf, type Measure } from '../../judge/store/figures.ts';
 import { judgeStore, type StoreCase } from '../../judge/store/judge.ts';

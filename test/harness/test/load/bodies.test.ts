@@ -1,7 +1,9 @@
 import { join } from 'node:path';
+
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { decompress, scan, type Protocol } from '@tandem/remote-write';
+import { decompress, type Protocol, scan } from '@tandem/remote-write';
 import { tempDir } from '@tandem/testing';
+
 import { type BodySpec, makeBodies, readBodies, SCRAPE_INTERVAL_MS, shapeOf, writeBodies } from '../../load/bodies.ts';
 
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '@tandem/testing';
+
 import { ResponseReader } from '../../load/generator/connection.ts';
 import { type ChannelEvents, type LoopResult, type Pace, runLoop } from '../../load/generator/loop.ts';
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { parsePeak, parseStat } from '../../measure/process-usage.ts';
 import { percentile, summarize } from '../../measure/statistics.ts';
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+
 import { exposition, kindOf, RESET_EVERY_MS } from '../../servers/clock-target.ts';
 
 const SERIES = 40;

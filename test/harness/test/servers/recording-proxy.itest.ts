@@ -1,7 +1,9 @@
 import { createServer, type Server } from 'node:http';
-import { type AddressInfo } from 'node:net';
+import type { AddressInfo } from 'node:net';
+
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { compress, encode, REQUEST_HEADERS } from '@tandem/remote-write';
+
 import { Recording } from '../../data/recording.ts';
 import { RecordingProxy } from '../../servers/recording-proxy.ts';
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { settleAll, cleanUpOpenRuns, runAllSteps, withCleanup } from '../../stage/cleanup.ts';
+
+import { cleanUpOpenRuns, runAllSteps, settleAll, withCleanup } from '../../stage/cleanup.ts';
 
 const fails = (message: string): Promise<never> => Promise.reject(new Error(message));
 

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+
 import { failure, type Outcome, success } from '@tandem/prometheus/series';
 
 /** A URL in the model of Go's `net/url`, which differs from the WHATWG URL of browsers. */

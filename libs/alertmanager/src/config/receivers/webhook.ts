@@ -1,4 +1,5 @@
 import { failure, success } from '@tandem/prometheus/series';
+
 import { anyValue } from '../../go-yaml/collections.ts';
 import { count, parsed, text } from '../../go-yaml/scalars.ts';
 import { always, omitEmpty, struct, type StructOf } from '../../go-yaml/struct.ts';

@@ -8,7 +8,7 @@ import {
   textMap,
   texts,
 } from '../../go-yaml/collections.ts';
-import { type Type } from '../../go-yaml/decoding.ts';
+import type { Type } from '../../go-yaml/decoding.ts';
 import { flag, text } from '../../go-yaml/scalars.ts';
 import { always, omitEmpty, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { countSet } from './secret.ts';

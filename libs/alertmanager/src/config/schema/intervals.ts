@@ -1,8 +1,9 @@
-import { type Outcome } from '@tandem/prometheus/series';
+import type { Outcome } from '@tandem/prometheus/series';
+
 import { list, optionalList } from '../../go-yaml/collections.ts';
 import { FAILED, type Type } from '../../go-yaml/decoding.ts';
 import { parsed, text } from '../../go-yaml/scalars.ts';
-import { always, omitEmpty, inline, struct, type StructOf } from '../../go-yaml/struct.ts';
+import { always, inline, omitEmpty, struct, type StructOf } from '../../go-yaml/struct.ts';
 import {
   formatMinute,
   formatRange,
@@ -13,7 +14,7 @@ import {
   parseWeekdays,
   parseYears,
 } from '../../routing/parse-time-interval.ts';
-import { type InclusiveRange, type TimeRange } from '../../routing/time-intervals.ts';
+import type { InclusiveRange, TimeRange } from '../../routing/time-intervals.ts';
 import { location } from './values.ts';
 
 const EMPTY_RANGE: InclusiveRange = { begin: 0, end: 0 };

@@ -1,6 +1,7 @@
-import { type Matcher } from '@tandem/prometheus/series';
+import type { Matcher } from '@tandem/prometheus/series';
+
 import { listOf, optional, optionalList, texts } from '../../go-yaml/collections.ts';
-import { type Decoding, type Type } from '../../go-yaml/decoding.ts';
+import type { Decoding, Type } from '../../go-yaml/decoding.ts';
 import { flag, text } from '../../go-yaml/scalars.ts';
 import {
   always,

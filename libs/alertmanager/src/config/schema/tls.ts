@@ -1,4 +1,5 @@
 import { failure, success } from '@tandem/prometheus/series';
+
 import { flag, parsed, text } from '../../go-yaml/scalars.ts';
 import { always, omitEmpty, type Refuse, struct, type StructOf } from '../../go-yaml/struct.ts';
 import { countSet } from './secret.ts';

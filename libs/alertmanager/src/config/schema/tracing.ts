@@ -1,4 +1,5 @@
 import { failure, success } from '@tandem/prometheus/series';
+
 import { optionalStruct } from '../../go-yaml/collections.ts';
 import { flag, fraction, parsed, text } from '../../go-yaml/scalars.ts';
 import { omitEmpty, struct, type StructOf } from '../../go-yaml/struct.ts';

@@ -6,6 +6,7 @@ import {
   parsePrometheusDuration,
   success,
 } from '@tandem/prometheus/series';
+
 import { list, mapOf, optional, textMap } from '../../go-yaml/collections.ts';
 import { FAILED, type Type } from '../../go-yaml/decoding.ts';
 import { emitText } from '../../go-yaml/emit.ts';

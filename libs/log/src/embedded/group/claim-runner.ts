@@ -1,19 +1,20 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Claim, type JoinRequest } from '../../log.ts';
+
 import { LogError } from '../../log-error.ts';
-import { type OutgoingRecord } from '../../record.ts';
+import type { Claim, JoinRequest } from '../../log.ts';
+import type { OutgoingRecord } from '../../record.ts';
+import { groupChange } from '../storage/change-feed.ts';
+import type { Store } from '../storage/store.ts';
+import { appendAll, checkSpace, prepare } from '../storage/write-transaction.ts';
 import {
+  acquireClaim,
+  type AcquiredClaim,
   checkClaim,
   commitClaim,
   type GroupPartition,
   groupVersion,
   releaseClaim,
-  acquireClaim,
-  type AcquiredClaim,
 } from './group-tables.ts';
-import { appendAll, checkSpace, prepare } from '../storage/write-transaction.ts';
-import { groupChange } from '../storage/change-feed.ts';
-import { type Store } from '../storage/store.ts';
 
 const MIN_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 5000;

@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Membership } from '../../log.ts';
+
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
-import { assignedTo, changeMembers, groupVersion, readGroup } from './group-tables.ts';
-import { ClaimRunner, type ClaimOptions } from './claim-runner.ts';
+import type { Membership } from '../../log.ts';
 import { groupChange } from '../storage/change-feed.ts';
+import { type ClaimOptions, ClaimRunner } from './claim-runner.ts';
+import { assignedTo, changeMembers, groupVersion, readGroup } from './group-tables.ts';
 
 const RETRY_MS = 500;
 

@@ -1,8 +1,8 @@
 import { assignPartitions, partitionKey, type TopicPartition } from '../../assignment.ts';
-import { type Tables } from '../storage/tables.ts';
-import { type TopicCatalogue } from '../storage/topic-catalogue.ts';
-import { type WriteTransaction } from '../storage/write-transaction.ts';
 import { LogError } from '../../log-error.ts';
+import type { Tables } from '../storage/tables.ts';
+import type { TopicCatalogue } from '../storage/topic-catalogue.ts';
+import type { WriteTransaction } from '../storage/write-transaction.ts';
 
 const VERSION_BYTES = 8;
 

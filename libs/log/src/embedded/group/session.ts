@@ -1,10 +1,12 @@
-import { messageOf } from '../../log-error.ts';
 import { randomUUID } from 'node:crypto';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { changeMembers, groupNames, readGroup } from './group-tables.ts';
+
 import { hasEnded, type ProcessIdentity, thisProcess } from '@tandem/runtime/lifecycle';
-import { type Store } from '../storage/store.ts';
-import { type WriteTransaction } from '../storage/write-transaction.ts';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { messageOf } from '../../log-error.ts';
+import type { Store } from '../storage/store.ts';
+import type { WriteTransaction } from '../storage/write-transaction.ts';
+import { changeMembers, groupNames, readGroup } from './group-tables.ts';
 
 interface SessionRow {
   readonly beat: number;

@@ -1,8 +1,10 @@
-import { messageOf } from '../../log-error.ts';
 import { closeSync, constants, type FSWatcher, openSync, watch, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type Tables } from './tables.ts';
+
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { messageOf } from '../../log-error.ts';
+import type { Tables } from './tables.ts';
 import { countChanges } from './write-transaction.ts';
 
 const FILE = 'changed';

@@ -1,10 +1,10 @@
-import { endOfRead } from '../../read.ts';
 import { LogError } from '../../log-error.ts';
-import { type LogRecord, type RecordBatch } from '../../record.ts';
-import { type ReadRequest } from '../../log.ts';
-import { decodeState, idKey, offsetOfKey, type PartitionState, recordKey, type Tables } from './tables.ts';
-import { decodeRecord, recordTimeMs } from './record-codec.ts';
+import type { ReadRequest } from '../../log.ts';
+import { endOfRead } from '../../read.ts';
+import type { LogRecord, RecordBatch } from '../../record.ts';
 import { type ChangeFeed, partitionChange } from './change-feed.ts';
+import { decodeRecord, recordTimeMs } from './record-codec.ts';
+import { decodeState, idKey, offsetOfKey, type PartitionState, recordKey, type Tables } from './tables.ts';
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
 

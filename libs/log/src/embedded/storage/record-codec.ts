@@ -1,6 +1,6 @@
 import { HeaderAssembler } from '../../header-assembler.ts';
 import { LogError } from '../../log-error.ts';
-import { type LogRecord, type OutgoingRecord, type RecordHeaders } from '../../record.ts';
+import type { LogRecord, OutgoingRecord, RecordHeaders } from '../../record.ts';
 
 // A stored record:
 //   u8      flags: 1 = has a key, 2 = has a value

@@ -1,10 +1,11 @@
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import { messageOf } from '../../log-error.ts';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { decodeState, idKey, offsetOfKey, parseTombstoneKey, recordKey, type Tables, tombstoneKey } from './tables.ts';
 import { recordTimeMs } from './record-codec.ts';
-import { type TopicCatalogue, type StoredTopic } from './topic-catalogue.ts';
-import { type WriteQueue } from './write-queue.ts';
-import { type WriteTransaction } from './write-transaction.ts';
+import { decodeState, idKey, offsetOfKey, parseTombstoneKey, recordKey, type Tables, tombstoneKey } from './tables.ts';
+import type { StoredTopic, TopicCatalogue } from './topic-catalogue.ts';
+import type { WriteQueue } from './write-queue.ts';
+import type { WriteTransaction } from './write-transaction.ts';
 
 /** These limit the work of one transaction, so that appends wait only milliseconds. */
 const STEP_RECORDS = 256;

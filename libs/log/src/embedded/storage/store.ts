@@ -1,15 +1,17 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+
 import { ProcessLock } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import { LogError, messageOf } from '../../log-error.ts';
-import { type Logger } from '@tandem/runtime/telemetry';
 import { ChangeFeed, groupChange, partitionChange } from './change-feed.ts';
-import { Retention } from './retention.ts';
 import { PartitionReader } from './partition-reader.ts';
+import { Retention } from './retention.ts';
 import { openTables, type Tables } from './tables.ts';
 import { TopicCatalogue } from './topic-catalogue.ts';
 import { WriteQueue } from './write-queue.ts';
-import { type WriteTransaction } from './write-transaction.ts';
+import type { WriteTransaction } from './write-transaction.ts';
 
 interface StoreOptions {
   readonly path: string;

@@ -1,8 +1,10 @@
+import { createHash } from 'node:crypto';
+
 import { lockProcessId } from '@tandem/runtime/lifecycle';
 import * as lmdb from 'lmdb';
+
 import { LogError, messageOf } from '../../log-error.ts';
 import { Slab } from './slab.ts';
-import { createHash } from 'node:crypto';
 
 /** The version of the storage format. Newer formats are rejected, and a migration from an older one belongs here. */
 const FORMAT = 1;

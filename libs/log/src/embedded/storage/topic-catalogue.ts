@@ -1,8 +1,8 @@
 import { LogError } from '../../log-error.ts';
-import { type TopicMismatch, type TopicOutcome } from '../../log.ts';
-import { type TopicSettings } from '../../topics.ts';
-import { type Table, type Tables } from './tables.ts';
-import { type OutgoingRecord } from '../../record.ts';
+import type { TopicMismatch, TopicOutcome } from '../../log.ts';
+import type { OutgoingRecord } from '../../record.ts';
+import type { TopicSettings } from '../../topics.ts';
+import type { Table, Tables } from './tables.ts';
 
 const NEXT_ID = Buffer.from('next-id');
 /** LMDB limits keys to 1978 bytes, and a claim's key holds both a group name and a topic name. */

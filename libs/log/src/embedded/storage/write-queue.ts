@@ -1,8 +1,10 @@
-import { type ProcessLock } from '@tandem/runtime/lifecycle';
-import { LogError, messageOf } from '../../log-error.ts';
-import { type Tables } from './tables.ts';
-import { WriteTransaction } from './write-transaction.ts';
 import { statfs } from 'node:fs/promises';
+
+import type { ProcessLock } from '@tandem/runtime/lifecycle';
+
+import { LogError, messageOf } from '../../log-error.ts';
+import type { Tables } from './tables.ts';
+import { WriteTransaction } from './write-transaction.ts';
 
 /** The size limit of one transaction. Further jobs wait for the next. */
 const GROUP_BYTES = 8 * 1_048_576;

@@ -1,4 +1,6 @@
-import { type OutgoingRecord, type Position } from '../../record.ts';
+import { LogError } from '../../log-error.ts';
+import type { OutgoingRecord, Position } from '../../record.ts';
+import { encodeHead, RecordEncoder } from './record-codec.ts';
 import {
   compactionKey,
   decodeState,
@@ -9,9 +11,7 @@ import {
   type Tables,
   tombstoneKey,
 } from './tables.ts';
-import { encodeHead, RecordEncoder } from './record-codec.ts';
-import { LogError } from '../../log-error.ts';
-import { type TopicCatalogue } from './topic-catalogue.ts';
+import type { TopicCatalogue } from './topic-catalogue.ts';
 
 const TOTAL_BYTES = Buffer.from('bytes');
 const CHANGES = Buffer.from('changes');

@@ -1,16 +1,16 @@
-import { LogError } from '../../log-error.ts';
-import { type OutgoingRecord, type Position } from '../../record.ts';
-import { type RecordAppender } from '../../log.ts';
-import { type Cluster } from '../cluster/cluster.ts';
-import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
-import { recordBytes } from '../wire/record-batch.ts';
-import { groupBy } from '../wire/group-by.ts';
-import { PartitionQueue, PendingAppend } from './partition-queue.ts';
 import { partitionKey } from '../../assignment.ts';
+import { LogError } from '../../log-error.ts';
+import type { RecordAppender } from '../../log.ts';
+import type { OutgoingRecord, Position } from '../../record.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { ConnectionLostError } from '../wire/connection.ts';
+import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
+import { groupBy } from '../wire/group-by.ts';
+import type { Producer } from '../wire/messages.ts';
 import { decodeProduceResponse, produceRequest, type ProduceResult } from '../wire/produce.ts';
+import { recordBytes } from '../wire/record-batch.ts';
 import { withTimeout } from '../wire/retry.ts';
-import { type Producer } from '../wire/messages.ts';
+import { PartitionQueue, PendingAppend } from './partition-queue.ts';
 
 interface AppenderOptions {
   /** The time after which an append fails. */

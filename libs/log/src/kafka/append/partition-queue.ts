@@ -1,8 +1,8 @@
-import { type LogError } from '../../log-error.ts';
-import { type OutgoingRecord, type Position } from '../../record.ts';
+import type { LogError } from '../../log-error.ts';
+import type { OutgoingRecord, Position } from '../../record.ts';
 import { BrokerError } from '../wire/errors.ts';
+import type { Producer } from '../wire/messages.ts';
 import { encodeBatch, MAX_BATCH_BYTES } from '../wire/record-batch.ts';
-import { type Producer } from '../wire/messages.ts';
 import { Backoff } from '../wire/retry.ts';
 
 interface QueuedRecord {

@@ -1,10 +1,10 @@
 import { LogError } from '../../log-error.ts';
-import { type Address, type BrokerConnection, type ConnectionSettings } from '../wire/connection.ts';
+import type { Address, BrokerConnection, ConnectionSettings } from '../wire/connection.ts';
 import { asLogError, BrokerError, expectOk } from '../wire/errors.ts';
-import { type Exchanges } from '../wire/messages.ts';
+import type { Exchanges } from '../wire/messages.ts';
 import { fetchMetadata, type Leadership, type Metadata } from '../wire/metadata.ts';
 import { hedge, retry } from '../wire/retry.ts';
-import { Brokers, HEDGE_DELAY_MS, type BrokerQuery } from './brokers.ts';
+import { type BrokerQuery, Brokers, HEDGE_DELAY_MS } from './brokers.ts';
 
 /** The leader's node id for each partition of a topic, or -1 if a partition has no leader. */
 interface TopicLeaders {

@@ -1,12 +1,12 @@
-import { type TopicPartition } from '../../assignment.ts';
-import { type Claim, type JoinRequest } from '../../log.ts';
-import { type Cluster } from '../cluster/cluster.ts';
-import { asLogError } from '../wire/errors.ts';
-import { Backoff, sleep, retry } from '../wire/retry.ts';
-import { committedOffset, type Offsets } from '../read/offsets.ts';
-import { TransactionalProducer } from './transaction.ts';
+import type { TopicPartition } from '../../assignment.ts';
 import { LogError } from '../../log-error.ts';
-import { type OutgoingRecord } from '../../record.ts';
+import type { Claim, JoinRequest } from '../../log.ts';
+import type { OutgoingRecord } from '../../record.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { committedOffset, type Offsets } from '../read/offsets.ts';
+import { asLogError } from '../wire/errors.ts';
+import { Backoff, retry, sleep } from '../wire/retry.ts';
+import { TransactionalProducer } from './transaction.ts';
 
 /** The dependencies shared by a member's claims. */
 interface ClaimContext {

@@ -1,6 +1,6 @@
-import { type TopicPartition } from '../../assignment.ts';
-import { ByteReader, int16, int32, text } from '../wire/primitives.ts';
+import type { TopicPartition } from '../../assignment.ts';
 import { groupBy } from '../wire/group-by.ts';
+import { ByteReader, int16, int32, text } from '../wire/primitives.ts';
 
 /**
  * Encodes subscriptions and assignments in version 1 of Kafka's consumer protocol, so that standard tools can display

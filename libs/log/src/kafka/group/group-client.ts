@@ -1,10 +1,10 @@
-import { type TopicPartition } from '../../assignment.ts';
-import { type Cluster } from '../cluster/cluster.ts';
-import { type BrokerConnection } from '../wire/connection.ts';
+import type { TopicPartition } from '../../assignment.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { BrokerConnection } from '../wire/connection.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
 import { retry } from '../wire/retry.ts';
-import { assignPartitions } from './sticky-assignor.ts';
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './consumer-protocol.ts';
+import { assignPartitions } from './sticky-assignor.ts';
 
 interface GroupTimeouts {
   /** The coordinator evicts a member after this long without a heartbeat. */

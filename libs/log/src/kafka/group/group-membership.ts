@@ -1,9 +1,10 @@
-import { type TopicPartition, partitionKey } from '../../assignment.ts';
-import { type JoinRequest, type Membership } from '../../log.ts';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { partitionKey, type TopicPartition } from '../../assignment.ts';
 import { LogError } from '../../log-error.ts';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type Cluster } from '../cluster/cluster.ts';
-import { type Offsets } from '../read/offsets.ts';
+import type { JoinRequest, Membership } from '../../log.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Offsets } from '../read/offsets.ts';
 import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
 import { Backoff, sleep } from '../wire/retry.ts';
 import { ClaimRunner } from './claim-runner.ts';

@@ -1,12 +1,12 @@
-import { type TopicPartition, partitionKey } from '../../assignment.ts';
-import { type OutgoingRecord } from '../../record.ts';
-import { type Cluster } from '../cluster/cluster.ts';
-import { type BrokerConnection } from '../wire/connection.ts';
-import { encodeBatch, MAX_BATCH_BYTES, recordBytes } from '../wire/record-batch.ts';
+import { partitionKey, type TopicPartition } from '../../assignment.ts';
+import type { OutgoingRecord } from '../../record.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { BrokerConnection } from '../wire/connection.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
 import { groupBy } from '../wire/group-by.ts';
-import { type Producer } from '../wire/messages.ts';
+import type { Producer } from '../wire/messages.ts';
 import { decodeProduceResponse, type PartitionBatch, produceRequest, type ProduceResult } from '../wire/produce.ts';
+import { encodeBatch, MAX_BATCH_BYTES, recordBytes } from '../wire/record-batch.ts';
 import { retry } from '../wire/retry.ts';
 
 /** The group offset and the output records of one transaction. */

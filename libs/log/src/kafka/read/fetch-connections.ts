@@ -1,5 +1,5 @@
-import { type Cluster } from '../cluster/cluster.ts';
-import { type BrokerConnection } from '../wire/connection.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { BrokerConnection } from '../wire/connection.ts';
 
 /** The maximum number of fetch connections per broker. */
 const MAX_CONNECTIONS = 32;

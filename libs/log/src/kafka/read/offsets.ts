@@ -1,6 +1,7 @@
 import { LogError } from '../../log-error.ts';
-import { type PartitionBounds } from '../../log.ts';
-import { type Cluster } from '../cluster/cluster.ts';
+import type { PartitionBounds } from '../../log.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { expectOk } from '../wire/errors.ts';
 import {
   decodeOffsetFetchResponse,
   EARLIEST,
@@ -10,7 +11,6 @@ import {
   type OffsetFetchFields,
   offsetFetchRequest,
 } from '../wire/offset-requests.ts';
-import { expectOk } from '../wire/errors.ts';
 
 /** Looks up offsets, without retries. It trusts a leader only after the other replicas confirm it. */
 export class Offsets {

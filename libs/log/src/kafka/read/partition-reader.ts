@@ -1,16 +1,17 @@
-import { endOfRead } from '../../read.ts';
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import { LogError } from '../../log-error.ts';
-import { type LogRecord, type RecordBatch } from '../../record.ts';
-import { type ReadRequest } from '../../log.ts';
-import { type Logger } from '@tandem/runtime/telemetry';
-import { type Cluster } from '../cluster/cluster.ts';
-import { type BrokerConnection } from '../wire/connection.ts';
-import { decodeBatches, UnreadableBatchError } from '../wire/record-batch.ts';
+import type { ReadRequest } from '../../log.ts';
+import { endOfRead } from '../../read.ts';
+import type { LogRecord, RecordBatch } from '../../record.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { BrokerConnection } from '../wire/connection.ts';
 import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
 import { decodeFetchResponse, fetchRequest } from '../wire/fetch.ts';
+import { decodeBatches, UnreadableBatchError } from '../wire/record-batch.ts';
 import { Backoff, sleep } from '../wire/retry.ts';
-import { type FetchConnections } from './fetch-connections.ts';
-import { type Offsets } from './offsets.ts';
+import type { FetchConnections } from './fetch-connections.ts';
+import type { Offsets } from './offsets.ts';
 
 /** The part of `FetchConnections` that readers use. */
 interface FetchPool extends Pick<FetchConnections, 'isSaturated'> {

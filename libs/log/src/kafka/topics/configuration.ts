@@ -1,5 +1,5 @@
-import { type TopicMismatch } from '../../log.ts';
-import { type TopicSettings } from '../../topics.ts';
+import type { TopicMismatch } from '../../log.ts';
+import type { TopicSettings } from '../../topics.ts';
 
 /** An allowance for batch fields and record headers, on top of keys and values. */
 const BATCH_OVERHEAD_BYTES = 16 * 1024;

@@ -1,13 +1,13 @@
 import { LogError } from '../../log-error.ts';
-import { type OutgoingRecord } from '../../record.ts';
-import { type TopicAdmin, type TopicMismatch, type TopicOutcome } from '../../log.ts';
-import { type TopicSettings } from '../../topics.ts';
+import type { TopicAdmin, TopicMismatch, TopicOutcome } from '../../log.ts';
+import type { OutgoingRecord } from '../../record.ts';
+import type { TopicSettings } from '../../topics.ts';
 import { type Cluster, retryOrFail } from '../cluster/cluster.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
-import { configurationMismatches, isSealedAt, SEALED_BYTES, topicConfiguration } from './configuration.ts';
-import { encodeBatch, recordBytes } from '../wire/record-batch.ts';
-import { type Exchanges } from '../wire/messages.ts';
+import type { Exchanges } from '../wire/messages.ts';
 import { decodeProduceResponse, produceRequest } from '../wire/produce.ts';
+import { encodeBatch, recordBytes } from '../wire/record-batch.ts';
+import { configurationMismatches, isSealedAt, SEALED_BYTES, topicConfiguration } from './configuration.ts';
 
 const UNKNOWN_TOPIC = 3;
 const TOPIC_ALREADY_EXISTS = 36;

@@ -1,10 +1,12 @@
-import { type Socket } from 'node:net';
-import { type Logger } from '@tandem/runtime/telemetry';
+import type { Socket } from 'node:net';
+
+import type { Logger } from '@tandem/runtime/telemetry';
 import Connection from 'kafkajs/src/network/connection.js';
 import createSocketFactory from 'kafkajs/src/network/socketFactory.js';
 import apiKeys from 'kafkajs/src/protocol/requests/apiKeys.js';
 import protocol from 'kafkajs/src/protocol/requests/index.js';
-import { type Exchanges, type RequestName } from './messages.ts';
+
+import type { Exchanges, RequestName } from './messages.ts';
 import { withTimeout } from './retry.ts';
 
 export interface Address {

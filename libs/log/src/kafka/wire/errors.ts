@@ -1,5 +1,6 @@
-import { LogError, type LogErrorReason } from '../../log-error.ts';
 import protocol from 'kafkajs/src/protocol/error.js';
+
+import { LogError, type LogErrorReason } from '../../log-error.ts';
 
 /** An error code in a broker's response. */
 export class BrokerError extends Error {

@@ -1,6 +1,6 @@
-import { type EncodedRequest } from './connection.ts';
-import { type AbortedTransaction } from './record-batch.ts';
+import type { EncodedRequest } from './connection.ts';
 import { ByteReader } from './primitives.ts';
+import type { AbortedTransaction } from './record-batch.ts';
 
 interface FetchFields {
   readonly topic: string;

@@ -4,7 +4,7 @@
  */
 
 declare module 'kafkajs/src/network/connection.js' {
-  import { type Socket } from 'node:net';
+  import type { Socket } from 'node:net';
 
   interface QueuedRequest {
     readonly entry: {
@@ -45,7 +45,7 @@ declare module 'kafkajs/src/network/connection.js' {
 }
 
 declare module 'kafkajs/src/network/socketFactory.js' {
-  import { type Socket } from 'node:net';
+  import type { Socket } from 'node:net';
 
   type SocketFactory = (target: {
     readonly host: string;

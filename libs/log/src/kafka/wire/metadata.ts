@@ -1,4 +1,4 @@
-import { type Address, type BrokerConnection } from './connection.ts';
+import type { Address, BrokerConnection } from './connection.ts';
 import { ByteReader, int32, text } from './primitives.ts';
 
 /** One broker's view of a partition's leader and replicas. */

@@ -1,4 +1,4 @@
-import { type BrokerConnection, type EncodedRequest } from './connection.ts';
+import type { BrokerConnection, EncodedRequest } from './connection.ts';
 import { expectOk } from './errors.ts';
 import { ByteReader, int32, int64, text } from './primitives.ts';
 

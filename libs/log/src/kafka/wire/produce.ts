@@ -1,4 +1,4 @@
-import { type EncodedRequest } from './connection.ts';
+import type { EncodedRequest } from './connection.ts';
 import { groupBy } from './group-by.ts';
 import { ByteReader } from './primitives.ts';
 

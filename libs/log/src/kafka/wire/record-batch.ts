@@ -1,9 +1,11 @@
-import { crc32c } from '@node-rs/crc32';
-import { type LogRecord, type OutgoingRecord, type RecordHeaders } from '../../record.ts';
-import { type Producer } from './messages.ts';
-import { ByteReader, varintSize, writeVarint } from './primitives.ts';
 import { gunzipSync } from 'node:zlib';
+
+import { crc32c } from '@node-rs/crc32';
+
 import { HeaderAssembler } from '../../header-assembler.ts';
+import type { LogRecord, OutgoingRecord, RecordHeaders } from '../../record.ts';
+import type { Producer } from './messages.ts';
+import { ByteReader, varintSize, writeVarint } from './primitives.ts';
 
 /* The record batch, format version 2: https://kafka.apache.org/documentation/#recordbatch */
 

@@ -1,9 +1,10 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Claim, type Log } from '../../../src/log.ts';
+
 import { LogError } from '../../../src/log-error.ts';
-import { type OutgoingRecord } from '../../../src/record.ts';
+import type { Claim, Log } from '../../../src/log.ts';
+import type { OutgoingRecord } from '../../../src/record.ts';
 
 const CONCURRENT = 8;
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+
 import { launch, type LaunchedProcess, typeScriptArgs } from '@tandem/testing';
 
 /** Returns the Node arguments that run a child command on a data directory. */

@@ -1,5 +1,5 @@
 import { openEmbeddedLog } from '../../../src/embedded/embedded-log.ts';
-import { append, copy, fill, prove, printLine } from './commands.ts';
+import { append, copy, fill, printLine, prove } from './commands.ts';
 
 const [path = '', command = '', ...topics] = process.argv.slice(2);
 const [first = '', second = ''] = topics;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { decodeRecord, encodeHead, recordTimeMs, RecordEncoder } from '../../../src/embedded/storage/record-codec.ts';
+
+import { decodeRecord, encodeHead, RecordEncoder, recordTimeMs } from '../../../src/embedded/storage/record-codec.ts';
 
 const bytes = fc.oneof(fc.constant(null), fc.uint8Array({ maxLength: 300 }));
 const text = fc.string({ unit: 'binary', maxLength: 200 });

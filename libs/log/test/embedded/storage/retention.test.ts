@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { type Log } from '../../../src/log.ts';
-import { type LogRecord } from '../../../src/record.ts';
-import { type TopicSettings } from '../../../src/topics.ts';
 import { tempDir, type TempDir, until } from '@tandem/testing';
+
 import { openEmbeddedLog } from '../../../src/embedded/index.ts';
+import type { Log } from '../../../src/log.ts';
+import type { LogRecord } from '../../../src/record.ts';
+import type { TopicSettings } from '../../../src/topics.ts';
 
 const MINUTE = 60_000;
 const topic = 'kept';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
+
 import { Slab } from '../../../src/embedded/storage/slab.ts';
 
 describe('a slab', () => {

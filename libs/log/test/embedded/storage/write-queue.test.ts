@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+
 import { commitError } from '../../../src/embedded/storage/write-queue.ts';
 
 const failure = (message: string, code?: number): Error => Object.assign(new Error(message), { code });

@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { LogError } from '../../../src/log-error.ts';
+
 import { PartitionQueue, PendingAppend } from '../../../src/kafka/append/partition-queue.ts';
-import { BATCH, decodeBatches, recordBytes } from '../../../src/kafka/wire/record-batch.ts';
 import { BrokerError } from '../../../src/kafka/wire/errors.ts';
+import { BATCH, decodeBatches, recordBytes } from '../../../src/kafka/wire/record-batch.ts';
+import { LogError } from '../../../src/log-error.ts';
 
 const MESSAGE_TOO_LARGE = 10;
 

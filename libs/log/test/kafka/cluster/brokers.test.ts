@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { LogError } from '../../../src/log-error.ts';
+
 import { parseAddress } from '../../../src/kafka/cluster/brokers.ts';
+import { LogError } from '../../../src/log-error.ts';
 
 describe('a broker address', () => {
   test.each([

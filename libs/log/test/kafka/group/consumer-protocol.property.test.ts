@@ -1,6 +1,7 @@
-import { partitionKey } from '../../../src/assignment.ts';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
+import { partitionKey } from '../../../src/assignment.ts';
 import {
   decodeAssignment,
   decodeSubscription,

@@ -1,6 +1,7 @@
-import { type TopicPartition, partitionKey } from '../../../src/assignment.ts';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
+import { partitionKey, type TopicPartition } from '../../../src/assignment.ts';
 import { assignPartitions, type GroupMember } from '../../../src/kafka/group/sticky-assignor.ts';
 
 const TOPIC = 'samples';

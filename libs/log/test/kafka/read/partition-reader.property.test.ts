@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+
 import { chunkBySize } from '../../../src/kafka/read/partition-reader.ts';
 
 describe('chunkBySize', () => {

@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { type RecordBatch } from '../../../src/record.ts';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
+
 import { type ReadContext, readPartition } from '../../../src/kafka/read/partition-reader.ts';
 import { BATCH, encodeBatch } from '../../../src/kafka/wire/record-batch.ts';
+import type { RecordBatch } from '../../../src/record.ts';
 
 const OFFSET_OUT_OF_RANGE = 1;
 const ORIGIN = { producerId: '7', producerEpoch: 1, baseSequence: 0, transactional: false } as const;

@@ -1,6 +1,6 @@
 /** A child process that joins a group and copies one topic to another. */
 import { openKafkaLog } from '../../../src/kafka/kafka-log.ts';
-import { type Claim } from '../../../src/log.ts';
+import type { Claim } from '../../../src/log.ts';
 
 const [brokers = '', group = '', input = '', output = ''] = process.argv.slice(2);
 // The session is the shortest that a broker allows by default.

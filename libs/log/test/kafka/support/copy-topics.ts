@@ -1,5 +1,6 @@
-import { type Log } from '../../../src/log.ts';
 import { uniquePrefix, until } from '@tandem/testing';
+
+import type { Log } from '../../../src/log.ts';
 
 export const PARTITIONS = 2;
 

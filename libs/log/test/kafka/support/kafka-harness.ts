@@ -1,7 +1,8 @@
-import { type Log } from '../../../src/log.ts';
 import { type Kafka, type KafkaOptions, type KafkaProcess, startKafka } from '@tandem/testing';
-import { type DurabilityProof, type LogHarness } from '../../contract/harness.ts';
+
 import { KafkaLog } from '../../../src/kafka/kafka-log.ts';
+import type { Log } from '../../../src/log.ts';
+import type { DurabilityProof, LogHarness } from '../../contract/harness.ts';
 import { ProduceTap } from './produce-tap.ts';
 import { SeverableSockets } from './severable-sockets.ts';
 

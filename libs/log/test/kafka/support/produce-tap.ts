@@ -1,5 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { type SocketFactory } from '../../../src/kafka/wire/connection.ts';
+
+import type { SocketFactory } from '../../../src/kafka/wire/connection.ts';
 
 const PRODUCE = 0;
 

@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { type SocketFactory } from '../../../src/kafka/wire/connection.ts';
+
+import type { SocketFactory } from '../../../src/kafka/wire/connection.ts';
 
 const NOBODY_LISTENS = 1;
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { type TopicSettings } from '../../../src/topics.ts';
+
 import { configurationMismatches, topicConfiguration } from '../../../src/kafka/topics/configuration.ts';
+import type { TopicSettings } from '../../../src/topics.ts';
 
 const KEPT: TopicSettings = {
   name: 't',

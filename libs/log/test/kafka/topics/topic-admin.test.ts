@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { LogError } from '../../../src/log-error.ts';
-import { type TopicSettings } from '../../../src/topics.ts';
 
 import { KafkaTopicAdmin, type TopicCluster } from '../../../src/kafka/topics/topic-admin.ts';
+import { LogError } from '../../../src/log-error.ts';
+import type { TopicSettings } from '../../../src/topics.ts';
 
 const TOPIC: TopicSettings = { name: 'tandem.samples', partitions: 2, policy: 'delete', maxRecordBytes: 1024 };
 

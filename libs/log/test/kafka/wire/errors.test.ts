@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { LogError } from '../../../src/log-error.ts';
+
 import { asLogError, BrokerError, isTransient } from '../../../src/kafka/wire/errors.ts';
+import { LogError } from '../../../src/log-error.ts';
 
 describe('a Kafka error', () => {
   test.each([

@@ -2,6 +2,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { askPromtool, promtool3 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import fc from 'fast-check';
+
 import {
   add,
   averageHistograms,
@@ -12,7 +13,7 @@ import {
   sumHistograms,
 } from '../../../src/histogram/arithmetic.ts';
 import { bucketFraction, bucketQuantile } from '../../../src/histogram/classic-buckets.ts';
-import { type FloatHistogram, type Incompatible } from '../../../src/histogram/float-histogram.ts';
+import type { FloatHistogram, Incompatible } from '../../../src/histogram/float-histogram.ts';
 import { histogramIncrease } from '../../../src/histogram/increase.ts';
 import {
   histogramAverage,

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+
 import {
   type Buckets,
   CUSTOM_BUCKETS,

@@ -1,11 +1,13 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+
+import type { z } from 'zod';
+
 import { describeError } from '../../errors/describe-error.ts';
-import { type z } from 'zod';
+import type { ConfigProblem } from '../problem.ts';
 import { FILE_PATHS, nodeOf, SECRET_FILES } from '../schema-tree.ts';
 import { type Origins, pathText } from './origins.ts';
-import { type ConfigProblem } from '../problem.ts';
 import { childrenOf, isRawMap, type RawMap } from './raw-tree.ts';
-import { type KeyPath } from './yaml-source.ts';
+import type { KeyPath } from './yaml-source.ts';
 
 interface SecretFileContext {
   readonly origins: Origins;

@@ -1,5 +1,5 @@
-import { type ConfigProblem, suggestion } from '../problem.ts';
 import { ENV_PREFIX, type Settable } from '../config-key.ts';
+import { type ConfigProblem, suggestion } from '../problem.ts';
 
 /** The unparsed value that a flag or an environment variable assigns to a key. */
 export interface Assignment {

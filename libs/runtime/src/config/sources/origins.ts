@@ -1,5 +1,5 @@
-import { type Assignment } from './flags-and-env.ts';
-import { type KeyPath, type YamlSource } from './yaml-source.ts';
+import type { Assignment } from './flags-and-env.ts';
+import type { KeyPath, YamlSource } from './yaml-source.ts';
 
 /** The precedence of a source: 0 is the file, 1 the environment and 2 a flag. The highest wins. */
 type Rank = 0 | 1 | 2;

@@ -1,7 +1,7 @@
-import { type z } from 'zod';
+import type { z } from 'zod';
 
-import { type Assignment } from './flags-and-env.ts';
 import { nodeOf, type NodeShape } from '../schema-tree.ts';
+import type { Assignment } from './flags-and-env.ts';
 
 export type RawMap = Record<string, unknown>;
 

@@ -12,7 +12,7 @@ import {
   visit,
 } from 'yaml';
 
-import { type ConfigProblem } from '../problem.ts';
+import type { ConfigProblem } from '../problem.ts';
 
 /** A path of keys and list indexes. */
 export type KeyPath = readonly PropertyKey[];

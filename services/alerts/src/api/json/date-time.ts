@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { failure, success, type Outcome } from '@tandem/alertmanager';
+import { failure, type Outcome, success } from '@tandem/alertmanager';
 
 const DATE = String.raw`(?<year>\d{4})-(?<month>\d\d)-(?<day>\d\d)`;
 const CLOCK = String.raw`(?<hour>\d\d?):(?<minute>\d\d)`;

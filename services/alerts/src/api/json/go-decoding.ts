@@ -1,6 +1,6 @@
 import { toUSVString } from 'node:util';
 
-import { failure, success, type LabelSet, type Outcome } from '@tandem/alertmanager';
+import { failure, type LabelSet, type Outcome, success } from '@tandem/alertmanager';
 
 import { parseDateTime } from './date-time.ts';
 

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
-import { failure, quote, success, type Outcome } from '@tandem/alertmanager';
+
+import { failure, type Outcome, quote, success } from '@tandem/alertmanager';
 
 /** A parsed request body. The error is Go's. */
 export type JsonBody =

@@ -1,5 +1,6 @@
-import { sortedNames, type LabelSet } from '@tandem/alertmanager';
 import { Buffer } from 'node:buffer';
+
+import { type LabelSet, sortedNames } from '@tandem/alertmanager';
 
 /** Characters that JSON must escape, plus the ones Go escapes to make JSON safe in HTML. */
 const ESCAPED = /["\\<>&\u0000-\u001f\u2028\u2029\ud800-\udfff]/;

@@ -1,8 +1,9 @@
-import { type Environment, type ProxyRule, proxyRule, type ProxySettings } from './proxy-rule.ts';
-import { percentDecode, type Redactor } from './secrets.ts';
-import { type HttpConfig, type TlsConfig } from '@tandem/alertmanager/config';
+import type { HttpConfig, TlsConfig } from '@tandem/alertmanager/config';
 import type * as Undici from 'undici';
 import type { Agent, Dispatcher } from 'undici';
+
+import { type Environment, type ProxyRule, proxyRule, type ProxySettings } from './proxy-rule.ts';
+import { percentDecode, type Redactor } from './secrets.ts';
 import { TlsMaterial, type TlsOptions } from './tls-material.ts';
 
 export interface ClientContext {

@@ -1,4 +1,4 @@
-import { type HttpConfig } from '@tandem/alertmanager/config';
+import type { HttpConfig } from '@tandem/alertmanager/config';
 
 import { basicAuthFromUrl, type ClientContext } from './connections.ts';
 import { ClientCredentials } from './oauth2.ts';

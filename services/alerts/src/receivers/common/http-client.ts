@@ -1,9 +1,9 @@
-import { type HttpConfig } from '@tandem/alertmanager/config';
+import type { HttpConfig } from '@tandem/alertmanager/config';
 import type { Dispatcher } from 'undici';
 
-import { readResponse, type ReceiverResponse } from './response.ts';
 import { type ClientContext, Connections } from './connections.ts';
 import { Credentials } from './credentials.ts';
+import { readResponse, type ReceiverResponse } from './response.ts';
 
 /** The limit is taken from Go's client. */
 const MAX_REDIRECTS = 10;

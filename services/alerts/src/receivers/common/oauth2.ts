@@ -1,4 +1,4 @@
-import { type HttpConfig } from '@tandem/alertmanager/config';
+import type { HttpConfig } from '@tandem/alertmanager/config';
 
 import { type ClientContext, Connections } from './connections.ts';
 import { readResponse, type ReceiverResponse } from './response.ts';

@@ -1,6 +1,7 @@
-import type { Dispatcher } from 'undici';
 import { STATUS_CODES } from 'node:http';
-import { type FailureReason, type SendOutcome } from '@tandem/alertmanager';
+
+import type { FailureReason, SendOutcome } from '@tandem/alertmanager';
+import type { Dispatcher } from 'undici';
 
 /** A response up to this size is drained so that its connection can be reused. A longer one closes the connection. */
 const MAX_BYTES = 65_536;

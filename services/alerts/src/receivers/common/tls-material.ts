@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
-import { createSecureContext, type ConnectionOptions, type SecureVersion } from 'node:tls';
+import { type ConnectionOptions, createSecureContext, type SecureVersion } from 'node:tls';
 
+import type { TlsConfig } from '@tandem/alertmanager/config';
 import { followFile, readPemFile } from '@tandem/runtime/config/text-file';
-import { type TlsConfig } from '@tandem/alertmanager/config';
 
-import { type TextSource } from './secrets.ts';
+import type { TextSource } from './secrets.ts';
 
 const VERSIONS: ReadonlyMap<string, SecureVersion> = new Map([
   ['TLS10', 'TLSv1'],

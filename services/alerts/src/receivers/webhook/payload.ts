@@ -6,8 +6,9 @@ import {
   type Outcome,
   success,
 } from '@tandem/alertmanager';
+import { type AnyValue, readAnyValue } from '@tandem/alertmanager/config';
+
 import { formatGoJson, formatGoStruct, formatGoTime, type GoValue, quoteMeta, ZERO_TIME } from '../common/go-format.ts';
-import { readAnyValue, type AnyValue } from '@tandem/alertmanager/config';
 
 interface StandardPayloadOptions {
   /** `--web.external-url`. */

@@ -1,11 +1,11 @@
-import { type Integration, type Notification, type SendOutcome } from '@tandem/alertmanager';
+import type { Integration, Notification, SendOutcome } from '@tandem/alertmanager';
 import { defaultHttpConfig, type WebhookConfig } from '@tandem/alertmanager/config';
 
-import { type ClientContext } from '../common/connections.ts';
+import type { ClientContext } from '../common/connections.ts';
 import { Deadline } from '../common/deadline.ts';
 import { HttpClient } from '../common/http-client.ts';
+import { classifyResponse, oneLine } from '../common/response.ts';
 import { textSource, type TextSource } from '../common/secrets.ts';
-import { oneLine, classifyResponse } from '../common/response.ts';
 import { customPayload, standardPayload } from './payload.ts';
 
 /** The webhook integration. Each attempt is one JSON POST. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { tempDir } from '@tandem/testing';
 
-import { Receiver, type Received } from '../receiver.ts';
+import { type Received, Receiver } from '../receiver.ts';
 import { closeAll, send, webhook } from '../send.ts';
 
 const folder = tempDir('oauth2');

@@ -2,7 +2,7 @@ import { copyFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { createCertificates, tempDir, type Certificates, type TempDir } from '@tandem/testing';
+import { type Certificates, createCertificates, tempDir, type TempDir } from '@tandem/testing';
 
 import { HttpProxy } from '../http-proxy.ts';
 import { Receiver } from '../receiver.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import type { AnyValue } from '@tandem/alertmanager/config';
 import fc from 'fast-check';
-import { type AnyValue } from '@tandem/alertmanager/config';
 
 import { customPayload } from '../../../src/receivers/webhook/payload.ts';
 import { webhookConfig } from '../fixtures.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { alertmanager34, launchAlertmanager, until, type Peer } from '@tandem/testing';
+import { alertmanager34, launchAlertmanager, type Peer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { createIntegrations } from '../../../src/receivers/index.ts';

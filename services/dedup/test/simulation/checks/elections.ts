@@ -1,11 +1,12 @@
-import { type Election } from '@tandem/records';
+import type { Election } from '@tandem/records';
+
 import { SETTINGS, T0, TOPICS } from '../../support/pipeline.ts';
-import { type Findings } from './findings.ts';
-import { type Entry } from '../world/records.ts';
-import { type ClusterTerms, type Term } from '../model/terms.ts';
-import { type Cluster, faultsOf, type Replica, type World } from '../world/world.ts';
+import type { SimulatedStorage } from '../../support/simulated-log.ts';
+import type { ClusterTerms, Term } from '../model/terms.ts';
 import { keyTextOf } from '../output.ts';
-import { type SimulatedStorage } from '../../support/simulated-log.ts';
+import type { Entry } from '../world/records.ts';
+import { type Cluster, faultsOf, type Replica, type World } from '../world/world.ts';
+import type { Findings } from './findings.ts';
 
 const COUNTED = {
   failover: 'failovers',

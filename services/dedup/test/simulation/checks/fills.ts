@@ -1,10 +1,10 @@
 import { SETTINGS } from '../../support/pipeline.ts';
-import { type Findings } from './findings.ts';
-import { type EmittedSample } from '../output.ts';
-import { type Sample, sampleText } from '../world/prometheus.ts';
-import { reportsOf, type Entry } from '../world/records.ts';
 import { type Candidate, GRACE_MS, HOLD_MS, type KeyRun, SKEW_MS, type TermView } from '../model/term-view.ts';
+import type { EmittedSample } from '../output.ts';
+import { type Sample, sampleText } from '../world/prometheus.ts';
+import { type Entry, reportsOf } from '../world/records.ts';
 import { type Cluster, faultsOf, isCounter, type Replica, type World } from '../world/world.ts';
+import type { Findings } from './findings.ts';
 
 /** A target counts as down for at most two 60 s intervals plus the skew after a report. */
 const DOWN_MS = 130_000;

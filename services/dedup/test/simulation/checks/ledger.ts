@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 
+import type { TallyRow } from '../../../src/ledger/tally.ts';
 import { ledgerOf } from '../../support/ledger.ts';
-import { type SimulatedStorage } from '../../support/simulated-log.ts';
-import { type TallyRow } from '../../../src/ledger/tally.ts';
-import { type Findings } from './findings.ts';
-import { type Output } from '../output.ts';
+import type { SimulatedStorage } from '../../support/simulated-log.ts';
+import type { Output } from '../output.ts';
+import type { Findings } from './findings.ts';
 
 /** L1, L2: Both runs have the same ledger, and it balances. */
 export async function checkLedger(

@@ -1,7 +1,7 @@
-import { type Findings } from './findings.ts';
-import { type EmittedSample } from '../output.ts';
+import type { KeyRun, TermView } from '../model/term-view.ts';
+import type { EmittedSample } from '../output.ts';
 import { type Sample, sampleText } from '../world/prometheus.ts';
-import { type KeyRun, type TermView } from '../model/term-view.ts';
+import type { Findings } from './findings.ts';
 
 /**
  * O1, O2, O4: The elected replica's out-of-order samples are emitted once and marked, but only if the cluster allows

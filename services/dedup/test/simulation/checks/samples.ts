@@ -1,8 +1,3 @@
-import { verdictOfFill } from './fills.ts';
-import { type Findings } from './findings.ts';
-import { labelText, type EmittedSample } from '../output.ts';
-import { type Sample, sampleText } from '../world/prometheus.ts';
-import { labelsOf, type Entry } from '../world/records.ts';
 import {
   type Candidate,
   doubtFromOffset,
@@ -14,7 +9,12 @@ import {
   SKEW_MS,
   type TermView,
 } from '../model/term-view.ts';
+import { type EmittedSample, labelText } from '../output.ts';
+import { type Sample, sampleText } from '../world/prometheus.ts';
+import { type Entry, labelsOf } from '../world/records.ts';
 import { type Cluster, isCounter, type World } from '../world/world.ts';
+import { verdictOfFill } from './fills.ts';
+import type { Findings } from './findings.ts';
 
 /** S1: Timestamps ascend strictly per series, epochs never decrease, and only the replica label is removed. */
 export function checkOrder(run: KeyRun, findings: Findings): void {

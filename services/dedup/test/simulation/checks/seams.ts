@@ -1,7 +1,3 @@
-import { checkFills } from './fills.ts';
-import { type Findings } from './findings.ts';
-import { type EmittedSample } from '../output.ts';
-import { checkNothingLost, checkOrder, checkSources } from './samples.ts';
 import {
   HOLD_MS,
   isOrphanAt,
@@ -10,8 +6,12 @@ import {
   lastMarkerOffset,
   type TermView,
 } from '../model/term-view.ts';
+import type { EmittedSample } from '../output.ts';
 import { sampleText } from '../world/prometheus.ts';
 import { faultsOf, isCounter, type Replica, type World } from '../world/world.ts';
+import { checkFills } from './fills.ts';
+import type { Findings } from './findings.ts';
+import { checkNothingLost, checkOrder, checkSources } from './samples.ts';
 
 /** One series at one seam. */
 interface SeriesSeam {

@@ -1,12 +1,12 @@
 import { isWatermark, watermarkOf } from '@tandem/records';
 
 import { SETTINGS, T0, TOPICS } from '../../support/pipeline.ts';
-import { type SimulatedStorage } from '../../support/simulated-log.ts';
-import { type Findings } from './findings.ts';
-import { keyTextOf, samplesOf, type EmittedSample } from '../output.ts';
-import { keyOf, type Entry } from '../world/records.ts';
+import type { SimulatedStorage } from '../../support/simulated-log.ts';
 import { SKEW_MS } from '../model/term-view.ts';
-import { type World } from '../world/world.ts';
+import { type EmittedSample, keyTextOf, samplesOf } from '../output.ts';
+import { type Entry, keyOf } from '../world/records.ts';
+import type { World } from '../world/world.ts';
+import type { Findings } from './findings.ts';
 
 /** A watermark may trail by this much beyond its delay, for the slowest steady scrape, its delivery and one second. */
 const SLACK_MS = 25_000;

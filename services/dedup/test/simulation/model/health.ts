@@ -1,5 +1,5 @@
 import { T0 } from '../../support/pipeline.ts';
-import { type Entry } from '../world/records.ts';
+import type { Entry } from '../world/records.ts';
 
 const WINDOW_MS = 15_000;
 const WINDOWS = 20;

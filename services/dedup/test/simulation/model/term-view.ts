@@ -1,10 +1,10 @@
 import { SETTINGS } from '../../support/pipeline.ts';
-import { type Sample } from '../world/prometheus.ts';
-import { type Entry } from '../world/records.ts';
-import { type Term } from './terms.ts';
-import { type EmittedSample } from '../output.ts';
-import { type Cluster } from '../world/world.ts';
+import type { EmittedSample } from '../output.ts';
+import type { Sample } from '../world/prometheus.ts';
+import type { Entry } from '../world/records.ts';
+import type { Cluster } from '../world/world.ts';
 import { windowOf } from './health.ts';
+import type { Term } from './terms.ts';
 
 /** The samples of one scrape may reach the log this far apart. */
 export const SKEW_MS = 10_000;

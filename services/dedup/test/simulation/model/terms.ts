@@ -1,10 +1,10 @@
-import { type Election } from '@tandem/records';
+import type { Election } from '@tandem/records';
 
 import { SETTINGS, T0 } from '../../support/pipeline.ts';
 import { keyTextOf, type Output } from '../output.ts';
 import { type Entry, keyOf } from '../world/records.ts';
+import type { Cluster, World } from '../world/world.ts';
 import { HealthModel } from './health.ts';
-import { type Cluster, type World } from '../world/world.ts';
 
 interface PreviousReplica {
   readonly replica: string;

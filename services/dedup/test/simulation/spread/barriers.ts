@@ -1,10 +1,10 @@
-import { barrierRecord, type Barrier } from '@tandem/records';
+import { type Barrier, barrierRecord } from '@tandem/records';
 
 import { T0, TOPICS } from '../../support/pipeline.ts';
-import { type SimulatedStorage } from '../../support/simulated-log.ts';
-import { type Entry } from '../world/records.ts';
-import { type Term } from '../model/terms.ts';
-import { type SentRecord } from './ingest.ts';
+import type { SimulatedStorage } from '../../support/simulated-log.ts';
+import type { Term } from '../model/terms.ts';
+import type { Entry } from '../world/records.ts';
+import type { SentRecord } from './ingest.ts';
 
 export interface BarrierEntry {
   readonly barrier: Barrier;

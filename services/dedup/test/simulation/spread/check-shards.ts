@@ -1,19 +1,20 @@
-import { shardKey } from '@tandem/records';
 import { partitionOf } from '@tandem/log';
+import { shardKey } from '@tandem/records';
+
 import { SETTINGS } from '../../support/pipeline.ts';
-import { type SimulatedStorage } from '../../support/simulated-log.ts';
+import type { SimulatedStorage } from '../../support/simulated-log.ts';
+import { isStored } from '../checks/elections.ts';
+import type { Findings } from '../checks/findings.ts';
 import { checkWrongClock, hasWrongClock } from '../checks/samples.ts';
 import { checkKey } from '../checks/seams.ts';
-import { type CameLate } from '../checks/watermarks.ts';
-import { isStored } from '../checks/elections.ts';
-import { type Findings } from '../checks/findings.ts';
+import type { CameLate } from '../checks/watermarks.ts';
+import { type TermView, viewsOf } from '../model/term-view.ts';
+import type { Term } from '../model/terms.ts';
 import { type EmittedSample, keyTextOf, type Output } from '../output.ts';
-import { type Entry } from '../world/records.ts';
-import { type Term } from '../model/terms.ts';
-import { viewsOf, type TermView } from '../model/term-view.ts';
+import type { Entry } from '../world/records.ts';
 import { type Cluster, faultsOf, TENANT } from '../world/world.ts';
-import { barriersOf, termsOfShard, type BarrierEntry } from './barriers.ts';
-import { type SpreadWorld } from './spread-world.ts';
+import { type BarrierEntry, barriersOf, termsOfShard } from './barriers.ts';
+import type { SpreadWorld } from './spread-world.ts';
 
 /** The watermark waits this long for a silent key. */
 const WATERMARK_TIMEOUT_MS = SETTINGS.watermark.timeoutMs;

@@ -1,14 +1,14 @@
+import { partitionOf } from '@tandem/log';
 import { clusterKey, heartbeatRecord, shardKey } from '@tandem/records';
 import { encode, split } from '@tandem/remote-write';
-import { partitionOf } from '@tandem/log';
 
 import { T0, TOPICS } from '../../support/pipeline.ts';
-import { type InputRecord } from '../consumer.ts';
+import type { InputRecord } from '../consumer.ts';
 import { type Arrival, type Sample, simulateReplica } from '../world/prometheus.ts';
 import { Random } from '../world/random.ts';
-import { bodyOf, recordOf, reportsOf, type Entry } from '../world/records.ts';
-import { TENANT, type Cluster, type Replica } from '../world/world.ts';
-import { type IngestInstance, type SpreadWorld } from './spread-world.ts';
+import { bodyOf, type Entry, recordOf, reportsOf } from '../world/records.ts';
+import { type Cluster, type Replica, TENANT } from '../world/world.ts';
+import type { IngestInstance, SpreadWorld } from './spread-world.ts';
 
 /** A record whose offset is still unknown, because it depends on the barriers. */
 export type SentRecord = Omit<Entry, 'offset'>;

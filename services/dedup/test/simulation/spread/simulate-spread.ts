@@ -1,25 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
+
 import { TOPICS } from '../../support/pipeline.ts';
 import { SimulatedStorage } from '../../support/simulated-log.ts';
-import { checkWrongClock, hasWrongClock } from '../checks/samples.ts';
 import { checkElections, checkForgotten, checkHandovers } from '../checks/elections.ts';
+import { Findings } from '../checks/findings.ts';
 import { checkLedger } from '../checks/ledger.ts';
+import { checkWrongClock, hasWrongClock } from '../checks/samples.ts';
 import { checkKey } from '../checks/seams.ts';
 import { checkWatermarks } from '../checks/watermarks.ts';
-import { consume, roughConsumer, SMOOTH, type Consumer } from '../consumer.ts';
-import { Findings } from '../checks/findings.ts';
+import { consume, type Consumer, roughConsumer, SMOOTH } from '../consumer.ts';
+import { viewsOf } from '../model/term-view.ts';
+import { successionsOf, termsOf } from '../model/terms.ts';
 import { bytesByKey, keyTextOf, outputOf } from '../output.ts';
+import { checkSameBytes, consumeOrReport } from '../simulation.ts';
+import { eventLines, worldLines } from '../trace.ts';
 import { Random } from '../world/random.ts';
 import { keyOf } from '../world/records.ts';
-import { successionsOf, termsOf } from '../model/terms.ts';
-import { viewsOf } from '../model/term-view.ts';
-import { checkSameBytes, consumeOrReport } from '../simulation.ts';
-import { type Cluster } from '../world/world.ts';
+import type { Cluster } from '../world/world.ts';
 import { assignOffsets } from './barriers.ts';
 import { checkShards, lateBarriers, shardRuns, type SpreadRun } from './check-shards.ts';
-import { spreadHistoryOf, type Heartbeat, type SpreadHistory } from './ingest.ts';
+import { type Heartbeat, type SpreadHistory, spreadHistoryOf } from './ingest.ts';
 import { makeSpreadWorld, type SpreadWorld } from './spread-world.ts';
-import { eventLines, worldLines } from '../trace.ts';
 
 /** The result for one world. `run` is the level run if that failed, and otherwise the rough one. */
 interface SpreadSimulation {

@@ -1,9 +1,9 @@
-import { clusterKey } from '@tandem/records';
 import { partitionOf } from '@tandem/log';
+import { clusterKey } from '@tandem/records';
 
-import { clusterOf, forgetAfterOf, outagesOf, SCENARIOS, type Plan } from '../world/make-world.ts';
-import { type Random } from '../world/random.ts';
-import { TENANT, type Cluster, type World } from '../world/world.ts';
+import { clusterOf, forgetAfterOf, outagesOf, type Plan, SCENARIOS } from '../world/make-world.ts';
+import type { Random } from '../world/random.ts';
+import { type Cluster, TENANT, type World } from '../world/world.ts';
 
 /** An ingest instance, which splits requests into shards and sends heartbeats once a second. */
 export interface IngestInstance {

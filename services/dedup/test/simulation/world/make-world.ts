@@ -1,14 +1,5 @@
-import { type Random } from './random.ts';
-import {
-  type Cluster,
-  type Fault,
-  type Replica,
-  type Scenario,
-  type SeriesTruth,
-  type TimeRange,
-  type Target,
-  type World,
-} from './world.ts';
+import type { Random } from './random.ts';
+import type { Cluster, Fault, Replica, Scenario, SeriesTruth, Target, TimeRange, World } from './world.ts';
 
 /** A scenario's probability is proportional to how often it is listed. */
 export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [

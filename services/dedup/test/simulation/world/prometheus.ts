@@ -1,4 +1,4 @@
-import { type Random } from './random.ts';
+import type { Random } from './random.ts';
 import { faultsOf, rangeAt, type Replica, type SeriesTruth, type Target, type TimeRange } from './world.ts';
 
 /** A sample as a replica stores it. */

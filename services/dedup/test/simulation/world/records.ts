@@ -2,10 +2,10 @@ import { clusterKey, encodeSamplesHeaders, shardKey, unpairedKey } from '@tandem
 import { compress, encode, scan, type SeriesInput } from '@tandem/remote-write';
 
 import { T0 } from '../../support/pipeline.ts';
-import { type TestRecord } from '../../support/simulated-log.ts';
+import type { TestRecord } from '../../support/simulated-log.ts';
 import { type Arrival, type Sample, simulateReplica } from './prometheus.ts';
 import { Random } from './random.ts';
-import { TENANT, type Cluster, type Replica, type World } from './world.ts';
+import { type Cluster, type Replica, TENANT, type World } from './world.ts';
 
 /** A record of `samples` together with the ground truth about it. */
 export interface Entry extends Arrival {

@@ -1,6 +1,7 @@
 import { add, divide, type FloatHistogram, type Incompatible } from '@tandem/prometheus/histogram';
-import { type Label } from '@tandem/prometheus/series';
-import { type Value } from '../value.ts';
+import type { Label } from '@tandem/prometheus/series';
+
+import type { Value } from '../value.ts';
 import { MERGEABLE, type MergeableOperator } from './operators.ts';
 
 /** The partial aggregate of one group in one source partition. */

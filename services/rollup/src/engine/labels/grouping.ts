@@ -1,5 +1,5 @@
 import { type Grouping, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
-import { type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
 /** Selects labels by name, either the listed ones (`by`) or all others (`without`). */
 export type LabelFilter = Grouping;

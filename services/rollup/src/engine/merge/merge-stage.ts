@@ -1,11 +1,12 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+
 import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
 import { filterLabels, labelsKey } from '../labels/grouping.ts';
-import { type PlannedGroup } from '../plan/plan-groups.ts';
-import { type Inputs, type Leaf } from '../plan/program.ts';
+import type { PlannedGroup } from '../plan/plan-groups.ts';
+import type { Inputs, Leaf } from '../plan/program.ts';
 import { recordElements, storable } from '../plan/rule.ts';
 import { type Element, EvaluationError, type LastRecorded } from '../value.ts';
-import { type RecordedHistory } from './recorded-history.ts';
+import type { RecordedHistory } from './recorded-history.ts';
 
 /** The result of one rule evaluation in one merge partition. */
 export type RuleOutcome =

@@ -1,4 +1,4 @@
-import { type GroupPartial, type PartialsByLeaf } from '../aggregate/aggregator.ts';
+import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 
 /** The partials that one source partition sent for an evaluation, by tenant and leaf. */
 export interface SourcePartials {

@@ -1,8 +1,8 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
-import { type GroupPartial } from '../aggregate/aggregator.ts';
+import type { GroupPartial } from '../aggregate/aggregator.ts';
 import { labelsKey } from '../labels/grouping.ts';
-import { type Inputs, type Leaf, type RecordedWindow } from '../plan/program.ts';
+import type { Inputs, Leaf, RecordedWindow } from '../plan/program.ts';
 import { SourceStage, UNSELECTED } from '../source/source-stage.ts';
 import { type Element, EvaluationError, type Value } from '../value.ts';
 

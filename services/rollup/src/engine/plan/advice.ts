@@ -1,4 +1,3 @@
-import { mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 import {
   type Aggregation,
   type BinaryOperation,
@@ -9,6 +8,8 @@ import {
   type Selector,
   typeOf,
 } from '@tandem/prometheus/promql';
+
+import { mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 
 /** A warning about a rule that is valid but likely to cause trouble. */
 interface Advice {

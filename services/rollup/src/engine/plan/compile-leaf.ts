@@ -1,12 +1,12 @@
-import { type Expression, type Selector } from '@tandem/prometheus/promql';
+import type { Expression, Selector } from '@tandem/prometheus/promql';
 import { formatPrometheusDuration } from '@tandem/prometheus/series';
 
 import { MERGEABLE } from '../aggregate/operators.ts';
 import { groupingFilter } from '../labels/grouping.ts';
-import { type Leaf } from './program.ts';
+import type { Leaf } from './program.ts';
 import { mayRecord, type RecordingRule } from './rule.ts';
 import { refuse, type Scope } from './scope.ts';
-import { type SeriesProgram, compileSeriesProgram } from './series-program.ts';
+import { compileSeriesProgram, type SeriesProgram } from './series-program.ts';
 
 /** Returns the expression as a leaf, or `undefined` if the merge stage has to compute it. */
 export function compileLeaf(expression: Expression, scope: Scope): Leaf | undefined {

@@ -1,9 +1,10 @@
 import { type Expression, METRIC_NAME, metricOf, type Selector } from '@tandem/prometheus/promql';
+
 import { except, isSelected } from '../labels/grouping.ts';
+import { checkWindow, leafIdOf } from './compile-leaf.ts';
+import type { Leaf, RecordedWindow, VectorProgram } from './program.ts';
 import { recordElements, storable } from './rule.ts';
 import { type EarlierRule, PlanRefusal, refuse, rulesReadBy, type Scope } from './scope.ts';
-import { checkWindow, leafIdOf } from './compile-leaf.ts';
-import { type Leaf, type RecordedWindow, type VectorProgram } from './program.ts';
 import { compileSeriesProgram } from './series-program.ts';
 
 /** The expression compiler is passed in, because it and this file call each other recursively. */

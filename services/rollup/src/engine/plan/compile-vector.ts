@@ -7,19 +7,20 @@ import {
   typeOf,
 } from '@tandem/prometheus/promql';
 import { compareText, type Label } from '@tandem/prometheus/series';
+
 import { except, groupingFilter, intersect, type LabelFilter, NO_LABELS, WITHOUT_NAME } from '../labels/grouping.ts';
-import { type Element, type Value } from '../value.ts';
+import type { Element, Value } from '../value.ts';
 import { aggregate } from '../vector/aggregate.ts';
-import { combineVectors } from '../vector/combine-vectors.ts';
-import { bucketFunctionOf } from '../vector/bucket-functions.ts';
-import { DATE_FUNCTIONS, mapperOf } from '../vector/value-functions.ts';
 import { applyOperator } from '../vector/binary-operators.ts';
-import { compileConstant } from './series-program.ts';
-import { compileRecorded, compileRecordedLeaf } from './compile-recorded.ts';
-import { compileLeaf, refuseSelector } from './compile-leaf.ts';
-import { refuse, type Scope } from './scope.ts';
+import { bucketFunctionOf } from '../vector/bucket-functions.ts';
+import { combineVectors } from '../vector/combine-vectors.ts';
 import { joinedValue, type LabelValue, relabel, replacedValue } from '../vector/label-functions.ts';
-import { type Inputs, type VectorProgram } from './program.ts';
+import { DATE_FUNCTIONS, mapperOf } from '../vector/value-functions.ts';
+import { compileLeaf, refuseSelector } from './compile-leaf.ts';
+import { compileRecorded, compileRecordedLeaf } from './compile-recorded.ts';
+import type { Inputs, VectorProgram } from './program.ts';
+import { refuse, type Scope } from './scope.ts';
+import { compileConstant } from './series-program.ts';
 
 type ScalarProgram = (inputs: Inputs) => number;
 

@@ -4,7 +4,7 @@ import { fingerprintOf, toHex } from '@tandem/prometheus/series';
 import { except, intersect, WITHOUT_NAME } from '../labels/grouping.ts';
 import { compileVector } from './compile-vector.ts';
 import { type Leaf, type RecordedWindow, type VectorProgram, windowReachOf } from './program.ts';
-import { type GroupSettings, type RecordedAs, type RecordingRule, type Refusal, type RuleGroup } from './rule.ts';
+import type { GroupSettings, RecordedAs, RecordingRule, Refusal, RuleGroup } from './rule.ts';
 import { type Dependencies, type EarlierRule, PlanRefusal, type RulesByMetric, type Scope } from './scope.ts';
 
 /** A rule that can be computed. */

@@ -1,8 +1,9 @@
-import { type Label } from '@tandem/prometheus/series';
-import { type GroupPartial } from '../aggregate/aggregator.ts';
-import { type LabelFilter } from '../labels/grouping.ts';
-import { type Element, type LastRecorded } from '../value.ts';
-import { type SeriesProgram } from './series-program.ts';
+import type { Label } from '@tandem/prometheus/series';
+
+import type { GroupPartial } from '../aggregate/aggregator.ts';
+import type { LabelFilter } from '../labels/grouping.ts';
+import type { Element, LastRecorded } from '../value.ts';
+import type { SeriesProgram } from './series-program.ts';
 
 export type VectorProgram = (inputs: Inputs) => readonly Element[];
 

@@ -1,6 +1,7 @@
+import { isStorable } from '@tandem/prometheus/histogram';
 import { type Aggregation, type Expression, METRIC_NAME, type Selector, type Span } from '@tandem/prometheus/promql';
 import { compareText, type Label } from '@tandem/prometheus/series';
-import { isStorable } from '@tandem/prometheus/histogram';
+
 import { labelsKey } from '../labels/grouping.ts';
 import { type Element, EvaluationError } from '../value.ts';
 

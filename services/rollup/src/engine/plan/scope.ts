@@ -1,7 +1,7 @@
 import { type Expression, metricOf, type Selector, type Span } from '@tandem/prometheus/promql';
 
-import { type LabelFilter } from '../labels/grouping.ts';
-import { type Leaf, type RecordedWindow } from './program.ts';
+import type { LabelFilter } from '../labels/grouping.ts';
+import type { Leaf, RecordedWindow } from './program.ts';
 import { mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 
 /** An earlier rule, together with the rules that it may read in turn. */

@@ -1,11 +1,12 @@
 import { type BinaryOperation, type Call, type Expression, metricOf, type Selector } from '@tandem/prometheus/promql';
-import { type Matcher } from '@tandem/prometheus/series';
+import type { Matcher } from '@tandem/prometheus/series';
+
+import type { Value } from '../value.ts';
 import { applyOperator, arithmeticOf, comparisonOf } from '../vector/binary-operators.ts';
 import { mapperOf } from '../vector/value-functions.ts';
-import { type Value } from '../value.ts';
 import { rangeFunctionOf } from '../window/range-functions.ts';
-import { type WindowSamples } from '../window/sample-store.ts';
-import { type Samples, type TimeRange } from '../window/samples.ts';
+import type { WindowSamples } from '../window/sample-store.ts';
+import type { Samples, TimeRange } from '../window/samples.ts';
 
 /** Computes the value of one series from its own samples. */
 export interface SeriesProgram {

@@ -9,10 +9,10 @@ import {
   ValueLists,
 } from '../aggregate/aggregator.ts';
 import { filterLabels, labelsKey, WITHOUT_NAME } from '../labels/grouping.ts';
-import { type Leaf } from '../plan/program.ts';
-import { type Value } from '../value.ts';
-import { type SampleStore, type WindowSamples } from '../window/sample-store.ts';
-import { type Samples } from '../window/samples.ts';
+import type { Leaf } from '../plan/program.ts';
+import type { Value } from '../value.ts';
+import type { SampleStore, WindowSamples } from '../window/sample-store.ts';
+import type { Samples } from '../window/samples.ts';
 
 /** The series that a leaf selects in one source partition, and their groups. */
 export class LeafState {

@@ -1,4 +1,4 @@
-import { type PlannedGroup } from '../plan/plan-groups.ts';
+import type { PlannedGroup } from '../plan/plan-groups.ts';
 
 interface Evaluation {
   readonly group: PlannedGroup;

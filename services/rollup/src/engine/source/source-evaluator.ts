@@ -1,5 +1,5 @@
-import { type PartialsByLeaf } from '../aggregate/aggregator.ts';
-import { type PlannedGroup } from '../plan/plan-groups.ts';
+import type { PartialsByLeaf } from '../aggregate/aggregator.ts';
+import type { PlannedGroup } from '../plan/plan-groups.ts';
 import { type Leaf, reachOf } from '../plan/program.ts';
 import { Schedule, type SourceProgress } from './schedule.ts';
 import { SourceStage } from './source-stage.ts';

@@ -1,8 +1,8 @@
-import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { Int32List, type Label } from '@tandem/prometheus/series';
 
-import { type GroupPartial } from '../aggregate/aggregator.ts';
-import { type Leaf } from '../plan/program.ts';
+import type { GroupPartial } from '../aggregate/aggregator.ts';
+import type { Leaf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../window/fingerprint-map.ts';
 import { SampleStore, type WindowSamples } from '../window/sample-store.ts';

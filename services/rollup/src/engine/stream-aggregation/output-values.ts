@@ -1,7 +1,8 @@
-import { type Label } from '@tandem/prometheus/series';
-import { type GroupPartial } from '../aggregate/aggregator.ts';
+import type { Label } from '@tandem/prometheus/series';
+
+import type { GroupPartial } from '../aggregate/aggregator.ts';
 import { except, filterLabels, type LabelFilter, labelsKey } from '../labels/grouping.ts';
-import { type Element, type LastRecorded } from '../value.ts';
+import type { Element, LastRecorded } from '../value.ts';
 
 /** A group with the values of all of its samples. */
 interface ValueGroup {

@@ -1,7 +1,7 @@
 import { ALL_VALUES } from '../aggregate/aggregator.ts';
-import { type AggregationWindow, type OutputName } from './stream-aggregation.ts';
 import { LOOKBACK_MS, type SeriesProgram } from '../plan/series-program.ts';
-import { type Samples } from '../window/samples.ts';
+import type { Samples } from '../window/samples.ts';
+import type { AggregationWindow, OutputName } from './stream-aggregation.ts';
 
 /** Expresses an output as a per-series program and an aggregation operator. */
 export interface OutputPlan {

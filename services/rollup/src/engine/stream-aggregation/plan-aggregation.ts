@@ -3,14 +3,14 @@ import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheu
 
 import { ALL_VALUES } from '../aggregate/aggregator.ts';
 import { isSelected, type LabelFilter } from '../labels/grouping.ts';
-import { type PlannedGroup, type PlannedRule } from '../plan/plan-groups.ts';
 import { chainRelabelings, type Relabeling } from '../labels/relabel.ts';
-import { type Inputs, type Leaf, type VectorProgram } from '../plan/program.ts';
-import { type Element } from '../value.ts';
+import type { PlannedGroup, PlannedRule } from '../plan/plan-groups.ts';
+import type { Inputs, Leaf, VectorProgram } from '../plan/program.ts';
+import type { Element } from '../value.ts';
 import { aggregate } from '../vector/aggregate.ts';
 import { accumulate, buckets, groupValues, quantiles, unchangedBuckets, uniqueValues } from './output-values.ts';
 import { isPresent, type OutputPlan, OUTPUTS } from './outputs.ts';
-import { type AggregationOutput, type StreamAggregation } from './stream-aggregation.ts';
+import type { AggregationOutput, StreamAggregation } from './stream-aggregation.ts';
 
 const ALL_LABELS: LabelFilter = { mode: 'without', labels: [] };
 

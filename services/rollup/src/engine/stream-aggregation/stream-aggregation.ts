@@ -1,6 +1,6 @@
-import { type Grouping, type Selector } from '@tandem/prometheus/promql';
+import type { Grouping, Selector } from '@tandem/prometheus/promql';
 
-import { type Relabeling } from '../labels/relabel.ts';
+import type { Relabeling } from '../labels/relabel.ts';
 
 /** The supported outputs, named as in VictoriaMetrics. */
 export const OUTPUT_NAMES = [

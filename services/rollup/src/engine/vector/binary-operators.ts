@@ -1,5 +1,6 @@
 import { add, divide, type FloatHistogram, multiply, subtract } from '@tandem/prometheus/histogram';
-import { type BinaryOperator } from '@tandem/prometheus/promql';
+import type { BinaryOperator } from '@tandem/prometheus/promql';
+
 import { isSameHistogram, type Value } from '../value.ts';
 
 interface Operation {

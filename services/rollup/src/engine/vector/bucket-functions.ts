@@ -5,10 +5,10 @@ import {
   histogramFraction,
   histogramQuantile,
 } from '@tandem/prometheus/histogram';
-import { type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
 import { filterLabels, type LabelFilter, labelsKey } from '../labels/grouping.ts';
-import { type Element } from '../value.ts';
+import type { Element } from '../value.ts';
 
 /** The labels that identify a classic histogram. */
 const HISTOGRAM: LabelFilter = { mode: 'without', labels: ['__name__', 'le'] };

@@ -1,5 +1,6 @@
 import { type FloatHistogram, histogramAverage, histogramVariance } from '@tandem/prometheus/histogram';
-import { type Value } from '../value.ts';
+
+import type { Value } from '../value.ts';
 
 /** Maps one value, given the function's other arguments. Returning `undefined` drops the element. */
 type ValueMapper = (value: Value, parameters: readonly number[]) => Value | undefined;

@@ -1,5 +1,5 @@
 import { compareValues, KahanSum, quantileOf } from '../value.ts';
-import { type Samples, type TimeRange } from './samples.ts';
+import type { Samples, TimeRange } from './samples.ts';
 
 /** Computes a value from at least one sample. Returns `undefined` if there is no result. */
 type RangeFunction = (samples: Samples, range: TimeRange, parameter: number) => number | undefined;

@@ -11,8 +11,8 @@ import {
 
 import { isSameHistogram, type Value } from '../value.ts';
 import { extrapolationFactor, RANGE_FUNCTIONS } from './float-range-functions.ts';
-import { type WindowSamples } from './sample-store.ts';
-import { type HistogramPoint, type TimeRange } from './samples.ts';
+import type { WindowSamples } from './sample-store.ts';
+import type { HistogramPoint, TimeRange } from './samples.ts';
 
 /** A range function over both the floats and the histograms of a series. */
 type RangeEvaluator = (window: WindowSamples, range: TimeRange, parameter: number) => Value | undefined;

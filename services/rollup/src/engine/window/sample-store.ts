@@ -1,7 +1,7 @@
-import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import type { FloatHistogram } from '@tandem/prometheus/histogram';
 
 import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS } from './block-pool.ts';
-import { type HistogramSamples, type Samples, type TimeRange } from './samples.ts';
+import type { HistogramSamples, Samples, TimeRange } from './samples.ts';
 
 /** A reusable buffer that `SampleStore.read` fills. */
 export interface WindowSamples {

@@ -1,4 +1,4 @@
-import { type FloatHistogram } from '@tandem/prometheus/histogram';
+import type { FloatHistogram } from '@tandem/prometheus/histogram';
 
 /**
  * The float samples of one series in time order, without stale markers. The buffers are reused, so they are valid only

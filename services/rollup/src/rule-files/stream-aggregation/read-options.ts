@@ -1,10 +1,11 @@
-import { type Decoding, type Problem, type Refuse } from '@tandem/alertmanager/go-yaml';
+import type { Decoding, Problem, Refuse } from '@tandem/alertmanager/go-yaml';
+
 import {
   type AggregationOutput,
   type AggregationWindow,
   OUTPUT_NAMES,
 } from '../../engine/stream-aggregation/stream-aggregation.ts';
-import { type AggregationNode, type WrittenDuration } from './schema.ts';
+import type { AggregationNode, WrittenDuration } from './schema.ts';
 
 const MIN_INTERVAL_MS = 1000;
 

@@ -1,4 +1,6 @@
-import { type Refuse } from '@tandem/alertmanager/go-yaml';
+import type { Refuse } from '@tandem/alertmanager/go-yaml';
+
+import { isSelected } from '../../engine/labels/grouping.ts';
 import {
   createRelabeling,
   RELABEL_ACTIONS,
@@ -6,8 +8,7 @@ import {
   type Relabeling,
   type RelabelRule,
 } from '../../engine/labels/relabel.ts';
-import { isSelected } from '../../engine/labels/grouping.ts';
-import { type RelabelNode } from './schema.ts';
+import type { RelabelNode } from './schema.ts';
 
 type RelabelOutcome =
   | { readonly ok: true; readonly relabeling: Relabeling }

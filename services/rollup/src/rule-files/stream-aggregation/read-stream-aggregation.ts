@@ -1,15 +1,16 @@
-import { Decoding, FAILED, isNull, type Problem, readDocument, DecodingAborted } from '@tandem/alertmanager/go-yaml';
-import { type OutputName, type StreamAggregation } from '../../engine/stream-aggregation/stream-aggregation.ts';
-import { type PlannedGroup } from '../../engine/plan/plan-groups.ts';
-import { aggregationFile, type AggregationNode, type RelabelNode } from './schema.ts';
+import { Decoding, DecodingAborted, FAILED, isNull, type Problem, readDocument } from '@tandem/alertmanager/go-yaml';
 import { METRIC_NAME, metricOf } from '@tandem/prometheus/promql';
-import { chainRelabelings, type Relabeling } from '../../engine/labels/relabel.ts';
-import { planAggregation } from '../../engine/stream-aggregation/plan-aggregation.ts';
 import { fingerprintOf, toHex } from '@tandem/prometheus/series';
+
+import { chainRelabelings, type Relabeling } from '../../engine/labels/relabel.ts';
+import { windowTooLong } from '../../engine/plan/compile-leaf.ts';
+import type { PlannedGroup } from '../../engine/plan/plan-groups.ts';
+import { planAggregation } from '../../engine/stream-aggregation/plan-aggregation.ts';
+import type { OutputName, StreamAggregation } from '../../engine/stream-aggregation/stream-aggregation.ts';
+import { refuserOf } from '../check-rules.ts';
 import { checkOptions, notesOn, readOutputs, readWindow } from './read-options.ts';
 import { readRelabeling } from './read-relabeling.ts';
-import { windowTooLong } from '../../engine/plan/compile-leaf.ts';
-import { refuserOf } from '../check-rules.ts';
+import { aggregationFile, type AggregationNode, type RelabelNode } from './schema.ts';
 
 export interface StreamAggregationOptions {
   /** The file name, which becomes part of each group's identity. */

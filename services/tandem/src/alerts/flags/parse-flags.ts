@@ -1,4 +1,4 @@
-import { failure, success, type Outcome } from '@tandem/alertmanager';
+import { failure, type Outcome, success } from '@tandem/alertmanager';
 
 import type { Flag, FlagTable, FlagValues } from './flag.ts';
 

@@ -13,7 +13,7 @@ import { type HaLog, type HaTopics, withExistingLog } from '../../log/existing-l
 import type { ClusterName } from '../cluster-name.ts';
 import { type ClusterState, locateCluster, readClusters } from '../read-clusters.ts';
 import { readElections } from '../read-elections.ts';
-import { judgeCopies, findUnmatched, type Explanation } from './explanation.ts';
+import { type Explanation, findUnmatched, judgeCopies } from './explanation.ts';
 import { findSeriesCluster, isWholeSeries, type SeriesQuery, shardsOfSeries } from './locate-series.ts';
 import { readSeries, type SeriesRead } from './read-series.ts';
 import { explanationJson, explanationText } from './report.ts';

@@ -1,17 +1,17 @@
 import type { LogRecord, RecordReader } from '@tandem/log';
 import {
   barrierRecord,
+  type BodyProtocol,
   clusterKey,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
-  isBody,
-  shardKey,
-  type BodyProtocol,
   type DedupedHeaders,
-  type SampleSpan,
+  isBody,
   type SamplesHeaders,
+  type SampleSpan,
+  shardKey,
 } from '@tandem/records';
-import { decode, decompress, type DecodedSeries } from '@tandem/remote-write';
+import { decode, type DecodedSeries, decompress } from '@tandem/remote-write';
 
 import type { HaTopics } from '../../log/existing-log.ts';
 import type { ClusterName } from '../cluster-name.ts';

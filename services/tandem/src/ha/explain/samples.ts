@@ -1,6 +1,6 @@
 import type { DecodedSeries } from '@tandem/remote-write';
 
-import { formatSeries, matches, type Matchers } from '../../common/series-selector.ts';
+import { formatSeries, type Matchers, matches } from '../../common/series-selector.ts';
 
 export type SampleKind = 'float' | 'stale' | 'histogram';
 

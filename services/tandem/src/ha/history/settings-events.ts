@@ -1,10 +1,10 @@
 import { type DecisionSettings, fillSettingsResolver, OutOfOrderRules } from '@tandem/dedup';
-import { EVALUATION_INTERVAL_MS, settingsResolver, type ElectionSettings } from '@tandem/dedup/election';
+import { type ElectionSettings, EVALUATION_INTERVAL_MS, settingsResolver } from '@tandem/dedup/election';
 import { clusterId, type Election } from '@tandem/records';
 import { formatDuration } from '@tandem/runtime/config';
 
 import type { ClusterName } from '../cluster-name.ts';
-import type { SettingsNote, SettingsLocation } from '../read-settings.ts';
+import type { SettingsLocation, SettingsNote } from '../read-settings.ts';
 
 /** A settings record in a cluster's partition, and its effect on that cluster. */
 export interface SettingsEvent extends Pick<SettingsNote, 'notedMs' | 'instance' | 'outcome' | 'fromOffset'> {

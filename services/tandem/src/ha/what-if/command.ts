@@ -22,8 +22,8 @@ import { readElections } from '../read-elections.ts';
 import { readSettingsChanges } from '../read-settings.ts';
 import { ElectionReplay } from './election-replay.ts';
 import { type ProgressListener, type ReplayRead, replayRecords, wasPinned } from './replay-records.ts';
-import { whatIfJson, whatIfText, type WhatIf } from './report.ts';
-import { SettingsTimeline, type SettingsSpan } from './settings-timeline.ts';
+import { type WhatIf, whatIfJson, whatIfText } from './report.ts';
+import { type SettingsSpan, SettingsTimeline } from './settings-timeline.ts';
 
 export interface HaWhatIfFlags {
   readonly tenant?: string;

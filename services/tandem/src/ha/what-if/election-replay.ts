@@ -1,7 +1,7 @@
 import {
-  ElectionTable,
   type Election,
   type ElectionSettings,
+  ElectionTable,
   type JudgedRecord,
   type OperatorCommand,
 } from '@tandem/dedup/election';

@@ -1,5 +1,5 @@
-import { readOfferedSettings, type DecisionSettings, type StoredSettings } from '@tandem/dedup';
-import { settingsOutcome, settingsResolver, type ElectionSettings } from '@tandem/dedup/election';
+import { type DecisionSettings, readOfferedSettings, type StoredSettings } from '@tandem/dedup';
+import { type ElectionSettings, settingsOutcome, settingsResolver } from '@tandem/dedup/election';
 import type { LogRecord } from '@tandem/log';
 import { clusterId, isSettings } from '@tandem/records';
 

@@ -1,4 +1,4 @@
-import { bad, routing, type BadFile } from './bad-files.ts';
+import { bad, type BadFile, routing } from './bad-files.ts';
 
 const GLOBAL: readonly BadFile[] = [
   ...[

@@ -1,4 +1,4 @@
-import { receiving, type BadFile } from './bad-files.ts';
+import { type BadFile, receiving } from './bad-files.ts';
 
 /** Builds a file with one integration, whose settings start at 6:7. */
 const one = (kind: string, settings: string): string => receiving(`${kind}_configs:\n  - ${settings}`);

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { type OutgoingRecord, partitionKey } from '@tandem/log';
 import { encodeWatermark } from '@tandem/records';
-import { partitionKey, type OutgoingRecord } from '@tandem/log';
 
-import { explainSeries, type ExplainQuery } from '../../../src/ha/explain/command.ts';
-import { type Report } from '../../../src/common/output.ts';
-import { parseSelector, type Matchers } from '../../../src/common/series-selector.ts';
+import type { Report } from '../../../src/common/output.ts';
+import { type Matchers, parseSelector } from '../../../src/common/series-selector.ts';
+import { type ExplainQuery, explainSeries } from '../../../src/ha/explain/command.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { dedupedOutput, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
 

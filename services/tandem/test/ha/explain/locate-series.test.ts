@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { type LabelsOf } from '@tandem/dedup';
+import type { LabelsOf } from '@tandem/dedup';
 
-import { type ClusterName } from '../../../src/ha/cluster-name.ts';
-import { findSeriesCluster, type SeriesQuery } from '../../../src/ha/explain/locate-series.ts';
 import { parseSelector } from '../../../src/common/series-selector.ts';
+import type { ClusterName } from '../../../src/ha/cluster-name.ts';
+import { findSeriesCluster, type SeriesQuery } from '../../../src/ha/explain/locate-series.ts';
 
 const KNOWN: readonly ClusterName[] = [
   { tenant: 'a', cluster: 'prod' },

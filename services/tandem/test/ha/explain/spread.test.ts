@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { barrierRecord, shardKey, type Barrier } from '@tandem/records';
+import { type OutgoingRecord, partitionKey, partitionOf } from '@tandem/log';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
-import { partitionKey, partitionOf, type OutgoingRecord } from '@tandem/log';
+import { type Barrier, barrierRecord, shardKey } from '@tandem/records';
 
-import { explainSeries } from '../../../src/ha/explain/command.ts';
-import { type Report } from '../../../src/common/output.ts';
+import type { Report } from '../../../src/common/output.ts';
 import { parseSelector } from '../../../src/common/series-selector.ts';
+import { explainSeries } from '../../../src/ha/explain/command.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
-import { dedupedOutput, sample, SamplesLog, samplesOutput, type Labels } from '../samples-log.ts';
+import { dedupedOutput, type Labels, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
 
 const SECOND = 1000;
 const SHARDS = 4;

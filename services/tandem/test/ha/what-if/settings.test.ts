@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { DEFAULT_ELECTION_SETTINGS } from '@tandem/dedup/election';
+import type { OutgoingRecord } from '@tandem/log';
 import { clusterKey, heartbeatRecord } from '@tandem/records';
-import { type OutgoingRecord } from '@tandem/log';
 
-import { type Report } from '../../../src/common/output.ts';
+import type { Report } from '../../../src/common/output.ts';
 import { whatIf, type WhatIfQuery } from '../../../src/ha/what-if/command.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { commandOutput, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
-import { documentOf, activeSettingsOutput, settingsOutput } from '../settings-log.ts';
+import { activeSettingsOutput, documentOf, settingsOutput } from '../settings-log.ts';
 
 const SECOND = 1000;
 const MINUTE = 60_000;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '@tandem/dedup/election';
 
+import type { Report } from '../../../src/common/output.ts';
 import { progressLines, whatIf, type WhatIfQuery } from '../../../src/ha/what-if/command.ts';
-import { type Report } from '../../../src/common/output.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { commandOutput, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
 
