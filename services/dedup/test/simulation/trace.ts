@@ -27,7 +27,7 @@ export function traceOf(simulation: Simulation): string {
 export function worldLines(world: World): readonly string[] {
   return [
     `seed ${world.seed}: ${world.scenario}, ${world.durationMs / 1000} s, ${world.partitions} partitions, idle timeout ${world.idleTimeoutMs / 1000} s, forgotten after ${world.forgetAfterMs / 1000} s`,
-    ...world.outages.map(({ fromMs, untilMs }) => `  ingest is away ${fromMs / 1000}–${untilMs / 1000}`),
+    ...world.outages.map(({ fromMs, untilMs }) => `  ingest is down ${fromMs / 1000}–${untilMs / 1000}`),
     ...world.clusters.flatMap(clusterLines),
   ];
 }

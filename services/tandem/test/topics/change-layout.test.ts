@@ -204,7 +204,7 @@ describe('adding partitions', () => {
     const { messages, grown } = growing(log, 4);
     await untilReported(messages, 'waiting for dedup (1 unread in tandem.heartbeats');
     await expect(log.append([sample(key)])).rejects.toMatchObject({ reason: 'unavailable' });
-    await untilReported(messages, 'elections wait');
+    await untilReported(messages, 'pending elections');
     while (!(await log.append([sample(key)]).then(Boolean, () => false))) await new Promise(setImmediate);
     await readAll(log, electorOf(CONFIG).group, [topic('heartbeats')]);
     await untilReported(messages, 'waiting for dedup (1 unread in tandem.samples');

@@ -94,7 +94,7 @@ class PartitionCheck {
     } else if (out.fill !== undefined) {
       this.#findings.count('late samples, of fills');
     } else if (this.#cameLate(key, out.epoch)) {
-      this.#findings.count('late samples, of shards that were told late who is elected');
+      this.#findings.count('late samples, of shards that learned of an election late');
     } else {
       const where = `record ${out.sourceOffset}, epoch ${out.epoch}`;
       const detail = `${out.series}@${out.timestampMs / 1000} of ${where} comes after the watermark ${this.#watermarkMs / 1000}`;
