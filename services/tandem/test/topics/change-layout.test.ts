@@ -11,6 +11,7 @@ import {
   settingsKey,
   tenantKey,
 } from '@tandem/records';
+import { WAIT_TIMEOUT_MS } from '@tandem/testing';
 
 import { configFromText } from '../../src/config/load.ts';
 import { withActiveLayout } from '../../src/log/active-layout.ts';
@@ -42,7 +43,16 @@ function growing(log: MemoryLog, partitions: number, config = CONFIG) {
 }
 
 async function untilReported(messages: readonly string[], text: string): Promise<void> {
-  while (!messages.some((one) => one.includes(text))) await new Promise(setImmediate);
+  await pollEveryTurn(text, () => messages.some((one) => one.includes(text)));
+}
+
+/** Catches states that are too brief for `until`. The deadline keeps a failed test from spinning for ever. */
+async function pollEveryTurn(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+  const deadlineMs = performance.now() + WAIT_TIMEOUT_MS;
+  while (!(await condition())) {
+    if (performance.now() > deadlineMs) throw new Error(`gave up waiting for ${what}`);
+    await new Promise(setImmediate);
+  }
 }
 
 function sample(key: Uint8Array): OutgoingRecord {
@@ -205,7 +215,7 @@ describe('adding partitions', () => {
     await untilReported(messages, 'waiting for dedup (1 unread in tandem.heartbeats');
     await expect(log.append([sample(key)])).rejects.toMatchObject({ reason: 'unavailable' });
     await untilReported(messages, 'pending elections');
-    while (!(await log.append([sample(key)]).then(Boolean, () => false))) await new Promise(setImmediate);
+    await pollEveryTurn('an accepted append', () => log.append([sample(key)]).then(Boolean, () => false));
     await readAll(log, electorOf(CONFIG).group, [topic('heartbeats')]);
     await untilReported(messages, 'waiting for dedup (1 unread in tandem.samples');
     await expect(log.append([sample(key)])).rejects.toMatchObject({ reason: 'unavailable' });
