@@ -24,8 +24,8 @@ export interface DeliveryOptions extends DeliverySignals {
 export type DeliveryOutcome = Exclude<WriteOutcome, { readonly outcome: 'retry' }> | { readonly outcome: 'unsettled' };
 
 /**
- * Retries until the target accepts or permanently rejects the body, waiting for `Retry-After` or an exponential
- * backoff. There is no retry limit, because the log holds the backlog.
+ * Retries until the target accepts or permanently rejects the body. After a 429, a 5xx or a network error it waits for
+ * `Retry-After` or an exponential backoff. There is no retry limit, because the log holds the backlog.
  */
 export async function deliver(body: Uint8Array, options: DeliveryOptions): Promise<DeliveryOutcome> {
   for (let failures = 0; !options.stopping.aborted;) {

@@ -2,7 +2,7 @@ import type { WatermarkSettings } from '../settings/output-settings.ts';
 
 /** Emitted samples of one key. */
 interface PassedSamples {
-  /** Their epoch, or 0 for non-HA samples. */
+  /** The epoch in which the samples were emitted, or 0 for non-HA samples. */
   readonly epoch: number;
   /** The newest of them, Unix ms. */
   readonly timestampMs: number;
@@ -17,7 +17,7 @@ export type WatermarkHold =
 
 /** The minimum log time between two watermarks. */
 const INTERVAL_MS = 1000;
-/** A pause of the whole partition counts for at most this much silence of its keys. */
+/** A gap between two records counts at most this much toward each key's timeout. */
 const LONGEST_PAUSE_MS = 10_000;
 /** A lagging key holds the watermark back by at most this much. */
 const MAX_LAG_MS = 600_000;
@@ -29,7 +29,7 @@ interface Frontier {
   epoch: number;
   /** The newest sample of earlier epochs. */
   previousEpochMs: number;
-  /** The partition's active time when the key last emitted. */
+  /** The elapsed log time, with gaps capped at `LONGEST_PAUSE_MS`, when the key last emitted. */
   passedAtMs: number;
 }
 

@@ -91,7 +91,7 @@ export class Aggregator implements PartialBuilder {
     return this.#name === 'avg' ? divide(histogram.sum, histogram.count) : histogram.sum;
   }
 
-  /** Histograms that cannot be added (exponential and custom buckets) leave the group without a result. */
+  /** Mixing exponential and custom-bucket histograms leaves the group without a result. */
   #addHistogram(group: number, value: FloatHistogram, count: number): void {
     const existing = this.#histograms.get(group);
     if (existing === undefined) this.#histograms.set(group, { sum: value, count });
