@@ -132,7 +132,9 @@ export async function createTopics(config: string): Promise<void> {
   const folder = tempDir('tandem-topics');
   const file = join(folder.path, 'tandem.yaml');
   await writeFile(file, config);
-  const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`]);
+  // Tests shorten this timeout to notice outages, but a broker that has just started on a busy machine needs longer.
+  const timeout = '--stream.kafka.request-timeout=30s';
+  const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`, timeout]);
   await folder.remove();
   if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
 }
