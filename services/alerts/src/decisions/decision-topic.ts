@@ -7,6 +7,7 @@ import type { Metrics } from '@tandem/runtime/telemetry';
 import { TopicTail } from '../log/topic-tail.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import type { AlertsClock } from '../time/clock.ts';
+import { sharedAbortController } from '../time/shared-abort.ts';
 import type { DecisionFilter } from './decision-filter.ts';
 import { DecisionIndex } from './decision-index.ts';
 import type { DecisionLabels, DecisionPosition } from './index-row.ts';
@@ -62,7 +63,7 @@ export class DecisionTopic {
   readonly #index: DecisionIndex;
   readonly #maxAgeMs: number;
   readonly #counts;
-  readonly #ended = new AbortController();
+  readonly #ended = sharedAbortController();
   /** Serializes the batches of all partitions. */
   #turns: Promise<unknown> = Promise.resolve();
   #tail: TopicTail | undefined;
@@ -133,7 +134,7 @@ export class DecisionTopic {
 
   /** Returns `undefined` if the work fails or takes longer than `ms`. */
   async #withTimeout<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
-    const controller = new AbortController();
+    const controller = sharedAbortController();
     const late = this.#options.clock
       .sleep(ms, AbortSignal.any([controller.signal, this.#ended.signal]))
       .then(() => undefined);

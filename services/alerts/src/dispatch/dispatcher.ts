@@ -19,6 +19,7 @@ import {
 
 import type { AlertsState, TimerChange } from '../state/alerts-state.ts';
 import type { AlertsWriter } from '../state/alerts-writer.ts';
+import { sharedAbortController } from '../time/shared-abort.ts';
 import { inSlices } from '../time/slices.ts';
 import { type NotifyContext, notifyTarget } from './notify.ts';
 import type { AlertsObserver, TargetOutcome } from './observer.ts';
@@ -67,7 +68,7 @@ export class Dispatcher {
   readonly #context: DispatchContext;
   readonly #handledUntilMs: number | undefined;
   readonly #timers = new Map<string, GroupTimer>();
-  readonly #stopping = new AbortController();
+  readonly #stopping = sharedAbortController();
 
   /** @param handledUntilMs the log time up to which an earlier dispatcher, if any, handled the ticks */
   constructor(routing: DispatchRouting, context: DispatchContext, handledUntilMs: number | undefined) {
@@ -238,7 +239,7 @@ export class Dispatcher {
     const nowMs = clock.now();
     if (![...group.alerts.values()].some((alert) => isResolved(alert, nowMs))) return;
     // A separate signal keeps the number of listeners on the stop signal small.
-    const { signal } = new AbortController();
+    const { signal } = sharedAbortController();
     const states = await Promise.all(this.#targetKeys(group).map((key) => log.readToEnd(key, signal)));
     for (const [fingerprint, alert] of group.alerts) {
       if (!isResolved(alert, nowMs)) continue;

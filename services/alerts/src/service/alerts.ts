@@ -9,6 +9,7 @@ import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { measuredNotificationLog } from '../nflog/notification-log.ts';
 import { type AlertsClock, CANCELLED, retryUntilSuccess, withTimeout } from '../time/clock.ts';
+import { sharedAbortController } from '../time/shared-abort.ts';
 import { ServiceBackend } from './api-backend.ts';
 import { registerGauges } from './gauges.ts';
 import { Intake } from './intake.ts';
@@ -39,11 +40,11 @@ class Alerts implements AlertsService {
   readonly #stores: Stores;
   readonly #context: DispatchContext;
   /** Stops the periodic tasks. */
-  readonly #stopping = new AbortController();
+  readonly #stopping = sharedAbortController();
   /** Stops all reading and writing. It is aborted last. */
-  readonly #closed = new AbortController();
+  readonly #closed = sharedAbortController();
   /** Wakes the requests that wait for the log to be read. */
-  readonly #loaded = new AbortController();
+  readonly #loaded = sharedAbortController();
   readonly #counts;
   readonly #nflogCounts;
   #routing: Routing;

@@ -1,3 +1,5 @@
+import { sharedAbortController } from './shared-abort.ts';
+
 export interface AlertsClock {
   /** Returns the time in whole Unix ms. Inside the service this is the instance's estimate of log time. */
   now(): number;
@@ -33,7 +35,7 @@ export async function withTimeout<T>(
   work: (signal: AbortSignal) => Promise<T>,
   { clock, timeoutMs, signal }: TimeoutOptions,
 ): Promise<T | undefined> {
-  const controller = new AbortController();
+  const controller = sharedAbortController();
   const stop = (): void => controller.abort(CANCELLED);
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();

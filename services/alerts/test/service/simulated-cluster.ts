@@ -41,6 +41,8 @@ export interface WorldOptions {
   readonly settings?: Partial<AlertsSettings>;
   readonly partitions?: number;
   readonly heartbeatMs?: number;
+  /** The number of webhooks in each receiver. */
+  readonly integrations?: number;
 }
 
 export interface ProcessOptions {
@@ -121,16 +123,18 @@ export class Process {
   readonly #world: SimulatedCluster;
   readonly #options: ProcessOptions;
   readonly #receiver: Receiver;
+  readonly #integrations: number;
   #isDead = false;
 
   constructor(
     world: SimulatedCluster,
     options: ProcessOptions,
-    { config, receiver, settings, heartbeatMs }: WorldOptions,
+    { config, receiver, settings, heartbeatMs, integrations = 1 }: WorldOptions,
   ) {
     this.#world = world;
     this.#options = options;
     this.name = options.name;
+    this.#integrations = integrations;
     this.#receiver = receiver ?? (() => ({ afterMs: 10, outcome: SENT }));
     this.service = createAlerts({
       ...this.config(config ?? CONFIG),
@@ -182,7 +186,9 @@ export class Process {
     const read = readAlertmanagerConfig(text);
     if (!read.ok) throw new Error(read.problems.map(({ message }) => message).join('\n'));
     const names = read.config.receivers.map(({ name }) => name);
-    return { config: read.config, hash: text, integrations: new Map(names.map((name) => [name, [this.#webhook()]])) };
+    const webhooks = (): Integration[] =>
+      Array.from({ length: this.#integrations }, (_, index) => this.#webhook(index));
+    return { config: read.config, hash: text, integrations: new Map(names.map((name) => [name, webhooks()])) };
   }
 
   /** A dead process never continues. */
@@ -239,10 +245,10 @@ export class Process {
     };
   }
 
-  #webhook(): Integration {
+  #webhook(index: number): Integration {
     return {
       type: 'webhook',
-      index: 0,
+      index,
       sendResolved: true,
       send: async (notification, signal) => {
         const { time, deliveries } = this.#world;
