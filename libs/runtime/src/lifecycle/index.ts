@@ -2,6 +2,7 @@ export { App, type AppOptions, type Component, type StateListener, type StopRepo
 export { type Clock, every, SYSTEM_CLOCK, wait } from './clock.ts';
 export { hasEnded, lockProcessId, type ProcessIdentity, thisProcess } from './process-identity.ts';
 export { RELOAD_METRICS, Reloader, type Reloaded, type ReloaderOptions, type ReloadOutcome } from './reloader.ts';
+export { logProcessWarnings } from './process-warnings.ts';
 export { EXIT_CODES, runUntilSignal, type HostProcess, type ProcessEvent, type RunOptions } from './signals.ts';
 export { APP_EVENTS, APP_STATES, transition, type AppEvent, type AppState, type Transition } from './transition.ts';
 export { ProcessLock } from './process-lock.ts';

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 
 import { describeError } from '@tandem/runtime/errors';
-import { EXIT_CODES, type HostProcess, runUntilSignal } from '@tandem/runtime/lifecycle';
+import { EXIT_CODES, type HostProcess, logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { VERSION } from '../version.ts';
@@ -39,6 +39,7 @@ const HEAP_GROWTH = '--heap-growing-percent=50';
 async function run(commandLine: AlertsCommandLine): Promise<number> {
   const { values } = commandLine;
   const logger = createLogger({ level: values['log.level'], format: values['log.format'], style: 'slog' });
+  logProcessWarnings(logger);
   logger.info({ version: VERSION, node: process.version, pid: process.pid }, 'Starting Tandem alerts');
   logIgnoredFlags(commandLine, logger);
   try {

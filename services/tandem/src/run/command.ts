@@ -2,7 +2,14 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 
-import { type App, EXIT_CODES, type HostProcess, type ProcessEvent, runUntilSignal } from '@tandem/runtime/lifecycle';
+import {
+  type App,
+  EXIT_CODES,
+  type HostProcess,
+  logProcessWarnings,
+  type ProcessEvent,
+  runUntilSignal,
+} from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 
 import { loadConfig, type LoadedConfig } from '../config/load.ts';
@@ -63,6 +70,7 @@ async function runOnce(
   host: RestartableProcess,
 ): Promise<number> {
   const logger = createLogger({ level: config.log.level, format: config.log.format });
+  logProcessWarnings(logger);
   for (const warning of warnings) logger.warn({ warning }, 'configuration');
   const services = command.services.filter((name) => shouldRun(name, config, command.services));
   if (services.includes('alerts')) {
