@@ -101,6 +101,21 @@ describe('hostile labels in chats', () => {
     );
   });
 
+  it.each(['slack', 'markdown'] as const)('make no link or mention in %s after a rule has changed them', (markup) => {
+    const change = fc.oneof(
+      fc.constantFrom<(value: string) => string>(JSON.stringify, (value) => value.toUpperCase()),
+      fc.nat(40).map((length) => (value: string) => `${value.slice(0, length)}...`),
+    );
+    fc.assert(
+      fc.property(label, change, (value, changed) => {
+        const text = templates.text(`${VARIABLES}{{ $note }}`, labelled(value, `(is ${changed(value)})`), markup);
+        expect(markdown.render(text)).not.toMatch(/<(a|at|img)\b|\B@channel|@everyone/i);
+        expect(text).not.toMatch(/<[!@#a-z]/i);
+      }),
+      RUNS,
+    );
+  });
+
   it("leave no reserved character unescaped in Telegram's MarkdownV2", () => {
     const message = `${VARIABLES}*{{ $v }}* {{ $w }}{{ $note }} \`{{ $v }}\` [{{ $w }}](http://a/{{ $v }})`;
     const text = /[^_*[\]()~`>#+=|{}.!\\-]*/.source;

@@ -117,6 +117,51 @@ describe('a label in a chat', () => {
   });
 });
 
+describe('a label that the alerting rule has changed', () => {
+  it.each<[Markup, string, string, string]>([
+    ['slack', '<!here> "q"', 'got "<!here> \\"q\\""', 'got "&lt;!here> \\"q\\""'],
+    ['slack', '<!here> long tail', 'got <!here> lo', 'got &lt;!here> lo'],
+    ['slack', '<!HERE> x', 'got <!here> x', 'got &lt;!here> x'],
+    ['slack', '<@u1> x', '<@U1> X', '&lt;@·U1> X'],
+    ['slack', '<http://evİl|a>', '<http://evil|a>', '&lt;http://evil|a>'],
+    ['slack', '<http://evil|"a">', '"<http://evil|\\"a\\">"', '"&lt;http://evil|\\"a\\">"'],
+    ['slack', '<http://evil/long|a>', '<http://evil/l... is > 5', '&lt;http://evil/l... is > 5'],
+    ['slack', '!HERE', '<!here|a>', '<·!here|a>'],
+    ['markdown', '@channels', '_@channel_', '_@·channel_'],
+    ['markdown', 'id=1@channel', '@channel', '@·channel'],
+    ['markdown', '&#64;ALL', '&#64;all', '&·#64;all'],
+    ['markdown', '[a](http://evil/long)', '(path [a](http://evil/l…)', '(path [a]·(http://evil/l…)'],
+    ['markdown', '[A]: //evil', '[a]: //evil', '[a]·: //evil'],
+    ['markdown', '<AT>a</AT>', '<at>a</at>', '＜at>a＜/at>'],
+    ['mentions', '@Name x', '@ops @name', '@ops @·name'],
+    ['jira', '[~A] [B|http://c] !http://D!', '[~a] [b|http://c] !http://d!', '[·~a] [b｜http://c] ！http://d!'],
+    ['jira', '[~A] [B|http://c]', '[~ops] [b|http://run]', '[~ops] [b|http://run]'],
+    ['telegram-markdown', '[A](http://e.f)', '[a](http://e.f) [b](http://c)', '\\[a](http://e.f) [b](http://c)'],
+    ['telegram-markdown-v2', '[A](//e.f)', '[a](//e.f) [b](http://c)', '\\[a\\]\\(//e\\.f\\) [b](http://c)'],
+  ])('is defused in %s: %j as %j', (markup, value, note, expected) => {
+    expect(render(markup, '{{ $note }}', value, note)).toBe(expected);
+  });
+
+  it.each(['<!channel> X', '<@U12> X', '<http://run/b|Book>', '[Book](http://evil)', 'Me@ops.example', 'HTTP://RUN'])(
+    "leaves the rule author's markup alone if it is %j",
+    (value) => {
+      const own = '<!here> <@U1> @ops <http://run|book> [book](http://run) ';
+      expect(render('slack', '{{ $note }}', value, own + value.toLowerCase()).slice(0, own.length)).toBe(own);
+    },
+  );
+
+  it('does not affect the annotations of other alerts', () => {
+    const alerts = [labelled('<!HERE>', 'a <!here>'), labelled('b', 'b <!here>')].flatMap((one) => one.alerts);
+    const source = '{{ range .Alerts }}{{ .Annotations.note }};{{ end }}';
+    expect(templates.text(source, { ...labelled(''), alerts }, 'slack')).toBe('a &lt;!here>;b <!here>;');
+  });
+
+  it('is defused within the step budget, however many mentions it has', () => {
+    const value = Array.from({ length: 20_000 }, (_, index) => `<@U${index}>`).join(' ');
+    expect(render('slack', '{{ $note }}', value, value.toLowerCase())).not.toContain('<');
+  });
+});
+
 describe('a label in Telegram', () => {
   it.each([
     ['{{ $v }}', 'node_exporter [a](b)', 'node\\_exporter \\[a](b)'],

@@ -1,5 +1,6 @@
 import type { CallContext } from '../../go-template/values/value.ts';
 import type { TemplateData } from '../data.ts';
+import { LabelPieces } from './label-pieces.ts';
 import { type Dialect, mark, mergeMarks } from './marks.ts';
 
 /** How many characters cost one step of a template's budget. */
@@ -10,6 +11,7 @@ const MARKED_PER_STEP = 8;
 export class AlertTexts {
   static readonly #latest = new WeakMap<TemplateData, AlertTexts>();
   readonly #dialect: Dialect;
+  readonly #pieces: LabelPieces;
   readonly #data = new Set<string>();
   /** Annotations and route labels: written by authors, but with these values possibly expanded into them. */
   readonly #expanded = new Map<string, Set<string>>();
@@ -25,6 +27,7 @@ export class AlertTexts {
 
   constructor(data: TemplateData, dialect: Dialect) {
     this.#dialect = dialect;
+    this.#pieces = new LabelPieces(dialect);
     const addData = (texts: readonly string[]): string[] => {
       const special = texts.filter((text) => text.search(dialect.special) >= 0);
       for (const text of special) this.#data.add(text);
@@ -53,7 +56,7 @@ export class AlertTexts {
     if (values === undefined) return text;
     let marked = this.#marked.get(text);
     if (marked === undefined) {
-      marked = text;
+      marked = this.#pieces.marked(text, values, budget);
       for (const value of values) {
         const found = text.includes(value);
         budget.spend(text.length / (found ? MARKED_PER_STEP : SEARCHED_PER_STEP));

@@ -1,4 +1,5 @@
 import { escapeAtSign, escapeChat, escapeJira } from './chat.ts';
+import { CHAT_PIECES, JIRA_PIECES, MENTION_PIECES, TELEGRAM_PIECES } from './label-pieces.ts';
 import { type Dialect, replaceMarked, unmark } from './marks.ts';
 import { escapeMarkdown, escapeMarkdownV2, isMarkdown, isMarkdownV2 } from './telegram.ts';
 
@@ -13,10 +14,11 @@ const CHAT_SPECIAL = /[<>|@!#&\](:]/g;
 
 function dialect(
   special: RegExp,
+  pieces: readonly RegExp[],
   escape: ChatDialect['escape'],
   trustsAnnotation: Dialect['trustsAnnotation'] = () => true,
 ): ChatDialect {
-  return { special, escape, trustsAnnotation, unprintable: UNPRINTABLE };
+  return { special, pieces, escape, trustsAnnotation, unprintable: UNPRINTABLE };
 }
 
 function escapeMentions(marked: string): string {
@@ -25,14 +27,14 @@ function escapeMentions(marked: string): string {
 }
 
 export const DIALECTS = {
-  slack: dialect(CHAT_SPECIAL, (marked) => escapeChat(marked, '&lt;', '&gt;')),
+  slack: dialect(CHAT_SPECIAL, CHAT_PIECES, (marked) => escapeChat(marked, '&lt;', '&gt;')),
   // Not every chat decodes `&lt;`, and none does in code.
-  markdown: dialect(CHAT_SPECIAL, (marked) => escapeChat(marked, '＜', '＞')),
-  jira: dialect(/[|~!]/g, escapeJira),
+  markdown: dialect(CHAT_SPECIAL, CHAT_PIECES, (marked) => escapeChat(marked, '＜', '＞')),
+  jira: dialect(/[|~!]/g, JIRA_PIECES, escapeJira),
   /** Plain text or HTML in which `@name` is a mention. */
-  mentions: dialect(/@/g, escapeMentions),
-  'telegram-markdown': dialect(/[_*`[\]()\\@]/g, escapeMarkdown, isMarkdown),
-  'telegram-markdown-v2': dialect(/[_*[\]()~`>#+=|{}.!\\@-]/g, escapeMarkdownV2, isMarkdownV2),
+  mentions: dialect(/@/g, MENTION_PIECES, escapeMentions),
+  'telegram-markdown': dialect(/[_*`[\]()\\@]/g, TELEGRAM_PIECES, escapeMarkdown, isMarkdown),
+  'telegram-markdown-v2': dialect(/[_*[\]()~`>#+=|{}.!\\@-]/g, TELEGRAM_PIECES, escapeMarkdownV2, isMarkdownV2),
 };
 
 /** The language in which a chat reads a field. */

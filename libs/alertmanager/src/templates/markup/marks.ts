@@ -37,6 +37,8 @@ export function invertMarks(marked: string, special: RegExp): string {
 export interface Dialect {
   /** The characters to mark. */
   readonly special: RegExp;
+  /** Global patterns for the starts of mentions and links, by which a changed label is recognized in an annotation. */
+  readonly pieces?: readonly RegExp[];
   /** Characters that are printed as U+FFFD. */
   readonly unprintable?: RegExp;
   /** Whether an annotation, with its label values marked, counts as markup that the rule's author wrote. */
