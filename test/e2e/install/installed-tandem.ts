@@ -16,10 +16,13 @@ Server.prototype.listen = function (...args) {
   return listen.apply(this, args);
 };`;
 
+const RULES = 'groups: [{ name: jobs, rules: [{ record: "job:up:sum", expr: sum by (job) (up) }] }]\n';
+
 /** Declares the tests that every kind of installation must pass. */
 export function testInstalledTandem(user: User, commit: () => string): void {
   writeFileSync(join(user.home, 'tandem.yaml'), 'forward: { targets: [] }\n');
   writeFileSync(join(user.home, 'alertmanager.yml'), 'route: { receiver: none }\nreceivers: [{ name: none }]\n');
+  writeFileSync(join(user.home, 'rules.yml'), RULES);
   writeFileSync(join(user.home, 'crash.cjs'), CRASH);
   const files = (): string[] => readdirSync(user.home, { recursive: true, encoding: 'utf8' });
   const read = (file: string): string => readFileSync(join(user.home, file), 'utf8');
@@ -53,6 +56,14 @@ export function testInstalledTandem(user: User, commit: () => string): void {
 
   test('checks a configuration', async () => {
     expect(await user.run('tandem', ['check', 'config', 'tandem.yaml'])).toContain('tandem.yaml');
+  });
+
+  test('checks a rule file', async () => {
+    expect(await user.run('tandem', ['check', 'rules', 'rules.yml'])).toContain('"job:up:sum": on the stream');
+  });
+
+  test('checks an alertmanager.yml', async () => {
+    expect(await user.run('tandem', ['check', 'alerts', 'alertmanager.yml'])).toMatch(/SUCCESS.*1 receivers/su);
   });
 
   test('serves the pages of alerts, and stops cleanly', async () => {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 
+import { type GitServer, serveOverHttps } from './git-server.ts';
 import { testDemo, testInstalledTandem } from './installed-tandem.ts';
 import { User } from './user.ts';
 
@@ -35,6 +36,7 @@ describe.each(['local', 'global'] as const)('a %s install from git that replaces
   beforeAll(() => user.install(scope, repository.url));
 
   testInstalledTandem(user, () => repository.commit);
+  testDemo(user);
 });
 
 describe('a git URL, installed globally by npm 10, which comes with Node.js 20 and 22', () => {
@@ -47,6 +49,27 @@ describe('a git URL, installed globally by npm 10, which comes with Node.js 20 a
   });
 
   testInstalledTandem(user, () => repository.commit);
+});
+
+describe('a git+https URL, installed globally by npm 12 on Node.js 24', () => {
+  const user = new User();
+  let server: GitServer;
+  beforeAll(async () => {
+    server = await serveOverHttps(author.home);
+    await user.run('git', ['config', '--global', 'http.sslCAInfo', server.caFile]);
+    await user.install('global', `node-${process.platform}-${process.arch}@24.24.0`);
+    await user.install('global', 'npm@12.2.3');
+    assert.equal(await user.run('npm', ['--version']), '12.2.3');
+  });
+  beforeAll(async () => {
+    await assert.rejects(user.install('global', server.url), /EALLOWGIT/u);
+    await user.install('global', '--allow-git=root', server.url);
+    await user.run('npm', ['uninstall', '--global', 'npm']);
+  });
+  afterAll(() => server.stop());
+
+  testInstalledTandem(user, () => repository.commit);
+  testDemo(user);
 });
 
 test('npm run demo installs, builds and passes in a fresh checkout, where npx then finds tandem', async () => {
