@@ -66,9 +66,10 @@ export async function planReplay(context: ResendContext, request: ReplayRequest)
     const length = await log.partitions(topic);
     ranges.push(...(await Promise.all(Array.from({ length }, (_, partition) => rangeOf(topic, partition)))));
   }
+  const oldestMs = Math.max(state.fromMs, await firstSampleMs(context, ranges));
   const warnings = [
     await retentionWarning(context, ranges, state.fromMs),
-    await oldSamplesWarning(context, target.name, state.fromMs),
+    await oldSamplesWarning(context, target.name, oldestMs),
   ].filter((warning) => warning !== undefined);
   return { request, state, group, isResumed: unfinished !== undefined, ranges, warnings };
 }
@@ -81,6 +82,17 @@ export function isSelected({ request, state }: ReplayPlan, { headers, timestampM
     Number(headers[HEADER.maxTimestamp] ?? timestampMs) >= state.fromMs &&
     Number(headers[HEADER.minTimestamp] ?? timestampMs) <= state.toMs
   );
+}
+
+/** Returns the oldest sample time in the first record that each range has yet to send, or infinity without records. */
+async function firstSampleMs({ log, signal }: ResendContext, ranges: readonly ReplayRange[]): Promise<number> {
+  let oldestMs = Infinity;
+  for (const { topic, partition, position: from, until } of ranges) {
+    const first = await firstRecordFrom(log, { topic, partition, withMoved: true, signal }, { from, until });
+    if (first !== undefined)
+      oldestMs = Math.min(oldestMs, Number(first.headers[HEADER.minTimestamp] ?? first.timestampMs));
+  }
+  return oldestMs;
 }
 
 async function retentionWarning(

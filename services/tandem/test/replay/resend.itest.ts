@@ -128,6 +128,15 @@ describe('a replay', () => {
     expect(await run()).toMatchObject({ samples: 6, lost: 0, warnings });
   });
 
+  test('judges the age of samples by the first record, not by the start of the range', async () => {
+    const fromMs = T0 - 180 * MINUTE;
+    expect((await run({ fromMs })).warnings).toEqual([]);
+    await scrape(2);
+    expect((await run({ fromMs })).warnings).toEqual([]);
+    await scrape(2);
+    expect((await run({ fromMs })).warnings).toEqual([expect.stringContaining('over an hour old')]);
+  });
+
   test('warns about recent samples only if the target has had newer ones', async () => {
     await scrape(2);
     expect((await run()).warnings).toEqual([]);
