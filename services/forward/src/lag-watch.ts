@@ -10,6 +10,8 @@ export interface PartitionLag {
   readonly partition: number;
   /** The offset of the oldest undelivered record. */
   readonly from: number;
+  /** The records before this offset are in memory. */
+  readonly unreadFrom: number;
   readonly until: number;
   readonly ageMs: number;
 }
@@ -25,7 +27,7 @@ export interface LagWatchOptions {
   readonly target: string;
   readonly backlogs: () => readonly PartitionLag[];
   readonly retention: Retention;
-  readonly log: Pick<RecordReader, 'read'>;
+  readonly log: Pick<RecordReader, 'read' | 'bounds'>;
   readonly metrics: Instruments<typeof FORWARD_METRICS>;
   readonly logger: Logger;
   readonly now: () => number;
@@ -40,10 +42,11 @@ const WARN_EVERY_MS = 300_000;
 /** The size of a backlog is extrapolated from this many of its newest offsets. */
 const SAMPLED_OFFSETS = 32;
 
-/** Reports when a target falls behind or catches up, and how close its backlog is to being deleted. */
+/** Reports when a target falls behind or catches up, how close its backlog is to being deleted, and when that begins. */
 export class LagWatch {
   readonly #options: LagWatchOptions;
   #isBehind = false;
+  #isLosing = false;
   #warnedAtMs = -Infinity;
 
   constructor(options: LagWatchOptions) {
@@ -72,9 +75,14 @@ export class LagWatch {
 
     const byTime = ageMs / retention.timeMs;
     const bySize = Math.max(0, ...(await Promise.all(backlogs.map((backlog) => this.#sizeRatio(backlog, signal)))));
+    const isLosing = (await Promise.all(backlogs.map((backlog) => this.#isOvertaken(backlog)))).includes(true);
     if (signal.aborted) return;
     const ratio = Math.max(byTime, bySize);
     metrics.retentionUsed.set({ target }, ratio);
+    if (isLosing && !this.#isLosing)
+      logger.error(fields, 'retention has begun to remove samples that the target has not received');
+    // A target that stays at the edge of retention loses records on and off, which is one loss.
+    this.#isLosing = isLosing || (this.#isLosing && ratio >= WARN_FROM_RATIO);
     if (ratio < WARN_FROM_RATIO || now() - this.#warnedAtMs < WARN_EVERY_MS) return;
     this.#warnedAtMs = now();
     const limit = bySize > byTime ? 'stream.samples_retention_size' : 'stream.samples_retention_time';
@@ -82,6 +90,15 @@ export class LagWatch {
       { ...fields, limit, seconds_left: Math.max(0, Math.round((ageMs / ratio - ageMs) / 1000)) },
       'retention is about to remove samples that the target has not received',
     );
+  }
+
+  async #isOvertaken({ topic, partition, unreadFrom }: PartitionLag): Promise<boolean> {
+    try {
+      return (await this.#options.log.bounds(topic, partition)).start > unreadFrom;
+    } catch {
+      // The forwarder reports an unavailable log.
+      return this.#isLosing;
+    }
   }
 
   async #sizeRatio({ topic, partition, from, until }: PartitionLag, signal: AbortSignal): Promise<number> {

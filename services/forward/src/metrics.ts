@@ -18,7 +18,7 @@ export const FORWARD_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_forward_dropped_samples_total',
-    help: 'Samples that will never reach the target, by reason.',
+    help: 'Samples that will never reach the target, by reason. Loss to retention is counted in records instead, by tandem_forward_lost_to_retention_records_total.',
     labels: ['target', 'reason'],
   }),
   omitted: counter({

@@ -20,6 +20,7 @@ export class PartitionObserver {
   readonly #now: () => number;
   /** The oldest record that has been read but not delivered. */
   #waiting: { readonly record: LogRecord; readonly end: number } | undefined;
+  #unreadFrom = 0;
   #shards = 0;
   #inFlight = 0;
   /** Requests that have failed at least once and have no final answer yet. */
@@ -121,6 +122,11 @@ export class PartitionObserver {
     this.#shards = count;
   }
 
+  /** All records before this offset have been read, so retention cannot take them any more. */
+  setReadOffset(offset: number): void {
+    this.#unreadFrom = offset;
+  }
+
   /** Updates the partition's end offset. */
   setEndOffset(end: number): void {
     if (this.#waiting !== undefined) this.#waiting = { ...this.#waiting, end };
@@ -135,7 +141,14 @@ export class PartitionObserver {
     if (this.#waiting === undefined) return undefined;
     const { record, end: until } = this.#waiting;
     const ageMs = Math.max(0, this.#now() - record.timestampMs);
-    return { topic: this.#topic, partition: this.#source.partition, from: record.offset, until, ageMs };
+    return {
+      topic: this.#topic,
+      partition: this.#source.partition,
+      from: record.offset,
+      unreadFrom: this.#unreadFrom,
+      until,
+      ageMs,
+    };
   }
 
   /** Updates the lag gauges, which must keep growing while a target is down. */

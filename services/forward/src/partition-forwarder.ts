@@ -113,7 +113,7 @@ export class PartitionForwarder {
   }
 
   #enqueue(batch: RecordBatch): void {
-    const { selection, onLost, now } = this.#options;
+    const { selection, observer, onLost, now } = this.#options;
     const lost = lostBefore(batch);
     if (lost !== undefined) onLost(lost);
     const nowMs = now();
@@ -121,6 +121,7 @@ export class PartitionForwarder {
       if (selection.filter?.(record) !== false && isBody(record.headers)) this.#backlog.push(record, nowMs);
     }
     this.#readUpTo = batch.nextOffset;
+    observer.setReadOffset(batch.nextOffset);
     this.#end = Math.max(this.#end, batch.end);
     this.#firstEnd ??= batch.end;
   }

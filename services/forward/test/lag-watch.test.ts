@@ -5,6 +5,10 @@ import { createMetrics, type LogFields, NO_LOGGER } from '@tandem/runtime/teleme
 
 import { LagWatch } from '../src/lag-watch.ts';
 import { FORWARD_METRICS } from '../src/metrics.ts';
+import { pass, Rig, scrape, useFakeClock } from './queue/rig.ts';
+import { FAILED } from './queue/store.ts';
+
+useFakeClock();
 
 /** Checks a backlog of 100 records of 1,000 bytes at each age, with a retention of 2,000 s. */
 async function watch(agesSeconds: readonly number[], bytes?: number) {
@@ -15,9 +19,12 @@ async function watch(agesSeconds: readonly number[], bytes?: number) {
   let ageMs = 0;
   const lagWatch = new LagWatch({
     target: 'vm',
-    backlogs: () => [{ topic: 'deduped', partition: 0, from: 0, until: 100, ageMs }],
+    backlogs: () => [{ topic: 'deduped', partition: 0, from: 0, unreadFrom: 0, until: 100, ageMs }],
     retention: { timeMs: 2_000_000, bytes },
-    log: { read: ({ from }) => Readable.from([{ records: Array.from({ length: 100 - from }, () => record) }]) },
+    log: {
+      bounds: () => Promise.resolve({ start: 0, end: 100 }),
+      read: ({ from }) => Readable.from([{ records: Array.from({ length: 100 - from }, () => record) }]),
+    },
     metrics: metrics.instruments(FORWARD_METRICS),
     logger: { ...NO_LOGGER, warn: write, info: write },
     now: () => ageMs,
@@ -50,4 +57,20 @@ test('a young backlog near the size limit is logged too', async () => {
     lines: [{ limit: 'stream.samples_retention_size', seconds_left: 10 }],
     ratio: '0.8',
   });
+});
+
+test('loss to retention is logged once when it begins, while the target is still down', async () => {
+  const rig = new Rig({ queue_config: { max_samples_per_send: 1, max_shards: 1 } });
+  rig.store.answer = () => FAILED;
+  for (let time = 0; time < 40; time++) rig.append(scrape(1, time));
+  await rig.forwarder.start();
+  void rig.start();
+  const linesAfterRemoving = async (records: number): Promise<number> => {
+    rig.startOffset = records;
+    await pass(20_000);
+    return rig.logged.filter(({ message }) => String(message).startsWith('retention has begun')).length;
+  };
+  await linesAfterRemoving(0);
+  // The first records are in memory, and will still be delivered.
+  expect([await linesAfterRemoving(4), await linesAfterRemoving(20), await linesAfterRemoving(30)]).toEqual([0, 1, 1]);
 });
