@@ -33,14 +33,22 @@ export function shardBySeries(protocol: Protocol, data: Uint8Array, shards: numb
 }
 
 /**
+ * Divides a request as `indexOf` assigns its series. A series has the same key in every request. 1.0 metadata goes into
+ * part 0.
+ */
+export function groupBySeries(protocol: Protocol, data: Uint8Array, indexOf: (key: string) => number): DivideResult {
+  return walkOver(protocol, data, BY_SERIES, (walker) => distribute(walker, () => indexOf(keyOf(walker)), 0));
+}
+
+/**
  * Divides a request into two that share no series, so they may be sent in any order. 1.0 metadata is first separated
  * from the series, and then halved. There are no parts if the request has only one series or metadata record.
  */
 export function halveBySeries(protocol: Protocol, data: Uint8Array): DivideResult {
   return walkOver(protocol, data, BY_SERIES, (first): DivideResult => {
     const ranks = new Map<string, number>();
-    const rankOf = ({ series }: Walker): number => {
-      const key = `${series.high} ${series.low}`;
+    const rankOf = (walker: Walker): number => {
+      const key = keyOf(walker);
       const rank = ranks.get(key) ?? ranks.size;
       ranks.set(key, rank);
       return rank;
@@ -73,6 +81,10 @@ export function halveByTime(protocol: Protocol, data: Uint8Array): DivideResult 
       parts: sizes.map((samples, index) => ({ index, samples, data: copyHalf(walker, halves, index) })),
     };
   });
+}
+
+function keyOf({ series }: Walker): string {
+  return `${series.high} ${series.low}`;
 }
 
 /** `halves` maps the offset of each sample to its half. */

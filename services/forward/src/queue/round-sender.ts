@@ -5,12 +5,15 @@ import type { DeliveryOptions, DeliverySignals, Sender } from '../delivery.ts';
 import type { PartitionObserver } from '../observer.ts';
 import type { Preparer } from '../prepare/preparer.ts';
 import { type Backlog, MAX_RECORDS } from './backlog.ts';
+import { concurrently } from './concurrently.ts';
 import { add, fits, type Piece, type Size, sizeOf } from './piece.ts';
+import { RefusedSeries } from './refused-series.ts';
 import { Round } from './round.ts';
 import { SearchBudget } from './search-budget.ts';
 import { ShardSender } from './shard-sender.ts';
 import { Shards } from './shards.ts';
 import type { TargetLimits } from './target-limits.ts';
+import { sendWithheld } from './withheld-sender.ts';
 
 export interface RoundSenderOptions extends DeliverySignals {
   readonly target: Omit<Target, 'client'>;
@@ -34,6 +37,9 @@ export class RoundSender {
   readonly #sender: Sender;
   readonly #shards: Shards;
   readonly #budget: SearchBudget;
+  /** Series that are refused in every round must not use up the budget for finding new ones. */
+  readonly #withheldBudget: SearchBudget;
+  readonly #refused: RefusedSeries;
   #sentSamples = 0;
 
   constructor(backlog: Backlog, options: RoundSenderOptions) {
@@ -41,7 +47,9 @@ export class RoundSender {
     this.#options = options;
     this.#sender = options.observer.timed(options.sender);
     this.#shards = new Shards(options.target.queue);
-    this.#budget = new SearchBudget(options.now);
+    this.#refused = new RefusedSeries(options.now);
+    this.#budget = new SearchBudget(options.now, () => !this.#refused.isFull);
+    this.#withheldBudget = new SearchBudget(options.now, () => false);
   }
 
   /** How much the backlog should hold. */
@@ -71,24 +79,27 @@ export class RoundSender {
    * @throws {InterruptedError}
    */
   async send(claimedAt: number): Promise<Round> {
-    const { preparer, limits, observer, target, stopping, abandon } = this.#options;
+    const { preparer, limits, observer, target, stopping, abandon, now } = this.#options;
     const { max } = this.#shards;
     const round = new Round(preparer);
     const { pieces, metadata } = this.#take(round);
-    const mayBeRepeated = this.#sentSamples < max * target.queue.maxSamplesPerSend;
-    const earlierShards = ({ offset }: LogRecord): number => (mayBeRepeated && offset < claimedAt ? max : 1);
+    const isEarly = this.#sentSamples < max * target.queue.maxSamplesPerSend;
+    const mayBeRepeated = ({ offset }: LogRecord): boolean => isEarly && offset < claimedAt;
     this.#sentSamples += sizeOf(pieces).samples;
     const onRetry: DeliveryOptions['onRetry'] = (attempt, failures) => {
       round.hadRetries = true;
       observer.retry(attempt, failures);
     };
     const delivery = { sender: this.#sender, target, stopping, abandon, onRetry };
-    const options = { round, delivery, limits, observer, budget: this.#budget, earlierShards };
+    const options = { round, delivery, limits, observer, budget: this.#budget, mayBeRepeated, maxShards: max };
     const shards = this.#shards.assign(pieces, limits.request);
     observer.setShards(shards.length);
-    await settleAll(shards.map((shard) => new ShardSender(options).send(shard)));
-    while (metadata.length > 0)
-      await settleAll(metadata.splice(0, max).map((piece) => new ShardSender(options).send([piece])));
+    const refused = this.#refused;
+    refused.expire();
+    const width = max / shards.length;
+    await concurrently(shards, max, (shard) => new ShardSender({ ...options, refused, width }).send(shard));
+    await sendWithheld(refused, { ...options, budget: this.#withheldBudget }, now);
+    await concurrently(metadata, max, (piece) => new ShardSender({ ...options, width: 1 }).send([piece]));
     return round;
   }
 
@@ -123,10 +134,4 @@ export class RoundSender {
     const { first } = this.#backlog;
     return first !== undefined && this.#options.now() - Math.min(first.record.timestampMs, first.readAtMs) >= LATE_MS;
   }
-}
-
-/** No request may outlive its round, or it could overtake the next one. */
-async function settleAll(work: readonly Promise<void>[]): Promise<void> {
-  await Promise.allSettled(work);
-  await Promise.all(work);
 }

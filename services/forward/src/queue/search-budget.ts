@@ -5,7 +5,10 @@ const MAX_TOKENS = 128;
 const TOKENS_PER_SECOND = 2;
 /** Isolating every sample of a record takes two requests per sample. */
 const REQUESTS_PER_SAVED_SAMPLE = 2;
-/** From this lag on, only searches for a few series are free. Otherwise searching could stall the target for good. */
+/**
+ * From this lag on, a search for more than a few series is free only if its findings can be remembered, and for half of
+ * the time at most. Otherwise searching could stall the target for good.
+ */
 const MAX_LAG_MS = 60_000;
 const FEW_SUSPECTS = 4;
 
@@ -22,10 +25,13 @@ export interface Search {
  */
 export class SearchBudget {
   readonly #now: () => number;
+  readonly #canRemember: () => boolean;
+  #nextWideSearchMs = -Infinity;
   #tokens = MAX_TOKENS;
   #refilledAtMs: number;
 
-  constructor(now: () => number) {
+  constructor(now: () => number, canRemember: () => boolean) {
+    this.#canRemember = canRemember;
     this.#now = now;
     this.#refilledAtMs = now();
   }
@@ -35,16 +41,18 @@ export class SearchBudget {
     const refill = (Math.max(0, nowMs - this.#refilledAtMs) / 1000) * TOKENS_PER_SECOND;
     this.#tokens = Math.min(MAX_TOKENS, this.#tokens + refill);
     this.#refilledAtMs = nowMs;
+    const mayBeWide = nowMs >= this.#nextWideSearchMs && this.#canRemember();
     let isFirst = true;
     let earned = 0;
     return {
       mayHalve: (suspects) => {
         const requests = 2 * suspects;
-        const hasTime = suspects <= FEW_SUSPECTS || this.#now() - timestampMs < MAX_LAG_MS;
+        const isCostly = suspects > FEW_SUSPECTS && this.#now() - timestampMs >= MAX_LAG_MS;
+        if (isCostly && mayBeWide) this.#nextWideSearchMs = this.#now() + (this.#now() - nowMs);
         // Time spent searching refills nothing, or a slow target would pay for its own searches.
         this.#refilledAtMs = this.#now();
         if (isFirst) isFirst = false;
-        else if (earned > 0 && hasTime) earned -= requests;
+        else if (earned > 0 && (!isCostly || mayBeWide)) earned -= requests;
         else if (this.#tokens >= requests) this.#tokens -= requests;
         else return false;
         return true;

@@ -3,7 +3,9 @@ import { halveBySeries, halveByTime, shardBySeries } from '@tandem/remote-write'
 
 import { deliver, type DeliveryOptions } from '../delivery.ts';
 import type { PartitionObserver } from '../observer.ts';
+import { concurrently } from './concurrently.ts';
 import { add, asRecord, divide, fits, join, type Piece, sizeOf } from './piece.ts';
+import type { RefusedSeries } from './refused-series.ts';
 import type { Round } from './round.ts';
 import type { Search, SearchBudget } from './search-budget.ts';
 import type { TargetLimits } from './target-limits.ts';
@@ -14,30 +16,48 @@ export interface ShardSenderOptions {
   readonly limits: TargetLimits;
   readonly budget: SearchBudget;
   readonly observer: PartitionObserver;
-  /** Returns the number of shards in which the partition's previous owner may have sent a record. */
-  readonly earlierShards: (record: LogRecord) => number;
+  /** Whether the partition's previous owner may have sent a record, in up to `maxShards` shards. */
+  readonly mayBeRepeated: (record: LogRecord) => boolean;
+  readonly maxShards: number;
+  /** The requests that a search may have in flight. */
+  readonly width: number;
+  /** Its series are withheld from the requests, and it learns those that a search isolates. */
+  readonly refused?: RefusedSeries;
+  /** While this returns false, a request that is refused for its content is set aside whole. */
+  readonly mayHalve?: () => boolean;
 }
 
 interface Refusal {
-  readonly isTooLarge: boolean;
+  readonly kind: 'refused' | 'too-large' | 'overloaded';
   readonly detail: string;
 }
 
-interface Suspect {
+interface Part {
   readonly piece: Piece;
+  /** The shard in which the previous owner may have sent it. */
+  readonly shard: number;
+}
+
+interface Suspect extends Part {
   readonly detail: string;
 }
 
 /** After this many 413s in a row, size is evidently not the problem. */
 const MAX_TOO_LARGE = 64;
 
-/** Sends one shard of a round, a request at a time, until every sample is accepted or set aside for `rejects`. */
+/** Sends one shard of a round, each series in order, until every sample is accepted, withheld or set aside for `rejects`. */
 export class ShardSender {
   readonly #options: ShardSenderOptions;
   #tooLargeInARow = 0;
+  #hasRefused = false;
 
   constructor(options: ShardSenderOptions) {
     this.#options = options;
+  }
+
+  /** Whether anything was set aside for `rejects`. */
+  get hasRefused(): boolean {
+    return this.#hasRefused;
   }
 
   /** @throws {InterruptedError} */
@@ -63,84 +83,110 @@ export class ShardSender {
   }
 
   /** Returns whether one request was enough. */
-  async #settle(pieces: readonly Piece[]): Promise<boolean> {
-    const refusal = await this.#request(pieces);
+  async #settle(all: readonly Piece[]): Promise<boolean> {
+    const pieces = this.#options.refused?.withhold(all) ?? all;
     const [piece] = pieces;
-    if (refusal === undefined || piece === undefined) return true;
-    if (pieces.length > 1) {
+    if (piece === undefined) return true;
+    const refusal = await this.#request(pieces);
+    if (refusal === undefined) return true;
+    if (refusal.kind === 'refused' && !this.#mayHalve()) this.#refuse(pieces, refusal.detail);
+    else if (pieces.length > 1) {
       // Records are always separated, whatever the budget, so a repeated record never costs a new one.
       const middle = Math.ceil(pieces.length / 2);
       await this.#settleHalves([pieces.slice(0, middle), pieces.slice(middle)], refusal);
-    } else if (refusal.isTooLarge) {
+    } else if (refusal.kind === 'too-large') {
       const halves = this.#tooLargeInARow < MAX_TOO_LARGE ? halve(piece) : [];
-      if (halves.length === 0) this.#options.round.refuse(pieces, refusal.detail);
+      if (halves.length === 0) this.#refuse(pieces, refusal.detail);
       else
         await this.#settleHalves(
           halves.map((half) => [half]),
           refusal,
         );
-    } else await this.#searchSeries({ piece, detail: refusal.detail });
+    } else await this.#searchSeries(piece, refusal.detail);
     return false;
   }
 
-  async #settleHalves(halves: readonly (readonly Piece[])[], { isTooLarge }: Refusal): Promise<void> {
+  async #settleHalves(halves: readonly (readonly Piece[])[], { kind }: Refusal): Promise<void> {
     let bothFit = true;
     for (const half of halves) bothFit = (await this.#settle(half)) && bothFit;
-    if (isTooLarge && bothFit) this.#options.limits.learnSize(Math.max(...halves.map((half) => sizeOf(half).bytes)));
+    if (kind === 'too-large' && bothFit)
+      this.#options.limits.learnSize(Math.max(...halves.map((half) => sizeOf(half).bytes)));
   }
 
   /** Halves a refused piece level by level, so that a run of bad series cannot use up the budget of the others. */
-  async #searchSeries(whole: Suspect): Promise<void> {
-    const { round, budget, earlierShards } = this.#options;
+  async #searchSeries(piece: Piece, detail: string): Promise<void> {
+    const { budget, refused, maxShards, mayBeRepeated } = this.#options;
     // After a crash the target may have some shards already, and refuse those as out of order.
-    const count = earlierShards(whole.piece.source);
-    const shards = count > 1 ? divide(whole.piece, (protocol, data) => shardBySeries(protocol, data, count)) : [];
-    let suspects = shards.length > 1 ? await this.#probe(shards) : [whole];
-    const search = budget.open(whole.piece.source);
+    const isRepeat = mayBeRepeated(piece.source);
+    const shards = isRepeat ? divide(piece, (protocol, data) => shardBySeries(protocol, data, maxShards)) : [];
+    const acceptedShards = new Set<number>();
+    let suspects: Suspect[] = [{ piece, detail, shard: 0 }];
+    if (shards.length > 1) suspects = await this.#probe(shards.map((part) => ({ piece: part, shard: part.index })));
+    const search = budget.open(piece.source);
     while (suspects.length > 0 && search.mayHalve(suspects.length)) {
-      const halves: Piece[] = [];
+      const halves: Part[] = [];
       for (const suspect of suspects) {
+        const { shard } = suspect;
         const parts = divide(suspect.piece, halveBySeries);
-        if (parts.length === 0) await this.#searchSamples(suspect, search);
-        halves.push(...parts);
+        halves.push(...parts.map((part) => ({ piece: part, shard })));
+        if (parts.length > 0) continue;
+        await this.#searchSamples(suspect, search);
+        // If its whole shard is refused, the series is probably only repeated, and its later samples are good.
+        if (!isRepeat || acceptedShards.has(shard)) refused?.add(suspect.piece);
       }
-      suspects = await this.#probe(halves, search);
+      suspects = await this.#probe(halves, (half) => {
+        search.saved(half.piece.samples);
+        acceptedShards.add(half.shard);
+      });
     }
-    for (const { piece, detail } of suspects) round.refuse([piece], detail);
+    for (const suspect of suspects) this.#refuse([suspect.piece], suspect.detail);
   }
 
   /** Halves a single series depth first, which keeps its samples in order. */
-  async #searchSamples({ piece, detail }: Suspect, search: Search): Promise<void> {
-    const { round } = this.#options;
-    const halves = piece.samples > 1 && search.mayHalve(1) ? divide(piece, halveByTime) : [];
-    if (halves.length === 0) round.refuse([piece], detail);
+  async #searchSamples({ piece, detail, shard }: Suspect, search: Search): Promise<void> {
+    const halves = piece.samples > 1 && this.#mayHalve() && search.mayHalve(1) ? divide(piece, halveByTime) : [];
+    if (halves.length === 0) this.#refuse([piece], detail);
     for (const half of halves) {
-      for (const suspect of await this.#probe([half], search)) await this.#searchSamples(suspect, search);
+      const [suspect] = await this.#probe([{ piece: half, shard }], () => search.saved(half.samples));
+      if (suspect !== undefined) await this.#searchSamples(suspect, search);
     }
   }
 
-  /** Sends each piece alone, and returns those that are refused. */
-  async #probe(pieces: readonly Piece[], search?: Search): Promise<Suspect[]> {
+  /** Sends each part alone, and returns those that are refused. The parts must not share series. */
+  async #probe(parts: readonly Part[], onAccepted?: (part: Part) => void): Promise<Suspect[]> {
     const suspects: Suspect[] = [];
-    for (const piece of pieces) {
-      const refusal = await this.#request([piece]);
-      if (refusal === undefined) search?.saved(piece.samples);
-      else suspects.push({ piece, detail: refusal.detail });
-    }
+    await concurrently(parts, this.#options.width, async (part) => {
+      const refusal = await this.#request([part.piece]);
+      if (refusal === undefined) onAccepted?.(part);
+      else suspects.push({ ...part, detail: refusal.detail });
+    });
     return suspects;
+  }
+
+  #mayHalve(): boolean {
+    return this.#options.mayHalve?.() ?? true;
+  }
+
+  #refuse(pieces: readonly Piece[], detail: string, stored = 0): void {
+    this.#hasRefused = true;
+    this.#options.round.refuse(pieces, detail, stored);
   }
 
   /** Returns a refusal if smaller requests might succeed. Otherwise the pieces are settled. */
   async #request(pieces: readonly Piece[]): Promise<Refusal | undefined> {
     const { round, delivery, limits, observer } = this.#options;
-    if (limits.protocol === 'v1' && pieces[0]?.protocol === 'v2') {
-      await this.send(pieces.flatMap((piece) => round.prepare(asRecord(piece), 'v1', piece.source)));
+    if (limits.protocol === 'v1' && pieces.some(({ protocol }) => protocol === 'v2')) {
+      await this.send(
+        pieces.flatMap((piece) =>
+          piece.protocol === 'v1' ? piece : round.prepare(asRecord(piece), 'v1', piece.source),
+        ),
+      );
       return undefined;
     }
     const body = join(pieces);
-    if (body === undefined) return { isTooLarge: false, detail: 'a body is damaged' };
+    if (body === undefined) return { kind: 'refused', detail: 'a body is damaged' };
     const verdict = await deliver(body, pieces.length > 1, delivery);
-    if (verdict.kind === 'overloaded') return { isTooLarge: false, detail: 'the target is overloaded' };
+    if (verdict.kind === 'overloaded') return { kind: 'overloaded', detail: 'the target is overloaded' };
     this.#tooLargeInARow = verdict.kind === 'too-large' ? this.#tooLargeInARow + 1 : 0;
     if (verdict.kind === 'accepted') {
       observer.delivered(body);
@@ -152,8 +198,8 @@ export class ShardSender {
       limits.fallBack(verdict.detail);
       return this.#request(pieces);
     }
-    if (verdict.kind !== 'final') return { isTooLarge: verdict.kind === 'too-large', detail: verdict.detail };
-    round.refuse(pieces, verdict.detail, verdict.stored);
+    if (verdict.kind !== 'final') return { kind: verdict.kind, detail: verdict.detail };
+    this.#refuse(pieces, verdict.detail, verdict.stored);
     return undefined;
   }
 }

@@ -119,13 +119,15 @@ describe('400', () => {
     expect(rig.store.samples).toHaveLength(60 * 31);
   });
 
-  it('stops searching for many bad series once the target is a minute behind', async () => {
+  it('pauses between searches for many new bad series once the target is a minute behind', async () => {
     const rig = new Rig();
-    rig.append([...scrape(333, 1, 'bad'), ...scrape(667, 1)]);
+    rig.store.delayMs = () => 100;
+    for (const time of [1, 2]) rig.append([...scrape(333, time, `bad${time}_`), ...scrape(667, time)]);
     await pass(60_000);
     await rig.drain();
-    expect(rig.store.requests.length).toBeLessThan(200);
-    expect(rig.store.samples.length + rig.rejects.flatMap(samplesOfReject).length).toBe(1000);
+    expect(rig.store.samples.filter(([, time]) => time === 1)).toHaveLength(667);
+    expect(rig.store.requests.filter(({ samples }) => samples[0]?.[1] === 2).length).toBeLessThan(200);
+    expect(rig.store.samples.length + rig.rejects.flatMap(samplesOfReject).length).toBe(2000);
   });
 
   it.each([400, 413])('gives up halving if everything gets %d, and keeps the records whole', async (status) => {

@@ -1,0 +1,14 @@
+/** Runs `work` on the items in order, `width` at a time. */
+export async function concurrently<T>(
+  items: readonly T[],
+  width: number,
+  work: (item: T, index: number) => Promise<unknown>,
+): Promise<void> {
+  const waiting = items.entries();
+  const workers = Array.from({ length: Math.min(width, items.length) }, async () => {
+    for (const [index, item] of waiting) await work(item, index);
+  });
+  // No request may outlive its round, or it could overtake the next one.
+  await Promise.allSettled(workers);
+  await Promise.all(workers);
+}
