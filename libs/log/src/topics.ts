@@ -35,6 +35,8 @@ export const TOPICS = {
   tallies: retained(6 * HOUR),
   partials: retained(6 * HOUR),
   rollups: retained(6 * HOUR),
+  windows: compacted,
+  'window-index': compacted,
   alerts: compacted,
   silences: compacted,
   nflog: compacted,

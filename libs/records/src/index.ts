@@ -21,6 +21,7 @@ export {
   settingsRecord,
   silenceRecord,
   tallyRecord,
+  windowPartRecord,
 } from './avro/records.ts';
 export { decodeDecisionOutline, type DecisionOutline } from './avro/decision-outline.ts';
 export { type Alert } from './generated/alert.ts';
@@ -46,6 +47,7 @@ export { type Settings } from './generated/settings.ts';
 export { type Shard } from './generated/shard.ts';
 export { type Silence } from './generated/silence.ts';
 export { type Tally } from './generated/tally.ts';
+export { type WindowPart } from './generated/window-part.ts';
 export {
   alertsKey,
   clusterId,
@@ -97,5 +99,8 @@ export {
   isCommand,
   isFederated,
   isSettings,
+  isSubquerySteps,
+  RECORD_VERSION,
   SETTINGS_KIND,
+  SUBQUERY_KIND,
 } from './headers/common.ts';

@@ -1,4 +1,4 @@
-import { groupNameOf, type PlannedGroup } from './engine/plan/plan-groups.ts';
+import { groupNameOf, type PlannedGroup } from './engine/plan/planned-group.ts';
 
 /** The rules of a configuration. */
 export interface RollupRules {
@@ -74,7 +74,11 @@ export class ActiveRules {
   }
 
   #regroup(): void {
-    const groups = [...this.configured, ...this.#replaced];
+    // An old version keeps its place, because rules that read each other depend on the order.
+    const groups = this.configured.flatMap((group) => [
+      group,
+      ...this.#replaced.filter(({ id }) => groupNameOf(id) === groupNameOf(group.id)),
+    ]);
     this.#groups = groups.map((group) => alignQueryOffset(group, groups));
   }
 }

@@ -61,7 +61,9 @@ export const rollupSection = section({
     .describe('Extra time that an evaluation waits for late samples, for groups that do not set their own.'),
   max_window: duration({ min: '5m', max: '24h' })
     .default(3_600_000)
-    .describe('Longest range plus offset that a rule may use. Samples stay in memory for up to this long.'),
+    .describe(
+      'Longest range plus offset whose samples stay in memory. Longer windows of recording rules are kept in the log, and longer stream aggregations are rejected.',
+    ),
   unsupported: z
     .enum(['refuse', 'skip'])
     .default('refuse')

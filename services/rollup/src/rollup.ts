@@ -4,9 +4,12 @@ import { every } from '@tandem/runtime/lifecycle';
 import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
 
 import type { ActiveRules } from './active-rules.ts';
-import type { PlannedGroup } from './engine/plan/plan-groups.ts';
+import type { PlannedGroup } from './engine/plan/planned-group.ts';
 import { type MergeObserver, MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
+import type { SharedParts } from './parts/long-windows.ts';
+import { PartIndex } from './parts/part-index.ts';
+import type { SeriesLayout } from './parts/series-owner.ts';
 import { readCommonProgress } from './records/rollups.ts';
 import type { RollupSettings } from './settings.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
@@ -18,6 +21,8 @@ export interface RollupOptions {
   readonly settings: RollupSettings;
   /** The rules, which may be reloaded while the service runs. */
   readonly rules: ActiveRules;
+  /** Returns the log's active layout. It is only called after the log has been used. */
+  readonly layout: () => SeriesLayout;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Wall clock, Unix ms. */
@@ -49,6 +54,7 @@ export function createRollup(options: RollupOptions): RollupService {
   const rebuilding = new Set<Claim>();
   let hasCaughtUp = false;
   const stopping = new AbortController();
+  const parts = { index: new PartIndex(log, settings.topics.windowIndex), layout: options.layout };
   const join = ({ group, topic, run }: Stage): Promise<Membership> =>
     log.join({
       group,
@@ -72,7 +78,8 @@ export function createRollup(options: RollupOptions): RollupService {
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
-      for (const stage of createStages(options, rebuilding)) memberships.push(await join(stage));
+      stopping.signal.addEventListener('abort', followBackfills(options, parts.index, stopping.signal), { once: true });
+      for (const stage of createStages(options, parts, rebuilding)) memberships.push(await join(stage));
     },
     async stop() {
       stopping.abort();
@@ -99,8 +106,26 @@ async function retireReplaced({ log, settings, rules, logger }: RollupOptions, s
   }
 }
 
+/** Keeps the index of parts up to date while it is in use. Returns a function that stops that. */
+function followBackfills({ settings, logger }: RollupOptions, index: PartIndex, signal: AbortSignal): () => void {
+  let isReading = false;
+  const read = async (): Promise<void> => {
+    isReading = true;
+    try {
+      await index.refresh(signal);
+    } catch (error) {
+      if (!signal.aborted) logger.warn({ error }, 'cannot read the index of long windows, so a backfill shows later');
+    }
+    isReading = false;
+  };
+  return every(settings.tickMs, () => {
+    if (index.isLoaded && !isReading) void read();
+  });
+}
+
 function createStages(
   { log, groupPrefix, settings, rules, metrics, now }: RollupOptions,
+  parts: SharedParts,
   rebuilding: Set<Claim>,
 ): readonly Stage[] {
   const lags = new Map<LagTracker, { readonly partition: string }>();
@@ -126,7 +151,8 @@ function createStages(
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
     try {
-      await new SourcePartition({ log, claim, settings, rules, observer, lag, now, onInterval, onRebuilt }).run();
+      const common = { log, claim, settings, rules, parts };
+      await new SourcePartition({ ...common, observer, lag, now, onInterval, onRebuilt }).run();
     } finally {
       onRebuilt();
       lags.delete(lag);
@@ -134,7 +160,7 @@ function createStages(
     }
   };
   const merge: Stage['run'] = (claim, telemetry) =>
-    new MergePartition({ log, claim, settings, rules, observer: observeMerge(telemetry) }).run();
+    new MergePartition({ log, claim, settings, rules, parts, observer: observeMerge(telemetry) }).run();
   return [
     { group: `${groupPrefix}rollup`, topic: settings.topics.deduped, run: source },
     { group: `${groupPrefix}rollup-merge`, topic: settings.topics.partials, run: merge },
@@ -165,6 +191,10 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
     unreadable: (problem) => {
       metrics.unreadable.inc({ topic: 'deduped' });
       logger.warn({ partition, problem }, 'cannot decode a record in deduped, so rules skip it');
+    },
+    unreadablePart: (problem) => {
+      metrics.unreadable.inc({ topic: 'windows' });
+      logger.error({ partition, problem }, 'cannot read a part of the long windows, so rules lack its samples');
     },
     lost: ({ topic, from, to }) => {
       metrics.lostToRetention.inc(to - from);

@@ -9,6 +9,8 @@ export interface RollupSettings {
     readonly deduped: string;
     readonly partials: string;
     readonly rollups: string;
+    readonly windows: string;
+    readonly windowIndex: string;
   };
   /** Dedup's consumer group. Its offsets distinguish an idle partition from one that dedup has not read. */
   readonly dedupGroup: string;

@@ -4,9 +4,11 @@ import type { Label } from '@tandem/prometheus/series';
 import { encodeWatermark, isBody } from '@tandem/records';
 import { decode, decompress, type SeriesInput } from '@tandem/remote-write';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { until } from '@tandem/testing';
 
 import { labelsKey } from '../src/engine/labels/grouping.ts';
-import { planGroups, type PlannedGroup } from '../src/engine/plan/plan-groups.ts';
+import { planGroups } from '../src/engine/plan/plan-groups.ts';
+import { lastTick, type PlannedGroup } from '../src/engine/plan/planned-group.ts';
 import {
   ActiveRules,
   createRollup,
@@ -15,6 +17,7 @@ import {
   type RollupService,
   type RollupSettings,
 } from '../src/index.ts';
+import { readCommonProgress } from '../src/records/rollups.ts';
 import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
 import { bodyRecord } from './body-record.ts';
 import { groupsOf } from './stream-aggregation/run-aggregation.ts';
@@ -22,7 +25,14 @@ import { groupsOf } from './stream-aggregation/run-aggregation.ts';
 export const MINUTE = 60_000;
 export const START_MS = 1_700_000_040_000;
 export const PARTITIONS = 3;
-const TOPICS = { samples: 'samples', deduped: 'deduped', partials: 'partials', rollups: 'rollups' };
+const TOPICS = {
+  samples: 'samples',
+  deduped: 'deduped',
+  partials: 'partials',
+  rollups: 'rollups',
+  windows: 'windows',
+  windowIndex: 'window-index',
+};
 
 const SETTINGS: RollupSettings = {
   topics: TOPICS,
@@ -67,15 +77,16 @@ export class Pipeline {
     this.#settings = { ...SETTINGS, ...settings };
     this.storage = new MemoryLogStorage(() => this.nowMs);
     for (const name of Object.values(TOPICS)) {
-      this.storage.create({ name, partitions: PARTITIONS, policy: 'delete', maxRecordBytes: 1 << 20 });
+      const policy = name.startsWith('window') ? 'compact' : 'delete';
+      this.storage.create({ name, partitions: PARTITIONS, policy, maxRecordBytes: 1 << 20 });
     }
     this.groups = [...planOf(rules), ...groupsOf(aggregations)];
     this.#writer = new MemoryLog(this.storage);
   }
 
   /** Sets the rules for subsequent starts and reloads. */
-  change(rules: unknown): void {
-    this.groups = planOf(rules);
+  change(rules: unknown, maxWindowMs?: number): void {
+    this.groups = planOf(rules, maxWindowMs);
   }
 
   /** Reloads the rules on the chosen instances. */
@@ -100,6 +111,7 @@ export class Pipeline {
       groupPrefix: '',
       settings: this.#settings,
       rules,
+      layout: () => ({ version: 0, shardsOf: () => 1 }),
       logger: NO_LOGGER,
       metrics: this.metrics,
       now: () => this.nowMs,
@@ -131,6 +143,18 @@ export class Pipeline {
   async watermark(partition: number, watermarkMs: number): Promise<void> {
     const headers = encodeWatermark(watermarkMs);
     await this.#writer.append([{ topic: TOPICS.deduped, partition, key: null, value: null, headers }]);
+  }
+
+  /** Waits until all merge partitions have recorded every group up to a watermark. */
+  async untilRecorded(watermarkMs: number): Promise<void> {
+    const source = { topic: TOPICS.rollups, signal: new AbortController().signal };
+    const isRecorded = async (): Promise<boolean> => {
+      const progress = await readCommonProgress(this.#writer, source);
+      return this.groups.every(
+        (planned) => progress.get(planned.id) === lastTick(planned, watermarkMs - planned.group.queryOffsetMs),
+      );
+    };
+    await until(isRecorded, { what: `the evaluations up to ${watermarkMs}`, intervalMs: 2 });
   }
 
   recorded(): RecordedValues {
@@ -175,10 +199,10 @@ export class Pipeline {
   }
 }
 
-function planOf(rules: unknown): readonly PlannedGroup[] {
+function planOf(rules: unknown, maxWindowMs = 60 * MINUTE): readonly PlannedGroup[] {
   const file = readRuleFile(JSON.stringify(rules), 'rules.yml', { intervalMs: MINUTE, queryOffsetMs: 0 });
   if (!file.ok) throw new Error(JSON.stringify(file.problems));
-  const plan = planGroups(file.groups, { maxWindowMs: 60 * MINUTE });
+  const plan = planGroups(file.groups, { maxWindowMs });
   for (const { refusal } of plan.refused) throw new Error(refusal.reason);
   return plan.groups;
 }

@@ -65,6 +65,7 @@ export class RepartitionedLog implements Log {
   readonly #log: Log;
   readonly #past: RepartitionedLogOptions['past'];
   readonly #layoutTopic: string;
+  #layoutVersion = 0;
   readonly #topics: ReadonlyMap<string, RepartitionedTopic>;
   readonly #onLayout: RepartitionedLogOptions['onLayout'];
   #map: Promise<LayoutMap | undefined> | undefined;
@@ -75,6 +76,11 @@ export class RepartitionedLog implements Log {
     this.#past = past;
     this.#layoutTopic = topicName(prefix, 'layout');
     this.#topics = repartitionedTopicsByName(prefix);
+  }
+
+  /** The version of the layout in use. It is known once a topic that layouts affect has been used. */
+  get layoutVersion(): number {
+    return this.#layoutVersion;
   }
 
   /** Resolves to true when a newer layout becomes active, or to false if the signal aborts first. */
@@ -279,6 +285,7 @@ export class RepartitionedLog implements Log {
     this.#map ??= readLayout(this.#log, this.#layoutTopic).then(
       (layout) => {
         if (layout === undefined) return undefined;
+        this.#layoutVersion = layout.version;
         this.#onLayout?.(layout);
         return new LayoutMap(layout, this.#topics);
       },

@@ -3,6 +3,7 @@ export { bucketFraction, bucketQuantile, type ClassicBucket } from './classic-bu
 export {
   type Buckets,
   CUSTOM_BUCKETS,
+  emptyLike,
   type FloatHistogram,
   hasCustomBuckets,
   type Incompatible,

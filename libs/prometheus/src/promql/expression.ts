@@ -44,10 +44,13 @@ export interface Selector {
 }
 
 /** `rate(x[5m])[1h:1m]`. */
-export interface Subquery {
+export interface Subquery extends Pick<Selector, 'offsetMs' | 'at'> {
   readonly kind: 'subquery';
   readonly span: Span;
   readonly body: Expression;
+  readonly rangeMs: number;
+  /** The step is absent in `[1h:]`. */
+  readonly stepMs?: number;
 }
 
 /** `rate(x[5m])`. */

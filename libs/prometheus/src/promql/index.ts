@@ -12,6 +12,7 @@ export {
   metricOf,
   type Selector,
   type Span,
+  type Subquery,
 } from './expression.ts';
 export { parseExpression, parseSelector } from './parse-expression.ts';
 export { formatProblem, type SourceLocation, sourceLocationOf, type PromqlProblem } from './problem.ts';

@@ -2,7 +2,7 @@ import type { SyntaxNode } from '@lezer/common';
 import { parser } from '@prometheus-io/lezer-promql';
 
 import { checkTypes } from './check-types.ts';
-import type { Aggregation, Expression, Grouping, Selector } from './expression.ts';
+import type { Aggregation, Expression, Grouping, Selector, Subquery } from './expression.ts';
 import { readChain } from './precedence.ts';
 import { fail, MAX_DEPTH, type PromqlResult, resultOf, TOO_DEEP } from './problem.ts';
 import { readSelector, strayToken } from './selector.ts';
@@ -132,7 +132,10 @@ const MODIFIERS: Readonly<Record<string, (source: string, node: SyntaxNode) => M
     if (body.at !== undefined) return fail('@ <timestamp> may not be set multiple times', spanOf(node));
     return { ...body, at: readAtModifier(source, node) };
   },
-  SubqueryExpr: (_source, node) => (body) => ({ kind: 'subquery', span: spanOf(node), body }),
+  SubqueryExpr: (source, node) => (body) => {
+    const [rangeMs = 0, stepMs] = node.getChildren('DurationExpr').map((part) => readPositiveDuration(source, part));
+    return { kind: 'subquery', span: spanOf(node), body, rangeMs, ...(stepMs !== undefined && { stepMs }) };
+  },
 };
 
 function readOperation(source: string, node: SyntaxNode): Expression {
@@ -163,18 +166,18 @@ function readArguments(source: string, node: SyntaxNode): readonly Expression[] 
 
 function readRange(source: string, node: SyntaxNode): Selector {
   const selector = readBody(source, node);
-  const duration = requireChild(node, 'DurationExpr');
-  const rangeMs = readDuration(source, duration);
   if (selector.kind !== 'selector') return fail('ranges only allowed for vector selectors', spanOf(node));
-  if (rangeMs <= 0) return fail('duration must be greater than 0', spanOf(duration));
-  return { ...selector, span: spanOf(node), rangeMs };
+  return { ...selector, span: spanOf(node), rangeMs: readPositiveDuration(source, requireChild(node, 'DurationExpr')) };
 }
 
-/** Returns the selector that an `offset` or `@` applies to. */
-function modifierTarget(body: Expression, node: SyntaxNode, modifier: string): Selector {
-  if (body.kind === 'selector') return body;
-  // Subqueries are never evaluated, so their modifiers are not modelled.
-  if (body.kind === 'subquery') return fail('subqueries with modifiers are not supported', spanOf(node));
+function readPositiveDuration(source: string, node: SyntaxNode): number {
+  const durationMs = readDuration(source, node);
+  return durationMs > 0 ? durationMs : fail('duration must be greater than 0', spanOf(node));
+}
+
+/** Returns the selector or subquery that an `offset` or `@` applies to. */
+function modifierTarget(body: Expression, node: SyntaxNode, modifier: string): Selector | Subquery {
+  if (body.kind === 'selector' || body.kind === 'subquery') return body;
   return fail(
     `${modifier} modifier must be preceded by an instant vector selector or range vector selector or a subquery`,
     spanOf(node),

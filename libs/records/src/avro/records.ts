@@ -41,6 +41,7 @@ import {
 import { type Settings, SETTINGS_FINGERPRINT, SETTINGS_SCHEMA } from '../generated/settings.ts';
 import { type Silence, SILENCE_FINGERPRINT, SILENCE_SCHEMA } from '../generated/silence.ts';
 import { type Tally, TALLY_FINGERPRINT, TALLY_SCHEMA } from '../generated/tally.ts';
+import { WINDOW_PART_FINGERPRINT, WINDOW_PART_SCHEMA, type WindowPart } from '../generated/window-part.ts';
 import { SETTINGS_KIND } from '../headers/common.ts';
 import { AvroRecord, type AvroResult, type EncodedRecord, KindRecord } from './avro-record.ts';
 
@@ -171,4 +172,10 @@ export const notificationDecisionRecord = new KindRecord<NotificationDecision>('
 export const rollupProgressRecord = new KindRecord<RollupProgress>('progress', {
   schema: ROLLUP_PROGRESS_SCHEMA,
   fingerprint: ROLLUP_PROGRESS_FINGERPRINT,
+});
+
+/** Records of the topic `window-index`. */
+export const windowPartRecord = new AvroRecord<WindowPart>({
+  schema: WINDOW_PART_SCHEMA,
+  fingerprint: WINDOW_PART_FINGERPRINT,
 });

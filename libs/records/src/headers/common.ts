@@ -57,6 +57,13 @@ export function isFederated(headers: RecordHeaders): boolean {
   return isBody(headers) || headers[HEADER.kind] === FEDERATED_KIND;
 }
 
+/** Marks a body in `rollups` with the steps of subqueries. Only rules read it. */
+export const SUBQUERY_KIND = 'subquery';
+
+export function isSubquerySteps(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === SUBQUERY_KIND;
+}
+
 /** Marks samples in `deduped` that another record already emitted. They provide history and are not forwarded. */
 export const CARRIED_KIND = 'carried';
 

@@ -3,10 +3,11 @@
 // results for the leaves, and the merge stage combines them and computes the rest. See `Leaf` in plan/program.ts.
 
 export { adviseOnRules } from './plan/advice.ts';
-export { PendingEvaluations, type Progress, type ResumePoint } from './merge/pending-evaluations.ts';
+export { PendingEvaluations, type Progress } from './merge/pending-evaluations.ts';
 export { RecordedHistory } from './merge/recorded-history.ts';
-export { groupNameOf, planGroups, type PlannedGroup, type RefusedRule } from './plan/plan-groups.ts';
-export { type Leaf, reachOf, type RecordedWindow } from './plan/program.ts';
+export { planGroups, type RefusedRule } from './plan/plan-groups.ts';
+export { groupNameOf, type PlannedGroup, type PlannedRule } from './plan/planned-group.ts';
+export { type Leaf, longReachOf, reachOf } from './plan/program.ts';
 export { type RecordingRule, type Refusal, type RuleGroup } from './plan/rule.ts';
 export { SourceEvaluator } from './source/source-evaluator.ts';
 export { SourceStage, UNSELECTED } from './source/source-stage.ts';

@@ -1,7 +1,7 @@
 import { type Expression, metricOf } from '@tandem/prometheus/promql';
 
 import type { ActiveRules } from '../active-rules.ts';
-import type { PlannedGroup } from '../engine/plan/plan-groups.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 
 /** The TYPE and HELP of a recorded metric. */
 export interface MetricMetadata {

@@ -70,7 +70,7 @@ export class NewestSamples {
 
   addRecord(record: LogRecord): void {
     const { maxDecodedBytes, observer } = this.#options;
-    const problem = readBody(record, maxDecodedBytes, (tenant) => this.#readerInto(this.#tenantOf(tenant)));
+    const problem = readBody(record, maxDecodedBytes, ({ tenant }) => this.#readerInto(this.#tenantOf(tenant)));
     if (problem !== undefined) observer.unreadable(problem);
   }
 

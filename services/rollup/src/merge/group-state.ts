@@ -2,10 +2,11 @@ import type { Label } from '@tandem/prometheus/series';
 
 import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import { labelsKey } from '../engine/labels/grouping.ts';
-import { evaluateRules, type RuleOutcome, updateHistory } from '../engine/merge/merge-stage.ts';
+import { evaluateRules, type RuleOutcome, type TickOutcome } from '../engine/merge/merge-stage.ts';
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/merge/pending-evaluations.ts';
-import { RecordedHistory } from '../engine/merge/recorded-history.ts';
-import type { PlannedGroup } from '../engine/plan/plan-groups.ts';
+import type { RecordedHistory } from '../engine/merge/recorded-history.ts';
+import { isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
+import { isRecordedAs } from '../engine/plan/rule.ts';
 import type { Element, LastRecorded } from '../engine/value.ts';
 import type { RollupSettings } from '../settings.ts';
 
@@ -30,16 +31,9 @@ export interface LastEvaluation {
   timeMs: number;
 }
 
-/** An exclusive time range in Unix ms. */
-export interface MissingHistory {
-  readonly afterMs: number;
-  readonly beforeMs: number;
-}
-
 /** A group's results for one tenant. */
-export interface TenantOutcome {
+export interface TenantOutcome extends TickOutcome {
   readonly tenant: string;
-  readonly outcomes: readonly RuleOutcome[];
   readonly elements: readonly Element[];
   /** Series that the previous evaluation recorded but this one did not. */
   readonly ended: readonly (readonly Label[])[];
@@ -52,24 +46,21 @@ export class GroupState {
   readonly isFederatedOnly: boolean;
   readonly #isHome: boolean;
   readonly #series = new RecordedSeries();
-  /** Each tenant's earlier output, if rules read it. */
-  readonly #history = new Map<string, RecordedHistory>();
   readonly #last: LastEvaluation;
   #hasBegun: boolean;
-  #hasEvaluated = false;
 
   constructor({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun }: GroupStateOptions) {
     this.planned = planned;
     this.isFederatedOnly = isFederatedOnly;
-    this.pending = new PendingEvaluations(sources, limits, { recordedMs: last.timeMs, historyMs: planned.historyMs });
+    this.pending = new PendingEvaluations(sources, limits, last.timeMs);
     this.#isHome = isHome;
     this.#last = last;
     this.#hasBegun = hasBegun;
   }
 
-  /** Restores a cumulative group's last output, by tenant. */
-  restoreTotals(recorded: ReadonlyMap<string, SeriesByKey>): void {
-    this.#series.restore(recorded, this.planned.rules.length);
+  /** Restores the last output, by tenant. */
+  restore(recorded: ReadonlyMap<string, SeriesByKey>): void {
+    this.#series.restore(recorded, this.planned.rules);
   }
 
   /** The last recorded evaluation (Unix ms), or `undefined` if this version of the group has none. */
@@ -77,26 +68,21 @@ export class GroupState {
     return this.#hasBegun ? this.#last.timeMs : undefined;
   }
 
-  /** Returns the history that the first evaluation needs from `rollups`, unless replayed partials cover it. */
-  missingHistory(firstMs: number): MissingHistory | undefined {
-    const { historyMs, group } = this.planned;
-    if (this.#hasEvaluated || historyMs === 0) return undefined;
-    const afterMs = Math.max(firstMs, this.#last.timeMs) - historyMs;
-    return firstMs - group.intervalMs > afterMs ? { afterMs, beforeMs: firstMs } : undefined;
+  /** Whether a tick has yet to be recorded by any version of the group. */
+  isNew(timeMs: number): boolean {
+    return timeMs > this.#last.timeMs;
   }
 
-  historyOf(tenant: string): RecordedHistory {
-    const history = this.#history.get(tenant) ?? new RecordedHistory(this.planned.windows);
-    this.#history.set(tenant, history);
-    return history;
-  }
-
-  /** Returns the output to record for each tenant. A replayed evaluation only rebuilds state. */
-  evaluate({ timeMs, tenants }: CompleteEvaluation): readonly TenantOutcome[] {
-    this.#hasEvaluated = true;
-    const allTenants = new Set([...tenants.keys(), ...this.#series.tenants, ...this.#history.keys()]);
-    const results = [...allTenants].flatMap((tenant) => this.#evaluateFor(tenant, timeMs, tenants.get(tenant)) ?? []);
-    if (timeMs <= this.#last.timeMs) return [];
+  /** Returns the output to record for each tenant. A replayed evaluation only shows which series existed. */
+  evaluate({ timeMs, tenants }: CompleteEvaluation, history?: RecordedHistory): readonly TenantOutcome[] {
+    const isNew = this.isNew(timeMs);
+    // The history has moved on since, so the last output of its readers is read back instead.
+    if (!isNew && (timeMs < this.#last.timeMs || this.planned.historyLeaves.length > 0)) return [];
+    const allTenants = new Set([...tenants.keys(), ...this.#series.tenants]);
+    const results = [...allTenants].map((tenant) =>
+      this.#evaluateFor(tenant, timeMs, tenants.get(tenant), isNew ? history : undefined),
+    );
+    if (!isNew) return [];
     this.#last.timeMs = timeMs;
     this.#hasBegun = true;
     return results;
@@ -108,23 +94,24 @@ export class GroupState {
   }
 
   /** @param partials `undefined` for an inactive tenant, whose series all go stale, including constants */
-  #evaluateFor(tenant: string, timeMs: number, partials: PartialsByLeaf | undefined): TenantOutcome | undefined {
+  #evaluateFor(
+    tenant: string,
+    timeMs: number,
+    partials: PartialsByLeaf | undefined,
+    history: RecordedHistory | undefined,
+  ): TenantOutcome {
     const { planned } = this;
-    const history = planned.windows.length === 0 ? undefined : this.historyOf(tenant);
-    const isNow = timeMs <= this.#last.timeMs;
+    const isNow = !this.isNew(timeMs);
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(tenant, rule), isNow });
-    const context = { timeMs, isHome: this.#isHome && partials !== undefined, history, lastOf };
-    const isPast = timeMs < this.#last.timeMs;
-    if (isPast || partials === undefined) {
-      updateHistory(planned, partials ?? new Map(), context);
-      if (history?.isEmpty === true) this.#history.delete(tenant);
-    }
-    if (isPast) return undefined;
-    const outcomes = partials === undefined ? [] : evaluateRules(planned, partials, context);
+    const context = { timeMs, isHome: this.#isHome, history: history?.of(tenant), lastOf };
+    const { outcomes, steps } = partials === undefined ? NOTHING : evaluateRules(planned, partials, context);
     const elements = outcomes.flatMap((outcome) => (outcome.ok ? outcome.elements : []));
-    return { tenant, outcomes, elements, ended: this.#series.replace(tenant, planned.rules.length, outcomes) };
+    const ended = isEvaluation(planned, timeMs) ? this.#series.replace(tenant, planned.rules.length, outcomes) : [];
+    return { tenant, outcomes, steps, elements, ended };
   }
 }
+
+const NOTHING: TickOutcome = { outcomes: [], steps: [] };
 
 /** Series with their last values, by label key. */
 export type SeriesByKey = ReadonlyMap<string, Element>;
@@ -148,15 +135,14 @@ export class RecordedSeries {
     return this.#byTenant.get(tenant)?.[rule] ?? NONE;
   }
 
-  /**
-   * Restores the last evaluation from the log. It does not say which rule recorded a series, so every rule gets all.
-   */
-  restore(recorded: ReadonlyMap<string, SeriesByKey>, rules: number): void {
-    for (const [tenant, series] of recorded)
-      this.#byTenant.set(
-        tenant,
-        Array.from({ length: rules }, () => series),
+  /** Restores the last evaluation from the log. Each rule gets all series that it may have recorded. */
+  restore(recorded: ReadonlyMap<string, SeriesByKey>, rules: readonly PlannedRule[]): void {
+    for (const [tenant, series] of recorded) {
+      const byRule = rules.map(
+        ({ rule }) => new Map([...series].filter(([, { labels }]) => isRecordedAs(rule, labels))),
       );
+      this.#byTenant.set(tenant, byRule);
+    }
   }
 
   /**

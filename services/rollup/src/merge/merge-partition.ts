@@ -1,18 +1,20 @@
 import type { Claim, LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
-import { rollupProgressRecord } from '@tandem/records';
+import { FEDERATED_KIND, rollupProgressRecord, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import { labelsKey } from '../engine/labels/grouping.ts';
-import { HOME_PARTITION, type RuleOutcome } from '../engine/merge/merge-stage.ts';
+import { HOME_PARTITION, type TickOutcome } from '../engine/merge/merge-stage.ts';
 import type { CompleteEvaluation } from '../engine/merge/pending-evaluations.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/plan-groups.ts';
+import { groupNameOf, isEvaluation, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { LongWindows, type SharedParts } from '../parts/long-windows.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
-import { GroupState, type LastEvaluation, type MissingHistory, type TenantOutcome } from './group-state.ts';
-import { readLastRecorded, restoreHistory } from './restore.ts';
+import { GroupState, type LastEvaluation, type TenantOutcome } from './group-state.ts';
+import { HomeHistory } from './home-history.ts';
+import { readLastRecorded } from './last-recorded.ts';
 
 export interface MergeObserver {
   recorded(group: PlannedGroup, timeMs: number, series: number): void;
@@ -20,7 +22,7 @@ export interface MergeObserver {
   /** Evaluations were skipped because a source partition did not send its partials. */
   skipped(group: PlannedGroup, evaluations: number): void;
   /** A record, or a native histogram in it, could not be decoded. */
-  unreadable(topic: 'partials' | 'rollups', problem: string): void;
+  unreadable(topic: 'partials' | 'rollups' | 'windows', problem: string): void;
   /** A group is no longer evaluated in this partition. */
   gone(group: PlannedGroup): void;
 }
@@ -30,6 +32,7 @@ interface MergePartitionOptions {
   readonly claim: Claim;
   readonly settings: RollupSettings;
   readonly rules: ActiveRules;
+  readonly parts: SharedParts;
   readonly observer: MergeObserver;
 }
 
@@ -37,6 +40,8 @@ interface MergePartitionOptions {
 export class MergePartition {
   readonly #options: MergePartitionOptions;
   #groups = new Map<string, GroupState>();
+  /** Only the home partition has a history. */
+  #history: HomeHistory | undefined;
   #committed: number;
   /** The output that has not been committed yet. */
   #outputs: OutgoingRecord[] = [];
@@ -72,7 +77,9 @@ export class MergePartition {
     const previous = [...this.#groups.values()];
     this.#replaceGroups(await this.#restoreGroups());
     for (const group of previous) {
-      if (!this.#has(group)) this.#endSeries(group, (group.recordedMs ?? -Infinity) + group.planned.group.intervalMs);
+      const { recordedMs = -Infinity, planned } = group;
+      if (!this.#has(group))
+        this.#endSeries(group, lastEvaluation(planned.group, recordedMs) + planned.group.intervalMs);
     }
     await this.#commit(this.#committed);
     for await (const batch of log.read({ topic, partition, from: this.#committed, signal })) {
@@ -116,11 +123,15 @@ export class MergePartition {
     }
   }
 
-  #write({ planned, isFederatedOnly }: GroupState, recorded: Recorded): void {
+  #write(group: GroupState, recorded: Recorded): void {
+    this.#encode(group, recorded, group.isFederatedOnly ? FEDERATED_KIND : undefined);
+    if (!group.isFederatedOnly) this.#history?.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
+  }
+
+  #encode({ planned }: GroupState, recorded: Recorded, kind: string | undefined): void {
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#options;
-    const { partition } = claim;
-    const address = { group: planned.id, topic: settings.topics.rollups, partition, federatedOnly: isFederatedOnly };
+    const address = { group: planned.id, topic: settings.topics.rollups, partition: claim.partition, kind };
     this.#outputs.push(...encodeRecorded(recorded, address));
     this.#hasRecorded = true;
   }
@@ -140,11 +151,13 @@ export class MergePartition {
   async #restoreGroups(): Promise<Map<string, GroupState>> {
     const { log, claim, settings, rules } = this.#options;
     const { deduped, rollups } = settings.topics;
+    const all = rules.groups;
     const sources = await log.partitions(deduped);
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
     const recorded = await readProgress(log, source);
-    const series = await readLastRecorded(log, source, recorded, rules.groups, settings.maxDecodedBytes);
+    const series = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
     const isHome = claim.partition === HOME_PARTITION;
+    if (isHome) this.#history = this.#createHistory(all, Math.max(-Infinity, ...recorded.values()));
     const lastByName = new Map<string, LastEvaluation>();
     for (const [id, timeMs] of recorded) {
       const last = lastByName.get(groupNameOf(id));
@@ -152,7 +165,7 @@ export class MergePartition {
     }
     const groups = new Map<string, GroupState>();
     const started = new Set<string>();
-    for (const planned of rules.groups) {
+    for (const planned of all) {
       const name = groupNameOf(planned.id);
       if (started.has(name)) continue;
       const last = lastByName.get(name) ?? { timeMs: -Infinity };
@@ -162,10 +175,28 @@ export class MergePartition {
       const isFederatedOnly = rules.isFederatedOnly(planned);
       const limits = settings.pending;
       const group = new GroupState({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun });
-      group.restoreTotals(series.get(planned.id) ?? new Map());
+      group.restore(series.get(planned.id) ?? new Map());
       groups.set(planned.id, group);
     }
     return groups;
+  }
+
+  #createHistory(groups: readonly PlannedGroup[], recordedMs: number): HomeHistory {
+    const { log, claim, settings, parts, observer } = this.#options;
+    const { partition, signal } = claim;
+    // The offset stays, because other evaluations that the same record completed may not have been recorded yet.
+    const commit = (records: readonly OutgoingRecord[] = []): Promise<void> => {
+      this.#outputs.push(...records);
+      return this.#commit(this.#committed);
+    };
+    const longWindows = new LongWindows({
+      ...{ ...parts, log, commit, signal },
+      topics: settings.topics,
+      owner: { stage: 'history', partition },
+      unreadable: (problem) => observer.unreadable('windows', problem),
+    });
+    const unreadable = (problem: string): void => observer.unreadable('rollups', problem);
+    return new HomeHistory({ log, settings, groups, recordedMs, longWindows, commit, signal, unreadable });
   }
 
   async #consume(record: LogRecord): Promise<void> {
@@ -182,28 +213,24 @@ export class MergePartition {
     // Until a new version starts, the old version records the evaluations that it misses.
     if (skipped > 0 && this.#replacedBy(group).length === 0) observer.skipped(group.planned, skipped);
     for (const evaluation of complete) {
-      const missing = group.missingHistory(evaluation.timeMs);
-      if (missing !== undefined) await this.#restoreHistory(group, missing, record.offset);
+      const { planned, recordedMs } = group;
+      const { timeMs } = evaluation;
+      // A new version takes over at an evaluation of its rules, so that their series continue.
+      if (!isEvaluation(planned, timeMs) && this.#replacedBy(group).length > 0) continue;
+      if (group.isNew(timeMs)) await this.#history?.prepare(planned, timeMs, recordedMs === undefined);
       this.#record(group, evaluation);
     }
-  }
-
-  /** Commits first, because the history is read back from the log. */
-  async #restoreHistory(group: GroupState, missing: MissingHistory, position: number): Promise<void> {
-    const { log, settings, claim, observer } = this.#options;
-    const { partition, signal } = claim;
-    const unreadable = (problem: string): void => observer.unreadable('rollups', problem);
-    await this.#commit(position);
-    await restoreHistory(group, missing, { log, settings, partition, signal, unreadable });
   }
 
   #record(group: GroupState, evaluation: CompleteEvaluation): void {
     const { planned, recordedMs } = group;
     const { timeMs } = evaluation;
-    const evaluated = group.evaluate(evaluation);
-    for (const { tenant, outcomes, elements, ended } of evaluated) {
-      this.#reportFailures(planned, outcomes);
-      this.#options.observer.recorded(planned, timeMs, elements.length);
+    const evaluated = group.evaluate(evaluation, this.#history?.current);
+    for (const { tenant, outcomes, steps, elements, ended } of evaluated) {
+      this.#reportFailures(planned, { outcomes, steps });
+      if (isEvaluation(planned, timeMs)) this.#options.observer.recorded(planned, timeMs, elements.length);
+      const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
+      this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, SUBQUERY_KIND);
       this.#write(group, { tenant, timeMs, elements, ended });
     }
     if (group.recordedMs === recordedMs) return;
@@ -222,10 +249,14 @@ export class MergePartition {
     return later.filter((id) => groupNameOf(id) === groupNameOf(planned.id));
   }
 
-  #reportFailures(planned: PlannedGroup, outcomes: readonly RuleOutcome[]): void {
-    for (const [index, { problem }] of outcomes.entries()) {
+  #reportFailures(planned: PlannedGroup, { outcomes, steps }: TickOutcome): void {
+    for (const { of, outcome } of [
+      ...steps,
+      ...outcomes.map((outcome, index) => ({ of: planned.rules[index], outcome })),
+    ]) {
+      const { problem } = outcome;
       if (problem === undefined) continue;
-      const { record = '', text = '' } = planned.rules[index]?.rule ?? {};
+      const { record = '', text = '' } = of?.rule ?? {};
       this.#options.observer.failed(planned, record || text, problem);
     }
   }

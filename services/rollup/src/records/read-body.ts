@@ -1,13 +1,13 @@
 import type { LogRecord } from '@tandem/log';
 import { compareText, type Label } from '@tandem/prometheus/series';
-import { decodeDedupedHeaders, type SampleSpan } from '@tandem/records';
+import { decodeDedupedHeaders, type DedupedHeaders, type SampleSpan } from '@tandem/records';
 import { inflate, readSamples, type SampleReader, throwIfNoMemory } from '@tandem/remote-write';
 
 /** A sender's clock may be this far ahead of the log's, so a search by sample time starts this much earlier. */
 export const CLOCK_SKEW_MS = 60_000;
 
 /**
- * Feeds the samples of a record in the format of `deduped` to a reader. `readerOf` receives the record's tenant and
+ * Feeds the samples of a record in the format of `deduped` to a reader. `readerOf` receives the record's headers and
  * time span.
  *
  * @returns the problem, if the record cannot be decoded
@@ -15,15 +15,15 @@ export const CLOCK_SKEW_MS = 60_000;
 export function readBody(
   record: LogRecord,
   maxDecodedBytes: number,
-  readerOf: (tenant: string, span: SampleSpan) => SampleReader,
+  readerOf: (headers: DedupedHeaders, span: SampleSpan) => SampleReader,
 ): string | undefined {
   const decoded = decodeDedupedHeaders(record.headers);
   if (!decoded.ok) return decoded.problem;
   if (record.value === null) return 'it has no value';
-  const { tenant, protocol, span } = decoded.headers;
+  const { protocol, span } = decoded.headers;
   // The record has no samples.
   if (span === undefined) return undefined;
-  const reader = readerOf(tenant, span);
+  const reader = readerOf(decoded.headers, span);
   const result = inflate(record.value, maxDecodedBytes, (data) =>
     readSamples(protocol === '1.0' ? 'v1' : 'v2', data, reader),
   );

@@ -7,7 +7,7 @@ import {
 } from '@tandem/log';
 import { toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
-import { encodeDedupedHeaders, FEDERATED_KIND, HEADER, rollupProgressRecord } from '@tandem/records';
+import { encodeDedupedHeaders, HEADER, rollupProgressRecord } from '@tandem/records';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
 
 import type { Element } from '../engine/value.ts';
@@ -34,20 +34,21 @@ interface RecordAddress {
   readonly group: string;
   readonly topic: string;
   readonly partition: number;
-  readonly federatedOnly: boolean;
+  /** It marks a body that is not forwarded. */
+  readonly kind: string | undefined;
 }
 
 /** Encodes output as remote-write bodies with the headers of `deduped`, so that forward handles both topics alike. */
 export function encodeRecorded(
   { tenant, timeMs, elements, ended }: Recorded,
-  { group, topic, partition, federatedOnly }: RecordAddress,
+  { group, topic, partition, kind }: RecordAddress,
 ): readonly OutgoingRecord[] {
   const series: readonly SeriesInput[] = [
     ...elements.map((element) => toSeriesInput(element, timeMs)),
     ...ended.map((labels) => ({ labels, samples: [{ value: 0, timestampMs: timeMs, stale: true }] })),
   ];
   const headers = (samples: number): RecordHeaders => ({
-    ...(federatedOnly ? { [HEADER.kind]: FEDERATED_KIND } : {}),
+    ...(kind === undefined ? {} : { [HEADER.kind]: kind }),
     ...encodeDedupedHeaders({
       tenant,
       protocol: '1.0',

@@ -1,10 +1,9 @@
 import type { Claim, LogRecord, RecordReader } from '@tandem/log';
-import { fromMessage } from '@tandem/prometheus/histogram';
 import { isWatermark, watermarkOf } from '@tandem/records';
-import type { SampleReader } from '@tandem/remote-write';
 
 import type { SourceEvaluator } from '../engine/source/source-evaluator.ts';
-import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
+import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import { readerInto } from '../records/stage-reader.ts';
 
 export interface SourceObserver {
   /** A sample arrived after the group's evaluation that should have included it. */
@@ -27,36 +26,19 @@ export function loadRecord(
   observer?: SourceObserver,
 ): boolean {
   let hasSamples = false;
-  const problem = readBody(record, maxDecodedBytes, (tenant, { minTimestampMs, maxTimestampMs }) => {
+  const unreadable = (problem: string): void => observer?.unreadable(problem);
+  const problem = readBody(record, maxDecodedBytes, ({ tenant, pair }, { minTimestampMs, maxTimestampMs }) => {
     hasSamples = true;
-    evaluator.stageOf(tenant).markSeen(minTimestampMs, maxTimestampMs);
-    return readerInto(evaluator, tenant, observer);
+    const stage = evaluator.windows.stageOf(tenant);
+    stage.markSeen(minTimestampMs, maxTimestampMs);
+    const onSample = (isAccepted: boolean, series: number, timeMs: number): void => {
+      if (!isAccepted) observer?.old();
+      else for (const { id } of evaluator.missedBy(stage, series, timeMs)) observer?.late(id);
+    };
+    return readerInto(stage, { cluster: pair?.cluster ?? '', onSample: observer && onSample, unreadable });
   });
-  if (problem !== undefined) observer?.unreadable(problem);
+  if (problem !== undefined) unreadable(problem);
   return hasSamples;
-}
-
-function readerInto(evaluator: SourceEvaluator, tenant: string, observer: SourceObserver | undefined): SampleReader {
-  const stage = evaluator.stageOf(tenant);
-  const reportSample = (isAccepted: boolean, series: number, timeMs: number): void => {
-    if (observer === undefined) return;
-    if (!isAccepted) observer.old();
-    else for (const { id } of evaluator.missedBy(stage, series, timeMs)) observer.late(id);
-  };
-  return {
-    series: (high, low, labels) => stage.find(high, low) ?? stage.open(high, low, sortedLabels(labels())),
-    sample: (series, timeMs, value) => {
-      reportSample(stage.add(series, timeMs, value), series, timeMs);
-    },
-    stale: (series, timeMs) => {
-      reportSample(stage.addStaleMarker(series, timeMs), series, timeMs);
-    },
-    histogram: (series, timeMs, message) => {
-      const histogram = fromMessage(message);
-      if (histogram.ok) reportSample(stage.addHistogram(series, timeMs, histogram.value), series, timeMs);
-      else observer?.unreadable(histogram.error);
-    },
-  };
 }
 
 export interface ReplaySource {

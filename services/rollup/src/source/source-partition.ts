@@ -18,10 +18,12 @@ import { hasWatermark, isWatermark, watermarkOf } from '@tandem/records';
 import type { ActiveRules } from '../active-rules.ts';
 import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import { HOME_PARTITION, mergePartitionOf } from '../engine/merge/merge-stage.ts';
-import type { PlannedGroup } from '../engine/plan/plan-groups.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import { type SourceEvaluation, SourceEvaluator } from '../engine/source/source-evaluator.ts';
+import { LongWindows, type SharedParts } from '../parts/long-windows.ts';
 import { encodePartials } from '../records/partials.ts';
 import { readCommonProgress } from '../records/rollups.ts';
+import { SerialQueue } from '../serial-queue.ts';
 import type { RollupSettings } from '../settings.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows, type SourceObserver } from './load-samples.ts';
 
@@ -30,6 +32,8 @@ const MAX_OUTPUTS = 500;
 
 export interface PartitionObserver extends SourceObserver {
   lost(lost: LostRange): void;
+  /** Records of a part of the long windows are missing or damaged. */
+  unreadablePart(problem: string): void;
   /** Reports the number of selected series. */
   progress(series: number): void;
   /** The claim on the partition has ended. */
@@ -41,6 +45,7 @@ interface SourcePartitionOptions {
   readonly claim: Claim;
   readonly settings: RollupSettings;
   readonly rules: ActiveRules;
+  readonly parts: SharedParts;
   readonly observer: PartitionObserver;
   readonly lag: Pick<LagTracker, 'advance'>;
   /** Unix ms. */
@@ -66,6 +71,9 @@ export class SourcePartition {
   #evaluator: SourceEvaluator;
   #groups: readonly PlannedGroup[];
   #isReloading = false;
+  readonly #longWindows: LongWindows;
+  /** The partials that have not been committed yet. */
+  readonly #outputs: OutgoingRecord[] = [];
 
   constructor(options: SourcePartitionOptions) {
     this.#options = options;
@@ -74,6 +82,16 @@ export class SourcePartition {
     this.#position = options.claim.position;
     this.#committed = options.claim.position;
     this.#lastSeenMs = options.now();
+    const { log, claim, settings, parts, observer } = options;
+    this.#longWindows = new LongWindows({
+      ...parts,
+      log,
+      topics: settings.topics,
+      owner: { stage: 'source', partition: claim.partition },
+      commit: (records) => this.#commitMidway(records),
+      signal: claim.signal,
+      unreadable: (problem) => observer.unreadablePart(problem),
+    });
   }
 
   /** Runs until the claim ends. Rejects when a commit fails. */
@@ -177,7 +195,7 @@ export class SourcePartition {
       this.#isInUse = true;
     }
     lag.advance({ next: batch.nextOffset, end: batch.end, timestampMs: batch.records.at(-1)?.timestampMs });
-    observer.progress(this.#evaluator.series);
+    observer.progress(this.#evaluator.windows.series);
   }
 
   /** Returns whether the record has samples. Without rules nothing is kept, since later rules replay the log. */
@@ -190,24 +208,24 @@ export class SourcePartition {
   /** Emits the evaluations that a watermark makes due. If this is interrupted, reading resumes at its offset `at`. */
   async #advance(watermarkMs: number, at: number): Promise<void> {
     const { observer, claim } = this.#options;
-    let outputs: OutgoingRecord[] = [];
     let hasEmitted = false;
-    for (const evaluation of this.#evaluator.advance(watermarkMs)) {
+    for (const due of this.#evaluator.advance(watermarkMs)) {
       hasEmitted = true;
-      outputs.push(...this.#encode(evaluation));
-      if (outputs.length < MAX_OUTPUTS) {
-        // This lets the process serve requests between evaluations.
-        await nextTurn();
-        continue;
-      }
-      await claim.commit(this.#position, outputs);
-      outputs = [];
+      await this.#longWindows.prepare(this.#evaluator.windows, due);
+      this.#outputs.push(...this.#encode(due.run()));
+      // Either way, the process can serve requests between evaluations.
+      await (this.#outputs.length < MAX_OUTPUTS ? nextTurn() : this.#commitMidway([]));
     }
     if (hasEmitted) {
       this.#committed = Math.max(at + 1, this.#position);
-      await claim.commit(this.#committed, outputs);
+      await claim.commit(this.#committed, this.#outputs.splice(0));
     }
-    observer.progress(this.#evaluator.series);
+    observer.progress(this.#evaluator.windows.series);
+  }
+
+  /** Commits the partials so far with other records, but not yet the watermark that made them due. */
+  #commitMidway(records: readonly OutgoingRecord[]): Promise<void> {
+    return this.#options.claim.commit(this.#position, [...this.#outputs.splice(0), ...records]);
   }
 
   /** Encodes a record for every merge partition, because each waits to hear from every source. */
@@ -285,16 +303,4 @@ async function idleWatermark(
       ? await firstRecordFrom(log, { topic: deduped, partition, signal }, { from: position, until: end })
       : undefined;
   return unread === undefined ? nowMs - settings.watermarkDelayMs : undefined;
-}
-
-/** Runs tasks one at a time, in submission order. */
-class SerialQueue {
-  #tail: Promise<unknown> = Promise.resolve();
-
-  /** Runs a task after all earlier ones. A failure rejects only that task's promise. */
-  run<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#tail.then(work);
-    this.#tail = result.catch(() => undefined);
-    return result;
-  }
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
-import { evaluate, fill, historyOf, keyOf } from '../prometheus/evaluate.ts';
+import { evaluate, fill, keyOf, memoryOf } from '../prometheus/evaluate.ts';
 import { closeTo, numbersOf } from './close-to.ts';
 import { FAILING_RULES, failingRuleFile, SERIES } from './failing-rules.ts';
 import { readSeries, readValues } from './notation.ts';
@@ -17,16 +17,16 @@ describe.each(TEST_FILES)('records the same as Prometheus: %s', (name) => {
   const { groups, refused } = planGroups(file.groups, { maxWindowMs: 3_600_000 });
   const times = [...new Set(expectations.map(({ timeMs }) => timeMs))];
   const evaluations = Array.from({ length: Math.max(...times) / MINUTE + 1 }, (_, minute) => minute * MINUTE);
-  const recorded = groups.flatMap((group) => {
-    const [sources, history] = [fill(group, series), historyOf(group)];
-    return evaluations.flatMap((timeMs) =>
-      evaluate(group, sources, timeMs, history).map((outcome, index) => ({
+  const [sources, memory] = [groups.map((group) => fill(group, series)), memoryOf(groups)];
+  const recorded = evaluations.flatMap((timeMs) =>
+    groups.flatMap((group, number) =>
+      evaluate(group, sources[number] ?? [], timeMs, memory).map((outcome, index) => ({
         timeMs,
         record: group.rules[index]?.rule.record,
         outcome,
       })),
-    );
-  });
+    ),
+  );
 
   test('all rules are computed on the stream', () => {
     expect(refused.map(({ rule, refusal }) => `${rule.text}: ${refusal.reason}`)).toEqual([]);

@@ -1,17 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { PendingEvaluations, type Progress, type ResumePoint } from '../../src/engine/index.ts';
+import { PendingEvaluations, type Progress } from '../../src/engine/index.ts';
 
 const TIMEOUTS = { timeoutMs: 100, maxPending: 3 };
-const NOTHING: ResumePoint = { recordedMs: -Infinity, historyMs: 0 };
 
 /** Feeds in empty partials by source and time, and describes the result as text. */
 class TestPartition {
   readonly pending: PendingEvaluations;
   #position = 0;
 
-  constructor(before = NOTHING, sources = 2) {
-    this.pending = new PendingEvaluations(sources, TIMEOUTS, before);
+  constructor(recordedMs = -Infinity, sources = 2) {
+    this.pending = new PendingEvaluations(sources, TIMEOUTS, recordedMs);
   }
 
   take(source: number, timeMs: number, { appendedMs = 0, isOpen = false } = {}): string {
@@ -65,17 +64,15 @@ describe('the replay for the next owner', () => {
     expect(partition.pending.from).toBe(2);
   });
 
-  test('covers the history that later evaluations read', () => {
-    const partition = new TestPartition({ recordedMs: 30, historyMs: 15 });
-    const given = [10, 15, 20, 30, 40].map((timeMs) => [partition.take(0, timeMs), partition.take(1, timeMs)][1]);
-    expect(given).toEqual(['', '15', '20', '30', '40']);
-    // Only 30 and 40 are needed, and each earlier evaluation took two records.
-    expect(partition.pending.from).toBe(6);
+  test('begins with the last recorded evaluation', () => {
+    const partition = new TestPartition(30);
+    const given = [20, 30, 40].map((timeMs) => [partition.take(0, timeMs), partition.take(1, timeMs)][1]);
+    expect(given).toEqual(['', '30', '40']);
   });
 
   test('does not count skipped evaluations again', () => {
-    const partition = new TestPartition({ recordedMs: 30, historyMs: 30 });
-    partition.take(0, 10);
+    const partition = new TestPartition(30);
+    partition.take(0, 30);
     partition.take(0, 40);
     expect([partition.take(1, 20), partition.take(1, 40)]).toEqual(['', '40']);
   });

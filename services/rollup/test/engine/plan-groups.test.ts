@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { parseExpression } from '@tandem/prometheus/promql';
 
 import { groupNameOf, planGroups, type RuleGroup } from '../../src/engine/index.ts';
+import { NO_LABELS, WITHOUT_NAME } from '../../src/engine/labels/grouping.ts';
 
 const MINUTE = 60_000;
 
@@ -41,24 +42,62 @@ describe('the identity of a group', () => {
   });
 });
 
-describe('the history of recorded metrics', () => {
-  const sum = groupOf('first', { 'x:sum': 'sum(x)', 'x:max': 'max_over_time(x:sum[3m])' });
+/** The rules that read recorded series from the history, instead of inlining their rules. */
+const historyReaders = (...groups: readonly RuleGroup[]): readonly string[] =>
+  plan(...groups).groups.flatMap(({ rules }) =>
+    rules.filter(({ historyLeaves = [] }) => historyLeaves.length > 0).map(({ rule }) => rule.record),
+  );
 
-  test('adds up along a chain of rules', () => {
-    const second = groupOf('second', { 'x:min': 'min_over_time(x:max[4m] offset 1m)' });
-    expect(plan(sum, second).groups.map(({ historyMs }) => historyMs)).toEqual([3 * MINUTE, 8 * MINUTE]);
+describe('the history of recorded metrics', () => {
+  const sum = groupOf('first', { 'x:sum': 'sum by (job) (x)' });
+
+  test.each<readonly [string, readonly RuleGroup[], readonly string[]]>([
+    ['not for an earlier rule', [sum, groupOf('b', { y: 'x:sum' })], []],
+    ['for a range', [sum, groupOf('b', { y: 'rate(x:sum[5m])' })], ['y']],
+    ['for a later rule', [groupOf('b', { y: 'x:sum' }), sum], ['y']],
+    ['for the rule itself', [groupOf('b', { y: 'y + 1' })], ['y']],
+    ['for another interval', [sum, groupOf('b', { y: 'x:sum' }, { intervalMs: 2 * MINUTE })], ['y']],
+    ['for a rule that reads it too', [sum, groupOf('b', { y: 'x:sum offset 1m', z: 'y' })], ['y', 'z']],
+    ['for a subquery', [groupOf('b', { y: 'max_over_time(x[5m:])' })], ['y']],
+  ])('is read %s', (_, groups, readers) => {
+    expect([refusals(...groups), historyReaders(...groups)]).toEqual([[], readers]);
   });
 
-  test('is unavailable from later rules, from other schedules and beyond the maximum window', () => {
-    const behind = groupOf('behind', { early: 'max_over_time(x:late[5m])', 'x:late': 'sum(x)' });
-    expect(refusals(behind)).toEqual([expect.stringContaining('early: "x:late" is recorded by a later rule')]);
-    const slow = groupOf('slow', { slow: 'max_over_time(x:sum[5m])' }, { intervalMs: 2 * MINUTE });
-    expect(refusals(sum, slow)).toEqual([
-      expect.stringContaining('slow: "x:sum" is recorded by group "first" every 1m, and read every 2m'),
-    ]);
-    const long = groupOf('long', { long: 'max_over_time(x:sum[11m])' });
-    expect(refusals(sum, long)).toEqual([
-      'long: needs 11m of samples, but the longest window is 10m: set rollup.max_window to 11m (--max-window=11m for tandem check)',
+  test('moves the rules that it holds to the home partition, under a new id', () => {
+    const [alone] = plan(sum).groups;
+    const [read] = plan(sum, groupOf('b', { y: 'rate(x:sum[5m])' })).groups;
+    expect([alone, read].map((group) => group?.leaves[0]?.partitionBy)).toEqual([WITHOUT_NAME, NO_LABELS]);
+    expect(read?.id).not.toBe(alone?.id);
+  });
+
+  test('gives the groups that share it their longest query offset', () => {
+    const reader = groupOf('b', { y: 'rate(x:sum[5m])' }, { queryOffsetMs: 7 });
+    const { groups } = plan(sum, reader, groupOf('c', { z: 'sum(x)' }));
+    expect(groups.map(({ group }) => group.queryOffsetMs)).toEqual([7, 7, 0]);
+  });
+});
+
+describe('a refused rule', () => {
+  test.each([
+    [
+      'quantile_over_time(0.9, x[30d])',
+      'limited to 2d2h at one sample every 15s: shorten the range, or use the subquery [30d:4m]',
+    ],
+    ['x offset -1m', 'remove it'],
+    ['rate(x[5m] @ 100)', 'use an offset'],
+    ['max_over_time(x[5m:10ms])', 'must be 1s or longer'],
+    ['max_over_time(y[5m:1m])', 'use a plain range, or record under another name'],
+    ['quantile_over_time(scalar(z), x[5m])', 'write it as a number'],
+  ])('is told what to do: %s', (text, remedy) => {
+    expect(refusals(groupOf('a', { y: text }))).toEqual([expect.stringContaining(remedy)]);
+  });
+
+  test('takes its readers along, whatever their order', () => {
+    const group = groupOf('a', { first: 'second', second: 'rate(third[5m])', third: 'x offset -1m' });
+    expect(refusals(group).map((reason) => reason.slice(0, 22))).toEqual([
+      'first: reads "second",',
+      'second: reads "third",',
+      'third: a negative offs',
     ]);
   });
 });
@@ -67,7 +106,6 @@ describe('which rules a selector reads', () => {
   const reader = groupOf('a', {
     errors: 'sum by (job) (x{job="a"})',
     burn: 'errors{job="a"} / 0.001',
-    worst: 'max_over_time(errors{job="a"}[5m])',
   });
 
   test.each([
@@ -75,22 +113,18 @@ describe('which rules a selector reads', () => {
     ['1 - sum without (pod) (x{job="b"})', 0],
     ['histogram_quantile(0.9, sum by (job, le) (x{job="b"}))', 0],
     ['clamp_max(y / on (job) x{job="b"}, 1)', 0],
-    ['y / on (pod) group_left x{job="b"}', 2],
-    ['sum by (job) (x)', 2],
-    ['x{job="b"} or y', 2],
-    ['y unless x{job="b"}', 2],
-    ['label_replace(x{job="b"}, "job", "a", "", "")', 2],
-  ])('a later rule with the same name, %s, blocks %i rules', (text, count) => {
-    expect(refusals(reader, groupOf('b', { errors: text }))).toHaveLength(count);
+    ['y / on (pod) group_left x{job="b"}', 1],
+    ['sum by (job) (x)', 1],
+    ['x{job="b"} or y', 1],
+    ['y unless x{job="b"}', 1],
+    ['label_replace(x{job="b"}, "job", "a", "", "")', 1],
+  ])('with a later rule of the same name, %s, %i rules read the history', (text, count) => {
+    expect(historyReaders(reader, groupOf('b', { errors: text }))).toHaveLength(count);
   });
 
   test('the labels of a rule tell two SLOs apart', () => {
     const other = groupOf('b', { errors: 'sum(x)' });
     const rules = other.rules.map((rule) => ({ ...rule, labels: [{ name: 'job', value: 'b' }] }));
-    expect(refusals(reader, { ...other, rules })).toEqual([]);
-  });
-
-  test('a rule that reads itself is rejected with that reason', () => {
-    expect(refusals(groupOf('a', { x: 'sum(x)' }))).toEqual([expect.stringContaining('which it records itself')]);
+    expect(historyReaders(reader, { ...other, rules })).toEqual([]);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { SampleStore, type WindowSamples } from '../../src/engine/window/sample-store.ts';
-import { createSamples } from '../../src/engine/window/samples.ts';
+import { SampleStore } from '../../src/engine/window/sample-store.ts';
+import { createSamples, type WindowSamples } from '../../src/engine/window/samples.ts';
 
 interface Sample {
   readonly timeMs: number;

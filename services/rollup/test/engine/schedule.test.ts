@@ -7,7 +7,7 @@ const MINUTE = 60_000;
 
 function groupOf(id: string, intervalMs: number, queryOffsetMs = 0, evaluationOffsetMs = 0): PlannedGroup {
   const group = { name: id, file: 'f', intervalMs, evaluationOffsetMs, queryOffsetMs, limit: 0 };
-  return { id, group, rules: [], leaves: [], windows: [], historyMs: 0, isCumulative: false };
+  return { id, group, rules: [], leaves: [], historyLeaves: [], stepsMs: [], isCumulative: false };
 }
 
 const fast = groupOf('fast', MINUTE);

@@ -19,14 +19,14 @@ describe('a source', () => {
       watermarkMs: 10 * MINUTE,
       recordedMs: new Map(),
     });
-    const stage = evaluator.stageOf('t');
+    const stage = evaluator.windows.stageOf('t');
     const series = stage.open(1, 1, [{ name: '__name__', value: 'x' }]);
     const counts: (number | undefined)[] = [];
     for (let minute = 1; minute <= 30; minute++) {
       stage.add(series, minute * MINUTE, minute);
       if (minute <= 10) continue;
-      for (const { group, timeMs, tenants } of evaluator.advance(minute * MINUTE)) {
-        const [partials] = tenants.get('t')?.get(0) ?? [];
+      for (const { group, timeMs, run } of evaluator.advance(minute * MINUTE)) {
+        const [partials] = run().tenants.get('t')?.get(0) ?? [];
         if (group.group.name === 'later' && timeMs >= 10 * MINUTE) counts.push(partials?.partial.numbers[1]);
       }
     }
@@ -41,7 +41,7 @@ describe('a source', () => {
       recordedMs: new Map(),
     });
   const send = (evaluator: SourceEvaluator, tenant: string): object => {
-    const stage = evaluator.stageOf(tenant);
+    const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(MINUTE, MINUTE);
     stage.add(stage.open(1, 1, [{ name: '__name__', value: 'x' }]), MINUTE, 1);
     return stage;
@@ -50,16 +50,18 @@ describe('a source', () => {
   test('forgets a tenant once no rule looks at its samples', () => {
     const evaluator = summing();
     const stage = send(evaluator, 't');
-    expect([...evaluator.advance(3 * MINUTE)].at(-1)?.tenants.size).toBe(1);
-    expect(evaluator.stageOf('t')).toBe(stage);
-    expect([...evaluator.advance(10 * MINUTE)].at(-1)?.tenants.size).toBe(0);
-    expect(evaluator.stageOf('t')).not.toBe(stage);
+    const tenantsAt = (timeMs: number): unknown =>
+      Array.from(evaluator.advance(timeMs), ({ run }) => run().tenants.size).at(-1);
+    expect(tenantsAt(3 * MINUTE)).toBe(1);
+    expect(evaluator.windows.stageOf('t')).toBe(stage);
+    expect(tenantsAt(10 * MINUTE)).toBe(0);
+    expect(evaluator.windows.stageOf('t')).not.toBe(stage);
   });
 
   test('allocates little memory for a tenant with one series', () => {
     const evaluator = summing();
     const before = process.memoryUsage().arrayBuffers;
     for (let tenant = 0; tenant < 1000; tenant++) send(evaluator, String(tenant));
-    expect((process.memoryUsage().arrayBuffers - before) / evaluator.series).toBeLessThan(8000);
+    expect((process.memoryUsage().arrayBuffers - before) / evaluator.windows.series).toBeLessThan(8000);
   });
 });

@@ -23,11 +23,9 @@ function sumOf(): { readonly stage: SourceStage; readonly sums: (timeMs: number)
   const { leaves } = groupOf('sum by (job) (x)');
   const stage = new SourceStage(leaves);
   const sums = (timeMs: number): unknown =>
-    stage
-      .evaluate(timeMs, new Set(leaves))
-      .flatMap(({ groups }) =>
-        groups.map(({ labels, partial }) => `${labels[0]?.value ?? ''} ${partial.numbers[1] ?? ''}`),
-      );
+    leaves
+      .flatMap((leaf) => stage.evaluate(timeMs, leaf))
+      .map(({ labels, partial }) => `${labels[0]?.value ?? ''} ${partial.numbers[1] ?? ''}`);
   return { stage, sums };
 }
 
@@ -67,7 +65,7 @@ test('series are removed with the rules that select them', () => {
   const [ofX, ofAll] = [leafOf('sum by (job) (x)'), leafOf('count({__name__=~"x|y"})')];
   const stage = new SourceStage([ofX, ofAll]);
   for (const [id, metric] of ['x', 'y', 'x', 'y'].entries()) stage.add(open(stage, id, 'a', metric), MINUTE, 1);
-  stage.retain(new Set([ofX]));
+  stage.retain(new Set([ofX.id]));
   expect([stage.series, stage.find(1, 1), stage.leavesOf(stage.find(0, 0) ?? UNSELECTED)]).toEqual([
     2,
     undefined,
@@ -75,7 +73,7 @@ test('series are removed with the rules that select them', () => {
   ]);
   expect([open(stage, 1, 'a', 'y'), open(stage, 4, 'a')]).toEqual([UNSELECTED, expect.any(Number)]);
   stage.add(stage.find(4, 4) ?? UNSELECTED, MINUTE, 5);
-  expect(stage.evaluate(MINUTE, new Set([ofX]))[0]?.groups.map(({ partial }) => partial.numbers[1])).toEqual([7]);
+  expect(stage.evaluate(MINUTE, ofX).map(({ partial }) => partial.numbers[1])).toEqual([7]);
 });
 
 test('an unselected series is cached as unselected', () => {

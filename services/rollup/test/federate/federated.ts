@@ -6,7 +6,7 @@ import type { HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
-import type { PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { createFederation, type Federation, type FederationSettings } from '../../src/index.ts';
 import { bodyRecord } from '../body-record.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseExpression } from '@tandem/prometheus/promql';
-import { isBody, isFederated } from '@tandem/records';
+import { FEDERATED_KIND, isBody, isFederated } from '@tandem/records';
 
-import { evaluateRules } from '../../src/engine/merge/merge-stage.ts';
+import { evaluateRules, type RuleOutcome } from '../../src/engine/merge/merge-stage.ts';
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import type { RuleGroup } from '../../src/engine/plan/rule.ts';
 import { SourceStage } from '../../src/engine/source/source-stage.ts';
@@ -19,7 +19,7 @@ function groupOf(text: string): RuleGroup {
 }
 
 /** Evaluates a raw series selector over the given number of `up` instances. */
-function select(instances: number): ReturnType<typeof evaluateRules>[number] | undefined {
+function select(instances: number): RuleOutcome | undefined {
   const [group] = planGroups([groupOf('up{job="node"}')], { maxWindowMs: 600_000 }).groups;
   if (group === undefined) return undefined;
   const source = new SourceStage(group.leaves);
@@ -30,8 +30,8 @@ function select(instances: number): ReturnType<typeof evaluateRules>[number] | u
     }));
     source.add(source.open(instance, instance, labels), 30_000, instance);
   }
-  const partials = source.evaluate(60_000, new Set(group.leaves)).map(({ groups }) => groups);
-  const [outcome] = evaluateRules(group, new Map(partials.entries()), { timeMs: 60_000, isHome: true });
+  const partials = group.leaves.map((leaf) => source.evaluate(60_000, leaf));
+  const [outcome] = evaluateRules(group, new Map(partials.entries()), { timeMs: 60_000, isHome: true }).outcomes;
   return outcome;
 }
 
@@ -51,7 +51,8 @@ describe('raw series for /federate', () => {
     const recorded = { tenant: 't', timeMs: 1, elements: [{ labels: [], value: 1 }], ended: [] };
     const address = { group: 'g', topic: 'rollups', partition: 0 };
     const headers = [true, false].map(
-      (federatedOnly) => encodeRecorded(recorded, { ...address, federatedOnly })[0]?.headers ?? {},
+      (federatedOnly) =>
+        encodeRecorded(recorded, { ...address, kind: federatedOnly ? FEDERATED_KIND : undefined })[0]?.headers ?? {},
     );
     expect(headers.map(isBody)).toEqual([false, true]);
     expect(headers.map(isFederated)).toEqual([true, true]);

@@ -42,7 +42,7 @@ describe('rule output', () => {
       resetHint: 'gauge',
     });
     const elements = Array.from({ length: 1000 }, (_, index) => elementOf(String(index), histogram(index)));
-    const address = { group: 'g', topic: 'rollups', partition: 0, federatedOnly: false };
+    const address = { group: 'g', topic: 'rollups', partition: 0, kind: undefined };
     const records = encodeRecorded({ tenant: 't', timeMs: 1, elements, ended: [] }, address);
     expect(records.length).toBeGreaterThan(1);
     expect(Math.max(...records.map(({ value }) => value?.length ?? 0))).toBeLessThan(1_000_000);

@@ -4,13 +4,15 @@ import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
 import { labelsKey } from '../../src/engine/labels/grouping.ts';
 import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
 import { RecordedHistory } from '../../src/engine/merge/recorded-history.ts';
-import { planGroups, type PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import { planGroups } from '../../src/engine/plan/plan-groups.ts';
+import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
-import type { Value } from '../../src/engine/value.ts';
+import type { Element, Value } from '../../src/engine/value.ts';
+import { RecordedSeries } from '../../src/merge/group-state.ts';
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import type { TestSample, TestSeries } from './series.ts';
 
-const MERGE_PARTITIONS = 3;
+export const MERGE_PARTITIONS = 3;
 const SOURCES = 2;
 
 /** Plans a rule file with one group, and throws if a rule is unsupported. */
@@ -44,9 +46,33 @@ function take(source: SourceStage, series: number, { timeMs, value }: TestSample
   else source.addHistogram(series, timeMs, value);
 }
 
-/** Creates an empty history for each merge partition. */
-export function historyOf({ windows }: PlannedGroup): readonly RecordedHistory[] {
-  return Array.from({ length: MERGE_PARTITIONS }, () => new RecordedHistory(windows));
+/** What the home partition remembers between evaluations. */
+interface Memory {
+  readonly history: RecordedHistory;
+  readonly series: ReadonlyMap<PlannedGroup, RecordedSeries>;
+}
+
+export function memoryOf(groups: readonly PlannedGroup[]): Memory {
+  return {
+    history: new RecordedHistory(groups),
+    series: new Map(groups.map((group) => [group, new RecordedSeries()])),
+  };
+}
+
+/** Returns the partials that each merge partition receives. */
+export function partialsAt(
+  group: PlannedGroup,
+  sources: readonly SourceStage[],
+  timeMs: number,
+): readonly ReadonlyMap<number, readonly GroupPartial[]>[] {
+  const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
+  for (const [index, leaf] of group.leaves.entries()) {
+    for (const partial of sources.flatMap((source) => source.evaluate(timeMs, leaf))) {
+      const partition = partitions[mergePartitionOf(leaf, partial.labels, MERGE_PARTITIONS)];
+      partition?.set(index, [...(partition.get(index) ?? []), partial]);
+    }
+  }
+  return partitions;
 }
 
 /** Returns each rule's output by label key, or its error. */
@@ -54,20 +80,18 @@ export function evaluate(
   group: PlannedGroup,
   sources: readonly SourceStage[],
   timeMs: number,
-  history = historyOf(group),
+  { history, series } = memoryOf([group]),
 ): readonly (ReadonlyMap<string, Value> | string)[] {
-  const wanted = new Set(group.leaves);
-  const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
-  for (const { leaf, groups } of sources.flatMap((source) => source.evaluate(timeMs, wanted))) {
-    for (const partial of groups) {
-      const partition = partitions[mergePartitionOf(leaf, partial.labels, MERGE_PARTITIONS)];
-      const index = group.leaves.indexOf(leaf);
-      partition?.set(index, [...(partition.get(index) ?? []), partial]);
-    }
-  }
-  const outcomes = partitions.map((partials, partition) =>
-    evaluateRules(group, partials, { timeMs, isHome: partition === HOME_PARTITION, history: history[partition] }),
-  );
+  const recordedBefore = series.get(group);
+  const home = {
+    history: history.of(''),
+    lastOf: (rule: number) => ({ series: recordedBefore?.of('', rule) ?? new Map<string, Element>(), isNow: false }),
+  };
+  const outcomes = partialsAt(group, sources, timeMs).map((partials, partition) => {
+    const isHome = partition === HOME_PARTITION;
+    return evaluateRules(group, partials, { timeMs, isHome, ...(isHome && home) }).outcomes;
+  });
+  recordedBefore?.replace('', group.rules.length, outcomes[HOME_PARTITION] ?? []);
   return group.rules.map((_, index) => {
     const recorded = new Map<string, Value>();
     for (const outcome of outcomes.map((all) => all[index])) {

@@ -1,15 +1,14 @@
 import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/series';
 
-import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
 import { labelsKey } from '../../src/engine/labels/grouping.ts';
-import { evaluateRules, HOME_PARTITION, mergePartitionOf } from '../../src/engine/merge/merge-stage.ts';
-import type { PlannedGroup } from '../../src/engine/plan/plan-groups.ts';
+import { evaluateRules, HOME_PARTITION } from '../../src/engine/merge/merge-stage.ts';
+import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
 import type { Element } from '../../src/engine/value.ts';
 import { readStreamAggregation } from '../../src/rule-files/stream-aggregation/read-stream-aggregation.ts';
 import { readSeries } from '../conformance/notation.ts';
+import { MERGE_PARTITIONS, partialsAt } from '../prometheus/evaluate.ts';
 
-const MERGE_PARTITIONS = 3;
 const SOURCES = 2;
 /** A multiple of all intervals. */
 const START_MS = 1_700_000_400_000;
@@ -80,7 +79,7 @@ export function aggregate(
     const partials = partialsAt(group, sources, timeMs);
     evaluations.push(
       partials.flatMap((own, partition) => {
-        const outcomes = evaluateRules(group, own, {
+        const { outcomes } = evaluateRules(group, own, {
           timeMs,
           isHome: partition === HOME_PARTITION,
           lastOf: (rule) => ({ series: last[partition]?.get(rule) ?? new Map<string, Element>(), isNow: false }),
@@ -105,22 +104,6 @@ function take(sample: AggregatedSample | undefined, sources: readonly SourceStag
   for (const each of sources) each.markSeen(timeMs, timeMs);
   const series = source?.find(high, low) ?? source?.open(high, low, sorted) ?? UNSELECTED;
   if (series !== UNSELECTED) source?.add(series, timeMs, value);
-}
-
-function partialsAt(
-  group: PlannedGroup,
-  sources: readonly SourceStage[],
-  timeMs: number,
-): readonly ReadonlyMap<number, readonly GroupPartial[]>[] {
-  const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
-  for (const { leaf, groups } of sources.flatMap((source) => source.evaluate(timeMs, new Set(group.leaves)))) {
-    const index = group.leaves.indexOf(leaf);
-    for (const partial of groups) {
-      const partition = partitions[mergePartitionOf(leaf, partial.labels, MERGE_PARTITIONS)];
-      partition?.set(index, [...(partition.get(index) ?? []), partial]);
-    }
-  }
-  return partitions;
 }
 
 function readSamples(text: string, fromMs: number): readonly AggregatedSample[] {

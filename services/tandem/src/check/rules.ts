@@ -92,7 +92,12 @@ export function checkRuleFiles(
 ): readonly CheckedRuleFile[] {
   const parsedFiles = files.flatMap(yamlFilesAt).map((file) => readFile(file, defaults));
   const groups = parsedFiles.flatMap((result) => result.groups);
-  const refusals = new Map(planGroups(groups, { maxWindowMs }).refused.map(({ rule, refusal }) => [rule, refusal]));
+  const refusals = new Map(
+    planGroups(groups, { maxWindowMs, defaultStepMs: defaults.intervalMs }).refused.map(({ rule, refusal }) => [
+      rule,
+      refusal,
+    ]),
+  );
   const warnings = new Map<RecordingRule, string[]>();
   for (const { rule, text } of adviseOnRules(groups)) warnings.set(rule, [...(warnings.get(rule) ?? []), text]);
   return parsedFiles.map(({ groups: fileGroups, alerting, ...rest }) => ({

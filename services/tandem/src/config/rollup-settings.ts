@@ -1,4 +1,4 @@
-import { topicName } from '@tandem/log';
+import { type TopicId, topicName } from '@tandem/log';
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
 import type { RollupRules, RollupSettings } from '@tandem/rollup';
 import { planGroups, type PlannedGroup, reachOf, type RefusedRule, type RuleGroup } from '@tandem/rollup/engine';
@@ -19,17 +19,20 @@ const TICK_MS = 5000;
 const PENDING = { timeoutMs: 3_600_000, maxPending: 5000 };
 /** The retention needed beyond the rules' lookback, to allow for clock skew and delays. */
 const RETENTION_MARGIN_MS = 120_000;
+/** The groups of raw series for `/federate` have this in place of a file name. */
+const FEDERATED_FILE = 'rollup.federate.match';
 
 export function rollupSettings(config: TandemConfig): RollupSettings {
   const { stream, dedup, ingest } = config;
-  const topic = (id: 'samples' | 'deduped' | 'partials' | 'rollups'): string =>
-    topicName(stream.kafka.topic_prefix, id);
+  const topic = (id: TopicId): string => topicName(stream.kafka.topic_prefix, id);
   return {
     topics: {
       samples: topic('samples'),
       deduped: topic('deduped'),
       partials: topic('partials'),
       rollups: topic('rollups'),
+      windows: topic('windows'),
+      windowIndex: topic('window-index'),
     },
     dedupGroup: dedupSettings(config).group,
     watermarkDelayMs: dedup.watermark_delay,
@@ -44,16 +47,16 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
 /** Reads and plans all configured rules. @throws {CommandExit} 2, listing every problem */
 export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>): RollupRules {
   const { rollup, stream } = config;
-  const federated = federationGroups(config);
   const aggregations = readAggregations(config);
-  const plan = planGroups([...readRuleGroups(config, logger), ...federated], {
+  const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], {
     maxWindowMs: rollup.max_window,
+    defaultStepMs: rollup.evaluation_interval,
     isAggregated: aggregations.records,
   });
   const groups = [...plan.groups, ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
-  const isFederated = ({ group }: PlannedGroup): boolean => federated.some((candidate) => candidate === group);
+  const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
   return { groups, federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)) };
 }
 
@@ -80,7 +83,7 @@ function federationGroups({ rollup }: TandemConfig): readonly RuleGroup[] {
       throw new CommandExit(EXIT_CODES.usage, `rollup.federate.match: ${formatProblem(text, parsed.problem)}`);
     return {
       name: text,
-      file: 'rollup.federate.match',
+      file: FEDERATED_FILE,
       intervalMs: rollup.evaluation_interval,
       evaluationOffsetMs: 0,
       queryOffsetMs: rollup.query_offset,
@@ -92,9 +95,9 @@ function federationGroups({ rollup }: TandemConfig): readonly RuleGroup[] {
 
 /** Windows are rebuilt from the log after a restart, so the retention must cover them. */
 function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: number): void {
-  for (const { group, leaves, historyMs } of groups) {
+  for (const { group, leaves, historyLeaves } of groups) {
     const neededMs =
-      Math.max(historyMs, reachOf(leaves)) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
+      reachOf([...leaves, ...historyLeaves]) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
     if (neededMs <= retentionMs) continue;
     const problem = `stream.samples_retention_time: group "${group.name}" of ${group.file} looks back`;
     throw new CommandExit(

@@ -65,8 +65,19 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   rollups: note(
     'rule group: file;name;hash',
     'A snappy-compressed remote-write 1.0 body with the results of one rule group evaluation, including stale ' +
-      'markers for series that ended. It has the headers of deduped. Kind `progress` holds how far each group has' +
+      'markers for series that ended. It has the headers of deduped. Kind `subquery` holds steps of subqueries, and is not forwarded. ' +
+      'Kind `progress` holds how far each group has' +
       ' been recorded (`proto/avro/rollup-progress.avsc`). Read committed transactions only.',
+  ),
+  windows: note(
+    'stage/layout/partition/writer/level/start/number',
+    'A snappy-compressed piece of a part of the long windows: the samples of 30 minutes, or summaries of a longer ' +
+      'span, of the series of one tenant (header tenant). A tombstone follows when no window reaches the part.',
+  ),
+  'window-index': note(
+    'stage/layout/partition/writer/level/start',
+    'The place of a complete part in windows, in Avro (`proto/avro/window-part.avsc`), or a tombstone once it has ' +
+      'expired. Only partition 0 is used.',
   ),
   alerts: note(
     'alerts cluster/fingerprint; alerts cluster/group/group id',

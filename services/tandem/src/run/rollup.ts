@@ -1,5 +1,6 @@
-import { type Log, topicName } from '@tandem/log';
-import { ActiveRules, createFederation, createRollup } from '@tandem/rollup';
+import { type RepartitionedLog, topicName } from '@tandem/log';
+import { shardCountLookup } from '@tandem/records';
+import { ActiveRules, createFederation, createRollup, type SeriesLayout } from '@tandem/rollup';
 
 import { readRules, rollupSettings } from '../config/rollup-settings.ts';
 import type { ReadRules } from './reload.ts';
@@ -8,13 +9,14 @@ import type { BuiltServices, ProcessOptions } from './service-parts.ts';
 /** Builds the rollup service and `/federate`. @throws {CommandExit} 2 if a rule file is invalid */
 export function createRollupParts(
   { config, logger, metrics }: ProcessOptions,
-  log: Log,
+  log: RepartitionedLog,
 ): Pick<BuiltServices, 'components' | 'routes' | 'readiness'> & { readonly readRules: ReadRules } {
   const settings = rollupSettings(config);
   const rules = new ActiveRules(readRules(config, logger));
   const { federate } = config.rollup;
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
-  const rollup = createRollup({ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings });
+  const layout = (): SeriesLayout => ({ version: log.layoutVersion, shardsOf: shardCountLookup(config.stream.spread) });
+  const rollup = createRollup({ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings, layout });
   const federation = createFederation({
     ...common,
     settings: {

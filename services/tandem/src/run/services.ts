@@ -2,7 +2,7 @@ import { createDedup, type DedupService, dedupTopics } from '@tandem/dedup';
 import { createForward, targetSettings } from '@tandem/forward';
 import { createIngest } from '@tandem/ingest';
 import type { LeaseStore } from '@tandem/leases';
-import type { Log } from '@tandem/log';
+import type { RepartitionedLog } from '@tandem/log';
 import { changedKeys } from '@tandem/runtime/config';
 import { type Component, SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
 import type { Route } from '@tandem/runtime/server';
@@ -19,7 +19,7 @@ import {
 import type { BuiltServices, ProcessOptions, ServiceName } from './service-parts.ts';
 
 interface Drivers {
-  readonly log: Log;
+  readonly log: RepartitionedLog;
   /** Called only if a service needs leases. */
   readonly openLeases: () => Promise<LeaseStore>;
 }

@@ -2,11 +2,11 @@ import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
 import { filterLabels, labelsKey } from '../labels/grouping.ts';
-import type { PlannedGroup } from '../plan/plan-groups.ts';
+import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Inputs, Leaf } from '../plan/program.ts';
-import { recordElements, storable } from '../plan/rule.ts';
+import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
 import { type Element, EvaluationError, type LastRecorded } from '../value.ts';
-import type { RecordedHistory } from './recorded-history.ts';
+import type { TenantHistory } from './recorded-history.ts';
 
 /** The result of one rule evaluation in one merge partition. */
 export type RuleOutcome =
@@ -19,13 +19,21 @@ export type RuleOutcome =
   /** Prometheus would fail this evaluation, so nothing is recorded. */
   | { readonly ok: false; readonly problem: string };
 
+/** What a group computes at one tick. */
+export interface TickOutcome {
+  /** One outcome per rule, or none if only subqueries were due. */
+  readonly outcomes: readonly RuleOutcome[];
+  /** The outcomes of the subqueries that were due, each with the rule that contains it. */
+  readonly steps: readonly { readonly of: PlannedRule; readonly outcome: RuleOutcome }[];
+}
+
 interface EvaluationContext {
   /** Unix ms. */
   readonly timeMs: number;
   /** Whether this is the home partition, which handles results without labels. */
   readonly isHome: boolean;
-  /** Earlier output, to which this evaluation is added. It is required if the group has windows. */
-  readonly history?: RecordedHistory | undefined;
+  /** The history that rules read and add to. Only the home partition has one. */
+  readonly history?: TenantHistory | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
 }
@@ -40,41 +48,65 @@ export function evaluateRules(
   planned: PlannedGroup,
   partials: PartialsByLeaf,
   context: EvaluationContext,
-): readonly RuleOutcome[] {
-  const { group, rules } = planned;
-  const inputs = updateHistory(planned, partials, context);
-  return rules.map(({ rule, program }, index): RuleOutcome => {
-    const last = context.lastOf?.(index) ?? NOTHING_RECORDED;
-    try {
-      const elements = recordElements(program({ ...inputs, last }), rule);
-      if (group.limit <= 0 || elements.length <= group.limit) return dropUnstorable(elements);
-      return { ok: false, problem: `exceeded limit of ${group.limit} with ${elements.length} series` };
-    } catch (error) {
-      if (error instanceof EvaluationError) return { ok: false, problem: error.message };
-      throw error;
+): TickOutcome {
+  const { timeMs, history, lastOf } = context;
+  const inputs = inputsOf(planned, partials, context);
+  const withRules = isEvaluation(planned, timeMs);
+  const outcomes: RuleOutcome[] = [];
+  const steps: TickOutcome['steps'][number][] = [];
+  for (const [index, rule] of planned.rules.entries()) {
+    for (const subquery of dueSubqueries(rule, timeMs)) {
+      const outcome = evaluateRule(subquery, inputs, 0);
+      if (outcome.ok) history?.add(timeMs, outcome.elements);
+      steps.push({ of: rule, outcome });
     }
-  });
+    if (!withRules) continue;
+    const last = lastOf?.(index) ?? NOTHING_RECORDED;
+    const outcome = evaluateRule(rule, { ...inputs, last }, planned.group.limit);
+    // A failed rule records nothing, not even stale markers, so its series stay as they were.
+    if (outcome.ok && rule.isInHistory === true) {
+      history?.add(timeMs, outcome.elements, endedSeries(last, outcome.elements, planned.rules.slice(index + 1)));
+    }
+    outcomes.push(outcome);
+  }
+  return { outcomes, steps };
 }
 
-/** Adds an evaluation to the history that later evaluations read, and returns the inputs for its rules. */
-export function updateHistory(
-  { leaves }: PlannedGroup,
-  partials: PartialsByLeaf,
-  { timeMs, isHome, history }: EvaluationContext,
-): Inputs {
-  const merged = new Map<Leaf, readonly Element[]>();
+function evaluateRule({ rule, program }: PlannedRule, inputs: Inputs, limit: number): RuleOutcome {
+  try {
+    const elements = recordElements(program(inputs), rule);
+    if (limit <= 0 || elements.length <= limit) return dropUnstorable(elements);
+    return { ok: false, problem: `exceeded limit of ${limit} with ${elements.length} series` };
+  } catch (error) {
+    if (error instanceof EvaluationError) return { ok: false, problem: error.message };
+    throw error;
+  }
+}
+
+/** Returns the series that a rule no longer records, except those that a later rule of its group may take over. */
+function endedSeries(
+  last: LastRecorded,
+  elements: readonly Element[],
+  laterRules: readonly PlannedRule[],
+): readonly (readonly Label[])[] {
+  const current = new Set(elements.map(({ labels }) => labelsKey(labels)));
+  return [...last.series]
+    .filter(([key, { labels }]) => !current.has(key) && !laterRules.some(({ rule }) => isRecordedAs(rule, labels)))
+    .map(([, { labels }]) => labels);
+}
+
+function inputsOf({ leaves }: PlannedGroup, partials: PartialsByLeaf, context: EvaluationContext): Inputs {
+  const { timeMs, isHome, history } = context;
+  const merged = new Map<string, readonly Element[]>();
   const partialsOf = (leaf: Leaf): readonly GroupPartial[] =>
-    history?.evaluate(leaf, timeMs) ?? partials.get(leaves.indexOf(leaf)) ?? [];
+    partials.get(leaves.findIndex(({ id }) => id === leaf.id)) ?? [];
   const elementsOf = (leaf: Leaf): readonly Element[] => {
-    const existing = merged.get(leaf);
-    if (existing !== undefined) return existing;
-    const elements = mergePartials(leaf, partialsOf(leaf));
-    merged.set(leaf, elements);
+    const elements = merged.get(leaf.id) ?? mergePartials(leaf, partialsOf(leaf));
+    merged.set(leaf.id, elements);
     return elements;
   };
-  const inputs = { timeMs, isHome, elementsOf, partialsOf, last: NOTHING_RECORDED };
-  history?.add(inputs);
-  return inputs;
+  const historyOf = (leaf: Leaf): readonly Element[] => singleSeries(history?.evaluate(leaf, timeMs) ?? []);
+  return { timeMs, isHome, elementsOf, historyOf, partialsOf, last: NOTHING_RECORDED };
 }
 
 function dropUnstorable(elements: readonly Element[]): RuleOutcome {

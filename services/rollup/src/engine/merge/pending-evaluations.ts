@@ -24,14 +24,6 @@ export interface PendingLimits {
   readonly maxPending: number;
 }
 
-/** Determines which recorded evaluations are replayed to rebuild state. */
-export interface ResumePoint {
-  /** The last recorded evaluation (Unix ms), or −∞. Replaying it shows which series existed. */
-  readonly recordedMs: number;
-  /** The length of history that later evaluations read. */
-  readonly historyMs: number;
-}
-
 export interface Progress {
   readonly complete: readonly CompleteEvaluation[];
   /** The number of evaluations skipped because a source started after them or a limit was reached. */
@@ -53,27 +45,29 @@ export class PendingEvaluations {
   readonly #waiting = new Map<number, Pending>();
   /** The last evaluation that each source partition has sent in full. */
   readonly #emittedMs: number[];
-  readonly #resumePoint: ResumePoint;
+  readonly #recordedMs: number;
   #lastMs: number;
-  /** The first offsets of completed evaluations that are still within the history. */
-  #history: readonly { readonly timeMs: number; readonly from: number }[] = [];
+  /** The first offset of the last complete evaluation. */
+  #lastFrom = Infinity;
 
-  /** @param sources the number of source partitions */
-  constructor(sources: number, limits: PendingLimits, resumePoint: ResumePoint) {
+  /**
+   * @param sources the number of source partitions
+   * @param recordedMs the last recorded evaluation (Unix ms), or −∞. It is replayed, to show which series existed.
+   */
+  constructor(sources: number, limits: PendingLimits, recordedMs: number) {
     this.#sources = sources;
     this.#limits = limits;
-    this.#resumePoint = resumePoint;
-    this.#lastMs = resumePoint.recordedMs - resumePoint.historyMs - 1;
+    this.#recordedMs = recordedMs;
+    this.#lastMs = recordedMs - 1;
     this.#emittedMs = Array.from({ length: sources }, () => -Infinity);
   }
 
   /**
-   * The oldest offset that is still needed, if any. It covers pending evaluations and the recent ones from which the
+   * The oldest offset that is still needed, if any. It covers pending evaluations and the last one, from which the
    * partition's next owner rebuilds its state.
    */
   get from(): number | undefined {
-    const positions = [...this.#history, ...this.#waiting.values()].map(({ from }) => from);
-    const oldest = Math.min(...positions);
+    const oldest = Math.min(this.#lastFrom, ...[...this.#waiting.values()].map(({ from }) => from));
     return oldest === Infinity ? undefined : oldest;
   }
 
@@ -103,10 +97,9 @@ export class PendingEvaluations {
       this.#waiting.delete(timeMs);
       this.#lastMs = timeMs;
       if (isComplete) {
-        const history = this.#history.filter((entry) => entry.timeMs >= timeMs - this.#resumePoint.historyMs);
-        this.#history = [...history, { timeMs, from: pending.from }];
+        this.#lastFrom = pending.from;
         complete.push({ timeMs, tenants: combineSources(pending.partials) });
-      } else if (timeMs > this.#resumePoint.recordedMs) skipped++;
+      } else if (timeMs > this.#recordedMs) skipped++;
     }
     return { complete, skipped };
   }

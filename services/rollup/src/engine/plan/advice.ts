@@ -9,7 +9,7 @@ import {
   typeOf,
 } from '@tandem/prometheus/promql';
 
-import { mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
+import { collectSelectors, mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 
 /** A warning about a rule that is valid but likely to cause trouble. */
 interface Advice {
@@ -104,27 +104,6 @@ class RuleChains {
   #rulesOf(selector: Selector): readonly RecordingRule[] | undefined {
     const rules = this.#byMetric.get(metricOf(selector) ?? '')?.filter((rule) => mayRecord(rule, selector.matchers));
     return rules?.length === 0 ? undefined : rules;
-  }
-}
-
-function collectSelectors(expression: Expression): readonly Selector[] {
-  switch (expression.kind) {
-    case 'selector':
-      return [expression];
-    case 'number':
-    case 'string':
-      return [];
-    case 'call':
-      return expression.args.flatMap(collectSelectors);
-    case 'binary':
-      return [expression.left, expression.right].flatMap(collectSelectors);
-    case 'aggregation':
-      return [...(expression.parameter === undefined ? [] : [expression.parameter]), expression.body].flatMap(
-        collectSelectors,
-      );
-    case 'subquery':
-    case 'negation':
-      return collectSelectors(expression.body);
   }
 }
 

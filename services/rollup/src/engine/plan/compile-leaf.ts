@@ -1,91 +1,100 @@
-import type { Expression, Selector } from '@tandem/prometheus/promql';
-import { formatPrometheusDuration } from '@tandem/prometheus/series';
+import { type Aggregation, type Expression, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
+import type { Matcher } from '@tandem/prometheus/series';
 
 import { MERGEABLE } from '../aggregate/operators.ts';
-import { groupingFilter } from '../labels/grouping.ts';
-import type { Leaf } from './program.ts';
-import { mayRecord, type RecordingRule } from './rule.ts';
-import { refuse, type Scope } from './scope.ts';
+import { groupingFilter, labelsKey } from '../labels/grouping.ts';
+import { ASSUMED_SCRAPE_INTERVAL_MS, longWindowOf } from './long-window.ts';
+import type { Leaf, VectorProgram } from './program.ts';
+import type { Reading } from './rule-graph.ts';
+import { collectSelectors } from './rule.ts';
+import { LEAVE_TO_PROMETHEUS, refuse, type Scope } from './scope.ts';
 import { compileSeriesProgram, type SeriesProgram } from './series-program.ts';
+import { isSubqueryMetric, restoreName } from './subqueries.ts';
 
-/** Returns the expression as a leaf, or `undefined` if the merge stage has to compute it. */
-export function compileLeaf(expression: Expression, scope: Scope): Leaf | undefined {
-  const isAggregation = expression.kind === 'aggregation' && MERGEABLE.has(expression.operator);
-  const body = isAggregation ? expression.body : expression;
+/** Compiles an expression that is a leaf. Returns `undefined` if it must be taken apart first. */
+export function compileLeaf(expression: Expression, scope: Scope): VectorProgram | undefined {
+  const aggregation = isMergeable(expression) ? expression : undefined;
+  const body = aggregation?.body ?? expression;
   const program = compileSeriesProgram(body);
-  if (program === undefined || readsRecorded(program, body, scope)) return undefined;
-  checkWindow(program, body, scope);
-  if (isAggregation && program.nameless && program.metric === undefined) {
-    refuse('selects more than one metric, and drops their names: series with the same labels would collide', body);
+  const [selector] = program === undefined ? [] : collectSelectors(body);
+  if (program === undefined || selector === undefined) return undefined;
+  refuseAggregated(program, body, scope);
+  const reading = scope.graph.readingOf(selector);
+  if (reading.sources.length > 0) {
+    return reading.fromHistory && aggregation === undefined ? fromHistory(program, body, reading, scope) : undefined;
   }
-  const { partitionBy, dependencies, allLeaves } = scope;
-  const id = leafIdOf(expression, scope);
-  const leaf = allLeaves.get(id) ?? makeLeaf({ id, program, partitionBy }, expression);
-  dependencies.leaves.set(id, leaf);
-  allLeaves.set(id, leaf);
+  // Series of several metrics may collide once their names are dropped, which only the merge stage can notice.
+  if (aggregation !== undefined && program.nameless && program.metric === undefined) return undefined;
+  const leaf = addStreamLeaf(program, expression, scope);
+  return ({ elementsOf }) => elementsOf(leaf);
+}
+
+function isMergeable(expression: Expression): expression is Aggregation {
+  return expression.kind === 'aggregation' && MERGEABLE.has(expression.operator);
+}
+
+function refuseAggregated({ metric }: SeriesProgram, at: Expression, { isAggregated }: Scope): void {
+  if (metric === undefined || !isAggregated(metric)) return;
+  refuse(`"${metric}" is recorded by a stream aggregation, which rules cannot read: record it with a rule`, at);
+}
+
+function addStreamLeaf(program: SeriesProgram, expression: Expression, scope: Scope): Leaf {
+  const leaf = leafOf(program, expression, scope, ASSUMED_SCRAPE_INTERVAL_MS);
+  if (!isMergeable(expression)) return add(scope.dependencies.leaves, leaf);
+  const aggregation = { operator: expression.operator, by: groupingFilter(expression.grouping) };
+  return add(scope.dependencies.leaves, { ...leaf, aggregation });
+}
+
+/** Compiles a leaf over recorded series. If the stream has a series with the same labels, that one counts. */
+function fromHistory(program: SeriesProgram, expression: Expression, reading: Reading, scope: Scope): VectorProgram {
+  const { sources, fromStream } = reading;
+  const metrics = new Set(sources.map(({ rule }) => rule.record));
+  const leaf = leafOf(withNames(program, '=~', metrics), expression, scope, shortestInterval(reading));
+  const relabel = isSubqueryMetric(program.metric ?? '') && { relabel: restoreName };
+  const recordedLeaf = add(scope.dependencies.historyLeaves, { ...leaf, ...relabel });
+  if (!fromStream) return ({ historyOf }) => historyOf(recordedLeaf);
+  const onlyRecorded = new Set([...metrics].filter((metric) => !scope.graph.isAlsoStreamed(metric)));
+  const streamLeaf = addStreamLeaf(withNames(program, '!~', onlyRecorded), expression, scope);
+  return ({ elementsOf, historyOf }) => {
+    const streamed = elementsOf(streamLeaf);
+    const keys = new Set(streamed.map(({ labels }) => labelsKey(labels)));
+    return [...streamed, ...historyOf(recordedLeaf).filter(({ labels }) => !keys.has(labelsKey(labels)))];
+  };
+}
+
+function shortestInterval({ sources }: Reading): number {
+  return Math.min(...sources.map(({ intervalMs }) => intervalMs));
+}
+
+/** Restricts a program that names no metric to some metrics, or to all others. */
+function withNames(program: SeriesProgram, type: '=~' | '!~', metrics: ReadonlySet<string>): SeriesProgram {
+  if (program.metric !== undefined || metrics.size === 0) return program;
+  const matches = (metric: string): boolean => metrics.has(metric) === (type === '=~');
+  const value = [...metrics].map((metric) => metric.replaceAll(/[\\^$.*+?()[\]{}|]/gu, '\\$&')).join('|');
+  const matcher: Matcher = { type, name: METRIC_NAME, value, matches };
+  return { ...program, matchers: [...program.matchers, matcher] };
+}
+
+function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sampleIntervalMs: number): Leaf {
+  const { node, partitionBy, maxWindowMs } = scope;
+  const long = longWindowOf(program, expression, { maxWindowMs, sampleIntervalMs });
+  const text = node.rule.text.slice(expression.span.from, expression.span.to);
+  const names = program.matchers.filter(({ name }) => name === METRIC_NAME).map(({ value }) => value);
+  const id = JSON.stringify([text, partitionBy.mode, partitionBy.labels, names, long]);
+  return { id, program, partitionBy, ...(long && { long }) };
+}
+
+function add(leaves: Map<string, Leaf>, leaf: Leaf): Leaf {
+  const existing = leaves.get(leaf.id);
+  if (existing !== undefined) return existing;
+  leaves.set(leaf.id, leaf);
   return leaf;
-}
-
-/** Identifies a leaf by its text and its partitioning. */
-export function leafIdOf({ span }: Expression, { text, partitionBy }: Scope): string {
-  return JSON.stringify([text.slice(span.from, span.to), partitionBy.mode, partitionBy.labels]);
-}
-
-function makeLeaf(leaf: Leaf, expression: Expression): Leaf {
-  if (expression.kind !== 'aggregation') return leaf;
-  return { ...leaf, aggregation: { operator: expression.operator, by: groupingFilter(expression.grouping) } };
-}
-
-/** Whether the selected series are rule output, which is recomputed rather than read from the stream. */
-function readsRecorded({ matchers, metric }: SeriesProgram, at: Expression, scope: Scope): boolean {
-  if (metric !== undefined && scope.isAggregated(metric)) {
-    refuse(`"${metric}" is recorded by a stream aggregation, which rules cannot read`, at);
-  }
-  const sourceRules = [...scope.groupOf.keys()].filter((rule) => rule.record !== '' && mayRecord(rule, matchers));
-  for (const other of sourceRules) {
-    if (scope.recorded.get(other.record)?.some(({ rule }) => rule === other) !== true)
-      refuse(whyUnreadable(other, scope), at);
-  }
-  const recorded = sourceRules[0]?.record;
-  if (recorded !== undefined && metric === undefined) {
-    refuse(`may select "${recorded}", which a rule records, and other metrics: name the metric`, at);
-  }
-  return recorded !== undefined;
-}
-
-/** Explains why another rule's output is unavailable to this rule, and how to fix that. */
-function whyUnreadable(other: RecordingRule, { rule, groupOf }: Scope): string {
-  const [readerGroup, sourceGroup] = [groupOf.get(rule), groupOf.get(other)];
-  if (other === rule || readerGroup === undefined || sourceGroup === undefined) {
-    return `the rule reads "${other.record}", which it records itself: record it under another name`;
-  }
-  const by = `"${other.record}" is recorded by group "${sourceGroup.name}"`;
-  if (sourceGroup.intervalMs !== readerGroup.intervalMs) {
-    return `${by} every ${formatPrometheusDuration(sourceGroup.intervalMs)}, and read every ${formatPrometheusDuration(readerGroup.intervalMs)}: give both groups one interval`;
-  }
-  if (sourceGroup.evaluationOffsetMs !== readerGroup.evaluationOffsetMs) {
-    return `${by} at other times: put both rules into one group, or set rollup.evaluation_offset to none`;
-  }
-  return `"${other.record}" is recorded by a later rule (${sourceGroup.file}:${other.line}): move that rule before this one`;
-}
-
-/** Names the setting that would allow a window. */
-export function windowTooLong(neededMs: number, maxWindowMs: number): string {
-  const needed = formatPrometheusDuration(neededMs);
-  const remedy = `set rollup.max_window to ${needed} (--max-window=${needed} for tandem check)`;
-  return `needs ${needed} of samples, but the longest window is ${formatPrometheusDuration(maxWindowMs)}: ${remedy}`;
-}
-
-/** Rejects an expression that looks into the future or further back than samples are kept. */
-export function checkWindow({ rangeMs, offsetMs }: SeriesProgram, at: Expression, { maxWindowMs }: Scope): void {
-  if (offsetMs < 0) refuse('a negative offset looks ahead of the evaluation', at);
-  if (rangeMs + offsetMs > maxWindowMs) {
-    refuse(windowTooLong(rangeMs + offsetMs, maxWindowMs), at);
-  }
 }
 
 /** Rejects a selector that cannot be a leaf. */
 export function refuseSelector(selector: Selector): never {
-  if (selector.at !== undefined) refuse('the @ modifier is not computed on the stream', selector);
-  return refuse('a range selector must be the argument of a range function', selector);
+  if (selector.at !== undefined) {
+    refuse(`the @ modifier is not computed on the stream: use an offset, or ${LEAVE_TO_PROMETHEUS}`, selector);
+  }
+  return refuse('a range must be the argument of a range function, such as last_over_time()', selector);
 }

@@ -16,30 +16,35 @@ import { bucketFunctionOf } from '../vector/bucket-functions.ts';
 import { combineVectors } from '../vector/combine-vectors.ts';
 import { joinedValue, type LabelValue, relabel, replacedValue } from '../vector/label-functions.ts';
 import { DATE_FUNCTIONS, mapperOf } from '../vector/value-functions.ts';
+import { rangeFunctionOf } from '../window/range-functions.ts';
 import { compileLeaf, refuseSelector } from './compile-leaf.ts';
-import { compileRecorded, compileRecordedLeaf } from './compile-recorded.ts';
+import { inlineRules } from './inline-rules.ts';
 import type { Inputs, VectorProgram } from './program.ts';
-import { refuse, type Scope } from './scope.ts';
+import { LEAVE_TO_PROMETHEUS, refuse, type Scope } from './scope.ts';
 import { compileConstant } from './series-program.ts';
 
 type ScalarProgram = (inputs: Inputs) => number;
 
 /**
- * Compiles an instant vector expression. Per-series subexpressions become leaves, and the rest is computed from their
- * merged results.
+ * Compiles the expression of a rule. A number is recorded as a series without labels.
  *
  * @throws {PlanRefusal} if the expression cannot be computed on the stream
  */
-export function compileVector(expression: Expression, scope: Scope): VectorProgram {
-  const leaf = compileLeaf(expression, scope) ?? compileRecordedLeaf(expression, scope, compileVector);
-  if (leaf !== undefined) return ({ elementsOf }) => elementsOf(leaf);
+export function compileResult(expression: Expression, scope: Scope): VectorProgram {
+  return typeOf(expression) === 'scalar' ? numberAsVector(expression, scope) : compileVector(expression, scope);
+}
+
+/** Per-series subexpressions become leaves, and the rest is computed from their merged results. */
+function compileVector(expression: Expression, scope: Scope): VectorProgram {
+  const leaf = compileLeaf(expression, scope);
+  if (leaf !== undefined) return leaf;
   const { kind } = expression;
-  if (kind === 'selector') return compileRecorded(expression, scope, compileVector) ?? refuseSelector(expression);
+  if (kind === 'selector') return inlineRules(expression, scope, compileResult) ?? refuseSelector(expression);
   if (kind === 'aggregation') return compileAggregation(expression, scope);
   if (kind === 'call') return compileCall(expression, scope);
   if (kind === 'binary') return compileBinary(expression, scope);
   if (kind === 'negation') return compileMapped(expression.body, scope, { map: negate, dropsName: true });
-  return refuse(`a ${kind} is not computed on the stream`, expression);
+  return refuse(`a ${kind} cannot be recorded: give the rule a number or an instant vector`, expression);
 }
 
 function compileAggregation({ operator, grouping, parameter, body }: Aggregation, scope: Scope): VectorProgram {
@@ -91,8 +96,11 @@ function compileCall(call: Call, scope: Scope): VectorProgram {
 
 function refuseCall({ name, args, span }: Call): never {
   const range = args.find((argument) => typeOf(argument) === 'matrix');
-  if (range?.kind === 'subquery') return refuse('a subquery is not computed on the stream', range);
-  return refuse(`${name}() is not computed on the stream`, { span });
+  if (range?.kind === 'selector' && range.at !== undefined) return refuseSelector(range);
+  if (range !== undefined && rangeFunctionOf(name) !== undefined) {
+    return refuse(`the parameter of ${name}() must not depend on series: write it as a number`, { span });
+  }
+  return refuse(`${name}() is not computed on the stream: ${LEAVE_TO_PROMETHEUS}`, { span });
 }
 
 /** Compiles a date function without an argument, such as `hour()`, which uses the evaluation time. */
@@ -102,9 +110,13 @@ function compileDate(call: Call): VectorProgram {
   return ({ isHome, timeMs }) => (isHome ? [{ labels: [], value: datePart(timeMs / 1000) }] : []);
 }
 
-/** Compiles `vector(1)`, which yields one element in the home partition. */
+/** Compiles `vector(1)`. */
 function compileConstantVector({ args: [number], span }: Call, scope: Scope): VectorProgram {
-  if (number === undefined) return refuse('vector() needs a number', { span });
+  return number === undefined ? refuse('vector() needs a number', { span }) : numberAsVector(number, scope);
+}
+
+/** Yields one element, in the home partition. */
+function numberAsVector(number: Expression, scope: Scope): VectorProgram {
   const value = compileScalar(number, scope);
   return (inputs) => (inputs.isHome ? [{ labels: [], value: value(inputs) }] : []);
 }
@@ -124,7 +136,8 @@ function compileScalar(expression: Expression, scope: Scope): ScalarProgram {
     const body = compileScalar(expression.body, scope);
     return (inputs) => -body(inputs);
   }
-  if (expression.kind !== 'binary') return refuse('this number is not computed on the stream', expression);
+  if (expression.kind !== 'binary')
+    return refuse(`this number is not computed on the stream: ${LEAVE_TO_PROMETHEUS}`, expression);
   const { operator } = expression;
   const [left, right] = [compileScalar(expression.left, scope), compileScalar(expression.right, scope)];
   return (inputs) => Number(applyOperator(operator, left(inputs), right(inputs), { bool: true }) ?? NaN);

@@ -2,6 +2,7 @@ import type { Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
 import type { LabelFilter } from '../labels/grouping.ts';
+import { type LongWindow, UNSEALED_MS } from '../parts/spans.ts';
 import type { Element, LastRecorded } from '../value.ts';
 import type { SeriesProgram } from './series-program.ts';
 
@@ -14,6 +15,8 @@ export interface Inputs {
   readonly isHome: boolean;
   /** Returns a leaf's merged result. */
   readonly elementsOf: (leaf: Leaf) => readonly Element[];
+  /** Evaluates a leaf over the recorded series. */
+  readonly historyOf: (leaf: Leaf) => readonly Element[];
   /** Returns a leaf's unmerged partials. */
   readonly partialsOf: (leaf: Leaf) => readonly GroupPartial[];
   readonly last: LastRecorded;
@@ -28,6 +31,8 @@ export interface Leaf {
   /** Identical computations share an id, even across rules. */
   readonly id: string;
   readonly program: SeriesProgram;
+  /** It is set if the window reaches further back than samples stay in memory. */
+  readonly long?: LongWindow;
   /** Relabels a selected series before grouping. Returning `undefined` drops the series. */
   readonly relabel?: (labels: readonly Label[]) => readonly Label[] | undefined;
   /** Without an aggregation, each series is its own group with a single partial. */
@@ -36,31 +41,17 @@ export interface Leaf {
   readonly partitionBy: LabelFilter;
 }
 
-/** A recorded metric whose history other rules read. Each merge partition keeps the series it needs. */
-export interface RecordedWindow {
-  readonly metric: string;
-  /** Series that agree on these labels are in the same merge partition. */
-  readonly partitionBy: LabelFilter;
-  /** Computes the metric for one evaluation. */
-  readonly program: VectorProgram;
-  /** The leaves that read this metric, by id. */
-  readonly leaves: Map<string, Leaf>;
-  /** The windows that this one depends on. */
-  readonly reads: ReadonlySet<RecordedWindow>;
+/** Returns how far before an evaluation a leaf reads samples from memory, in ms. */
+export function windowInMemoryOf({ program, long }: Leaf): number {
+  return long === undefined ? program.rangeMs + program.offsetMs : UNSEALED_MS;
 }
 
-/** Returns how far before an evaluation the leaves need samples, in ms. */
+/** Returns how far before an evaluation the leaves need samples in memory, in ms. */
 export function reachOf(leaves: readonly Leaf[]): number {
-  return Math.max(
-    0,
-    ...leaves.map(({ program: { rangeMs, offsetMs, activityWindowMs = 0 } }) =>
-      Math.max(rangeMs + offsetMs, activityWindowMs),
-    ),
-  );
+  return Math.max(0, ...leaves.map((leaf) => Math.max(windowInMemoryOf(leaf), leaf.program.activityWindowMs ?? 0)));
 }
 
-/** Returns the length of history that a window and its dependencies need, in ms. */
-export function windowReachOf({ leaves, reads }: RecordedWindow): number {
-  const leafReaches = [...leaves.values()].map(({ program }) => program.rangeMs + program.offsetMs);
-  return Math.max(...leafReaches) + Math.max(0, ...[...reads].map(windowReachOf));
+/** Returns how far before an evaluation the leaves read parts, in ms. It is 0 if no window is long. */
+export function longReachOf(leaves: readonly Leaf[]): number {
+  return Math.max(0, ...leaves.map(({ long }) => (long === undefined ? 0 : long.rangeMs + long.offsetMs)));
 }

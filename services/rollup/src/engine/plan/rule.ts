@@ -77,6 +77,14 @@ export function storable(elements: readonly Element[]): readonly Element[] {
   return elements.every(canStore) ? elements : elements.filter(canStore);
 }
 
+/** Whether a series has the name and the labels that a rule gives its output. */
+export function isRecordedAs({ record, labels }: RecordedAs, series: readonly Label[]): boolean {
+  const valueOf = (name: string): string => series.find((label) => label.name === name)?.value ?? '';
+  return (
+    (record === '' || valueOf(METRIC_NAME) === record) && labels.every(({ name, value }) => valueOf(name) === value)
+  );
+}
+
 /** Whether a rule's output may match, judging by its name and the labels whose values are fixed. */
 export function mayRecord(rule: RecordingRule, matchers: Selector['matchers']): boolean {
   return matchers.every(({ name, matches }) => {
@@ -98,7 +106,7 @@ function fixedValue(expression: Expression, label: string): string | undefined {
 /** Returns the subexpressions from which all results inherit a label. */
 function sourcesOf(expression: Expression, label: string): readonly Expression[] {
   if (expression.kind === 'aggregation') return preservesLabel(expression, label) ? [expression.body] : [];
-  if (expression.kind === 'negation') return [expression.body];
+  if (expression.kind === 'negation' || expression.kind === 'subquery') return [expression.body];
   if (expression.kind === 'call') return label === 'le' || CHANGE_LABELS.test(expression.name) ? [] : expression.args;
   return expression.kind === 'binary' ? matchedSides(expression, label) : [];
 }
@@ -118,4 +126,25 @@ function matchedSides(
 
 function preservesLabel({ operator, grouping }: Aggregation, label: string): boolean {
   return operator !== 'count_values' && grouping.labels.includes(label) === (grouping.mode === 'by');
+}
+
+export function collectSelectors(expression: Expression): readonly Selector[] {
+  switch (expression.kind) {
+    case 'selector':
+      return [expression];
+    case 'number':
+    case 'string':
+      return [];
+    case 'call':
+      return expression.args.flatMap(collectSelectors);
+    case 'binary':
+      return [expression.left, expression.right].flatMap(collectSelectors);
+    case 'aggregation':
+      return [...(expression.parameter === undefined ? [] : [expression.parameter]), expression.body].flatMap(
+        collectSelectors,
+      );
+    case 'subquery':
+    case 'negation':
+      return collectSelectors(expression.body);
+  }
 }

@@ -4,9 +4,9 @@ import type { Matcher } from '@tandem/prometheus/series';
 import type { Value } from '../value.ts';
 import { applyOperator, arithmeticOf, comparisonOf } from '../vector/binary-operators.ts';
 import { mapperOf } from '../vector/value-functions.ts';
-import { rangeFunctionOf } from '../window/range-functions.ts';
-import type { WindowSamples } from '../window/sample-store.ts';
-import type { Samples, TimeRange } from '../window/samples.ts';
+import { needsEverySample, rangeFunctionOf } from '../window/range-functions.ts';
+import type { Samples, TimeRange, WindowSamples } from '../window/samples.ts';
+import type { SeriesWindow } from '../window/summary.ts';
 
 /** Computes the value of one series from its own samples. */
 export interface SeriesProgram {
@@ -22,7 +22,9 @@ export interface SeriesProgram {
   readonly activityWindowMs?: number;
   /** Returns the samples to aggregate. It is set only when aggregating individual samples rather than series. */
   readonly samplesOf?: (window: WindowSamples, range: TimeRange) => Samples;
-  evaluate(window: WindowSamples, range: TimeRange, timeMs: number): Value | undefined;
+  /** Whether a summary cannot stand in for the samples of a long window. */
+  readonly needsEverySample?: boolean;
+  evaluate(window: SeriesWindow, range: TimeRange, timeMs: number): Value | undefined;
 }
 
 /** Prometheus' default lookback for instant selectors. */
@@ -44,7 +46,7 @@ export function compileSeriesProgram(expression: Expression): SeriesProgram | un
 /** Builds a program that applies a function to the window of each selected series. */
 function selectorProgram(
   selector: Selector,
-  rest: Pick<SeriesProgram, 'evaluate' | 'nameless'> & { readonly rangeMs: number },
+  rest: Pick<SeriesProgram, 'evaluate' | 'nameless' | 'rangeMs' | 'needsEverySample'>,
 ): SeriesProgram | undefined {
   if (selector.at !== undefined) return undefined;
   return { matchers: selector.matchers, metric: metricOf(selector), offsetMs: selector.offsetMs ?? 0, ...rest };
@@ -89,6 +91,7 @@ function compileRangeFunction({ name, args }: Call): SeriesProgram | undefined {
     rangeMs: selector.rangeMs ?? 0,
     // `last_over_time` returns an original sample, so it keeps the metric name.
     nameless: name !== 'last_over_time',
+    needsEverySample: needsEverySample(name),
     evaluate: (window, range, timeMs) => compute(window, range, parameter(timeMs)),
   });
 }

@@ -9,14 +9,19 @@ import {
   ValueLists,
 } from '../aggregate/aggregator.ts';
 import { filterLabels, labelsKey, WITHOUT_NAME } from '../labels/grouping.ts';
+import type { PastWindow } from '../parts/past-window.ts';
+import { keyOfWindow, sealedUntil } from '../parts/spans.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { Value } from '../value.ts';
-import type { SampleStore, WindowSamples } from '../window/sample-store.ts';
-import type { Samples } from '../window/samples.ts';
+import type { SampleStore } from '../window/sample-store.ts';
+import { clearWindow, type Samples } from '../window/samples.ts';
+import type { SeriesWindow } from '../window/summary.ts';
 
 /** The series that a leaf selects in one source partition, and their groups. */
 export class LeafState {
   readonly leaf: Leaf;
+  /** Identifies the leaf's window, if that is long. */
+  readonly longWindowKey: string | undefined;
   readonly #aggregator: PartialBuilder;
   /** Parallel lists of series ids and their group indexes. */
   readonly #members = new Int32List();
@@ -26,6 +31,7 @@ export class LeafState {
 
   constructor(leaf: Leaf) {
     this.leaf = leaf;
+    this.longWindowKey = leaf.long && keyOfWindow(leaf.long);
     const { operator = 'sum' } = leaf.aggregation ?? {};
     this.#aggregator = operator === ALL_VALUES ? new ValueLists() : new Aggregator(operator);
   }
@@ -57,17 +63,21 @@ export class LeafState {
     return program.nameless ? filterLabels(relabeled, WITHOUT_NAME) : relabeled;
   }
 
-  evaluate(timeMs: number, store: SampleStore, window: WindowSamples): readonly GroupPartial[] {
-    const { program, aggregation } = this.leaf;
+  /** @param window a buffer to read into */
+  evaluate(timeMs: number, store: SampleStore, window: SeriesWindow, past?: PastWindow): readonly GroupPartial[] {
+    const { program, aggregation, long } = this.leaf;
     const toMs = timeMs - program.offsetMs;
     const range = { fromMs: toMs - program.rangeMs, toMs };
+    const recent = long === undefined ? range : { fromMs: Math.max(range.fromMs, sealedUntil(timeMs)), toMs };
     this.#aggregator.clear(this.#groups.length);
     const singles: GroupPartial[] = [];
     for (let index = 0; index < this.#members.length; index++) {
       const series = this.#members.at(index);
-      if (store.newestMs(series) <= range.fromMs) continue;
-      store.read(series, range, window);
-      if (window.floats.length === 0 && window.histograms.length === 0) continue;
+      clearWindow(window);
+      window.middle = undefined;
+      past?.read(series, range, window);
+      if (store.newestMs(series) > recent.fromMs && toMs > recent.fromMs) store.read(series, recent, window);
+      if (isEmpty(window)) continue;
       const group = this.#memberGroups.at(index);
       if (program.samplesOf !== undefined) {
         this.#addSamples(group, program.samplesOf(window, range));
@@ -124,6 +134,10 @@ export class LeafState {
       this.#aggregator.partialsOf(group).map((partial) => ({ labels, partial })),
     );
   }
+}
+
+function isEmpty({ floats, histograms, middle }: SeriesWindow): boolean {
+  return floats.length === 0 && histograms.length === 0 && middle === undefined;
 }
 
 /** Wraps a single value as a partial. */

@@ -1,6 +1,6 @@
-import type { PlannedGroup } from '../plan/plan-groups.ts';
+import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 
-interface Evaluation {
+export interface Evaluation {
   readonly group: PlannedGroup;
   /** Unix ms. */
   readonly timeMs: number;
@@ -43,7 +43,8 @@ export class Schedule {
     this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
     this.#watermarkMs = watermarkMs;
     const startMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
-    this.#lastMs = groups.map(({ id, group }) => {
+    this.#lastMs = groups.map((group) => {
+      const { id } = group;
       const progress = emittedMs?.get(id);
       if (progress !== undefined) return progress;
       const due = startMs === undefined ? undefined : lastDue(group, startMs);
@@ -59,10 +60,9 @@ export class Schedule {
     const due: Evaluation[] = [];
     this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, watermarkMs);
     for (const [index, planned] of this.#groups.entries()) {
-      const { intervalMs } = planned.group;
-      const untilMs = lastDue(planned.group, watermarkMs);
+      const untilMs = lastDue(planned, watermarkMs);
       const lastMs = this.#lastMs[index] ?? untilMs;
-      for (let timeMs = lastMs + intervalMs; timeMs <= untilMs; timeMs += intervalMs) {
+      for (let timeMs = nextTick(planned, lastMs); timeMs <= untilMs; timeMs = nextTick(planned, timeMs)) {
         due.push({ group: planned, timeMs });
       }
       this.#lastMs[index] = Math.max(lastMs, untilMs);
@@ -89,7 +89,7 @@ export class Schedule {
 
   /** The time of the oldest evaluation still to come, Unix ms. */
   get oldestMs(): number {
-    const next = this.#groups.map(({ group }, index) => (this.#lastMs[index] ?? Infinity) + group.intervalMs);
+    const next = this.#groups.map((group, index) => nextTick(group, this.#lastMs[index] ?? Infinity));
     return Math.min(Infinity, ...next);
   }
 
@@ -103,10 +103,6 @@ export class Schedule {
   }
 }
 
-function lastDue(
-  { intervalMs, evaluationOffsetMs, queryOffsetMs }: PlannedGroup['group'],
-  watermarkMs: number,
-): number {
-  const intervals = Math.floor((watermarkMs - queryOffsetMs - evaluationOffsetMs) / intervalMs);
-  return intervals * intervalMs + evaluationOffsetMs;
+function lastDue(planned: PlannedGroup, watermarkMs: number): number {
+  return lastTick(planned, watermarkMs - planned.group.queryOffsetMs);
 }

@@ -2,11 +2,17 @@ import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { Int32List, type Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
-import type { Leaf } from '../plan/program.ts';
+import { ByteWriter } from '../parts/bytes.ts';
+import { writeChunk } from '../parts/chunk.ts';
+import { encodeName, nameToText, type PartSeries } from '../parts/part-series.ts';
+import type { PastWindow } from '../parts/past-window.ts';
+import { coverOf } from '../parts/spans.ts';
+import { type Leaf, windowInMemoryOf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../window/fingerprint-map.ts';
-import { SampleStore, type WindowSamples } from '../window/sample-store.ts';
-import { createSamples } from '../window/samples.ts';
+import { SampleStore } from '../window/sample-store.ts';
+import { clearWindow, createWindow, type TimeRange } from '../window/samples.ts';
+import type { SeriesWindow } from '../window/summary.ts';
 import { LeafState } from './leaf-state.ts';
 
 /** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
@@ -15,27 +21,22 @@ const UNSELECTED_TTL_MS = 3_600_000;
 /** The id of any series that no rule selects. */
 export const UNSELECTED = -1;
 
-/** One leaf's partials for one evaluation. */
-interface LeafPartials {
-  readonly leaf: Leaf;
-  readonly groups: readonly GroupPartial[];
-}
-
 /**
  * Keeps the windows of one tenant's selected series in a source partition, and evaluates leaves over them. Its results
  * depend only on the samples it was given and their order.
  */
 export class SourceStage {
+  /** The loaded past of long windows, by cover key. A series that one of them has stays open. */
+  readonly pastWindows = new Map<string, PastWindow>();
   readonly #store = new SampleStore();
-  readonly #window: WindowSamples = {
-    floats: createSamples(),
-    histograms: { length: 0, points: [] },
-    ended: false,
-    activeSinceMs: Infinity,
-  };
+  readonly #window: SeriesWindow = { ...createWindow(), middle: undefined };
+  /** The series that long windows select, by id. Parts need their names. */
+  readonly #named = new Map<number, { readonly high: number; readonly low: number; readonly name: string }>();
   /** The tenant's newest sample timestamp (Unix ms), including unselected series. */
   #lastSeenMs = -Infinity;
-  #leaves: readonly LeafState[] = [];
+  /** The leaves, by id. */
+  #leaves: ReadonlyMap<string, LeafState> = new Map();
+  readonly #leafNumbers = new Map<LeafState, number>();
   /** Leaves that name a single metric are indexed by that name. */
   readonly #byMetric = new Map<string, LeafState[]>();
   readonly #anyMetricLeaves: LeafState[] = [];
@@ -57,12 +58,14 @@ export class SourceStage {
   }
 
   #indexLeaves(leaves: readonly LeafState[]): void {
-    this.#leaves = leaves;
-    this.#maxWindowMs = Math.max(0, ...leaves.map(({ leaf: { program } }) => program.rangeMs + program.offsetMs));
+    this.#leaves = new Map(leaves.map((state) => [state.leaf.id, state]));
+    this.#maxWindowMs = Math.max(0, ...leaves.map(({ leaf }) => windowInMemoryOf(leaf)));
+    this.#leafNumbers.clear();
     this.#listByKey.clear();
     this.#byMetric.clear();
     this.#anyMetricLeaves.length = 0;
     for (const state of leaves) {
+      this.#leafNumbers.set(state, this.#leafNumbers.size);
       const { metric } = state.leaf.program;
       if (metric === undefined) this.#anyMetricLeaves.push(state);
       else this.#byMetric.set(metric, [...(this.#byMetric.get(metric) ?? []), state]);
@@ -90,8 +93,12 @@ export class SourceStage {
     return this.#ids.get(high, low);
   }
 
-  /** Registers a series and returns its id. The labels must be sorted by name. */
-  open(high: number, low: number, labels: readonly Label[]): number {
+  /**
+   * Registers a series and returns its id. The labels must be sorted by name.
+   *
+   * @param cluster the HA cluster that sent it, if any
+   */
+  open(high: number, low: number, labels: readonly Label[], cluster = ''): number {
     const list = this.#leafListIndex(labels);
     const selecting = this.#lists[list] ?? [];
     if (selecting.length === 0) {
@@ -104,6 +111,7 @@ export class SourceStage {
     this.#ids.set(high, low, series);
     this.#store.open(series);
     for (const leaf of selecting) leaf.join(series, labels);
+    if (selecting.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
     return series;
   }
 
@@ -126,22 +134,46 @@ export class SourceStage {
     return this.#leavesIn(series).map(({ leaf }) => leaf);
   }
 
-  /** Evaluates the given leaves at a time (Unix ms). */
-  evaluate(timeMs: number, leaves: ReadonlySet<Leaf>): readonly LeafPartials[] {
-    return this.#leaves
-      .filter(({ leaf }) => leaves.has(leaf))
-      .map((state) => ({ leaf: state.leaf, groups: state.evaluate(timeMs, this.#store, this.#window) }));
+  /** Whether a leaf with this long window selects a series. */
+  isInLongWindow(series: number, windowKey: string): boolean {
+    return this.#leavesIn(series).some(({ longWindowKey }) => longWindowKey === windowKey);
   }
 
-  /** Frees the samples that no evaluation from this time on needs, and closes series that become empty. */
-  sweep(timeMs: number): void {
-    const oldestMs = timeMs - this.#maxWindowMs;
+  /** Evaluates a leaf at a time (Unix ms). If its window is long, the cover must have been loaded. */
+  evaluate(timeMs: number, { id, long }: Leaf): readonly GroupPartial[] {
+    const past = long && this.pastWindows.get(coverOf(long, timeMs).key);
+    return this.#leaves.get(id)?.evaluate(timeMs, this.#store, this.#window, past) ?? [];
+  }
+
+  /** Yields the chunks of the series that long windows select. The data of each is valid until the next is yielded. */
+  *chunks(tenant: string, range: TimeRange): Generator<PartSeries, void, void> {
+    const [writer, window] = [new ByteWriter(), createWindow()];
+    for (const [series, { high, low, name }] of this.#named) {
+      clearWindow(window);
+      this.#store.read(series, range, window);
+      const staleTimesMs = this.#store.staleTimes(series, range);
+      const samples = window.floats.length + window.histograms.length;
+      if (samples + staleTimesMs.length === 0) continue;
+      writer.length = 0;
+      writeChunk(writer, window, staleTimesMs);
+      yield { tenant, high, low, samples, name: encodeName(name), data: writer.written };
+    }
+  }
+
+  /**
+   * Frees the samples that no evaluation from this time on needs, and closes series that become empty.
+   *
+   * @param keepAfterMs newer samples stay in any case
+   */
+  sweep(timeMs: number, keepAfterMs = Infinity): void {
+    const oldestMs = Math.min(timeMs - this.#maxWindowMs, keepAfterMs);
+    const pastWindows = [...this.pastWindows.values()];
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
     this.#ids.prune((series) => {
       if (series === UNSELECTED) return forgetsUnselected;
-      if (this.#store.newestMs(series) > oldestMs) {
+      if (this.#store.newestMs(series) > oldestMs || pastWindows.some((past) => past.has(series))) {
         this.#store.dropBefore(series, oldestMs);
         return false;
       }
@@ -151,10 +183,12 @@ export class SourceStage {
     this.#compactClosed();
   }
 
-  /** Keeps only the given leaves and the series that they select. */
-  retain(leaves: ReadonlySet<Leaf>): void {
-    this.#indexLeaves(this.#leaves.filter(({ leaf }) => leaves.has(leaf)));
-    this.#lists = this.#lists.map((list) => list.filter(({ leaf }) => leaves.has(leaf)));
+  /** Keeps only the leaves with these ids and the series that they select. */
+  retain(ids: ReadonlySet<string>): void {
+    const isKept = ({ leaf }: LeafState): boolean => ids.has(leaf.id);
+    this.#indexLeaves([...this.#leaves.values()].filter(isKept));
+    this.#lists = this.#lists.map((list) => list.filter(isKept));
+    for (const series of this.#named.keys()) if (!this.#leavesIn(series).some(isLong)) this.#named.delete(series);
     this.#ids.prune((series) => {
       if (series === UNSELECTED || this.#leavesIn(series).length > 0) return false;
       this.#close(series);
@@ -169,13 +203,14 @@ export class SourceStage {
 
   #close(series: number): void {
     this.#store.close(series);
+    this.#named.delete(series);
     this.#closed.add(series);
   }
 
   /** Leaves skip closed series, so they are compacted only once there are many. */
   #compactClosed(): void {
     if (this.#closed.size * 8 <= this.series) return;
-    for (const leaf of this.#leaves) leaf.sweep((series) => this.#closed.has(series));
+    for (const leaf of this.#leaves.values()) leaf.sweep((series) => this.#closed.has(series));
     for (const series of this.#closed) this.#free.push(series);
     this.#closed.clear();
   }
@@ -185,10 +220,14 @@ export class SourceStage {
     const values = new Map(labels.map(({ name, value }) => [name, value]));
     const named = this.#byMetric.get(values.get('__name__') ?? '') ?? [];
     const selecting = [...named, ...this.#anyMetricLeaves].filter((leaf) => leaf.selects(labels, values));
-    const key = selecting.map((leaf) => this.#leaves.indexOf(leaf)).join();
+    const key = selecting.map((leaf) => this.#leafNumbers.get(leaf)).join();
     const existing = this.#listByKey.get(key);
     if (existing !== undefined) return existing;
     this.#listByKey.set(key, this.#lists.push(selecting) - 1);
     return this.#lists.length - 1;
   }
+}
+
+function isLong({ leaf }: LeafState): boolean {
+  return leaf.long !== undefined;
 }

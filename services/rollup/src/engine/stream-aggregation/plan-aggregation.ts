@@ -4,7 +4,7 @@ import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheu
 
 import { ALL_VALUES } from '../aggregate/aggregator.ts';
 import { isSelected, type LabelFilter } from '../labels/grouping.ts';
-import type { PlannedGroup, PlannedRule } from '../plan/plan-groups.ts';
+import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
 import type { Inputs, Leaf, VectorProgram } from '../plan/program.ts';
 import type { Element } from '../value.ts';
 import { aggregate } from '../vector/aggregate.ts';
@@ -27,8 +27,8 @@ export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
     group: { name, file, intervalMs: window.intervalMs, evaluationOffsetMs: 0, queryOffsetMs, limit: 0 },
     rules,
     leaves: [...leaves.values()],
-    windows: [],
-    historyMs: 0,
+    historyLeaves: [],
+    stepsMs: [],
     isCumulative: outputs.some((output) => OUTPUTS[output.name].isCumulative),
   };
 }

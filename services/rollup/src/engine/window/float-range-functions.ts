@@ -67,11 +67,14 @@ function countSteps({ length, values }: Samples, predicate: (previous: number, v
 
 /** Computes `irate` and `idelta` from the last two samples. */
 function lastStep({ length, times, values }: Samples, isRate: boolean): number | undefined {
-  const [previous, last] = [values[length - 2] ?? NaN, values[length - 1] ?? NaN];
-  const seconds = ((times[length - 1] ?? 0) - (times[length - 2] ?? 0)) / 1000;
-  if (length < 2 || seconds === 0) return undefined;
+  if (length < 2) return undefined;
+  const stepMs = (times[length - 1] ?? 0) - (times[length - 2] ?? 0);
+  return instantChange(values[length - 2] ?? NaN, values[length - 1] ?? NaN, stepMs, isRate);
+}
+
+export function instantChange(previous: number, last: number, stepMs: number, isRate: boolean): number {
   if (!isRate) return last - previous;
-  return (last < previous ? last : last - previous) / seconds;
+  return (last < previous ? last : last - previous) / (stepMs / 1000);
 }
 
 /** Fits a least-squares line, and returns its slope per second and its value at a time. */
@@ -143,40 +146,44 @@ function increase({ length, values }: Samples, isCounter: boolean): number {
   return total;
 }
 
+/** Tells `rate`, `increase` and `delta` apart. */
+export interface RateKind {
+  readonly isCounter: boolean;
+  readonly perSecond: boolean;
+}
+
+/** At least two samples, the first value, and the increase from there to the last. */
+interface Growth {
+  readonly firstMs: number;
+  readonly lastMs: number;
+  readonly samples: number;
+  readonly first: number;
+  readonly grown: number;
+}
+
 /**
  * Returns the factor that extrapolates the sampled interval to the range. It extends to a boundary if a sample is
  * close to it, and otherwise by half the average sample interval. A counter is never extrapolated below 0.
- *
- * @param startValue a counter's first value and increase, which determine where it would have been 0
  */
-export function extrapolationFactor(
-  { fromMs, toMs }: TimeRange,
-  seen: { readonly firstMs: number; readonly lastMs: number; readonly samples: number },
-  startValue?: { readonly first: number; readonly grown: number },
-): number {
-  const seenS = (seen.lastMs - seen.firstMs) / 1000;
-  const distanceS = seenS / (seen.samples - 1);
-  let toStartS = (seen.firstMs - fromMs) / 1000;
-  let toEndS = (toMs - seen.lastMs) / 1000;
+export function extrapolate({ fromMs, toMs }: TimeRange, growth: Growth, { isCounter, perSecond }: RateKind): number {
+  const { firstMs, lastMs, samples, first, grown } = growth;
+  const seenS = (lastMs - firstMs) / 1000;
+  const distanceS = seenS / (samples - 1);
+  let toStartS = (firstMs - fromMs) / 1000;
+  let toEndS = (toMs - lastMs) / 1000;
   const threshold = distanceS * 1.1;
   if (toStartS >= threshold) toStartS = distanceS / 2;
-  if (startValue !== undefined && startValue.grown > 0 && startValue.first >= 0) {
-    toStartS = Math.min(toStartS, seenS * (startValue.first / startValue.grown));
-  }
+  if (isCounter && grown > 0 && first >= 0) toStartS = Math.min(toStartS, seenS * (first / grown));
   if (toEndS >= threshold) toEndS = distanceS / 2;
-  return seenS === 0 ? 1 : (seenS + toStartS + toEndS) / seenS;
+  const factor = (seenS + toStartS + toEndS) / seenS;
+  return perSecond ? factor / ((toMs - fromMs) / 1000) : factor;
 }
 
 /** Computes `rate`, `increase` and `delta`, which need at least two samples. */
-function extrapolated(
-  samples: Samples,
-  range: TimeRange,
-  { isCounter, perSecond }: { readonly isCounter: boolean; readonly perSecond: boolean },
-): number | undefined {
+function extrapolated(samples: Samples, range: TimeRange, kind: RateKind): number | undefined {
   const { length, times, values } = samples;
   if (length < 2) return undefined;
-  const grown = increase(samples, isCounter);
-  const seen = { firstMs: times[0] ?? 0, lastMs: times[length - 1] ?? 0, samples: length };
-  const factor = extrapolationFactor(range, seen, isCounter ? { first: values[0] ?? NaN, grown } : undefined);
-  return grown * (perSecond ? factor / ((range.toMs - range.fromMs) / 1000) : factor);
+  const grown = increase(samples, kind.isCounter);
+  const [firstMs, lastMs] = [times[0] ?? 0, times[length - 1] ?? 0];
+  return grown * extrapolate(range, { firstMs, lastMs, samples: length, first: values[0] ?? NaN, grown }, kind);
 }

@@ -1,17 +1,7 @@
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
 
 import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS } from './block-pool.ts';
-import type { HistogramSamples, Samples, TimeRange } from './samples.ts';
-
-/** A reusable buffer that `SampleStore.read` fills. */
-export interface WindowSamples {
-  readonly floats: Samples;
-  readonly histograms: HistogramSamples;
-  /** Whether the newest entry in the range is a stale marker. */
-  ended: boolean;
-  /** The time since which the tenant has been continuously active, Unix ms. */
-  activeSinceMs: number;
-}
+import type { HistogramSamples, TimeRange, WindowSamples } from './samples.ts';
 
 /**
  * Stores the recent samples of many series by id, in blocks that are freed as they expire. A sample takes 8 bytes, or
@@ -60,14 +50,33 @@ export class SampleStore {
     return slot !== undefined;
   }
 
+  /** Appends the samples in a range to a window. */
   read(series: number, range: TimeRange, into: WindowSamples): void {
-    into.floats.length = 0;
-    into.histograms.length = 0;
-    into.ended = false;
-    let block = this.#first[series] ?? NO_BLOCK;
+    let block = this.#blockAt(series, range.fromMs);
     while (block !== NO_BLOCK && this.#readBlock(block, range, into)) {
       block = this.#pool.next(block);
     }
+  }
+
+  /** Returns the times of the stale markers in a range, Unix ms. */
+  staleTimes(series: number, { fromMs, toMs }: TimeRange): readonly number[] {
+    const times: number[] = [];
+    for (let block = this.#blockAt(series, fromMs); block !== NO_BLOCK; block = this.#pool.next(block)) {
+      if (this.#pool.kindOf(block) !== STALE_MARKERS) continue;
+      for (let index = 0; index < this.#pool.countOf(block); index++) times.push(this.#pool.timeOf(block, index));
+    }
+    return times.filter((timeMs) => timeMs > fromMs && timeMs <= toMs);
+  }
+
+  /** Returns the last block that begins at or before a time, or the first block. */
+  #blockAt(series: number, timeMs: number): number {
+    let block = this.#first[series] ?? NO_BLOCK;
+    if (block === NO_BLOCK) return block;
+    for (let next = this.#pool.next(block); next !== NO_BLOCK; next = this.#pool.next(next)) {
+      if (this.#pool.timeOf(next, 0) > timeMs) break;
+      block = next;
+    }
+    return block;
   }
 
   /** Frees the blocks whose samples are all older than a time. */

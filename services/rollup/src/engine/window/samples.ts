@@ -1,4 +1,4 @@
-import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import type { HistogramPoint } from './histogram-summary.ts';
 
 /**
  * The float samples of one series in time order, without stale markers. The buffers are reused, so they are valid only
@@ -11,12 +11,6 @@ export interface Samples {
   values: Float64Array;
 }
 
-export interface HistogramPoint {
-  /** Unix ms. */
-  readonly timeMs: number;
-  readonly histogram: FloatHistogram;
-}
-
 /** A reusable buffer of native histograms. Only the first `length` points are valid. */
 export interface HistogramSamples {
   length: number;
@@ -25,6 +19,26 @@ export interface HistogramSamples {
 
 export function createSamples(): Samples {
   return { length: 0, times: new Float64Array(64), values: new Float64Array(64) };
+}
+
+/** A reusable buffer for the samples of one series in a range. */
+export interface WindowSamples {
+  readonly floats: Samples;
+  readonly histograms: HistogramSamples;
+  /** Whether the newest entry in the range is a stale marker. */
+  ended: boolean;
+  /** The time since which the tenant has been continuously active, Unix ms. */
+  activeSinceMs: number;
+}
+
+export function createWindow(): WindowSamples {
+  return { floats: createSamples(), histograms: { length: 0, points: [] }, ended: false, activeSinceMs: Infinity };
+}
+
+export function clearWindow(window: WindowSamples): void {
+  window.floats.length = 0;
+  window.histograms.length = 0;
+  window.ended = false;
 }
 
 /** Grows the buffers to fit `more` additional samples. */

@@ -1,10 +1,9 @@
 import { Decoding, DecodingAborted, FAILED, isNull, type Problem, readDocument } from '@tandem/alertmanager/go-yaml';
 import { METRIC_NAME, metricOf } from '@tandem/prometheus/promql';
 import { chainRelabelings, type Relabeling } from '@tandem/prometheus/relabel';
-import { fingerprintOf, toHex } from '@tandem/prometheus/series';
+import { fingerprintOf, formatPrometheusDuration, toHex } from '@tandem/prometheus/series';
 
-import { windowTooLong } from '../../engine/plan/compile-leaf.ts';
-import type { PlannedGroup } from '../../engine/plan/plan-groups.ts';
+import type { PlannedGroup } from '../../engine/plan/planned-group.ts';
 import { planAggregation } from '../../engine/stream-aggregation/plan-aggregation.ts';
 import type { OutputName, StreamAggregation } from '../../engine/stream-aggregation/stream-aggregation.ts';
 import { refuserOf } from '../check-rules.ts';
@@ -240,4 +239,11 @@ function substitute(text: string, env: Readonly<Record<string, string | undefine
     return '';
   });
   return problems.length === 0 ? { ok: true, text: substituted } : { ok: false, problems };
+}
+
+/** Names the setting that would allow a window. Aggregations need every sample, so all of it stays in memory. */
+function windowTooLong(neededMs: number, maxWindowMs: number): string {
+  const needed = formatPrometheusDuration(neededMs);
+  const remedy = `set rollup.max_window to ${needed} (--max-window=${needed} for tandem check)`;
+  return `needs ${needed} of samples, but the longest window is ${formatPrometheusDuration(maxWindowMs)}: ${remedy}`;
 }

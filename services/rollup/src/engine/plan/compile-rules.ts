@@ -1,0 +1,93 @@
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+
+import { except, intersect, type LabelFilter, NO_LABELS, WITHOUT_NAME } from '../labels/grouping.ts';
+import { compileResult } from './compile-vector.ts';
+import { readsRefused } from './inline-rules.ts';
+import type { VectorProgram } from './program.ts';
+import type { RuleGraph, RuleNode } from './rule-graph.ts';
+import { collectSelectors, type RecordingRule, type Refusal } from './rule.ts';
+import { type Dependencies, emptyDependencies, PlanRefusal, refuse, type Scope } from './scope.ts';
+import { hideName } from './subqueries.ts';
+
+/** Every step costs a record for each pair of partitions. */
+const MIN_STEP_MS = 1000;
+
+export interface CompiledRule extends Dependencies {
+  readonly node: RuleNode;
+  readonly program: VectorProgram;
+}
+
+interface CompiledRules {
+  /** The rules that can be computed, with their subqueries, in evaluation order. */
+  readonly compiled: readonly CompiledRule[];
+  readonly refusals: ReadonlyMap<RecordingRule, Refusal>;
+}
+
+/** Compiles all rules. A rule is refused together with its subqueries, and with every rule that reads it. */
+export function compileRules(common: Pick<Scope, 'graph' | 'isAggregated' | 'maxWindowMs'>): CompiledRules {
+  const refusals = new Map<RecordingRule, Refusal>();
+  const compiled = common.graph.nodes.flatMap((node): readonly CompiledRule[] => {
+    const dependencies = emptyDependencies();
+    const scope = { ...common, node, dependencies, partitionBy: widestPartitioning(node, common.graph) };
+    try {
+      return [{ node, program: 'stepMs' in node.rule ? compileSubquery(scope) : compileRule(scope), ...dependencies }];
+    } catch (error) {
+      if (!(error instanceof PlanRefusal)) throw error;
+      if (!refusals.has(node.written)) refusals.set(node.written, { reason: error.message, span: error.span });
+      return [];
+    }
+  });
+  while (refuseReaders(common.graph, refusals));
+  return { compiled: compiled.filter(({ node }) => !refusals.has(node.written)), refusals };
+}
+
+function widestPartitioning(node: RuleNode, graph: RuleGraph): LabelFilter {
+  // A limit applies to a rule's whole output, so all of it must go to one merge partition.
+  if (node.group.limit > 0 || graph.isAtHome(node)) return NO_LABELS;
+  return except(WITHOUT_NAME, [METRIC_NAME, ...node.rule.labels.map(({ name }) => name)]);
+}
+
+/**
+ * Compiles a rule so that all its leaves are partitioned by the labels that every one of them allows. A leaf could
+ * often be spread wider, but its results would then not be in the same partition as the others'.
+ */
+function compileRule(scope: Scope): VectorProgram {
+  const { expression } = scope.node.rule;
+  const trial = emptyDependencies();
+  compileResult(expression, { ...scope, dependencies: trial });
+  const partitionBy = [...trial.leaves.values()].reduce(
+    (common, leaf) => intersect(common, leaf.partitionBy),
+    scope.partitionBy,
+  );
+  return compileResult(expression, { ...scope, partitionBy });
+}
+
+function compileSubquery(scope: Scope): VectorProgram {
+  const { node, graph } = scope;
+  if (node.intervalMs < MIN_STEP_MS) refuse('the step of a subquery must be 1s or longer', node.rule.expression);
+  // Prometheus computes past steps again at each evaluation, when later rules have run. Here each step runs once.
+  for (const selector of collectSelectors(node.rule.expression)) {
+    const later = graph.readingOf(selector).sources.find(({ order }) => order > node.order);
+    if (later === undefined) continue;
+    const { record, line } = later.rule;
+    const remedy = later.written === node.written ? 'record under another name' : 'move that rule before this one';
+    const where = `${later.group.file}:${line}`;
+    refuse(`a subquery reads "${record}" before it is recorded (${where}): use a plain range, or ${remedy}`, selector);
+  }
+  const program = compileRule(scope);
+  return (inputs) => program(inputs).map(({ labels, value }) => ({ labels: hideName(labels), value }));
+}
+
+/** Refuses the rules that read a refused rule, and returns whether there were any. */
+function refuseReaders(graph: RuleGraph, refusals: Map<RecordingRule, Refusal>): boolean {
+  const before = refusals.size;
+  for (const { rule, written } of graph.nodes) {
+    for (const selector of collectSelectors(rule.expression)) {
+      const source = graph.readingOf(selector).sources.find((other) => refusals.has(other.written));
+      if (source === undefined || refusals.has(written)) continue;
+      const reason = readsRefused(source.written.record, refusals.get(source.written)?.reason ?? '');
+      refusals.set(written, { reason, span: selector.span });
+    }
+  }
+  return refusals.size > before;
+}

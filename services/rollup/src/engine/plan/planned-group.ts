@@ -1,0 +1,79 @@
+import type { Expression } from '@tandem/prometheus/promql';
+
+import type { Leaf, VectorProgram } from './program.ts';
+import type { GroupSettings, RecordedAs } from './rule.ts';
+
+/** A rule that can be computed. */
+export interface PlannedRule {
+  /** The output of a stream aggregation has no expression. */
+  readonly rule: RecordedAs & { readonly text: string; readonly expression?: Expression };
+  readonly program: VectorProgram;
+  /** The leaves that the source stage computes for it, and those that read the history. */
+  readonly leaves?: readonly Leaf[];
+  readonly historyLeaves?: readonly Leaf[];
+  /** Whether its output goes into the history, because rules read it from there. */
+  readonly isInHistory?: boolean;
+  /** Its subqueries, inner ones first. */
+  readonly subqueries?: readonly PlannedSubquery[];
+}
+
+/** The body of a subquery. It is recorded into the history at every multiple of its step, just before its rule runs. */
+export interface PlannedSubquery extends PlannedRule {
+  readonly stepMs: number;
+}
+
+/** A group of rules that can be computed. */
+export interface PlannedGroup {
+  /** The id is the same on every instance and changes whenever a rule does. */
+  readonly id: string;
+  readonly group: GroupSettings;
+  readonly rules: readonly PlannedRule[];
+  /** The subexpressions that the source stage computes. */
+  readonly leaves: readonly Leaf[];
+  /** The subexpressions that the home partition computes from the history of recorded series. */
+  readonly historyLeaves: readonly Leaf[];
+  /** The steps of its subqueries. The group ticks at their multiples as well as at its own evaluations. */
+  readonly stepsMs: readonly number[];
+  /** Whether rules add to their previous output. */
+  readonly isCumulative: boolean;
+}
+
+/** Returns the `file;name` prefix of a group id, which stays the same when the rules change. */
+export function groupNameOf(id: string): string {
+  return id.slice(0, id.lastIndexOf(';'));
+}
+
+/** Whether a replay cannot reproduce the last output, so that a partition's next owner must read it back. */
+export function dependsOnOutput({ isCumulative, historyLeaves }: PlannedGroup): boolean {
+  return isCumulative || historyLeaves.length > 0;
+}
+
+/** Returns the last evaluation of a group's rules at or before a time, Unix ms. */
+export function lastEvaluation({ intervalMs, evaluationOffsetMs }: GroupSettings, timeMs: number): number {
+  return Math.floor((timeMs - evaluationOffsetMs) / intervalMs) * intervalMs + evaluationOffsetMs;
+}
+
+/** Returns the last evaluation or subquery step at or before a time. */
+export function lastTick({ group, stepsMs }: PlannedGroup, timeMs: number): number {
+  return Math.max(lastEvaluation(group, timeMs), ...stepsMs.map((stepMs) => Math.floor(timeMs / stepMs) * stepMs));
+}
+
+/** Returns the first evaluation or subquery step after a time. */
+export function nextTick({ group, stepsMs }: PlannedGroup, timeMs: number): number {
+  const steps = stepsMs.map((stepMs) => (Math.floor(timeMs / stepMs) + 1) * stepMs);
+  return Math.min(lastEvaluation(group, timeMs) + group.intervalMs, ...steps);
+}
+
+export function isEvaluation({ group }: PlannedGroup, tickMs: number): boolean {
+  return lastEvaluation(group, tickMs) === tickMs;
+}
+
+export function dueSubqueries({ subqueries = [] }: PlannedRule, tickMs: number): readonly PlannedSubquery[] {
+  return subqueries.filter(({ stepMs }) => tickMs % stepMs === 0);
+}
+
+/** Returns the rules and subqueries that run at a tick. */
+export function dueRules(planned: PlannedGroup, tickMs: number): readonly PlannedRule[] {
+  const withRules = isEvaluation(planned, tickMs);
+  return planned.rules.flatMap((rule) => [...dueSubqueries(rule, tickMs), ...(withRules ? [rule] : [])]);
+}

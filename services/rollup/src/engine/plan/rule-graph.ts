@@ -1,0 +1,117 @@
+import { metricOf, type Selector } from '@tandem/prometheus/promql';
+
+import { collectSelectors, mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
+import { expandSubqueries, isSubqueryMetric, type SubqueryRule } from './subqueries.ts';
+
+/** A recording rule or the hidden rule of a subquery. */
+export interface RuleNode {
+  /** The rule without subqueries. */
+  readonly rule: RecordingRule | SubqueryRule;
+  /** The rule as it was written. For a subquery it is the enclosing rule. */
+  readonly written: RecordingRule;
+  readonly group: RuleGroup;
+  /** Rules that run at the same time run in this order. */
+  readonly order: number;
+  readonly intervalMs: number;
+  readonly offsetMs: number;
+}
+
+/** Where the series of a selector come from. */
+export interface Reading {
+  /** The rules whose output it may select. */
+  readonly sources: readonly RuleNode[];
+  /** Whether it reads them from the history. Otherwise their expressions are inlined. */
+  readonly fromHistory: boolean;
+  /** Whether it also selects series of the stream. */
+  readonly fromStream: boolean;
+}
+
+const ONLY_STREAM: Reading = { sources: [], fromHistory: false, fromStream: true };
+
+/** Knows which rules read which, judging by metric names and by the labels whose values are fixed. */
+export class RuleGraph {
+  readonly nodes: readonly RuleNode[];
+  readonly #byMetric = new Map<string, RuleNode[]>();
+  readonly #readings = new Map<Selector, Reading>();
+  /** Metrics that the stream must have too, because a rule that records them reads nothing else by that name. */
+  readonly #alsoStreamed = new Set<string>();
+  readonly #readsHistory = new Set<RuleNode>();
+  readonly #inHistory = new Set<RuleNode>();
+
+  /** @param defaultStepMs the step of subqueries that have none */
+  constructor(groups: readonly RuleGroup[], defaultStepMs: number) {
+    this.nodes = groups
+      .flatMap((group) => group.rules.flatMap((written) => nodesOf(written, group, defaultStepMs)))
+      .map((node, order) => ({ ...node, order }));
+    for (const node of this.nodes) {
+      const { record } = node.rule;
+      if (record !== '') this.#byMetric.set(record, [...(this.#byMetric.get(record) ?? []), node]);
+    }
+    for (const node of this.nodes) if (this.#readsOnlyItself(node)) this.#alsoStreamed.add(node.rule.record);
+    for (const node of this.nodes) {
+      for (const selector of collectSelectors(node.rule.expression)) this.#connect(node, selector);
+    }
+  }
+
+  readingOf(selector: Selector): Reading {
+    return this.#readings.get(selector) ?? ONLY_STREAM;
+  }
+
+  /** Whether rules read a rule's output from the history. */
+  isInHistory(node: RuleNode): boolean {
+    return this.#inHistory.has(node);
+  }
+
+  /** The home partition keeps the history, so it evaluates the rules that write or read it. */
+  isAtHome(node: RuleNode): boolean {
+    return this.#inHistory.has(node) || this.#readsHistory.has(node);
+  }
+
+  /** Whether series of this name are taken from the stream even though a rule records it. */
+  isAlsoStreamed(metric: string): boolean {
+    return this.#alsoStreamed.has(metric);
+  }
+
+  #readsOnlyItself(node: RuleNode): boolean {
+    return collectSelectors(node.written.expression).some((selector) => {
+      if (metricOf(selector) !== node.written.record) return false;
+      return this.#sourcesOf(selector, node).every(({ written }) => written === node.written);
+    });
+  }
+
+  #sourcesOf(selector: Selector, reader: RuleNode): readonly RuleNode[] {
+    const metric = metricOf(selector);
+    if (metric !== undefined && isSubqueryMetric(metric)) {
+      return (this.#byMetric.get(metric) ?? []).filter(({ written }) => written === reader.written);
+    }
+    const named = metric === undefined ? [...this.#byMetric.values()].flat() : (this.#byMetric.get(metric) ?? []);
+    return named.filter(({ rule }) => !isSubqueryMetric(rule.record) && mayRecord(rule, selector.matchers));
+  }
+
+  #connect(reader: RuleNode, selector: Selector): void {
+    const sources = this.#sourcesOf(selector, reader);
+    if (sources.length === 0) return;
+    const metric = metricOf(selector);
+    const fromStream = metric === undefined || this.#alsoStreamed.has(metric);
+    const isInstant = selector.rangeMs === undefined && (selector.offsetMs ?? 0) === 0;
+    const fromHistory = fromStream || !isInstant || !sources.every((source) => this.#canInline(source, reader));
+    this.#readings.set(selector, { sources, fromHistory, fromStream });
+    if (!fromHistory) return;
+    this.#readsHistory.add(reader);
+    for (const source of sources) this.#inHistory.add(source);
+  }
+
+  /** A rule can be inlined if it runs just before its reader, and its result depends only on the stream. */
+  #canInline(source: RuleNode, reader: RuleNode): boolean {
+    const isSameTime = source.intervalMs === reader.intervalMs && source.offsetMs === reader.offsetMs;
+    return isSameTime && source.order < reader.order && !this.#readsHistory.has(source);
+  }
+}
+
+function nodesOf(written: RecordingRule, group: RuleGroup, defaultStepMs: number): readonly Omit<RuleNode, 'order'>[] {
+  const { rule, subqueries } = expandSubqueries(written, defaultStepMs);
+  return [
+    ...subqueries.map((subquery) => ({ rule: subquery, written, group, intervalMs: subquery.stepMs, offsetMs: 0 })),
+    { rule, written, group, intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs },
+  ];
+}

@@ -1,0 +1,69 @@
+// A subquery becomes a hidden rule that records its body at every step, and a range selector that reads that rule.
+import { type Expression, METRIC_NAME, type Subquery } from '@tandem/prometheus/promql';
+import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+
+import type { RecordingRule } from './rule.ts';
+
+const PREFIX = '__subquery_';
+/** This label keeps the metric name that a result of the body had. */
+const ORIGINAL_NAME = '__subquery_name__';
+
+/** The hidden rule of a subquery. Its text is that of the enclosing rule, to which the spans refer. */
+export interface SubqueryRule extends RecordingRule {
+  readonly stepMs: number;
+}
+
+export interface ExpandedRule {
+  /** The rule without subqueries. */
+  readonly rule: RecordingRule;
+  /** Inner ones come first. */
+  readonly subqueries: readonly SubqueryRule[];
+}
+
+/** @param defaultStepMs the step of `[1h:]`, which in Prometheus is the global evaluation interval */
+export function expandSubqueries(rule: RecordingRule, defaultStepMs: number): ExpandedRule {
+  const subqueries = new Map<string, SubqueryRule>();
+  const toSelector = ({ body, stepMs = defaultStepMs, ...window }: Subquery): Expression => {
+    const text = rule.text.slice(body.span.from, body.span.to);
+    // The name depends only on what is computed, so the steps outlast any other change to the rule.
+    const record = PREFIX + toHex(fingerprintOf([{ name: String(stepMs), value: text }]));
+    const expression = expand(body);
+    if (!subqueries.has(record)) subqueries.set(record, { ...rule, record, labels: [], expression, stepMs });
+    const matches = (name: string): boolean => name === record;
+    return { ...window, kind: 'selector', matchers: [{ type: '=', name: METRIC_NAME, value: record, matches }] };
+  };
+  const expand = (node: Expression): Expression =>
+    node.kind === 'subquery' ? toSelector(node) : mapChildren(node, expand);
+  const expression = expand(rule.expression);
+  return { rule: subqueries.size === 0 ? rule : { ...rule, expression }, subqueries: [...subqueries.values()] };
+}
+
+function mapChildren(node: Expression, map: (child: Expression) => Expression): Expression {
+  if (node.kind === 'call') return { ...node, args: node.args.map(map) };
+  if (node.kind === 'binary') return { ...node, left: map(node.left), right: map(node.right) };
+  if (node.kind === 'aggregation' && node.parameter !== undefined) {
+    return { ...node, parameter: map(node.parameter), body: map(node.body) };
+  }
+  return 'body' in node ? { ...node, body: map(node.body) } : node;
+}
+
+export function isSubqueryMetric(metric: string): boolean {
+  return metric.startsWith(PREFIX);
+}
+
+/** Moves the metric name out of the way of the hidden rule's name. */
+export function hideName(labels: readonly Label[]): readonly Label[] {
+  return rename(labels, METRIC_NAME, ORIGINAL_NAME);
+}
+
+/** Returns the labels that the body gave a series of the hidden rule. */
+export function restoreName(labels: readonly Label[]): readonly Label[] {
+  const others = labels.filter(({ name }) => name !== METRIC_NAME);
+  return rename(others, ORIGINAL_NAME, METRIC_NAME);
+}
+
+function rename(labels: readonly Label[], from: string, to: string): readonly Label[] {
+  return labels
+    .map((label) => (label.name === from ? { name: to, value: label.value } : label))
+    .sort((a, b) => compareText(a.name, b.name));
+}

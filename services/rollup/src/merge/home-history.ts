@@ -1,0 +1,104 @@
+import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
+import { isBody, isSubquerySteps } from '@tandem/records';
+
+import { HOME_PARTITION } from '../engine/merge/merge-stage.ts';
+import { RecordedHistory } from '../engine/merge/recorded-history.ts';
+import { dueRules, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { LongWindows } from '../parts/long-windows.ts';
+import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import { readerInto } from '../records/stage-reader.ts';
+import type { RollupSettings } from '../settings.ts';
+
+interface HomeHistoryOptions {
+  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+  readonly groups: readonly PlannedGroup[];
+  /** The newest evaluation that this partition has recorded (Unix ms), or −∞. */
+  readonly recordedMs: number;
+  readonly longWindows: LongWindows;
+  /** Commits the output so far. */
+  readonly commit: () => Promise<void>;
+  readonly signal: AbortSignal;
+  /** Called for a record or native histogram that cannot be decoded. */
+  readonly unreadable: (problem: string) => void;
+}
+
+/** Keeps the home partition's history equal to what is in `rollups` (see "Rules that read rules" in SPEC.md). */
+export class HomeHistory {
+  readonly #options: HomeHistoryOptions;
+  #history: RecordedHistory | undefined;
+  /** The time of the evaluation for which the history was read from the log. */
+  #readAtMs = -Infinity;
+  #newestMs: number;
+
+  constructor(options: HomeHistoryOptions) {
+    this.#options = options;
+    this.#newestMs = options.recordedMs;
+  }
+
+  /** The history, once an evaluation has needed it. */
+  get current(): RecordedHistory | undefined {
+    return this.#history;
+  }
+
+  /**
+   * Makes the history ready for a tick that has not been recorded.
+   *
+   * @param isFirst whether this version of the group has recorded nothing yet
+   */
+  async prepare(planned: PlannedGroup, timeMs: number, isFirst: boolean): Promise<void> {
+    const due = dueRules(planned, timeMs);
+    const leaves = due.flatMap(({ historyLeaves = [] }) => historyLeaves);
+    const isUsed = leaves.length > 0 || due.some(({ isInHistory }) => isInHistory);
+    // Other groups have their own query offset, so their times must not move the history on. Without any history,
+    // they let the parts of earlier rules expire.
+    if (!isUsed && this.#options.groups.some(({ historyLeaves }) => historyLeaves.length > 0)) return;
+    // Until a new reader starts, other partitions may have recorded the series that it reads.
+    const isBehind = isFirst && planned.historyLeaves.length > 0 && timeMs > this.#readAtMs;
+    if (this.#history === undefined || isBehind) this.#history = await this.#read(timeMs);
+    const { windows } = this.#history;
+    await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: timeMs });
+    if (timeMs <= this.#newestMs) return;
+    this.#newestMs = timeMs;
+    windows.sweep(timeMs);
+  }
+
+  /** Reads all partitions, because a rule moves to the home partition only when another begins to read it. */
+  async #read(timeMs: number): Promise<RecordedHistory> {
+    const { log, settings, groups, commit, signal } = this.#options;
+    const history = new RecordedHistory(groups);
+    this.#readAtMs = timeMs;
+    if (history.windows.reachMs === 0) return history;
+    await commit();
+    const { rollups: topic, partials } = settings.topics;
+    const lastMs = this.#newestMs === -Infinity ? timeMs : Math.min(timeMs, this.#newestMs);
+    const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
+    const all = Array.from({ length: await log.partitions(partials) }, (_, partition) => partition);
+    for (const partition of [...all.filter((other) => other !== HOME_PARTITION), HOME_PARTITION]) {
+      const from = await log.offsetAt(topic, partition, fromMs);
+      await readToBarrier(log, { topic, partition, signal }, from, (record) => this.#load(history, record));
+    }
+    // An aborted read leaves the history incomplete.
+    signal.throwIfAborted();
+    return history;
+  }
+
+  /** The most that the history's last evaluation can be older than that of another group. */
+  get #lagMs(): number {
+    const readers = this.#options.groups.filter(({ historyLeaves }) => historyLeaves.length > 0);
+    return Math.max(0, ...readers.map(({ group }) => group.intervalMs + group.queryOffsetMs));
+  }
+
+  #load({ windows }: RecordedHistory, record: LogRecord): void {
+    const { settings, unreadable } = this.#options;
+    if (!isRecorded(record)) return;
+    const problem = readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
+      readerInto(windows.stageOf(tenant), { cluster: '', unreadable }),
+    );
+    if (problem !== undefined) unreadable(problem);
+  }
+}
+
+function isRecorded({ headers }: LogRecord): boolean {
+  return isBody(headers) || isSubquerySteps(headers);
+}

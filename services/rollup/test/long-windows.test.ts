@@ -1,0 +1,151 @@
+import { describe, expect, test } from '@jest/globals';
+import type { SeriesInput } from '@tandem/remote-write';
+import { delay, Random, testSeed } from '@tandem/testing';
+
+import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, START_MS } from './pipeline.ts';
+
+const HOUR = 60 * MINUTE;
+const MINUTES = 14 * 60;
+const FUNCTIONS = `rate increase delta irate idelta changes resets sum_over_time avg_over_time min_over_time
+  max_over_time count_over_time last_over_time present_over_time stddev_over_time deriv`.split(/\s+/u);
+
+const RULES = {
+  groups: [
+    {
+      name: 'raw',
+      interval: '7m',
+      rules: [
+        ...FUNCTIONS.map((name) => ({ record: `${name}:9h`, expr: `${name}(requests_total[9h])` })),
+        { record: 'predicted', expr: 'predict_linear(requests_total[5h], 600)' },
+        { record: 'earlier', expr: 'requests_total offset 3h' },
+        { record: 'earlier:increase', expr: 'increase(requests_total[5h7m] offset 100m)' },
+        { record: 'median', expr: 'quantile_over_time(0.5, requests_total[3h])' },
+      ],
+    },
+    {
+      name: 'recorded',
+      interval: '2m',
+      rules: [
+        { record: 'job:rate', expr: 'sum by (job) (rate(requests_total[5m]))' },
+        { record: 'job:rate:avg', expr: 'avg_over_time(job:rate[10h])' },
+        { record: 'job:rate:peak', expr: 'max_over_time(sum by (job) (rate(requests_total[5m]))[6h:5m])' },
+        { record: 'evaluations', expr: '(sum(evaluations) + 1) or vector(1)' },
+      ],
+    },
+  ],
+};
+
+/** Returns a counter's samples by minute, with resets, gaps that begin with a stale marker, and maybe an early end. */
+function counterOf(random: Random): readonly SeriesInput['samples'][] {
+  const [first, last] = [random.between(-100, 200), random.between(300, 2 * MINUTES)];
+  const scale = random.next() < 0.5 ? 1 : 0.1;
+  let [total, gapUntil] = [0, 0];
+  return Array.from({ length: MINUTES }, (_, minute) => {
+    const timestampMs = START_MS + minute * MINUTE + (random.next() < 0.5 ? MINUTE : random.between(1, 999));
+    if (minute < first || minute > last || minute < gapUntil) return [];
+    if (random.next() < 0.005) {
+      gapUntil = minute + random.between(1, 120);
+      return [{ timestampMs, value: 0, stale: true }];
+    }
+    total = (random.next() < 0.01 ? 0 : total) + random.between(0, 9);
+    return [{ timestampMs, value: total * scale }];
+  });
+}
+
+type Disturbance = (pipeline: Pipeline, minute: number) => Promise<void> | void;
+
+async function run(maxWindowMs: number, disturb?: Disturbance): Promise<Pipeline> {
+  const random = new Random(testSeed());
+  const counters = Array.from({ length: 2 * PARTITIONS }, () => counterOf(random));
+  const pipeline = new Pipeline(RULES);
+  pipeline.change(RULES, maxWindowMs);
+  try {
+    await pipeline.startInstance();
+    for (let minute = 0; minute < MINUTES; minute++) {
+      await disturb?.(pipeline, minute);
+      pipeline.nowMs = START_MS + (minute + 1) * MINUTE;
+      await scrape(pipeline, counters, minute);
+      if (minute % 60 === 59 && !pipeline.isChanging) await pipeline.untilRecorded(pipeline.nowMs);
+    }
+  } finally {
+    await pipeline.endAll();
+  }
+  return pipeline;
+}
+
+async function scrape(
+  pipeline: Pipeline,
+  counters: readonly ReturnType<typeof counterOf>[],
+  minute: number,
+): Promise<void> {
+  const series = counters.map((samples, instance) => ({
+    labels: Object.entries({ __name__: 'requests_total', instance: String(instance), job: `j${instance % 2}` }).map(
+      ([name, value]) => ({ name, value }),
+    ),
+    samples: samples[minute] ?? [],
+  }));
+  const up = { labels: [{ name: '__name__', value: 'up' }], samples: [{ timestampMs: pipeline.nowMs, value: 1 }] };
+  for (let partition = 0; partition < PARTITIONS; partition++) {
+    const own = series.filter(({ samples }, instance) => instance % PARTITIONS === partition && samples.length > 0);
+    await pipeline.write(partition, [up, ...own]);
+    await pipeline.watermark(partition, pipeline.nowMs);
+  }
+}
+
+/** Lists the results that are missing, repeated, or differ by more than a relative tolerance. */
+function differences(actual: RecordedValues, expected: RecordedValues, tolerance: number): readonly string[] {
+  return [...new Set([...actual.keys(), ...expected.keys()])].flatMap((key) => {
+    const [ours = [], [theirs] = []] = [actual.get(key), expected.get(key)];
+    const [value] = ours;
+    // Slopes can cancel to almost nothing, so their error is relative to the samples.
+    const scale = /deriv|predicted/u.test(key) ? 1000 : 0;
+    const isClose =
+      typeof value === 'number' &&
+      typeof theirs === 'number' &&
+      Math.abs(value - theirs) <= tolerance * Math.max(scale, Math.abs(theirs));
+    return ours.length === 1 && (isClose || Object.is(value, theirs)) ? [] : [`${key}: ${ours.join()} ≠ ${theirs}`];
+  });
+}
+
+describe('windows that are kept in the log', () => {
+  test('give the numbers of windows in memory, and expire', async () => {
+    const [inLog, inMemory] = [await run(HOUR), await run(24 * HOUR)];
+    expect(inLog.recorded().size).toBeGreaterThan(10_000);
+    expect(differences(inLog.recorded(), inMemory.recorded(), 1e-12).slice(0, 9)).toEqual([]);
+    const index = (pipeline: Pipeline) => pipeline.storage.partition('window-index', 0).records;
+    expect(index(inMemory)).toEqual([]);
+    expect(index(inLog).some(({ value }) => value === null)).toBe(true);
+  });
+
+  test('give each number once and unchanged when instances are killed and partitions move', async () => {
+    const random = new Random(testSeed() + 1);
+    const disturbed = await run(HOUR, async (pipeline) => {
+      if (random.next() > 0.05) return;
+      if (pipeline.instances === 1 || random.next() < 0.3) await pipeline.startInstance();
+      if (pipeline.instances > 2 || random.next() < 0.7) await pipeline.endInstance('killed');
+    });
+    expect(differences(disturbed.recorded(), (await run(HOUR)).recorded(), 0).slice(0, 9)).toEqual([]);
+  });
+
+  test('outlast a reload that changes the other rules of their groups', async () => {
+    const added = { record: 'added', expr: 'sum(increase(requests_total[4h]))' };
+    const changed = {
+      groups: RULES.groups.map((group, at) => ({
+        ...group,
+        rules: [{ ...added, record: `added${at}` }, ...group.rules],
+      })),
+    };
+    const reloaded = await run(HOUR, async (pipeline, minute) => {
+      if (minute === 8 * 60) {
+        pipeline.change(changed);
+        pipeline.reload();
+      }
+      // The sources take up new rules on a timer, so the samples must not outrun them.
+      if (pipeline.isChanging) await delay(20);
+    });
+    const recorded = [...reloaded.recorded()];
+    expect(recorded.some(([key]) => key.includes('added0'))).toBe(true);
+    const unchanged = new Map(recorded.filter(([key]) => !key.includes('added')));
+    expect(differences(unchanged, (await run(HOUR)).recorded(), 0).slice(0, 9)).toEqual([]);
+  });
+});
