@@ -85,7 +85,11 @@ export class ActiveRules {
 
 /** Returns a key that is equal for configurations with the same rules. */
 function rulesKey({ groups }: RollupRules): string {
-  return JSON.stringify(groups.map(({ id, group }) => [id, group.queryOffsetMs]));
+  // The id of a leaf shows whether its window is long, which depends on `rollup.max_window`.
+  const keys = groups.map(({ id, group, leaves, historyLeaves }) => {
+    return [id, group.queryOffsetMs, [...leaves, ...historyLeaves].map((leaf) => leaf.id)];
+  });
+  return JSON.stringify(keys);
 }
 
 /** Gives all versions of a group the same query offset. Otherwise the new one might never catch up with the old. */

@@ -1,5 +1,6 @@
 export { createFederation, type Federation, type FederationOptions } from './federate/federation.ts';
 export { type FederationSettings, type RollupSettings } from './settings.ts';
+export { hasLongWindows } from './parts/long-windows.ts';
 export { type SeriesLayout } from './parts/series-owner.ts';
 export { ROLLUP_METRICS } from './metrics.ts';
 export { createRollup, type RollupOptions, type RollupService } from './rollup.ts';

@@ -50,6 +50,16 @@ export const ROLLUP_METRICS = {
     help: 'Series that rules select, by partition of deduped.',
     labels: ['partition'],
   }),
+  partBytes: counter({
+    name: 'tandem_rollup_long_window_written_bytes_total',
+    help: 'Bytes written for long windows, for series of the stream (source) or recorded series (history).',
+    labels: ['stage'],
+  }),
+  oldestPart: gauge({
+    name: 'tandem_rollup_long_window_oldest_timestamp_seconds',
+    help: 'Start of the oldest half hour of samples that is kept for long windows, in any partition. Windows that reach further back are not full.',
+    labels: ['stage'],
+  }),
   lagRecords: gauge({
     name: 'tandem_rollup_lag_records',
     help: 'Consumer lag in offsets, by partition of deduped.',

@@ -32,6 +32,8 @@ export interface RollupOptions {
 /** The service as a component of a process. */
 export interface RollupService {
   readonly name: 'rollup';
+  /** Reads the index of parts. From then on parts expire, even if no rule has a long window any more. */
+  loadParts(signal: AbortSignal): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<void>;
   /** Returns the reason the service is not ready, if any. */
@@ -54,7 +56,7 @@ export function createRollup(options: RollupOptions): RollupService {
   const rebuilding = new Set<Claim>();
   let hasCaughtUp = false;
   const stopping = new AbortController();
-  const parts = { index: new PartIndex(log, settings.topics.windowIndex), layout: options.layout };
+  const parts = createSharedParts(options);
   const join = ({ group, topic, run }: Stage): Promise<Membership> =>
     log.join({
       group,
@@ -75,6 +77,7 @@ export function createRollup(options: RollupOptions): RollupService {
     });
   return {
     name: 'rollup',
+    loadParts: (signal) => parts.index.refresh(signal),
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
@@ -93,6 +96,19 @@ export function createRollup(options: RollupOptions): RollupService {
         : `the windows of ${rebuilding.size} partitions are being rebuilt`;
     },
   };
+}
+
+function createSharedParts({ log, settings, layout, metrics }: RollupOptions): SharedParts {
+  const index = new PartIndex(log, settings.topics.windowIndex);
+  const { partBytes, oldestPart } = metrics.instruments(ROLLUP_METRICS);
+  metrics.beforeRender(() => {
+    for (const stage of ['source', 'history']) {
+      const oldestMs = index.oldestMs(stage);
+      if (oldestMs === Infinity) oldestPart.remove({ stage });
+      else oldestPart.set({ stage }, oldestMs / 1000);
+    }
+  });
+  return { index, layout, onWritten: (stage, bytes) => partBytes.inc({ stage }, bytes) };
 }
 
 /** Retires old versions of groups once every merge partition has recorded the new version. */

@@ -7,6 +7,7 @@ import {
   createCertificates,
   createTopics,
   delay,
+  freePort,
   kafkaProcess,
   type KafkaProcess,
   launchAlerts,
@@ -20,6 +21,7 @@ import {
   TokenServer,
   unsignedToken,
   until,
+  untilPasses,
   withKafkaAdmin,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
@@ -48,15 +50,15 @@ type Acl = typeof ALLOW_PREFIXED &
   Record<'resourceType' | 'operation', number>;
 
 /** The ACLs that the guide lists for a service, and no others. */
-function aclsOf(service: string): Acl[] {
+function aclsOf(service: string, row = service): Acl[] {
   const guide = readFileSync(join(ROOT, 'docs/guide.md'), 'utf8');
   const cells =
     guide
       .split('\n')
-      .find((line) => line.startsWith(`| ${service} `))
+      .find((line) => line.startsWith(`| ${row} `))
       ?.split('|')
       .slice(2) ?? [];
-  const [read = [], written = [], groups = []] = cells.map((cell) => cell.match(/\w+/gu) ?? []);
+  const [read = [], written = [], groups = []] = cells.map((cell) => cell.match(/[\w-]+/gu) ?? []);
   const allow = (operation: number, resourceType: number, names: readonly string[]): Acl[] =>
     names.map((name) => ({
       ...ALLOW_PREFIXED,
@@ -88,24 +90,33 @@ describeWith('a Kafka with ACLs and logins that expire', () => {
   const secured = (): readonly string[] => broker.secured[0]?.brokers ?? [];
   const configOf = (user: string): string => `
 stream: { driver: kafka, partitions: 1, kafka: { brokers: ${JSON.stringify(secured())}, sasl: { mechanism: plain, username: ${user}, password: horse } } }
+web: { enable_lifecycle: true }
 dedup: { watermark_delay: 10s }
 rollup: { rule_files: [rules.yml], evaluation_interval: 1s }
 ${forwardTo({ recorder: target })}
 `;
+  const createAllTopics = (): Promise<unknown> =>
+    createTopics(`stream: { driver: kafka, partitions: 1, kafka: { brokers: ${JSON.stringify(broker.brokers)} } }`);
+  const restartRollup = async (): Promise<void> => {
+    await peers.get('rollup')?.process.stop();
+    await peers.get('rollup')?.process.start();
+  };
+  const writeRule = (expr: string, cluster: string): void => {
+    const rules = [{ record: 'all', expr, labels: { cluster } }];
+    writeFileSync(join(folder.path, 'rules.yml'), JSON.stringify({ groups: [{ name: cluster, rules }] }));
+  };
 
   beforeAll(async () => {
     [broker, target] = await Promise.all([
       startKafka({ security: [{ sasl: 'PLAIN' }, { sasl: 'OAUTHBEARER' }], properties: PROPERTIES }),
       new Recorder().start(),
     ]);
-    await withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl: USERS.flatMap(aclsOf) }));
-    await createTopics(
-      `stream: { driver: kafka, partitions: 1, kafka: { brokers: ${JSON.stringify(broker.brokers)} } }`,
+    await withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl: USERS.flatMap((user) => aclsOf(user)) }));
+    await createAllTopics();
+    await withKafkaAdmin(broker.brokers, (admin) =>
+      admin.deleteTopics({ topics: ['tandem.windows', 'tandem.window-index'] }),
     );
-    writeFileSync(
-      join(folder.path, 'rules.yml'),
-      'groups: [{ name: g, rules: [{ record: all, expr: sum(steady), labels: { cluster: rolled } }] }]',
-    );
+    writeRule('sum(steady)', 'rolled');
     for (const command of SERVICES)
       peers.set(command, await launchTandem({ command, config: configOf(command), dir: folder.path }));
     sender = new SteadySender({ url: urlOf('ingest'), cluster: 'c', replica: 'a', intervalMs: 1000 }).start();
@@ -144,13 +155,56 @@ ${forwardTo({ recorder: target })}
     }
   });
 
-  test('the other services work with the ACLs that the guide lists', async () => {
+  test('the other services work with the ACLs that the guide lists, and without the topics of long windows', async () => {
     const output = (): string => [...peers.values()].map((peer) => peer.process.output.text).join('\n');
     await until(() => target.samples('c').size > 0 && target.samples('rolled').size > 0, {
       what: 'samples and roll-ups',
       detail: output,
     });
     expect(output()).not.toMatch(/authoriz/iu);
+  });
+
+  test('a start or reload with a long window is refused until its topics and ACLs exist', async () => {
+    const reload = async (): Promise<string> => {
+      const answer = await fetch(`${urlOf('rollup')}/-/reload`, { method: 'POST' });
+      return `${answer.status} ${await answer.text()}`;
+    };
+    const expectRefusal = async (reason: RegExp): Promise<void> => {
+      await untilPasses('the reload to be refused', async () => expect(await reload()).toMatch(reason));
+      const flags = ['--config.file=rollup.yaml', `--web.listen-address=127.0.0.1:${await freePort()}`];
+      const { exit, output } = await runTandem(['rollup', ...flags], { cwd: folder.path });
+      expect(exit.code).not.toBe(0);
+      expect(output).toMatch(reason);
+    };
+    const grant = (operation: number): Promise<unknown> => {
+      const acl = aclsOf('rollup', 'long windows').filter((one) => one.operation === operation);
+      return withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl }));
+    };
+    writeRule('sum(count_over_time(steady[1d]))', 'long');
+    await expectRefusal(/cannot keep windows longer.*tandem.windows, tandem.window-index missing: run/u);
+    await createAllTopics();
+    await expectRefusal(/cannot append.*ACL is missing: rollup needs Read and Write on tandem.windows and/u);
+    await grant(WRITE);
+    await expectRefusal(/cannot read.*ACL is missing: rollup needs Read and Write/u);
+
+    const results = (): number => [...target.samples('rolled').values()].flat().length;
+    const before = results();
+    await until(() => results() > before, { what: 'more results of the old rule' });
+    expect((await readiness(urlOf('rollup'))).status).toBe(200);
+
+    await grant(READ);
+    await untilPasses('the reload to succeed', async () => expect(await reload()).toMatch(/^200/u));
+    await restartRollup();
+    await until(() => target.samples('long').size > 0, { what: 'a result of the long window' });
+  });
+
+  test('once the long windows are gone from the rules, rollup starts without their ACLs', async () => {
+    const filters = aclsOf('rollup', 'long windows').filter(({ operation }) => [READ, WRITE].includes(operation));
+    await withKafkaAdmin(broker.brokers, (admin) => admin.deleteAcls({ filters }));
+    writeRule('sum(steady)', 'short');
+    await restartRollup();
+    expect(peers.get('rollup')?.process.output.text).toContain('the long windows of earlier rules do not expire');
+    await until(() => target.samples('short').size > 0, { what: 'a result of the short window' });
   });
 
   test('without READ a service warns, counts and is not ready, until the ACL is back', async () => {

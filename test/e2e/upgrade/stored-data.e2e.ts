@@ -86,7 +86,6 @@ for (const { driver, title, suite } of SUITES) {
       const targets = { store: store.writeUrl, down: down.writeUrl, rejecting: rejecting.writeUrl };
       await site.configure({ clock, servers, targets, webhook });
 
-      if (servers) await site.run('topics create');
       await settleAll(
         Object.keys(old.reports).map(async (command) => {
           reports[command] = JSON.parse(await site.run(command));

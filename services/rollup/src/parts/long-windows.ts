@@ -1,5 +1,6 @@
 import { sampleSpansOf, sealedUntil, spansOf, TOP_LEVEL, UNSEALED_MS } from '../engine/parts/spans.ts';
-import type { Leaf } from '../engine/plan/program.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { type Leaf, longReachOf } from '../engine/plan/program.ts';
 import type { TenantWindows } from '../engine/source/tenant-windows.ts';
 import { type Author, type PartIndex, SERVICE_WRITER } from './part-index.ts';
 import { PartStore, type PartStoreOptions } from './part-store.ts';
@@ -8,11 +9,18 @@ import type { SeriesLayout } from './series-owner.ts';
 /** After a start or an outage, spans this far back are checked for samples that are not in a part yet. */
 const MAX_UNSEALED_MS = 2 * 86_400_000;
 
+/** Whether any rule needs the topics `windows` and `window-index`. */
+export function hasLongWindows(groups: readonly PlannedGroup[]): boolean {
+  return groups.some(({ leaves, historyLeaves }) => longReachOf([...leaves, ...historyLeaves]) > 0);
+}
+
 /** What all partitions of a process share. */
 export interface SharedParts {
   readonly index: PartIndex;
   /** It is only called after the log has been used, which loads its layout. */
   readonly layout: () => SeriesLayout;
+  /** Reports the bytes of each commit of parts. */
+  readonly onWritten: (stage: string, bytes: number) => void;
 }
 
 interface LongWindowsOptions extends SharedParts, Omit<PartStoreOptions, 'author' | 'shardsOf'> {
@@ -39,7 +47,13 @@ export class LongWindows {
   constructor(options: LongWindowsOptions) {
     this.#options = options;
     const { version: layout, shardsOf } = options.layout();
-    this.#store = new PartStore({ ...options, shardsOf, author: { ...options.owner, layout, writer: SERVICE_WRITER } });
+    const commit: PartStoreOptions['commit'] = async (records) => {
+      await options.commit(records);
+      const bytes = records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+      options.onWritten(options.owner.stage, bytes);
+    };
+    const author = { ...options.owner, layout, writer: SERVICE_WRITER };
+    this.#store = new PartStore({ ...options, shardsOf, commit, author });
   }
 
   /** Makes the windows ready for an evaluation. Everything that it writes is committed when it resolves. */

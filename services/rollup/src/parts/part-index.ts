@@ -63,6 +63,15 @@ export class PartIndex {
     return this.#byKey.values();
   }
 
+  /** Returns the start of a stage's oldest part of samples (Unix ms), or ∞ if it has none. */
+  oldestMs(stage: string): number {
+    let oldestMs = Infinity;
+    for (const part of this.parts) {
+      if (part.stage === stage && part.level === 0) oldestMs = Math.min(oldestMs, part.fromMs);
+    }
+    return oldestMs;
+  }
+
   /** Returns the parts of all authors for a span. */
   partsOf(span: Pick<Span, 'level' | 'fromMs'>): readonly IndexedPart[] {
     return this.#bySpan.get(keyOfSpan(span)) ?? [];

@@ -14,6 +14,8 @@ interface StreamGateOptions {
   readonly logger: Logger;
 }
 
+type LogCheck = (signal: AbortSignal) => Promise<void>;
+
 const RETRY_MS = 1000;
 /** An unchanged error is logged again after this many attempts, which is at most twice a minute. */
 const REMIND_ATTEMPTS = 30;
@@ -27,24 +29,29 @@ const MAX_TIMER_MS = 2_147_483_647;
  * up, is not ready and responds with 503. A wrong topic setting is fatal.
  */
 export function streamGate(options: StreamGateOptions): Component {
+  return logGate('stream', options.logger, (signal) => checkLog(options, signal));
+}
+
+/** Blocks startup until a check has passed. It is repeated while the log is unavailable, and other errors are fatal. */
+export function logGate(name: string, logger: Logger, check: LogCheck): Component {
   return {
-    name: 'stream',
+    name,
     startDeadlineMs: MAX_TIMER_MS,
-    start: (signal) => waitForLog(options, signal),
+    start: (signal) => waitForLog(check, logger, signal),
     stop: () => undefined,
   };
 }
 
-async function waitForLog(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
+async function waitForLog(check: LogCheck, logger: Logger, signal: AbortSignal): Promise<void> {
   let logged: string | undefined;
   for (let attempt = 0; !signal.aborted; attempt++) {
     try {
-      await checkLog(options, signal);
+      await check(signal);
       return;
     } catch (error) {
       if (!(error instanceof LogError) || !error.retryable) throw error;
       if (error.message !== logged || attempt % REMIND_ATTEMPTS === 0) {
-        options.logger.warn({ error }, 'waiting for the log');
+        logger.warn({ error }, 'waiting for the log');
       }
       logged = error.message;
       await pause(signal);
@@ -57,7 +64,9 @@ async function checkLog(options: StreamGateOptions, signal: AbortSignal): Promis
   await log.ping();
   if (createTopics) await log.createTopics(topics);
   const mismatches = await log.checkTopics(topics);
-  if (mismatches.length > 0) refuseTopics(mismatches);
+  if (mismatches.length > 0) {
+    throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${describeMismatches(mismatches)}`);
+  }
   // Only Tandem can change the topics of an embedded log.
   if (!createTopics) await checkPartitioning(options, signal);
 }
@@ -72,7 +81,8 @@ async function checkPartitioning({ log, clustersTopic: topic }: StreamGateOption
   throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${misplaced}: ${remedy}`);
 }
 
-function refuseTopics(mismatches: readonly TopicMismatch[]): never {
+/** Says what is wrong with topics, and what to do about it. */
+export function describeMismatches(mismatches: readonly TopicMismatch[]): string {
   const missing = mismatches.filter(({ actual }) => actual === 'missing').map(({ topic }) => topic);
   const wrong = mismatches
     .filter(({ actual }) => actual !== 'missing')
@@ -85,7 +95,7 @@ function refuseTopics(mismatches: readonly TopicMismatch[]): never {
     ...(wrong.length > 0 ? [formatList(wrong, '; ')] : []),
     ...(hasPartitionMismatch ? ['"tandem topics grow" adds partitions'] : []),
   ];
-  throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${problems.join('; ')}`);
+  return problems.join('; ');
 }
 
 function formatList(items: readonly string[], separator: string): string {

@@ -1,4 +1,4 @@
-import { type Log, type RepartitionedLog, topicName, topicSettings } from '@tandem/log';
+import { type Log, type RepartitionedLog, topicName } from '@tandem/log';
 import { App, type Component, Reloader } from '@tandem/runtime/lifecycle';
 import {
   createServer,
@@ -11,9 +11,10 @@ import {
 
 import { defined } from '../common/defined.ts';
 import { followSpread, layoutWatch } from '../log/active-layout.ts';
-import { openLeases, openLog, topicOptions } from '../log/drivers.ts';
+import { openLeases, openLog } from '../log/drivers.ts';
 import { LogHealth } from '../log/health.ts';
 import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
+import { requiredTopics } from '../log/window-topics.ts';
 import { openSecurity } from '../security/tenant-auth.ts';
 import { RunningConfig } from './reload.ts';
 import type { BuiltServices, ProcessOptions } from './service-parts.ts';
@@ -64,7 +65,7 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
   const createTopics = config.stream.driver === 'embedded';
   const gate = streamGate({
     log,
-    topics: topicSettings(topicOptions(config)),
+    topics: requiredTopics(config),
     clustersTopic: topicName(config.stream.kafka.topic_prefix, 'clusters'),
     createTopics,
     logger: logger.child({ component: 'log' }),

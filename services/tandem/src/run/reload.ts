@@ -46,7 +46,7 @@ const TENANT_KEYS: ReadonlySet<string> = new Set([
  *
  * @throws {Error} listing every problem
  */
-export type ReadRules = (config: TandemConfig) => () => boolean;
+export type ReadRules = (config: TandemConfig) => Promise<() => boolean>;
 
 /** Applies changed forward targets. @throws {Error} without applying anything */
 export type OnTargets = (before: readonly TargetConfig[], after: readonly TargetConfig[]) => void;
@@ -77,8 +77,8 @@ export class RunningConfig {
     this.#targets = targets;
   }
 
-  /** @throws {Error} without applying anything, if the rules are invalid or the tenant labels need a restart */
-  apply(config: TandemConfig): Reloaded {
+  /** @throws {Error} without applying anything, if the rules cannot run or the tenant labels need a restart */
+  async apply(config: TandemConfig): Promise<Reloaded> {
     const { readRules, onTargets } = this.#targets;
     const running = this.#withInitialLabels(config);
     const isApplicable = (key: string): boolean =>
@@ -87,7 +87,7 @@ export class RunningConfig {
       TENANT_KEYS.has(key) ||
       (key.startsWith('dedup.') && !RESTART_KEYS.has(key)) ||
       (readRules !== undefined && RULE_KEYS.has(key));
-    const activateRules = readRules?.(config);
+    const activateRules = await readRules?.(config);
     const restart = changedKeys(this.#initial, config).filter((key) => !isApplicable(key));
     // Forward chooses its topics at startup.
     const isNewToTargets = !forwardsRollups(this.#initial) && forwardsRollups(config);

@@ -1,10 +1,16 @@
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import { shardCountLookup } from '@tandem/records';
-import { ActiveRules, createFederation, createRollup, type SeriesLayout } from '@tandem/rollup';
+import { ActiveRules, createFederation, createRollup, hasLongWindows, type SeriesLayout } from '@tandem/rollup';
+import { TandemError } from '@tandem/runtime/errors';
 
 import { readRules, rollupSettings } from '../config/rollup-settings.ts';
+import { logGate } from '../log/stream-gate.ts';
+import { hasStoredWindows, requireWindowTopics } from '../log/window-topics.ts';
 import type { ReadRules } from './reload.ts';
 import type { BuiltServices, ProcessOptions } from './service-parts.ts';
+
+/** Reads wait out an outage, but a reload has to be answered. */
+const CHECK_TIMEOUT_MS = 60_000;
 
 /** Builds the rollup service and `/federate`. @throws {CommandExit} 2 if a rule file is invalid */
 export function createRollupParts(
@@ -30,13 +36,25 @@ export function createRollupParts(
       defaultTenant: config.ingest.default_tenant,
     },
   });
+  const windowsGate = logGate('long windows', common.logger, async (signal) => {
+    if (hasLongWindows(rules.groups)) await requireWindowTopics(config, signal);
+    try {
+      if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal))) await rollup.loadParts(signal);
+    } catch (error) {
+      if (!(error instanceof TandemError)) throw error;
+      common.logger.warn({ error }, 'the long windows of earlier rules do not expire');
+    }
+  });
   return {
-    components: [rollup, federation],
+    components: [windowsGate, rollup, federation],
     routes: [federation.route],
     readiness: { rollup: () => rollup.readiness(), federation: federation.readiness },
-    readRules: (changed) => {
+    readRules: async (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section is replaced.
       const reloaded = readRules({ ...config, rollup: changed.rollup }, logger);
+      if (hasLongWindows(reloaded.groups) && !hasLongWindows(rules.groups)) {
+        await requireWindowTopics(config, AbortSignal.timeout(CHECK_TIMEOUT_MS));
+      }
       return () => rules.replace(reloaded);
     },
   };

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { ActiveRules } from '@tandem/rollup';
+import { ActiveRules, hasLongWindows } from '@tandem/rollup';
 import { prometheusOffsetOf } from '@tandem/rollup/rule-files';
 import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -35,7 +35,7 @@ beforeEach(() => {
     onTenants: () => undefined,
     readRules: (config) => {
       const read = readRules(config, NO_LOGGER);
-      return () => rules.replace(read);
+      return Promise.resolve(() => rules.replace(read));
     },
   });
   let text = configured;
@@ -66,7 +66,7 @@ describe('reloaded rule files', () => {
 
   test.each([
     ['cannot be read', 'sum by (job (up)', 'could not parse expression'],
-    ['cannot be computed on the stream', 'max_over_time(up[1h:1m])', 'a subquery is not computed on the stream'],
+    ['cannot be computed on the stream', 'up offset -5m', 'a negative offset looks ahead'],
   ])('change nothing if one %s, and the metrics report the failure', async (_, expr, problem) => {
     write(expr);
     const outcome = await reload(`{ log: { level: debug }, rollup: { rule_files: ["${dir.path}/*.yml"] } }`);
@@ -95,22 +95,23 @@ describe('reloaded rule files', () => {
     expect(() => readRules(started, NO_LOGGER)).toThrow('looks back 1h1m, the log keeps 1h');
   });
 
-  test('can use Prometheus’ evaluation offsets, unless a group reads one with a different offset', async () => {
+  test('can use Prometheus’ evaluation offsets, even if a group reads one with a different offset', async () => {
     const configured = `rollup: { evaluation_offset: prometheus, rule_files: ["${dir.path}/*.yml"] }`;
     expect(await reload(configured)).toEqual({ ok: true, applied: ['rollup.evaluation_offset'], restart: [] });
     const groups = rules.configured.map(({ group }) => group);
     expect(groups.map((group) => group.evaluationOffsetMs)).toEqual(groups.map(prometheusOffsetOf));
     const reader = { name: 'h', rules: [{ record: 'up:sum', expr: 'sum(job:up:sum)' }] };
     writeFileSync(path.join(dir.path, 'b.yml'), JSON.stringify({ groups: [reader] }));
-    expect(await reload(configured)).toMatchObject({ ok: false, problem: expect.stringContaining('at other times') });
-    expect(await reload()).toMatchObject({ ok: true });
+    expect(await reload(configured)).toMatchObject({ ok: true });
+    expect(rules.configured).toHaveLength(2);
   });
 
-  test('are checked against the reloaded max_window', async () => {
+  test('are planned with the reloaded max_window', async () => {
     write('max_over_time(up[2h])');
-    expect(await reload()).toMatchObject({ ok: false });
+    expect(await reload()).toMatchObject({ ok: true });
+    expect(hasLongWindows(rules.configured)).toBe(true);
     const configured = `rollup: { max_window: 3h, rule_files: ["${dir.path}/*.yml"] }`;
     expect(await reload(configured)).toEqual({ ok: true, applied: ['rollup.max_window'], restart: [] });
-    expect(texts()).toEqual([['max_over_time(up[2h])']]);
+    expect(hasLongWindows(rules.configured)).toBe(false);
   });
 });

@@ -25,61 +25,63 @@ function running(text: string) {
 }
 
 describe('a configuration reload', () => {
-  test('applies the election settings and the log level', () => {
+  test('applies the election settings and the log level', async () => {
     const { logger, dedupConfigs, config } = running('dedup: { failover_timeout: 30s }');
     const changed = configFromText('{ dedup: { failover_timeout: 40s }, log: { level: debug } }');
-    expect(config.apply(changed)).toEqual({ applied: ['log.level', 'dedup.failover_timeout'], restart: [] });
+    expect(await config.apply(changed)).toEqual({ applied: ['log.level', 'dedup.failover_timeout'], restart: [] });
     expect(logger.level).toBe('debug');
     expect(dedupConfigs.map(({ dedup }) => dedup.failover_timeout)).toEqual([40_000]);
-    expect(config.apply(changed)).toEqual({ applied: [], restart: [] });
+    expect(await config.apply(changed)).toEqual({ applied: [], restart: [] });
     expect(dedupConfigs).toHaveLength(1);
   });
 
-  test('applies the tenant limits but no other ingest keys', () => {
+  test('applies the tenant limits but no other ingest keys', async () => {
     const { tenants, dedupConfigs, config } = running('');
     const changed = configFromText('ingest: { max_labels: 7, default_tenant: other }');
-    expect(config.apply(changed)).toEqual({ applied: ['ingest.max_labels'], restart: ['ingest.default_tenant'] });
+    expect(await config.apply(changed)).toEqual({ applied: ['ingest.max_labels'], restart: ['ingest.default_tenant'] });
     expect(tenants.map(({ ingest }) => ingest.max_labels)).toEqual([7]);
     expect(dedupConfigs).toEqual([]);
   });
 
-  test('keeps reporting keys that need a restart until they are reverted', () => {
+  test('keeps reporting keys that need a restart until they are reverted', async () => {
     const { dedupConfigs, config } = running('storage: { path: a }');
     const changed = configFromText('{ storage: { path: b }, dedup: { replica_label: other, commit_interval: 1s } }');
     const restart = ['storage.path', 'dedup.replica_label', 'dedup.commit_interval'];
-    expect(config.apply(changed)).toEqual({ applied: [], restart });
-    expect(config.apply(changed)).toEqual({ applied: [], restart });
-    expect(config.apply(configFromText('storage: { path: a }'))).toEqual({ applied: [], restart: [] });
+    expect(await config.apply(changed)).toEqual({ applied: [], restart });
+    expect(await config.apply(changed)).toEqual({ applied: [], restart });
+    expect(await config.apply(configFromText('storage: { path: a }'))).toEqual({ applied: [], restart: [] });
     expect(dedupConfigs).toEqual([]);
   });
 
-  test('needs a restart to add the first rules', () => {
+  test('needs a restart to add the first rules', async () => {
     const { config } = running('');
     const changed = configFromText('rollup: { rule_files: ["*.yml"] }');
-    expect(config.apply(changed)).toEqual({ applied: [], restart: ['rollup.rule_files'] });
+    expect(await config.apply(changed)).toEqual({ applied: [], restart: ['rollup.rule_files'] });
   });
 
-  test('keeps the default labels from startup', () => {
+  test('keeps the default labels from startup', async () => {
     const { dedupConfigs, config } = running('dedup: { replica_label: one }');
-    config.apply(configFromText('dedup: { replica_label: two, max_clusters: 7 }'));
+    await config.apply(configFromText('dedup: { replica_label: two, max_clusters: 7 }'));
     expect(dedupConfigs.map(({ dedup }) => [dedup.replica_label, dedup.max_clusters])).toEqual([['one', 7]]);
   });
 
-  test('applies tenant labels on top of the default labels from startup', () => {
+  test('applies tenant labels on top of the default labels from startup', async () => {
     const { tenants, config } = running('');
     const overrides = '[{ tenant: t, replica_label: own }]';
     const changed = configFromText(`dedup: { cluster_label: zone, overrides: ${overrides} }`);
-    expect(config.apply(changed)).toEqual({ applied: ['dedup.overrides'], restart: ['dedup.cluster_label'] });
+    expect(await config.apply(changed)).toEqual({ applied: ['dedup.overrides'], restart: ['dedup.cluster_label'] });
     expect(tenants.map(({ dedup }) => labelsOfTenants(dedup)('t'))).toEqual([
       expect.objectContaining({ clusterLabel: 'cluster', replicaLabel: 'own' }),
     ]);
   });
 
-  test('fails if a tenant label collides with a default label from startup', () => {
+  test('fails if a tenant label collides with a default label from startup', async () => {
     const { dedupConfigs, tenants, config } = running('');
     const overrides = '[{ tenant: t, replica_label: cluster }]';
     const changed = configFromText(`dedup: { cluster_label: zone, max_clusters: 7, overrides: ${overrides} }`);
-    expect(() => config.apply(changed)).toThrow('dedup.overrides.0.replica_label: must not be the cluster label');
+    await expect(config.apply(changed)).rejects.toThrow(
+      'dedup.overrides.0.replica_label: must not be the cluster label',
+    );
     expect([dedupConfigs, tenants]).toEqual([[], []]);
   });
 });
