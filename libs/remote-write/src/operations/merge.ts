@@ -48,6 +48,11 @@ function mergeV2(blocks: readonly Uint8Array[]): MergeResult {
   }
   const merger = new Merger(lengths);
   for (const block of blocks) {
+    const literal = literalOf(block);
+    if (literal !== undefined) {
+      merger.add(literal);
+      continue;
+    }
     const added = inflate(block, Infinity, (data) => merger.add(data));
     if (!added.ok) return added;
   }

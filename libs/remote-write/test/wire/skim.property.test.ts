@@ -104,9 +104,29 @@ describe.each(['v1', 'v2'] as const)('the fast path of a %s scan', (protocol) =>
     );
   });
 
-  it('agrees with the parser whichever byte is damaged, and wherever the body ends', () => {
-    const body = bodyOf(protocol, [ORDINARY, ORDINARY]);
-    for (let at = bodyOf(protocol, [ORDINARY]).length; at < body.length; at++) {
+  it('judges a series the same whatever labels it shares with those before it', () => {
+    const suspects = (...all: Series[]): number => {
+      const result = scan(protocol, bodyOf(protocol, all), LABELS, LIMITS);
+      return result.ok ? result.summary.suspectSeries : -1;
+    };
+    const relabeled = edited.map(({ labels }): Series => ({ ...ORDINARY, labels }));
+    fc.assert(
+      fc.property(relabeled, relabeled, (one, other) => {
+        const all = [ORDINARY, ORDINARY, one, one, other, ORDINARY];
+        expectAgreement(protocol, bodyOf(protocol, all));
+        // A 2.0 value that is too long makes all later series suspect, so only 1.0 can be counted.
+        const alone = all.reduce((sum, series) => sum + suspects(series), 0);
+        const most = protocol === 'v1' ? Infinity : 1;
+        expect(Math.min(suspects(...all), most)).toBe(Math.min(alone, most));
+      }),
+      { numRuns: 300 },
+    );
+  });
+
+  it.each([1, 2])('agrees with the parser whichever byte after %d series is damaged or missing', (count) => {
+    const before = Array<Series>(count).fill(ORDINARY);
+    const body = bodyOf(protocol, [...before, ORDINARY]);
+    for (let at = bodyOf(protocol, before).length; at < body.length; at++) {
       const byte = body[at] ?? 0;
       expectAgreement(protocol, body.subarray(0, at));
       for (const other of [0, byte - 1, byte + 1, byte ^ 0x80]) {

@@ -17,6 +17,9 @@ export const SORT_KEYS: u32 = 0x30000;
 /** The cache of 1.0 labels, 96 KiB. */
 export const LABEL_CACHE: u32 = 0x40000;
 
+/** The checkpoints of `prefix.as`, 64 KiB. A skimmed series has under 16 KiB, and a 1.0 label at least 7 bytes. */
+export const CHECKPOINTS: u32 = 0x60000;
+
 /** Zero padding after the request terminates any varint or double that starts inside it. */
 export const SLACK: u32 = 64;
 
@@ -77,16 +80,19 @@ export function offset(address: u32): i32 {
   return address == 0 ? -1 : <i32>(address - DATA);
 }
 
-/** Moves bytes to a lower address without overwriting unread input. */
+/** Moves bytes to a lower address without overwriting unread input. It may read 63 bytes beyond them. */
 @inline
 export function moveDown(target: u32, source: u32, length: u32): void {
   let to = target;
   let from = source;
   const stop = source + length;
-  if (source - target >= 16) {
-    for (; from < stop; from += 16) {
+  if (source - target >= 64) {
+    for (; from < stop; from += 64) {
       v128.store(to, v128.load(from));
-      to += 16;
+      v128.store(to, v128.load(from, 16), 16);
+      v128.store(to, v128.load(from, 32), 32);
+      v128.store(to, v128.load(from, 48), 48);
+      to += 64;
     }
     return;
   }

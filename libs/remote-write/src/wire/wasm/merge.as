@@ -23,7 +23,7 @@ const SLOT: u32 = 12;
 
 let table: u32 = 0;
 let slotMask: u32 = 0;
-/** The new number of each symbol of the current request, and how many it has. */
+/** The new number of each symbol of the current request as a varint in a word, and how many symbols it has. */
 let numbers: u32 = 0;
 let known: u32 = 0;
 let nextNumber: u32 = 0;
@@ -74,7 +74,9 @@ export function finishMerge(): u32 {
 function addSymbol(to: u32): void {
   const length = to - cursor.at;
   if (known == 0 && length != 0) fail(SYMBOL_ZERO);
-  store<u32>(numbers + 4 * known, length == 0 ? 0 : intern(cursor.at, length));
+  store<u32>(numbers + 4 * known, 0);
+  // The memory has no room for 2^28 symbols, so the varint fits.
+  if (length != 0) writeVarint(numbers + 4 * known, intern(cursor.at, length));
   known++;
   cursor.moveTo(to);
 }
@@ -141,32 +143,34 @@ function copyExemplar(target: u32, to: u32): u32 {
   return close(target, SERIES_EXEMPLAR, out);
 }
 
-/** This loop is most of the work, so it handles varints of one and two bytes itself. */
 function copyRefs(target: u32, to: u32): u32 {
-  let out = target + 2;
-  let at = cursor.at;
-  while (at < to) {
-    const word: u32 = load<u16>(at);
-    let ref = word & 0x7f;
-    if ((word & 0x80) == 0) at++;
-    else if (word < 0x8000) {
-      ref |= (word >> 8) << 7;
-      at += 2;
-    } else {
-      cursor.moveTo(at);
-      ref = cursor.uint32();
-      at = cursor.at;
-    }
-    const value = renumbered(ref);
-    if (value < 0x4000) {
-      const continues = <u32>(value > 0x7f);
-      store<u16>(out, (value & 0x7f) | (continues << 7) | ((value >> 7) << 8));
-      out += 1 + continues;
-    } else out = writeVarint(out, value);
-  }
-  cursor.moveTo(at);
+  let out = copyShortRefs(target + 2, to);
+  while (cursor.at < to) out = copyRef(out, cursor.uint32());
   cursor.finish(to);
   return close(target, REFS, out);
+}
+
+/** This loop is most of the work. It stops before a reference that has over two bytes or is out of range. */
+@inline
+function copyShortRefs(target: u32, to: u32): u32 {
+  const limit = min<u32>(known, 0x4000);
+  const varints = numbers;
+  let out = target;
+  let at = cursor.at;
+  while (at < to) {
+    let ref: u32 = load<u8>(at);
+    if (ref < 0x80) {
+      if (ref >= limit) break;
+      at++;
+    } else {
+      ref = (ref & 0x7f) | (<u32>load<u8>(at, 1) << 7);
+      if (ref >= limit) break;
+      at += 2;
+    }
+    out = writeNumber(out, load<u32>(varints + 4 * ref));
+  }
+  cursor.moveTo(at);
+  return out;
 }
 
 @inline
@@ -175,7 +179,7 @@ function copyField(target: u32, to: u32, tag: u32, isRef: bool): u32 {
   if (isRef) {
     const ref = cursor.uint32();
     // Metadata refers to symbol 0 by default, even in a request without symbols.
-    return writeVarint(out, ref == 0 ? 0 : renumbered(ref));
+    return ref == 0 ? writeVarint(out, 0) : copyRef(out, ref);
   }
   const from = cursor.at;
   cursor.skip(tag, to);
@@ -183,9 +187,16 @@ function copyField(target: u32, to: u32, tag: u32, isRef: bool): u32 {
 }
 
 @inline
-function renumbered(ref: u32): u32 {
+function copyRef(target: u32, ref: u32): u32 {
   if (ref >= known) fail(REFERENCE, <i32>ref, <i32>known);
-  return load<u32>(numbers + 4 * ref);
+  return writeNumber(target, load<u32>(numbers + 4 * ref));
+}
+
+/** Writes the varint that a word holds. It may overwrite the three bytes after it. */
+@inline
+function writeNumber(target: u32, varint: u32): u32 {
+  store<u32>(target, varint);
+  return target + 4 - (clz(varint | 1) >> 3);
 }
 
 /** Writes the header of a field whose content starts two bytes after `target`, and moves the content if necessary. */

@@ -76,10 +76,11 @@ export function read(from: u32, stop: u32): u32 {
   return at;
 }
 
-/** Compares a field of up to 64 bytes without branching on its size. */
+/** Compares a field of up to 64 bytes without a loop. */
 @inline
 function isCached(slot: u32, at: u32, size: u32): bool {
   const first = sameBits(at, slot, 0) | (sameBits(at, slot, 16) << 16);
+  if (size <= 32) return <u32>ctz(~first) >= size;
   const second = sameBits(at, slot, 32) | (sameBits(at, slot, 48) << 16);
   const same = <u32>ctz<u64>(~(<u64>first | (<u64>second << 32)));
   return same >= size || (same == 64 && sameBytes(at, slot + FIELD, size));

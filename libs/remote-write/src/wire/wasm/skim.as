@@ -4,6 +4,7 @@
 import * as cursor from './cursor';
 import { CLUSTER, CLUSTER_NAME, DATA, METRIC_NAME, NONE, REPLICA, REPLICA_NAME, sameBytes, SORT_KEYS, SYMBOL, UP } from './memory';
 import { MAX_LABEL_BYTES } from './pairs';
+import * as prefix from './prefix';
 import * as series from './series';
 import * as text from './text';
 import * as v2 from './v2';
@@ -49,6 +50,7 @@ export function reset(): void {
   oldest = Infinity;
   newest = -Infinity;
   isEnabled = false;
+  prefix.reset();
 }
 
 /** Takes the parser's current series as the first of a request that ends at `stop`. */
@@ -115,14 +117,14 @@ function varintEnd(at: u32): u32 {
 
 /** Returns the end of a 1.0 series' leading labels if they are ordinary, and 0 otherwise. */
 function checkLabels(from: u32, stop: u32): u32 {
-  let at = from;
+  let count = prefix.take(from, stop);
+  let at = from + prefix.bytes(count);
   // Tags and one-byte lengths are ASCII too, so a whole run of labels is checked at once.
-  let uncheckedFrom = from;
-  let lastKey: u32 = 0;
-  let lastName: u32 = 0;
-  let roles: u32 = 0;
-  let count: u32 = 0;
-  for (; at < stop && load<u8>(at) == SERIES_LABELS; count++) {
+  let uncheckedFrom = at;
+  let lastKey = prefix.key(count);
+  let lastName = prefix.name(count);
+  let roles = prefix.roles(count);
+  while (at < stop && load<u8>(at) == SERIES_LABELS) {
     const length: u32 = load<u8>(at, 1);
     let name = at + 4;
     let nameLength: u32 = load<u8>(at, 3);
@@ -144,13 +146,16 @@ function checkLabels(from: u32, stop: u32): u32 {
     }
     lastKey = key;
     lastName = name;
-    if (key != METRIC_KEY && key != clusterKey && key != replicaKey) continue;
-    const role = text.roleOf(name, name + nameLength);
-    if (role == NONE) continue;
-    if (!isExpected(role, varintEnd(name + nameLength + 1), at)) return 0;
-    roles |= 1 << role;
+    const role = key == METRIC_KEY || key == clusterKey || key == replicaKey ? text.roleOf(name, name + nameLength) : NONE;
+    if (role != NONE) {
+      if (!isExpected(role, varintEnd(name + nameLength + 1), at)) return 0;
+      roles |= 1 << role;
+    }
+    prefix.note(++count, at - from, roles, key, name);
   }
-  return roles == expectedRoles && validate.isCount(count) && isAsciiRun(uncheckedFrom, at) ? at : 0;
+  if (roles != expectedRoles || !validate.isCount(count) || !isAsciiRun(uncheckedFrom, at)) return 0;
+  prefix.keep(from, at);
+  return at;
 }
 
 /** Returns the end of a label with a two-byte length if it is ordinary, and 0 otherwise. */
@@ -185,12 +190,13 @@ function checkReferences(from: u32, stop: u32): u32 {
   const to = from + 2 + length;
   if (load<u8>(from) != SERIES_LABELS || length > ONE_BYTE || to > stop) return 0;
   const table = v2.symbolsAt;
-  let at = from + 2;
-  let lastKey: u32 = 0;
-  let last: u32 = 0;
-  let roles: u32 = 0;
-  let count: u32 = 0;
-  for (; at < to; count++) {
+  const first = from + 2;
+  let count = prefix.take(first, to);
+  let at = first + prefix.bytes(count);
+  let lastKey = prefix.key(count);
+  let last = prefix.name(count);
+  let roles = prefix.roles(count);
+  while (at < to) {
     let name: u32 = load<u8>(at++);
     if (name > ONE_BYTE) name = (name & 0x7f) | (<u32>load<u8>(at++) << 7);
     const bytes: u32 = load<u16>(at);
@@ -206,11 +212,15 @@ function checkReferences(from: u32, stop: u32): u32 {
     lastKey = key;
     last = symbol;
     const role = load<i32>(symbol, 8);
-    if (role == NONE) continue;
-    if (!isExpected(role, load<u32>(table + value * SYMBOL), load<u32>(table + value * SYMBOL, 4))) return 0;
-    roles |= 1 << role;
+    if (role != NONE) {
+      if (!isExpected(role, load<u32>(table + value * SYMBOL), load<u32>(table + value * SYMBOL, 4))) return 0;
+      roles |= 1 << role;
+    }
+    prefix.note(++count, at - first, roles, key, symbol);
   }
-  return at == to && roles == expectedRoles && validate.isCount(count) ? to : 0;
+  if (at != to || roles != expectedRoles || !validate.isCount(count)) return 0;
+  prefix.keep(first, to);
+  return to;
 }
 
 /** Checks the value of a label that has a role. */

@@ -32,18 +32,25 @@
 
     (block $corrupt
       (loop $element
-        ;; The fast path takes elements of up to 64 bytes that need no note and are far from both ends. It does not
-        ;; branch on their kind or length, which the processor cannot predict.
+        ;; The fast path takes short literals and copies from at least 16 bytes back, if they need no note and are far
+        ;; from both ends. It does not branch on their length or a copy's kind, which the processor cannot predict.
         (block $unusual
+          (br_if $unusual (i32.lt_u (local.get $to) (global.get $NOTED)))
           (loop $usual
-            (br_if $unusual (i32.gt_u (i32.add (local.get $at) (i32.const 64)) (local.get $stop)))
-            (br_if $unusual (i32.gt_u (i32.add (local.get $to) (i32.const 64)) (local.get $end)))
+            (br_if $unusual (i32.gt_s (local.get $at) (i32.sub (local.get $stop) (i32.const 64))))
+            (br_if $unusual (i32.gt_s (local.get $to) (i32.sub (local.get $end) (i32.const 64))))
             (local.set $tag (i32.load8_u (local.get $at)))
             (local.set $kind (i32.and (local.get $tag) (i32.const 3)))
-            ;; A copy with a four-byte offset, or a literal whose length follows the tag.
-            (br_if $unusual (i32.eq (local.get $kind) (i32.const 3)))
-            (br_if $unusual (i32.eq (i32.and (local.get $tag) (i32.const 0xf3)) (i32.const 0xf0)))
             (local.set $count (i32.add (i32.shr_u (local.get $tag) (i32.const 2)) (i32.const 1)))
+            (if (i32.eqz (local.get $kind))
+              (then
+                (br_if $unusual (i32.gt_u (local.get $count) (i32.const 16)))
+                (v128.store (local.get $to) (v128.load offset=1 (local.get $at)))
+                (local.set $at (i32.add (i32.add (local.get $at) (i32.const 1)) (local.get $count)))
+                (local.set $to (i32.add (local.get $to) (local.get $count)))
+                (br $usual)))
+            ;; A copy's kind is also the size of its offset, unless that has four bytes.
+            (br_if $unusual (i32.eq (local.get $kind) (i32.const 3)))
             (local.set $offset
               (select
                 (i32.or
@@ -51,18 +58,15 @@
                   (i32.load8_u offset=1 (local.get $at)))
                 (i32.load16_u offset=1 (local.get $at))
                 (i32.eq (local.get $kind) (i32.const 1))))
-            (local.set $source
-              (select (i32.sub (local.get $to) (local.get $offset)) (local.get $to) (local.get $kind)))
+            (local.set $from (i32.sub (local.get $to) (local.get $offset)))
             ;; This also catches an offset that reaches before the output.
-            (br_if $unusual (i32.lt_u (local.get $source) (global.get $NOTED)))
-            (local.set $next (i32.add (local.get $at) (i32.const 1)))
-            (local.set $from (select (local.get $source) (local.get $next) (local.get $kind)))
-            (br_if $unusual (i32.lt_u (i32.sub (local.get $to) (local.get $from)) (i32.const 16)))
+            (br_if $unusual (i32.lt_u (local.get $from) (global.get $NOTED)))
+            (br_if $unusual (i32.lt_u (local.get $offset) (i32.const 16)))
             (v128.store (local.get $to) (v128.load (local.get $from)))
             (v128.store offset=16 (local.get $to) (v128.load offset=16 (local.get $from)))
             (v128.store offset=32 (local.get $to) (v128.load offset=32 (local.get $from)))
             (v128.store offset=48 (local.get $to) (v128.load offset=48 (local.get $from)))
-            (local.set $at (i32.add (local.get $next) (select (local.get $kind) (local.get $count) (local.get $kind))))
+            (local.set $at (i32.add (i32.add (local.get $at) (i32.const 1)) (local.get $kind)))
             (local.set $to
               (i32.add
                 (local.get $to)
