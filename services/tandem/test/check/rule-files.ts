@@ -193,6 +193,6 @@ export const GOOD_RULE_FILES: readonly { readonly name: string; readonly text: s
   },
   {
     name: 'rules that cannot be computed on the stream',
-    text: 'groups:\n- name: a\n  rules:\n  - {record: x, expr: "max_over_time(rate(y[5m])[1h:1m])"}\n  - {record: z, expr: "y @ 5"}',
+    text: 'groups:\n- name: a\n  rules:\n  - {record: x, expr: "quantile_over_time(0.9, y[30d])"}\n  - {record: z, expr: "y @ 5"}',
   },
 ];

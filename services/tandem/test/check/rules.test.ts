@@ -65,23 +65,23 @@ describe('the report on a rule', () => {
   - record: job:cpu:max1h
     expr: |
       max by (job) (
-        max_over_time(rate(cpu[5m])[1h:1m])
+        max_over_time(cpu[1h] @ 5)
       )
   - {alert: Down, expr: "up == 0"}
 `);
     expect(report).toBe(`Checking rules.yml
   SUCCESS: 3 rules found
 rules.yml:4: group "node", "job:cpu:rate5m": on the stream
-rules.yml:6: group "node", "job:cpu:max1h": not on the stream: 2:17: a subquery is not computed on the stream
-      max_over_time(rate(cpu[5m])[1h:1m])
-                    ^^^^^^^^^^^^^^^^^^^^
+rules.yml:6: group "node", "job:cpu:max1h": not on the stream: 2:17: the @ modifier is not computed on the stream: use an offset, or evaluate this rule in a Prometheus
+      max_over_time(cpu[1h] @ 5)
+                    ^^^^^^^^^^^
 rules.yml:10: group "node", "Down": left to Prometheus: an alerting rule
 `);
   });
 
-  it('flags a window that is too long', () => {
-    const [rule] = check(recording({ x: 'sum(rate(y[2h]))' })).rules;
-    expect(rule?.refusal?.reason).toContain('the longest window is 1h');
+  it('accepts long windows and subqueries', () => {
+    const { rules } = check(recording({ x: 'sum(rate(y[30d]))', z: 'max_over_time(sum(y)[1d:5m])' }));
+    expect(rules.map(({ verdict }) => verdict)).toEqual(['streamed', 'streamed']);
   });
 });
 
