@@ -1,3 +1,5 @@
+export { httpConfigOf } from './config/client-options.ts';
+export { httpKeys, httpRules } from './config/http.ts';
 export { type TargetConfig } from './config/index.ts';
 export { type Target, targetSettings } from './config/target.ts';
 export { createForward } from './forward.ts';

@@ -34,7 +34,7 @@ const TOPICS = {
   windowIndex: 'window-index',
 };
 
-const SETTINGS: RollupSettings = {
+export const SETTINGS: RollupSettings = {
   topics: TOPICS,
   dedupGroup: 'dedup',
   watermarkDelayMs: 30_000,

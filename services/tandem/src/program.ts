@@ -1,6 +1,7 @@
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { Command } from 'commander';
 
+import { addBackfillCommand } from './backfill/cli.ts';
 import { addCheckCommands } from './check/cli.ts';
 import { configured, type Finish } from './config/command-line.ts';
 import { addHaCommands } from './ha/cli.ts';
@@ -71,6 +72,7 @@ export function createProgram(finish: Finish): Command {
   addHaCommands(program, finish);
   addRejectsCommands(program, finish);
   addReplayCommand(program, finish);
+  addBackfillCommand(program, finish);
   addNflogCommands(program, finish);
   addCheckCommands(program, finish);
   addTemplateCommands(program, finish);

@@ -1,2 +1,7 @@
-export { backoffMs, type WriteOutcome, type WrittenCounts } from './outcome.ts';
-export { RemoteWriteClient, type RemoteWriteClientOptions, type WriteRequest } from './remote-write-client.ts';
+export { backoffMs, retryAfterMs, type WriteOutcome, type WrittenCounts } from './outcome.ts';
+export {
+  RemoteWriteClient,
+  type RemoteWriteClientOptions,
+  withUserInfo,
+  type WriteRequest,
+} from './remote-write-client.ts';

@@ -114,7 +114,7 @@ function explanation({ status, headers: { location }, text }: HttpResponse): str
   return `the redirect to ${location.replaceAll(/(?<=\/\/)[^/]*@|[?#].*/gu, '')} is not followed, because ${why}`;
 }
 
-function withUserInfo(config: HttpConfig, { username, password }: URL): HttpConfig {
+export function withUserInfo(config: HttpConfig, { username, password }: URL): HttpConfig {
   const configured = config.basic_auth ?? config.authorization ?? config.oauth2 ?? config.sigv4 ?? config.azuread;
   if (configured !== undefined || username + password === '') return config;
   return {

@@ -41,6 +41,14 @@ export const ERROR_CATALOGUE = {
     meaning: 'An Alertmanager snapshot in --storage.path cannot be read. The message gives the location.',
     remedy: 'Restore the file from a backup, or move it away to start without its silences or notification log.',
   }),
+  TANDEM_BACKFILL_LABELS: entry('config', false, {
+    meaning: 'The series in the store have other labels than Tandem’s, so a backfill would double them.',
+    remedy: 'Compare the two series in the message. Pass --drop-label for labels that the store adds, or --reevaluate.',
+  }),
+  TANDEM_BACKFILL_STORE: entry('unavailable', true, {
+    meaning: 'The store of a backfill is unreachable, refused a query, or gave an incomplete or invalid answer.',
+    remedy: 'Fix the reported problem and run the same command again. It resumes where it stopped.',
+  }),
   TANDEM_HTTP_HANDLER_FAILED: entry('state', false, {
     meaning: 'A request handler failed unexpectedly, and the client got a 500.',
     remedy: 'This is a bug. Report it with the log line.',

@@ -2,37 +2,39 @@ import type { RemoteWriteClientOptions } from '@tandem/remote-write/client';
 import type { HttpConfig, OAuth2Config } from '@tandem/runtime/http-client';
 
 import type { proxyKeys } from './connection.ts';
+import type { httpKeys } from './http.ts';
 import type { TargetConfig } from './index.ts';
 
 type ProxyKey = keyof typeof proxyKeys;
+type HttpKeys = Pick<TargetConfig, keyof typeof httpKeys>;
+
+export function clientOptions(target: TargetConfig): RemoteWriteClientOptions {
+  return { url: target.url.reveal(), timeoutMs: target.remote_timeout ?? target.timeout, http: httpConfigOf(target) };
+}
 
 /** Converts a target's HTTP keys for the client, resolving those that have two names. */
-export function clientOptions(target: TargetConfig): RemoteWriteClientOptions {
+export function httpConfigOf(target: HttpKeys): HttpConfig {
   const { basic_auth, oauth2, sigv4, azuread, follow_redirects, enable_http2 } = target;
   return {
-    url: target.url.reveal(),
-    timeoutMs: target.remote_timeout ?? target.timeout,
-    http: {
-      basic_auth,
-      authorization: target.authorization ?? bearerToken(target),
-      oauth2: oauth2 && oauth2Config(oauth2),
-      sigv4,
-      azuread,
-      http_headers: allHeaders(target),
-      tls_config: target.tls_config ?? target.tls ?? {},
-      ...proxyConfig(target),
-      follow_redirects,
-      enable_http2,
-    },
+    basic_auth,
+    authorization: target.authorization ?? bearerToken(target),
+    oauth2: oauth2 && oauth2Config(oauth2),
+    sigv4,
+    azuread,
+    http_headers: allHeaders(target),
+    tls_config: target.tls_config ?? target.tls ?? {},
+    ...proxyConfig(target),
+    follow_redirects,
+    enable_http2,
   };
 }
 
-function bearerToken({ bearer_token: token, bearer_token_file: file }: TargetConfig): HttpConfig['authorization'] {
+function bearerToken({ bearer_token: token, bearer_token_file: file }: HttpKeys): HttpConfig['authorization'] {
   return (token ?? file) === undefined ? undefined : { type: 'Bearer', credentials: token, credentials_file: file };
 }
 
 /** `headers` often holds API keys, so its values count as secrets. */
-function allHeaders({ headers, http_headers: lists = {} }: TargetConfig): HttpConfig['http_headers'] {
+function allHeaders({ headers, http_headers: lists = {} }: HttpKeys): HttpConfig['http_headers'] {
   const all = new Map(Object.entries(lists));
   for (const [name, value] of Object.entries(headers)) {
     const { values = [], secrets = [], files = [] } = all.get(name) ?? {};

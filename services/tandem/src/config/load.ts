@@ -55,7 +55,7 @@ const PEM_PATH = /\.azuread\.certificate\.\w+_path$/u;
 const TEXT_PATH = /_file(?:_path)?$|\.http_headers\..+\.files\[\d+\]$/u;
 
 /** Opens the file of every key that names one, and returns the problems. */
-function unreadableFiles(config: unknown, path = ''): readonly ConfigProblem[] {
+export function unreadableFiles(config: unknown, path = ''): readonly ConfigProblem[] {
   if (typeof config !== 'object' || config === null) return [];
   return Object.entries(config).flatMap(([key, value]: [string, unknown]) => {
     const where = Array.isArray(config) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`;

@@ -1,7 +1,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { type ConsumerGroups, LogError, type RecordReader, type RepartitionedLog, topicName } from '@tandem/log';
+import {
+  type ConsumerGroups,
+  LogError,
+  type LogLayout,
+  type RecordReader,
+  type RepartitionedLog,
+  topicName,
+} from '@tandem/log';
 import { createLogger, type Logger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../config/load.ts';
@@ -59,12 +66,16 @@ export async function withExistingLog<T>(
 }
 
 /** Checks that an embedded log exists first, because the driver would otherwise create it. */
-async function openExistingLog(config: TandemConfig, logger: Logger): Promise<RepartitionedLog> {
-  if (config.stream.driver !== 'embedded') return openLog(config, logger);
+export async function openExistingLog(
+  config: TandemConfig,
+  logger: Logger,
+  onLayout: (layout: LogLayout) => void = () => undefined,
+): Promise<RepartitionedLog> {
+  if (config.stream.driver !== 'embedded') return openLog(config, logger, { onLayout });
   const path = join(config.storage.path, 'log');
   if (!existsSync(join(path, 'data.mdb'))) {
     throw new LogError('misconfigured', `cannot open the log: there is none in "${path}"; check storage.path`);
   }
   const { openEmbeddedLog } = await import('@tandem/log/embedded');
-  return withActiveLayout(await openEmbeddedLog({ path, logger, housekeepingMs: NEVER_MS }), config);
+  return withActiveLayout(await openEmbeddedLog({ path, logger, housekeepingMs: NEVER_MS }), config, onLayout);
 }

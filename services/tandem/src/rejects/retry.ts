@@ -2,9 +2,10 @@ import { type RetryOutcome, retryRejects } from '@tandem/forward/replay';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../common/command-exit.ts';
+import { INTERRUPTED } from '../common/interruption.ts';
 import { counted, formatJson, printable, printReport } from '../common/output.ts';
 import { takeAllOperands } from '../config/command-line.ts';
-import { INTERRUPTED, targetFlag, withResendContext } from '../replay/resend-context.ts';
+import { targetFlag, withResendContext } from '../replay/resend-context.ts';
 import { parseFilter, parseId, type RejectFilterFlags } from './flags.ts';
 
 export interface RejectsRetryFlags extends RejectFilterFlags {

@@ -4,12 +4,13 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../common/command-exit.ts';
 import { tenantFlag, timeFlag } from '../common/flags.ts';
+import { INTERRUPTED } from '../common/interruption.ts';
 import { counted, formatJson, printReport } from '../common/output.ts';
+import { ProgressDisplay } from '../common/progress.ts';
 import { formatTime } from '../common/times.ts';
 import { findCluster } from '../ha/cluster-name.ts';
 import { readClusters } from '../ha/read-clusters.ts';
-import { ProgressDisplay } from './progress.ts';
-import { INTERRUPTED, targetFlag, withResendContext } from './resend-context.ts';
+import { targetFlag, withResendContext } from './resend-context.ts';
 
 export interface ReplayFlags {
   readonly target: string;
@@ -41,7 +42,9 @@ export function runReplay(args: readonly string[], flags: ReplayFlags): Promise<
       return 0;
     }
     const display = new ProgressDisplay(process.stderr, () => performance.now());
-    const result = await replay(context, plan, (progress) => display.update(progress)).finally(() => display.clear());
+    const result = await replay(context, plan, (progress) =>
+      display.update(progress, `${counted(progress.samples, 'sample')} sent, ${counted(progress.rejects, 'reject')}`),
+    ).finally(() => display.clear());
     const { finished, samples, rejects, lost } = result;
     const text = json
       ? formatJson({ ...planJson(plan), finished, samples, rejects, lost_records: lost })

@@ -4,38 +4,31 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger, throttleLogger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../common/command-exit.ts';
+import { withInterruption } from '../common/interruption.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import { forwardSettings } from '../config/service-settings.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { VERSION } from '../version.ts';
 
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
-export const INTERRUPTED = 'interrupted: run the same command again to resume';
-
-/** Runs a command that sends to targets. The first signal stops it gracefully, and a second one at once. */
+/** Runs a command that sends to targets. A signal interrupts it. */
 export function withResendContext<T>(
   argv: readonly string[],
   work: (context: ResendContext, config: TandemConfig) => Promise<T>,
 ): Promise<T> {
-  return withExistingLog(argv, async (log, _topics, config) => {
-    const controller = new AbortController();
-    const stop = (): void => controller.abort(new CommandExit(EXIT_CODES.failed, INTERRUPTED));
-    const context = {
-      log,
-      groupPrefix: config.stream.kafka.topic_prefix,
-      settings: forwardSettings(config),
-      logger: throttleLogger(createLogger({ level: 'info', format: config.log.format }), { now: Date.now }),
-      userAgent: `tandem/${VERSION}`,
-      now: Date.now,
-      signal: controller.signal,
-    };
-    for (const signal of STOP_SIGNALS) process.once(signal, stop);
-    try {
-      return await work(context, config);
-    } finally {
-      for (const signal of STOP_SIGNALS) process.off(signal, stop);
-    }
-  });
+  return withExistingLog(argv, (log, _topics, config) =>
+    withInterruption((signal) => {
+      const context = {
+        log,
+        groupPrefix: config.stream.kafka.topic_prefix,
+        settings: forwardSettings(config),
+        logger: throttleLogger(createLogger({ level: 'info', format: config.log.format }), { now: Date.now }),
+        userAgent: `tandem/${VERSION}`,
+        now: Date.now,
+        signal,
+      };
+      return work(context, config);
+    }),
+  );
 }
 
 /** Resolves `--target`. @throws {CommandExit} 2 if it is not configured */

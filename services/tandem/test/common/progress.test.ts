@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 
-import { ProgressDisplay } from '../../src/replay/progress.ts';
+import { ProgressDisplay } from '../../src/common/progress.ts';
 
 /** Reports a quarter more every five seconds. */
 function written(isTTY: boolean): string[] {
   const texts: string[] = [];
   let done = 0;
   const display = new ProgressDisplay({ isTTY, columns: 31, write: (text) => texts.push(text) }, () => done * 5000);
-  for (; done <= 2; done++) display.update({ done, total: 4, samples: done, rejects: 0, lost: 0 });
+  for (; done <= 2; done++) display.update({ done, total: 4 }, `${done} samples sent, 0 rejects`);
   display.clear();
   return texts;
 }

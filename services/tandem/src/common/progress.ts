@@ -1,7 +1,3 @@
-import type { ReplayProgress } from '@tandem/forward/replay';
-
-import { counted } from '../common/output.ts';
-
 interface Output {
   readonly isTTY?: boolean;
   readonly columns?: number;
@@ -24,12 +20,12 @@ export class ProgressDisplay {
     this.#now = now;
   }
 
-  update({ done, total, samples, rejects }: ReplayProgress): void {
+  update({ done, total }: { readonly done: number; readonly total: number }, detail: string): void {
     const { isTTY = false, columns = 0 } = this.#output;
     if (this.#now() - this.#shownAtMs < (isTTY ? TERMINAL_INTERVAL_MS : PIPE_INTERVAL_MS)) return;
     this.#shownAtMs = this.#now();
     const share = total === 0 ? 1 : done / total;
-    const text = `${Math.floor(share * 100)}%, ${counted(samples, 'sample')} sent, ${counted(rejects, 'reject')}`;
+    const text = `${Math.floor(share * 100)}%, ${detail}`;
     const bar = `[${'#'.repeat(Math.floor(share * BAR_WIDTH)).padEnd(BAR_WIDTH, '-')}] ${text}`;
     // The cursor returns to the start, so that a log line overwrites the bar instead of following it.
     this.#output.write(isTTY ? `${bar.slice(0, (columns || 80) - 1)}${CLEAR_TO_END}\r` : `${text}\n`);

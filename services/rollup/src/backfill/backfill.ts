@@ -1,0 +1,267 @@
+import { createHash } from 'node:crypto';
+
+import type { Log, RecordReader } from '@tandem/log';
+import { TandemError } from '@tandem/runtime/errors';
+
+import { keyOfSeries } from '../engine/parts/part-series.ts';
+import { sealedUntil, type Span, SPAN_MS, spanAt, TOP_LEVEL } from '../engine/parts/spans.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import type { TimeRange } from '../engine/window/samples.ts';
+import { PartIndex } from '../parts/part-index.ts';
+import { PartStore } from '../parts/part-store.ts';
+import type { SeriesLayout } from '../parts/series-owner.ts';
+import type { RollupSettings } from '../settings.ts';
+import type { QueryClient } from './query-client.ts';
+import { seriesText } from './query-text.ts';
+import type { Selection } from './selections.ts';
+import { SeriesPlaces } from './series-places.ts';
+import { type PlacedSeries, SpanReader } from './span-reader.ts';
+import { StoreReader } from './store-reader.ts';
+
+const CONCURRENT_QUERIES = 4;
+
+export interface BackfillOptions {
+  readonly log: RecordReader & Pick<Log, 'append'>;
+  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+  /** It is only called after the log has been used, which loads its layout. */
+  readonly layout: () => SeriesLayout;
+  readonly client: QueryClient;
+  readonly selections: readonly Selection[];
+  readonly tenant: string;
+  readonly clusterLabel: string;
+  readonly replicaLabel: string;
+  /** Labels that the store has and the stream does not. */
+  readonly dropLabels: readonly string[];
+  /** Spans that end by this time (Unix ms) are left out. */
+  readonly fromMs: number;
+  readonly now: () => number;
+  readonly signal: AbortSignal;
+}
+
+export interface BackfillProgress {
+  /** Both count spans. */
+  readonly done: number;
+  readonly total: number;
+  readonly samples: number;
+}
+
+export interface BackfillResult extends TimeRange {
+  /** It is false after an interruption. */
+  readonly finished: boolean;
+  readonly samples: number;
+  /** The number of spans that an earlier run had filled. */
+  readonly spansKept: number;
+  readonly warnings: readonly string[];
+}
+
+/** The parts of the sources, or those of the history. */
+interface Stage {
+  readonly selections: readonly Selection[];
+  /** By partition. */
+  readonly stores: readonly PartStore[];
+  readonly keepMs: number;
+}
+
+/** Fills one tenant's long windows from a store (see "Backfills" in SPEC.md). */
+export class Backfill {
+  readonly #options: BackfillOptions;
+  readonly #startedMs: number;
+  readonly #index: PartIndex;
+  readonly #warnings = new Set<string>();
+  /** Whether the store has had samples, for each selection that was due. An earlier run is taken to have found some. */
+  readonly #found = new Map<Selection, boolean>();
+  #samples = 0;
+
+  constructor(options: BackfillOptions) {
+    this.#options = options;
+    this.#startedMs = options.now();
+    this.#index = new PartIndex(options.log, options.settings.topics.windowIndex);
+  }
+
+  /** The range to fill. Its end moves with the clock. */
+  get range(): TimeRange {
+    const { selections, now } = this.#options;
+    const toMs = sealedUntil(now());
+    return { fromMs: Math.min(toMs, ...selections.map((selection) => this.#startOf(selection))), toMs };
+  }
+
+  /**
+   * Checks the store and learns where the series are. It writes nothing.
+   *
+   * @param isForced whether to go on if the store's series have other labels than Tandem's
+   * @returns a function that fills the windows
+   */
+  async prepare(
+    isForced: boolean,
+  ): Promise<(onProgress: (progress: BackfillProgress) => void) => Promise<BackfillResult>> {
+    const { log, settings, client, selections, signal } = this.#options;
+    const store = new StoreReader(client);
+    const isNanStale = await store.isNanStale(this.range.toMs);
+    const partitions = await log.partitions(settings.topics.deduped);
+    // Ingest spreads unpaired series over as many partitions as `rollups` has, because that topic never grows.
+    const unpairedPartitions = await log.partitions(settings.topics.rollups);
+    await this.#index.refresh(signal);
+    const raw = selections.filter((selection) => selection.kind === 'raw');
+    const computed = selections.filter(({ kind }) => kind !== 'raw');
+    const [source, history] = [this.#stage('source', raw, partitions), this.#stage('history', computed, 1)];
+    const layout = this.#options.layout();
+    const places = new SeriesPlaces({ ...this.#options, layout, selections: raw, partitions, unpairedPartitions });
+    const reader = new SpanReader({ ...this.#options, store, places, isNanStale });
+    if (raw.length > 0) {
+      await places.learnFromStream(this.#startedMs);
+      const { toMs } = this.range;
+      const stored = { fromMs: spanAt(0, toMs - source.keepMs).fromMs, toMs };
+      for (const [partition, parts] of source.stores.entries()) {
+        await parts.readRange(stored, TOP_LEVEL, (series) => places.learnFromPart(partition, series));
+      }
+      if (!isForced) await this.#refuseOtherLabels(reader, places);
+    }
+    if (!isForced) await this.#refuseOtherRecordedLabels(reader);
+    return (onProgress) => this.#run([source, history], reader, onProgress);
+  }
+
+  /** With other labels than in the stream, every series would count twice until it leaves the window. */
+  async #refuseOtherLabels(reader: SpanReader, places: SeriesPlaces): Promise<void> {
+    const { liveExample } = places;
+    if (liveExample === undefined) return;
+    const { toMs } = this.range;
+    let example: string | undefined;
+    for (const selection of this.#options.selections.filter((each) => each.kind === 'raw')) {
+      const all = await reader.raw(selection, { fromMs: toMs - LOOKBACK_MS, toMs });
+      if (all.some(({ labels }) => places.find(labels) !== undefined)) return;
+      example ??= all[0] && seriesText(all[0].labels);
+    }
+    if (example === undefined) return;
+    const difference = `the store has ${example}, and the stream has ${seriesText(liveExample)}`;
+    const remedy = 'use --drop-label for labels that the store adds, or --force if they are different series';
+    throw new TandemError(
+      'TANDEM_BACKFILL_LABELS',
+      `cannot find any series of the stream in the store: ${difference}; ${remedy}`,
+    );
+  }
+
+  /** A Prometheus adds its external labels to what it has recorded, and Tandem does not. */
+  async #refuseOtherRecordedLabels(reader: SpanReader): Promise<void> {
+    for (const selection of this.#options.selections) {
+      if (selection.kind === 'raw' || !selection.usesRecorded) continue;
+      for (const timeMs of [this.#startOf(selection), this.range.toMs]) {
+        const misfit = await reader.misfitAt(selection, timeMs);
+        if (misfit === undefined) continue;
+        const difference = `it has ${seriesText(misfit.stored)}, and the rule gives ${seriesText(misfit.computed)}`;
+        const remedy = 'use --reevaluate to compute them from the rules, or --force to take them as they are';
+        throw new TandemError(
+          'TANDEM_BACKFILL_LABELS',
+          `cannot use the store's recorded series: ${difference}; ${remedy}`,
+        );
+      }
+    }
+  }
+
+  async #run(
+    stages: readonly Stage[],
+    reader: SpanReader,
+    onProgress: (progress: BackfillProgress) => void,
+  ): Promise<BackfillResult> {
+    const { signal } = this.#options;
+    const { fromMs } = this.range;
+    let [toMs, spansKept, finished] = [fromMs, 0, false];
+    try {
+      while (toMs < this.range.toMs) {
+        const [done, total] = [(toMs - fromMs) / SPAN_MS, (this.range.toMs - fromMs) / SPAN_MS];
+        onProgress({ done, total, samples: this.#samples });
+        signal.throwIfAborted();
+        const span = spanAt(0, toMs);
+        const open = stages.filter((stage) => !this.#isFilled(stage, span));
+        if (open.length === 0) spansKept++;
+        for (const stage of open) await this.#fill(stage, span, reader);
+        ({ toMs } = span);
+        // Until they are summarised, a running rollup reads all samples of the new parts whenever one is added.
+        if (spanAt(1, toMs).fromMs === toMs) await summarise(open, toMs);
+      }
+      await summarise(stages, toMs);
+      finished = true;
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    const warnings = [...this.#warnings, ...(finished ? this.#doubts(reader) : [])];
+    return { fromMs, toMs, finished, samples: this.#samples, spansKept, warnings };
+  }
+
+  /** The part of the last partition is written last, so it marks the span as filled. */
+  #isFilled(stage: Stage, span: Span): boolean {
+    const due = this.#dueIn(stage, span);
+    if (due.length === 0) return true;
+    if (stage.stores.at(-1)?.has(span) !== true) return false;
+    for (const selection of due) this.#found.set(selection, true);
+    return true;
+  }
+
+  async #fill(stage: Stage, span: Span, reader: SpanReader): Promise<void> {
+    const found = new Map<string, PlacedSeries>();
+    const queue = [...this.#dueIn(stage, span)];
+    const work = async (): Promise<void> => {
+      for (let selection = queue.shift(); selection !== undefined; selection = queue.shift()) {
+        const selected = await reader.read(selection, span);
+        this.#found.set(selection, selected.length > 0 || this.#found.get(selection) === true);
+        for (const series of selected) {
+          const key = keyOfSeries(series);
+          if (series.samples > (found.get(key)?.samples ?? -1)) found.set(key, series);
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: CONCURRENT_QUERIES }, work)).finally(() => queue.splice(0));
+    // A span without samples stays open, so that a run against an empty store does not block the next one.
+    if (found.size === 0) return;
+    const all = [...found.values()];
+    for (const [partition, store] of stage.stores.entries()) {
+      if (store.has(span)) continue;
+      const own = all.filter((series) => series.partition === partition);
+      await store.write(span, own, stage.keepMs, store === stage.stores.at(-1));
+      this.#samples += samplesIn(own);
+    }
+  }
+
+  #dueIn({ selections }: Stage, span: Span): readonly Selection[] {
+    return selections.filter((selection) => this.#startOf(selection) <= span.fromMs);
+  }
+
+  /** Windows are counted back from the sealed time, which allows for evaluations that lag behind the clock. */
+  #startOf({ reachMs }: Selection): number {
+    return spanAt(0, Math.max(0, this.#options.fromMs, sealedUntil(this.#startedMs) - reachMs)).fromMs;
+  }
+
+  #stage(stage: 'source' | 'history', selections: readonly Selection[], partitions: number): Stage {
+    const { log, settings, client, tenant, dropLabels, signal } = this.#options;
+    const { version: layout, shardsOf } = this.#options.layout();
+    const identity = JSON.stringify([tenant, client.identity, dropLabels.toSorted(), selections]);
+    const writer = `backfill-${createHash('sha256').update(identity).digest('hex').slice(0, 16)}`;
+    const common = { log, topics: settings.topics, index: this.#index, shardsOf, signal };
+    const storeOf = (_: unknown, partition: number): PartStore =>
+      new PartStore({
+        ...common,
+        author: { stage, layout, partition, writer },
+        commit: async (records) => {
+          await log.append(records);
+        },
+        unreadable: (problem) => this.#warnings.add(problem),
+      });
+    const keepMs = Math.max(0, ...selections.map(({ reachMs }) => reachMs));
+    return { selections, stores: Array.from({ length: partitions }, storeOf), keepMs };
+  }
+
+  #doubts({ copied }: SpanReader): readonly string[] {
+    const empty = [...this.#found].filter(([, isFound]) => !isFound);
+    const doubts = empty.map(([{ text }]) => `the store has no samples for ${text}`);
+    if (copied === undefined) return doubts;
+    const effect = 'the fullest one was taken, but expressions that the store evaluated may have counted all';
+    return [...doubts, `the store has several copies of series such as ${seriesText(copied)}: ${effect}`];
+  }
+}
+
+async function summarise(stages: readonly Stage[], untilMs: number): Promise<void> {
+  for (const { stores, keepMs } of stages) for (const store of stores) await store.summarise(untilMs, keepMs);
+}
+
+function samplesIn(all: readonly PlacedSeries[]): number {
+  return all.reduce((sum, { samples }) => sum + samples, 0);
+}

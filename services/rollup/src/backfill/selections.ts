@@ -1,0 +1,91 @@
+import type { Matcher } from '@tandem/prometheus/series';
+
+import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
+import { type Leaf, longReachOf } from '../engine/plan/program.ts';
+import { mayRecord, type RecordedAs, type RecordingRule } from '../engine/plan/rule.ts';
+import { isSubqueryMetric } from '../engine/plan/subqueries.ts';
+import { matcherText, outputLabelsOf, selectorText, seriesText, withRulesInlined } from './query-text.ts';
+import type { Steps } from './store-reader.ts';
+
+interface Common {
+  /** The selector, or the body of a subquery. */
+  readonly text: string;
+  /** How far back long windows read it. */
+  readonly reachMs: number;
+}
+
+/** Series of the stream. */
+export interface RawSelection extends Common {
+  readonly kind: 'raw';
+  readonly matchers: readonly Matcher[];
+}
+
+/** The output of a rule, or the steps of a subquery. */
+export interface ComputedSelection extends Common {
+  readonly kind: 'recorded' | 'subquery';
+  readonly recordedAs: RecordedAs;
+  /** The expression that computes it in the store. */
+  readonly query: string;
+  readonly steps: Steps;
+  /** Whether the store's own samples of `text` come first. */
+  readonly usesRecorded: boolean;
+}
+
+/** Something that long windows read. */
+export type Selection = RawSelection | ComputedSelection;
+
+/** @param usesRecorded whether the store's own samples of recorded series are used where it has them */
+export function selectionsOf(groups: readonly PlannedGroup[], usesRecorded: boolean): readonly Selection[] {
+  return [...rawSelections(groups.flatMap(({ leaves }) => leaves)), ...computedSelections(groups, usesRecorded)];
+}
+
+function rawSelections(leaves: readonly Leaf[]): readonly RawSelection[] {
+  const widestFirst = leaves
+    .filter(({ long }) => long !== undefined)
+    .map((leaf) => ({ matchers: leaf.program.matchers, reachMs: longReachOf([leaf]) }))
+    .sort((a, b) => b.reachMs - a.reachMs || a.matchers.length - b.matchers.length);
+  const selections: RawSelection[] = [];
+  for (const { matchers, reachMs } of widestFirst) {
+    const texts = new Set(matchers.map(matcherText));
+    const isIncluded = selections.some((other) => other.matchers.every((matcher) => texts.has(matcherText(matcher))));
+    if (!isIncluded) selections.push({ kind: 'raw', text: selectorText(matchers), matchers, reachMs });
+  }
+  return selections;
+}
+
+function computedSelections(groups: readonly PlannedGroup[], usesRecorded: boolean): readonly ComputedSelection[] {
+  const leaves = groups.flatMap(({ historyLeaves }) => historyLeaves).filter(({ long }) => long !== undefined);
+  const selections = new Map<string, ComputedSelection>();
+  const earlier: RecordingRule[] = [];
+  const add = (rule: RecordingRule | undefined, steps: Steps): void => {
+    if (rule === undefined) return;
+    const reachMs = longReachOf(leaves.filter(({ program }) => mayRecord(rule, program.matchers)));
+    if (reachMs === 0) return;
+    const { record, labels, expression } = rule;
+    const isSubquery = isSubqueryMetric(record);
+    const body = isSubquery ? rule.text.slice(expression.span.from, expression.span.to) : rule.text;
+    selections.set(JSON.stringify([record, labels, body]), {
+      kind: isSubquery ? 'subquery' : 'recorded',
+      text: isSubquery ? body : seriesText(outputLabelsOf(rule)),
+      reachMs,
+      recordedAs: { record, labels },
+      query: withRulesInlined(body, earlier, usesRecorded),
+      steps,
+      usesRecorded: usesRecorded && !isSubquery,
+    });
+  };
+  for (const { group, rules } of groups) {
+    for (const planned of rules) {
+      for (const inner of planned.subqueries ?? []) add(ruleOf(inner), { intervalMs: inner.stepMs, offsetMs: 0 });
+      const rule = ruleOf(planned);
+      if (planned.isInHistory === true) add(rule, { intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs });
+      if (rule !== undefined) earlier.push(rule);
+    }
+  }
+  return [...selections.values()];
+}
+
+/** A stream aggregation has no expression, and rules cannot read it. */
+function ruleOf({ rule }: PlannedRule): RecordingRule | undefined {
+  return rule.expression && { line: 0, ...rule, expression: rule.expression };
+}

@@ -1,0 +1,122 @@
+import { readToBarrier, type RecordReader } from '@tandem/log';
+import { fromMessage } from '@tandem/prometheus/histogram';
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { isWatermark } from '@tandem/records';
+import type { SampleReader } from '@tandem/remote-write';
+
+import { decodeName, type PartSeries } from '../engine/parts/part-series.ts';
+import { UNSEALED_MS } from '../engine/parts/spans.ts';
+import { FingerprintMap } from '../engine/window/fingerprint-map.ts';
+import { partitionOfSeries, type SeriesLayout } from '../parts/series-owner.ts';
+import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
+import type { RollupSettings } from '../settings.ts';
+import type { BucketLayout } from './histograms.ts';
+import type { RawSelection } from './selections.ts';
+
+const SKIPPED = -1;
+
+/** Where a series is in `deduped`. */
+export interface Place {
+  readonly partition: number;
+  /** It is empty unless an HA cluster sends the series. */
+  readonly cluster: string;
+  buckets?: BucketLayout;
+}
+
+export interface SeriesPlacesOptions {
+  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>;
+  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+  readonly layout: SeriesLayout;
+  readonly tenant: string;
+  readonly clusterLabel: string;
+  readonly selections: readonly RawSelection[];
+  /** The number of partitions of `deduped`, and how many of them get series that belong to no HA cluster. */
+  readonly partitions: number;
+  readonly unpairedPartitions: number;
+  readonly signal: AbortSignal;
+}
+
+/** Knows the partitions of a tenant's selected series. A series that is in two partitions would count twice. */
+export class SeriesPlaces {
+  readonly #options: SeriesPlacesOptions;
+  /** An index into `#places`, or {@link SKIPPED} for a series that is not selected. */
+  readonly #ids = new FingerprintMap();
+  readonly #places: Place[] = [];
+  /** The labels of a selected series that the stream has now. */
+  liveExample: readonly Label[] | undefined;
+
+  constructor(options: SeriesPlacesOptions) {
+    this.#options = options;
+  }
+
+  /** Learns the series that are too recent to be in parts. The first place that is learned for a series counts. */
+  async learnFromStream(nowMs: number): Promise<void> {
+    const { log, settings, partitions, signal } = this.#options;
+    const topic = settings.topics.deduped;
+    for (let partition = 0; partition < partitions; partition++) {
+      const from = await log.offsetAt(topic, partition, nowMs - UNSEALED_MS - CLOCK_SKEW_MS);
+      await readToBarrier(log, { topic, partition, signal }, from, (record) => {
+        if (isWatermark(record.headers)) return;
+        // Rollup cannot read a damaged record either, so its series have no place.
+        readBody(record, settings.maxDecodedBytes, ({ tenant, pair }) =>
+          this.#readerOf(tenant, { partition, cluster: pair?.cluster ?? '' }),
+        );
+      });
+      signal.throwIfAborted();
+    }
+  }
+
+  learnFromPart(partition: number, { tenant, high, low, name }: PartSeries): void {
+    if (tenant !== this.#options.tenant || this.#ids.get(high, low) !== undefined) return;
+    this.#ids.set(high, low, this.#places.push({ partition, cluster: decodeName(name).cluster }) - 1);
+  }
+
+  find(labels: readonly Label[]): Place | undefined {
+    const { high, low } = fingerprintOf(labels);
+    return this.#places[this.#ids.get(high, low) ?? SKIPPED];
+  }
+
+  /** A series that Tandem has not seen goes where ingest would put it. */
+  placeOf(labels: readonly Label[]): Place {
+    const known = this.find(labels);
+    if (known !== undefined) return known;
+    const { tenant, clusterLabel, layout, partitions, unpairedPartitions } = this.#options;
+    const { high, low } = fingerprintOf(labels);
+    const cluster = valueOf(labels, clusterLabel);
+    if (cluster === '') return { cluster, partition: (low >>> 0) % unpairedPartitions };
+    return { cluster, partition: partitionOfSeries({ tenant, cluster, high }, layout.shardsOf, partitions) };
+  }
+
+  #readerOf(tenant: string, place: Place): SampleReader {
+    const ignore = (): void => undefined;
+    return {
+      series: (high, low, labels) => {
+        if (tenant !== this.#options.tenant || this.#ids.get(high, low) !== undefined) return SKIPPED;
+        const id = this.#add(sortedLabels(labels()), place);
+        this.#ids.set(high, low, id);
+        return id;
+      },
+      sample: ignore,
+      stale: ignore,
+      histogram: (id, _timeMs, message) => {
+        const [known, histogram] = [this.#places[id], fromMessage(message)];
+        if (known === undefined || !histogram.ok) return;
+        const { schema, zeroThreshold, customBounds } = histogram.value;
+        known.buckets = { schema, zeroThreshold, customBounds };
+      },
+    };
+  }
+
+  #add(labels: readonly Label[], place: Place): number {
+    const isSelected = this.#options.selections.some(({ matchers }) =>
+      matchers.every(({ name, matches }) => matches(valueOf(labels, name))),
+    );
+    if (!isSelected) return SKIPPED;
+    this.liveExample ??= labels;
+    return this.#places.push({ ...place }) - 1;
+  }
+}
+
+function valueOf(labels: readonly Label[], name: string): string {
+  return labels.find((label) => label.name === name)?.value ?? '';
+}

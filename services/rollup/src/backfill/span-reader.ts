@@ -1,0 +1,187 @@
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+
+import { labelsKey } from '../engine/labels/grouping.ts';
+import { HOME_PARTITION } from '../engine/merge/merge-stage.ts';
+import { ByteWriter } from '../engine/parts/bytes.ts';
+import { writeChunk } from '../engine/parts/chunk.ts';
+import { encodeName, nameToText, type PartSeries } from '../engine/parts/part-series.ts';
+import { recordElements } from '../engine/plan/rule.ts';
+import { hideName } from '../engine/plan/subqueries.ts';
+import type { TimeRange } from '../engine/window/samples.ts';
+import type { ListedHistogram, StoreSeries } from './answer.ts';
+import { restoreHistograms } from './histograms.ts';
+import type { ComputedSelection, RawSelection, Selection } from './selections.ts';
+import type { Place, SeriesPlaces } from './series-places.ts';
+import { stepsIn, type StoreReader, timesOf } from './store-reader.ts';
+
+const HOME: Place = { partition: HOME_PARTITION, cluster: '' };
+
+export interface PlacedSeries extends PartSeries {
+  readonly partition: number;
+}
+
+export interface SpanReaderOptions {
+  readonly store: StoreReader;
+  readonly places: SeriesPlaces;
+  readonly tenant: string;
+  readonly replicaLabel: string;
+  /** Labels that the store has and the stream does not. */
+  readonly dropLabels: readonly string[];
+  readonly isNanStale: boolean;
+}
+
+interface Misfit {
+  readonly stored: readonly Label[];
+  readonly computed: readonly Label[];
+}
+
+/** A float, a native histogram or a stale marker. */
+type Entry = readonly [timeMs: number, value: number | ListedHistogram | 'stale'];
+
+/** Reads a selection's samples in one span from the store, and encodes them as the stream would have had them. */
+export class SpanReader {
+  readonly #options: SpanReaderOptions;
+  readonly #writer = new ByteWriter();
+  /** The labels of a series that the store has more than once. */
+  copied: readonly Label[] | undefined;
+
+  constructor(options: SpanReaderOptions) {
+    this.#options = options;
+  }
+
+  async read(selection: Selection, span: TimeRange): Promise<readonly PlacedSeries[]> {
+    if (selection.kind !== 'raw') return this.#computed(selection, span);
+    const { places } = this.#options;
+    const all = await this.raw(selection, span);
+    return all.map((series) => this.#encode(series.labels, this.#entriesOf(series), places.placeOf(series.labels)));
+  }
+
+  /** Returns series with the labels that they have in the stream. */
+  async raw({ text }: RawSelection, range: TimeRange): Promise<readonly StoreSeries[]> {
+    const { store, places, replicaLabel, dropLabels } = this.#options;
+    return this.#relabel(await store.samples(text, range), (stored) => {
+      const labels = without(stored, dropLabels);
+      const deduped = without(labels, [replicaLabel]);
+      // Dedup leaves the replica label on a series that names no cluster.
+      return deduped.length < labels.length && places.find(labels) !== undefined ? labels : deduped;
+    });
+  }
+
+  /** Looks for a series that the store has recorded at a time with a label that its rule does not give. */
+  async misfitAt(selection: ComputedSelection, toMs: number): Promise<Misfit | undefined> {
+    const { store } = this.#options;
+    const { text, query, steps } = selection;
+    const range = { fromMs: toMs - steps.intervalMs, toMs };
+    const labelsOf = ({ labels }: StoreSeries): readonly Label[] => this.#asRecorded(selection, labels);
+    const own = (await store.samples(text, range)).map(labelsOf);
+    const evaluated = own.length === 0 ? [] : (await store.evaluate(query, steps, range)).map(labelsOf);
+    const known = new Set(evaluated.flatMap((labels) => labels.map(({ name }) => name)));
+    const [stored, [computed]] = [own.find((labels) => labels.some(({ name }) => !known.has(name))), evaluated];
+    return stored && computed && { stored, computed };
+  }
+
+  #asRecorded({ kind, recordedAs }: ComputedSelection, stored: readonly Label[]): readonly Label[] {
+    const kept = without(stored, [this.#options.replicaLabel, ...this.#options.dropLabels]);
+    const labels = kind === 'subquery' ? hideName(kept) : kept;
+    return recordElements([{ labels, value: 0 }], recordedAs)[0]?.labels ?? [];
+  }
+
+  /** Takes the store's own samples of a rule, and evaluates the rule at the steps that have none nearby. */
+  async #computed(selection: ComputedSelection, span: TimeRange): Promise<readonly PlacedSeries[]> {
+    const { store } = this.#options;
+    const { text, query, steps, usesRecorded } = selection;
+    const { intervalMs } = steps;
+    const asRecorded = (stored: readonly Label[]): readonly Label[] => this.#asRecorded(selection, stored);
+    const around = { fromMs: span.fromMs - intervalMs, toMs: span.toMs + intervalMs };
+    const own = usesRecorded ? this.#relabel(await store.samples(text, around), asRecorded) : [];
+    const missing = stepsWithout(own, stepsIn(span, steps), intervalMs);
+    // The step before shows which series end at the first one.
+    const range = { fromMs: (missing[0] ?? 0) - intervalMs - 1, toMs: missing.at(-1) ?? 0 };
+    const evaluated = missing.length === 0 ? [] : this.#relabel(await store.evaluate(query, steps, range), asRecorded);
+    const merged = new Map<string, { readonly labels: readonly Label[]; readonly entries: Entry[] }>();
+    const add = ({ labels }: StoreSeries, entries: readonly Entry[]): void => {
+      const inSpan = entries.filter(([timeMs]) => timeMs > span.fromMs && timeMs <= span.toMs);
+      const key = labelsKey(labels);
+      if (inSpan.length > 0) merged.set(key, { labels, entries: [...(merged.get(key)?.entries ?? []), ...inSpan] });
+    };
+    for (const series of own) add(series, this.#entriesOf(series));
+    for (const series of evaluated) add(series, atSteps(this.#entriesOf(series), missing, intervalMs));
+    return [...merged.values()].map(({ labels, entries }) =>
+      this.#encode(
+        labels,
+        entries.toSorted(([a], [b]) => a - b),
+        HOME,
+      ),
+    );
+  }
+
+  /** Of series that end up with the same labels, the one with most samples counts. Mixing them would double sums. */
+  #relabel(all: readonly StoreSeries[], labelsOf: (stored: readonly Label[]) => readonly Label[]): StoreSeries[] {
+    const best = new Map<string, StoreSeries>();
+    for (const series of all) {
+      const labels = labelsOf(series.labels);
+      const key = labelsKey(labels);
+      const other = best.get(key);
+      if (other !== undefined) this.copied ??= labels;
+      if (other === undefined || timesOf(series).length > timesOf(other).length) best.set(key, { ...series, labels });
+    }
+    return [...best.values()];
+  }
+
+  #entriesOf({ times, values, histograms }: StoreSeries): readonly Entry[] {
+    const floats = values.map((value, at): Entry => [
+      times[at] ?? 0,
+      this.#options.isNanStale && Number.isNaN(value) ? 'stale' : value,
+    ]);
+    return [...floats, ...histograms.map((histogram): Entry => [histogram.timeMs, histogram])];
+  }
+
+  #encode(labels: readonly Label[], entries: readonly Entry[], { partition, cluster, buckets }: Place): PlacedSeries {
+    const floats = { length: 0, times: new Float64Array(entries.length), values: new Float64Array(entries.length) };
+    const listed: ListedHistogram[] = [];
+    const staleTimesMs: number[] = [];
+    for (const [timeMs, value] of entries) {
+      if (value === 'stale') staleTimesMs.push(timeMs);
+      else if (typeof value === 'object') listed.push(value);
+      else {
+        floats.times[floats.length] = timeMs;
+        floats.values[floats.length++] = value;
+      }
+    }
+    const histograms = { length: listed.length, points: restoreHistograms(listed, buckets) };
+    this.#writer.length = 0;
+    writeChunk(this.#writer, { floats, histograms }, staleTimesMs);
+    return {
+      ...fingerprintOf(labels),
+      partition,
+      tenant: this.#options.tenant,
+      samples: floats.length + listed.length,
+      name: encodeName(nameToText({ cluster, labels })),
+      data: Uint8Array.from(this.#writer.written),
+    };
+  }
+}
+
+function without(labels: readonly Label[], names: readonly string[]): readonly Label[] {
+  return labels.filter(({ name }) => !names.includes(name));
+}
+
+/** Returns the steps that have no sample less than an interval away. Another evaluator has its own offset. */
+function stepsWithout(all: readonly StoreSeries[], steps: readonly number[], intervalMs: number): readonly number[] {
+  const [firstMs = 0] = steps;
+  const covered = new Set<number>();
+  for (const timeMs of all.flatMap(timesOf)) {
+    const position = (timeMs - firstMs) / intervalMs;
+    covered.add(Math.floor(position)).add(Math.ceil(position));
+  }
+  return steps.filter((_, position) => !covered.has(position));
+}
+
+/** Returns a series' results at some steps, with a stale marker where it had one at the step before. */
+function atSteps(entries: readonly Entry[], steps: readonly number[], intervalMs: number): readonly Entry[] {
+  const values = new Map(entries);
+  return steps.flatMap((timeMs): readonly Entry[] => {
+    const value = values.get(timeMs) ?? (values.has(timeMs - intervalMs) ? 'stale' : undefined);
+    return value === undefined ? [] : [[timeMs, value]];
+  });
+}
