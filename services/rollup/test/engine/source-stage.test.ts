@@ -80,3 +80,21 @@ test('an unselected series is cached as unselected', () => {
   const { stage } = sumOf();
   expect([open(stage, 1, 'a', 'y'), stage.find(1, 1), stage.series]).toEqual([UNSELECTED, UNSELECTED, 0]);
 });
+
+test('a series is kept for its own longest window, not for that of other series', () => {
+  const stage = new SourceStage(groupOf('sum(rate(x[2m])) / sum(rate(y[30d]))').leaves);
+  for (const [id, metric] of ['x', 'y'].entries()) stage.add(open(stage, id, 'a', metric), MINUTE, 1);
+  stage.sweep(4 * MINUTE, 0);
+  expect([stage.find(0, 0), stage.find(1, 1)]).toEqual([undefined, expect.any(Number)]);
+});
+
+test('a new series is not matched against the leaves of other jobs', () => {
+  let tries = 0;
+  const leaves = Array.from({ length: 100 }, (_, job) => groupOf(`sum(x{job="${job}"})`).leaves).flat();
+  const counting = leaves.map((leaf): Leaf => {
+    const counter = { name: 'job', type: '=~' as const, value: '.*', matches: () => ++tries > 0 };
+    return { ...leaf, program: { ...leaf.program, matchers: [counter, ...leaf.program.matchers] } };
+  });
+  const stage = new SourceStage(counting);
+  expect([stage.leavesOf(open(stage, 1, '7')), tries]).toEqual([[counting[7]], 1]);
+});

@@ -13,6 +13,7 @@ import { FingerprintMap } from '../window/fingerprint-map.ts';
 import { SampleStore } from '../window/sample-store.ts';
 import { clearWindow, createWindow, type TimeRange } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
+import { LeafIndex } from './leaf-index.ts';
 import { LeafState } from './leaf-state.ts';
 
 /** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
@@ -37,10 +38,7 @@ export class SourceStage {
   /** The leaves, by id. */
   #leaves: ReadonlyMap<string, LeafState> = new Map();
   readonly #leafNumbers = new Map<LeafState, number>();
-  /** Leaves that name a single metric are indexed by that name. */
-  readonly #byMetric = new Map<string, LeafState[]>();
-  readonly #anyMetricLeaves: LeafState[] = [];
-  #maxWindowMs = 0;
+  #index = new LeafIndex([]);
   /** The id of every series, including unselected ones. */
   readonly #ids = new FingerprintMap();
   #unselectedFromMs: number | undefined;
@@ -59,17 +57,10 @@ export class SourceStage {
 
   #indexLeaves(leaves: readonly LeafState[]): void {
     this.#leaves = new Map(leaves.map((state) => [state.leaf.id, state]));
-    this.#maxWindowMs = Math.max(0, ...leaves.map(({ leaf }) => windowInMemoryOf(leaf)));
     this.#leafNumbers.clear();
     this.#listByKey.clear();
-    this.#byMetric.clear();
-    this.#anyMetricLeaves.length = 0;
-    for (const state of leaves) {
-      this.#leafNumbers.set(state, this.#leafNumbers.size);
-      const { metric } = state.leaf.program;
-      if (metric === undefined) this.#anyMetricLeaves.push(state);
-      else this.#byMetric.set(metric, [...(this.#byMetric.get(metric) ?? []), state]);
-    }
+    this.#index = new LeafIndex(leaves);
+    for (const state of leaves) this.#leafNumbers.set(state, this.#leafNumbers.size);
   }
 
   /** Records that the tenant has samples between two times, Unix ms. */
@@ -149,6 +140,8 @@ export class SourceStage {
   *chunks(tenant: string, range: TimeRange): Generator<PartSeries, void, void> {
     const [writer, window] = [new ByteWriter(), createWindow()];
     for (const [series, { high, low, name }] of this.#named) {
+      // A first start asks for two days of spans, of which nearly all are empty.
+      if (this.#store.oldestMs(series) > range.toMs) continue;
       clearWindow(window);
       this.#store.read(series, range, window);
       const staleTimesMs = this.#store.staleTimes(series, range);
@@ -163,16 +156,20 @@ export class SourceStage {
   /**
    * Frees the samples that no evaluation from this time on needs, and closes series that become empty.
    *
-   * @param keepAfterMs newer samples stay in any case
+   * @param keepAfterMs newer samples of series in long windows stay in any case
    */
   sweep(timeMs: number, keepAfterMs = Infinity): void {
-    const oldestMs = Math.min(timeMs - this.#maxWindowMs, keepAfterMs);
+    const oldestByList = this.#lists.map((list) => {
+      const windowMs = Math.max(0, ...list.map(({ leaf }) => windowInMemoryOf(leaf)));
+      return Math.min(timeMs - windowMs, list.some(isLong) ? keepAfterMs : Infinity);
+    });
     const pastWindows = [...this.pastWindows.values()];
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
     this.#ids.prune((series) => {
       if (series === UNSELECTED) return forgetsUnselected;
+      const oldestMs = oldestByList[this.#selectedBy.at(series)] ?? -Infinity;
       if (this.#store.newestMs(series) > oldestMs || pastWindows.some((past) => past.has(series))) {
         this.#store.dropBefore(series, oldestMs);
         return false;
@@ -217,9 +214,7 @@ export class SourceStage {
 
   /** Returns the index of the list of leaves that select a series. */
   #leafListIndex(labels: readonly Label[]): number {
-    const values = new Map(labels.map(({ name, value }) => [name, value]));
-    const named = this.#byMetric.get(values.get('__name__') ?? '') ?? [];
-    const selecting = [...named, ...this.#anyMetricLeaves].filter((leaf) => leaf.selects(labels, values));
+    const selecting = this.#index.selecting(labels);
     const key = selecting.map((leaf) => this.#leafNumbers.get(leaf)).join();
     const existing = this.#listByKey.get(key);
     if (existing !== undefined) return existing;

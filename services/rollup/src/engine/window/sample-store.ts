@@ -34,6 +34,12 @@ export class SampleStore {
     return this.#newest[series] ?? -Infinity;
   }
 
+  /** Returns the time of the oldest sample or stale marker (Unix ms), or ∞. */
+  oldestMs(series: number): number {
+    const block = this.#first[series] ?? NO_BLOCK;
+    return block === NO_BLOCK ? Infinity : this.#pool.timeOf(block, 0);
+  }
+
   /** Adds a sample. Returns `false` and ignores it unless it is newer than the last. */
   add(series: number, timeMs: number, value: number): boolean {
     return this.#append(series, timeMs, FLOATS, value) !== undefined;
