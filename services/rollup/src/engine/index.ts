@@ -3,6 +3,7 @@
 // results for the leaves, and the merge stage combines them and computes the rest. See `Leaf` in plan/program.ts.
 
 export { adviseOnRules } from './plan/advice.ts';
+export { estimateCosts, type RuleCost } from './plan/cost.ts';
 export { PendingEvaluations, type Progress } from './merge/pending-evaluations.ts';
 export { RecordedHistory } from './merge/recorded-history.ts';
 export { planGroups, type RefusedRule } from './plan/plan-groups.ts';

@@ -50,7 +50,8 @@ function addCheckAlerts(check: Command, finish: Finish): void {
 
 const CHECK_RULES_NOTE = `
 Accepts the same files as "promtool check rules", and exits with 1 if a file is invalid. With --lint-fatal, it exits
-with 3 if a rule has a warning or cannot be computed on the stream. All files are planned together.`;
+with 3 if a rule has a warning or cannot be computed on the stream. All files are planned together.
+Costs are estimates for a rule on its own. Rules that read the same series share most of them.`;
 
 function addCheckRules(check: Command, finish: Finish): void {
   check
@@ -58,7 +59,8 @@ function addCheckRules(check: Command, finish: Finish): void {
     .description('check Prometheus rule files and report which rules can be computed on the stream')
     .argument('<files...>', 'rule files')
     .option('--evaluation-interval <duration>', 'default group interval, as in rollup.evaluation_interval', '1m')
-    .option('--max-window <duration>', 'maximum lookback of a rule, as in rollup.max_window', '1h')
+    .option('--max-window <duration>', 'longest window that stays in memory, as in rollup.max_window', '1h')
+    .option('--scrape-interval <duration>', 'time between the samples of a series, for the estimated costs', '15s')
     .option('--lint-fatal', 'exit with 3 on warnings or unsupported rules')
     .option('--json', 'print JSON')
     .addHelpText('after', CHECK_RULES_NOTE)

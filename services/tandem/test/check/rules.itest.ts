@@ -55,6 +55,22 @@ describe('tandem check rules', () => {
     expect(codes).toEqual([0, 1, 0, 3, 1]);
   });
 
+  it('says once how to evaluate alerting rules, if there are any', async () => {
+    const alerts = write('cli-alerts.yml', '{groups: [{name: a, rules: [{alert: v, expr: y}]}]}');
+    const notes = async (...files: string[]): Promise<number> =>
+      (await runTandem(['check', 'rules', ...files])).output.split('/federate').length - 1;
+    expect([await notes(good, alerts), await notes(doubtful)]).toEqual([1, 0]);
+  });
+
+  it('estimates costs for a scrape interval, which must be positive', async () => {
+    const { output } = await runTandem(['check', 'rules', '--json', '--scrape-interval=1m', good]);
+    expect(JSON.parse(output)).toMatchObject([
+      { rules: [{ cost: { series: 1000, memoryBytes: 192_000, logBytes: 0 } }, {}] },
+    ]);
+    const zero = await runTandem(['check', 'rules', '--scrape-interval=0s', good]);
+    expect([zero.exit.code, zero.output]).toEqual([2, expect.stringContaining('expected a positive duration')]);
+  });
+
   it('counts the rules, or gives them as JSON', async () => {
     const { output } = await runTandem(['check', 'rules', good, doubtful]);
     expect(output).toContain('1 rule on the stream, 1 not, 1 alerting rule left to Prometheus');

@@ -10,7 +10,7 @@ import { BAD_RULE_FILES, GOOD_RULE_FILES } from './rule-files.ts';
 const dir = tempDir('check-rules');
 afterAll(() => dir.remove());
 
-const CHECK = { defaults: { intervalMs: 60_000, queryOffsetMs: 0 }, maxWindowMs: 3_600_000 };
+const CHECK = { defaults: { intervalMs: 60_000, queryOffsetMs: 0 }, maxWindowMs: 3_600_000, scrapeIntervalMs: 15_000 };
 
 function check(text: string): {
   readonly problems: readonly string[];
@@ -71,12 +71,36 @@ describe('the report on a rule', () => {
 `);
     expect(report).toBe(`Checking rules.yml
   SUCCESS: 3 rules found
-rules.yml:4: group "node", "job:cpu:rate5m": on the stream
+rules.yml:4: group "node", "job:cpu:rate5m": on the stream, about 330 KiB of memory per 1000 series
 rules.yml:6: group "node", "job:cpu:max1h": not on the stream: 2:17: the @ modifier is not computed on the stream: use an offset, or evaluate this rule in a Prometheus
       max_over_time(cpu[1h] @ 5)
                     ^^^^^^^^^^^
 rules.yml:10: group "node", "Down": left to Prometheus: an alerting rule
 `);
+  });
+
+  it('gives the size in the log for a long window', () => {
+    const { report } = check(recording({ x: 'sum(rate(y[30d]))', z: 'vector(1)' }));
+    expect(report).toContain('"x": on the stream, about 2.8 MiB of memory and 380 MiB in the log per 1000 series');
+    expect(report).toContain('"z": on the stream, keeps no series');
+  });
+
+  it.each([
+    ['y @ 5', 'use an offset'],
+    ['max_over_time(y[1h:1m] @ 5)', 'use an offset'],
+    ['y offset -5m', 'remove it'],
+    ['quantile_over_time(0.9, y[30d])', 'use the subquery [30d:4m]'],
+    ['quantile_over_time(scalar(z), y[5m])', 'write it as a number'],
+    ['max_over_time(sum(x)[1h:1m])', 'use a plain range'],
+    ['max_over_time(y[1h:10ms])', 'must be 1s or longer'],
+    ['y[5m]', 'such as last_over_time()'],
+    ['"text"', 'give the rule a number'],
+    ['label_replace(y, "", "", "a", "b")', 'name the label'],
+    ['label_replace(y, "a", "", "a", "(")', 'RE2 syntax'],
+  ])('says what to do about %s', (expr, remedy) => {
+    const [rule] = check(recording({ x: expr })).rules;
+    expect(rule?.refusal?.reason).toContain(remedy);
+    expect(rule?.cost).toBeUndefined();
   });
 
   it('accepts long windows and subqueries', () => {
@@ -112,6 +136,25 @@ describe('warnings about a rule that', () => {
     const rules = { a: 'sum by (b, c, d) (z)', b: 'sum by (c, d) (a)', c: 'sum by (d) (b)', d: 'sum(c)' };
     expect(warningsOf(rules, 'c')).toBe('');
     expect(warningsOf(rules, 'd')).toContain('is tier 4 of rules that read rules (a → b → c → d)');
+  });
+
+  it('are not given for a rule that is named as one per target', () => {
+    const names = ['instance:y:rate5m', 'namespace_pod_container:y', 'job:node_y:rate5m', 'node_y'];
+    expect(names.map((name) => warningsOf({ [name]: 'rate(y[5m])' }, name) !== '')).toEqual([false, false, true, true]);
+  });
+
+  it('are not given for the steps of an SLO that aggregate nothing', () => {
+    const rules = { a: 'sum(rate(z[5m]))', b: 'avg_over_time(a[30d])', c: 'b / 0.001', d: '1 - c', e: 'max(d)' };
+    expect(check(recording(rules)).rules.flatMap(({ warnings }) => warnings)).toEqual([]);
+  });
+
+  it.each([
+    ['sum by (code)', 0],
+    ['sum by (job)', 1],
+  ])('shares its name with one that selects other codes: %s: %p', (sum, count) => {
+    const rules = ['2..', '5..'].map((code) => ({ record: 'x', expr: `${sum} (y{code=~"${code}"})` }));
+    const checked = check(JSON.stringify({ groups: [{ name: 'a', rules }] }));
+    expect(checked.rules.flatMap(({ warnings }) => warnings)).toHaveLength(count);
   });
 
   it('records the same series as another rule', () => {

@@ -5,6 +5,7 @@ import {
   type Expression,
   isSetOperator,
   metricOf,
+  METRIC_NAME,
   type Selector,
   typeOf,
 } from '@tandem/prometheus/promql';
@@ -20,6 +21,8 @@ interface Advice {
 
 /** The label that distinguishes the targets of a job. */
 const TARGET_LABEL = 'instance';
+/** The level of a name in the form level:metric:operations, if it says that the rule is meant to be per target. */
+const TARGET_LEVEL = /^(?:[^:]*_)?(?:instance|node|pod)(?:_[^:]*)?:/u;
 /** The maximum number of federation tiers, including the scraping tier. */
 const MAX_TIERS = 3;
 
@@ -29,34 +32,50 @@ export function adviseOnRules(groups: readonly RuleGroup[]): readonly Advice[] {
   const seen = new Map<string, string>();
   return groups.flatMap((group) =>
     group.rules.flatMap((rule) =>
-      [checkDuplicate(rule, group, seen), checkInstanceLabel(rule, chains), checkChainLength(rule, chains)].flatMap(
-        (text) => (text === undefined ? [] : [{ group, rule, text }]),
-      ),
+      [
+        checkDuplicate(rule, group, chains, seen),
+        checkInstanceLabel(rule, chains),
+        checkChainLength(rule, chains),
+      ].flatMap((text) => (text === undefined ? [] : [{ group, rule, text }])),
     ),
   );
 }
 
+/** Rules that select by a label which they keep, such as one rule for each status class, are taken to be disjoint. */
 function checkDuplicate(
-  { record, labels, line }: RecordingRule,
+  rule: RecordingRule,
   { file }: RuleGroup,
+  chains: RuleChains,
   seen: Map<string, string>,
 ): string | undefined {
+  const { record, labels, line, expression } = rule;
+  const kept = collectSelectors(expression)
+    .flatMap(({ matchers }) => matchers)
+    .filter(({ name }) => name !== METRIC_NAME && chains.mayHaveLabel(rule, name))
+    .map(({ name, type, value }) => JSON.stringify([name, type, value]));
   const names = labels.map(({ name, value }) => [name, value]).sort();
-  const key = JSON.stringify([record, names]);
+  const key = JSON.stringify([record, names, [...new Set(kept)].sort()]);
   const firstLocation = seen.get(key);
   if (firstLocation === undefined) seen.set(key, `${file}:${line}`);
   return firstLocation && `records the same metric with the same labels as ${firstLocation}: their series may collide`;
 }
 
 function checkInstanceLabel(rule: RecordingRule, chains: RuleChains): string | undefined {
-  if (!chains.mayHaveLabel(rule, TARGET_LABEL)) return undefined;
+  if (TARGET_LEVEL.test(rule.record) || !chains.mayHaveLabel(rule, TARGET_LABEL)) return undefined;
   return `keeps the label "${TARGET_LABEL}": there are as many series as targets; aggregate it away before they are federated`;
 }
 
 function checkChainLength(rule: RecordingRule, chains: RuleChains): string | undefined {
   const chain = chains.chainOf(rule);
-  if (chain.length <= MAX_TIERS) return undefined;
+  if (chain.length <= MAX_TIERS || !aggregates(rule.expression)) return undefined;
   return `is tier ${chain.length} of rules that read rules (${chain.join(' → ')}); a federation has ${MAX_TIERS} at most`;
+}
+
+function aggregates(expression: Expression): boolean {
+  if (expression.kind === 'aggregation') return true;
+  if (expression.kind === 'call') return expression.args.some(aggregates);
+  if (expression.kind === 'binary') return [expression.left, expression.right].some(aggregates);
+  return 'body' in expression && aggregates(expression.body);
 }
 
 /** Follows the dependencies between rules that read each other's output. */
@@ -69,7 +88,7 @@ class RuleChains {
     for (const rule of rules) this.#byMetric.set(rule.record, [...(this.#byMetric.get(rule.record) ?? []), rule]);
   }
 
-  /** Returns the metric names along the longest chain of rules that ends in this rule. */
+  /** Returns the metric names along the longest chain of rules up to this one. Only rules that aggregate are tiers. */
   chainOf(rule: RecordingRule): readonly string[] {
     const cached = this.#chains.get(rule);
     if (cached !== undefined) return cached;
@@ -78,7 +97,8 @@ class RuleChains {
     const inputChains = collectSelectors(rule.expression)
       .flatMap((selector) => this.#rulesOf(selector) ?? [])
       .map((other) => this.chainOf(other));
-    const chain = [...(inputChains.toSorted((a, b) => b.length - a.length)[0] ?? []), rule.record];
+    const longest = inputChains.toSorted((a, b) => b.length - a.length)[0] ?? [];
+    const chain = aggregates(rule.expression) ? [...longest, rule.record] : longest;
     this.#chains.set(rule, chain);
     return chain;
   }

@@ -230,7 +230,8 @@ function withoutName(labels: readonly Label[]): readonly Label[] {
 function compileLabelReplace(call: Call, scope: Scope): VectorProgram {
   const [label = '', template = '', source = '', pattern = ''] = stringArguments(call);
   const value = replacedValue(template, source, pattern);
-  if (!value.ok) return refuse(`invalid regular expression in label_replace(): ${value.error}`, call);
+  if (!value.ok)
+    return refuse(`invalid regular expression in label_replace(): ${value.error}: write it in RE2 syntax`, call);
   return compileRelabeled(call, scope, label, value.value);
 }
 
@@ -242,7 +243,8 @@ function compileLabelJoin(call: Call, scope: Scope): VectorProgram {
 
 function compileRelabeled(call: Call, scope: Scope, label: string, value: LabelValue): VectorProgram {
   const [body] = call.args;
-  if (body === undefined || label === '') return refuse(`invalid label name in ${call.name}()`, call);
+  if (body === undefined || label === '')
+    return refuse(`invalid label name in ${call.name}(): name the label to set`, call);
   // The rewritten label cannot be used to partition the input.
   const elements = compileVector(body, { ...scope, partitionBy: except(scope.partitionBy, [label]) });
   return (inputs) => relabel(elements(inputs), label, value);

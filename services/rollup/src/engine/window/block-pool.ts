@@ -26,6 +26,14 @@ const VALUES = 3;
 /** The maximum gap between two samples in a block. */
 const MAX_STEP_MS = 0xffff;
 
+export const BLOCK_BYTES = BYTES;
+
+/** Returns how many floats at a regular interval fit in a block. */
+export function samplesPerBlock(intervalMs: number, areIntegers: boolean): number {
+  if (intervalMs > MAX_STEP_MS) return 1;
+  return areIntegers ? BLOCK_SAMPLES : WIDE_SAMPLES;
+}
+
 /** A slab is a run of blocks that are allocated together. */
 const SLAB_BITS = 12;
 const SLAB_BLOCKS = 1 << SLAB_BITS;
