@@ -142,12 +142,23 @@ function takeRecords(
 ): { records: LogRecord[]; nextOffset: number } {
   const records: LogRecord[] = [];
   let bytes = 0;
-  for (const record of all.filter(({ offset }) => offset >= from && offset < until)) {
+  for (const record of all.slice(countBelow(all, from), countBelow(all, until))) {
     bytes += sizeOf(record);
     if (records.length > 0 && bytes > maxBatchBytes) return { records, nextOffset: record.offset };
     records.push(record);
   }
   return { records, nextOffset: Infinity };
+}
+
+/** Counts the records below an offset by binary search. */
+function countBelow(all: readonly LogRecord[], offset: number): number {
+  let [low, high] = [0, all.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((all[middle]?.offset ?? Infinity) < offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function sizeOf({ key, value }: LogRecord): number {
