@@ -34,6 +34,22 @@ describe('the identity of a group', () => {
     expect(idOf(groupOf('first', { 'first:sum': 'sum(x)', other: 'max(x)' }), reader)).toBe(before);
   });
 
+  test('is the one that earlier releases stored, unless the group uses the history', () => {
+    const settings = { intervalMs: 30_000, evaluationOffsetMs: 7, queryOffsetMs: 5, limit: 9 };
+    const set = groupOf('set', { d: 'max(y offset 1m)' }, settings);
+    const { groups } = plan(
+      groupOf('plain', { a: 'sum by (job) (rate(x[5m]))', b: 'a * 2' }),
+      groupOf('reader', { c: 'b / a' }),
+      { ...set, rules: set.rules.map((rule) => ({ ...rule, labels: [{ name: 'team', value: 'a' }] })) },
+    );
+    // The planner of commit 3a42f4e computed these.
+    expect(groups.map(({ id }) => id)).toEqual([
+      'f;plain;241d24177909c506',
+      'f;reader;308fc48dd7e43495',
+      'f;set;cbc0e221b67dc10a',
+    ]);
+  });
+
   test('changes with the evaluation offset, while the name stays the same', () => {
     const first = groupOf('first', { 'first:sum': 'sum(x)' }, { evaluationOffsetMs: 1 });
     const late = idOf(first, { ...reader, evaluationOffsetMs: 1 });

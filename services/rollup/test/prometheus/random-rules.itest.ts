@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { compress, encode } from '@tandem/remote-write';
-import { launchPrometheus, prometheus3, type PrometheusPeer } from '@tandem/testing';
+import { prometheus3, type PrometheusPeer } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { evaluate, fill, keyOf, planOf } from './evaluate.ts';
 import { EXPRESSIONS } from './expressions.ts';
+import { launchOracle, toNumber, write } from './oracle.ts';
 import { RandomExpression } from './random-expression.ts';
-import { makeSeries, randomOf, type TestSeries } from './series.ts';
+import { makeSeries, randomOf } from './series.ts';
 
 const MINUTE = 60_000;
 const SEEDS = 12;
@@ -20,7 +20,7 @@ describeWith('the same samples give the same numbers as in Prometheus', () => {
   let prometheus: PrometheusPeer;
 
   beforeAll(async () => {
-    prometheus = await launchPrometheus({ config: '{}', flags: ['--web.enable-remote-write-receiver'] });
+    prometheus = await launchOracle();
     await write(prometheus, series);
   });
   afterAll(async () => {
@@ -59,26 +59,6 @@ function ruleFileOf(expression: string): string {
   return JSON.stringify({ groups: [{ name: 'all', rules: [{ record: 'recorded', expr: expression }] }] });
 }
 
-async function write({ url }: PrometheusPeer, series: readonly TestSeries[]): Promise<void> {
-  const body = encode(
-    'v1',
-    series.map(({ labels, samples }) => ({
-      labels,
-      samples: samples.map(({ timeMs, value }) => ({
-        timestampMs: timeMs,
-        value: typeof value === 'number' ? value : 0,
-        stale: value === 'stale',
-      })),
-    })),
-  );
-  const response = await fetch(`${url}/api/v1/write`, {
-    method: 'POST',
-    headers: { 'content-encoding': 'snappy', 'content-type': 'application/x-protobuf' },
-    body: compress(body),
-  });
-  if (!response.ok) throw new Error(await response.text());
-}
-
 type Results = Record<string, number> | string;
 
 interface Answer {
@@ -94,10 +74,7 @@ async function query({ url }: PrometheusPeer, expression: string, timeMs: number
   if (answer.data === undefined) return answer.error ?? answer.status;
   const entries = answer.data.result.map(({ metric, value: [, text] }) => {
     const labels = Object.entries(metric).map(([name, value]) => ({ name, value }));
-    return [
-      keyOf(labels.sort((a, b) => (a.name < b.name ? -1 : 1))),
-      text === '+Inf' ? Infinity : text === '-Inf' ? -Infinity : Number(text),
-    ] as const;
+    return [keyOf(labels.sort((a, b) => (a.name < b.name ? -1 : 1))), toNumber(text)] as const;
   });
   return Object.fromEntries(entries);
 }

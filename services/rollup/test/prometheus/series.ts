@@ -1,5 +1,6 @@
-import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import { type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
+import type { SeriesInput } from '@tandem/remote-write';
 
 export interface TestSample {
   /** Unix ms. */
@@ -10,6 +11,34 @@ export interface TestSample {
 export interface TestSeries {
   readonly labels: readonly Label[];
   readonly samples: readonly TestSample[];
+}
+
+export function toSeriesInput({ labels, samples }: TestSeries): SeriesInput {
+  return {
+    labels,
+    samples: samples.flatMap(({ timeMs: timestampMs, value }) => {
+      if (typeof value === 'object') return [];
+      return [value === 'stale' ? { timestampMs, value: 0, stale: true } : { timestampMs, value }];
+    }),
+    histograms: samples.flatMap(({ timeMs: timestampMs, value }) =>
+      typeof value === 'object' ? [{ timestampMs, message: toMessage(value) }] : [],
+    ),
+  };
+}
+
+/** Splits a series wherever it changes between floats and histograms, because a message lists them apart. */
+export function runsOf({ labels, samples }: TestSeries): readonly TestSeries[] {
+  const runs: TestSample[][] = [];
+  for (const sample of samples) {
+    const run = runs.at(-1);
+    if (run !== undefined && isHistogram(run[0]) === isHistogram(sample)) run.push(sample);
+    else runs.push([sample]);
+  }
+  return runs.map((run) => ({ labels, samples: run }));
+}
+
+function isHistogram(sample: TestSample | undefined): boolean {
+  return typeof sample?.value === 'object';
 }
 
 /** Returns a seeded generator of numbers in [0, 1). */

@@ -92,7 +92,7 @@ function compileRangeFunction({ name, args }: Call): SeriesProgram | undefined {
     // `last_over_time` returns an original sample, so it keeps the metric name.
     nameless: name !== 'last_over_time',
     needsEverySample: needsEverySample(name),
-    evaluate: (window, range, timeMs) => compute(window, range, parameter(timeMs)),
+    evaluate: (window, range, timeMs) => compute(window, range, parameter(timeMs), timeMs),
   });
 }
 

@@ -2,7 +2,7 @@ import { compareValues, KahanSum, quantileOf } from '../value.ts';
 import type { Samples, TimeRange } from './samples.ts';
 
 /** Computes a value from at least one sample. Returns `undefined` if there is no result. */
-type RangeFunction = (samples: Samples, range: TimeRange, parameter: number) => number | undefined;
+type RangeFunction = (samples: Samples, range: TimeRange, parameter: number, timeMs: number) => number | undefined;
 
 const sums = { first: new KahanSum(), second: new KahanSum(), third: new KahanSum(), fourth: new KahanSum() };
 
@@ -29,7 +29,7 @@ function movingMean({ length, values }: Samples): number {
   let mean = values[0] ?? NaN;
   for (let index = 1; index < length; index++) {
     const count = index + 1;
-    mean = (mean * (count - 1)) / count + (values[index] ?? NaN) / count;
+    mean = mean * (index / count) + (values[index] ?? NaN) / count;
   }
   return mean;
 }
@@ -127,9 +127,10 @@ export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<strin
   ['deriv', (samples) => (samples.length < 2 ? undefined : regression(samples, samples.times[0] ?? 0).slope)],
   [
     'predict_linear',
-    (samples, { toMs }, seconds) => {
+    (samples, _range, seconds, timeMs) => {
       if (samples.length < 2) return undefined;
-      const { slope, value } = regression(samples, toMs);
+      // The prediction counts from the evaluation, even if the range has an offset.
+      const { slope, value } = regression(samples, timeMs);
       return slope * seconds + value;
     },
   ],

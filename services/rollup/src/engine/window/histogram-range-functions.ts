@@ -1,4 +1,4 @@
-import { averageHistograms, divide, histogramIncrease, multiply, sumHistograms } from '@tandem/prometheus/histogram';
+import { averageHistograms, histogramIncrease, multiply, sumHistograms } from '@tandem/prometheus/histogram';
 
 import { extrapolate, type RateKind } from './float-range-functions.ts';
 import type { HistogramPoint, HistogramSum, HistogramSummary } from './histogram-summary.ts';
@@ -11,8 +11,6 @@ export const HISTOGRAM_FUNCTIONS: ReadonlyMap<string, HistogramFunction> = new M
   ['rate', extrapolated({ isCounter: true, perSecond: true })],
   ['increase', extrapolated({ isCounter: true, perSecond: false })],
   ['delta', extrapolated({ isCounter: false, perSecond: false })],
-  ['irate', lastStep(true)],
-  ['idelta', lastStep(false)],
   ['sum_over_time', (points) => sumHistograms(points.map(({ histogram }) => histogram))],
   ['avg_over_time', (points) => averageHistograms(points.map(({ histogram }) => histogram))],
 ]);
@@ -39,17 +37,4 @@ export function extrapolateHistogram(
     increase,
     extrapolate(range, { ...times, first: first.histogram.count, grown: increase.count }, kind),
   );
-}
-
-function lastStep(isRate: boolean): HistogramFunction {
-  return (points) => {
-    const [previous, last] = points.slice(-2);
-    return previous && last && lastHistogramStep(previous, last, isRate);
-  };
-}
-
-/** Computes `irate` and `idelta`. */
-export function lastHistogramStep(previous: HistogramPoint, last: HistogramPoint, isRate: boolean): HistogramSum {
-  const increase = histogramIncrease([previous.histogram, last.histogram], isRate);
-  return isRate && typeof increase === 'object' ? divide(increase, (last.timeMs - previous.timeMs) / 1000) : increase;
 }

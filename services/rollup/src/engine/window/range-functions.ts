@@ -2,22 +2,24 @@ import type { Value } from '../value.ts';
 import { RANGE_FUNCTIONS } from './float-range-functions.ts';
 import { HISTOGRAM_FUNCTIONS } from './histogram-range-functions.ts';
 import type { TimeRange } from './samples.ts';
-import { hasChanged, isReset, pointsByTime } from './steps.ts';
+import { hasChanged, isReset, lastStepOf, type Point, pointsByTime } from './steps.ts';
 import { SUMMARY_FUNCTIONS } from './summary-functions.ts';
 import { type SeriesWindow, Summary } from './summary.ts';
 
 /** A range function over both the floats and the histograms of a series. */
-type RangeEvaluator = (window: SeriesWindow, range: TimeRange, parameter: number) => Value | undefined;
+type RangeEvaluator = (window: SeriesWindow, range: TimeRange, parameter: number, timeMs: number) => Value | undefined;
 
-type MixedFunction = (values: readonly Value[]) => Value | undefined;
+type MixedFunction = (points: readonly Point[]) => Value | undefined;
 
 /** Functions that read floats and histograms together, in time order. */
 const MIXED_FUNCTIONS: ReadonlyMap<string, MixedFunction> = new Map<string, MixedFunction>([
-  ['count_over_time', (values) => values.length],
+  ['count_over_time', (points) => points.length],
   ['present_over_time', () => 1],
-  ['last_over_time', (values) => values.at(-1)],
-  ['changes', (values) => countSteps(values, hasChanged)],
-  ['resets', (values) => countSteps(values, isReset)],
+  ['last_over_time', (points) => points.at(-1)?.value],
+  ['irate', (points) => lastStepOf(points, true)],
+  ['idelta', (points) => lastStepOf(points, false)],
+  ['changes', (points) => countSteps(points, hasChanged)],
+  ['resets', (points) => countSteps(points, isReset)],
 ]);
 
 const whole = new Summary();
@@ -25,10 +27,10 @@ const whole = new Summary();
 export function rangeFunctionOf(name: string): RangeEvaluator | undefined {
   const [ofSamples, ofSummary] = [sampleFunctionOf(name), SUMMARY_FUNCTIONS.get(name)];
   if (ofSamples === undefined || ofSummary === undefined) return ofSamples;
-  return (window, range, parameter) =>
+  return (window, range, parameter, timeMs) =>
     window.middle === undefined
-      ? ofSamples(window, range, parameter)
-      : ofSummary.compute(whole.clear().addWindow(window, ofSummary.fields, window.middle), range, parameter);
+      ? ofSamples(window, range, parameter, timeMs)
+      : ofSummary.compute(whole.clear().addWindow(window, ofSummary.fields, window.middle), range, parameter, timeMs);
 }
 
 /** Whether a summary cannot stand in for the samples of a range function. */
@@ -40,21 +42,22 @@ function sampleFunctionOf(name: string): RangeEvaluator | undefined {
   const floatFunction = RANGE_FUNCTIONS.get(name);
   if (floatFunction === undefined) return undefined;
   const [histogramFunction, mixedFunction] = [HISTOGRAM_FUNCTIONS.get(name), MIXED_FUNCTIONS.get(name)];
-  return (window, range, parameter) => {
+  return (window, range, parameter, timeMs) => {
     const { floats, histograms } = window;
-    if (histograms.length === 0) return floats.length === 0 ? undefined : floatFunction(floats, range, parameter);
-    if (mixedFunction !== undefined) return mixedFunction(pointsByTime(window).map(({ value }) => value));
+    if (histograms.length === 0)
+      return floats.length === 0 ? undefined : floatFunction(floats, range, parameter, timeMs);
+    if (mixedFunction !== undefined) return mixedFunction(pointsByTime(window));
     if (histogramFunction === undefined)
-      return floats.length === 0 ? undefined : floatFunction(floats, range, parameter);
+      return floats.length === 0 ? undefined : floatFunction(floats, range, parameter, timeMs);
     if (floats.length > 0) return undefined;
     const result = histogramFunction(histograms.points.slice(0, histograms.length), range);
     return result === 'incompatible' ? undefined : result;
   };
 }
 
-function countSteps(values: readonly Value[], predicate: (previous: Value, value: Value) => boolean): number {
-  return values.filter((value, index) => {
-    const previous = values[index - 1];
+function countSteps(points: readonly Point[], predicate: (previous: Value, value: Value) => boolean): number {
+  return points.filter(({ value }, index) => {
+    const previous = points[index - 1]?.value;
     return previous !== undefined && predicate(previous, value);
   }).length;
 }

@@ -1,6 +1,7 @@
-import { detectReset } from '@tandem/prometheus/histogram';
+import { detectReset, divide, histogramIncrease } from '@tandem/prometheus/histogram';
 
 import { isSameHistogram, type Value } from '../value.ts';
+import { instantChange } from './float-range-functions.ts';
 import type { WindowSamples } from './samples.ts';
 
 export interface Point {
@@ -18,6 +19,18 @@ export function pointsByTime({ floats, histograms }: WindowSamples): readonly Po
     points.push({ timeMs: floats.times[index] ?? 0, value: floats.values[index] ?? NaN });
   }
   return points.sort((a, b) => a.timeMs - b.timeMs);
+}
+
+/** Computes `irate` and `idelta`. Only the last two points must be of the same kind. */
+export function lastStepOf(points: readonly Point[], isRate: boolean): Value | undefined {
+  const [previous, last] = points.slice(-2);
+  if (previous === undefined || last === undefined) return undefined;
+  const [from, to, stepMs] = [previous.value, last.value, last.timeMs - previous.timeMs];
+  if (typeof from === 'number' && typeof to === 'number') return instantChange(from, to, stepMs, isRate);
+  if (typeof from === 'number' || typeof to === 'number') return undefined;
+  const increase = histogramIncrease([from, to], isRate);
+  if (typeof increase !== 'object') return undefined;
+  return isRate ? divide(increase, stepMs / 1000) : increase;
 }
 
 export function hasChanged(previous: Value, value: Value): boolean {

@@ -1,19 +1,20 @@
 import { divide } from '@tandem/prometheus/histogram';
 
 import type { Value } from '../value.ts';
-import { extrapolate, instantChange, type RateKind } from './float-range-functions.ts';
-import { extrapolateHistogram, lastHistogramStep } from './histogram-range-functions.ts';
+import { extrapolate, type RateKind } from './float-range-functions.ts';
+import { extrapolateHistogram } from './histogram-range-functions.ts';
 import { type HistogramSum, type HistogramSummary, increaseOf } from './histogram-summary.ts';
 import type { TimeRange } from './samples.ts';
+import { lastStepOf } from './steps.ts';
 import type { Summary, SummaryFields } from './summary.ts';
 
 /** A range function that is computed from the summary of at least one sample. */
 export interface SummaryFunction {
   readonly fields: SummaryFields;
-  readonly compute: (summary: Summary, range: TimeRange, parameter: number) => Value | undefined;
+  readonly compute: (summary: Summary, range: TimeRange, parameter: number, timeMs: number) => Value | undefined;
 }
 
-type OfFloats = (summary: Summary, range: TimeRange, parameter: number) => number | undefined;
+type OfFloats = (summary: Summary, range: TimeRange, parameter: number, timeMs: number) => number | undefined;
 
 /** Builds a function that ignores native histograms. */
 function floatsOnly(fields: SummaryFields, ofFloats: OfFloats): SummaryFunction {
@@ -28,8 +29,8 @@ function unmixed(
 ): SummaryFunction {
   return {
     fields,
-    compute: (summary, range, parameter) => {
-      if (summary.histograms === undefined) return ofFloats(summary, range, parameter);
+    compute: (summary, range, parameter, timeMs) => {
+      if (summary.histograms === undefined) return ofFloats(summary, range, parameter, timeMs);
       const result = summary.count > 0 ? undefined : ofHistograms(summary.histograms, range);
       return result === 'incompatible' ? undefined : result;
     },
@@ -49,19 +50,14 @@ function extrapolated(kind: RateKind): SummaryFunction {
 }
 
 function lastStep(isRate: boolean): SummaryFunction {
-  return unmixed(
-    'ends',
-    ({ count, previous, last, previousMs, lastMs }) =>
-      count < 2 ? undefined : instantChange(previous, last, lastMs - previousMs, isRate),
-    ({ previous, last }) => previous && lastHistogramStep(previous, last, isRate),
-  );
+  return { fields: 'ends', compute: ({ lastPoints }) => lastStepOf(lastPoints, isRate) };
 }
 
-function predict(summary: Summary, { toMs }: TimeRange, seconds: number): number | undefined {
+function predict(summary: Summary, _range: TimeRange, seconds: number, timeMs: number): number | undefined {
   const { count, first, firstMs, meanValue, meanSeconds, products, timeSquares } = summary;
   if (count < 2) return undefined;
   const slope = products / timeSquares;
-  return slope * seconds + (first + meanValue + slope * ((toMs - firstMs) / 1000 - meanSeconds));
+  return slope * seconds + (first + meanValue + slope * ((timeMs - firstMs) / 1000 - meanSeconds));
 }
 
 /** The range functions that do not need every sample. */

@@ -1,7 +1,7 @@
 import { KahanSum, type Value } from '../value.ts';
 import { type HistogramSummary, joinHistogramSummaries, summaryOfHistogram } from './histogram-summary.ts';
 import { createSamples, type Samples, type WindowSamples } from './samples.ts';
-import { hasChanged, isReset, pointsByTime } from './steps.ts';
+import { hasChanged, isReset, type Point, pointsByTime } from './steps.ts';
 
 /** The fields to compute beyond the count and the samples at both ends. */
 export type SummaryFields = 'ends' | 'steps' | 'sum' | 'extremes' | 'moments' | 'all';
@@ -58,6 +58,17 @@ export class Summary {
   get lastValue(): Value {
     const last = this.histograms?.last;
     return last !== undefined && (this.count === 0 || last.timeMs > this.lastMs) ? last.histogram : this.last;
+  }
+
+  /** The last two floats and the last two histograms, in time order. */
+  get lastPoints(): readonly Point[] {
+    const points: Point[] = [];
+    if (this.count > 1) points.push({ timeMs: this.previousMs, value: this.previous });
+    if (this.count > 0) points.push({ timeMs: this.lastMs, value: this.last });
+    for (const point of [this.histograms?.previous, this.histograms?.last]) {
+      if (point !== undefined) points.push({ timeMs: point.timeMs, value: point.histogram });
+    }
+    return points.sort((a, b) => a.timeMs - b.timeMs);
   }
 
   get #firstValue(): Value {
