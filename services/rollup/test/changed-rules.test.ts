@@ -99,3 +99,30 @@ test('only series that a changed rule relabels go stale, just before the new one
     JOBS.toSorted().map((job) => `${justBefore} __name__ job:load:sum job ${job} team infra `),
   );
 });
+
+test('a group that changes while its instances are replaced one by one records each evaluation once', async () => {
+  const steady = { name: 'steady', rules: [{ record: 'load:sum', expr: 'sum by (job) (load)' }] };
+  const counted = { record: 'load:counted', expr: 'sum(count_over_time(load[3m]))' };
+  const pipeline = new Pipeline({ groups: [steady, { name: 'load', rules: [counted] }] });
+  let minute = 0;
+  const loadUntil = async (end: number): Promise<void> => {
+    while (minute < end) await load(pipeline, minute++);
+    const keys = JOBS.map((job) => `${end} __name__ load:sum job ${job} `);
+    await until(() => keys.every((key) => pipeline.recorded().has(key)), { what: `minute ${end}` });
+  };
+  await pipeline.startInstance();
+  try {
+    await loadUntil(5);
+    await pipeline.untilRecorded(START_MS + 5 * MINUTE);
+    pipeline.change({ groups: [steady, { name: 'load', rules: [counted, SUM] }] });
+    await pipeline.startInstance();
+    await loadUntil(12);
+    await pipeline.endInstance('stopped');
+    await loadUntil(14);
+    await pipeline.untilRecorded(START_MS + 14 * MINUTE);
+  } finally {
+    await pipeline.endAll();
+  }
+  const values = Array.from({ length: 11 }, (_, at) => pipeline.recorded().get(`${at + 4} __name__ load:counted `));
+  expect(values).toEqual(Array(11).fill([3 * JOBS.length * PARTITIONS]));
+});

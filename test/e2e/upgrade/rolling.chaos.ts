@@ -1,3 +1,6 @@
+import { appendFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import {
   acquireKafka,
@@ -25,6 +28,15 @@ import { alertmanagerConfig, Site, untilFlushed } from './site.ts';
 const ORDER = ['forward', 'rollup', 'dedup', 'ingest', 'alerts'] as const;
 /** Scrapes start this far in the past, so that they can be sent faster than they were taken. */
 const BACKLOG_MS = 300_000;
+
+/** It reads a range of a recorded series, which gives it another id in today's build. The result counts evaluations. */
+const READING_GROUP = `
+  - name: reading
+    interval: 1s
+    rules:
+      - { record: 'all:series', expr: 'count(scrape_number)', labels: { cluster: read } }
+      - { record: 'all:evaluations', expr: 'sum(count_over_time(all:series[30m]))', labels: { cluster: reading } }
+`;
 
 type Service = (typeof ORDER)[number];
 type Running = Pick<TandemPeer, 'url' | 'process'>;
@@ -141,6 +153,7 @@ for (const { driver, suite } of SUITES) {
           ? { brokers: site.own(await acquireKafka()).brokers, redisUrl: site.own(await acquireRedis()).url }
           : undefined;
       await site.configure({ servers, prefix: uniquePrefix('upgrade'), targets: { store: store.writeUrl }, webhook });
+      await appendFile(join(site.dir, 'rules.yml'), READING_GROUP);
       await site.run('topics create', OLD_TANDEM);
       const rollout = new Rollout(site, store, webhook);
       await settleAll(
@@ -156,6 +169,7 @@ for (const { driver, suite } of SUITES) {
       await site.raiseAlerts(rollout.url('alerts'));
       await untilFlushed(rollout.url('alerts'));
 
+      const oldRollupMs = rollupsIn(store).at(-1)?.timestampMs ?? 0;
       await site.run('check config');
       await site.run('topics create');
       for (const service of ORDER) await rollout.replace(service);
@@ -164,9 +178,19 @@ for (const { driver, suite } of SUITES) {
         elected: { replica: 'b', pinned: true },
       });
 
+      const counted = (): Sample[] => distinct([...store.samples('reading').values()].flat());
+      const upgradedMs = rollupsIn(store).at(-1)?.timestampMs ?? 0;
+      await until(() => counted().some(({ timestampMs }) => timestampMs >= upgradedMs), { what: 'the reading group' });
+      const firstMs = counted()[0]?.timestampMs ?? 0;
+      expect(firstMs).toBeLessThanOrEqual(oldRollupMs);
+      expect(counted()).toEqual(counted().map((_, at) => ({ timestampMs: firstMs + at * 1000, value: at + 1 })));
+
       await site.run('ha release prod --timeout=1m');
       await site.run('ha pin prod a --force --timeout=1m');
       for (const service of ORDER.toReversed()) await rollout.replace(service, OLD_TANDEM);
+      const rolledBackMs = rollout.scrapes.newestMs;
+      await rollout.flow();
+      await rollout.flow();
       expect(await clusterStatus(rollout.url('dedup'), 'prod')).toMatchObject({
         epoch: 3,
         elected: { replica: 'a', pinned: true },
@@ -180,6 +204,7 @@ for (const { driver, suite } of SUITES) {
       }
       const results = distinct(rollupsIn(store));
       expect(results).toEqual(scrapes.expectedRollups(results[0]?.timestampMs ?? 0, results.length));
+      expect(counted().at(-1)?.timestampMs).toBeGreaterThan(rolledBackMs);
       await site.resolveAlert(rollout.url('alerts'));
       await webhook.waitForDeliveries('Notified', 2);
       expect(webhook.deliveries).toMatchObject([{ status: 'firing' }, { status: 'resolved' }]);

@@ -46,6 +46,8 @@ export class MergePartition {
   /** The output that has not been committed yet. */
   #outputs: OutgoingRecord[] = [];
   #hasRecorded = false;
+  /** The progress that was found in `rollups`, by group id. */
+  #restored: ReadonlyMap<string, number> = new Map();
 
   constructor(options: MergePartitionOptions) {
     this.#options = options;
@@ -155,6 +157,7 @@ export class MergePartition {
     const sources = await log.partitions(deduped);
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
     const recorded = await readProgress(log, source);
+    this.#restored = recorded;
     const series = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
     const isHome = claim.partition === HOME_PARTITION;
     if (isHome) this.#history = this.#createHistory(all, Math.max(-Infinity, ...recorded.values()));
@@ -267,7 +270,11 @@ export class MergePartition {
     const recorded = [...this.#groups.values()].flatMap(({ planned: { id }, recordedMs }) =>
       recordedMs === undefined ? [] : [[id, recordedMs] as const],
     );
-    const groups = Object.fromEntries(recorded);
+    // Until a group has recorded, the progress of its previous version tells the sources where to resume.
+    const waiting = new Set([...this.#groups.keys()].map(groupNameOf));
+    for (const [id] of recorded) waiting.delete(groupNameOf(id));
+    const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)));
+    const groups = Object.fromEntries([...previous, ...recorded]);
     const { value, headers } = rollupProgressRecord.encode({ groups });
     return { topic: settings.topics.rollups, partition: claim.partition, key: null, value, headers };
   }

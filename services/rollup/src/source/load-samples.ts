@@ -1,5 +1,5 @@
 import type { Claim, LogRecord, RecordReader } from '@tandem/log';
-import { isWatermark, watermarkOf } from '@tandem/records';
+import { isWatermark } from '@tandem/records';
 
 import type { SourceEvaluator } from '../engine/source/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
@@ -51,16 +51,16 @@ export interface ReplaySource {
 /**
  * Replays the samples that later evaluations need, up to and including the record `last`.
  *
- * @param recordedMs the oldest of the groups' last evaluations (Unix ms), used if the record has no watermark
+ * @param watermarkMs the time (Unix ms) after which evaluations resume. The default is the record's own time.
  */
 export async function replayWindows(
   evaluator: SourceEvaluator,
   last: LogRecord,
   source: ReplaySource,
-  recordedMs = Infinity,
+  watermarkMs = Infinity,
 ): Promise<void> {
   const { topic, partition } = source.claim;
-  const newestMs = Math.min(watermarkOf(last.headers) ?? recordedMs, last.timestampMs);
+  const newestMs = Math.min(watermarkMs, last.timestampMs);
   const from = await source.log.offsetAt(topic, partition, newestMs - evaluator.reachMs - CLOCK_SKEW_MS);
   await replaySamples(evaluator, { from, until: last.offset + 1 }, source);
 }

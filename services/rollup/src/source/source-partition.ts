@@ -18,7 +18,7 @@ import { hasWatermark, isWatermark, watermarkOf } from '@tandem/records';
 import type { ActiveRules } from '../active-rules.ts';
 import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import { HOME_PARTITION, mergePartitionOf } from '../engine/merge/merge-stage.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { type SourceEvaluation, SourceEvaluator } from '../engine/source/source-evaluator.ts';
 import { LongWindows, type SharedParts } from '../parts/long-windows.ts';
 import { encodePartials } from '../records/partials.ts';
@@ -136,9 +136,11 @@ export class SourcePartition {
     const watermarkMs = last === undefined ? undefined : watermarkOf(last.headers);
     const recordedMs = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
     const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.usedIdleAfterMs;
-    const evaluator = new SourceEvaluator(this.#groups, { watermarkMs, recordedMs, beginsAfterMs });
+    const replacedMs = progressOfReplaced(this.#groups, recordedMs);
+    const evaluator = new SourceEvaluator(this.#groups, { watermarkMs, recordedMs, replacedMs, beginsAfterMs });
     this.#isInUse = last !== undefined && hasWatermark(last.headers);
-    if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, Math.min(...recordedMs.values()));
+    const fromMs = Math.min(watermarkMs ?? Math.min(...recordedMs.values()), ...replacedMs.values());
+    if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs);
     return evaluator;
   }
 
@@ -166,7 +168,7 @@ export class SourcePartition {
     const next = new SourceEvaluator(groups, { recordedMs: new Map() });
     const position = this.#position;
     const last = await lastRecordBefore(this.#options.log, { topic, partition, signal }, position);
-    if (last !== undefined) await replayWindows(next, last, this.#replaySource);
+    if (last !== undefined) await replayWindows(next, last, this.#replaySource, watermarkOf(last.headers));
     await this.#queue.run(async () => {
       await replaySamples(next, { from: position, until: this.#position }, this.#replaySource);
       signal.throwIfAborted();
@@ -280,6 +282,24 @@ export class SourcePartition {
     await claim.commit(this.#position);
     this.#committed = this.#position;
   }
+}
+
+/**
+ * Finds the groups whose last results come from a version that this instance does not run, as after an upgrade or a
+ * restart with other rules. Returns the time of those results by the new id, so that no evaluation is left out.
+ */
+function progressOfReplaced(
+  groups: readonly PlannedGroup[],
+  recordedMs: ReadonlyMap<string, number>,
+): ReadonlyMap<string, number> {
+  const byName = new Map(Array.from(recordedMs, ([id, timeMs]) => [groupNameOf(id), timeMs]));
+  for (const { id } of groups) if (recordedMs.has(id)) byName.delete(groupNameOf(id));
+  return new Map(
+    groups.flatMap(({ id }) => {
+      const timeMs = byName.get(groupNameOf(id));
+      return timeMs === undefined ? [] : [[id, timeMs] as const];
+    }),
+  );
 }
 
 /**

@@ -18,6 +18,8 @@ export interface SourceProgress {
    * A group with no output yet starts after this time (Unix ms), because an idle source's watermark may be very old.
    */
   readonly beginsAfterMs?: number | undefined;
+  /** Where groups begin that have taken the place of another version without a reload. */
+  readonly replacedMs?: ReadonlyMap<string, number>;
   /** The last evaluation that was due for each group. It is set when the rules are reloaded. */
   readonly emittedMs?: ReadonlyMap<string, number>;
 }
@@ -38,14 +40,15 @@ export class Schedule {
   #watermarkMs: number | undefined;
   readonly #beginsAfterMs: number;
 
-  constructor(groups: readonly PlannedGroup[], { watermarkMs, recordedMs, emittedMs, beginsAfterMs }: SourceProgress) {
+  constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
+    const { watermarkMs, recordedMs, replacedMs, emittedMs, beginsAfterMs } = from;
     this.#groups = groups;
     this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
     this.#watermarkMs = watermarkMs;
     const startMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
     this.#lastMs = groups.map((group) => {
       const { id } = group;
-      const progress = emittedMs?.get(id);
+      const progress = emittedMs?.get(id) ?? replacedMs?.get(id);
       if (progress !== undefined) return progress;
       const due = startMs === undefined ? undefined : lastDue(group, startMs);
       const recorded = recordedMs.get(id);
