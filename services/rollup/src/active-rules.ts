@@ -46,6 +46,13 @@ export class ActiveRules {
     return this.#rules.federatedOnly.has(id);
   }
 
+  /** Sets other rules before any have run, so that no old version is kept. */
+  reset(rules: RollupRules): void {
+    this.#rules = rules;
+    this.#replaced = [];
+    this.#groups = rules.groups;
+  }
+
   /** Activates new rules, and returns whether they differ from the current ones. */
   replace(rules: RollupRules): boolean {
     if (rulesKey(rules) === rulesKey(this.#rules)) return false;

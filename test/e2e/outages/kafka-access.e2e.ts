@@ -164,6 +164,24 @@ ${forwardTo({ recorder: target })}
     expect(output()).not.toMatch(/authoriz/iu);
   });
 
+  test('with `unsupported: skip`, rollup leaves out the long windows whose topics are missing', async () => {
+    const rules = [
+      { record: 'short', expr: 'sum(steady)', labels: { cluster: 'skipping' } },
+      { record: 'long', expr: 'sum(count_over_time(steady[1d]))', labels: { cluster: 'skipping' } },
+    ];
+    writeFileSync(join(folder.path, 'mixed.yml'), JSON.stringify({ groups: [{ name: 'mixed', rules }] }));
+    const config = configOf('rollup').replace('[rules.yml]', '[mixed.yml], unsupported: skip');
+    await peers.get('rollup')?.process.stop();
+    const rollup = await launchTandem({ command: 'rollup', name: 'skipping', config, dir: folder.path });
+    peers.set('skipping', rollup);
+    expect(rollup.process.output.text).toMatch(/skipping a rule.*long.*tandem.window-index missing/u);
+    expect((await fetch(`${rollup.url}/-/reload`, { method: 'POST' })).status).toBe(200);
+    await until(() => target.samples('skipping').size > 0, { what: 'a result of the other rule' });
+    expect([...target.samples('skipping').keys()]).toEqual(['{"__name__":"short"}']);
+    await rollup.stop();
+    await restartRollup();
+  });
+
   test('a start or reload with a long window is refused until its topics and ACLs exist', async () => {
     const reload = async (): Promise<string> => {
       const answer = await fetch(`${urlOf('rollup')}/-/reload`, { method: 'POST' });

@@ -44,12 +44,18 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
   };
 }
 
-/** Reads and plans all configured rules. @throws {CommandExit} 2, listing every problem */
-export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>): RollupRules {
+/**
+ * Reads and plans all configured rules.
+ *
+ * @param longWindowProblem if set, rules with long windows are unsupported for this reason
+ * @throws {CommandExit} 2, listing every problem
+ */
+export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>, longWindowProblem?: string): RollupRules {
   const { rollup, stream } = config;
   const aggregations = readAggregations(config);
   const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], {
     maxWindowMs: rollup.max_window,
+    longWindowProblem,
     defaultStepMs: rollup.evaluation_interval,
     isAggregated: aggregations.records,
   });

@@ -1,9 +1,18 @@
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import { shardCountLookup } from '@tandem/records';
-import { ActiveRules, createFederation, createRollup, hasLongWindows, type SeriesLayout } from '@tandem/rollup';
+import {
+  ActiveRules,
+  createFederation,
+  createRollup,
+  hasLongWindows,
+  type RollupRules,
+  type SeriesLayout,
+} from '@tandem/rollup';
 import { TandemError } from '@tandem/runtime/errors';
+import type { Logger } from '@tandem/runtime/telemetry';
 
 import { readRules, rollupSettings } from '../config/rollup-settings.ts';
+import type { TandemConfig } from '../config/schema.ts';
 import { logGate } from '../log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../log/window-topics.ts';
 import type { ReadRules } from './reload.ts';
@@ -37,7 +46,11 @@ export function createRollupParts(
     },
   });
   const windowsGate = logGate('long windows', common.logger, async (signal) => {
-    if (hasLongWindows(rules.groups)) await requireWindowTopics(config, signal);
+    const others = hasLongWindows(rules.groups) ? await fallbackRules(config, logger, signal) : undefined;
+    if (others !== undefined) {
+      rules.reset(others);
+      return;
+    }
     try {
       if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal))) await rollup.loadParts(signal);
     } catch (error) {
@@ -51,11 +64,31 @@ export function createRollupParts(
     readiness: { rollup: () => rollup.readiness(), federation: federation.readiness },
     readRules: async (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section is replaced.
-      const reloaded = readRules({ ...config, rollup: changed.rollup }, logger);
-      if (hasLongWindows(reloaded.groups) && !hasLongWindows(rules.groups)) {
-        await requireWindowTopics(config, AbortSignal.timeout(CHECK_TIMEOUT_MS));
-      }
-      return () => rules.replace(reloaded);
+      const next = { ...config, rollup: changed.rollup };
+      const reloaded = readRules(next, logger);
+      const isFirstLong = hasLongWindows(reloaded.groups) && !hasLongWindows(rules.groups);
+      const others = isFirstLong ? await fallbackRules(next, logger, AbortSignal.timeout(CHECK_TIMEOUT_MS)) : undefined;
+      return () => rules.replace(others ?? reloaded);
     },
   };
+}
+
+/**
+ * Checks the topics of long windows. If they are unusable and `rollup.unsupported` is `skip`, it returns the rules
+ * that can do without them.
+ *
+ * @throws {TandemError} if they are unusable, and rules must not be skipped
+ */
+async function fallbackRules(
+  config: TandemConfig,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<RollupRules | undefined> {
+  try {
+    await requireWindowTopics(config, signal);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof TandemError) || config.rollup.unsupported !== 'skip') throw error;
+    return readRules(config, logger, error.message);
+  }
 }

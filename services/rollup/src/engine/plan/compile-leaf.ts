@@ -78,6 +78,7 @@ function withNames(program: SeriesProgram, type: '=~' | '!~', metrics: ReadonlyS
 function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sampleIntervalMs: number): Leaf {
   const { node, partitionBy, maxWindowMs } = scope;
   const long = longWindowOf(program, expression, { maxWindowMs, sampleIntervalMs });
+  if (long !== undefined && scope.longWindowProblem !== undefined) refuse(scope.longWindowProblem, expression);
   const text = node.rule.text.slice(expression.span.from, expression.span.to);
   const names = program.matchers.filter(({ name }) => name === METRIC_NAME).map(({ value }) => value);
   const id = JSON.stringify([text, partitionBy.mode, partitionBy.labels, names, long]);

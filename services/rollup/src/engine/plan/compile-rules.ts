@@ -24,7 +24,9 @@ interface CompiledRules {
 }
 
 /** Compiles all rules. A rule is refused together with its subqueries, and with every rule that reads it. */
-export function compileRules(common: Pick<Scope, 'graph' | 'isAggregated' | 'maxWindowMs'>): CompiledRules {
+export function compileRules(
+  common: Pick<Scope, 'graph' | 'isAggregated' | 'maxWindowMs' | 'longWindowProblem'>,
+): CompiledRules {
   const refusals = new Map<RecordingRule, Refusal>();
   const compiled = common.graph.nodes.flatMap((node): readonly CompiledRule[] => {
     const dependencies = emptyDependencies();

@@ -21,6 +21,8 @@ interface Plan {
 interface PlanOptions {
   /** The longest range plus offset whose samples stay in memory. Longer windows are read from parts. */
   readonly maxWindowMs: number;
+  /** Why longer windows are refused, if they are. */
+  readonly longWindowProblem?: string | undefined;
   /** The step of subqueries that have none. The default is a minute, as in Prometheus. */
   readonly defaultStepMs?: number;
   /** Whether a stream aggregation records a metric. */
@@ -29,9 +31,9 @@ interface PlanOptions {
 
 /** Plans rule groups. Groups that are due at the same time run in the order given. */
 export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): Plan {
-  const { maxWindowMs, defaultStepMs = 60_000, isAggregated = () => false } = options;
+  const { maxWindowMs, longWindowProblem, defaultStepMs = 60_000, isAggregated = () => false } = options;
   const graph = new RuleGraph(groups, defaultStepMs);
-  const { compiled, refusals } = compileRules({ graph, isAggregated, maxWindowMs });
+  const { compiled, refusals } = compileRules({ graph, isAggregated, maxWindowMs, longWindowProblem });
   // Groups that share the history wait equally long. Every source then sends their evaluations in the same order.
   const atHome = new Set(compiled.filter(({ node }) => graph.isAtHome(node)).map(({ node }) => node.group));
   const queryOffsetMs = Math.max(0, ...[...atHome].map((group) => group.queryOffsetMs));

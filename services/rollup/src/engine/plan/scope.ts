@@ -15,6 +15,8 @@ export interface Scope {
   readonly isAggregated: (metric: string) => boolean;
   /** The longest range plus offset whose samples stay in memory. */
   readonly maxWindowMs: number;
+  /** Why longer windows are refused, if they are. */
+  readonly longWindowProblem?: string | undefined;
   readonly dependencies: Dependencies;
 }
 
