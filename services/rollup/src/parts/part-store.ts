@@ -13,6 +13,8 @@ import { partitionOfSeries } from './series-owner.ts';
 const COMMIT_BYTES = 4 * 1024 * 1024;
 /** The number of tombstones at which they are committed. */
 const COMMIT_TOMBSTONES = 1000;
+/** Parts of earlier layouts are kept this much longer, because other partitions read them and may lag behind. */
+const SHARED_MARGIN_MS = 2 * 86_400_000;
 
 export interface PartStoreOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
@@ -127,9 +129,10 @@ export class PartStore {
   /** Deletes this partition's parts that neither `longestMs` nor the window that they were written for reaches. */
   async expire(timeMs: number, longestMs: number): Promise<void> {
     const { index, author, commit, signal } = this.#options;
-    const expired = [...index.parts].filter(({ stage, partition, level, fromMs, keepMs }) => {
+    const expired = [...index.parts].filter(({ stage, layout, partition, level, fromMs, keepMs }) => {
       if (stage !== author.stage || partition !== author.partition) return false;
-      return spanAt(level, fromMs).toMs + Math.max(keepMs, longestMs) < timeMs;
+      const marginMs = layout === author.layout ? 0 : SHARED_MARGIN_MS;
+      return spanAt(level, fromMs).toMs + Math.max(keepMs, longestMs) + marginMs < timeMs;
     });
     const tombstones: OutgoingRecord[] = [];
     for (const part of expired) {

@@ -40,6 +40,8 @@ interface CarryOptions {
   readonly config: TandemConfig;
   /** The partition count of the next layout. */
   readonly partitions: number;
+  /** How far back rollup needs the output. */
+  readonly unsealedMs: number;
   readonly signal: AbortSignal;
 }
 
@@ -85,19 +87,19 @@ export function keysOf({ tenant, cluster }: ClusterName, shards: number): readon
 
 /**
  * Copies a cluster's recent samples into their new shards. Received samples look as if they had been resent, so a
- * failover can still find the standby's samples. Emitted samples are copied only so that dedup recognises the
- * duplicates, and are never forwarded.
+ * failover can still find the standby's samples. Emitted samples are copied so that dedup recognises the
+ * duplicates and rollup keeps its windows. They are never forwarded.
  *
  * @returns each replica's newest sample timestamp, Unix ms
  */
 export async function carryCluster(cluster: MovedCluster, options: CarryOptions): Promise<ReadonlyMap<string, number>> {
   const highs = new Map<string, number>();
-  const { from, to, nameOf, config, partitions, signal } = options;
+  const { from, to, nameOf, config, partitions, unsealedMs, signal } = options;
   const prefix = config.stream.kafka.topic_prefix;
   // `deduped` is copied from further back, because samples of a series without emitted history would count as new.
   const windowMs = config.dedup.seam_window + MARGIN_MS;
   for (const [id, reachMs] of [
-    ['deduped', 2 * windowMs],
+    ['deduped', Math.max(2 * windowMs, unsealedMs + MARGIN_MS)],
     ['samples', windowMs],
   ] as const) {
     const topic = topicName(prefix, id);

@@ -1,10 +1,12 @@
 import type { Log } from '@tandem/log';
+import { type PlannedGroup, reachOf } from '@tandem/rollup/engine';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
-import { createLogger } from '@tandem/runtime/telemetry';
+import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../common/command-exit.ts';
 import { durationFlag } from '../common/flags.ts';
 import { loadConfig } from '../config/load.ts';
+import { readRules } from '../config/rollup-settings.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import { openDriver } from '../log/drivers.ts';
 import { growPartitions, openSamples } from './change-layout.ts';
@@ -42,9 +44,30 @@ export async function growTopics(args: readonly string[], flags: GrowTopicsFlags
  */
 export function renewTopics(args: readonly string[], flags: GrowTopicsFlags): Promise<number> {
   return withLog(args, flags, async (options) => {
-    await growPartitions({ ...options, spread: options.config.stream.spread });
+    const { config } = options;
+    await growPartitions({ ...options, spread: config.stream.spread, unsealedMs: unsealedMsOf(config) });
     options.report('the list is active: running processes restart automatically');
   });
+}
+
+/** Returns the age up to which samples of long windows may be in no part yet. A gap there would last for weeks. */
+function unsealedMsOf(config: TandemConfig): number {
+  const reaches = groupsOf(config).map(({ group, leaves }) => {
+    const reachMs = reachOf(leaves.filter(({ long }) => long !== undefined));
+    return reachMs === 0 ? 0 : reachMs + group.intervalMs + group.queryOffsetMs + config.dedup.watermark_delay;
+  });
+  return Math.max(0, ...reaches);
+}
+
+/** The command may run where the rule files are not, so unreadable ones do not stop it. */
+function groupsOf(config: TandemConfig): readonly PlannedGroup[] {
+  try {
+    return readRules(config, NO_LOGGER).groups;
+  } catch (error) {
+    if (!(error instanceof CommandExit)) throw error;
+    console.error(`cannot read the rules, so long windows may lose up to an hour of moved clusters: ${error.message}`);
+    return [];
+  }
 }
 
 /** Resumes ingestion after `grow` or `renew` was killed. */

@@ -31,6 +31,8 @@ export interface LayoutOptions {
    * The time without writes after which the log counts as idle. The default is 3 s, or Kafka's longer request timeout.
    */
   readonly quietMs?: number;
+  /** How far back rollup needs the output of a cluster that moves to other shards. */
+  readonly unsealedMs?: number;
 }
 
 /** Reads the active layout. @throws {LogError} `unknown-topic` if the topics do not exist */

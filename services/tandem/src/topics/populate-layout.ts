@@ -61,10 +61,11 @@ async function carryAll({
   from,
   next,
   moved,
+  unsealedMs = 0,
 }: PopulateOptions): Promise<MovedElections> {
   const elections = new Map<string, MovedElection | null>();
   const nameOf = (id: 'samples' | 'deduped'): string => physicalName(config, next, id);
-  const options = { from, to, nameOf, config, partitions: next.partitions, signal };
+  const options = { from, to, nameOf, config, partitions: next.partitions, unsealedMs, signal };
   for (const cluster of moved) {
     report(`moving the recent samples of ${cluster.cluster} from ${cluster.before} to ${cluster.after} shards`);
     // A retry is safe because dedup drops samples that were copied twice.

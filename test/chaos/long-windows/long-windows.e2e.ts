@@ -1,0 +1,115 @@
+import { randomBytes } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { expect, test } from '@jest/globals';
+import { Random, testSeed } from '@tandem/testing';
+
+import { EMBEDDED } from '../../harness/stage/backend.ts';
+import { metric } from '../../harness/stage/tandem-api.ts';
+import { readTopic } from '../../harness/stage/topics.ts';
+import { describeOnBothLogs, RUN_TIMEOUT_MS } from '../run.ts';
+import { HOUR_MS } from './feed.ts';
+import { killInBacklog, killWhileSealing } from './kills.ts';
+import { expectToOutlastLayouts } from './layouts.ts';
+import { expectedResults } from './rules.ts';
+import { Stage } from './stage.ts';
+
+/** Their labels cannot be compressed, so one span of them takes 6 MB. */
+const WIDE = {
+  pastSteps: 24,
+  series: Array.from({ length: 3000 }, () => ({
+    labels: { __name__: 'wide', cluster: 'a', id: randomBytes(1500).toString('base64') },
+    valueAt: (step: number) => (step === 0 ? 1 : undefined),
+  })),
+  rules: [{ record: 'series', expr: 'count(count_over_time(wide[1d]))' }],
+};
+
+describeOnBothLogs((source) => {
+  test(
+    'long windows give each number once through a kill while sealing, a rebalance and a kill in a backlog',
+    () =>
+      Stage.run(source(), { pastSteps: 60 }, async (stage) => {
+        const { fleet } = stage.pipeline;
+        await stage.feed(24);
+        await killWhileSealing(stage);
+        await Promise.all([fleet.add('rollup'), stage.feed(12)]);
+        await killInBacklog(stage, 12, new Random(testSeed()));
+        await stage.feed(60 - stage.steps);
+        expect(await stage.results()).toEqual(expectedResults(stage.startMs, stage.steps));
+        expect(fleet.failures).toEqual([]);
+      }),
+    RUN_TIMEOUT_MS,
+  );
+
+  test(
+    'a part of several commits is read back whole, and the metrics show it',
+    () =>
+      Stage.run(source(), WIDE, async (stage) => {
+        await stage.feed(WIDE.pastSteps);
+        expect(Object.values(await stage.results())).toEqual(Array(WIDE.pastSteps).fill([WIDE.series.length]));
+        const { url } = stage.pipeline.fleet.first('rollup');
+        expect(await metric(url, 'tandem_rollup_long_window_written_bytes_total')).toBeGreaterThan(6e6);
+        const oldestMs = 1000 * (await metric(url, 'tandem_rollup_long_window_oldest_timestamp_seconds'));
+        expect(oldestMs).toBe(Math.ceil(stage.startMs / (HOUR_MS / 2) - 1) * (HOUR_MS / 2));
+      }),
+    RUN_TIMEOUT_MS,
+  );
+});
+
+test('long windows outlast `topics grow` and `renew`', () => expectToOutlastLayouts(EMBEDDED), RUN_TIMEOUT_MS);
+
+// Only the embedded log compacts at once, so that a tombstone removes a record.
+test(
+  'a missing record of a part is counted and logged, and the rules go on without its series',
+  () =>
+    Stage.run(EMBEDDED, WIDE, async (stage) => {
+      await stage.feed(7);
+      await stage.untilRecorded();
+      let last;
+      for await (const entry of readTopic(stage.log, stage.topic('windows'))) last = entry;
+      const { partition = 0, record } = last ?? {};
+      await stage.log.append([{ topic: stage.topic('windows'), partition, key: record?.key ?? null, value: null }]);
+      await stage.feed(3);
+      const [series = 0] = (await stage.results())['series 9'] ?? [];
+      expect(series).toBeGreaterThan(0);
+      expect(series).toBeLessThan(WIDE.series.length);
+      const rollup = stage.pipeline.fleet.first('rollup');
+      expect(await metric(rollup.url, 'tandem_rollup_unreadable_records_total', { topic: 'windows' })).toBeGreaterThan(
+        0,
+      );
+      const output = await readFile(join(stage.pipeline.outputDir, `${rollup.name}.log`), 'utf8');
+      expect(output).toMatch(/level=error.*cannot read a part of the long windows.*of its \d+ records/u);
+    }),
+  RUN_TIMEOUT_MS,
+);
+
+test(
+  'the parts of a removed rule expire after a restart',
+  () =>
+    Stage.run(
+      EMBEDDED,
+      { pastSteps: 48, rules: [{ record: 'all', expr: 'sum(rate(requests_total[2h]))' }] },
+      async (stage) => {
+        const parts = async (): Promise<number> => {
+          let count = 0;
+          for (const id of ['windows', 'window-index'] as const) {
+            for await (const { record } of readTopic(stage.log, stage.topic(id))) if (record.value !== null) count++;
+          }
+          return count;
+        };
+        await stage.feed(12);
+        await stage.untilRecorded();
+        expect(await parts()).toBeGreaterThan(0);
+        const { fleet, backend } = stage.pipeline;
+        await fleet.killAll();
+        const rules = [{ record: 'all', expr: 'sum(requests_total)' }];
+        await writeFile(join(backend.dir, 'rules.yml'), JSON.stringify({ groups: [{ name: 'long', rules }] }));
+        await fleet.startAll();
+        await stage.feed(36);
+        await stage.untilRecorded();
+        expect(await parts()).toBe(0);
+      },
+    ),
+  RUN_TIMEOUT_MS,
+);
