@@ -443,6 +443,23 @@ tests:
               summary: 'Rollup is more than two minutes behind.'
               runbook: docs/runbook.md#tandemrolluplagging
 
+  - name: TandemLongWindowsIncomplete
+    interval: 1m
+    input_series:
+      - series: tandem_rollup_unreadable_records_total{job="t",topic="windows"}
+        values: 0x10 1x20
+      - series: tandem_rollup_unreadable_records_total{job="t",topic="deduped"}
+        values: 0+1x30
+    alert_rule_test:
+      - { alertname: TandemLongWindowsIncomplete, eval_time: 10m, exp_alerts: [] }
+      - alertname: TandemLongWindowsIncomplete
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: t }
+            exp_annotations:
+              summary: 'Long windows lack samples, because stored records are missing or damaged.'
+              runbook: docs/runbook.md#tandemlongwindowsincomplete
+
   - name: TandemRuleFailures
     interval: 1m
     input_series:

@@ -243,6 +243,14 @@ groups:
           summary: 'Rollup is more than two minutes behind.'
           runbook: docs/runbook.md#tandemrolluplagging
 
+      - alert: TandemLongWindowsIncomplete
+        expr: |
+          sum by (cluster, namespace, job) (increase(tandem_rollup_unreadable_records_total{topic="windows"}[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Long windows lack samples, because stored records are missing or damaged.'
+          runbook: docs/runbook.md#tandemlongwindowsincomplete
+
       - alert: TandemRuleFailures
         expr: |
           sum by (cluster, namespace, job, rule_group) (rate(tandem_rollup_rule_evaluation_failures_total[10m])) > 0

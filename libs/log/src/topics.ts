@@ -11,6 +11,8 @@ export interface TopicSettings {
   readonly retentionMs?: number;
   /** The size per partition above which the oldest records are deleted. Unlimited if absent. */
   readonly retentionBytes?: number;
+  /** The longest time that deleted records may stay in a compacted topic. Unlimited if absent. */
+  readonly maxCompactionLagMs?: number;
   readonly maxRecordBytes: number;
 }
 
@@ -18,7 +20,7 @@ const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const MIB = 1_048_576;
 
-type TopicShape = Pick<TopicSettings, 'policy' | 'retentionMs'>;
+type TopicShape = Pick<TopicSettings, 'policy' | 'retentionMs' | 'maxCompactionLagMs'>;
 
 const retained = (retentionMs: number): TopicShape => ({ policy: 'delete', retentionMs });
 const compacted: TopicShape = { policy: 'compact' };
@@ -35,7 +37,8 @@ export const TOPICS = {
   tallies: retained(6 * HOUR),
   partials: retained(6 * HOUR),
   rollups: retained(6 * HOUR),
-  windows: compacted,
+  // Tombstones are tiny beside what they delete, so they alone would never make Kafka compact this topic.
+  windows: { ...compacted, maxCompactionLagMs: 7 * DAY },
   'window-index': compacted,
   alerts: compacted,
   silences: compacted,
@@ -83,7 +86,7 @@ export function topicSettings(options: TopicOptions): readonly TopicSettings[] {
     return {
       name: topicName(options.prefix, id),
       partitions: options.partitions,
-      policy: shape.policy,
+      ...shape,
       maxRecordBytes: MIB,
       ...(retentionMs === undefined ? {} : { retentionMs }),
       ...(options.replicationFactor === undefined ? {} : { replicationFactor: options.replicationFactor }),

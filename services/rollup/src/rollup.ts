@@ -100,7 +100,9 @@ export function createRollup(options: RollupOptions): RollupService {
 
 function createSharedParts({ log, settings, layout, metrics }: RollupOptions): SharedParts {
   const index = new PartIndex(log, settings.topics.windowIndex);
-  const { partBytes, oldestPart } = metrics.instruments(ROLLUP_METRICS);
+  const { partBytes, oldestPart, unreadable } = metrics.instruments(ROLLUP_METRICS);
+  // The alert on this counter has to see its first increment.
+  unreadable.inc({ topic: 'windows' }, 0);
   metrics.beforeRender(() => {
     for (const stage of ['source', 'history']) {
       const oldestMs = index.oldestMs(stage);

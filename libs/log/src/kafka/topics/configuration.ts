@@ -12,7 +12,7 @@ export const SEALED_BYTES = 128;
 
 /** Translates topic settings to Kafka configuration entries. */
 export function topicConfiguration(settings: TopicSettings): Readonly<Record<string, string>> {
-  const { replicationFactor = 1, policy } = settings;
+  const { replicationFactor = 1, policy, maxCompactionLagMs } = settings;
   return {
     'cleanup.policy': policy,
     // Elections are decided in log time, so the broker must set the timestamps.
@@ -22,6 +22,7 @@ export function topicConfiguration(settings: TopicSettings): Readonly<Record<str
     'compression.type': 'producer',
     ...(replicationFactor >= 3 ? { 'min.insync.replicas': '2' } : {}),
     ...(policy === 'compact' ? COMPACTED : retention(settings)),
+    ...(maxCompactionLagMs === undefined ? {} : { 'max.compaction.lag.ms': String(maxCompactionLagMs) }),
   };
 }
 

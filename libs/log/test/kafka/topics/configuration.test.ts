@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
+import { topicSettings } from '../../../src/index.ts';
 import { configurationMismatches, topicConfiguration } from '../../../src/kafka/topics/configuration.ts';
 import type { TopicSettings } from '../../../src/topics.ts';
 
@@ -40,6 +41,14 @@ describe('the configuration of a topic', () => {
     const compacted = topicConfiguration({ name: 't', partitions: 1, policy: 'compact', maxRecordBytes: 1 });
     expect(compacted).not.toHaveProperty(['retention.ms']);
     expect(compacted['cleanup.policy']).toBe('compact');
+  });
+
+  test('makes Kafka compact `windows` within a week, even if only tombstones are written', () => {
+    const lags = topicSettings({ prefix: '', partitions: 1 }).flatMap((topic) => {
+      const lag = topicConfiguration(topic)['max.compaction.lag.ms'];
+      return lag === undefined ? [] : [[topic.name, lag]];
+    });
+    expect(lags).toEqual([['windows', '604800000']]);
   });
 });
 
