@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'rolldown';
+import { bundleConsole } from './bundle-console.mjs';
 import { findCommit } from './commit.mjs';
 import { readJson, ROOT } from './run.mjs';
 
@@ -66,6 +67,7 @@ const { output } = await build({
 
 // A running Tandem may import one of these files at any time, so those that are unchanged stay untouched.
 const files = new Map(output.map(({ fileName, code, source }) => [fileName, code ?? source]));
+for (const [name, text] of await bundleConsole(dir)) files.set(name, text);
 files.set('commit.txt', `${findCommit()}\n`);
 mkdirSync(dir, { recursive: true });
 for (const [name, text] of files) {

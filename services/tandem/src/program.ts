@@ -20,6 +20,7 @@ interface ServiceCommand {
   readonly summary: string;
   readonly services: readonly ServiceName[];
   readonly port: number;
+  readonly hasConsole?: boolean;
 }
 
 const SERVICE_COMMANDS: readonly ServiceCommand[] = [
@@ -28,6 +29,7 @@ const SERVICE_COMMANDS: readonly ServiceCommand[] = [
     summary: 'run everything in one process',
     services: ['ingest', 'dedup', 'rollup', 'forward', 'alerts'],
     port: 9460,
+    hasConsole: true,
   },
   {
     name: 'ingest',
@@ -52,6 +54,13 @@ const SERVICE_COMMANDS: readonly ServiceCommand[] = [
     summary: 'run forward, which sends the deduplicated stream to its targets',
     services: ['forward'],
     port: 9464,
+  },
+  {
+    name: 'console',
+    summary: 'run the web console for services that run apart',
+    services: [],
+    port: 9465,
+    hasConsole: true,
   },
 ];
 
@@ -88,10 +97,12 @@ export function createProgram(finish: Finish): Command {
   return program;
 }
 
-function addServiceCommand(program: Command, { name, summary, services, port }: ServiceCommand, finish: Finish): void {
+function addServiceCommand(program: Command, service: ServiceCommand, finish: Finish): void {
+  const { name, summary, services, port, hasConsole } = service;
   configured(program.command(name).description(summary)).action(async (_options: unknown, command: Command) => {
     const { runServices } = await import('./run/command.ts');
-    finish(await runServices({ services, defaultPort: port }, command.args));
+    const routes = hasConsole === true ? (await import('./console/routes.ts')).consoleRoutes : undefined;
+    finish(await runServices({ services, defaultPort: port, console: routes }, command.args));
   });
 }
 

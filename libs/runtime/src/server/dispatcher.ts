@@ -10,6 +10,7 @@ import type { HttpResponse } from './http.ts';
 import type { SERVER_METRICS } from './metrics.ts';
 import type { Match, Router } from './router.ts';
 import type { ServerSecurity } from './security.ts';
+import { ResponseStreams } from './streams.ts';
 
 interface DispatcherOptions {
   readonly router: Router;
@@ -37,10 +38,12 @@ const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx'];
 /** Routes each request, runs its handler and sends the response. */
 export class Dispatcher {
   readonly #options: DispatcherOptions;
+  readonly streams: ResponseStreams;
   #inFlight = 0;
 
   constructor(options: DispatcherOptions) {
     this.#options = options;
+    this.streams = new ResponseStreams(options.logger);
   }
 
   get inFlight(): number {
@@ -57,7 +60,9 @@ export class Dispatcher {
       const result = await this.#respondTo(match, { incoming, outgoing, path, queryText, expectsContinue });
       const response = this.#withHeaders(result);
       const aborted = outgoing.destroyed;
-      await respond(incoming, outgoing, response, this.#options.isStopping());
+      // A stream counts as answered once it has begun, because it may last for days.
+      if (response.stream !== undefined && incoming.method !== 'HEAD') this.streams.begin(outgoing, response);
+      else await respond(incoming, outgoing, response, this.#options.isStopping());
       this.#count(
         templateOf(match) ?? OTHER,
         incoming.method ?? '',

@@ -6,6 +6,11 @@ export interface HttpResponse {
   /** Header names are lower case. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
+  /**
+   * Writes the body piece by piece, in place of `body`. `send` resolves once the client has room for more. The signal
+   * aborts when the client disconnects or the server stops, and the response ends when the promise settles.
+   */
+  readonly stream?: (send: (text: string) => Promise<void>, signal: AbortSignal) => Promise<void>;
 }
 
 /** The result of reading a body. A rejection includes the response to send and the reason to count. */

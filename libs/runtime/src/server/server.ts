@@ -10,6 +10,7 @@ import { Listener } from './listener.ts';
 import { SERVER_METRICS } from './metrics.ts';
 import type { HttpServer, ListenAddress, ServerOptions } from './options.ts';
 import { Router } from './router.ts';
+import type { ResponseStreams } from './streams.ts';
 
 const MIB = 1024 * 1024;
 /** The interval at which a stopping server closes newly idle connections. */
@@ -27,6 +28,7 @@ class NodeHttpServer implements HttpServer {
   readonly #options: ServerOptions;
   readonly #readiness: Readiness;
   readonly #listeners: readonly Listener[];
+  readonly #streams: ResponseStreams;
   #addresses: readonly ListenAddress[] = [];
   #stopping: Promise<void> | undefined;
 
@@ -44,6 +46,7 @@ class NodeHttpServer implements HttpServer {
       isStopping: () => this.#stopping !== undefined,
       security: options.security,
     });
+    this.#streams = dispatcher.streams;
     const events = {
       onRequest: (...request: Parameters<Dispatcher['answer']>) => void dispatcher.answer(...request),
       onClientError: (reason: string) => metrics.clientErrors.inc({ reason }),
@@ -103,6 +106,7 @@ class NodeHttpServer implements HttpServer {
   }
 
   async #close(): Promise<void> {
+    this.#streams.endAll();
     const closed = Promise.all(this.#listeners.map((listener) => listener.close()));
     const sweep = setInterval(() => this.#listeners.forEach((listener) => listener.closeIdle()), IDLE_SWEEP_MS);
     const deadline = setTimeout(() => this.#closeAll(), this.#options.stopDeadlineMs ?? 8000);

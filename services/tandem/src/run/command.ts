@@ -16,10 +16,10 @@ import { loadConfig, type LoadedConfig } from '../config/load.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import { VERSION } from '../version.ts';
 import { composeProcess } from './process.ts';
-import type { ServiceName } from './service-parts.ts';
+import type { ProcessOptions, ServiceName } from './service-parts.ts';
 import { hasRollups } from './services.ts';
 
-interface RunCommand {
+interface RunCommand extends Pick<ProcessOptions, 'console'> {
   readonly services: readonly ServiceName[];
   readonly defaultPort: number;
 }
@@ -90,6 +90,7 @@ async function runOnce(
     instance: `${hostname()}-${randomBytes(4).toString('hex')}`,
     version: VERSION,
     readConfig,
+    console: command.console,
     onLayoutChange: () => {
       logger.info({}, 'the log layout has changed, restarting');
       host.restart(app);

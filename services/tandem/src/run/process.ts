@@ -1,3 +1,5 @@
+import { setMaxListeners } from 'node:events';
+
 import { type Log, type RepartitionedLog, topicName } from '@tandem/log';
 import { App, type Component, Reloader } from '@tandem/runtime/lifecycle';
 import {
@@ -6,6 +8,7 @@ import {
   type ReadinessCheck,
   type ReloadAnswer,
   reloadRoute,
+  type Route,
   type ServerSecurity,
 } from '@tandem/runtime/server';
 
@@ -17,7 +20,7 @@ import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
 import { requiredTopics } from '../log/window-topics.ts';
 import { openSecurity } from '../security/tenant-auth.ts';
 import { RunningConfig } from './reload.ts';
-import type { BuiltServices, ProcessOptions } from './service-parts.ts';
+import type { BuiltServices, ProcessContext, ProcessOptions } from './service-parts.ts';
 import { createServices } from './services.ts';
 
 export interface TandemProcess {
@@ -60,8 +63,11 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
     log,
     openLeases: () => openLeases(config, logger.child({ component: 'lease' })),
   });
-  const reload = createReload(options, built);
-  const server = listen(options, log, built, reload, security);
+  const running = new RunningConfig(config, { ...built, logger });
+  const reload = createReload(options, running, built);
+  const stopping = new AbortController();
+  const routes = withConsole(options, { log, running, localRoutes: built.routes, stopping: stopping.signal });
+  const server = listen(options, log, { ...built, routes }, reload, security);
   const createTopics = config.stream.driver === 'embedded';
   const gate = streamGate({
     log,
@@ -72,6 +78,7 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
   });
   const components: Component[] = [
     closing('log', () => log.close()),
+    closing('console', () => stopping.abort()),
     ...built.beforeServer,
     server,
     ...orderAroundGate(gate, built.failOpen, createTopics),
@@ -103,12 +110,20 @@ function listen(
   });
 }
 
-function createReload(
+function withConsole(
   options: ProcessOptions,
-  { onDedup, onTenants, onTargets, readRules, reloadAlerts }: BuiltServices,
-): Reload {
-  const { config, logger, metrics, readConfig } = options;
-  const running = new RunningConfig(config, { logger, onDedup, onTenants, onTargets, readRules });
+  { running, ...rest }: Pick<ProcessContext, 'log' | 'localRoutes' | 'stopping'> & { readonly running: RunningConfig },
+): readonly Route[] {
+  const { logger, metrics, version } = options;
+  // Each open page and each reader of a topic listens to it.
+  setMaxListeners(Infinity, rest.stopping);
+  const common = { logger: logger.child({ component: 'console' }), metrics, version, now: Date.now };
+  const routes = options.console?.({ ...rest, ...common, config: () => running.current }) ?? [];
+  return [...routes, ...rest.localRoutes.filter(({ path }) => !routes.some((route) => route.path === path))];
+}
+
+function createReload(options: ProcessOptions, running: RunningConfig, { reloadAlerts }: BuiltServices): Reload {
+  const { logger, metrics, readConfig } = options;
   const read = () => running.apply(readConfig());
   const reloader = new Reloader({ read, logger: logger.child({ component: 'process' }), metrics, now: Date.now });
   return () => Promise.all([reloader.reload(), ...(reloadAlerts === undefined ? [] : [reloadAlerts()])]);
@@ -122,6 +137,6 @@ function pingCheck(ping: () => Promise<void>): ReadinessCheck {
     );
 }
 
-function closing(name: string, close: () => Promise<void>): Component {
+function closing(name: string, close: Component['stop']): Component {
   return { name, start: () => undefined, stop: close };
 }

@@ -77,6 +77,11 @@ export class RunningConfig {
     this.#targets = targets;
   }
 
+  /** The configuration as last applied. Keys that need a restart have their new values in it. */
+  get current(): TandemConfig {
+    return this.#running;
+  }
+
   /** @throws {Error} without applying anything, if the rules cannot run or the tenant labels need a restart */
   async apply(config: TandemConfig): Promise<Reloaded> {
     const { readRules, onTargets } = this.#targets;

@@ -1,7 +1,8 @@
+import type { RepartitionedLog } from '@tandem/log';
 import type { Address } from '@tandem/runtime/config';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { ReadinessCheck, ReloadAnswer, Route } from '@tandem/runtime/server';
-import type { Metrics, RootLogger } from '@tandem/runtime/telemetry';
+import type { Logger, Metrics, RootLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
 import type { OnTargets, ReadRules } from './reload.ts';
@@ -25,6 +26,24 @@ export interface ProcessOptions {
   readonly readConfig: () => TandemConfig;
   /** Called when the log's layout changes and the process must be rebuilt. If omitted, the layout is not watched. */
   readonly onLayoutChange?: () => void;
+  /** Builds the console's routes, if the process serves it. They take the place of a service's route with their path. */
+  readonly console?: ((context: ProcessContext) => readonly Route[]) | undefined;
+}
+
+/** What a running process offers to the console. */
+export interface ProcessContext {
+  readonly log: RepartitionedLog;
+  /** Returns the configuration in force. */
+  readonly config: () => TandemConfig;
+  /** The routes of the services in this process. Under `tandem console` there are none. */
+  readonly localRoutes: readonly Route[];
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+  readonly version: string;
+  /** Aborts when the process stops. */
+  readonly stopping: AbortSignal;
+  /** Unix ms. */
+  readonly now: () => number;
 }
 
 /** The components, routes and reload hooks that services contribute to a process. */

@@ -1,0 +1,2 @@
+export type AlertsViews = Record<never, never>;
+export type AlertsActions = Record<never, never>;

@@ -1,0 +1,10 @@
+// The console's HTTP API. The browser and the server both compile against it.
+import type { AlertsActions, AlertsViews } from './alerts.ts';
+import type { OverviewViews } from './overview.ts';
+import type { PairsActions, PairsViews } from './pairs.ts';
+import type { RulesActions, RulesViews } from './rules.ts';
+import type { SessionViews } from './session.ts';
+import type { SystemActions, SystemViews } from './system.ts';
+
+export type Views = SessionViews & OverviewViews & PairsViews & AlertsViews & RulesViews & SystemViews;
+export type Actions = PairsActions & AlertsActions & RulesActions & SystemActions;

@@ -1,0 +1,36 @@
+import type { Finding, Health, View } from './common.ts';
+
+/** An arrow of the stream. */
+export interface Flow {
+  readonly health: Health;
+  /** Null until it has been measured, or if no instance reports it. */
+  readonly samplesPerSecond: number | null;
+  /** For ingest it is the time since the last samples arrived. Elsewhere it is the age of the oldest unread record. */
+  readonly ageSeconds: number | null;
+  /** The rates of the last minutes, oldest first. */
+  readonly recent: readonly number[];
+}
+
+export interface Overview {
+  /** The worst health of all findings, and one sentence that says whether all is well. */
+  readonly verdict: { readonly health: Health; readonly sentence: string };
+  /** The worst come first. */
+  readonly findings: readonly Finding[];
+  readonly senders: { readonly clusters: number; readonly replicas: number; readonly failoversIn24h: number };
+  readonly log: { readonly driver: string; readonly partitions: number };
+  /** From the senders into the log. */
+  readonly ingest: Flow;
+  /** From the log into dedup. */
+  readonly dedup: Flow;
+  /** The samples that dedup passes on. */
+  readonly emittedPerSecond: number | null;
+  readonly targets: readonly { readonly name: string; readonly flow: Flow }[];
+  /** Null without rules. */
+  readonly rollup: { readonly rules: number; readonly flow: Flow } | null;
+  /** Null without an alerts service. */
+  readonly alerts: { readonly firing: number; readonly silenced: number } | null;
+}
+
+export interface OverviewViews {
+  readonly overview: View<Overview>;
+}

@@ -1,0 +1,2 @@
+export type PairsViews = Record<never, never>;
+export type PairsActions = Record<never, never>;

@@ -1,0 +1,2 @@
+export type RulesViews = Record<never, never>;
+export type RulesActions = Record<never, never>;

@@ -1,0 +1,13 @@
+import type { View } from './common.ts';
+
+/** What every page needs to know about the installation and the user. */
+export interface Session {
+  readonly version: string;
+  /** Null if the server has no users. */
+  readonly user: string | null;
+  readonly maySteer: boolean;
+}
+
+export interface SessionViews {
+  readonly session: View<Session>;
+}

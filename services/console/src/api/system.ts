@@ -1,0 +1,2 @@
+export type SystemViews = Record<never, never>;
+export type SystemActions = Record<never, never>;

@@ -1,0 +1,50 @@
+// The page and its filters are in the fragment, so every state has a link and the console works under any path.
+import { useEffect, useState } from 'preact/hooks';
+
+import type { Query } from '../api/common.ts';
+
+export interface Address {
+  /** The decoded segments. `#/pairs/a/b` has three. */
+  readonly path: readonly string[];
+  readonly query: URLSearchParams;
+}
+
+export function queryText(query: Query): string {
+  const pairs = Object.entries(query).flatMap(([name, value = []]) => [value].flat().map((one) => [name, one]));
+  const text = new URLSearchParams(pairs).toString();
+  return text === '' ? '' : `?${text}`;
+}
+
+export function linkTo(path: readonly string[], query: Query = {}): string {
+  return `#/${path.map(encodeURIComponent).join('/')}${queryText(query)}`;
+}
+
+/** Changes parameters of the current page without adding to the browser's history. `undefined` removes one. */
+export function setQuery(changes: Query): void {
+  const { path, query } = currentAddress();
+  const kept = Object.fromEntries([...query.keys()].map((name) => [name, query.getAll(name)]));
+  location.replace(linkTo(path, { ...kept, ...changes }));
+}
+
+export function useAddress(): Address {
+  const [, setHash] = useState(location.hash);
+  useEffect(() => {
+    const update = (): void => setHash(location.hash);
+    addEventListener('hashchange', update);
+    return () => removeEventListener('hashchange', update);
+  }, []);
+  return currentAddress();
+}
+
+function currentAddress(): Address {
+  const [path = '', ...rest] = location.hash.slice(1).split('?');
+  return { path: path.split('/').filter(Boolean).map(decode), query: new URLSearchParams(rest.join('?')) };
+}
+
+function decode(segment: string): string {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return segment;
+  }
+}

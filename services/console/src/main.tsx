@@ -1,0 +1,5 @@
+import { render } from 'preact';
+
+import { Shell } from './shell.tsx';
+
+render(<Shell />, document.body);

@@ -1,0 +1,151 @@
+import type { ComponentChildren, JSX } from 'preact';
+
+import type { Health } from '../../api/common.ts';
+import type { Flow, Overview } from '../../api/overview.ts';
+import { formatCount, formatSeconds, plural } from '../../format.ts';
+import { useView } from '../../live/hooks.ts';
+import { Snippet } from '../../ui/controls.tsx';
+import { Findings, Sparkline } from '../../ui/figures.tsx';
+import { Card, Page, WhenLoaded } from '../../ui/page.tsx';
+
+export function OverviewPage(): JSX.Element {
+  return (
+    <Page title="Overview">
+      <WhenLoaded view={useView('overview', {})}>
+        {(overview) => (
+          <>
+            <p class={`verdict notice ${overview.verdict.health}`} role="status">
+              {overview.verdict.sentence}
+            </p>
+            <Card title="The stream">
+              <Stream {...overview} />
+            </Card>
+            {overview.findings.length > 0 && (
+              <Card title="Needs attention">
+                <Findings findings={overview.findings} />
+              </Card>
+            )}
+            {overview.senders.clusters === 0 ? <FirstSteps /> : <Tiles {...overview} />}
+          </>
+        )}
+      </WhenLoaded>
+    </Page>
+  );
+}
+
+function Stream({ senders, log, ingest, dedup, emittedPerSecond, targets, rollup }: Overview): JSX.Element {
+  return (
+    <ol class="stream">
+      <li>
+        <Stage name="Senders" link="#/pairs">
+          {plural(senders.replicas, 'replica')}
+        </Stage>
+      </li>
+      <li class="step">
+        <Arrow flow={ingest} ageName="last heard" />
+        <Stage name="Log" link="#/system">
+          {log.driver}, {plural(log.partitions, 'partition')}
+        </Stage>
+      </li>
+      <li class="step">
+        <Arrow flow={dedup} />
+        <Stage name="Dedup" link="#/pairs">
+          passes on {formatCount(emittedPerSecond)}/s
+        </Stage>
+      </li>
+      <li class="branches">
+        {targets.map(({ name, flow }) => (
+          <div class="step" key={name}>
+            <Arrow flow={flow} />
+            <Stage name={name} link="#/system">
+              target
+            </Stage>
+          </div>
+        ))}
+        {rollup !== null && (
+          <div class="step">
+            <Arrow flow={rollup.flow} />
+            <Stage name="Roll-ups" link="#/rules">
+              {plural(rollup.rules, 'rule')}
+            </Stage>
+          </div>
+        )}
+        {targets.length === 0 && rollup === null && <p class="muted">No target is configured.</p>}
+      </li>
+    </ol>
+  );
+}
+
+interface StageProps {
+  readonly name: string;
+  readonly link: string;
+  readonly children: ComponentChildren;
+}
+
+function Stage({ name, link, children }: StageProps): JSX.Element {
+  return (
+    <a class="stage" href={link}>
+      <strong>{name}</strong>
+      <span class="muted">{children}</span>
+    </a>
+  );
+}
+
+/** Colour alone must not tell that something is wrong. */
+const STATES: Readonly<Record<Health, string>> = { ok: '', idle: '', warning: 'slow · ', failing: 'stopped · ' };
+
+function Arrow({ flow, ageName = 'age' }: { readonly flow: Flow; readonly ageName?: string }): JSX.Element {
+  const { health, samplesPerSecond, ageSeconds, recent } = flow;
+  return (
+    <div class={`arrow ${health}`}>
+      <span>
+        <strong>{formatCount(samplesPerSecond)}</strong> <span class="muted">samples/s</span>
+      </span>
+      <Sparkline values={recent} />
+      <span class={health !== 'failing' && (samplesPerSecond ?? 0) > 0 ? 'line moving' : 'line'} />
+      <span class="age">
+        {STATES[health]}
+        {ageName} {formatSeconds(ageSeconds)}
+      </span>
+    </div>
+  );
+}
+
+function Tiles({ senders, rollup, alerts }: Overview): JSX.Element {
+  const tiles = [
+    { name: 'HA clusters', count: senders.clusters, link: '#/pairs' },
+    { name: 'Failovers in 24 h', count: senders.failoversIn24h, link: '#/pairs' },
+    ...(alerts === null
+      ? []
+      : [
+          { name: 'Firing alerts', count: alerts.firing, link: '#/alerts' },
+          { name: 'Silenced alerts', count: alerts.silenced, link: '#/silences' },
+        ]),
+    ...(rollup === null ? [] : [{ name: 'Recording rules', count: rollup.rules, link: '#/rules' }]),
+  ];
+  return (
+    <div class="tiles">
+      {tiles.map(({ name, count, link }) => (
+        <a class="card tile" href={link} key={name}>
+          <span class="muted">{name}</span>
+          <strong>{formatCount(count)}</strong>
+        </a>
+      ))}
+    </div>
+  );
+}
+
+function FirstSteps(): JSX.Element {
+  const text = `global:
+  external_labels:
+    cluster: team1
+    __replica__: a # b on the other one
+remote_write:
+  - url: ${new URL('api/v1/write', location.origin + location.pathname).href}`;
+  return (
+    <Card title="Connect a pair">
+      <p>Give both Prometheus servers this configuration, each with its own replica name.</p>
+      <Snippet label="prometheus.yml" text={text} />
+    </Card>
+  );
+}

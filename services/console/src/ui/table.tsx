@@ -1,0 +1,58 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import { formatCount } from '../format.ts';
+
+export interface Column<Row> {
+  readonly name: string;
+  readonly cell: (row: Row) => ComponentChildren;
+  readonly isNumeric?: boolean;
+}
+
+interface TableProps<Row> {
+  /** Names the table for screen readers. */
+  readonly label: string;
+  readonly columns: readonly Column<Row>[];
+  readonly rows: readonly Row[];
+  readonly keyOf: (row: Row) => string;
+}
+
+/** Rendering more rows at once would make clicks slow. */
+const PAGE_ROWS = 50;
+
+/** On a phone, each row becomes a block of its named cells. */
+export function Table<Row>({ label, columns, rows, keyOf }: TableProps<Row>): JSX.Element {
+  const [shown, setShown] = useState(PAGE_ROWS);
+  const classOf = ({ isNumeric }: Column<Row>): string | undefined => (isNumeric === true ? 'numeric' : undefined);
+  return (
+    <>
+      <table aria-label={label}>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th key={column.name} scope="col" class={classOf(column)}>
+                {column.name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, shown).map((row) => (
+            <tr key={keyOf(row)}>
+              {columns.map((column) => (
+                <td key={column.name} data-name={column.name} class={classOf(column)}>
+                  <div>{column.cell(row)}</div>
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {rows.length > shown && (
+        <button type="button" class="more" onClick={() => setShown(shown + PAGE_ROWS)}>
+          Show more ({formatCount(rows.length - shown)} left)
+        </button>
+      )}
+    </>
+  );
+}

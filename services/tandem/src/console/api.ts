@@ -1,0 +1,153 @@
+import type { Actions, Views } from '@tandem/console/api';
+import type { Refusal } from '@tandem/console/api/common';
+import { LogError } from '@tandem/log';
+import { describeError } from '@tandem/runtime/errors';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
+import { throttleLogger } from '@tandem/runtime/telemetry';
+import { z } from 'zod';
+
+import { CommandExit } from '../common/command-exit.ts';
+import { alertsHandlers } from './alerts/handlers.ts';
+import { type Caller, type ConsoleContext, type Handlers, Refused } from './context.ts';
+import { viewEvents } from './events.ts';
+import { overviewHandlers } from './overview/handlers.ts';
+import { pairsHandlers } from './pairs/handlers.ts';
+import { rulesHandlers } from './rules/handlers.ts';
+import { systemHandlers } from './system/handlers.ts';
+
+/** Each open page has one stream, with a few views. */
+const MAX_STREAMS = 100;
+const MAX_VIEWS = 10;
+
+const QUERY = z.record(z.string(), z.union([z.string(), z.array(z.string())]));
+
+type Outcome = { readonly result: unknown } | (Refusal & { readonly status: number });
+
+/** Answers the console's views and actions. */
+export class ConsoleApi {
+  readonly #context: ConsoleContext;
+  readonly #views: ReadonlyMap<string, (query: URLSearchParams, caller: Caller) => unknown>;
+  readonly #actions: ReadonlyMap<string, (body: unknown, caller: Caller) => unknown>;
+  #streams = 0;
+
+  constructor(context: ConsoleContext) {
+    this.#context = { ...context, logger: throttleLogger(context.logger) };
+    const { views, actions } = allHandlers(context);
+    this.#views = new Map(Object.entries(views));
+    this.#actions = new Map(Object.entries(actions));
+  }
+
+  /** A view takes its parameters from the query, or from a JSON object if they are too long for that. */
+  view(request: HttpRequest): Promise<HttpResponse> {
+    return this.#respond(async () => {
+      const query = request.method === 'POST' ? toQuery(await readJson(request)) : request.query;
+      return this.#read(request.params['name'] ?? '', query, callerOf(request));
+    });
+  }
+
+  action(request: HttpRequest): Promise<HttpResponse> {
+    return this.#respond(async () => {
+      const { name = '' } = request.params;
+      const [handler, caller] = [this.#actions.get(name), callerOf(request)];
+      if (handler === undefined) throw new Refused(404, `there is no action ${JSON.stringify(name)}`);
+      const result = await handler(await readJson(request), caller);
+      this.#context.logger.info({ action: name, user: caller.user, from: request.remoteAddress }, 'console action');
+      return result;
+    });
+  }
+
+  /** Pushes the results of the views in the parameter `view` whenever they change. */
+  events(request: HttpRequest): HttpResponse {
+    const views = request.query.getAll('view');
+    if (views.length === 0 || views.length > MAX_VIEWS) return json(400, { error: `name 1 to ${MAX_VIEWS} views` });
+    if (this.#streams >= MAX_STREAMS) return json(503, { error: `${MAX_STREAMS} pages are open already` });
+    return {
+      status: 200,
+      // The second header stops nginx from holding events back.
+      headers: { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' },
+      stream: async (send, signal) => {
+        const caller = {
+          ...callerOf(request),
+          request: { headers: request.headers, remoteAddress: request.remoteAddress, signal },
+        };
+        const readers = views.map((view) => {
+          const [name = '', ...query] = view.split('?');
+          return () => this.#attempt(() => this.#read(name, new URLSearchParams(query.join('?')), caller));
+        });
+        this.#streams++;
+        try {
+          await viewEvents(readers, { send, signal, now: this.#context.now });
+        } finally {
+          this.#streams--;
+        }
+      },
+    };
+  }
+
+  #read(name: string, query: URLSearchParams, caller: Caller): unknown {
+    const handler = this.#views.get(name);
+    if (handler === undefined) throw new Refused(404, `there is no view ${JSON.stringify(name)}`);
+    return handler(query, caller);
+  }
+
+  async #respond(work: () => unknown): Promise<HttpResponse> {
+    const outcome = await this.#attempt(work);
+    return 'result' in outcome ? json(200, outcome.result) : json(outcome.status, { error: outcome.error });
+  }
+
+  async #attempt(work: () => unknown): Promise<Outcome> {
+    try {
+      return { result: await work() };
+    } catch (error) {
+      if (error instanceof Refused) return { status: error.status, error: error.message };
+      if (error instanceof z.ZodError) return { status: 400, error: z.prettifyError(error) };
+      if (error instanceof CommandExit) return { status: 400, error: error.message };
+      if (error instanceof LogError) return { status: 503, error: describeError(error) };
+      if (error instanceof Error && error.name === 'AbortError')
+        return { status: 503, error: 'the request was cancelled' };
+      this.#context.logger.error({ error }, 'cannot answer the console');
+      return { status: 500, error: 'an internal error occurred, which the log of this process describes' };
+    }
+  }
+}
+
+function allHandlers(context: ConsoleContext): Handlers<Views, Actions> {
+  const [overview, pairs, alerts] = [overviewHandlers(context), pairsHandlers(context), alertsHandlers(context)];
+  const [rules, system] = [rulesHandlers(context), systemHandlers(context)];
+  return {
+    views: {
+      session: (_query, { user, maySteer }) => ({ version: context.version, user, maySteer }),
+      ...{ ...overview.views, ...pairs.views, ...alerts.views, ...rules.views, ...system.views },
+    },
+    actions: { ...pairs.actions, ...alerts.actions, ...rules.actions, ...system.actions },
+  };
+}
+
+function callerOf(request: HttpRequest): Caller {
+  return { user: null, maySteer: true, request };
+}
+
+/** A page of another origin cannot send this content type without a preflight, which is never granted. */
+async function readJson(request: HttpRequest): Promise<unknown> {
+  if (!/^application\/json\s*(?:;|$)/iu.test(request.headers['content-type'] ?? '')) {
+    throw new Refused(415, 'the content type must be application/json');
+  }
+  const body = await request.readBody();
+  if (body.outcome === 'refused') throw new Refused(body.response.status, `cannot read the body: ${body.reason}`);
+  try {
+    return JSON.parse(body.bytes.toString());
+  } catch (error) {
+    throw new Refused(400, `cannot read the body: ${describeError(error)}`);
+  }
+}
+
+function toQuery(body: unknown): URLSearchParams {
+  const entries = Object.entries(QUERY.parse(body));
+  return new URLSearchParams(
+    entries.flatMap(([name, value]) => [value].flat().map((one): [string, string] => [name, one])),
+  );
+}
+
+function json(status: number, value: unknown): HttpResponse {
+  return { status, headers: { 'content-type': 'application/json' }, body: `${JSON.stringify(value)}\n` };
+}
