@@ -15,6 +15,7 @@ import { benchPath } from './path/benchmark.ts';
 import { ROUTE_IDS } from './path/relays.ts';
 import { renderBenchmarks, RESULTS, writeResult } from './report.ts';
 import { benchRollup } from './rollup/benchmark.ts';
+import { benchSlos } from './rollup/slo/benchmark.ts';
 import { benchStart } from './start/benchmark.ts';
 import { WORKLOADS } from './workloads.ts';
 
@@ -22,6 +23,8 @@ import { WORKLOADS } from './workloads.ts';
 const INGEST_PARTS = { cost: benchIngest, latency: benchLatency, growth: benchGrowth, memory: benchMemory };
 type PartId = keyof typeof INGEST_PARTS;
 const PARTS = Object.keys(INGEST_PARTS) as PartId[];
+const ROLLUP_PARTS = ['rates', 'slo'] as const;
+const SLOS = 100;
 
 const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
 
@@ -39,14 +42,16 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   --samples  samples per run and program (default 5000000, or 1600000 for path)
   --minutes  duration of an alerts run or an ingest memory run (default 3)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory
-             (default all, or cost with --subjects or --workloads)
-  --series   comma-separated series counts for rollup (default 100000);
+             (default all, or cost with --subjects or --workloads),
+             or of rollup: rates, slo (default both, or slo with --slos)
+  --series   comma-separated series counts for the rates of rollup (default 100000);
              a million needs two idle cores and a lot of memory
 
 These flags change what is measured, so the results are printed but not stored. Lists are comma-separated:
   --subjects   programs: ${SUBJECTS.join(', ')}
   --workloads  bodies: ${WORKLOADS.map(({ id }) => id).join(', ')}
   --protocols  protocols of path: ${ROUTE_IDS.join(', ')}
+  --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
   --rate       samples per second for path (default: as many as are accepted)
 `;
 
@@ -62,6 +67,7 @@ const { values, positionals } = parseArgs({
     workloads: { type: 'string' },
     protocols: { type: 'string' },
     rate: { type: 'string' },
+    slos: { type: 'string' },
   },
 });
 const [name] = positionals;
@@ -78,6 +84,8 @@ const workloads = chosen(
 const routes = chosen(values.protocols, ROUTE_IDS);
 const isPart = [values.subjects, values.workloads, values.protocols, values.rate].some((flag) => flag !== undefined);
 const parts = chosen(values.parts ?? (isPart ? 'cost' : undefined), PARTS);
+const slos = Number(values.slos ?? SLOS);
+const rollupParts = chosen(values.parts ?? (values.slos === undefined ? undefined : 'slo'), ROLLUP_PARTS);
 
 if (
   positionals.length !== 1 ||
@@ -87,7 +95,8 @@ if (
   !series.every(isPositive) ||
   !isPositive(samplesPerSecond ?? 1) ||
   !routes ||
-  !parts ||
+  !isPositive(slos) ||
+  !(name === 'rollup' ? rollupParts : parts) ||
   !subjects ||
   !workloads
 ) {
@@ -99,7 +108,7 @@ if (
     await renderBenchmarks();
   }
 } else if (name === 'ingest') {
-  await ingest(parts, { subjects, workloads });
+  await ingest(parts ?? [], { subjects, workloads });
 } else if (name === 'dedup') {
   await dedup(workloads);
 } else if (name === 'alerts') {
@@ -112,9 +121,7 @@ if (
   writeResult(await benchHistory(console.error));
   await renderBenchmarks();
 } else if (name === 'rollup') {
-  const before = RESULTS.read('rollup');
-  writeResult(await benchRollup({ series, ...(before && { before: before.sizes }), report: console.error }));
-  await renderBenchmarks();
+  await rollup(rollupParts ?? []);
 } else if (name === 'start') {
   writeResult(await benchStart(rounds, console.error));
   await renderBenchmarks();
@@ -130,6 +137,18 @@ async function ingest(chosenParts: readonly PartId[], select: Selection): Promis
     if (!isPart) writeResult(result);
   }
   if (!isPart) await renderBenchmarks();
+}
+
+async function rollup(chosenParts: readonly (typeof ROLLUP_PARTS)[number][]): Promise<void> {
+  if (chosenParts.includes('rates')) {
+    const before = RESULTS.read('rollup');
+    writeResult(await benchRollup({ series, ...(before && { before: before.sizes }), report: console.error }));
+  }
+  if (chosenParts.includes('slo')) {
+    const result = await benchSlos(slos, console.error);
+    if (values.slos === undefined) writeResult(result);
+  }
+  await renderBenchmarks();
 }
 
 async function dedup(chosenWorkloads: Selection['workloads']): Promise<void> {

@@ -12,6 +12,7 @@ import { type IngestLatencyResult, renderIngestLatency } from './ingest/latency.
 import { type IngestMemoryResult, renderIngestMemory } from './ingest/memory.ts';
 import { type PathResult, renderPath } from './path/report.ts';
 import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
+import { renderSlos, type SloResult } from './rollup/slo/benchmark.ts';
 import { renderStart, type StartResult } from './start/benchmark.ts';
 
 interface Results {
@@ -25,6 +26,7 @@ interface Results {
   readonly email: EmailResult;
   readonly history: HistoryResult;
   readonly rollup: RollupResult;
+  readonly 'rollup-slo': SloResult;
   readonly start: StartResult;
 }
 
@@ -47,6 +49,7 @@ export function renderBenchmarks(): Promise<void> {
     Email: section('email', renderEmail),
     'Notification history': section('history', renderHistory),
     'Roll-ups': section('rollup', renderRollup),
+    SLOs: section('rollup-slo', renderSlos),
     'Start time': section('start', renderStart),
   });
 }

@@ -1,7 +1,7 @@
 import { delay } from '@tandem/testing';
 
 import { postOrThrow } from '../../harness/load/write-request.ts';
-import type { Scrapes } from './scrapes.ts';
+import type { ScrapeSource } from './scrapes.ts';
 
 /** If sending lags by more than this many scrapes, intervals miss samples. */
 export const MAX_LAG_SCRAPES = 2;
@@ -13,7 +13,7 @@ const SHARDS = 8;
  * reject as soon as sending fails.
  */
 export class Feed {
-  readonly #scrapes: Scrapes;
+  readonly #scrapes: ScrapeSource;
   readonly #fromMs: number;
   readonly #urls: readonly string[];
   readonly #over = new AbortController();
@@ -21,7 +21,7 @@ export class Feed {
   /** The shards that have caught up with the clock. */
   readonly #onTime = new Set<number>();
 
-  constructor(scrapes: Scrapes, fromMs: number, urls: readonly string[]) {
+  constructor(scrapes: ScrapeSource, fromMs: number, urls: readonly string[]) {
     this.#scrapes = scrapes;
     this.#fromMs = fromMs;
     this.#urls = urls;
@@ -31,7 +31,7 @@ export class Feed {
   }
 
   async untilOnTime(): Promise<void> {
-    while (this.#onTime.size < SHARDS) await this.waitUntil(Date.now() + WATCHED_MS);
+    while (this.#onTime.size < this.#shards) await this.waitUntil(Date.now() + WATCHED_MS);
   }
 
   async waitUntil(timeMs: number): Promise<void> {
@@ -43,8 +43,13 @@ export class Feed {
     await this.#running;
   }
 
+  /** A shard without bodies would never wait. */
+  get #shards(): number {
+    return Math.min(SHARDS, this.#scrapes.bodies);
+  }
+
   async #run(): Promise<void> {
-    await Promise.all(Array.from({ length: SHARDS }, (_, shard) => this.#runShard(shard)));
+    await Promise.all(Array.from({ length: this.#shards }, (_, shard) => this.#runShard(shard)));
   }
 
   /** Each shard sends its bodies sequentially, so that every series stays in order. */

@@ -11,7 +11,7 @@ import { committedOffsets, committedTotal, readTopic, RollupProgress } from '../
 import { openLogOf, PARTITIONS, PREFIX } from '../log.ts';
 import { expectValues, valuesIn } from './recorded.ts';
 import { type RateRule, ruleFile, type RuleTimes } from './rules.ts';
-import type { Scrapes } from './scrapes.ts';
+import type { Scrapes, ScrapeSource } from './scrapes.ts';
 
 export interface TandemRun {
   readonly protocol: Protocol;
@@ -33,9 +33,10 @@ interface TandemWork {
 const WARM_UP_INTERVALS = 6;
 const SETTLE_MS = 2000;
 const IDLE_MS = 1000;
+const POLL_MS = 5;
 const TIMEOUT_MS = 300_000;
-const RULE_FILE = 'rules.json';
-const CONFIG = `stream: { driver: embedded, partitions: ${PARTITIONS} }
+export const RULE_FILE = 'rules.json';
+export const CONFIG = `stream: { driver: embedded, partitions: ${PARTITIONS} }
 storage: { path: data }
 rollup: { rule_files: [${RULE_FILE}] }
 `;
@@ -101,7 +102,7 @@ function failureOf(work: Promise<unknown>): Promise<never> {
   });
 }
 
-function untilPlaced(peer: TandemPeer, log: Log): Promise<unknown> {
+export function untilPlaced(peer: TandemPeer, log: Log): Promise<unknown> {
   const isPlaced = async (): Promise<boolean> =>
     (await committedOffsets(log, GROUP, DEDUPED)).every((position) => position !== undefined);
   return until(isPlaced, { what: 'the positions of roll-ups', ...waitOptions(peer) });
@@ -115,16 +116,16 @@ function untilRead(peer: TandemPeer, log: Log, records: number): Promise<unknown
 }
 
 /** Waits until every partition of `rollups` has the evaluation at `timeMs`. */
-function untilRecorded(peer: TandemPeer, log: Log, timeMs: number): Promise<unknown> {
+export function untilRecorded(peer: TandemPeer, log: Log, timeMs: number, intervalMs = POLL_MS): Promise<unknown> {
   const progress = new RollupProgress(log, PREFIX);
   const isThere = async (): Promise<boolean> => (await progress.recordedMs()) >= timeMs;
-  return until(isThere, { what: 'everything recorded', ...waitOptions(peer) });
+  return until(isThere, { what: 'everything recorded', ...waitOptions(peer), intervalMs });
 }
 
 function waitOptions({ process }: TandemPeer): Omit<Parameters<typeof until>[1], 'what'> {
   return {
     timeoutMs: TIMEOUT_MS,
-    intervalMs: 5,
+    intervalMs: POLL_MS,
     detail: () => process.output.tail(),
     giveUp: () => (process.running ? undefined : 'the process has exited'),
   };
@@ -138,16 +139,20 @@ async function expectRecorded(
 ): Promise<void> {
   const fullMs = range.fromMs + times.rangeMs;
   const endMs = range.fromMs + range.scrapes * scrapes.shape.scrapeMs;
-  const bodies: Uint8Array[] = [];
-  for await (const { record } of readTopic(log, ROLLUPS)) {
-    if (isBody(record.headers) && record.value !== null) bodies.push(record.value);
-  }
-  const recorded = valuesIn(bodies, fullMs, endMs);
+  const recorded = valuesIn(await recordedBodies(log), fullMs, endMs);
   expectValues('tandem', recorded, {
     scrapes,
     rules: rules.map((rule) => ({ name: rule.record, rule })),
     evaluations: (endMs - fullMs) / times.intervalMs + 1,
   });
+}
+
+export async function recordedBodies(log: Log): Promise<readonly Uint8Array[]> {
+  const bodies: Uint8Array[] = [];
+  for await (const { record } of readTopic(log, ROLLUPS)) {
+    if (isBody(record.headers) && record.value !== null) bodies.push(record.value);
+  }
+  return bodies;
 }
 
 const TENANT = 'anonymous';
@@ -159,20 +164,22 @@ interface ScrapeRange {
   readonly scrapes: number;
 }
 
-/** Appends scrapes as dedup would, each followed by a watermark in every partition. */
 async function appendScrapes(log: Log, scrapes: Scrapes, { fromMs, scrapes: count }: ScrapeRange): Promise<void> {
-  const { scrapeMs } = scrapes.shape;
   for (let scrape = 0; scrape < count; scrape++) {
-    const beginsMs = fromMs + scrape * scrapeMs;
-    const bodies = Array.from({ length: scrapes.bodies }, (_, index) =>
-      recordOf(index, scrapes.body(index, scrape, beginsMs), scrapes.protocol),
-    );
-    const headers = encodeWatermark(beginsMs + scrapeMs);
-    const marks = Array.from({ length: PARTITIONS }, (_, partition) => ({
-      ...{ topic: DEDUPED, partition, key: null, value: null, headers },
-    }));
-    await log.append([...bodies, ...marks]);
+    await appendScrape(log, scrapes, scrape, fromMs + scrape * scrapes.shape.scrapeMs);
   }
+}
+
+/** Appends a scrape as dedup would, followed by a watermark in every partition. */
+export async function appendScrape(log: Log, scrapes: ScrapeSource, scrape: number, beginsMs: number): Promise<void> {
+  const bodies = Array.from({ length: scrapes.bodies }, (_, index) =>
+    recordOf(index, scrapes.body(index, scrape, beginsMs), scrapes.protocol),
+  );
+  const headers = encodeWatermark(beginsMs + scrapes.shape.scrapeMs);
+  const marks = Array.from({ length: PARTITIONS }, (_, partition) => ({
+    ...{ topic: DEDUPED, partition, key: null, value: null, headers },
+  }));
+  await log.append([...bodies, ...marks]);
 }
 
 /** A body goes to the same partition in every scrape. */

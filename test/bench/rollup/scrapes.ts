@@ -8,6 +8,9 @@ interface ScrapeShape {
   readonly scrapeMs: number;
 }
 
+/** Generates the bodies of numbered scrapes. */
+export type ScrapeSource = Pick<Scrapes, 'protocol' | 'shape' | 'bodies' | 'body' | 'offsetMs'>;
+
 const PATHS = 10;
 const SERIES_PER_POD = METRICS.length * PATHS;
 const PODS_PER_BODY = 20;

@@ -30,6 +30,7 @@ const TITLES = [
   'Email',
   'Notification history',
   'Roll-ups',
+  'SLOs',
   'Start time',
   'Real pairs',
   'Slow and failing webhooks',
