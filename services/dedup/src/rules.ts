@@ -2,7 +2,7 @@
 export { isElectable } from './election/cluster-state.ts';
 export { type Election, type OperatorCommand } from './election/decide.ts';
 export { ElectionTable, type JudgedRecord } from './election/election-table.ts';
-export { EVALUATION_INTERVAL_MS, NO_HEALTH } from './election/replica-health.ts';
+export { EVALUATION_INTERVAL_MS, NO_HEALTH, usualStepOf } from './election/replica-health.ts';
 export { scoresOf, type ReplicaScore } from './election/score.ts';
 export {
   type ElectionSettings,

@@ -1,4 +1,4 @@
-import { UNPAIRED_SILENT_MS, unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
+import { unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
 import type { RecordReader } from '@tandem/log';
 import type { Sender } from '@tandem/records';
 
@@ -6,7 +6,7 @@ import { formatJson, formatTable, printReport, type Report, unreadableNote } fro
 import { formatSpan, formatTimeAndAge, NOTHING, rfc3339 } from '../common/times.ts';
 import { type HaTopics, withExistingLog } from '../log/existing-log.ts';
 import { clusterJson } from './cluster-json.ts';
-import { type ClusterState, readClusters, verdictText } from './read-clusters.ts';
+import { type ClusterState, isStillSending, readClusters, verdictText } from './read-clusters.ts';
 
 export interface HaListFlags {
   readonly tenant?: string;
@@ -46,7 +46,10 @@ export async function listClusters(reader: RecordReader, topics: HaTopics, query
   const matchesTenant = (entry: { readonly tenant: string }): boolean =>
     tenant === undefined || entry.tenant === tenant;
   const clusters = state.clusters.filter(matchesTenant);
-  const senders = state.senders.filter(matchesTenant).flatMap((sender) => senderStatus(sender, nowMs) ?? []);
+  const senders = state.senders
+    .filter(matchesTenant)
+    .filter((sender) => isStillSending(sender, nowMs))
+    .map((sender) => ({ ...sender, verdict: unpairedVerdict(sender) }));
   const notes = unreadableNote(topics.clusters, state.unreadable);
   if (json) return { text: formatJson([...clusters.map(clusterJson), ...senders.map(senderJson)]), notes };
   const tables = [
@@ -117,13 +120,6 @@ interface SenderJson {
   readonly since: string | null;
   /** May lag by a few minutes. */
   readonly last_heard: string | null;
-}
-
-/** Returns undefined for a long-silent sender that dedup has not expired because the partition is idle. */
-function senderStatus(sender: Sender, nowMs: number): SenderStatus | undefined {
-  // The limit is doubled because the stored time can itself be a few minutes old.
-  if (nowMs - sender.heardAtMs > 2 * UNPAIRED_SILENT_MS) return undefined;
-  return { ...sender, verdict: unpairedVerdict(sender) };
 }
 
 function senderJson({ tenant, cluster, replica, verdict, sinceMs, heardAtMs }: SenderStatus): SenderJson {

@@ -1,4 +1,4 @@
-import { type ReplicaScore, scoresOf } from '@tandem/dedup/election';
+import { type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS, usualStepOf } from '@tandem/dedup/election';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import {
   type Cluster,
@@ -25,6 +25,10 @@ export interface ClusterState extends ClusterName {
   readonly epoch: number;
   readonly electedAtMs: number | null;
   readonly receivedAtMs: number | null;
+  /** The newest record from any replica, or null if unknown. */
+  readonly heardAtMs: number | null;
+  /** For how long the elected replica had been silent by then, while others were sending. */
+  readonly silentMs: number;
   /** Null if the cluster is vacant. */
   readonly failoverTimeoutMs: number | null;
   readonly replicas: readonly ReplicaStatus[];
@@ -49,37 +53,47 @@ interface ClustersSnapshot {
 
 /** Reads the `clusters` topic to its current end. @throws {LogError} `unknown-topic` */
 export async function readClusters(reader: RecordReader, topic: string): Promise<ClustersSnapshot> {
-  const newest = new Map<string, ClusterState | 'unreadable'>();
-  const senders = new Map<string, Sender>();
-  const shards = new Map<string, Shard>();
-  const apply = (record: LogRecord, partition: number): void => {
+  const table = new ClusterTable();
+  await readTopic(reader, { topic, apply: (record, partition) => table.apply(record, partition) });
+  return table.snapshot();
+}
+
+/** The newest record of each key in the `clusters` topic. */
+export class ClusterTable {
+  readonly #newest = new Map<string, ClusterState | 'unreadable'>();
+  readonly #senders = new Map<string, Sender>();
+  readonly #shards = new Map<string, Shard>();
+
+  apply(record: LogRecord, partition: number): void {
     if (isSettings(record.headers) || forgottenRecord.is(record.headers)) return;
     const key = `${partition}/${keyText(record.key)}`;
     if (record.value === null) {
-      newest.delete(key);
-      senders.delete(key);
-      shards.delete(key);
+      this.#newest.delete(key);
+      this.#senders.delete(key);
+      this.#shards.delete(key);
     } else if (shardRecord.is(record.headers)) {
       const decoded = shardRecord.decode(record);
-      if (decoded.ok) shards.set(key, decoded.value);
+      if (decoded.ok) this.#shards.set(key, decoded.value);
     } else if (senderRecord.is(record.headers)) {
       const decoded = senderRecord.decode(record);
-      if (decoded.ok) senders.set(key, decoded.value);
-    } else newest.set(key, decodeState(record, partition) ?? 'unreadable');
-  };
-  await readTopic(reader, { topic, apply });
-  const readable = [...newest.values()].filter((cluster) => cluster !== 'unreadable');
-  // Epoch 0 marks a forgotten cluster that is kept only while its records are still being read.
-  const clusters = readable.filter(({ epoch }) => epoch > 0).map((state) => withShards(state, shards.values()));
-  const sortedSenders = [...senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
-  return { clusters: clusters.toSorted(byName), senders: sortedSenders, unreadable: newest.size - readable.length };
+      if (decoded.ok) this.#senders.set(key, decoded.value);
+    } else this.#newest.set(key, decodeState(record, partition) ?? 'unreadable');
+  }
+
+  snapshot(): ClustersSnapshot {
+    const readable = [...this.#newest.values()].filter((cluster) => cluster !== 'unreadable');
+    // Epoch 0 marks a forgotten cluster that is kept only while its records are still being read.
+    const clusters = readable.filter(({ epoch }) => epoch > 0).map((state) => withShards(state, this.#shards.values()));
+    const senders = [...this.#senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
+    return { clusters: clusters.toSorted(byName), senders, unreadable: this.#newest.size - readable.length };
+  }
 }
 
 function decodeState(record: LogRecord, partition: number): ClusterState | undefined {
   const decoded = clusterRecord.decode(record);
   if (!decoded.ok) return undefined;
   const { tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, ...rest }: Cluster = decoded.value;
-  const { fromTimestampMs, sourceOffset, shards, failoverTimeoutMs } = rest;
+  const { fromTimestampMs, sourceOffset, shards, failoverTimeoutMs, heardAtMs, silentMs } = rest;
   return {
     tenant,
     cluster,
@@ -88,6 +102,8 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
     epoch,
     electedAtMs,
     receivedAtMs,
+    heardAtMs,
+    silentMs,
     failoverTimeoutMs,
     replicas: replicaStatuses(decoded.value),
     fromTimestampMs,
@@ -152,6 +168,10 @@ export interface ReplicaStatus extends ReplicaScore {
   readonly verdict: string | null;
   /** The clock skew in ms, or 0 if its clock is not ahead. */
   readonly aheadMs: number;
+  /** The longest recent pause between its records, or 0 if unknown. */
+  readonly longestGapMs: number;
+  /** The usual step between its samples' timestamps, or 0 if unknown. */
+  readonly usualStepMs: number;
 }
 
 export function verdictText({ verdict, aheadMs }: Pick<ReplicaStatus, 'verdict' | 'aheadMs'>): string {
@@ -164,10 +184,13 @@ function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly R
   const seen = replicas.map(({ replica, lastRecordMs, health }) => ({ replica, lastRecordMs, health }));
   const scores = scoresOf(seen, heardAtMs ?? -Infinity);
   return seen
-    .flatMap(({ replica, lastRecordMs }) => {
+    .flatMap(({ replica, lastRecordMs, health }) => {
       const score = scores.get(replica);
       const { verdict = null, aheadMs = 0 } = verdicts.find((entry) => entry.replica === replica) ?? {};
-      return score === undefined ? [] : [{ replica, lastRecordMs, ...score, verdict, aheadMs }];
+      // Until enough steps are known, the smallest is the one least likely to be a hole.
+      const usualStepMs = usualStepOf(health) ?? health.stepsMs.toSorted((a, b) => a - b)[0] ?? 0;
+      const pace = { longestGapMs: Math.max(health.openGapMs, ...health.gapsMs), usualStepMs };
+      return score === undefined ? [] : [{ replica, lastRecordMs, ...score, verdict, aheadMs, ...pace }];
     })
     .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
 }
@@ -202,4 +225,10 @@ function openTerm({ fills, epoch }: StoredFills): StoredFills['fills'] {
   const steps = fills.filter((step) => step.epoch === epoch);
   const term = steps.slice(steps.findLastIndex(({ kind }) => kind === 'open'));
   return term[0]?.kind !== 'open' || term.some(({ kind }) => kind === 'close') ? [] : term;
+}
+
+/** Whether an unpaired sender still sends. Dedup does not expire a silent one while its partition is idle. */
+export function isStillSending({ heardAtMs }: Sender, nowMs: number): boolean {
+  // The limit is doubled because the stored time can itself be a few minutes old.
+  return nowMs - heardAtMs <= 2 * UNPAIRED_SILENT_MS;
 }

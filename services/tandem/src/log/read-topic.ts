@@ -8,6 +8,10 @@ interface ReadTopicRequest {
   readonly fromMs?: number | undefined;
   /** Called for every record, in order within each partition. */
   readonly apply: (record: LogRecord, partition: number) => void;
+  /** The next offset of each partition. The read starts there and updates it, so that a later read continues. */
+  readonly positions?: Map<number, number>;
+  /** Ends the read early, without an error. */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -18,6 +22,9 @@ interface ReadTopicRequest {
 export async function readTopic(reader: RecordReader, request: ReadTopicRequest): Promise<void> {
   const partitions = await partitionCount(reader, request.topic);
   const controller = new AbortController();
+  const stop = (): void => controller.abort();
+  request.signal?.addEventListener('abort', stop);
+  if (request.signal?.aborted === true) stop();
   const remaining = Array.from({ length: partitions }, (_, partition) => partition).values();
   const work = async (): Promise<void> => {
     for (const partition of remaining) await readPartition(reader, request, partition, controller.signal);
@@ -25,23 +32,27 @@ export async function readTopic(reader: RecordReader, request: ReadTopicRequest)
   try {
     await Promise.all(Array.from({ length: Math.min(CONCURRENT_PARTITIONS, partitions) }, work));
   } finally {
-    controller.abort();
+    request.signal?.removeEventListener('abort', stop);
+    stop();
   }
 }
 
 async function readPartition(
   reader: RecordReader,
-  { topic, fromMs, apply }: ReadTopicRequest,
+  { topic, fromMs, apply, positions }: ReadTopicRequest,
   partition: number,
   signal: AbortSignal,
 ): Promise<void> {
   const from =
-    fromMs === undefined
+    positions?.get(partition) ??
+    (fromMs === undefined
       ? (await reader.bounds(topic, partition)).start
-      : await reader.offsetAt(topic, partition, fromMs);
-  await readToBarrier(reader, { topic, partition, signal }, from, (record) => {
+      : await reader.offsetAt(topic, partition, fromMs));
+  const next = await readToBarrier(reader, { topic, partition, signal }, from, (record) => {
     apply(record, partition);
+    positions?.set(partition, record.offset + 1);
   });
+  if (!signal.aborted) positions?.set(partition, next);
 }
 
 async function partitionCount(reader: RecordReader, topic: string): Promise<number> {
