@@ -8,12 +8,15 @@ import type { LogClock } from './log-clock.ts';
 
 /** Time after which an instance that vanished without leaving is deleted. */
 const RETENTION_MS = 24 * 3_600_000;
+/** The header of a heartbeat that says where the instance serves its API. */
+export const API_URL_HEADER = 'api-url';
 
 interface MembershipOptions {
   readonly cluster: string;
   readonly topic: string;
   readonly appender: Pick<RecordAppender, 'append'>;
   readonly own: Omit<Member, 'configHash'>;
+  readonly apiUrl?: string | undefined;
   readonly startedAtMs: number;
   /** Time without a heartbeat after which an instance is considered dead. */
   readonly memberTimeoutMs: number;
@@ -112,9 +115,9 @@ export class Membership {
     if (this.#isSending) return;
     this.#isSending = true;
     const member = { ...this.#options.own, configHash: this.#configHash };
-    const { startedAtMs, clock, onError } = this.#options;
+    const { startedAtMs, apiUrl, clock, onError } = this.#options;
     try {
-      await this.#append([this.#codec.heartbeat({ member, startedAtMs, sentAtMs: clock.now() })], partitions);
+      await this.#append([this.#codec.heartbeat({ member, startedAtMs, sentAtMs: clock.now() }, apiUrl)], partitions);
     } catch (error) {
       onError(error);
     } finally {
@@ -194,8 +197,10 @@ class MemberCodec {
     this.#keys = new ClusterKeys(cluster);
   }
 
-  heartbeat({ member, startedAtMs, sentAtMs }: Heartbeat): EncodedRecord {
-    return { key: this.#keys.encode(member.name), ...memberRecord.encode({ ...member, startedAtMs, sentAtMs }) };
+  heartbeat({ member, startedAtMs, sentAtMs }: Heartbeat, apiUrl: string | undefined): EncodedRecord {
+    const { value, headers } = memberRecord.encode({ ...member, startedAtMs, sentAtMs });
+    const key = this.#keys.encode(member.name);
+    return { key, value, headers: apiUrl === undefined ? headers : { ...headers, [API_URL_HEADER]: apiUrl } };
   }
 
   left(name: string): EncodedRecord {

@@ -32,12 +32,15 @@ export function newSilenceLink(labels: Readonly<Record<string, string>>): string
 
 /** Formats the API's matcher objects as text. */
 export function matchersText(matchers: readonly MatcherView[]): string {
-  return formatMatchers(
-    matchers.flatMap(({ name, value, isRegex, isEqual }) => {
-      if (isRegex) return toMatchers(isEqual ? '=~' : '!~', name, value);
-      return toMatchers(isEqual ? '=' : '!=', name, value);
-    }),
-  );
+  return formatMatchers(matchersOf(matchers));
+}
+
+/** Compiles the API's matcher objects. */
+export function matchersOf(matchers: readonly MatcherView[]): readonly Matcher[] {
+  return matchers.flatMap(({ name, value, isRegex, isEqual }) => {
+    if (isRegex) return toMatchers(isEqual ? '=~' : '!~', name, value);
+    return toMatchers(isEqual ? '=' : '!=', name, value);
+  });
 }
 
 /** Converts matchers to the API's matcher objects. */

@@ -27,6 +27,7 @@ export interface SilenceView {
   readonly endsAt: string;
   readonly createdBy: string;
   readonly comment: string;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 export interface MatcherView {

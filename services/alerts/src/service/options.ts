@@ -61,6 +61,8 @@ export interface AlertsInstance {
   readonly name: string;
   /** Advertised cluster address, `host:port`. */
   readonly address: string;
+  /** Where other processes reach the API, with the route prefix. The console finds the instance by it. */
+  readonly apiUrl?: string | undefined;
   readonly version: string;
 }
 

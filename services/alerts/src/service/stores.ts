@@ -103,6 +103,7 @@ export function createStores(
       ...common,
       ...reporting(topics.members),
       own: { name, address, version, life: newId() },
+      apiUrl: options.instance.apiUrl,
       startedAtMs: options.clock.now(),
       memberTimeoutMs,
       clock: options.clock,

@@ -39,6 +39,9 @@ const target = z
   .check(...httpRules);
 
 /** Keys of `forward` in the configuration. */
+export { httpKeys } from './http.ts';
+export { exclusive } from './key-rules.ts';
+
 export const forwardSection = section({
   targets: z
     .array(target)

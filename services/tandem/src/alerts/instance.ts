@@ -13,6 +13,14 @@ export function thisInstance(flags: ClusterFlags, { port }: ListenAddress, versi
   return alertsInstance(flags, { hostname: hostname(), machineAddress, webPort: port, random, version });
 }
 
+/** Returns the URL at which other processes reach a listener, or `undefined` if its port is not known yet. */
+export function apiUrlOf({ host, port }: ListenAddress, isTls: boolean, routePrefix = ''): string | undefined {
+  if (port === 0) return undefined;
+  const isWildcard = host === '' || host === '0.0.0.0' || host === '::';
+  const name = isWildcard ? (machineAddresses().find((address) => !address.startsWith('fe80:')) ?? 'localhost') : host;
+  return `${isTls ? 'https' : 'http'}://${name.includes(':') ? `[${name}]` : name}:${port}${routePrefix}`;
+}
+
 export function machineAddresses(
   { loopback }: { readonly loopback: boolean } = { loopback: false },
 ): readonly string[] {

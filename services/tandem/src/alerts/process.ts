@@ -21,7 +21,7 @@ import { openWebSecurity } from '../security/open-web-security.ts';
 import type { AlertsReload } from './active-config.ts';
 import { type AlertsConfigFile, readAlertsConfigFile } from './config-file.ts';
 import type { AlertFlags, AlertsCommandLine } from './flags/alert-flags.ts';
-import { machineAddresses, remotePeers, thisInstance } from './instance.ts';
+import { apiUrlOf, machineAddresses, remotePeers, thisInstance } from './instance.ts';
 import {
   ALERTS_TOPICS,
   type AlertsParts,
@@ -54,15 +54,18 @@ export async function prepareAlerts(commandLine: AlertsCommandLine, context: Ale
   const listen = orThrow(listenAddresses(flags['web.listen-address']));
   const settings = orThrow(alertsSettings(flags, features, tandem.alerts));
   const { metrics } = context;
+  const web = webSettings(flags, listen[0], tandem.alerts.cors_origin);
+  const security = await openWebSecurity(flags['web.config.file'] || undefined, logger);
+  const apiUrl = apiUrlOf(listen[0], security?.tls !== undefined, web.routePrefix);
   const prepared = {
     ...context,
     tandem,
     settings,
-    instance: thisInstance(flags, listen[0], context.version),
-    web: webSettings(flags, listen[0], tandem.alerts.cors_origin),
+    instance: { ...thisInstance(flags, listen[0], context.version), apiUrl },
+    web,
     listen,
     ...configFileSource(commandLine, tandem, features),
-    security: await openWebSecurity(flags['web.config.file'] || undefined, logger),
+    security,
     receiverNameInMetrics: features.receiverNameInMetrics,
     importInto: await prepareSnapshotImport({
       directory: flags['storage.path'],

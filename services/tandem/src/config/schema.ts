@@ -7,6 +7,7 @@ import { address, type ConfigOf, filePath, section, url } from '@tandem/runtime/
 import { LOG_FORMATS, LOG_LEVELS } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
+import { consoleSection } from './console-section.ts';
 import { leaseSection } from './lease-section.ts';
 import { streamSection } from './stream-section.ts';
 
@@ -83,6 +84,7 @@ export const tandemSchema = section({
   rollup: rollupSection,
   forward: forwardSection,
   alerts: alertsSection,
+  console: consoleSection,
 }).superRefine(({ dedup, ingest }, context) => {
   for (const [index, { tenant }] of dedup.overrides.entries()) {
     if (isValidTenant(tenant) || tenant === ingest.default_tenant) continue;

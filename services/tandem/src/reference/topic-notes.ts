@@ -107,7 +107,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   members: note(
     'alerts cluster/instance',
     'An alerts instance’s heartbeat, twice a second, in Avro (`proto/avro/member.avsc`), or a tombstone when ' +
-      'the instance leaves.',
+      'the instance leaves. The header `api-url` says where the instance serves its API.',
   ),
   rejects: note(
     'source topic',

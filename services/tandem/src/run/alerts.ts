@@ -8,7 +8,7 @@ import type { Log } from '@tandem/log';
 import { readAlertsConfigFile } from '../alerts/config-file.ts';
 import { ALERT_FLAGS } from '../alerts/flags/alert-flags.ts';
 import { defaultValues } from '../alerts/flags/parse-flags.ts';
-import { thisInstance } from '../alerts/instance.ts';
+import { apiUrlOf, thisInstance } from '../alerts/instance.ts';
 import { type AlertsParts, type AlertsWeb, createAlertsParts } from '../alerts/parts.ts';
 import { alertsSettings, orThrow, parseFeatures, webAddress } from '../alerts/settings.ts';
 import type { TandemConfig } from '../config/schema.ts';
@@ -43,7 +43,10 @@ export async function createSharedAlerts(options: ProcessOptions, log: Log, file
     topicPrefix: config.stream.kafka.topic_prefix,
     settings,
     // The peer list shows the API address of each instance.
-    instance: thisInstance({ ...flags, 'cluster.listen-address': `:${address.port}` }, address, version),
+    instance: {
+      ...thisInstance({ ...flags, 'cluster.listen-address': `:${address.port}` }, address, version),
+      apiUrl: apiUrlOf(address, options.isTls === true),
+    },
     file,
     read: () => readAlertsConfigFile(file, features.matcherMode),
     web: webSettings(config, address.port),

@@ -59,10 +59,13 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
   const { config, logger, onLayoutChange: onChange } = options;
   // This comes first because the services open handles that would keep the process alive if it failed.
   const security = await openSecurity(config, logger);
-  const built = await createServices(options, {
-    log,
-    openLeases: () => openLeases(config, logger.child({ component: 'lease' })),
-  });
+  const built = await createServices(
+    { ...options, isTls: security?.tls !== undefined },
+    {
+      log,
+      openLeases: () => openLeases(config, logger.child({ component: 'lease' })),
+    },
+  );
   const running = new RunningConfig(config, { ...built, logger });
   const reload = createReload(options, running, built);
   const stopping = new AbortController();

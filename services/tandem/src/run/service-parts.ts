@@ -17,6 +17,8 @@ export interface ProcessOptions {
   readonly services: readonly ServiceName[];
   /** Used if `web.listen_address` is not set. */
   readonly defaultAddress: Address;
+  /** Whether the server speaks TLS. It is known once `web.config_file` has been read. */
+  readonly isTls?: boolean;
   readonly logger: RootLogger;
   readonly metrics: Metrics;
   /** Identifies this process as a lease owner and consumer group member. */

@@ -1,0 +1,16 @@
+import { exclusive, httpKeys } from '@tandem/forward/config';
+import { section, url } from '@tandem/runtime/config';
+
+const { basic_auth, authorization, tls_config, timeout } = httpKeys;
+
+/** Says how the console reaches an alerts service in another process. */
+export const consoleSection = section({
+  alerts_url: url()
+    .optional()
+    .describe(
+      'URL of the alerts service, with its route prefix. If unset, the console uses the service in its own process, or else a live instance that it finds through the log. The settings in alerts_client apply only to this URL.',
+    ),
+  alerts_client: section({ basic_auth, authorization, tls_config, timeout }).check(
+    exclusive('basic_auth', 'authorization'),
+  ),
+});
