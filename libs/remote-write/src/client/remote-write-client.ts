@@ -60,7 +60,7 @@ export class RemoteWriteClient {
     if (!/^https?:$/u.test(url.protocol)) throw new TypeError('cannot use the URL: it must start with http: or https:');
     const config = withUserInfo({ ...DEFAULT_HTTP, ...options.http }, url);
     checkTls(config.tls_config);
-    for (const value of url.searchParams.values()) this.#redactor.add(value);
+    this.#redactor.addTokensOf(url);
     this.#url = new URL(url.origin + url.pathname + url.search);
     this.#http = new HttpClient(config, { userAgent, environment, now, maxConnections, redactor: this.#redactor });
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;

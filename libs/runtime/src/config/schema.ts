@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Address, formatAddress, parseAddress } from './address.ts';
 import { formatDuration, parseDuration } from './duration.ts';
 import { EXPECTATION, FILE_PATHS, KINDS, QUOTES_OPTIONAL, SECRET_FILES, VERBATIM } from './schema-tree.ts';
-import { Secret, SecretUrl } from './secret.ts';
+import { maskUrl, Secret, SecretUrl } from './secret.ts';
 import { formatSize, parseSize } from './size.ts';
 
 /**
@@ -91,7 +91,7 @@ export function url(protocols: readonly string[] = ['http', 'https']): z.ZodType
       const parsed = readUrl(value, protocols);
       return parsed?.username === '' && parsed.password === '' ? parsed : undefined;
     },
-    format: String,
+    format: ({ href }) => maskUrl(href),
   });
 }
 

@@ -38,13 +38,25 @@ export class SecretUrl extends Secret {
   }
 }
 
-/** Masks a URL's password, a user name without a password (often a token), and all query values. */
-function maskUrl(url: string): string {
-  const userinfo = /^(\w[\w+.-]*:\/\/)([^/?#]*)@/u;
-  return url
-    .replace(userinfo, (_all, scheme: string, credentials: string) => {
-      const colon = credentials.indexOf(':');
-      return colon === -1 ? `${scheme}${MASK}@` : `${scheme}${credentials.slice(0, colon)}:${MASK}@`;
-    })
-    .replace(/(?<=\?).+/su, (query) => query.replaceAll(/([\w.-]+=(?=[^=&]))?[^&]+/gu, `$1${MASK}`));
+/** A path segment of at least 20 characters that mixes letters and digits may be a token. */
+const PATH_TOKEN = /(?<=\/)(?=[^/]*\d)(?=[^/]*[a-z])[^/]{20,}/giu;
+const QUERY_VALUE = /([\w.-]+=(?=[^=&]))?([^&]+)/gu;
+/** URL parsers accept leading spaces and any number of slashes. */
+const URL_PARTS =
+  /^(?<scheme>[^:]*:[/\\]*)(?:(?<user>[^/?#]*)@)?(?<host>[^/?#]*)(?<path>[^?#]*)(?<mark>.?)(?<query>.*)$/su;
+
+/** Masks a URL's password, a user name without a password (often a token), tokens in its path, and all query values. */
+export function maskUrl(url: string): string {
+  const parts = URL_PARTS.exec(url)?.groups;
+  if (parts === undefined) return MASK;
+  const { scheme = '', user, host = '', path = '', mark = '', query = '' } = parts;
+  const credentials = user === undefined ? '' : `${user.slice(0, user.indexOf(':') + 1)}${MASK}@`;
+  const rest = path.replaceAll(PATH_TOKEN, MASK) + mark + query.replaceAll(QUERY_VALUE, `$1${MASK}`);
+  return scheme + credentials + host + rest;
+}
+
+/** Returns the parts of a URL's path and query that {@link maskUrl} hides, as they are sent. */
+export function tokensIn({ pathname, search }: URL): readonly string[] {
+  const values = Array.from(search.slice(1).matchAll(QUERY_VALUE), ([, , value = '']) => value);
+  return [...(pathname.match(PATH_TOKEN) ?? []), ...values];
 }

@@ -1,8 +1,10 @@
-import { MASK } from '../config/secret.ts';
+import { MASK, tokensIn } from '../config/secret.ts';
 import { followFile, readSecretFile } from '../config/text-file.ts';
 
 /** Minimum length for a URL segment to count as a token. Shorter ones could appear in a response by chance. */
 const MIN_PIECE = 8;
+/** Masking a shorter parameter, such as `v=1`, would garble a response. */
+const MIN_PARAMETER = 6;
 /** Keeps rotated tokens from piling up. */
 const MAX_SECRETS = 256;
 
@@ -34,6 +36,13 @@ export class Redactor {
     for (const text of [username, password, percentDecode(username), percentDecode(password)]) this.add(text);
     const pieces = [...pathname.split('/'), ...url.searchParams.values()];
     for (const piece of pieces) if (piece.length >= MIN_PIECE) this.add(piece);
+  }
+
+  /** Registers what a printed configuration hides of a URL's path and query, and other parameters of the request. */
+  addTokensOf(url: URL, parameters: Iterable<string> = []): void {
+    const values = [...url.searchParams.values(), ...parameters];
+    const encoded = values.map((value) => new URLSearchParams({ '': value }).toString().slice(1));
+    for (const text of [...tokensIn(url), ...values, ...encoded]) if (text.length >= MIN_PARAMETER) this.add(text);
   }
 
   /** Replaces every known secret with `<secret>`. */

@@ -49,6 +49,7 @@ export class TokenEndpoint {
   async fetch(secret: string): Promise<Token> {
     const { redactor } = this.#context;
     for (const form of [secret, formEncoded(secret), basic(this.#config.client_id, secret)]) redactor.add(form);
+    redactor.addTokensOf(new URL(this.#config.token_url), this.#config.endpoint_params.values());
     let failure = '';
     let retryable = false;
     for (const style of this.#style === undefined ? (['header', 'body'] as const) : [this.#style]) {

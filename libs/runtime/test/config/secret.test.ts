@@ -32,6 +32,11 @@ describe('a secret', () => {
     ['redis://host:6379', 'redis://host:6379'],
     ['redis://u:hunter2:more@host', 'redis://u:<secret>@host'],
     ['redis://u:hunter2@more@host', 'redis://u:<secret>@host'],
+    [' https://u:hunter2@host', ' https://u:<secret>@host'],
+    ['https:u:hunter2@host', 'https:u:<secret>@host'],
+    ['https://host/push/hunter2hunter2hunter2/write', 'https://host/push/<secret>/write'],
+    ['https://prometheus-prod-13-east.example/api/v1/write', 'https://prometheus-prod-13-east.example/api/v1/write'],
+    ['https://host/write#hunter2', 'https://host/write#<secret>'],
     ['redis://host?password=hunter2&x=1', 'redis://host?password=<secret>&x=<secret>'],
   ])('is masked in the URL %s', (url, printed) => {
     expect(String(new SecretUrl(url))).toBe(printed);
