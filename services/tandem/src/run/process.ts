@@ -121,7 +121,8 @@ function withConsole(
   // Each open page and each reader of a topic listens to it.
   setMaxListeners(Infinity, rest.stopping);
   const common = { logger: logger.child({ component: 'console' }), metrics, version, now: Date.now };
-  const routes = options.console?.({ ...rest, ...common, config: () => running.current }) ?? [];
+  const configuration = { config: () => running.current, awaitingRestart: () => running.awaitingRestart };
+  const routes = options.console?.({ ...rest, ...common, ...configuration }) ?? [];
   return [...routes, ...rest.localRoutes.filter(({ path }) => !routes.some((route) => route.path === path))];
 }
 

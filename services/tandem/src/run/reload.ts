@@ -70,16 +70,24 @@ export class RunningConfig {
   readonly #initial: TandemConfig;
   readonly #targets: ReloadTargets;
   #running: TandemConfig;
+  #inForce: TandemConfig;
+  #awaitingRestart: readonly string[] = [];
 
   constructor(initial: TandemConfig, targets: ReloadTargets) {
     this.#initial = initial;
     this.#running = initial;
+    this.#inForce = initial;
     this.#targets = targets;
   }
 
-  /** The configuration as last applied. Keys that need a restart have their new values in it. */
+  /** The configuration in force. Keys that need a restart have the values that the process started with. */
   get current(): TandemConfig {
-    return this.#running;
+    return this.#inForce;
+  }
+
+  /** The keys that the last reload changed, but could not apply. */
+  get awaitingRestart(): readonly string[] {
+    return this.#awaitingRestart;
   }
 
   /** @throws {Error} without applying anything, if the rules cannot run or the tenant labels need a restart */
@@ -102,6 +110,10 @@ export class RunningConfig {
     // The rule files may have changed even if the configuration has not.
     if (activateRules?.() === true && !applied.some((key) => RULE_KEYS.has(key))) applied.push('rollup.rule_files');
     this.#running = running;
+    this.#inForce = changedKeys(this.#initial, config)
+      .filter(isApplicable)
+      .reduce((merged, key) => withKeyOf(merged, config, key.split('.')) as TandemConfig, this.#initial);
+    this.#awaitingRestart = restart;
     this.#targets.logger.level = config.log.level;
     if (applied.some((key) => key.startsWith('dedup.'))) this.#targets.onDedup(this.#running);
     if (applied.some((key) => TENANT_KEYS.has(key))) this.#targets.onTenants(this.#running);
@@ -118,4 +130,11 @@ export class RunningConfig {
       `dedup.${path.join('.')}: ${message} (dedup.cluster_label and replica_label need a restart to change)`,
     );
   }
+}
+
+/** Copies `base`, with the value that `source` has at a path. */
+function withKeyOf(base: unknown, source: unknown, [key, ...rest]: readonly string[]): unknown {
+  if (key === undefined) return source;
+  const [to, from] = [base as Record<string, unknown>, source as Record<string, unknown>];
+  return { ...to, [key]: withKeyOf(to[key], from[key], rest) };
 }

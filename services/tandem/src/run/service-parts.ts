@@ -37,6 +37,8 @@ export interface ProcessContext {
   readonly log: RepartitionedLog;
   /** Returns the configuration in force. */
   readonly config: () => TandemConfig;
+  /** Returns the keys whose new values need a restart. */
+  readonly awaitingRestart: () => readonly string[];
   /** The routes of the services in this process. Under `tandem console` there are none. */
   readonly localRoutes: readonly Route[];
   readonly metrics: Metrics;

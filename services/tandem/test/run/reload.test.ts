@@ -43,6 +43,17 @@ describe('a configuration reload', () => {
     expect(dedupConfigs).toEqual([]);
   });
 
+  test('leaves keys that need a restart out of the configuration in force', async () => {
+    const { config } = running('{ storage: { path: a }, dedup: { commit_interval: 2s } }');
+    await config.apply(
+      configFromText('{ storage: { path: b }, dedup: { commit_interval: 1s, failover_timeout: 40s } }'),
+    );
+    expect(config.current).toEqual(
+      configFromText('{ storage: { path: a }, dedup: { commit_interval: 2s, failover_timeout: 40s } }'),
+    );
+    expect(config.awaitingRestart).toEqual(['storage.path', 'dedup.commit_interval']);
+  });
+
   test('keeps reporting keys that need a restart until they are reverted', async () => {
     const { dedupConfigs, config } = running('storage: { path: a }');
     const changed = configFromText('{ storage: { path: b }, dedup: { replica_label: other, commit_interval: 1s } }');
