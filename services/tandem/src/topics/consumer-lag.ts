@@ -15,11 +15,15 @@ export type LagLog = RecordReader & Pick<RepartitionedLog, 'committed' | 'initia
 
 const MAX_LISTED = 5;
 
-interface Consumer {
+export interface Consumer {
   /** The name shown in progress messages. */
   readonly name: string;
   readonly group: string;
   readonly topic: string;
+  /** Set if it forwards to a target. */
+  readonly target?: string;
+  /** Whether it skips the records from before its first commit. */
+  readonly startsAtEnd?: boolean;
 }
 
 /** Lists the consumers that must catch up before the layout can change, in pipeline order. */
@@ -34,6 +38,7 @@ export function consumersOf(config: TandemConfig): readonly Consumer[] {
         name: `forward to ${name}`,
         group: `${prefix}forward.${name}`,
         topic,
+        target: name,
       })),
     ),
   ];
@@ -55,8 +60,10 @@ export async function endOffsets(
 
 /** Returns whether a consumer has reached the given offset in every partition. */
 export async function hasRead(log: LagLog, { group, topic }: Consumer, ends: readonly number[]): Promise<boolean> {
-  const lags = await Promise.all(ends.map((until, partition) => partitionLag(log, group, { topic, partition, until })));
-  return lags.every((count) => count === 0);
+  const lags = await Promise.all(
+    ends.map((until, partition) => partitionLag(log, { group }, { topic, partition, until })),
+  );
+  return lags.every(({ records }) => records === 0);
 }
 
 /** Describes the lag of each consumer that has not caught up. */
@@ -64,9 +71,9 @@ export async function describeLag(log: LagLog, consumers: readonly Consumer[]): 
   const descriptions = await Promise.all(
     consumers.map(async ({ name, group, topic }) => {
       const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
-      const lags = await Promise.all(partitions.map((partition) => partitionLag(log, group, { topic, partition })));
-      const records = lags.reduce((sum, count) => sum + count, 0);
-      const behind = partitions.filter((partition) => lags[partition] !== 0);
+      const lags = await Promise.all(partitions.map((partition) => partitionLag(log, { group }, { topic, partition })));
+      const records = lags.reduce((sum, lag) => sum + lag.records, 0);
+      const behind = partitions.filter((partition) => lags[partition]?.records !== 0);
       return records === 0 ? [] : [`${name} (${records} unread in ${topic}, partitions ${formatPartitions(behind)})`];
     }),
   );
@@ -78,21 +85,28 @@ function formatPartitions(partitions: readonly number[]): string {
   return partitions.slice(0, MAX_LISTED).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
-/** Returns a group's lag in offsets, or 0 if the remaining offsets hold no records. */
-async function partitionLag(
+export interface PartitionLag {
+  /** In offsets. It is 0 if the remaining offsets hold no records. */
+  readonly records: number;
+  /** The append time of the oldest unread record, Unix ms. */
+  readonly oldestMs?: number;
+}
+
+/** Measures how far a group's committed offset is behind. */
+export async function partitionLag(
   log: LagLog,
-  group: string,
-  { topic, partition, until = Infinity }: Pick<ReadRequest, 'topic' | 'partition' | 'until'>,
-): Promise<number> {
+  { group, startsAtEnd = false }: Pick<Consumer, 'group' | 'startsAtEnd'>,
+  request: Pick<ReadRequest, 'topic' | 'partition' | 'until' | 'signal'>,
+): Promise<PartitionLag> {
+  const { topic, partition, until = Infinity, signal = new AbortController().signal } = request;
   const bounds = await log.bounds(topic, partition);
-  const { start } = bounds;
   const end = Math.min(bounds.end, until);
   const committed = await log.committed(group, topic, partition);
-  const from = Math.max(start, committed ?? (await log.initialOffset(topic, partition)));
-  if (from >= end) return 0;
+  const from = Math.max(bounds.start, committed ?? (startsAtEnd ? end : await log.initialOffset(topic, partition)));
+  if (from >= end) return { records: 0 };
   // The last record may be followed by a transaction marker, which consumers never see.
-  const source = { topic, partition, withMoved: true, signal: new AbortController().signal };
-  return (await firstRecordFrom(log, source, { from, until: end })) === undefined ? 0 : end - from;
+  const first = await firstRecordFrom(log, { topic, partition, withMoved: true, signal }, { from, until: end });
+  return first === undefined ? { records: 0 } : { records: end - from, oldestMs: first.timestampMs };
 }
 
 /** The topics that the pipeline writes to. */
