@@ -45,6 +45,7 @@ export const TOPICS = {
   nflog: compacted,
   notifications: retained(90 * DAY),
   members: compacted,
+  instances: compacted,
   rejects: retained(7 * DAY),
   layout: compacted,
 } as const satisfies Record<string, TopicShape>;

@@ -21,7 +21,7 @@ describe('the topics', () => {
     }
     const compacted = [...all().values()].filter((one) => one.policy === 'compact').map((one) => one.name);
     expect(compacted.sort()).toEqual(
-      ['alerts', 'clusters', 'layout', 'members', 'nflog', 'silences', 'window-index', 'windows'].map(
+      ['alerts', 'clusters', 'instances', 'layout', 'members', 'nflog', 'silences', 'window-index', 'windows'].map(
         (id) => `tandem.${id}`,
       ),
     );

@@ -6,6 +6,7 @@ export {
   commandRecord,
   electionRecord,
   forgottenRecord,
+  instanceReportRecord,
   ledgerRowRecord,
   memberRecord,
   notificationClaimRecord,
@@ -32,6 +33,7 @@ export { type Command } from './generated/command.ts';
 export { type Election } from './generated/election.ts';
 export { type Forgotten } from './generated/forgotten.ts';
 export { type Heartbeat } from './generated/heartbeat.ts';
+export { type InstanceReport } from './generated/instance-report.ts';
 export { type LedgerRow } from './generated/ledger-row.ts';
 export { type Member } from './generated/member.ts';
 export { type NotificationClaim } from './generated/notification-claim.ts';

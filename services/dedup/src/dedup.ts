@@ -122,7 +122,7 @@ class Dedup implements DedupService {
       slots,
     };
     options.metrics.beforeRender(() => this.#collect());
-    options.metrics.beforeRender(async () => {
+    options.metrics.beforeRead(async () => {
       await Promise.all([...this.#workers, ...this.#electors].map((worker) => worker.collectLag()));
     });
   }

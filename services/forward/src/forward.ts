@@ -50,7 +50,7 @@ export function createForward(options: ForwardOptions): ForwardService {
     metrics.retentionUsed.remove({ target: name });
   }
 
-  options.metrics.beforeRender(() => {
+  options.metrics.beforeRead(() => {
     for (const { forwarder } of running.values()) forwarder.collect();
   });
   return {

@@ -148,7 +148,7 @@ function createStages(
 ): readonly Stage[] {
   const lags = new Map<LagTracker, { readonly partition: string }>();
   const { lagRecords, lagSeconds } = metrics.instruments(ROLLUP_METRICS);
-  metrics.beforeRender(async () => {
+  metrics.beforeRead(async () => {
     await Promise.all(
       Array.from(lags, async ([lag, label]) => {
         const { records, seconds } = await lag.measure();

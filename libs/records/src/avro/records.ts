@@ -6,6 +6,11 @@ import { type Cluster, CLUSTER_FINGERPRINT, CLUSTER_SCHEMA } from '../generated/
 import { type Command, COMMAND_FINGERPRINT, COMMAND_SCHEMA } from '../generated/command.ts';
 import { type Election, ELECTION_FINGERPRINT, ELECTION_SCHEMA } from '../generated/election.ts';
 import { type Forgotten, FORGOTTEN_FINGERPRINT, FORGOTTEN_SCHEMA } from '../generated/forgotten.ts';
+import {
+  INSTANCE_REPORT_FINGERPRINT,
+  INSTANCE_REPORT_SCHEMA,
+  type InstanceReport,
+} from '../generated/instance-report.ts';
 import { LEDGER_ROW_FINGERPRINT, LEDGER_ROW_SCHEMA, type LedgerRow } from '../generated/ledger-row.ts';
 import { type Member, MEMBER_FINGERPRINT, MEMBER_SCHEMA } from '../generated/member.ts';
 import {
@@ -88,6 +93,12 @@ export const silenceRecord = new AvroRecord<Silence>({ schema: SILENCE_SCHEMA, f
 export const notificationEntryRecord = new AvroRecord<NotificationEntry>({
   schema: NOTIFICATION_ENTRY_SCHEMA,
   fingerprint: NOTIFICATION_ENTRY_FINGERPRINT,
+});
+
+/** Records of the topic `instances`. */
+export const instanceReportRecord = new AvroRecord<InstanceReport>({
+  schema: INSTANCE_REPORT_SCHEMA,
+  fingerprint: INSTANCE_REPORT_FINGERPRINT,
 });
 
 /** Records of the topic `members`. */

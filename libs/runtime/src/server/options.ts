@@ -58,6 +58,8 @@ export interface HttpServer {
   readonly url: string;
   /** Adds a check to `/-/ready`. */
   addReadiness(name: string, check: ReadinessCheck): void;
+  /** Returns a `name: reason` for each check of `/-/ready` that fails. */
+  notReady(): Promise<readonly string[]>;
   /** @throws {TandemError} `TANDEM_SERVER_ADDRESS_IN_USE`, `TANDEM_SERVER_ADDRESS` */
   start(): Promise<void>;
   /**

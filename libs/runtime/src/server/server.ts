@@ -81,6 +81,10 @@ class NodeHttpServer implements HttpServer {
     this.#readiness.add(name, check);
   }
 
+  notReady(): Promise<readonly string[]> {
+    return this.#readiness.reasons();
+  }
+
   async start(): Promise<void> {
     for (const listener of this.#listeners) {
       const address = await listener.start();
@@ -168,13 +172,17 @@ class Readiness {
     this.#checks.set(name, check);
   }
 
-  /** Returns 200, or 503 with a `name: reason` line for each failing check. */
-  async answer(): Promise<HttpResponse> {
+  async reasons(): Promise<readonly string[]> {
     const checks = [...this.#checks].map(async ([name, check]) => {
       const reason = await this.#runCheck(check);
-      return reason === undefined ? '' : `${name}: ${reason}\n`;
+      return reason === undefined ? [] : [`${name}: ${reason}`];
     });
-    const reasons = (await Promise.all(checks)).join('');
+    return (await Promise.all(checks)).flat();
+  }
+
+  /** Returns 200, or 503 with a line for each failing check. */
+  async answer(): Promise<HttpResponse> {
+    const reasons = (await this.reasons()).map((reason) => `${reason}\n`).join('');
     if (reasons === '') return { status: 200, body: 'Tandem is ready.\n' };
     return { status: 503, body: `Tandem is not ready.\n${reasons}` };
   }

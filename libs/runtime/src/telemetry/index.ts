@@ -25,6 +25,7 @@ export {
   createMetrics,
   type Instrument,
   type Instruments,
+  type SeriesValue,
   type Metrics,
   type MetricsOptions,
 } from './metrics.ts';

@@ -36,6 +36,11 @@ export interface MetricsOptions {
   readonly processMetrics?: boolean;
 }
 
+export interface SeriesValue {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
 export interface Metrics {
   /**
    * Registers a component's metrics. The same definitions always return the same instruments, so two components of one
@@ -46,6 +51,10 @@ export interface Metrics {
   instruments<const Definitions extends MetricDefinitions>(definitions: Definitions): Instruments<Definitions>;
   /** Registers a function that updates gauges, such as queue sizes or lag, before each scrape. */
   beforeRender(collect: () => void | Promise<void>): void;
+  /** Like `beforeRender`, but `read` calls it too. That happens every few seconds, so it must be cheap. */
+  beforeRead(collect: () => void | Promise<void>): void;
+  /** Returns the series of those counters and gauges among the names that are registered. */
+  read(names: readonly string[]): Promise<ReadonlyMap<string, readonly SeriesValue[]>>;
   /** Renders all metrics in Prometheus' text format. */
   render(): Promise<string>;
   /** The content type of `render`. */
@@ -77,6 +86,7 @@ class PromMetrics implements Metrics {
   readonly #registry = new Registry();
   readonly #definitions = new Map<string, MetricDefinition>();
   readonly #collectors: (() => void | Promise<void>)[] = [];
+  readonly #cheapCollectors: (() => void | Promise<void>)[] = [];
 
   get contentType(): string {
     return this.#registry.contentType;
@@ -91,6 +101,25 @@ class PromMetrics implements Metrics {
 
   beforeRender(collect: () => void | Promise<void>): void {
     this.#collectors.push(collect);
+  }
+
+  beforeRead(collect: () => void | Promise<void>): void {
+    this.#collectors.push(collect);
+    this.#cheapCollectors.push(collect);
+  }
+
+  async read(names: readonly string[]): Promise<ReadonlyMap<string, readonly SeriesValue[]>> {
+    await Promise.all(this.#cheapCollectors.map(async (collect) => collect()));
+    const read = new Map<string, readonly SeriesValue[]>();
+    for (const name of names) {
+      const metric = await this.#registry.getSingleMetric(name)?.get();
+      if (metric === undefined) continue;
+      read.set(
+        name,
+        metric.values.map(({ labels, value }) => ({ labels: asText(labels), value })),
+      );
+    }
+    return read;
   }
 
   async render(): Promise<string> {
@@ -117,4 +146,8 @@ class PromMetrics implements Metrics {
     if (type === 'counter') return new Counter(shared);
     return type === 'gauge' ? new Gauge(shared) : new Histogram({ ...shared, buckets: [...(buckets ?? [])] });
   }
+}
+
+function asText(labels: object): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels).map(([name, value]) => [name, String(value)]));
 }

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import { parseCorsOrigin, prepareSnapshotImport } from '@tandem/alerts';
@@ -18,6 +19,8 @@ import { openLog, topicOptions } from '../log/drivers.ts';
 import { LogHealth } from '../log/health.ts';
 import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
 import { openWebSecurity } from '../security/open-web-security.ts';
+import { InstancesTopic } from '../status/instances-topic.ts';
+import { Reporter } from '../status/reporter.ts';
 import type { AlertsReload } from './active-config.ts';
 import { type AlertsConfigFile, readAlertsConfigFile } from './config-file.ts';
 import type { AlertFlags, AlertsCommandLine } from './flags/alert-flags.ts';
@@ -182,20 +185,41 @@ function composeAlerts(options: AlertsProcessOptions): AlertsProcess {
     createTopics,
     logger: logger.child({ component: 'log' }),
   });
+  const server = createAlertsServer(options, parts);
+  const reporter = createReporter(options, server);
   const components: readonly Component[] = [
     { name: 'log', start: () => undefined, stop: () => log.close() },
-    createAlertsServer(options, parts),
+    server,
+    reporter,
     ...orderAroundGate(gate, [...parts.dependencies, parts.service], createTopics),
   ];
-  return {
-    app: new App({ components, logger: logger.child({ component: 'process' }), drainDeadlineMs: STOP_MS }),
-    reload: parts.reload,
-  };
+  const app = new App({ components, logger: logger.child({ component: 'process' }), drainDeadlineMs: STOP_MS });
+  reporter.stopWith(app);
+  return { app, reload: parts.reload };
+}
+
+function createReporter(
+  { tandem, log, instance, web, metrics, logger }: AlertsProcessOptions,
+  server: HttpServer,
+): Reporter {
+  return new Reporter({
+    id: `${hostname()}-${randomBytes(4).toString('hex')}`,
+    services: ['alerts'],
+    version: instance.version,
+    config: () => tandem,
+    server: () => server,
+    routePrefix: web.routePrefix,
+    topic: new InstancesTopic(tandem, log),
+    metrics,
+    logger: logger.child({ component: 'status' }),
+    now: Date.now,
+  });
 }
 
 function alertsTopicSettings(tandem: AlertsTandemConfig): ReturnType<typeof topicSettings> {
   const options = topicOptions(tandem);
   const names = new Set(ALERTS_TOPICS.map((id) => topicName(options.prefix, id)));
+  if (tandem.stream.driver === 'embedded') names.add(topicName(options.prefix, 'instances'));
   return topicSettings(options).filter(({ name }) => names.has(name));
 }
 

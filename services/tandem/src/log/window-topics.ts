@@ -20,7 +20,9 @@ function isWindowTopic({ stream }: LogConfig, { name }: TopicSettings): boolean 
 /** Returns the topics that every process needs. The embedded log always gets all of them. */
 export function requiredTopics(config: LogConfig): readonly TopicSettings[] {
   const all = topicSettings(topicOptions(config));
-  return config.stream.driver === 'embedded' ? all : all.filter((topic) => !isWindowTopic(config, topic));
+  if (config.stream.driver === 'embedded') return all;
+  const instances = topicName(config.stream.kafka.topic_prefix, 'instances');
+  return all.filter((topic) => !isWindowTopic(config, topic) && topic.name !== instances);
 }
 
 /**

@@ -109,6 +109,12 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'An alerts instance’s heartbeat, twice a second, in Avro (`proto/avro/member.avsc`), or a tombstone when ' +
       'the instance leaves. The header `api-url` says where the instance serves its API.',
   ),
+  instances: note(
+    'instance',
+    'The report of a running process, every three seconds, in Avro (`proto/avro/instance-report.avsc`): its ' +
+      'services, version, readiness and main metrics. A tombstone follows when it stops, or when a console finds it ' +
+      'dead. Only partition 0 is used, and the topic is optional on Kafka.',
+  ),
   rejects: note(
     'source topic',
     'A record that could not be processed or that a target rejected, with the reason, in Avro ' +

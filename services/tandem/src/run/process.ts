@@ -19,6 +19,8 @@ import { LogHealth } from '../log/health.ts';
 import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
 import { requiredTopics } from '../log/window-topics.ts';
 import { openSecurity } from '../security/tenant-auth.ts';
+import { InstancesTopic } from '../status/instances-topic.ts';
+import { Reporter } from '../status/reporter.ts';
 import { RunningConfig } from './reload.ts';
 import type { BuiltServices, ProcessContext, ProcessOptions } from './service-parts.ts';
 import { createServices } from './services.ts';
@@ -69,8 +71,15 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
   const running = new RunningConfig(config, { ...built, logger });
   const reload = createReload(options, running, built);
   const stopping = new AbortController();
-  const routes = withConsole(options, { log, running, localRoutes: built.routes, stopping: stopping.signal });
-  const server = listen(options, log, { ...built, routes }, reload, security);
+  const reporter = createReporter(options, log, running, () => server);
+  const routes = withConsole(options, {
+    log,
+    running,
+    ownReports: reporter,
+    localRoutes: built.routes,
+    stopping: stopping.signal,
+  });
+  const server: HttpServer = listen(options, log, { ...built, routes }, reload, security);
   const createTopics = config.stream.driver === 'embedded';
   const gate = streamGate({
     log,
@@ -84,13 +93,30 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
     closing('console', () => stopping.abort()),
     ...built.beforeServer,
     server,
+    reporter,
     ...orderAroundGate(gate, built.failOpen, createTopics),
     ...(onChange === undefined ? [] : [layoutWatch(log, onChange, logger.child({ component: 'log' }))]),
     ...built.components,
   ];
   const app = new App({ components, logger: logger.child({ component: 'process' }) });
   server.addReadiness('process', () => (app.state === 'running' ? undefined : `the process is ${app.state}`));
+  reporter.stopWith(app);
   return { app, server, log, reload };
+}
+
+function createReporter(options: ProcessOptions, log: Log, running: RunningConfig, server: () => HttpServer): Reporter {
+  const { config, instance, version, metrics, logger } = options;
+  return new Reporter({
+    id: instance,
+    services: [...options.services, ...(options.console === undefined ? [] : ['console'])],
+    version,
+    config: () => running.current,
+    server,
+    topic: new InstancesTopic(config, log),
+    metrics,
+    logger: logger.child({ component: 'status' }),
+    now: Date.now,
+  });
 }
 
 function listen(
@@ -115,7 +141,10 @@ function listen(
 
 function withConsole(
   options: ProcessOptions,
-  { running, ...rest }: Pick<ProcessContext, 'log' | 'localRoutes' | 'stopping'> & { readonly running: RunningConfig },
+  {
+    running,
+    ...rest
+  }: Pick<ProcessContext, 'log' | 'ownReports' | 'localRoutes' | 'stopping'> & { readonly running: RunningConfig },
 ): readonly Route[] {
   const { logger, metrics, version } = options;
   // Each open page and each reader of a topic listens to it.

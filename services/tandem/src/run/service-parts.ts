@@ -5,6 +5,7 @@ import type { ReadinessCheck, ReloadAnswer, Route } from '@tandem/runtime/server
 import type { Logger, Metrics, RootLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
+import type { OwnReports } from '../status/reporter.ts';
 import type { OnTargets, ReadRules } from './reload.ts';
 
 /** Alerts run alongside the other services only if `alerts.config_file` is set. */
@@ -41,6 +42,7 @@ export interface ProcessContext {
   readonly awaitingRestart: () => readonly string[];
   /** The routes of the services in this process. Under `tandem console` there are none. */
   readonly localRoutes: readonly Route[];
+  readonly ownReports: OwnReports;
   readonly metrics: Metrics;
   readonly logger: Logger;
   readonly version: string;

@@ -1,0 +1,161 @@
+import { createHash } from 'node:crypto';
+import { hostname } from 'node:os';
+
+import { type InstanceReport, instanceReportRecord } from '@tandem/records';
+import { describeError } from '@tandem/runtime/errors';
+import { type App, type Component, runWithin, SYSTEM_CLOCK, wait } from '@tandem/runtime/lifecycle';
+import type { HttpServer } from '@tandem/runtime/server';
+import type { Logger, Metrics } from '@tandem/runtime/telemetry';
+
+import { type InstancesTopic, isUnusable } from './instances-topic.ts';
+import { RateHistory, REPORT_INTERVAL_MS } from './rate-history.ts';
+import { MetricSampler } from './reported-metrics.ts';
+
+export interface ReporterOptions {
+  readonly id: string;
+  readonly services: readonly string[];
+  readonly version: string;
+  /** Returns the configuration in force. */
+  readonly config: () => object;
+  readonly server: () => Pick<HttpServer, 'url' | 'address' | 'notReady'>;
+  readonly routePrefix?: string;
+  readonly topic: Pick<InstancesTopic, 'name' | 'isOptional' | 'write' | 'disconnect'>;
+  readonly metrics: Pick<Metrics, 'read'>;
+  readonly logger: Logger;
+  /** Unix ms. */
+  readonly now: () => number;
+}
+
+/** The reports of this process, which do not depend on the log. */
+export interface OwnReports {
+  readonly history: RateHistory;
+  latest(): Promise<InstanceReport>;
+}
+
+/** The first report leaves the CPU to the start. */
+const FIRST_REPORT_MS = 1000;
+/** Kafka logs each denied request, so a missing topic or ACL is rarely tried again. */
+const RETRY_UNUSABLE_MS = 60_000;
+/** Without its tombstone an instance merely looks silent, which is not worth a slow stop. */
+const LEAVE_MS = 250;
+const MAX_REASON_LENGTH = 1000;
+/** These sections differ between instances for good reasons. */
+const LOCAL_SECTIONS = new Set(['web', 'log', 'storage']);
+
+/** Writes this process' report to the topic `instances`. Its failures affect nothing else. It starts after the server. */
+export class Reporter implements Component, OwnReports {
+  readonly name = 'instance reports';
+  readonly history = new RateHistory();
+  readonly #options: ReporterOptions;
+  readonly #startedAtMs: number;
+  readonly #sampler: MetricSampler;
+  readonly #leaving = new AbortController();
+  #latest: InstanceReport | undefined;
+  #isWriting = false;
+  #hasWritten = false;
+  #retryAtMs: number | undefined;
+  #left: Promise<unknown> | undefined;
+
+  constructor(options: ReporterOptions) {
+    this.#options = options;
+    this.#startedAtMs = options.now();
+    this.#sampler = new MetricSampler(options.metrics, this.#startedAtMs);
+  }
+
+  start(): void {
+    void this.#run(this.#leaving.signal);
+  }
+
+  /** Writes the tombstone as soon as the app begins to drain, so that this takes no time of its own. */
+  stopWith(app: Pick<App, 'onState'>): void {
+    app.onState((state) => {
+      if (state === 'draining') void this.stop();
+    });
+  }
+
+  async stop(): Promise<void> {
+    const { topic, id } = this.#options;
+    this.#leaving.abort();
+    this.#left ??= runWithin(
+      () => (this.#hasWritten ? topic.write([id], { value: null }) : undefined),
+      LEAVE_MS,
+      SYSTEM_CLOCK,
+    );
+    await this.#left;
+    topic.disconnect();
+  }
+
+  async latest(): Promise<InstanceReport> {
+    return this.#latest ?? this.#take();
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    await wait(FIRST_REPORT_MS, signal);
+    while (!signal.aborted) {
+      try {
+        void this.#write(await this.#take());
+      } catch (error) {
+        this.#options.logger.debug({ error }, 'cannot take the report of this instance');
+      }
+      await wait(REPORT_INTERVAL_MS, signal);
+    }
+  }
+
+  async #take(): Promise<InstanceReport> {
+    const { id, services, version, config, server, routePrefix = '', now } = this.#options;
+    const notReady = await server().notReady();
+    const metrics = await this.#sampler.sample(now());
+    this.#latest = {
+      id,
+      services: [...services],
+      version,
+      nodeVersion: process.version,
+      startedAtMs: this.#startedAtMs,
+      sentAtMs: now(),
+      url: advertisedUrl(server()) + routePrefix,
+      configHash: configHash(config()),
+      notReady: notReady.map((reason) => reason.slice(0, MAX_REASON_LENGTH)),
+      metrics,
+    };
+    this.history.add(this.#latest.sentAtMs, this.#latest);
+    return this.#latest;
+  }
+
+  /** Never rejects. A report is skipped while the previous one is still on its way. */
+  async #write(report: InstanceReport): Promise<void> {
+    const { topic, logger, now } = this.#options;
+    if (this.#isWriting || this.#leaving.signal.aborted || now() < (this.#retryAtMs ?? 0)) return;
+    this.#isWriting = true;
+    this.#hasWritten = true;
+    try {
+      await topic.write([report.id], instanceReportRecord.encode(report));
+      this.#retryAtMs = undefined;
+    } catch (error) {
+      logger.debug({ cause: describeError(error) }, 'cannot write the report of this instance');
+      if (topic.isOptional && isUnusable(error)) this.#pause();
+    } finally {
+      this.#isWriting = false;
+    }
+  }
+
+  #pause(): void {
+    const { topic, logger, now } = this.#options;
+    if (this.#retryAtMs === undefined) {
+      const remedy = 'run "tandem topics create", and grant Write on the topic';
+      logger.info({ topic: topic.name, remedy }, 'this instance cannot report to consoles in other processes');
+    }
+    this.#hasWritten = false;
+    this.#retryAtMs = now() + RETRY_UNUSABLE_MS;
+    topic.disconnect();
+  }
+}
+
+function advertisedUrl({ url, address }: Pick<HttpServer, 'url' | 'address'>): string {
+  return ['', '::', '0.0.0.0'].includes(address?.host ?? '') ? url.replace('127.0.0.1', hostname()) : url;
+}
+
+/** Secrets are masked when they are serialised, so the hash does not help to guess them. */
+function configHash(config: object): string {
+  const shared = Object.entries(config).filter(([section]) => !LOCAL_SECTIONS.has(section));
+  return createHash('sha256').update(JSON.stringify(shared)).digest('hex').slice(0, 12);
+}
