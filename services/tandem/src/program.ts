@@ -1,8 +1,12 @@
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
-import { Command } from 'commander';
+import type { Command } from 'commander';
 
+import { formatShortHelp } from './alerts/flags/short-help.ts';
 import { addBackfillCommand } from './backfill/cli.ts';
 import { addCheckCommands } from './check/cli.ts';
+import { addHelpCommand } from './cli/help-command.ts';
+import { addOutputOptions } from './cli/output-option.ts';
+import { TandemCommand } from './cli/tandem-command.ts';
 import { configured, type Finish } from './config/command-line.ts';
 import { addHaCommands } from './ha/cli.ts';
 import { addNflogCommands } from './nflog/cli.ts';
@@ -66,40 +70,54 @@ const SERVICE_COMMANDS: readonly ServiceCommand[] = [
 
 /** Defines the command line. Each command imports its implementation lazily to keep startup fast. */
 export function createProgram(finish: Finish): Command {
-  const program = new Command('tandem')
-    .description('Two Prometheus replicas in, one gapless stream out.')
-    .version(describeVersion(), '--version')
+  const program = new TandemCommand('tandem')
+    .description('two Prometheus replicas in, one gapless stream out')
+    .example('tandem demo')
+    .example('tandem up --config.file=tandem.yaml')
+    .version(describeVersion(), '--version', 'print the version and the commit')
+    .note('"tandem help <command>" and "tandem <command> --help" explain a command.')
     .showHelpAfterError('(tandem --help lists the commands)')
     .exitOverride((error) => {
       process.exitCode = error.exitCode === 0 ? 0 : EXIT_CODES.usage;
       throw error;
     });
+  program.commandsGroup('Run:');
   for (const command of SERVICE_COMMANDS) addServiceCommand(program, command, finish);
   addAlertsCommand(program, finish);
-  addTopicCommands(program, finish);
-  addPartitionOf(program, finish);
+  program.commandsGroup('Inspect and steer:');
   addHaCommands(program, finish);
+  addNflogCommands(program, finish);
   addRejectsCommands(program, finish);
+  addPartitionOf(program, finish);
+  addTopicCommands(program, finish);
   addReplayCommand(program, finish);
   addBackfillCommand(program, finish);
-  addNflogCommands(program, finish);
+  program.commandsGroup('Try and set up:');
   addCheckCommands(program, finish);
   addTemplateCommands(program, finish);
   addPrometheusConfig(program, finish);
   addSinkCommand(program, finish);
   program
     .command('demo')
+    .example('tandem demo')
     .description('demonstrate a failover with two replicas, an embedded pipeline and a checking sink')
     .action(async () => {
       const { demo } = await import('./demo/command.ts');
       finish(await demo());
     });
+  addHelpCommand(program);
+  addOutputOptions(program);
   return program;
 }
 
-function addServiceCommand(program: Command, service: ServiceCommand, finish: Finish): void {
+function addServiceCommand(program: TandemCommand, service: ServiceCommand, finish: Finish): void {
   const { name, summary, services, port, hasConsole } = service;
-  configured(program.command(name).description(summary)).action(async (_options: unknown, command: Command) => {
+  const added = program
+    .command(name)
+    .description(summary)
+    .example(`tandem ${name} --config.file=tandem.yaml`)
+    .note(`It listens on port ${port} unless --web.listen-address is given.`);
+  configured(added).action(async (_options: unknown, command: Command) => {
     const { runServices } = await import('./run/command.ts');
     const routes = hasConsole === true ? (await import('./console/routes.ts')).consoleRoutes : undefined;
     finish(await runServices({ services, defaultPort: port, console: routes }, command.args));
@@ -107,8 +125,8 @@ function addServiceCommand(program: Command, service: ServiceCommand, finish: Fi
 }
 
 /** Passes all flags, including --help, to the Alertmanager-compatible parser. */
-function addAlertsCommand(program: Command, finish: Finish): void {
-  program
+function addAlertsCommand(program: TandemCommand, finish: Finish): void {
+  const alerts = program
     .enablePositionalOptions()
     .command('alerts')
     .description('run a drop-in Alertmanager replacement that clusters through the log')
@@ -120,12 +138,15 @@ function addAlertsCommand(program: Command, finish: Finish): void {
       const { runAlerts } = await import('./alerts/command.ts');
       finish(await runAlerts(command.args));
     });
+  alerts.helpInformation = formatShortHelp;
 }
 
-function addPartitionOf(program: Command, finish: Finish): void {
+function addPartitionOf(program: TandemCommand, finish: Finish): void {
   const partitionOf = program
     .command('partition-of')
+    .summary('print the key, shard and partition of a cluster or series')
     .description('print the key, shard and partition that the configuration assigns to a cluster or series')
+    .example('tandem partition-of prod-eu --config.file=tandem.yaml')
     .argument('<cluster>', 'value of the cluster label')
     .option('--series <series>', 'all labels of a series except the replica label, as PromQL = matchers')
     .option('--tenant <tenant>', 'tenant of the cluster (default: ingest.default_tenant)')
@@ -136,17 +157,18 @@ function addPartitionOf(program: Command, finish: Finish): void {
   });
 }
 
-const PROMETHEUS_CONFIG_NOTE = `
-The base configures a single server for all targets, and needs the external label named by dedup.cluster_label. Its
-targets are divided among the shards by hash. Each replica writes to Tandem and drops its replica label from alerts.
-An extra file configures a global Prometheus that scrapes the recorded series from /federate. With --tenant, that
-server must be version 2.55 or newer to send the tenant header.`;
+const PROMETHEUS_CONFIG_NOTE =
+  'The base configures a single server for all targets, and needs the external label named by dedup.cluster_label. ' +
+  'Its targets are divided among the shards by hash. Each replica writes to Tandem and drops its replica label from ' +
+  'alerts. An extra file configures a global Prometheus that scrapes the recorded series from /federate. With ' +
+  '--tenant, that server must be version 2.55 or newer to send the tenant header.';
 
-function addPrometheusConfig(program: Command, finish: Finish): void {
+function addPrometheusConfig(program: TandemCommand, finish: Finish): void {
   configured(
     program
       .command('prometheus-config')
       .description('generate configurations for sharded, replicated Prometheus servers')
+      .example('tandem prometheus-config --base=prometheus.yml --shards=3 --output=fleet/')
       .requiredOption('--base <file>', 'prometheus.yml to start from')
       .option('--shards <number>', 'number of shards to divide the targets among', '1')
       .option('--replicas <number>', 'number of servers per shard', '2')
@@ -154,17 +176,19 @@ function addPrometheusConfig(program: Command, finish: Finish): void {
       .option('--tenant <tenant>', 'tenant of the servers, which selects the tenant header and label names')
       .option('--url <url>', 'base URL of Tandem for remote write', 'http://localhost:9460')
       .option('--federate-url <url>', 'base URL of Tandem for /federate (default: --url)')
-      .addHelpText('after', PROMETHEUS_CONFIG_NOTE),
+      .note(PROMETHEUS_CONFIG_NOTE),
   ).action(async (flags: PrometheusConfigFlags, command: Command) => {
     const { prometheusConfig } = await import('./prometheus-config/command.ts');
     finish(prometheusConfig(command.args, flags));
   });
 }
 
-function addSinkCommand(program: Command, finish: Finish): void {
+function addSinkCommand(program: TandemCommand, finish: Finish): void {
   program
     .command('sink')
+    .summary('run a remote-write target that checks for reordering, gaps and duplicates')
     .description('run a remote-write target that checks for reordering, gaps and duplicates, with results at /report')
+    .example('tandem sink --listen-address=localhost:9470')
     .option('--listen-address <address>', 'address to listen on', ':9470')
     .option('--replica-label <label>', 'label that series must not have', '__replica__')
     .option('--max-series <number>', 'maximum number of series to check', '100000')

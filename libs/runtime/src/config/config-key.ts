@@ -4,7 +4,7 @@ import { nodeOf, type SchemaNode } from './schema-tree.ts';
 
 export const ENV_PREFIX = 'TANDEM_';
 
-/** A configuration key, as listed by `--help` and the configuration reference. */
+/** A configuration key, as listed by `tandem help configuration` and the configuration reference. */
 export interface ConfigKey {
   /** `stream.kafka.brokers`; `forward.targets[].url` within a list of objects, `labels.*` within a map. */
   readonly path: string;

@@ -6,11 +6,16 @@ import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/te
 
 import { VERSION } from '../version.ts';
 import { ALERT_FLAGS, type AlertsCommandLine } from './flags/alert-flags.ts';
-import { formatFlagHelp } from './flags/flag-help.ts';
 import { parseFlags } from './flags/parse-flags.ts';
 
 const NAME = 'tandem alerts';
 const TANDEM_PREFIX = 'tandem.';
+
+const ANSWERS = {
+  help: async () => (await import('./flags/short-help.ts')).formatShortHelp(),
+  'help-long': async () => (await import('./flags/flag-help.ts')).formatFlagHelp(NAME, ALERT_FLAGS),
+  version: versionText,
+};
 
 /**
  * Runs `tandem alerts` until SIGTERM or SIGINT. The exit codes are Alertmanager's: 0 after a requested shutdown and 1
@@ -24,9 +29,7 @@ export async function runAlerts(argv: readonly string[]): Promise<number> {
     process.stderr.write(`${NAME}: error: ${outcome.error}, try --help\n`);
     return EXIT_CODES.failed;
   }
-  process.stdout.write(
-    outcome.kind === 'help' ? formatFlagHelp(`${NAME} [<flags>]`, ALERT_FLAGS) : await versionText(),
-  );
+  process.stdout.write(await ANSWERS[outcome.kind]());
   return EXIT_CODES.clean;
 }
 

@@ -37,7 +37,8 @@ const MODES: ReadonlyMap<string, MatcherMode> = new Map([
 export function checkAlerts(files: readonly string[], flags: CheckAlertsFlags): number {
   const mode = parseMatcherMode(flags.enableFeature ?? '');
   if (flags.render === true) return renderFile(files, flags, mode);
-  if (flags.receiver !== undefined || flags.json === true) throw usage('--receiver and --json require --render');
+  if (flags.receiver !== undefined || flags.json === true)
+    throw usage('--receiver, --json and -o json|yaml require --render');
   if (isInspection(flags)) return inspectFile(files, flags, mode);
   if (flags.verify !== undefined || flags.at !== undefined) throw usage('--verify and --at require --route');
   return checkFiles(files, mode);

@@ -16,6 +16,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { CommandExit } from '../common/command-exit.ts';
 import { durationFlag } from '../common/flags.ts';
 import { yamlFilesAt } from '../common/glob.ts';
+import { formatJson } from '../common/output.ts';
 
 export interface CheckRulesFlags {
   readonly evaluationInterval: string;
@@ -45,7 +46,7 @@ export function checkRules(files: readonly string[], flags: CheckRulesFlags): nu
   const scrapeIntervalMs = intervalFlag('--scrape-interval', flags.scrapeInterval, '15s');
   const maxWindowMs = durationFlag('--max-window', flags.maxWindow, '1h') ?? 0;
   const checked = checkRuleFiles(files, { defaults: { intervalMs, queryOffsetMs: 0 }, maxWindowMs, scrapeIntervalMs });
-  if (flags.json === true) console.log(JSON.stringify(checked, null, 2));
+  if (flags.json === true) console.log(formatJson(checked));
   else printRulesReport(checked);
   if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
   const failsLint = checked.some(({ rules }) => rules.some(hasLintProblems));

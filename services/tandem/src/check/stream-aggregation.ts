@@ -5,6 +5,7 @@ import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { durationFlag } from '../common/flags.ts';
+import { formatJson } from '../common/output.ts';
 import { type CheckRulesFlags, LINT_EXIT_CODE, withPosition } from './rules.ts';
 
 /**
@@ -18,7 +19,7 @@ export function checkStreamAggregation(
   const maxWindowMs = durationFlag('--max-window', flags.maxWindow, '1h') ?? 0;
   const options = { maxWindowMs, queryOffsetMs: 0, isInputForwarded: false, env: process.env };
   const checked = files.map((file) => checkAggregationFile(file, options));
-  if (flags.json === true) console.log(JSON.stringify(checked, null, 2));
+  if (flags.json === true) console.log(formatJson(checked));
   else for (const result of checked) console.log(aggregationReport(result));
   if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
   const failsLint = checked.some(({ aggregations }) => aggregations.some(({ verdict }) => verdict === 'refused'));

@@ -10,8 +10,22 @@ export function printReport({ text, notes }: Report): void {
   for (const note of notes) console.error(note);
 }
 
+/** Like standard output itself, the notation is one for the whole process. */
+let formatYaml: ((value: unknown) => string) | undefined;
+
+/** Makes `formatJson` and `formatJsonItem` return YAML, for `-o yaml`. */
+export async function switchToYaml(): Promise<void> {
+  ({ formatYaml } = await import('@tandem/runtime/config/format-yaml'));
+}
+
+/** Formats a command's result for `--json`, or the same data as YAML for `-o yaml`. */
 export function formatJson(value: unknown): string {
-  return JSON.stringify(value, undefined, 2);
+  return formatYaml?.(value) ?? JSON.stringify(value, undefined, 2);
+}
+
+/** Formats one item of a stream: a line of JSON, or a YAML document for `-o yaml`. */
+export function formatJsonItem(value: unknown): string {
+  return formatYaml === undefined ? JSON.stringify(value) : `---\n${formatYaml(value)}`;
 }
 
 /** Formats a count as `1 sample` or `2 samples`. */

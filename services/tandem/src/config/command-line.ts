@@ -5,27 +5,19 @@ import type { Command } from 'commander';
 import { CommandExit } from '../common/command-exit.ts';
 import { tandemSchema } from './schema.ts';
 
-/** Lists the configuration flags for `--help`. */
-function configHelp(): string {
-  const flags = configKeys(tandemSchema).filter((key) => key.flag !== undefined);
-  const lines = flags.flatMap(({ flag, type, default: value, description }) => [
-    `  ${flag ?? ''} <${type}>${value === undefined ? '' : ` (default: ${value})`}`,
-    `      ${description}`,
-  ]);
-  return [
-    '',
-    'Configuration (in order of precedence: flags, environment, --config.file, defaults):',
-    '  --config.file <path>',
-    ...lines,
-  ].join('\n');
-}
-
 /** Receives a command's exit code. */
 export type Finish = (exitCode: number) => void;
 
+const configuredCommands = new WeakSet<Command>();
+
 /** Lets a command accept the configuration flags. */
-export function configured(command: Command): Command {
-  return command.allowUnknownOption().allowExcessArguments().addHelpText('after', configHelp);
+export function configured<Configured extends Command>(command: Configured): Configured {
+  configuredCommands.add(command);
+  return command.allowUnknownOption().allowExcessArguments();
+}
+
+export function isConfigured(command: Command): boolean {
+  return configuredCommands.has(command);
 }
 
 /** Returns a lookup of whether a key such as `stream.driver` is boolean. It yields undefined for unknown keys. */

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 
+import type { TandemCommand } from '../cli/tandem-command.ts';
 import { configured, type Finish } from '../config/command-line.ts';
 import type { HaExplainFlags } from './explain/command.ts';
 import type { HaHistoryFlags } from './history/command.ts';
@@ -9,38 +10,43 @@ import type { HaCommandFlags } from './operator-command.ts';
 import type { HaShowFlags } from './show.ts';
 import type { HaWhatIfFlags } from './what-if/command.ts';
 
-const FROM_LOG_NOTE = `
-This command only reads the log, and works even if no service is running.`;
-const LAST_HEARD_NOTE = `${FROM_LOG_NOTE} "Last heard" is the last
-recorded log time, which can lag by up to dedup.update_timeout plus its jitter.`;
+const FROM_LOG_NOTE = 'This command only reads the log, and works even if no service is running.';
+const LAST_HEARD_NOTE =
+  `${FROM_LOG_NOTE} "Last heard" is the last recorded log time, which can lag by up to dedup.update_timeout ` +
+  'plus its jitter.';
 
-export function addHaCommands(program: Command, finish: Finish): void {
+export function addHaCommands(program: TandemCommand, finish: Finish): void {
   const ha = program.command('ha').description('inspect and control the elections of HA clusters');
   addHaReports(ha, finish);
   addHaActions(ha, finish);
 }
 
-function addHaReports(ha: Command, finish: Finish): void {
-  const add = (name: string, summary: string, note = LAST_HEARD_NOTE): Command =>
+function addHaReports(ha: TandemCommand, finish: Finish): void {
+  const add = (name: string, summary: string, note = LAST_HEARD_NOTE): TandemCommand =>
     configured(
       ha
         .command(name)
         .description(summary)
         .option('--tenant <tenant>', 'only clusters of this tenant')
         .option('--json', 'print JSON, with RFC 3339 times')
-        .addHelpText('after', note),
+        .note(note),
     );
-  add('list', 'list all clusters and their elected replicas').action(async (flags: HaListFlags, command: Command) => {
-    const { haList } = await import('./list.ts');
-    finish(await haList(command.args, flags));
-  });
+  add('list', 'list all clusters and their elected replicas')
+    .example('tandem ha list')
+    .example('tandem ha list -o yaml')
+    .action(async (flags: HaListFlags, command: Command) => {
+      const { haList } = await import('./list.ts');
+      finish(await haList(command.args, flags));
+    });
   add('show', 'show a cluster and its last five elections')
+    .example('tandem ha show prod-eu')
     .argument('<cluster>', 'value of the cluster label')
     .action(async (_cluster: string, flags: HaShowFlags, command: Command) => {
       const { haShow } = await import('./show.ts');
       finish(await haShow(command.args, flags));
     });
   add('history', 'list a cluster’s elections, their reasons and settings changes')
+    .example('tandem ha history prod-eu --since=24h')
     .argument('<cluster>', 'value of the cluster label')
     .option('--since <duration>', 'time to look back, such as 24h (default: the whole retention)')
     .option('--limit <number>', 'maximum number of entries, keeping the newest', '100')
@@ -49,14 +55,17 @@ function addHaReports(ha: Command, finish: Finish): void {
       finish(await haHistory(command.args, flags));
     });
   add('ledger', 'count the samples received, emitted and dropped per replica, with drop reasons', FROM_LOG_NOTE)
+    .example('tandem ha ledger prod-eu --range=15m --by=minute')
     .argument('<cluster>', 'value of the cluster label')
     .option('--range <duration>', 'time to look back, in whole minutes', '1h')
-    .option('--by <what>', 'group by minute or replica', 'replica')
+    .option('--by <what>', 'what to group by', 'replica')
+    .offering(['minute', 'replica'])
     .action(async (_cluster: string, flags: HaLedgerFlags, command: Command) => {
       const { haLedger } = await import('./ledger/command.ts');
       finish(await haLedger(command.args, flags));
     });
   add('whatif', 'replay a cluster’s elections with different settings', FROM_LOG_NOTE)
+    .example('tandem ha whatif prod-eu --failover-timeout=20s')
     .argument('<cluster>', 'value of the cluster label')
     .option('--failover-timeout <duration>', 'override dedup.failover_timeout with a duration or auto')
     .option('--failover-sample-timeout <duration>', 'override dedup.failover_sample_timeout')
@@ -68,6 +77,7 @@ function addHaReports(ha: Command, finish: Finish): void {
       finish(await haWhatIf(command.args, flags));
     });
   add('explain', 'explain why each replica’s copy of a sample was emitted or dropped', FROM_LOG_NOTE)
+    .example(`tandem ha explain 'up{cluster="prod-eu",job="node"}' 2026-11-21T17:00:20Z`)
     .argument('<series>', 'PromQL selector of = matchers, including the cluster label unless --cluster is given')
     .argument('<time>', 'RFC 3339 or Unix seconds')
     .option('--cluster <cluster>', 'cluster name, if senders pass it in the URL instead of a label')
@@ -79,10 +89,14 @@ function addHaReports(ha: Command, finish: Finish): void {
     });
 }
 
-function addHaActions(ha: Command, finish: Finish): void {
-  const add = (command: 'failover' | 'pin' | 'release', operands: readonly string[], summary: string): void => {
-    const added = ha.command(command).description(summary).argument('<cluster>', 'value of the cluster label');
-    if (operands.includes('replica')) added.argument('<replica>', 'value of the replica label');
+function addHaActions(ha: TandemCommand, finish: Finish): void {
+  const add = (command: 'failover' | 'pin' | 'release', summary: string, example: string): void => {
+    const added = ha
+      .command(command)
+      .description(summary)
+      .example(example)
+      .argument('<cluster>', 'value of the cluster label');
+    if (command !== 'release') added.argument('<replica>', 'value of the replica label');
     configured(added)
       .option('--tenant <tenant>', 'tenant of the cluster, if the cluster name is ambiguous')
       .option('--why <text>', 'reason to record with the command')
@@ -95,7 +109,7 @@ function addHaActions(ha: Command, finish: Finish): void {
         finish(await haCommand(command, self.args, self.opts<HaCommandFlags>()));
       });
   };
-  add('failover', ['replica'], 'elect another replica now');
-  add('pin', ['replica'], 'elect a replica and keep it elected until it is released');
-  add('release', [], 'remove a pin and resume automatic elections');
+  add('failover', 'elect another replica now', 'tandem ha failover prod-eu prom-1 --why "upgrade of prom-0"');
+  add('pin', 'elect a replica and keep it elected until it is released', 'tandem ha pin prod-eu prom-1');
+  add('release', 'remove a pin and resume automatic elections', 'tandem ha release prod-eu');
 }

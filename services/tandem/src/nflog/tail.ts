@@ -3,6 +3,7 @@ import { type RecordReader, topicName } from '@tandem/log';
 import type { NotificationDecision } from '@tandem/records';
 
 import { countFlag } from '../common/flags.ts';
+import { formatJsonItem } from '../common/output.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { decisionLine } from './decision-table.ts';
 import { type NflogFilterFlags, parseFilterFlags } from './flags.ts';
@@ -45,7 +46,7 @@ interface TailQuery extends DecisionsQuery {
 export async function tailDecisions(reader: RecordReader, topic: string, query: TailQuery): Promise<void> {
   const { signal, write, json } = query;
   const show = (decision: NotificationDecision): void =>
-    write(json ? JSON.stringify(decisionJson(decision)) : decisionLine(decision));
+    write(json ? formatJsonItem(decisionJson(decision)) : decisionLine(decision));
   const partitions = Array.from({ length: await reader.partitions(topic) }, (_, partition) => partition);
   const endOffsets = await Promise.all(
     partitions.map(async (partition) => (await reader.bounds(topic, partition)).end),

@@ -19,10 +19,10 @@ import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { RELOAD_METRICS } from '@tandem/runtime/lifecycle';
 import { SERVER_METRICS } from '@tandem/runtime/server';
 import { BUILD_METRICS, type MetricDefinitions } from '@tandem/runtime/telemetry';
-import type { Command } from 'commander';
 
 import { ALERT_FLAGS } from '../alerts/flags/alert-flags.ts';
 import type { Flag } from '../alerts/flags/flag.ts';
+import { commandPath, commandTree } from '../cli/tandem-command.ts';
 import { tandemSchema } from '../config/schema.ts';
 import { LOG_METRICS } from '../log/health.ts';
 import { createProgram } from '../program.ts';
@@ -100,18 +100,15 @@ function httpPage(): Page {
 }
 
 function cliPage(): Page {
-  const rows = [
-    ...leaves(
-      createProgram(() => undefined),
-      '',
-    ),
-  ].map(({ path, command }) => [
-    code(path),
+  const leaves = commandTree(createProgram(() => undefined)).filter(({ commands }) => commands.length === 0);
+  const rows = leaves.map((command) => [
+    code(commandPath(command)),
     command.description(),
     command.options.map((option) => code(option.flags)).join(', '),
   ]);
   return page('cli', 'Command line', [
-    'Commands that read the configuration also accept its keys as flags, which `tandem up --help` lists. Lists of\nsections, such as `forward.targets`, can only be set in the file.\n\n' +
+    'Commands that read the configuration also accept its keys as flags, which `tandem help configuration` lists.\nLists of sections, such as `forward.targets`, can only be set in the file.\n\n' +
+      '`-o table`, the default, prints for people. `-o json` is the same as `--json`, and `-o yaml` prints the same data as\nYAML. A stream such as `tandem nflog tail` prints a line of JSON or a YAML document for each item.\n\n' +
       'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time.\n',
     table(['command', 'description', 'flags'], rows),
     '## tandem alerts\n\n' +
@@ -129,15 +126,6 @@ function alertFlagRow([name, flag]: readonly [string, Flag<unknown>]): readonly 
     flag.help,
     flag.ignored === undefined ? '' : `accepted: ${flag.ignored}`,
   ];
-}
-
-function* leaves(
-  command: Command,
-  parentPath: string,
-): Generator<{ readonly path: string; readonly command: Command }> {
-  const path = `${parentPath} ${command.name()}`.trim();
-  if (command.commands.length === 0) yield { path, command };
-  for (const child of command.commands) yield* leaves(child, path);
 }
 
 function topicsPage(): Page {

@@ -1,15 +1,17 @@
 import type { Command } from 'commander';
 
+import type { TandemCommand } from '../cli/tandem-command.ts';
 import { configured, type Finish } from '../config/command-line.ts';
 import type { RejectsListFlags } from './list.ts';
 import type { RejectsRetryFlags } from './retry.ts';
 import type { RejectsShowFlags } from './show.ts';
 
-export function addRejectsCommands(program: Command, finish: Finish): void {
+export function addRejectsCommands(program: TandemCommand, finish: Finish): void {
   const rejects = program.command('rejects').description('inspect and resend records that were refused');
-  const add = (name: string, summary: string): Command =>
+  const add = (name: string, summary: string): TandemCommand =>
     configured(rejects.command(name).description(summary).option('--json', 'print JSON, with RFC 3339 times'));
   withFilter(add('list', 'list the most recent open rejects'))
+    .example('tandem rejects list --target=store --since=24h')
     .option('--include-retried', 'also list rejects that a retry has closed')
     .option('--limit <number>', 'maximum number of rejects', '100')
     .action(async (flags: RejectsListFlags, command: Command) => {
@@ -17,6 +19,7 @@ export function addRejectsCommands(program: Command, finish: Finish): void {
       finish(await rejectsList(command.args, flags));
     });
   add('show', 'show the reason for a reject, and its series')
+    .example('tandem rejects show 3-17')
     .argument('<id>', 'an ID from "tandem rejects list"')
     .option('--limit <number>', 'maximum number of series', '100')
     .action(async (_id: string, flags: RejectsShowFlags, command: Command) => {
@@ -24,6 +27,8 @@ export function addRejectsCommands(program: Command, finish: Finish): void {
       finish(await rejectsShow(command.args, flags));
     });
   withFilter(add('retry', 'send open rejects again to the targets that refused them'))
+    .example('tandem rejects retry 3-17')
+    .example('tandem rejects retry --target=store')
     .argument('[id...]', 'IDs from "tandem rejects list"')
     .option('--all', 'retry all open rejects; required without IDs or filters')
     .action(async (_ids: unknown, flags: RejectsRetryFlags, command: Command) => {
@@ -32,7 +37,7 @@ export function addRejectsCommands(program: Command, finish: Finish): void {
     });
 }
 
-function withFilter(command: Command): Command {
+function withFilter(command: TandemCommand): TandemCommand {
   return command
     .option('--target <name>', 'only rejects of this target')
     .option('--cluster <cluster>', 'only rejects of this cluster')

@@ -1,16 +1,18 @@
 import type { Command } from 'commander';
 
+import type { TandemCommand } from '../cli/tandem-command.ts';
 import { configured, type Finish } from '../config/command-line.ts';
 import type { ReplayFlags } from './command.ts';
 
-const NOTE = `
-A replay has its own consumer group, and works whether or not the services are running. If it is interrupted, run
-the same command again: it resumes, with the times that it first resolved.`;
+const NOTE =
+  'A replay has its own consumer group, and works whether or not the services are running. If it is ' +
+  'interrupted, run the same command again: it resumes, with the times that it first resolved.';
 
-export function addReplayCommand(program: Command, finish: Finish): void {
+export function addReplayCommand(program: TandemCommand, finish: Finish): void {
   const replay = program
     .command('replay')
     .description('send a time range of the log to a new or repaired target')
+    .example('tandem replay --target=store --from=3h --to=1h --dry-run')
     .requiredOption('--target <name>', 'one of forward.targets')
     .requiredOption('--from <time>', 'a duration before now such as 2h, RFC 3339 or Unix seconds')
     .option('--to <time>', 'same formats as --from (default: now)')
@@ -19,7 +21,7 @@ export function addReplayCommand(program: Command, finish: Finish): void {
     .option('--restart', 'start over instead of resuming an interrupted replay')
     .option('--dry-run', 'print the range and any warnings, and send nothing')
     .option('--json', 'print JSON, with RFC 3339 times')
-    .addHelpText('after', NOTE);
+    .note(NOTE);
   configured(replay).action(async (flags: ReplayFlags, command: Command) => {
     const { runReplay } = await import('./command.ts');
     finish(await runReplay(command.args, flags));

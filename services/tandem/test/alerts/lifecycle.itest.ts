@@ -49,10 +49,10 @@ async function metric(peer: AlertsPeer, name: string): Promise<number> {
 }
 
 describe('P1: the command line of tandem alerts', () => {
-  test('prints help in Alertmanager’s format', async () => {
-    const { exit, output } = await run('--help');
+  test('prints all flags in Alertmanager’s format', async () => {
+    const { exit, output } = await run('--help-long');
     expect(exit.code).toBe(0);
-    expect(output).toMatch(/^usage: tandem alerts \[<flags>\]/u);
+    expect(output).toMatch(/^usage: tandem alerts \[<flags>\]/mu);
     expect(output).toContain('--config.file=alertmanager.yml');
   });
 

@@ -75,7 +75,7 @@ describeWithAlertmanager('migrating from Alertmanager 0.35', () => {
     const command = await acquireBinary({ binary: 'alertmanager-0.35' });
     const flagsIn = (help: string): string[] => help.replaceAll('[no-]', '').match(/(?<=^ +)--[\w.-]+\w/gmu) ?? [];
     const theirs = flagsIn((await runToEnd({ name: 'alertmanager', command, args: ['--help'] })).output);
-    const ours = flagsIn((await runTandem(['alerts', '--help'])).output);
+    const ours = flagsIn((await runTandem(['alerts', '--help-long'])).output);
     expect(theirs).toContain('--web.cors.origin');
     expect(theirs.filter((flag) => !ours.includes(flag) && !flag.startsWith('--help'))).toEqual([]);
   });

@@ -93,7 +93,7 @@ describe('tandem check alerts', () => {
   it.each([
     [['--render', '--receiver=unused'], 0, '  a[0]: b'],
     [['--render', '--receiver=dba'], 2, '--receiver: expected one of ops, db, unused, got "dba"'],
-    [['--json'], 2, '--receiver and --json require --render'],
+    [['--json'], 2, '--receiver, --json and -o json|yaml require --render'],
   ])('with %j exits with %i', async (flags, code, message) => {
     const { exit, output } = await check('bad.yml', ...flags);
     expect([exit.code, output]).toEqual([code, expect.stringContaining(message)]);

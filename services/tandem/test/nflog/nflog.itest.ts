@@ -139,6 +139,15 @@ describe('decisions on the embedded log', () => {
     expect(new Set(shown).size).toBe(shown.length);
   });
 
+  test('tail prints a YAML document for each decision with -o yaml', async () => {
+    const args = [TANDEM, 'nflog', 'tail', '--lines=2', '-o', 'yaml'];
+    const tail = new LaunchedProcess({ name: 'tail', command: process.execPath, args, cwd: folder.path });
+    await tail.start();
+    await until(() => tail.output.text.match(/^groupLabels:$/gmu)?.length === 2, { what: 'two decisions' });
+    await tail.stop();
+    expect(tail.output.text).toMatch(/^(?:---\n(?:[\w ].*\n)+){2}$/u);
+  });
+
   test.each([
     [['search', '--limit=none'], '--limit: expected a positive integer'],
     [['search', '--outcome=lost'], 'bad outcome "lost"'],

@@ -1,17 +1,27 @@
+import { formatExamples, wrapText } from '../../common/help-text.ts';
 import type { Flag, FlagTable } from './flag.ts';
 
 /** These match kingpin's help layout. */
 const HELP_COLUMN = 33;
 const WIDTH = 80;
 
-/** Formats the output of `--help`. */
-export function formatFlagHelp(usage: string, flags: FlagTable): string {
+/** Formats the output of `--help-long`. */
+export function formatFlagHelp(name: string, flags: FlagTable): string {
   const rows: readonly (readonly [string, string])[] = [
-    ['  -h, --[no-]help', 'Show this help.'],
-    ...Object.entries(flags).map(([name, flag]) => [`      ${signature(name, flag)}`, helpText(flag)] as const),
+    ['  -h, --[no-]help', 'Show the most common flags.'],
+    ['      --help-long', 'Show this help.'],
+    ...Object.entries(flags).map(([key, flag]) => [`      ${signature(key, flag)}`, helpText(flag)] as const),
     ['      --[no-]version', 'Show the version.'],
   ];
-  return [`usage: ${usage}`, '', '', 'Flags:', ...rows.flatMap(([left, help]) => paragraph(left, help)), ''].join('\n');
+  return [
+    formatExamples([`${name} --config.file=alertmanager.yml`]),
+    '',
+    `usage: ${name} [<flags>]`,
+    '',
+    'Flags:',
+    ...rows.flatMap(([left, help]) => paragraph(left, help)),
+    '',
+  ].join('\n');
 }
 
 /** Formats a flag with its default, such as `--data.retention=120h`. */
@@ -37,16 +47,4 @@ function paragraph(left: string, help: string): readonly string[] {
   if (left.length + 2 > HELP_COLUMN) return [left, ...lines.map((line) => margin + line)];
   const [first = '', ...rest] = lines;
   return [left.padEnd(HELP_COLUMN) + first, ...rest.map((line) => margin + line)];
-}
-
-function wrapText(help: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of help.split(' ')) {
-    if (line !== '' && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  return line === '' ? lines : [...lines, line];
 }

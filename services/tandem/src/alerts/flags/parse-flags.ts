@@ -10,10 +10,12 @@ export interface ParsedFlags<Table extends FlagTable> {
   readonly prefixed: readonly string[];
 }
 
+type Question = 'help' | 'help-long' | 'version';
+
 /** Like in kingpin, `help` and `version` take precedence over invalid values but not over unknown flags. */
 export type FlagsOutcome<Table extends FlagTable> =
   | { readonly kind: 'parsed'; readonly flags: ParsedFlags<Table> }
-  | { readonly kind: 'help' | 'version' }
+  | { readonly kind: Question }
   /** The error is one short line, such as `unknown long flag '--x'`. */
   | { readonly kind: 'refused'; readonly error: string };
 
@@ -49,10 +51,10 @@ export function defaultValues<Table extends FlagTable>(flags: Table): FlagValues
   return Object.fromEntries(values) as FlagValues<Table>;
 }
 
-const INFO_FLAGS: ReadonlyMap<string, 'help' | 'version'> = new Map([
+const INFO_FLAGS: ReadonlyMap<string, Question> = new Map([
   ['help', 'help'],
   ['no-help', 'help'],
-  ['help-long', 'help'],
+  ['help-long', 'help-long'],
   ['version', 'version'],
   ['no-version', 'version'],
 ]);
@@ -60,7 +62,7 @@ const INFO_FLAGS: ReadonlyMap<string, 'help' | 'version'> = new Map([
 class FlagsReader {
   readonly texts = new Map<string, string[]>();
   readonly prefixed: string[] = [];
-  asked: 'help' | 'version' | undefined;
+  asked: Question | undefined;
   readonly #remaining: string[];
   readonly #syntax: FlagSyntax<FlagTable>;
 
