@@ -16,6 +16,7 @@ export const SECTIONS: Readonly<Record<keyof TandemConfig, string>> = {
   rollup: 'recording rules, stream aggregation and /federate',
   forward: 'the targets that receive the stream',
   alerts: 'the Alertmanager replacement',
+  console: 'how the web console reaches the alerts service',
 };
 
 const SOURCES =

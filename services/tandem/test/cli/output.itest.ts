@@ -16,14 +16,14 @@ async function run(...args: readonly string[]): Promise<{ readonly code: number 
 test('-o table is the default, and -o json is --json, also among configuration flags', async () => {
   const command = ['partition-of', '--stream.partitions', '7', 'prod'];
   const [plain, json] = [await run(...command), await run(...command, '--json')];
-  expect(json.output).toContain('"cluster": "prod"');
+  expect(json.output).toContain('"key": "anonymous/prod"');
   expect(await run(...command, '-o', 'table')).toEqual(plain);
   expect(await run(...command.toSpliced(3, 0, '-o=json'))).toEqual(json);
   expect(await run(...command, '--output=json', '--json')).toEqual(json);
 });
 
 test.each([
-  [['partition-of', 'no'], 'cluster: "no"'],
+  [['partition-of', 'a: b'], 'key: "anonymous/a: b"'],
   [['check', 'rules', 'rules.yml'], 'file: rules.yml'],
   [['check', 'stream-aggregation', 'aggregation.yml'], 'file: aggregation.yml'],
 ])('-o yaml prints the data of --json for %j', async (args, line) => {
