@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { formatShortHelp } from './alerts/flags/short-help.ts';
 import { addBackfillCommand } from './backfill/cli.ts';
 import { addCheckCommands } from './check/cli.ts';
+import { addCompletionCommand } from './cli/completion-command.ts';
 import { addHelpCommand } from './cli/help-command.ts';
 import { addOutputOptions } from './cli/output-option.ts';
 import { TandemCommand } from './cli/tandem-command.ts';
@@ -105,6 +106,7 @@ export function createProgram(finish: Finish): Command {
       const { demo } = await import('./demo/command.ts');
       finish(await demo());
     });
+  addCompletionCommand(program);
   addHelpCommand(program);
   addOutputOptions(program);
   return program;

@@ -3,7 +3,7 @@ import { parseGoDuration } from '@tandem/alertmanager/config';
 
 interface FlagText {
   readonly help: string;
-  /** Shown in `--help` if there is no default. It defaults to the upper-case flag name. */
+  /** Shown in `--help-long` if there is no default. It defaults to the upper-case flag name. */
   readonly placeholder?: string;
   /** The reason why this Alertmanager flag has no effect in Tandem. */
   readonly ignored?: string;
@@ -12,8 +12,10 @@ interface FlagText {
 export interface Flag<Value> extends FlagText {
   /** A switch takes no value and has a `--no-` form. A list may be repeated. */
   readonly kind: 'value' | 'list' | 'switch';
-  /** The default as it is shown in `--help`. */
+  /** The default as it is shown in `--help-long`. */
   readonly fallback: string | undefined;
+  /** The values that the flag accepts, if they can be listed. */
+  readonly choices?: readonly string[];
   /** The parsed default. */
   readonly initial: Value;
   /** Parses the arguments in command-line order. A switch receives `true` or `false`. */
@@ -83,7 +85,7 @@ export function word<const Word extends string>(
     const match = words.find((candidate) => candidate === last(args).toLowerCase());
     return match === undefined ? failure(`unrecognized ${description} ${last(args)}`) : success(match);
   };
-  return { ...about, kind: 'value', initial: about.fallback, read };
+  return { ...about, kind: 'value', choices: words, initial: about.fallback, read };
 }
 
 function last(args: readonly string[]): string {
