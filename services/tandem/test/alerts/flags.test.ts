@@ -125,8 +125,8 @@ describe('flags of tandem alerts', () => {
   });
 
   test('are described in the help, which marks the ignored flags', () => {
-    const help = formatFlagHelp('tandem alerts [<flags>]', ALERT_FLAGS);
-    expect(help).toMatch(/^usage: tandem alerts \[<flags>\]\n/u);
+    const help = formatFlagHelp('tandem alerts', ALERT_FLAGS);
+    expect(help).toMatch(/^usage: tandem alerts \[<flags>\]\n/mu);
     expect(help).toContain('--web.listen-address=:9093 ...');
     expect(help).toContain('--[no-]log.silences');
     expect(help).toContain('--cluster.listen-address=0.0.0.0:9094');
