@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { SeriesInput } from '@tandem/remote-write';
 import { delay, Random, testSeed } from '@tandem/testing';
 
+import { spanAt } from '../src/engine/parts/spans.ts';
 import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, START_MS } from './pipeline.ts';
 
 const HOUR = 60 * MINUTE;
@@ -148,4 +149,51 @@ describe('windows that are kept in the log', () => {
     const unchanged = new Map(recorded.filter(([key]) => !key.includes('added')));
     expect(differences(unchanged, (await run(HOUR)).recorded(), 0).slice(0, 9)).toEqual([]);
   });
+
+  test('have all samples if the only group runs every few days', async () => {
+    const pipeline = new Pipeline(countOver('7d', '4d'));
+    try {
+      await pipeline.startInstance();
+      await scrapeHours(pipeline, 9 * 24);
+    } finally {
+      await pipeline.endAll();
+    }
+    const results = [...pipeline.recorded()].map(([key, [value]]) => [Number.parseInt(key, 10) / 60, value] as const);
+    expect(results.length).toBeGreaterThan(1);
+    expect(results).toEqual(results.map(([hours]) => [hours, Math.min(Math.floor(hours), 7 * 24)]));
+  });
+
+  test('keep a summary as long as its samples after a window has been shortened', async () => {
+    const pipeline = new Pipeline(countOver('7d', '1h'));
+    try {
+      await pipeline.startInstance();
+      await scrapeHours(pipeline, 4);
+      await pipeline.endInstance('stopped');
+      pipeline.change(countOver('2h', '1h'));
+      await pipeline.startInstance();
+      await scrapeHours(pipeline, 12);
+    } finally {
+      await pipeline.endAll();
+    }
+    const keys = pipeline.storage
+      .partition('window-index', 0)
+      .records.flatMap(({ key, value }) => (key === null || value === null ? [] : [new TextDecoder().decode(key)]));
+    // The old rule wrote these samples, and the new one their summary. If that expired, each seal would write it again.
+    const keyAt = (level: number): string => `source/0/0/rollup/${level}/${spanAt(level, START_MS + 2 * HOUR).fromMs}`;
+    expect(keys).toEqual(expect.arrayContaining([keyAt(0), keyAt(1)]));
+  });
 });
+
+function countOver(range: string, interval: string): unknown {
+  return { groups: [{ name: 'g', interval, rules: [{ record: 'samples', expr: `count_over_time(up[${range}])` }] }] };
+}
+
+async function scrapeHours(pipeline: Pipeline, hours: number): Promise<void> {
+  for (let hour = 0; hour < hours; hour++) {
+    pipeline.nowMs += HOUR;
+    const samples = [{ timestampMs: pipeline.nowMs, value: 1 }];
+    await pipeline.write(0, [{ labels: [{ name: '__name__', value: 'up' }], samples }]);
+    for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, pipeline.nowMs);
+  }
+  await pipeline.untilRecorded(pipeline.nowMs);
+}

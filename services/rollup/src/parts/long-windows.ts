@@ -1,13 +1,10 @@
-import { sampleSpansOf, sealedUntil, spansOf, TOP_LEVEL, UNSEALED_MS } from '../engine/parts/spans.ts';
+import { sampleSpansOf, sealedUntil, spanAt, spansOf, TOP_LEVEL, UNSEALED_MS } from '../engine/parts/spans.ts';
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../engine/plan/program.ts';
 import type { TenantWindows } from '../engine/source/tenant-windows.ts';
 import { type Author, type PartIndex, SERVICE_WRITER } from './part-index.ts';
 import { PartStore, type PartStoreOptions } from './part-store.ts';
 import type { SeriesLayout } from './series-owner.ts';
-
-/** After a start or an outage, spans this far back are checked for samples that are not in a part yet. */
-const MAX_UNSEALED_MS = 2 * 86_400_000;
 
 /** Whether any rule needs the topics `windows` and `window-index`. */
 export function hasLongWindows(groups: readonly PlannedGroup[]): boolean {
@@ -79,7 +76,9 @@ export class LongWindows {
     const { longReachMs } = windows;
     await this.#options.index.refresh(this.#options.signal);
     if (longReachMs > 0) {
-      const fromMs = Math.max(windows.sealedMs, this.#store.writtenUntilMs, toMs - MAX_UNSEALED_MS);
+      // A sample may have any timestamp, so those that no window reaches must not count.
+      const firstMs = Math.min(toMs, Math.max(windows.oldestSampleMs - 1, oldestMs - longReachMs));
+      const fromMs = Math.max(windows.sealedMs, this.#store.writtenUntilMs, spanAt(0, firstMs).fromMs);
       for (const span of spansOf({ fromMs, toMs }, 0)) await this.#store.write(span, windows.chunks(span), longReachMs);
       await this.#store.summarise(toMs, longReachMs);
     }

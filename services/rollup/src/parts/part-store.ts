@@ -82,17 +82,22 @@ export class PartStore {
   async summarise(untilMs: number, keepMs: number): Promise<void> {
     const own = this.#ownParts(0);
     for (let level = 1; level <= TOP_LEVEL; level++) {
-      const newestBySpan = new Map<number, number>();
-      for (const { fromMs, sequence } of own) {
-        const start = spanAt(level, fromMs).fromMs;
-        newestBySpan.set(start, Math.max(sequence, newestBySpan.get(start) ?? 0));
+      const bySpan = new Map<number, Pick<IndexedPart, 'sequence' | 'keepMs'>>();
+      for (const part of own) {
+        const start = spanAt(level, part.fromMs).fromMs;
+        const known = bySpan.get(start) ?? { sequence: 0, keepMs };
+        // A summary that expired before its samples would be written again and again.
+        bySpan.set(start, {
+          sequence: Math.max(known.sequence, part.sequence),
+          keepMs: Math.max(known.keepMs, part.keepMs),
+        });
       }
-      for (const [fromMs, sequence] of newestBySpan) {
+      for (const [fromMs, samples] of bySpan) {
         const span = spanAt(level, fromMs);
-        if (span.toMs > untilMs || this.#isSummarised(span, { ...this.#options.author, sequence })) continue;
+        if (span.toMs > untilMs || this.#isSummarised(span, { ...this.#options.author, ...samples })) continue;
         const summariser = new PartSummariser();
         await this.readRange(span, level - 1, (series, from) => summariser.add(series, from));
-        await this.write(span, summariser.series(), keepMs, true);
+        await this.write(span, summariser.series(), samples.keepMs, true);
       }
     }
   }

@@ -79,6 +79,13 @@ export class SourceStage {
     return this.#selectedBy.length - this.#free.length - this.#closed.size;
   }
 
+  /** The time of the oldest sample that a long window selects (Unix ms), or ∞. */
+  get oldestSampleMs(): number {
+    let oldestMs = Infinity;
+    for (const series of this.#named.keys()) oldestMs = Math.min(oldestMs, this.#store.oldestMs(series));
+    return oldestMs;
+  }
+
   /** Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first. */
   find(high: number, low: number): number | undefined {
     return this.#ids.get(high, low);
@@ -140,7 +147,6 @@ export class SourceStage {
   *chunks(tenant: string, range: TimeRange): Generator<PartSeries, void, void> {
     const [writer, window] = [new ByteWriter(), createWindow()];
     for (const [series, { high, low, name }] of this.#named) {
-      // A first start asks for two days of spans, of which nearly all are empty.
       if (this.#store.oldestMs(series) > range.toMs) continue;
       clearWindow(window);
       this.#store.read(series, range, window);

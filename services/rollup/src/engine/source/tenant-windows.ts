@@ -46,6 +46,11 @@ export class TenantWindows {
     return [...this.#stages.values()].reduce((sum, stage) => sum + stage.series, 0);
   }
 
+  /** The time of the oldest sample in memory that a long window selects (Unix ms), or ∞. */
+  get oldestSampleMs(): number {
+    return [...this.#stages.values()].reduce((oldestMs, stage) => Math.min(oldestMs, stage.oldestSampleMs), Infinity);
+  }
+
   get stages(): ReadonlyMap<string, SourceStage> {
     return this.#stages;
   }
