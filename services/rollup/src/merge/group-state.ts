@@ -78,14 +78,18 @@ export class GroupState {
     const isNew = this.isNew(timeMs);
     // The history has moved on since, so the last output of its readers is read back instead.
     if (!isNew && (timeMs < this.#last.timeMs || this.planned.historyLeaves.length > 0)) return [];
-    const allTenants = new Set([...tenants.keys(), ...this.#series.tenants]);
+    const inHistory = this.planned.historyLeaves.length > 0 ? (history?.windows.stages.keys() ?? []) : [];
+    const allTenants = new Set([...tenants.keys(), ...this.#series.tenants, ...inHistory]);
     const results = [...allTenants].map((tenant) =>
       this.#evaluateFor(tenant, timeMs, tenants.get(tenant), isNew ? history : undefined),
     );
     if (!isNew) return [];
     this.#last.timeMs = timeMs;
     this.#hasBegun = true;
-    return results;
+    return results.filter(
+      ({ tenant, outcomes, steps, elements, ended }) =>
+        tenants.has(tenant) || steps.length + elements.length + ended.length > 0 || outcomes.some(({ ok }) => !ok),
+    );
   }
 
   /** Retires the group and returns each tenant's last series. */
@@ -93,7 +97,7 @@ export class GroupState {
     return this.#series.tenants.map((tenant) => ({ tenant, ended: this.#series.replace(tenant, 0, []) }));
   }
 
-  /** @param partials `undefined` for an inactive tenant, whose series all go stale, including constants */
+  /** @param partials `undefined` for an inactive tenant, whose constants go stale too */
   #evaluateFor(
     tenant: string,
     timeMs: number,
@@ -104,14 +108,13 @@ export class GroupState {
     const isNow = !this.isNew(timeMs);
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(tenant, rule), isNow });
     const context = { timeMs, isHome: this.#isHome, history: history?.of(tenant), lastOf };
-    const { outcomes, steps } = partials === undefined ? NOTHING : evaluateRules(planned, partials, context);
+    const isInactive = partials === undefined;
+    const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), { ...context, isInactive });
     const elements = outcomes.flatMap((outcome) => (outcome.ok ? outcome.elements : []));
     const ended = isEvaluation(planned, timeMs) ? this.#series.replace(tenant, planned.rules.length, outcomes) : [];
     return { tenant, outcomes, steps, elements, ended };
   }
 }
-
-const NOTHING: TickOutcome = { outcomes: [], steps: [] };
 
 /** Series with their last values, by label key. */
 export type SeriesByKey = ReadonlyMap<string, Element>;
@@ -146,7 +149,7 @@ export class RecordedSeries {
   }
 
   /**
-   * Stores the new outcomes. An empty list means that the tenant is inactive.
+   * Stores the new outcomes. An empty list ends all series.
    *
    * @returns the series that no rule records any more
    */

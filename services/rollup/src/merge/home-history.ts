@@ -1,9 +1,10 @@
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
-import { isBody, isSubquerySteps } from '@tandem/records';
+import { HEADER, isBody, isSubquerySteps } from '@tandem/records';
 
 import { HOME_PARTITION } from '../engine/merge/merge-stage.ts';
 import { RecordedHistory } from '../engine/merge/recorded-history.ts';
 import { dueRules, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { UNSELECTED } from '../engine/source/source-stage.ts';
 import type { LongWindows } from '../parts/long-windows.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
@@ -73,11 +74,29 @@ export class HomeHistory {
     const { rollups: topic, partials } = settings.topics;
     const lastMs = this.#newestMs === -Infinity ? timeMs : Math.min(timeMs, this.#newestMs);
     const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
-    const all = Array.from({ length: await log.partitions(partials) }, (_, partition) => partition);
-    for (const partition of [...all.filter((other) => other !== HOME_PARTITION), HOME_PARTITION]) {
-      const from = await log.offsetAt(topic, partition, fromMs);
-      await readToBarrier(log, { topic, partition, signal }, from, (record) => this.#load(history, record));
+    const read = async (partition: number, onRecord: (record: LogRecord) => void): Promise<void> => {
+      await readToBarrier(log, { topic, partition, signal }, await log.offsetAt(topic, partition, fromMs), onRecord);
+    };
+    // A series may have moved between partitions more than once, and its samples must be added oldest first.
+    const elsewhere: LogRecord[] = [];
+    for (let partition = (await log.partitions(partials)) - 1; partition > HOME_PARTITION; partition--) {
+      await read(partition, (record) => {
+        if (this.#isSelected(history, record)) elsewhere.push(record);
+      });
     }
+    elsewhere.sort((a, b) => timeOf(b) - timeOf(a));
+    const loadUntil = (untilMs: number): void => {
+      for (let next = elsewhere.at(-1); next !== undefined && timeOf(next) <= untilMs; next = elsewhere.at(-1)) {
+        this.#load(history, next);
+        elsewhere.pop();
+      }
+    };
+    await read(HOME_PARTITION, (record) => {
+      // Other groups have their own query offset, so only the times of selected series are in order.
+      if (elsewhere.length > 0 && this.#isSelected(history, record)) loadUntil(timeOf(record));
+      this.#load(history, record);
+    });
+    loadUntil(Infinity);
     // An aborted read leaves the history incomplete.
     signal.throwIfAborted();
     return history;
@@ -89,6 +108,21 @@ export class HomeHistory {
     return Math.max(0, ...readers.map(({ group }) => group.intervalMs + group.queryOffsetMs));
   }
 
+  /** Whether the history keeps any series of a record. One that cannot be decoded counts, so that it is reported. */
+  #isSelected({ windows }: RecordedHistory, record: LogRecord): boolean {
+    if (!isRecorded(record)) return false;
+    let selected = 0;
+    const problem = readBody(record, this.#options.settings.maxDecodedBytes, ({ tenant }) => {
+      const reader = readerInto(windows.stageOf(tenant), { cluster: '', unreadable: ignore });
+      const series: typeof reader.series = (...identity) => {
+        if (reader.series(...identity) !== UNSELECTED) selected++;
+        return UNSELECTED;
+      };
+      return { series, sample: ignore, stale: ignore, histogram: ignore };
+    });
+    return selected > 0 || problem !== undefined;
+  }
+
   #load({ windows }: RecordedHistory, record: LogRecord): void {
     const { settings, unreadable } = this.#options;
     if (!isRecorded(record)) return;
@@ -97,6 +131,13 @@ export class HomeHistory {
     );
     if (problem !== undefined) unreadable(problem);
   }
+}
+
+const ignore = (): void => undefined;
+
+/** All samples of a record in `rollups` have the same time, Unix ms. */
+function timeOf({ headers }: LogRecord): number {
+  return Number(headers[HEADER.maxTimestamp]) || 0;
 }
 
 function isRecorded({ headers }: LogRecord): boolean {

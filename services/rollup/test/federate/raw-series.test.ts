@@ -5,7 +5,7 @@ import { FEDERATED_KIND, isBody, isFederated } from '@tandem/records';
 import { evaluateRules, type RuleOutcome } from '../../src/engine/merge/merge-stage.ts';
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import type { RuleGroup } from '../../src/engine/plan/rule.ts';
-import { SourceStage } from '../../src/engine/source/source-stage.ts';
+import { SourceStage, UNSELECTED } from '../../src/engine/source/source-stage.ts';
 import { encodeRecorded } from '../../src/records/rollups.ts';
 
 const LIMIT = 2;
@@ -45,6 +45,21 @@ describe('raw series for /federate', () => {
 
   test('are all dropped if a selector exceeds its limit', () => {
     expect(select(LIMIT + 1)).toEqual({ ok: false, problem: 'exceeded limit of 2 with 3 series' });
+  });
+
+  test('leave out recorded series, so that the rules stay where they are', () => {
+    const sum = groupOf('sum by (job) (up)');
+    const rules = { ...sum, file: 'rules', limit: 0, rules: sum.rules.map((rule) => ({ ...rule, record: 'up:sum' })) };
+    const plan = (...groups: readonly RuleGroup[]) => planGroups(groups, { maxWindowMs: 600_000 }).groups;
+    const [recording, raw] = plan(rules, groupOf('{job="node"}'));
+    expect([recording?.id, raw?.historyLeaves]).toEqual([plan(rules)[0]?.id, []]);
+    expect(raw?.leaves.map(({ aggregation }) => aggregation)).toEqual([undefined]);
+    const source = new SourceStage(raw?.leaves ?? []);
+    const isSelected = (metric: string, id: number): boolean => {
+      const labels = Object.entries({ __name__: metric, job: 'node' }).map(([name, value]) => ({ name, value }));
+      return source.open(id, id, labels) !== UNSELECTED;
+    };
+    expect(['up', 'up:sum'].map(isSelected)).toEqual([true, false]);
   });
 
   test('are not forwarded', () => {

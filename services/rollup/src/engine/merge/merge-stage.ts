@@ -32,12 +32,15 @@ interface EvaluationContext {
   readonly timeMs: number;
   /** Whether this is the home partition, which handles results without labels. */
   readonly isHome: boolean;
+  /** Whether no source has had recent samples of the tenant. Only rules that still find recorded series run then. */
+  readonly isInactive?: boolean;
   /** The history that rules read and add to. Only the home partition has one. */
   readonly history?: TenantHistory | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
 }
 
+const NO_RESULTS: RuleOutcome = { ok: true, elements: [] };
 const NOTHING_RECORDED: LastRecorded = { series: new Map(), isNow: false };
 
 /**
@@ -55,14 +58,14 @@ export function evaluateRules(
   const outcomes: RuleOutcome[] = [];
   const steps: TickOutcome['steps'][number][] = [];
   for (const [index, rule] of planned.rules.entries()) {
-    for (const subquery of dueSubqueries(rule, timeMs)) {
+    for (const subquery of dueSubqueries(rule, timeMs).filter((due) => runs(due, context))) {
       const outcome = evaluateRule(subquery, inputs, 0);
       if (outcome.ok) history?.add(timeMs, outcome.elements);
       steps.push({ of: rule, outcome });
     }
     if (!withRules) continue;
     const last = lastOf?.(index) ?? NOTHING_RECORDED;
-    const outcome = evaluateRule(rule, { ...inputs, last }, planned.group.limit);
+    const outcome = runs(rule, context) ? evaluateRule(rule, { ...inputs, last }, planned.group.limit) : NO_RESULTS;
     // A failed rule records nothing, not even stale markers, so its series stay as they were.
     if (outcome.ok && rule.isInHistory === true) {
       history?.add(timeMs, outcome.elements, endedSeries(last, outcome.elements, planned.rules.slice(index + 1)));
@@ -70,6 +73,12 @@ export function evaluateRules(
     outcomes.push(outcome);
   }
   return { outcomes, steps };
+}
+
+function runs({ outlastsInput, historyLeaves = [] }: PlannedRule, context: EvaluationContext): boolean {
+  const { isInactive, history, timeMs } = context;
+  if (isInactive !== true) return true;
+  return outlastsInput === true && historyLeaves.some((leaf) => (history?.evaluate(leaf, timeMs).length ?? 0) > 0);
 }
 
 function evaluateRule({ rule, program }: PlannedRule, inputs: Inputs, limit: number): RuleOutcome {
@@ -105,7 +114,8 @@ function inputsOf({ leaves }: PlannedGroup, partials: PartialsByLeaf, context: E
     merged.set(leaf.id, elements);
     return elements;
   };
-  const historyOf = (leaf: Leaf): readonly Element[] => singleSeries(history?.evaluate(leaf, timeMs) ?? []);
+  const historyOf: Inputs['historyOf'] = (leaf, streamLeaf) =>
+    mergePartials(leaf, [...(streamLeaf ? partialsOf(streamLeaf) : []), ...(history?.evaluate(leaf, timeMs) ?? [])]);
   return { timeMs, isHome, elementsOf, historyOf, partialsOf, last: NOTHING_RECORDED };
 }
 

@@ -20,12 +20,11 @@ export function compileLeaf(expression: Expression, scope: Scope): VectorProgram
   if (program === undefined || selector === undefined) return undefined;
   refuseAggregated(program, body, scope);
   const reading = scope.graph.readingOf(selector);
-  if (reading.sources.length > 0) {
-    return reading.fromHistory && aggregation === undefined ? fromHistory(program, body, reading, scope) : undefined;
-  }
   // Series of several metrics may collide once their names are dropped, which only the merge stage can notice.
   if (aggregation !== undefined && program.nameless && program.metric === undefined) return undefined;
-  const leaf = addStreamLeaf(program, expression, scope);
+  if (reading.fromHistory) return fromHistory(program, expression, reading, scope);
+  if (!reading.fromStream) return undefined;
+  const leaf = addStreamLeaf(withoutRecorded(program, reading, scope), expression, scope);
   return ({ elementsOf }) => elementsOf(leaf);
 }
 
@@ -39,27 +38,38 @@ function refuseAggregated({ metric }: SeriesProgram, at: Expression, { isAggrega
 }
 
 function addStreamLeaf(program: SeriesProgram, expression: Expression, scope: Scope): Leaf {
-  const leaf = leafOf(program, expression, scope, ASSUMED_SCRAPE_INTERVAL_MS);
-  if (!isMergeable(expression)) return add(scope.dependencies.leaves, leaf);
-  const aggregation = { operator: expression.operator, by: groupingFilter(expression.grouping) };
-  return add(scope.dependencies.leaves, { ...leaf, aggregation });
+  return add(scope.dependencies.leaves, leafOf(program, expression, scope, ASSUMED_SCRAPE_INTERVAL_MS));
 }
 
 /** Compiles a leaf over recorded series. If the stream has a series with the same labels, that one counts. */
-function fromHistory(program: SeriesProgram, expression: Expression, reading: Reading, scope: Scope): VectorProgram {
+function fromHistory(
+  program: SeriesProgram,
+  expression: Expression,
+  reading: Reading,
+  scope: Scope,
+): VectorProgram | undefined {
   const { sources, fromStream } = reading;
   const metrics = new Set(sources.map(({ rule }) => rule.record));
+  // If no series can be on both sides, the sources aggregate theirs instead of sending every one.
+  const isDisjoint = fromStream && ![...metrics].some((metric) => scope.graph.isAlsoStreamed(metric));
+  if (isMergeable(expression) && !isDisjoint) return undefined;
   const leaf = leafOf(withNames(program, '=~', metrics), expression, scope, shortestInterval(reading));
   const relabel = isSubqueryMetric(program.metric ?? '') && { relabel: restoreName };
   const recordedLeaf = add(scope.dependencies.historyLeaves, { ...leaf, ...relabel });
   if (!fromStream) return ({ historyOf }) => historyOf(recordedLeaf);
-  const onlyRecorded = new Set([...metrics].filter((metric) => !scope.graph.isAlsoStreamed(metric)));
-  const streamLeaf = addStreamLeaf(withNames(program, '!~', onlyRecorded), expression, scope);
+  const streamLeaf = addStreamLeaf(withoutRecorded(program, reading, scope), expression, scope);
+  if (isMergeable(expression)) return ({ historyOf }) => historyOf(recordedLeaf, streamLeaf);
   return ({ elementsOf, historyOf }) => {
     const streamed = elementsOf(streamLeaf);
     const keys = new Set(streamed.map(({ labels }) => labelsKey(labels)));
     return [...streamed, ...historyOf(recordedLeaf).filter(({ labels }) => !keys.has(labelsKey(labels)))];
   };
+}
+
+/** Series that replicas send under a recorded name are ignored. */
+function withoutRecorded(program: SeriesProgram, { sources }: Reading, { graph }: Scope): SeriesProgram {
+  const metrics = sources.map(({ rule }) => rule.record).filter((metric) => !graph.isAlsoStreamed(metric));
+  return withNames(program, '!~', new Set(metrics));
 }
 
 function shortestInterval({ sources }: Reading): number {
@@ -82,7 +92,10 @@ function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sa
   const text = node.rule.text.slice(expression.span.from, expression.span.to);
   const names = program.matchers.filter(({ name }) => name === METRIC_NAME).map(({ value }) => value);
   const id = JSON.stringify([text, partitionBy.mode, partitionBy.labels, names, long]);
-  return { id, program, partitionBy, ...(long && { long }) };
+  const aggregation = isMergeable(expression) && {
+    aggregation: { operator: expression.operator, by: groupingFilter(expression.grouping) },
+  };
+  return { id, program, partitionBy, ...(long && { long }), ...aggregation };
 }
 
 function add(leaves: Map<string, Leaf>, leaf: Leaf): Leaf {

@@ -56,7 +56,8 @@ function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: R
   let subqueries: PlannedSubquery[] = [];
   for (const { node, program, leaves, historyLeaves } of compiled) {
     const reads = { leaves: [...leaves.values()], historyLeaves: [...historyLeaves.values()] };
-    const common = { program, ...reads, isInHistory: graph.isInHistory(node) };
+    const outlastsInput = historyLeaves.size > 0 && !graph.isInCycle(node);
+    const common = { program, ...reads, isInHistory: graph.isInHistory(node), outlastsInput };
     if ('stepMs' in node.rule) subqueries.push({ ...common, rule: node.rule, stepMs: node.rule.stepMs });
     else {
       rules.push({ ...common, rule: node.written, subqueries });

@@ -13,6 +13,8 @@ export interface PlannedRule {
   readonly historyLeaves?: readonly Leaf[];
   /** Whether its output goes into the history, because rules read it from there. */
   readonly isInHistory?: boolean;
+  /** Whether it goes on for an inactive tenant while it finds series in the history. A cycle would never end. */
+  readonly outlastsInput?: boolean;
   /** Its subqueries, inner ones first. */
   readonly subqueries?: readonly PlannedSubquery[];
 }

@@ -15,8 +15,8 @@ export interface Inputs {
   readonly isHome: boolean;
   /** Returns a leaf's merged result. */
   readonly elementsOf: (leaf: Leaf) => readonly Element[];
-  /** Evaluates a leaf over the recorded series. */
-  readonly historyOf: (leaf: Leaf) => readonly Element[];
+  /** Evaluates a leaf over the recorded series, merged with the same leaf over other series of the stream if given. */
+  readonly historyOf: (leaf: Leaf, streamLeaf?: Leaf) => readonly Element[];
   /** Returns a leaf's unmerged partials. */
   readonly partialsOf: (leaf: Leaf) => readonly GroupPartial[];
   readonly last: LastRecorded;

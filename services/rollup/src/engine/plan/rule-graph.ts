@@ -20,7 +20,7 @@ export interface RuleNode {
 export interface Reading {
   /** The rules whose output it may select. */
   readonly sources: readonly RuleNode[];
-  /** Whether it reads them from the history. Otherwise their expressions are inlined. */
+  /** Whether it reads them from the history. Otherwise they are inlined, or left out if it reads the stream. */
   readonly fromHistory: boolean;
   /** Whether it also selects series of the stream. */
   readonly fromStream: boolean;
@@ -67,9 +67,20 @@ export class RuleGraph {
     return this.#inHistory.has(node) || this.#readsHistory.has(node);
   }
 
+  /** Whether a rule reads its own output, directly or through other rules. */
+  isInCycle(node: RuleNode): boolean {
+    const read = new Set(this.#readBy(node));
+    for (const source of read) for (const next of this.#readBy(source)) read.add(next);
+    return read.has(node);
+  }
+
   /** Whether series of this name are taken from the stream even though a rule records it. */
   isAlsoStreamed(metric: string): boolean {
     return this.#alsoStreamed.has(metric);
+  }
+
+  #readBy({ rule }: RuleNode): readonly RuleNode[] {
+    return collectSelectors(rule.expression).flatMap((selector) => this.readingOf(selector).sources);
   }
 
   #readsOnlyItself(node: RuleNode): boolean {
@@ -94,7 +105,10 @@ export class RuleGraph {
     const metric = metricOf(selector);
     const fromStream = metric === undefined || this.#alsoStreamed.has(metric);
     const isInstant = selector.rangeMs === undefined && (selector.offsetMs ?? 0) === 0;
-    const fromHistory = fromStream || !isInstant || !sources.every((source) => this.#canInline(source, reader));
+    // `/federate` serves recorded series anyway, so a selector of raw series for it need not move their rules.
+    const isOnlyRaw = metric === undefined && reader.rule.record === '';
+    const fromHistory =
+      !isOnlyRaw && (fromStream || !isInstant || !sources.every((source) => this.#canInline(source, reader)));
     this.#readings.set(selector, { sources, fromHistory, fromStream });
     if (!fromHistory) return;
     this.#readsHistory.add(reader);
