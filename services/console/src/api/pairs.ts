@@ -1,4 +1,4 @@
-import type { Finding, Health } from './common.ts';
+import type { Action, Finding, Health, View } from './common.ts';
 
 export interface PairName {
   readonly tenant: string;
@@ -7,7 +7,7 @@ export interface PairName {
 
 export interface Replica {
   readonly name: string;
-  /** A standby is `gone` if it has been silent for the failover timeout while the cluster was heard. */
+  /** A standby is `gone` if it has been silent for the failover timeout, or if its whole cluster is silent. */
   readonly role: 'elected' | 'standby' | 'gone';
   readonly heardAtMs: number;
   /** The delay from its newest sample to the log, or null if it sent no samples. */
@@ -46,5 +46,115 @@ export interface Pair extends PairName {
   readonly fill: { readonly standby: string; readonly targets: number } | null;
 }
 
-export type PairsViews = Record<never, never>;
-export type PairsActions = Record<never, never>;
+export const PAIRS_PER_PAGE = 50;
+
+export interface PairList {
+  readonly counts: { readonly clusters: number; readonly replicas: number; readonly failoversIn24h: number };
+  /** The number of clusters with each verdict, before any filter. The verdict `ok` means that there is no finding. */
+  readonly verdicts: readonly { readonly verdict: string; readonly health: Health; readonly count: number }[];
+  /** The findings that belong to no cluster. */
+  readonly strays: readonly Finding[];
+  readonly matching: number;
+  /** Counts from 1. It is the last page if the one asked for does not exist. */
+  readonly page: number;
+  /** Problems come first. */
+  readonly pairs: readonly Pair[];
+}
+
+export interface PairElection {
+  readonly epoch: number;
+  readonly atMs: number;
+  readonly replica: string;
+  /** As in the `elections` topic. */
+  readonly reason: string;
+  readonly detail: string | null;
+  readonly previous: string | null;
+  readonly previousHeardAtMs: number | null;
+}
+
+export interface PairDetail {
+  readonly pair: Pair;
+  /** Those of the last 24 hours, oldest first. */
+  readonly elections: readonly PairElection[];
+  /** Whether there were too many to keep them all. */
+  readonly isCutShort: boolean;
+}
+
+/** What became of a replica's samples. Those caught up or filled also count as dropped, which they were at first. */
+export interface ReplicaLedger {
+  readonly replica: string;
+  readonly received: number;
+  readonly emitted: number;
+  readonly caughtUp: number;
+  readonly filled: number;
+  readonly dropped: readonly { readonly reason: string; readonly samples: number }[];
+}
+
+/** What dedup did to join the samples of two replicas. */
+export interface Seam {
+  readonly epoch: number;
+  readonly caughtUp: number;
+  readonly held: number;
+  readonly markers: number;
+  /** 0 if no series crossed the seam. */
+  readonly widestSeamMs: number;
+}
+
+export interface PairCommand {
+  readonly id: string;
+  readonly atMs: number;
+  readonly command: string;
+  readonly replica: string | null;
+  readonly by: string;
+  readonly why: string;
+  /** As in the `commands` topic. */
+  readonly outcome: string | null;
+  readonly epoch: number | null;
+}
+
+export const RANGES_MS = { '15m': 900_000, '1h': 3_600_000, '6h': 21_600_000, '24h': 86_400_000 } as const;
+export type Range = keyof typeof RANGES_MS;
+
+export interface PairHistory {
+  readonly ledger: readonly ReplicaLedger[];
+  readonly seams: readonly Seam[];
+  /** The newest hundred, oldest first. */
+  readonly commands: readonly PairCommand[];
+}
+
+export interface SampleFate {
+  readonly timeMs: number;
+  readonly value: string;
+  /** Null for a sample that dedup made itself. */
+  readonly replica: string | null;
+  readonly isEmitted: boolean;
+  readonly reason: string;
+}
+
+export interface SampleExplanation {
+  readonly series: string;
+  readonly conclusion: string;
+  /** Sorted by time. Of very many, those nearest to the time asked for. */
+  readonly samples: readonly SampleFate[];
+  readonly notes: readonly string[];
+}
+
+export interface PairOrder extends PairName {
+  readonly command: 'failover' | 'pin' | 'release';
+  /** Required except for `release`. */
+  readonly replica?: string;
+  readonly why: string;
+}
+
+type Named<Name extends string> = Readonly<Record<Name, string | undefined>>;
+
+export interface PairsViews {
+  readonly pairs: View<PairList, Named<'q' | 'verdict' | 'page'>>;
+  readonly pair: View<PairDetail, Named<keyof PairName>>;
+  readonly pairHistory: View<PairHistory, Named<keyof PairName | 'range'>>;
+  readonly explainSample: View<SampleExplanation, Named<keyof PairName | 'series' | 'time' | 'window'>>;
+}
+
+export interface PairsActions {
+  readonly steerPair: Action<PairOrder, { readonly outcome: string }>;
+}

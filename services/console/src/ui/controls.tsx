@@ -37,7 +37,9 @@ export function Filter({ name, label, placeholder }: FilterProps): JSX.Element {
       placeholder={placeholder}
       spellcheck={false}
       value={useAddress().query.get(name) ?? ''}
-      onInput={({ currentTarget: { value } }) => setQuery({ [name]: value === '' ? undefined : value })}
+      onInput={({ currentTarget: { value } }) =>
+        setQuery({ [name]: value === '' ? undefined : value, page: undefined })
+      }
     />
   );
 }
@@ -48,12 +50,14 @@ interface ConfirmProps {
   readonly title: string;
   /** Runs the action with the dialog's fields. The dialog stays open if it fails. */
   readonly run: (fields: FormData) => Promise<Loaded<unknown>>;
+  /** Disables the button, and says why. */
+  readonly whyNot?: string | undefined;
   /** What will happen, and any fields. */
   readonly children: ComponentChildren;
 }
 
 /** A button for an action, which asks before it runs. It is disabled for users who may only read. */
-export function Confirm({ verb, title, run, children }: ConfirmProps): JSX.Element {
+export function Confirm({ verb, title, run, whyNot, children }: ConfirmProps): JSX.Element {
   const [dialog, id, maySteer] = [useRef<HTMLDialogElement>(null), useId(), useMaySteer()];
   const [{ isRunning, error }, setState] = useState<{ isRunning: boolean; error?: string | undefined }>({
     isRunning: false,
@@ -72,7 +76,12 @@ export function Confirm({ verb, title, run, children }: ConfirmProps): JSX.Eleme
   };
   return (
     <>
-      <button type="button" disabled={!maySteer} title={maySteer ? undefined : 'You may only read.'} onClick={open}>
+      <button
+        type="button"
+        disabled={!maySteer || whyNot !== undefined}
+        title={maySteer ? whyNot : 'You may only read.'}
+        onClick={open}
+      >
         {verb}
       </button>
       <dialog ref={dialog} aria-labelledby={id}>

@@ -17,8 +17,8 @@ import { CommandExit } from '../common/command-exit.ts';
 import { durationFlag } from '../common/flags.ts';
 import { formatJson } from '../common/output.ts';
 import { type OperandSpec, takeOperands } from '../config/command-line.ts';
-import { withExistingLog } from '../log/existing-log.ts';
-import { type ClusterName, findCluster } from './cluster-name.ts';
+import { type HaTopics, withExistingLog } from '../log/existing-log.ts';
+import { type ClusterName, type ClusterQuery, findCluster } from './cluster-name.ts';
 import { operatorName } from './operator-name.ts';
 import { locateCluster, readClusters } from './read-clusters.ts';
 
@@ -30,7 +30,7 @@ export interface HaCommandFlags {
   readonly json?: boolean;
 }
 
-const DEFAULT_TIMEOUT_MS = 15_000;
+export const COMMAND_TIMEOUT_MS = 15_000;
 
 const OUTCOME_TEXTS: Readonly<Record<string, string>> = {
   elected: 'is elected',
@@ -50,18 +50,33 @@ export async function haCommand(
 ): Promise<number> {
   const { operands, argv } = takeOperands(args, operandsOf(command));
   const [cluster = '', replica] = operands;
-  const timeoutMs = durationFlag('--timeout', flags.timeout, '15s') ?? DEFAULT_TIMEOUT_MS;
-  const result = await withExistingLog(argv, async (log, topics) => {
-    const { clusters } = await readClusters(log, topics.clusters);
-    const name = findCluster(clusters, { tenant: flags.tenant, cluster });
-    const { why = '', force = false } = flags;
-    const by = operatorName();
-    const spread = locateCluster(clusters, name).of === 'heartbeats';
-    const request = { ...name, spread, command, replica, by, why, force, nowMs: Date.now(), timeoutMs };
-    return submitCommand(log, topics, request);
-  });
+  const timeoutMs = durationFlag('--timeout', flags.timeout, '15s') ?? COMMAND_TIMEOUT_MS;
+  const { tenant, why = '', force = false } = flags;
+  const order = { tenant, cluster, command, replica, by: operatorName(), why, force, timeoutMs };
+  const result = await withExistingLog(argv, (log, topics) =>
+    steerCluster(log, topics, { ...order, forceHint: 'use --force to override', nowMs: Date.now() }),
+  );
   console.log(flags.json === true ? formatJson(commandJson(result)) : formatOutcome(result));
-  return REFUSED.has(result.outcome ?? '') ? EXIT_CODES.failed : EXIT_CODES.clean;
+  return isRefused(result) ? EXIT_CODES.failed : EXIT_CODES.clean;
+}
+
+/**
+ * Sends an operator's command to dedup, and returns it with its outcome.
+ *
+ * @throws {CommandExit} if the cluster is unknown, the replica was not seen recently or the wait times out
+ */
+export async function steerCluster(
+  log: CommandLog,
+  topics: HaTopics,
+  order: ClusterQuery & Omit<CommandRequest, 'tenant' | 'spread'>,
+): Promise<Command> {
+  const { clusters } = await readClusters(log, topics.clusters);
+  const name = findCluster(clusters, order);
+  return submitCommand(log, topics, { ...order, ...name, spread: locateCluster(clusters, name).of === 'heartbeats' });
+}
+
+export function isRefused({ outcome }: Pick<Command, 'outcome'>): boolean {
+  return REFUSED.has(outcome ?? '');
 }
 
 function operandsOf(command: CommandRequest['command']): readonly OperandSpec[] {
@@ -74,7 +89,7 @@ function operandsOf(command: CommandRequest['command']): readonly OperandSpec[] 
   ];
 }
 
-function formatOutcome({ cluster, replica, outcome, epoch }: Command): string {
+export function formatOutcome({ cluster, replica, outcome, epoch }: Command): string {
   const words = OUTCOME_TEXTS[outcome ?? ''] ?? outcome ?? '';
   const subject =
     replica === null || REFUSED.has(outcome ?? '') || outcome === 'unchanged' ? '' : `replica ${replica} `;
@@ -109,6 +124,8 @@ interface CommandRequest extends ClusterName {
   readonly nowMs: number;
   /** Skips the check that the replica was seen recently. */
   readonly force: boolean;
+  /** Tells the user how to skip that check. */
+  readonly forceHint: string;
   /** The longest wait for the outcome. */
   readonly timeoutMs: number;
   /** Commands for a spread cluster go to `heartbeats`, where its elections are decided. */
@@ -164,7 +181,7 @@ function createCommand({ tenant, cluster, command, replica, by, why, nowMs }: Co
 async function requireRecentlySeen(
   log: CommandLog,
   source: { readonly topic: string; readonly partition: number },
-  { tenant, cluster, replica, nowMs }: CommandRequest,
+  { tenant, cluster, replica, nowMs, forceHint }: CommandRequest,
 ): Promise<void> {
   const seen = await replicasSeenSince(log, source, {
     id: clusterId(tenant, cluster),
@@ -175,7 +192,7 @@ async function requireRecentlySeen(
   const hint = others.length === 0 ? '' : ` (seen: ${others.join(', ')})`;
   throw new CommandExit(
     EXIT_CODES.failed,
-    `replica ${JSON.stringify(replica)} was not seen in the last ${SEEN_WITHIN_MS / 1000} s${hint}; use --force to override`,
+    `replica ${JSON.stringify(replica)} was not seen in the last ${SEEN_WITHIN_MS / 1000} s${hint}; ${forceHint}`,
   );
 }
 

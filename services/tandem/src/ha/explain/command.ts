@@ -8,6 +8,7 @@ import { durationFlag } from '../../common/flags.ts';
 import { printable, printReport, type Report, unreadableNote } from '../../common/output.ts';
 import { formatSeries, type Matchers, parseSelector } from '../../common/series-selector.ts';
 import { takeOperands } from '../../config/command-line.ts';
+import type { TandemConfig } from '../../config/schema.ts';
 import { dedupSettings } from '../../config/service-settings.ts';
 import { type HaLog, type HaTopics, withExistingLog } from '../../log/existing-log.ts';
 import type { ClusterName } from '../cluster-name.ts';
@@ -47,11 +48,9 @@ export async function haExplain(args: readonly string[], flags: HaExplainFlags):
   // A sample is appended after its timestamp, so the search must cover at least the window.
   const appendedMs = Math.max(searchMs, windowMs);
   const query = { tenant, cluster, json, matchers: selector.matchers, timeMs, windowMs, searchMs: appendedMs };
-  const report = await withExistingLog(argv, (log, topics, config) => {
-    const { group, seamWindowMs, maxDecodedBytes } = dedupSettings(config);
-    const labelsOf = labelsOfTenants(config.dedup);
-    return explainSeries(log, topics, query, { labelsOf, group, seamWindowMs, maxDecodedBytes });
-  });
+  const report = await withExistingLog(argv, (log, topics, config) =>
+    explainSeries(log, topics, query, explainSettings(config)),
+  );
   printReport(report);
   return 0;
 }
@@ -74,6 +73,22 @@ interface ExplainSettings {
   readonly maxDecodedBytes: number;
 }
 
+export function explainSettings(config: TandemConfig): ExplainSettings {
+  const { group, seamWindowMs, maxDecodedBytes } = dedupSettings(config);
+  return { labelsOf: labelsOfTenants(config.dedup), group, seamWindowMs, maxDecodedBytes };
+}
+
+/** Formats the result of {@link findExplanation}. */
+export async function explainSeries(
+  log: HaLog,
+  topics: HaTopics,
+  query: ExplainQuery,
+  settings: ExplainSettings,
+): Promise<Report> {
+  const { explanation, notes } = await findExplanation(log, topics, query, settings);
+  return { text: query.json ? explanationJson(explanation) : explanationText(explanation), notes };
+}
+
 const MAX_LISTED = 20;
 
 /**
@@ -83,13 +98,13 @@ const MAX_LISTED = 20;
  * @throws {CommandExit} 1 if the cluster is unknown, 2 if the matchers are ambiguous
  * @throws {LogError} `unknown-topic`
  */
-export async function explainSeries(
+export async function findExplanation(
   log: HaLog,
   topics: HaTopics,
-  query: ExplainQuery,
+  query: Omit<ExplainQuery, 'json'>,
   settings: ExplainSettings,
-): Promise<Report> {
-  const { matchers, timeMs, windowMs, json } = query;
+): Promise<{ readonly explanation: Explanation; readonly notes: readonly string[] }> {
+  const { matchers, timeMs, windowMs } = query;
   const state = await readClusters(log, topics.clusters);
   const name = findSeriesCluster(state.clusters, query, settings.labelsOf);
   // Elections are read first, so that their barriers are among the records read from `samples`.
@@ -129,7 +144,7 @@ export async function explainSeries(
     ...undecodableNote(topics.samples, read.unreadable.samples),
     ...undecodableNote(topics.deduped, read.unreadable.deduped),
   ];
-  return { text: json ? explanationJson(explanation) : explanationText(explanation), notes };
+  return { explanation, notes };
 }
 
 /** A partition of `samples` that may hold the series. */
@@ -165,7 +180,7 @@ async function searchLocations(
   });
 }
 
-interface SearchQuery extends ExplainQuery {
+interface SearchQuery extends Omit<ExplainQuery, 'json'> {
   readonly name: ClusterName;
   readonly location: SearchLocation;
   readonly settings: ExplainSettings;

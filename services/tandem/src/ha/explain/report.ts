@@ -82,7 +82,7 @@ function copiesTable(copies: readonly JudgedCopy[], partition: number): string {
   return formatTable(['TIME', 'VALUE', 'REPLICA', 'APPENDED', 'PARTITION/OFFSET', 'VERDICT'], rows);
 }
 
-const ORIGINS: Readonly<Record<Unmatched['origin'], string>> = {
+export const ORIGINS: Readonly<Record<Unmatched['origin'], string>> = {
   'made-at-seam': 'generated at the seam: the newly elected replica does not have the series',
   'made-in-fill': 'generated while its target was filled: neither replica has the series any more',
   'source-unread': 'its source record was not read: try a longer --search, unless retention has deleted it',

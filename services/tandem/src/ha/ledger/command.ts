@@ -78,14 +78,14 @@ export async function clusterLedger(reader: RecordReader, topics: HaTopics, quer
 }
 
 /** Sums the rows across epochs, and across minutes unless they are grouped by minute. */
-function sumRows(rows: readonly TallyRow[], by: LedgerBy): readonly TallyRow[] {
+export function sumRows(rows: readonly TallyRow[], by: LedgerBy): readonly TallyRow[] {
   const sum = new Tally();
   for (const row of rows) sum.addRow({ ...row, epoch: null, minuteMs: by === 'minute' ? row.minuteMs : 0 });
   return sum.rows.toSorted((a, b) => a.minuteMs - b.minuteMs || compareText(a.replica ?? '', b.replica ?? ''));
 }
 
 /** A seam's counts are in the rows of the epoch that it starts. */
-function switchesOf(elections: readonly Election[], rows: readonly TallyRow[]): readonly LedgerSwitch[] {
+export function switchesOf(elections: readonly Election[], rows: readonly TallyRow[]): readonly LedgerSwitch[] {
   const switches = elections.filter(({ previousReplica }) => previousReplica !== null);
   return switches.map((election) => {
     const seamRows = rows.filter(({ epoch }) => epoch === election.epoch);

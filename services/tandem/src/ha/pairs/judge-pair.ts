@@ -19,8 +19,8 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
   const { tenant, cluster, replica: elected, electedAtMs, failoverTimeoutMs, fill } = state;
   const { recordedEveryMs, nowMs } = circumstances;
   const heardAtMs = state.heardAtMs ?? state.receivedAtMs;
-  const replicas = state.replicas.map((replica) => describeReplica(replica, state));
   const isSilent = nowMs - (heardAtMs ?? 0) > recordedEveryMs + quietLimitMs(state);
+  const replicas = state.replicas.map((replica) => describeReplica(replica, state, isSilent));
   const problems: readonly Problem[] =
     elected === null
       ? [{ kind: 'vacant' }]
@@ -47,9 +47,9 @@ function quietLimitMs({ failoverTimeoutMs, replicas }: ClusterState): number {
   return Math.max(failoverTimeoutMs ?? 0, ...replicas.map(({ usualStepMs }) => 2 * usualStepMs));
 }
 
-function describeReplica(status: ReplicaStatus, state: ClusterState): Replica {
+function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSilent: boolean): Replica {
   const { replica: name, lastRecordMs: heardAtMs, lagMs, score, completeness, targetsUp } = status;
-  const isGone = (state.heardAtMs ?? 0) - heardAtMs >= quietLimitMs(state);
+  const isGone = isClusterSilent || (state.heardAtMs ?? 0) - heardAtMs >= quietLimitMs(state);
   const standbyRole = isGone ? 'gone' : 'standby';
   return {
     name,

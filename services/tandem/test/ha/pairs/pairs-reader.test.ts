@@ -51,7 +51,8 @@ describe('the reader of pairs', () => {
 
   it('calls a cluster silent only once its next record is late, given its scrape interval', async () => {
     expect(verdicts(await read([pair()], NOW + 50_000))).toEqual([]);
-    expect(verdicts(await read([pair()], NOW + 50_001))).toEqual(['silent']);
+    const silent = await read([pair()], NOW + 50_001);
+    expect([verdicts(silent), silent.pairs[0]?.replicas[1]?.role]).toEqual([['silent'], 'gone']);
     const slow = ['a', 'b'].map((name) => replica(name, NOW, [60_000, 60_000, 60_000, 60_000]));
     expect(verdicts(await read([pair({ replicas: slow })], NOW + 80_000))).toEqual([]);
   });

@@ -1,0 +1,46 @@
+import type { JSX } from 'preact';
+
+import type { ReplicaLedger } from '../../api/pairs.ts';
+import { formatCount } from '../../format.ts';
+import { Empty } from '../../ui/page.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+
+const REASONS = new Map([
+  ['standby', 'another replica was elected'],
+  ['repeat', 'already emitted'],
+  ['out-of-order', 'older than the last of their series'],
+  ['seam', 'held back so that their series continues evenly'],
+  ['fill', 'held back while their target was filled'],
+  ['unelected', 'waiting for an election'],
+  ['too-many-clusters', 'lost, because the tenant is over dedup.max_clusters'],
+  ['too-many-replicas', 'lost, because the cluster is over dedup.max_replicas'],
+]);
+
+const COLUMNS: readonly Column<ReplicaLedger>[] = [
+  { name: 'Replica', cell: ({ replica }) => <strong>{replica}</strong> },
+  {
+    name: 'Dropped',
+    cell: ({ dropped }) =>
+      dropped.length === 0
+        ? 'none'
+        : dropped.map(({ reason, samples }) => (
+            <p key={reason}>
+              {formatCount(samples)} {reason} <small class="muted">{REASONS.get(reason)}</small>
+            </p>
+          )),
+  },
+  { name: 'Received', isNumeric: true, cell: ({ received }) => formatCount(received) },
+  { name: 'Emitted', isNumeric: true, cell: ({ emitted }) => formatCount(emitted) },
+  { name: 'Filled at seams', isNumeric: true, cell: ({ caughtUp }) => formatCount(caughtUp) },
+  { name: 'Filled for targets', isNumeric: true, cell: ({ filled }) => formatCount(filled) },
+];
+
+export function Ledger({ ledger }: { readonly ledger: readonly ReplicaLedger[] }): JSX.Element {
+  if (ledger.length === 0) return <Empty>No samples were counted in this range.</Empty>;
+  return (
+    <>
+      <Table label="Samples" columns={COLUMNS} rows={ledger} keyOf={({ replica }) => replica} />
+      <small class="muted">A filled sample was dropped at first and emitted later, so it counts as both.</small>
+    </>
+  );
+}

@@ -1,0 +1,159 @@
+import type { JSX } from 'preact';
+
+import { type Pair, type PairList, PAIRS_PER_PAGE } from '../../api/pairs.ts';
+import { formatCount, plural } from '../../format.ts';
+import { linkTo, useAddress } from '../../live/address.ts';
+import { useView } from '../../live/hooks.ts';
+import { Filter } from '../../ui/controls.tsx';
+import { Findings, RelativeTime } from '../../ui/figures.tsx';
+import { Card, Empty, Page, WhenLoaded } from '../../ui/page.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { Countdown, Freshness, Role, Verdicts } from './pair-status.tsx';
+
+type Choice = Readonly<Record<'q' | 'verdict' | 'page', string | undefined>>;
+
+export function PairListPage(): JSX.Element {
+  const { query } = useAddress();
+  const [q, verdict, page] = ['q', 'verdict', 'page'].map((name) => query.get(name) ?? undefined);
+  const choice = { q, verdict, page };
+  const filter = <Filter name="q" label="Filter the clusters" placeholder="Tenant, cluster or replica" />;
+  return (
+    <Page title="HA pairs" aside={filter}>
+      <WhenLoaded view={useView('pairs', choice)}>
+        {(list) => (
+          <>
+            {list.strays.length > 0 && (
+              <Card title="Outside the pairs">
+                <Findings findings={list.strays.map(({ link: _link, ...finding }) => finding)} />
+              </Card>
+            )}
+            {list.counts.clusters === 0 ? <NoClusters /> : <Clusters list={list} choice={choice} />}
+          </>
+        )}
+      </WhenLoaded>
+    </Page>
+  );
+}
+
+function NoClusters(): JSX.Element {
+  return (
+    <Empty>
+      No pair has sent samples yet. Point both servers at <code>/api/v1/write</code>, with the same external label{' '}
+      <code>cluster</code> and a different <code>__replica__</code>.
+    </Empty>
+  );
+}
+
+const COLUMNS: readonly Column<Pair>[] = [
+  {
+    name: 'Cluster',
+    cell: ({ tenant, cluster }) => (
+      <div class="pair-name">
+        <a href={linkTo(['pairs', tenant, cluster])}>{cluster}</a>
+        <small class="muted">{tenant}</small>
+      </div>
+    ),
+  },
+  {
+    name: 'Replicas',
+    cell: (pair) => (
+      <ul class="pair-replicas">
+        {pair.replicas.map((replica) => (
+          <li key={replica.name}>
+            <bdi>{replica.name}</bdi> <Role pair={pair} replica={replica} />
+          </li>
+        ))}
+      </ul>
+    ),
+  },
+  {
+    name: 'Last heard',
+    cell: ({ replicas, elected, heardAtMs }) => (
+      <RelativeTime timeMs={replicas.find(({ name }) => name === elected)?.heardAtMs ?? heardAtMs} />
+    ),
+  },
+  { name: 'Failovers, 24 h', isNumeric: true, cell: ({ failoversIn24h }) => formatCount(failoversIn24h) },
+  {
+    name: 'Verdict',
+    cell: (pair) => (
+      <div class="pair-verdict">
+        <Verdicts pair={pair} />
+        <Countdown pair={pair} />
+        {pair.findings[0] !== undefined && <small class="muted">{pair.findings[0].remedy}</small>}
+      </div>
+    ),
+  },
+];
+
+interface ListProps {
+  readonly list: PairList;
+  readonly choice: Choice;
+}
+
+function Clusters({ list, choice }: ListProps): JSX.Element {
+  const { clusters, replicas, failoversIn24h } = list.counts;
+  const summary = (
+    <span class="muted">
+      {plural(replicas, 'replica')} · {plural(failoversIn24h, 'failover')} in 24 h
+    </span>
+  );
+  return (
+    <Card title={plural(clusters, 'cluster')} aside={summary}>
+      <VerdictFilter list={list} choice={choice} />
+      {list.matching === 0 ? (
+        <Empty>
+          No cluster matches. <a href="#/pairs">Show all</a>
+        </Empty>
+      ) : (
+        <>
+          <div class="pair-table">
+            <Table label="Clusters" columns={COLUMNS} rows={list.pairs} keyOf={keyOf} />
+          </div>
+          <Pager list={list} choice={choice} />
+          <Freshness pairs={list.pairs} />
+        </>
+      )}
+    </Card>
+  );
+}
+
+function keyOf({ tenant, cluster }: Pair): string {
+  return JSON.stringify([tenant, cluster]);
+}
+
+function VerdictFilter({ list, choice }: ListProps): JSX.Element {
+  const all = { verdict: undefined, health: 'idle', count: list.counts.clusters };
+  return (
+    <nav class="verdict-filter" aria-label="Verdicts">
+      {[all, ...list.verdicts].map(({ verdict, health, count }) => (
+        <a
+          key={verdict ?? ''}
+          class={health}
+          href={linkTo(['pairs'], { q: choice.q, verdict })}
+          aria-current={verdict === choice.verdict ? 'true' : undefined}
+        >
+          {verdict ?? 'all'} <strong>{formatCount(count)}</strong>
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+function Pager({ list: { page, matching }, choice }: ListProps): JSX.Element | null {
+  if (matching <= PAIRS_PER_PAGE) return null;
+  const last = Math.min(matching, page * PAIRS_PER_PAGE);
+  const link = (name: string, to: number): JSX.Element => (
+    <a class="button" href={linkTo(['pairs'], { ...choice, page: String(to) })}>
+      {name}
+    </a>
+  );
+  return (
+    <nav class="row end" aria-label="Pages of clusters">
+      <span class="muted">
+        {formatCount((page - 1) * PAIRS_PER_PAGE + 1)}–{formatCount(last)} of {formatCount(matching)}
+      </span>
+      {page > 1 && link('Previous', page - 1)}
+      {last < matching && link('Next', page + 1)}
+    </nav>
+  );
+}

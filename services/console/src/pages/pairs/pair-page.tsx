@@ -1,0 +1,115 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+
+import { type Pair, type PairDetail, type PairName, type Range, RANGES_MS, type Replica } from '../../api/pairs.ts';
+import { formatSeconds, plural } from '../../format.ts';
+import { linkTo, useAddress } from '../../live/address.ts';
+import { useView } from '../../live/hooks.ts';
+import { Findings, RelativeTime } from '../../ui/figures.tsx';
+import { Card, Empty, Page, Tabs, WhenLoaded } from '../../ui/page.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { Events } from './events.tsx';
+import { Explain } from './explain.tsx';
+import { Ledger } from './ledger.tsx';
+import { Countdown, Freshness, Role, Verdicts } from './pair-status.tsx';
+import { Steering } from './steering.tsx';
+import { Timeline } from './timeline.tsx';
+
+export function PairPage({ tenant, cluster }: PairName): JSX.Element {
+  const view = useView('pair', { tenant, cluster });
+  const [outcome, setOutcome] = useState<{ readonly text: string }>();
+  const notice = useRef<HTMLParagraphElement>(null);
+  // The button that was used may now be disabled, so the focus moves on to what it did.
+  useEffect(() => notice.current?.focus(), [outcome]);
+  const steering = view.result && <Steering pair={view.result.pair} onDone={(text) => setOutcome({ text })} />;
+  return (
+    <>
+      <p class="muted">
+        <a href="#/pairs">HA pairs</a> / tenant <bdi>{tenant}</bdi>
+      </p>
+      <Page title={cluster} aside={steering}>
+        {outcome && (
+          <p ref={notice} class="notice ok" role="status" tabIndex={-1}>
+            {outcome.text}
+          </p>
+        )}
+        <WhenLoaded view={view}>
+          {(detail) => (
+            <>
+              <Replicas pair={detail.pair} />
+              <History detail={detail} />
+              <Explain tenant={tenant} cluster={cluster} />
+            </>
+          )}
+        </WhenLoaded>
+      </Page>
+    </>
+  );
+}
+
+function Replicas({ pair }: { readonly pair: Pair }): JSX.Element {
+  const { findings, fill, failoverTimeoutMs, electedAtMs } = pair;
+  const percent = (share: number): string => `${Math.round(share * 100)} %`;
+  const columns: readonly Column<Replica>[] = [
+    { name: 'Replica', cell: ({ name }) => <strong>{name}</strong> },
+    { name: 'Role', cell: (replica) => <Role pair={pair} replica={replica} /> },
+    { name: 'Last heard', cell: ({ heardAtMs }) => <RelativeTime timeMs={heardAtMs} /> },
+    { name: 'Lag', isNumeric: true, cell: ({ lagMs }) => formatLag(lagMs) },
+    { name: 'Samples', isNumeric: true, cell: ({ completeness }) => percent(completeness) },
+    { name: 'Targets up', isNumeric: true, cell: ({ targetsUp }) => percent(targetsUp) },
+    { name: 'Score', isNumeric: true, cell: ({ score }) => score.toFixed(2) },
+  ];
+  return (
+    <Card title="Replicas" aside={<Verdicts pair={pair} />}>
+      {findings.length > 0 && <Findings findings={findings.map(({ link: _link, ...finding }) => finding)} />}
+      <Countdown pair={pair} />
+      {fill && (
+        <p class="notice idle">
+          Filled from <bdi>{fill.standby}</bdi>: {plural(fill.targets, 'target')} that the elected replica cannot
+          scrape.
+        </p>
+      )}
+      {failoverTimeoutMs === null ? (
+        <Empty>The first replica to send again is elected.</Empty>
+      ) : (
+        <>
+          <Table label="Replicas" columns={columns} rows={pair.replicas} keyOf={({ name }) => name} />
+          <p>
+            <small class="muted">
+              The last election was <RelativeTime timeMs={electedAtMs} />, and the failover timeout is{' '}
+              {formatSeconds(failoverTimeoutMs / 1000)}.
+            </small>{' '}
+            <Freshness pairs={[pair]} />
+          </p>
+        </>
+      )}
+    </Card>
+  );
+}
+
+function formatLag(lagMs: number | null): string {
+  if (lagMs !== null && lagMs <= -1000) return `${formatSeconds(-lagMs / 1000)} ahead`;
+  return formatSeconds(lagMs === null ? null : lagMs / 1000);
+}
+
+const RANGES = Object.keys(RANGES_MS) as readonly Range[];
+
+function History({ detail }: { readonly detail: PairDetail }): JSX.Element {
+  const { path, query } = useAddress();
+  const range = RANGES.find((each) => each === query.get('range')) ?? '1h';
+  const history = useView('pairHistory', { tenant: detail.pair.tenant, cluster: detail.pair.cluster, range });
+  const tabs = RANGES.map((name) => {
+    return { name, link: linkTo(path, { ...Object.fromEntries(query), range: name }), isCurrent: name === range };
+  });
+  return (
+    <>
+      <Card title="Who was elected" aside={<Tabs label="Range" tabs={tabs} />}>
+        <Timeline detail={detail} rangeMs={RANGES_MS[range]} />
+        <Events detail={detail} history={history.result} rangeMs={RANGES_MS[range]} />
+      </Card>
+      <Card title={`Samples in the last ${range}`}>
+        <WhenLoaded view={history}>{({ ledger }) => <Ledger ledger={ledger} />}</WhenLoaded>
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,75 @@
+import type { PairName, SampleExplanation, SampleFate } from '@tandem/console/api/pairs';
+import { parseTime } from '@tandem/runtime/config';
+import { z } from 'zod';
+
+import { parseSelector } from '../../common/series-selector.ts';
+import { explainSettings, findExplanation } from '../../ha/explain/command.ts';
+import { conclusion, type Explanation } from '../../ha/explain/explanation.ts';
+import { ORIGINS } from '../../ha/explain/report.ts';
+import { formatValue } from '../../ha/explain/samples.ts';
+import { isEmitted, verdictText } from '../../ha/explain/verdict.ts';
+import { haTopics } from '../../log/existing-log.ts';
+import { type ConsoleContext, Refused } from '../context.ts';
+import { limitedLog } from './limited-log.ts';
+
+const QUERY = z.object({
+  series: z.string(),
+  time: z.string(),
+  /** Seconds. */
+  window: z.coerce.number().min(1).max(600).default(30),
+});
+
+/** The default of `tandem ha explain --search`. */
+const SEARCH_MS = 600_000;
+/** Each search decodes minutes of a cluster's samples. */
+const MAX_SEARCHES = 2;
+const MAX_SAMPLES = 500;
+
+type Explain = (name: PairName, query: URLSearchParams, signal: AbortSignal) => Promise<SampleExplanation>;
+
+/** Answers as `tandem ha explain` does. */
+export function sampleExplainer({ log, config, stopping }: ConsoleContext): Explain {
+  let searches = 0;
+  return async ({ tenant, cluster }, query, signal) => {
+    const { series, time, window } = QUERY.parse(Object.fromEntries(query));
+    const [selector, timeMs] = [parseSelector(series), parseTime(time.trim())];
+    if (!selector.ok) throw new Refused(400, `Cannot read the series: ${selector.problem}.`);
+    if (timeMs === undefined) throw new Refused(400, 'Cannot read the time: give it in RFC 3339 or in Unix seconds.');
+    if (searches >= MAX_SEARCHES) throw new Refused(503, 'Other searches are running. Try again in a moment.');
+    const question = {
+      tenant,
+      cluster,
+      matchers: selector.matchers,
+      timeMs,
+      windowMs: window * 1000,
+      searchMs: SEARCH_MS,
+    };
+    const [reader, topics] = [limitedLog(log, [signal, stopping]), haTopics(config().stream.kafka.topic_prefix)];
+    searches++;
+    try {
+      const { explanation, notes } = await findExplanation(reader, topics, question, explainSettings(config()));
+      const fates = fatesOf(explanation).toSorted((a, b) => Math.abs(a.timeMs - timeMs) - Math.abs(b.timeMs - timeMs));
+      return {
+        series: explanation.series,
+        conclusion: conclusion(explanation),
+        samples: fates.slice(0, MAX_SAMPLES).toSorted((a, b) => a.timeMs - b.timeMs),
+        notes: fates.length > MAX_SAMPLES ? [...notes, `Only the nearest ${MAX_SAMPLES} samples are listed.`] : notes,
+      };
+    } finally {
+      searches--;
+    }
+  };
+}
+
+function fatesOf({ copies, unmatched, partition }: Explanation): readonly SampleFate[] {
+  return [
+    ...copies.map((copy) => ({
+      ...{ timeMs: copy.timestampMs, value: formatValue(copy), replica: copy.replica },
+      ...{ isEmitted: isEmitted(copy.verdict), reason: verdictText(copy.verdict, partition) },
+    })),
+    ...unmatched.map((output) => ({
+      ...{ timeMs: output.timestampMs, value: formatValue(output), isEmitted: true, reason: ORIGINS[output.origin] },
+      replica: output.origin.startsWith('made-') ? null : output.replica,
+    })),
+  ];
+}

@@ -1,0 +1,52 @@
+import type { Health } from '@tandem/console/api/common';
+import { type Pair, type PairList, PAIRS_PER_PAGE } from '@tandem/console/api/pairs';
+import { z } from 'zod';
+
+import type { PairsSnapshot } from '../../ha/pairs/pairs-reader.ts';
+
+const QUERY = z.object({
+  q: z.string().default(''),
+  verdict: z.string().optional(),
+  page: z.coerce.number().int().min(1).default(1),
+});
+
+const RANKS: Readonly<Record<Health, number>> = { failing: 0, warning: 2, idle: 3, ok: 4 };
+
+/** Returns a page of the clusters that have the verdict, and every word of `q` in a tenant, cluster or replica name. */
+export function listPairs(
+  { pairs, counts, strays }: Pick<PairsSnapshot, 'pairs' | 'counts' | 'strays'>,
+  query: URLSearchParams,
+): PairList {
+  const { q, verdict, page: wanted } = QUERY.parse(Object.fromEntries(query));
+  const words = q.toLowerCase().split(/\s+/u).filter(Boolean);
+  const matching = pairs
+    .filter((pair) => verdict === undefined || verdictsOf(pair).has(verdict))
+    .filter((pair) => words.every((word) => namesOf(pair).includes(word)))
+    .toSorted((a, b) => rankOf(a) - rankOf(b));
+  const page = Math.min(wanted, Math.max(1, Math.ceil(matching.length / PAIRS_PER_PAGE)));
+  const shown = matching.slice((page - 1) * PAIRS_PER_PAGE, page * PAIRS_PER_PAGE);
+  return { counts, strays, verdicts: countVerdicts(pairs), matching: matching.length, page, pairs: shown };
+}
+
+/** A failover that is about to happen comes before other warnings. */
+function rankOf({ health, failoverAtMs }: Pair): number {
+  return RANKS[health] - Number(failoverAtMs !== null);
+}
+
+function namesOf({ tenant, cluster, replicas }: Pair): string {
+  return [`${tenant}/${cluster}`, ...replicas.map(({ name }) => name)].join(' ').toLowerCase();
+}
+
+function verdictsOf({ findings }: Pair): ReadonlyMap<string, Health> {
+  return new Map(findings.length === 0 ? [['ok', 'ok']] : findings.map(({ verdict, health }) => [verdict, health]));
+}
+
+function countVerdicts(pairs: readonly Pair[]): PairList['verdicts'] {
+  const counts = new Map<string, PairList['verdicts'][number]>();
+  for (const [verdict, health] of pairs.flatMap((pair) => [...verdictsOf(pair)])) {
+    counts.set(verdict, { verdict, health, count: (counts.get(verdict)?.count ?? 0) + 1 });
+  }
+  return [...counts.values()].toSorted(
+    (a, b) => RANKS[a.health] - RANKS[b.health] || a.verdict.localeCompare(b.verdict),
+  );
+}

@@ -1,0 +1,69 @@
+import { describe, expect, it } from '@jest/globals';
+import { partitionOf } from '@tandem/log';
+import { clusterKey, commandRecord } from '@tandem/records';
+
+import { loadConfig } from '../../src/config/load.ts';
+import type { Caller, ConsoleContext } from '../../src/console/context.ts';
+import { pairsHandlers } from '../../src/console/pairs/handlers.ts';
+import { limitedLog } from '../../src/console/pairs/limited-log.ts';
+import { clusterOutput, emptyLog, T0, TOPICS } from '../ha/ha-log.ts';
+
+const { signal } = new AbortController();
+const CALLER: Caller = { user: 'oncall', maySteer: true, request: { headers: {}, remoteAddress: '127.0.0.1', signal } };
+
+/** Has 120 clusters, of which `c110` is pinned and `c119` is silent. */
+async function stage() {
+  const log = await emptyLog();
+  await log.append(
+    Array.from({ length: 120 }, (_, index) => {
+      const cluster = `c${String(index).padStart(3, '0')}`;
+      return clusterOutput({ cluster, pinned: index === 110, heardAtMs: index === 119 ? 0 : T0 });
+    }),
+  );
+  const { config } = loadConfig([]);
+  const context = { log, config: () => config, now: () => T0, stopping: signal } as unknown as ConsoleContext;
+  const { views, actions } = pairsHandlers(context);
+  return { log, views, actions, list: async (query: string) => views.pairs(new URLSearchParams(query), CALLER) };
+}
+
+describe('the server of the page of HA pairs', () => {
+  it('lists problems first, a page at a time', async () => {
+    const { list } = await stage();
+    const { pairs, verdicts } = await list('');
+    expect([pairs.length, ...pairs.slice(0, 3).map(({ cluster }) => cluster)]).toEqual([50, 'c119', 'c110', 'c000']);
+    expect(verdicts.map(({ verdict, count }) => `${verdict} ${count}`)).toEqual(['silent 1', 'pinned 1', 'ok 118']);
+    expect(await list('page=9')).toMatchObject({ page: 3, pairs: { length: 20 } });
+    expect(await list('q=T/+C11&verdict=ok')).toMatchObject({ matching: 8 });
+    await expect(list('page=0')).rejects.toThrow('page');
+  });
+
+  it('refuses a range that it does not offer', async () => {
+    const query = new URLSearchParams('tenant=t&cluster=c000&range=30d');
+    await expect((await stage()).views.pairHistory(query, CALLER)).rejects.toThrow('range');
+  });
+
+  it('records a command in the name of the caller', async () => {
+    const { log, actions } = await stage();
+    const partition = partitionOf(clusterKey('t', 'c110'), 4);
+    const answer = actions.steerPair({ tenant: 't', cluster: 'c110', command: 'release', why: ' done ' }, CALLER);
+    const sent = [];
+    for await (const { records } of log.read({ topic: TOPICS.samples, partition, from: 0 })) {
+      sent.push(
+        ...records.map((record) => commandRecord.decode(record)).flatMap((each) => (each.ok ? each.value : [])),
+      );
+      break;
+    }
+    expect(sent).toMatchObject([{ by: 'oncall@127.0.0.1 (console)', why: 'done' }]);
+    const outcomes = sent.map((command) => commandRecord.encode({ ...command, outcome: 'released' }));
+    await log.append(outcomes.map((outcome) => ({ topic: TOPICS.commands, partition, key: null, ...outcome })));
+    expect(await answer).toEqual({ outcome: 'cluster c110: released: automatic elections resume' });
+  });
+
+  it('fails a cancelled read instead of answering from a part of the records', async () => {
+    const cancel = new AbortController();
+    const read = limitedLog(await emptyLog(), [cancel.signal]).read({ topic: TOPICS.samples, partition: 0, from: 0 });
+    const next = read[Symbol.asyncIterator]().next();
+    cancel.abort();
+    await expect(next).rejects.toThrow('cancelled');
+  });
+});
