@@ -23,8 +23,8 @@ WORKDIR /etc/tandem
 ENV TANDEM_STORAGE_PATH=/var/lib/tandem
 USER 65532:65532
 VOLUME /var/lib/tandem
-# up, ingest, dedup, rollup, forward, alerts
-EXPOSE 9460 9461 9462 9463 9464 9093
+# up, ingest, dedup, rollup, forward, console, alerts
+EXPOSE 9460 9461 9462 9463 9464 9465 9093
 HEALTHCHECK --interval=15s --timeout=10s --start-period=60s CMD ["node", "/usr/local/lib/healthcheck.mjs"]
 ENTRYPOINT ["tandem"]
 CMD ["up"]

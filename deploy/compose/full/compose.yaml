@@ -85,6 +85,11 @@ services:
     command: [forward]
     ports: ['127.0.0.1:9464:9464']
 
+  console:
+    <<: *tandem
+    command: [console]
+    ports: ['127.0.0.1:9465:9465']
+
   alerts-1:
     <<: *tandem
     command: [alerts, --cluster.peer-name=alerts-1, '--web.external-url=http://localhost:9093']

@@ -15,7 +15,8 @@ alerting:
 scrape_configs:
   - job_name: tandem
     static_configs:
-      - targets: ['ingest:9461', 'dedup:9462', 'rollup:9463', 'forward:9464', 'alerts-1:9093', 'alerts-2:9093']
+      - targets: ['ingest:9461', 'dedup:9462', 'rollup:9463', 'forward:9464', 'console:9465']
+      - targets: ['alerts-1:9093', 'alerts-2:9093']
   - job_name: prometheus
     static_configs:
       - targets: ['prometheus-a:9090', 'prometheus-b:9090']

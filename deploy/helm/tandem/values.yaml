@@ -99,6 +99,11 @@ alerts:
   replicas: 2
   pod: {}
 
+# Runs unless config.console.mode is disabled.
+console:
+  replicas: 1
+  pod: {}
+
 # Autoscaling on lag.
 keda:
   # The URL of a Prometheus that scrapes this release.
@@ -153,6 +158,8 @@ networkPolicy:
   enabled: false
   # Peers that may reach ingest, rollup and alerts, or the single pod. The default is the release's namespace.
   clients: [{ podSelector: {} }]
+  # Peers that may reach the console, such as an ingress controller. kubectl port-forward needs no entry.
+  viewers: []
   # Peers that may reach every pod, to scrape it.
   scrapers: [{ podSelector: {} }]
   # If there are any rules, pods can reach only these destinations and DNS.

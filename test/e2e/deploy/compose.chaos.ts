@@ -185,7 +185,7 @@ describeWith('the Compose services, run as processes', () => {
       );
       const topics = await prepareTandem(project, 'topics');
       await outputOf([TANDEM, ...topics.args], topics.options);
-      const services = ['ingest', 'dedup', 'rollup', 'forward', 'alerts-1', 'alerts-2'];
+      const services = ['ingest', 'dedup', 'rollup', 'forward', 'console', 'alerts-1', 'alerts-2'];
       await Promise.all(services.map((name) => startTandem(project, name)));
       await expectFailover(project, 'dedup', services.length);
       await expectOneAlert(project, 'alerts-1', 'alerts-2');

@@ -78,6 +78,7 @@ describeWith('the image, with a read-only root', () => {
     ['dedup', 9462],
     ['rollup', 9463],
     ['forward', 9464],
+    ['console', 9465],
     ['alerts', 9093],
   ])('"%s" listens on port %i, is healthy, and stops on SIGTERM', async (command, port) => {
     await cp(join(ROOT, 'deploy/compose/common'), join(image.root, 'etc/tandem'), { recursive: true });

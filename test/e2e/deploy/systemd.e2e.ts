@@ -83,6 +83,7 @@ describeWith('the systemd units', () => {
   test.each([
     ['tandem.service', 'up'],
     ['tandem@.service', 'alerts'],
+    ['tandem@.service', 'console'],
   ])('%s starts, reloads and stops "%s" within its sandbox rules', async (file, instance) => {
     const unit = settingsOf(file);
     const words = (name: string) => unit[name]?.split(' ') ?? [];

@@ -46,8 +46,9 @@ labels: {{- merge (include "tandem.labels" $root | fromYaml) (last . | default d
   {{- end -}}
   {{- if ($config.forward).targets }}{{ $commands = append $commands "forward" }}{{ end -}}
   {{- if ($config.alerts).config_file }}{{ $commands = append $commands "alerts" }}{{ end -}}
+  {{- if ne (dig "console" "mode" "" $config | toString) "disabled" }}{{ $commands = append $commands "console" }}{{ end -}}
 {{- end -}}
-{{- $ports := dict "up" 9460 "ingest" 9461 "dedup" 9462 "rollup" 9463 "forward" 9464 "alerts" 9093 -}}
+{{- $ports := dict "up" 9460 "ingest" 9461 "dedup" 9462 "rollup" 9463 "forward" 9464 "console" 9465 "alerts" 9093 -}}
 {{- $fullname := include "tandem.fullname" . -}}
 {{- $components := list -}}
 {{- range $commands -}}
@@ -59,6 +60,7 @@ labels: {{- merge (include "tandem.labels" $root | fromYaml) (last . | default d
     "selector" (set (include "tandem.selector" $ | fromYaml) "app.kubernetes.io/component" .)
     "stateful" (has . (list "up" "alerts"))
     "hasClients" (has . (list "up" "ingest" "rollup" "alerts"))
+    "hasViewers" (has . (list "up" "console"))
     "partitioned" (has . (list "dedup" "rollup" "forward"))
     "replicas" $own.replicas
     "autoscaling" ($own.autoscaling | default dict)

@@ -59,7 +59,7 @@ spec:
         - name: http
           containerPort: {{ $component.port }}
       {{- include "tandem.probes" $values | trim | nindent 6 }}
-      {{- if and (eq $values.mode "split") $component.hasClients }}
+      {{- if and (eq $values.mode "split") (or $component.hasClients $component.hasViewers) }}
       # Keep serving until the Service has stopped sending requests here.
       lifecycle:
         preStop:

@@ -1,6 +1,9 @@
 {{- $policy := .Values.networkPolicy }}
 {{- if $policy.enabled }}
-{{- range include "tandem.components" . | fromJsonArray }}
+{{- $components := include "tandem.components" . | fromJsonArray }}
+{{- $byCommand := dict }}
+{{- range $components }}{{ $_ := set $byCommand .command . }}{{ end }}
+{{- range $components }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -9,20 +12,31 @@ spec:
   podSelector:
     matchLabels: {{- toYaml .selector | nindent 6 }}
   policyTypes: [Ingress{{ if $policy.egress }}, Egress{{ end }}]
-  {{- $peers := concat $policy.scrapers (.hasClients | ternary $policy.clients list) | uniq }}
+  {{- $peers := concat $policy.scrapers (.hasClients | ternary $policy.clients list) }}
+  {{- if .hasViewers }}{{ $peers = concat $peers ($policy.viewers | default list) }}{{ end }}
+  {{- if and (eq .command "alerts") $byCommand.console }}
+  {{- $peers = append $peers (dict "podSelector" (dict "matchLabels" $byCommand.console.selector)) }}
+  {{- end }}
   {{- /* A rule without peers would admit everyone. */}}
   {{- if $peers }}
   ingress:
-    - from: {{- toYaml $peers | nindent 8 }}
+    - from: {{- uniq $peers | toYaml | nindent 8 }}
       ports:
         - { protocol: TCP, port: {{ .port }} }
   {{- end }}
-  {{- with $policy.egress }}
+  {{- if $policy.egress }}
   egress:
     - ports:
         - { protocol: UDP, port: 53 }
         - { protocol: TCP, port: 53 }
-    {{- toYaml . | nindent 4 }}
+    {{- if and (eq .command "console") $byCommand.alerts }}
+    - to:
+        - podSelector:
+            matchLabels: {{- toYaml $byCommand.alerts.selector | nindent 14 }}
+      ports:
+        - { protocol: TCP, port: {{ $byCommand.alerts.port }} }
+    {{- end }}
+    {{- toYaml $policy.egress | nindent 4 }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -24,8 +24,8 @@
     {{- fail "mode split needs config.lease.driver: redis, because pods cannot share the embedded leases" -}}
   {{- end -}}
 {{- else -}}
-  {{- range list "ingest" "dedup" "rollup" "forward" "alerts" -}}
-    {{- $own := get $.Values . -}}
+  {{- range list "ingest" "dedup" "rollup" "forward" "alerts" "console" -}}
+    {{- $own := get $.Values . | default dict -}}
     {{- if ($own.autoscaling).enabled }}{{ fail (printf "%s.autoscaling needs mode: split" .) }}{{ end -}}
     {{- if $own.pod }}{{ fail (printf "%s.pod needs mode: split; use pod instead" .) }}{{ end -}}
   {{- end -}}

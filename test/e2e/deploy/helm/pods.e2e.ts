@@ -111,7 +111,7 @@ describeSplit('the pods of the Helm chart in mode split', () => {
   let manifests: Manifest[];
   let store: PrometheusPeer;
   let webhook: Webhook;
-  let ingest: LocalPod, dedup: LocalPod, rollup: LocalPod, forward: LocalPod;
+  let ingest: LocalPod, dedup: LocalPod, rollup: LocalPod, forward: LocalPod, consolePod: LocalPod;
   let alerts: [LocalPod, LocalPod];
 
   beforeAll(async () => {
@@ -158,11 +158,12 @@ describeSplit('the pods of the Helm chart in mode split', () => {
     manifests = [...(await render({ example: 'split', values })), existingSecret];
 
     // As in a first installation, all pods create the topics at once.
-    [ingest, dedup, rollup, forward, ...alerts] = await settleAll([
+    [ingest, dedup, rollup, forward, consolePod, ...alerts] = await settleAll([
       start(manifests, 'tandem-ingest'),
       start(manifests, 'tandem-dedup'),
       start(manifests, 'tandem-rollup'),
       start(manifests, 'tandem-forward'),
+      start(manifests, 'tandem-console'),
       start(manifests, 'tandem-alerts', 0),
       start(manifests, 'tandem-alerts', 1),
     ]);
@@ -214,6 +215,12 @@ describeSplit('the pods of the Helm chart in mode split', () => {
     }
     const [delivery] = await webhook.waitForDeliveries('Down', 1);
     expect(delivery?.alerts.map(({ labels }) => labels)).toEqual([{ alertname: 'Down', prometheus: PAIR }]);
+  });
+
+  test('show the pair in the console', async () => {
+    await untilPasses('the pair to be listed', async () => {
+      expect(JSON.stringify(await getJson(`${consolePod.url}/api/v1/console/views/pairs`))).toContain(PAIR);
+    });
   });
 
   test('apply the web and log settings to alerts too', async () => {

@@ -15,6 +15,10 @@ const describeWith = await requires(helm, kubernetesSchemas);
 const ON = { enabled: true };
 const CLIENT = { ipBlock: { cidr: '192.0.2.0/24' } };
 const SCRAPER = { podSelector: { matchLabels: { app: 'prometheus' } } };
+const VIEWER = { namespaceSelector: { matchLabels: { team: 'ingress' } } };
+const podsOf = (component: string) => ({
+  podSelector: { matchLabels: { 'app.kubernetes.io/name': 'tandem', 'app.kubernetes.io/component': component } },
+});
 const RULES = readFileSync(join(ROOT, 'deploy/prometheus/tandem.rules.yml'), 'utf8');
 
 const EVERYTHING = {
@@ -43,7 +47,13 @@ const EVERYTHING = {
   podDisruptionBudget: { maxUnavailable: '25%' },
   serviceMonitor: { ...ON, labels: { release: 'stack' }, endpoint: { scheme: 'https' } },
   prometheusRule: { file: RULES },
-  networkPolicy: { ...ON, clients: [CLIENT], scrapers: [SCRAPER], egress: [{ ports: [{ port: 9092 }] }] },
+  networkPolicy: {
+    ...ON,
+    clients: [CLIENT],
+    viewers: [VIEWER],
+    scrapers: [SCRAPER],
+    egress: [{ ports: [{ port: 9092 }] }],
+  },
 };
 
 const RELEASES: Record<string, Release> = {
@@ -99,7 +109,7 @@ describeWith('the Helm chart', () => {
 
     test('each workload and its Services select its own pods, on their port', () => {
       const workloads = workloadsOf(manifests);
-      expect(workloads).toHaveLength(release.example === 'split' ? 5 : 1);
+      expect(workloads).toHaveLength(release.example === 'split' ? 6 : 1);
       for (const workload of workloads) {
         const { template, serviceName } = workload.spec;
         const { labels } = template.metadata;
@@ -130,7 +140,8 @@ describeWith('the Helm chart', () => {
     ['dedup', 9462, [SCRAPER]],
     ['rollup', 9463, [SCRAPER, CLIENT]],
     ['forward', 9464, [SCRAPER]],
-    ['alerts', 9093, [SCRAPER, CLIENT]],
+    ['alerts', 9093, [SCRAPER, CLIENT, podsOf('console')]],
+    ['console', 9465, [SCRAPER, VIEWER]],
   ])('gives %s one budget, one scrape, and one policy that opens port %d', (service, port, from) => {
     const { metadata, spec: pod } = named(workloadsOf(full), `tandem-${service}`).spec.template;
     const { labels } = metadata;
@@ -150,6 +161,14 @@ describeWith('the Helm chart', () => {
     ]);
   });
 
+  test('lets only the console connect to alerts when egress is restricted', () => {
+    const policies = ofKind(full, 'NetworkPolicy');
+    expect(named(policies, 'tandem-console').spec).toMatchObject({
+      egress: [{}, { to: [podsOf('alerts')], ports: [{ port: 9093 }] }, { ports: [{ port: 9092 }] }],
+    });
+    expect(named(policies, 'tandem-dedup').spec).toMatchObject({ egress: [{}, { ports: [{ port: 9092 }] }] });
+  });
+
   test('admits nobody if the network policy has no peers', async () => {
     const manifests = await render({ values: { networkPolicy: { ...ON, clients: [], scrapers: [] } } });
     expect(named(ofKind(manifests, 'NetworkPolicy'), 'tandem').spec.ingress).toBeUndefined();
@@ -164,7 +183,8 @@ describeWith('the Helm chart', () => {
 
   test('leaves the number of pods to the autoscalers, up to the number of partitions', () => {
     const scalers = ofKind(full, 'ScaledObject', 'HorizontalPodAutoscaler');
-    for (const { apiVersion, kind, metadata, spec } of ofKind(full, 'Deployment')) {
+    const scaled = ofKind(full, 'Deployment').filter(({ metadata }) => metadata.name !== 'tandem-console');
+    for (const { apiVersion, kind, metadata, spec } of scaled) {
       expect(spec.replicas).toBeUndefined();
       expect(named(scalers, metadata.name).spec.scaleTargetRef).toEqual({ apiVersion, kind, name: metadata.name });
     }
@@ -178,7 +198,7 @@ describeWith('the Helm chart', () => {
   });
 
   test('leaves out the services that have nothing to do', async () => {
-    const config = { stream: { driver: 'kafka' }, lease: { driver: 'redis' } };
+    const config = { stream: { driver: 'kafka' }, lease: { driver: 'redis' }, console: { mode: 'disabled' } };
     const manifests = await render({ values: { mode: 'split', config } });
     expect(workloadsOf(manifests).map(({ metadata }) => metadata.name)).toEqual(['tandem-ingest', 'tandem-dedup']);
   });
@@ -216,6 +236,7 @@ describeWith('the Helm chart', () => {
     ['ingest.replicas must be between 1 and', { ingest: { replicas: 11, autoscaling: ON } }],
     ['dedup.autoscaling needs keda.prometheusUrl', { dedup: { autoscaling: ON } }],
     ['dedup.autoscaling needs mode: split', { mode: 'single', dedup: { autoscaling: ON } }],
+    ['console.pod needs mode: split', { mode: 'single', console: { pod: { priorityClassName: 'low' } } }],
     ['must be the text of a rule file', { prometheusRule: { file: 'tandem.rules.yml' } }],
   ])('rejects bad values: %s', async (message, values) => {
     await expect(render({ example: 'split', values })).rejects.toThrow(message);
