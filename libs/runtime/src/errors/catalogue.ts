@@ -116,7 +116,8 @@ export const ERROR_CATALOGUE = {
     remedy: 'Fix the reported problem. A running process keeps its previous tokens.',
   }),
   TANDEM_SERVER_WEB_CONFIG: entry('config', false, {
-    meaning: 'The file in --web.config.file, or a certificate or key it refers to, is invalid or unreadable.',
+    meaning:
+      'The file in --web.config.file, or a certificate or key it refers to, is invalid or unreadable, or it lacks a user who has a role.',
     remedy: 'Fix the reported problem. A running process keeps its previous web configuration.',
   }),
 } as const satisfies Readonly<Record<string, CatalogueEntry>>;

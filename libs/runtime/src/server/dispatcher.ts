@@ -10,7 +10,7 @@ import type { HttpResponse } from './http.ts';
 import type { SERVER_METRICS } from './metrics.ts';
 import type { Match, Router } from './router.ts';
 import type { ServerSecurity } from './security.ts';
-import { ResponseStreams } from './streams.ts';
+import { ResponseStreams, whileAdmitted } from './streams.ts';
 
 interface DispatcherOptions {
   readonly router: Router;
@@ -81,16 +81,23 @@ export class Dispatcher {
   /** Checks credentials first, so an unauthorised client is rejected whether or not the path exists. */
   async #respondTo(match: Match, request: IncomingExchange): Promise<HttpResponse> {
     const { security, metrics } = this.#options;
-    const { headers } = request.incoming;
+    const { headers, method = 'GET' } = request.incoming;
     const route = templateOf(match);
-    const admission = security && (await security.admit({ headers, route }));
+    const head = { method, path: request.path, headers, route };
+    const admission = security && (await security.admit(head));
     if (admission?.outcome === 'refused') {
       metrics.notAdmitted.inc({ route: route ?? OTHER, status: String(admission.response.status) });
       return admission.response;
     }
-    return match.outcome === 'found'
-      ? this.#handle(match, request, admission?.headers ?? headers)
-      : unmatchedResponse(match);
+    if (match.outcome !== 'found') return unmatchedResponse(match);
+    const user = admission?.user;
+    const response = await this.#handle(match, request, { headers: admission?.headers ?? headers, user });
+    if (security === undefined || response.stream === undefined) return response;
+    const isAdmitted = async (): Promise<boolean> => {
+      const again = await security.admit(head);
+      return again.outcome === 'admitted' && again.user === user;
+    };
+    return { ...response, stream: whileAdmitted(response.stream, isAdmitted) };
   }
 
   #withHeaders(response: HttpResponse): HttpResponse {
@@ -98,10 +105,11 @@ export class Dispatcher {
     return security === undefined ? response : { ...response, headers: { ...security.headers(), ...response.headers } };
   }
 
-  async #handle(match: Found, request: IncomingExchange, headers: IncomingHttpHeaders): Promise<HttpResponse> {
+  async #handle(match: Found, request: IncomingExchange, { headers, user }: Admitted): Promise<HttpResponse> {
     const { route, params } = match;
     const exchange = new Exchange(request, {
       headers,
+      user,
       params,
       budget: this.#options.budget,
       maxBodyBytes: route.maxBodyBytes ?? this.#options.maxBodyBytes,
@@ -130,6 +138,11 @@ export class Dispatcher {
     metrics.requests.inc({ route, method: METHODS.has(method) ? method : OTHER, status });
     metrics.duration.observe({ route, status }, (performance.now() - startMs) / 1000);
   }
+}
+
+interface Admitted {
+  readonly headers: IncomingHttpHeaders;
+  readonly user: string | undefined;
 }
 
 type Found = Extract<Match, { readonly outcome: 'found' }>;

@@ -15,6 +15,7 @@ export interface IncomingExchange {
 interface ExchangeOptions {
   /** The headers that the handler sees. */
   readonly headers: IncomingHttpHeaders;
+  readonly user: string | undefined;
   readonly params: Readonly<Record<string, string>>;
   readonly budget: ByteBudget;
   readonly maxBodyBytes: number;
@@ -56,6 +57,10 @@ export class Exchange implements HttpRequest {
 
   get headers(): IncomingHttpHeaders {
     return this.#options.headers;
+  }
+
+  get user(): string | undefined {
+    return this.#options.user;
   }
 
   get remoteAddress(): string {

@@ -8,7 +8,8 @@ export interface HttpResponse {
   readonly body?: string | Uint8Array;
   /**
    * Writes the body piece by piece, in place of `body`. `send` resolves once the client has room for more. The signal
-   * aborts when the client disconnects or the server stops, and the response ends when the promise settles.
+   * aborts when the client disconnects or is no longer admitted, or the server stops. The response ends when the
+   * promise settles.
    */
   readonly stream?: (send: (text: string) => Promise<void>, signal: AbortSignal) => Promise<void>;
 }
@@ -35,6 +36,8 @@ export interface HttpRequest {
   /** The query, parsed on first access. */
   readonly query: URLSearchParams;
   readonly headers: IncomingHttpHeaders;
+  /** The user that the server has authenticated, if any. */
+  readonly user?: string | undefined;
   readonly remoteAddress: string;
   /** Aborts when the client disconnects early or the server's stop deadline passes. */
   readonly signal: AbortSignal;

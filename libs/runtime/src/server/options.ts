@@ -56,6 +56,8 @@ export interface HttpServer {
   readonly addresses: readonly ListenAddress[];
   /** `http://127.0.0.1:9460`, reachable from this machine. @throws {TandemError} before the start */
   readonly url: string;
+  /** Every route it serves, including the built-in ones. */
+  readonly routes: readonly Route[];
   /** Adds a check to `/-/ready`. */
   addReadiness(name: string, check: ReadinessCheck): void;
   /** Returns a `name: reason` for each check of `/-/ready` that fails. */

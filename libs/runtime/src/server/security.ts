@@ -16,20 +16,23 @@ export interface ServerTls {
 }
 
 export interface RequestHead {
+  readonly method: string;
+  /** The path without the query string. */
+  readonly path: string;
   readonly headers: IncomingHttpHeaders;
   /** The matching route's template regardless of method, or `undefined` if no route has the path. */
   readonly route: string | undefined;
 }
 
-/** An admitted request carries the headers that its handler sees. A rejected one carries the response. */
+/** An admitted request carries the headers and user that its handler sees. A rejected one carries the response. */
 export type Admission =
-  | { readonly outcome: 'admitted'; readonly headers: IncomingHttpHeaders }
+  | { readonly outcome: 'admitted'; readonly headers: IncomingHttpHeaders; readonly user?: string | undefined }
   | { readonly outcome: 'refused'; readonly response: HttpResponse };
 
 /** A server's TLS and access control. */
 export interface ServerSecurity {
   readonly tls: ServerTls | undefined;
-  /** Called for each request before its body is read. */
+  /** Called for each request before its body is read, and again before each piece of a streamed response. */
   admit(request: RequestHead): Admission | Promise<Admission>;
   /** Returns lower-case headers for every response. A response's own headers take precedence. */
   headers(): Readonly<Record<string, string>>;

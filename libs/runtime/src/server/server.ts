@@ -25,6 +25,7 @@ export function createServer(options: ServerOptions): HttpServer {
 
 class NodeHttpServer implements HttpServer {
   readonly name = 'http server';
+  readonly routes: readonly Route[];
   readonly #options: ServerOptions;
   readonly #readiness: Readiness;
   readonly #listeners: readonly Listener[];
@@ -35,10 +36,11 @@ class NodeHttpServer implements HttpServer {
   constructor(options: ServerOptions) {
     this.#options = options;
     this.#readiness = this.#createReadiness();
+    this.routes = buildRoutes(options, this.#readiness);
     const metrics = options.metrics.instruments(SERVER_METRICS);
     const budget = new ByteBudget(options.maxBytesInFlight ?? 256 * MIB);
     const dispatcher = new Dispatcher({
-      router: new Router(buildRoutes(options, this.#readiness)),
+      router: new Router(this.routes),
       budget,
       metrics,
       logger: throttleLogger(options.logger),

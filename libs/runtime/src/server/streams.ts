@@ -4,6 +4,21 @@ import type { ServerResponse } from 'node:http';
 import type { Logger } from '../telemetry/logger.ts';
 import type { HttpResponse } from './http.ts';
 
+type Stream = NonNullable<HttpResponse['stream']>;
+
+/** Ends a stream in place of the first piece that its client may no longer have. */
+export function whileAdmitted(stream: Stream, isAdmitted: () => Promise<boolean>): Stream {
+  return (send, signal) => {
+    const refusal = new AbortController();
+    const ended = AbortSignal.any([signal, refusal.signal]);
+    setMaxListeners(Infinity, ended);
+    return stream(async (text) => {
+      if (!ended.aborted && (await isAdmitted())) await send(text);
+      else refusal.abort();
+    }, ended);
+  };
+}
+
 /** Runs a server's streamed responses, and ends them when it stops. */
 export class ResponseStreams {
   readonly #logger: Logger;

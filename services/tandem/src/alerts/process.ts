@@ -18,6 +18,7 @@ import type { Metrics, RootLogger } from '@tandem/runtime/telemetry';
 import { openLog, topicOptions } from '../log/drivers.ts';
 import { LogHealth } from '../log/health.ts';
 import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
+import { refusingForgedPosts } from '../security/cross-site.ts';
 import { openWebSecurity } from '../security/open-web-security.ts';
 import { InstancesTopic } from '../status/instances-topic.ts';
 import { Reporter } from '../status/reporter.ts';
@@ -58,7 +59,7 @@ export async function prepareAlerts(commandLine: AlertsCommandLine, context: Ale
   const settings = orThrow(alertsSettings(flags, features, tandem.alerts));
   const { metrics } = context;
   const web = webSettings(flags, listen[0], tandem.alerts.cors_origin);
-  const security = await openWebSecurity(flags['web.config.file'] || undefined, logger);
+  const security = await openSecurity(flags, tandem, web, logger);
   const apiUrl = apiUrlOf(listen[0], security?.tls !== undefined, web.routePrefix);
   const prepared = {
     ...context,
@@ -79,6 +80,16 @@ export async function prepareAlerts(commandLine: AlertsCommandLine, context: Ale
   };
   warnAboutRemotePeers(flags, tandem, logger);
   return composeOnLog(prepared, logger);
+}
+
+function openSecurity(
+  flags: AlertFlags,
+  { web, ingest }: AlertsTandemConfig,
+  { routePrefix }: AlertsWeb,
+  logger: RootLogger,
+): Promise<ServerSecurity | undefined> {
+  const source = { file: flags['web.config.file'] || undefined, setting: '--web.config.file', routePrefix };
+  return openWebSecurity(source, web && ingest && { web, ingest }, logger);
 }
 
 async function composeOnLog(
@@ -231,7 +242,7 @@ function createAlertsServer(
     listenAddress: first,
     additionalAddresses: others,
     listeningMessage: 'Listening on',
-    routes: [alertsReloadRoute(web.routePrefix, reload), ...routes],
+    routes: [refusingForgedPosts(alertsReloadRoute(web.routePrefix, reload), new URL(web.externalUrl)), ...routes],
     routePrefix: web.routePrefix,
     logger,
     metrics,

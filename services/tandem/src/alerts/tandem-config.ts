@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs';
 import { DEFAULT_CONFIG_FILE } from '../config/default-file.ts';
 import type { TandemConfig } from '../config/schema.ts';
 
-/** The sections of the Tandem configuration that `tandem alerts` uses. */
-export type AlertsTandemConfig = Pick<TandemConfig, 'storage' | 'stream' | 'alerts'>;
+/** The sections of the Tandem configuration that `tandem alerts` uses. `web` and `ingest` give users their roles. */
+export type AlertsTandemConfig = Pick<TandemConfig, 'storage' | 'stream' | 'alerts'> &
+  Partial<Pick<TandemConfig, 'web' | 'ingest'>>;
 
 export interface AlertsTandemSources {
   /** The `--tandem.…` flags, without the prefix. */

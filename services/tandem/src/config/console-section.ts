@@ -1,10 +1,17 @@
 import { exclusive, httpKeys } from '@tandem/forward/config';
 import { section, url } from '@tandem/runtime/config';
+import { z } from 'zod';
 
 const { basic_auth, authorization, tls_config, timeout } = httpKeys;
 
-/** Says how the console reaches an alerts service in another process. */
+/** Says what the console allows, and how it reaches an alerts service in another process. */
 export const consoleSection = section({
+  mode: z
+    .enum(['full', 'read-only', 'disabled'])
+    .optional()
+    .describe(
+      'What the console allows. If unset, it is `full`, but refuses everyone if there are ingest.credentials and no users.',
+    ),
   alerts_url: url()
     .optional()
     .describe(

@@ -49,6 +49,18 @@ const webSection = section({
     .describe(
       'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format. It is reloaded when it changes.',
     ),
+  steering_users: z
+    .array(z.string().min(1))
+    .optional()
+    .describe(
+      'Users of web.config_file who may do everything. If this is set, users who are neither here nor in sending_users may only read. If unset, no user is limited to reading.',
+    ),
+  sending_users: z
+    .array(z.string().min(1))
+    .optional()
+    .describe(
+      'Users of web.config_file who may only write samples, post alerts, and read /federate, /metrics and the health checks. The users of ingest.credentials count as listed. Set it together with steering_users.',
+    ),
   external_url: url()
     .optional()
     .describe(
@@ -59,6 +71,19 @@ const webSection = section({
     .default(false)
     .describe('Enables POST /-/reload. SIGHUP always reloads the configuration.'),
 });
+
+/** Requiring both lists keeps a forgotten sender from becoming a reader, whose samples would be lost. */
+function roleProblems(web: ConfigOf<typeof webSection>): readonly (readonly [key: string, message: string])[] {
+  const { steering_users: steering, sending_users: sending } = web;
+  if (steering === undefined) {
+    return sending === undefined ? [] : [['steering_users', 'required with web.sending_users, and may be []']];
+  }
+  if (sending === undefined) {
+    return [['sending_users', 'required with web.steering_users: list the users of Prometheus, or write []']];
+  }
+  const both = sending.filter((user) => steering.includes(user));
+  return both.map((user) => ['sending_users', `${JSON.stringify(user)} is also in web.steering_users`]);
+}
 
 const storageSection = section({
   path: z.string().min(1).default('data').describe('Directory of the embedded log and the embedded leases.'),
@@ -85,7 +110,8 @@ export const tandemSchema = section({
   forward: forwardSection,
   alerts: alertsSection,
   console: consoleSection,
-}).superRefine(({ dedup, ingest }, context) => {
+}).superRefine(({ web, dedup, ingest }, context) => {
+  for (const [key, message] of roleProblems(web)) context.addIssue({ code: 'custom', path: ['web', key], message });
   for (const [index, { tenant }] of dedup.overrides.entries()) {
     if (isValidTenant(tenant) || tenant === ingest.default_tenant) continue;
     const message = `invalid tenant ${JSON.stringify(tenant)}: expected ${TENANT_RULE}`;

@@ -3,12 +3,13 @@ import type { Refusal } from '@tandem/console/api/common';
 import { LogError } from '@tandem/log';
 import { describeError } from '@tandem/runtime/errors';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
-import { throttleLogger } from '@tandem/runtime/telemetry';
+import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
 import { CommandExit } from '../common/command-exit.ts';
+import { type ConsoleAccess, consoleLimits } from '../security/roles.ts';
 import { alertsHandlers } from './alerts/handlers.ts';
-import { type Caller, type ConsoleContext, type Handlers, Refused } from './context.ts';
+import { type Caller, type ConsoleContext, type Handlers, json, Refused } from './context.ts';
 import { viewEvents } from './events.ts';
 import { overviewHandlers } from './overview/handlers.ts';
 import { pairsHandlers } from './pairs/handlers.ts';
@@ -26,11 +27,16 @@ type Outcome = { readonly result: unknown } | (Refusal & { readonly status: numb
 /** Answers the console's views and actions. */
 export class ConsoleApi {
   readonly #context: ConsoleContext;
+  /** Not throttled, so that every action is on record. */
+  readonly #actionLog: Logger;
+  readonly #access: ConsoleAccess;
   readonly #views: ReadonlyMap<string, (query: URLSearchParams, caller: Caller) => unknown>;
   readonly #actions: ReadonlyMap<string, (body: unknown, caller: Caller) => unknown>;
   #streams = 0;
 
-  constructor(context: ConsoleContext) {
+  constructor(context: ConsoleContext, access: ConsoleAccess) {
+    this.#access = access;
+    this.#actionLog = context.logger;
     this.#context = { ...context, logger: throttleLogger(context.logger) };
     const { views, actions } = allHandlers(context);
     this.#views = new Map(Object.entries(views));
@@ -41,17 +47,19 @@ export class ConsoleApi {
   view(request: HttpRequest): Promise<HttpResponse> {
     return this.#respond(async () => {
       const query = request.method === 'POST' ? toQuery(await readJson(request)) : request.query;
-      return this.#read(request.params['name'] ?? '', query, callerOf(request));
+      return this.#read(request.params['name'] ?? '', query, this.#callerOf(request));
     });
   }
 
   action(request: HttpRequest): Promise<HttpResponse> {
     return this.#respond(async () => {
       const { name = '' } = request.params;
-      const [handler, caller] = [this.#actions.get(name), callerOf(request)];
+      const [handler, caller] = [this.#actions.get(name), this.#callerOf(request)];
       if (handler === undefined) throw new Refused(404, `there is no action ${JSON.stringify(name)}`);
+      const { steering } = consoleLimits(this.#access, request.user);
+      if (steering !== undefined) throw new Refused(403, steering);
       const result = await handler(await readJson(request), caller);
-      this.#context.logger.info({ action: name, user: caller.user, from: request.remoteAddress }, 'console action');
+      this.#actionLog.info({ action: name, user: caller.user, from: request.remoteAddress }, 'console action');
       return result;
     });
   }
@@ -67,7 +75,7 @@ export class ConsoleApi {
       headers: { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' },
       stream: async (send, signal) => {
         const caller = {
-          ...callerOf(request),
+          ...this.#callerOf(request),
           request: { headers: request.headers, remoteAddress: request.remoteAddress, signal },
         };
         const readers = views.map((view) => {
@@ -82,6 +90,11 @@ export class ConsoleApi {
         }
       },
     };
+  }
+
+  #callerOf(request: HttpRequest): Caller {
+    const { user } = request;
+    return { user: user ?? null, maySteer: consoleLimits(this.#access, user).steering === undefined, request };
   }
 
   #read(name: string, query: URLSearchParams, caller: Caller): unknown {
@@ -111,7 +124,7 @@ export class ConsoleApi {
   }
 }
 
-function allHandlers(context: ConsoleContext): Handlers<Views, Actions> {
+export function allHandlers(context: ConsoleContext): Handlers<Views, Actions> {
   const [overview, pairs, alerts] = [overviewHandlers(context), pairsHandlers(context), alertsHandlers(context)];
   const [rules, system] = [rulesHandlers(context), systemHandlers(context)];
   return {
@@ -121,10 +134,6 @@ function allHandlers(context: ConsoleContext): Handlers<Views, Actions> {
     },
     actions: { ...pairs.actions, ...alerts.actions, ...rules.actions, ...system.actions },
   };
-}
-
-function callerOf(request: HttpRequest): Caller {
-  return { user: null, maySteer: true, request };
 }
 
 /** A page of another origin cannot send this content type without a preflight, which is never granted. */
@@ -146,8 +155,4 @@ function toQuery(body: unknown): URLSearchParams {
   return new URLSearchParams(
     entries.flatMap(([name, value]) => [value].flat().map((one): [string, string] => [name, one])),
   );
-}
-
-function json(status: number, value: unknown): HttpResponse {
-  return { status, headers: { 'content-type': 'application/json' }, body: `${JSON.stringify(value)}\n` };
 }

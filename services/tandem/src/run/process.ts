@@ -18,6 +18,7 @@ import { openLeases, openLog } from '../log/drivers.ts';
 import { LogHealth } from '../log/health.ts';
 import { orderAroundGate, streamGate } from '../log/stream-gate.ts';
 import { requiredTopics } from '../log/window-topics.ts';
+import { refusingForgedPosts } from '../security/cross-site.ts';
 import { openSecurity } from '../security/tenant-auth.ts';
 import { InstancesTopic } from '../status/instances-topic.ts';
 import { Reporter } from '../status/reporter.ts';
@@ -127,9 +128,13 @@ function listen(
   security: ServerSecurity | undefined,
 ): HttpServer {
   const { config, defaultAddress, logger, metrics } = options;
+  const routes = [...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })];
   return createServer({
     listenAddress: config.web.listen_address ?? defaultAddress,
-    routes: [...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })],
+    // The alerts API, whose routes take any method, accepts only JSON and has its own rules for other origins.
+    routes: routes.map((route) =>
+      route.method === 'POST' ? refusingForgedPosts(route, config.web.external_url) : route,
+    ),
     readiness: { log: pingCheck(() => log.ping()), ...built.readiness },
     logger: logger.child({ component: 'web' }),
     metrics,

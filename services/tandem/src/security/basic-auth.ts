@@ -16,7 +16,7 @@ export type Authentication =
   | { readonly outcome: 'refused'; readonly response: HttpResponse };
 
 const ANYBODY: Authentication = { outcome: 'anybody' };
-const UNAUTHORIZED: Authentication = {
+export const UNAUTHORIZED: Extract<Authentication, { readonly outcome: 'refused' }> = {
   outcome: 'refused',
   response: {
     status: 401,

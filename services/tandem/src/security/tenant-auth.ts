@@ -14,7 +14,8 @@ export async function openSecurity(
   { web, ingest }: TandemConfig,
   logger: RootLogger,
 ): Promise<ServerSecurity | undefined> {
-  const security = await openWebSecurity(web.config_file, logger);
+  const source = { file: web.config_file, setting: 'web.config_file' };
+  const security = await openWebSecurity(source, { web, ingest }, logger);
   if (ingest.credentials.length === 0) return security;
   return new TenantSecurity({ ingest, web: security, logger: logger.child({ component: 'web' }) });
 }
@@ -37,7 +38,8 @@ interface TokenCredential extends Credential {
 
 /**
  * Derives a request's tenant from its credentials and sets the tenant header, like an authenticating gateway. A token
- * grants access only to the tenant routes. Users of the web configuration can also access all other routes.
+ * grants access only to the tenant routes. Users of the web configuration can also access the other routes that
+ * their role allows.
  */
 export class TenantSecurity implements ServerSecurity {
   readonly tls: ServerSecurity['tls'];

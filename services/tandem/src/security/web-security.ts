@@ -8,10 +8,17 @@ import { describeError, TandemError } from '@tandem/runtime/errors';
 import type { Admission, RequestHead, ServerSecurity, ServerTls } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { type Authentication, BasicAuth } from './basic-auth.ts';
+import { type Authentication, BasicAuth, UNAUTHORIZED } from './basic-auth.ts';
 import { signatureOf } from './file-signature.ts';
+import { type AccessConfig, limitOf, mayRequest, roleOf } from './roles.ts';
 import { filesOf, refusalOf, requestsClientCert, secureContextOf, tlsProblem, wantsTls } from './tls.ts';
 import { type WebConfig, webConfigSchema } from './web-config-schema.ts';
+
+interface Roles {
+  readonly access: AccessConfig;
+  /** The path under which the server has its routes. */
+  readonly routePrefix: string;
+}
 
 /**
  * Enforces a `--web.config.file`. The file and the files it refers to are reloaded when they change, and an invalid
@@ -21,6 +28,7 @@ export class WebSecurity implements ServerSecurity {
   readonly tls: ServerTls | undefined;
   readonly #file: string;
   readonly #logger: Logger;
+  readonly #roles: Roles | undefined;
   readonly #basicAuth = new BasicAuth();
   #config: WebConfig;
   #context: SecureContextOptions | undefined;
@@ -28,20 +36,26 @@ export class WebSecurity implements ServerSecurity {
   #signature: string;
   #version = 0;
 
-  /** @throws {TandemError} `TANDEM_SERVER_WEB_CONFIG` if the file is invalid */
-  constructor(file: string, logger: Logger) {
+  /** @throws {TandemError} `TANDEM_SERVER_WEB_CONFIG` if the file is invalid, or lacks a user who has a role */
+  constructor(file: string, logger: Logger, roles?: Roles) {
+    this.#roles = roles;
     this.#file = file;
     this.#logger = logger;
     this.#config = readWebConfig(file);
+    if (roles !== undefined) this.#checkUsers(roles.access);
     this.#signature = this.#currentSignature();
     const secured = wantsTls(this.#config.tls_server_config);
     this.#apply(this.#config, secured ? loadSecureContext(this.#config) : undefined);
     this.tls = secured ? this.#serverTls() : undefined;
   }
 
-  async admit({ headers }: Pick<RequestHead, 'headers'>): Promise<Admission> {
+  async admit(request: RequestHead): Promise<Admission> {
+    const { headers } = request;
     const auth = await this.authenticate(headers);
-    return auth.outcome === 'refused' ? auth : { outcome: 'admitted', headers };
+    if (auth.outcome === 'refused') return auth;
+    // With roles, removing the last user must not open the server to everyone.
+    if (auth.outcome === 'anybody') return this.#roles === undefined ? { outcome: 'admitted', headers } : UNAUTHORIZED;
+    return this.#refusalOf(auth.user, request) ?? { outcome: 'admitted', headers, user: auth.user };
   }
 
   authenticate(headers: IncomingHttpHeaders): Promise<Authentication> {
@@ -55,6 +69,24 @@ export class WebSecurity implements ServerSecurity {
 
   headers(): Readonly<Record<string, string>> {
     return this.#headers;
+  }
+
+  #refusalOf(user: string, request: RequestHead): Admission | undefined {
+    if (this.#roles === undefined) return undefined;
+    const role = roleOf(this.#roles.access, user);
+    if (mayRequest(role, request, this.#roles.routePrefix)) return undefined;
+    return { outcome: 'refused', response: { status: 403, body: `${limitOf(role)}\n` } };
+  }
+
+  #checkUsers({ web }: AccessConfig): void {
+    if (Object.keys(this.#config.basic_auth_users).length === 0) {
+      throw invalidFileError(this.#file, 'it has no basic_auth_users, which web.steering_users needs');
+    }
+    for (const key of ['steering_users', 'sending_users'] as const) {
+      const unknown = web[key]?.find((user) => !this.hasUser(user));
+      if (unknown === undefined) continue;
+      throw invalidFileError(this.#file, `it lacks the user ${JSON.stringify(unknown)} of web.${key}`);
+    }
   }
 
   #serverTls(): ServerTls {

@@ -1,0 +1,80 @@
+import type { RequestHead } from '@tandem/runtime/server';
+
+import type { TandemConfig } from '../config/schema.ts';
+
+export type Role = 'steerer' | 'sender' | 'reader';
+
+export interface AccessConfig {
+  readonly web: Pick<TandemConfig['web'], 'steering_users' | 'sending_users'>;
+  readonly ingest: Pick<TandemConfig['ingest'], 'credentials'>;
+}
+
+/** Whether roles are configured. Without them, every user may use every route outside the console. */
+export function hasRoles({ web }: AccessConfig): boolean {
+  return web.steering_users !== undefined;
+}
+
+/** A tenant's user is a sender unless it is named as a steerer, because the other roles see all tenants. */
+export function roleOf(config: AccessConfig, user: string): Role {
+  const { web, ingest } = config;
+  if (web.steering_users?.includes(user) === true) return 'steerer';
+  if (web.sending_users?.includes(user) === true) return 'sender';
+  if (ingest.credentials.some(({ username }) => username === user)) return 'sender';
+  return hasRoles(config) ? 'reader' : 'steerer';
+}
+
+/** All that Prometheus asks for. The alerts API ignores a trailing slash. */
+const SENDER_POSTS: ReadonlySet<string> = new Set(['/api/v1/write', '/api/v2/alerts', '/api/v2/alerts/']);
+const SENDER_READS: ReadonlySet<string> = new Set(['/federate', '/metrics', '/-/healthy', '/-/ready']);
+
+const READING_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
+/** Views take long parameters in a body. */
+const READING_POST = '/api/v1/console/views/:name';
+
+/**
+ * Whether a role may make a request. Any method but the reading ones counts as a change, so a new route is closed to
+ * readers and senders until it is listed here.
+ *
+ * @param routePrefix the path under which the server has its routes
+ */
+export function mayRequest(role: Role, { method, path, route }: RequestHead, routePrefix = ''): boolean {
+  if (role === 'steerer') return true;
+  const isReading = READING_METHODS.has(method);
+  if (role === 'reader') return isReading || (method === 'POST' && route === READING_POST);
+  if (!path.startsWith(routePrefix)) return false;
+  const own = path.slice(routePrefix.length);
+  return isReading ? SENDER_READS.has(own) : method === 'POST' && SENDER_POSTS.has(own);
+}
+
+/** Explains a refusal to a user who is not a steerer. */
+export function limitOf(role: Role): string {
+  return role === 'reader'
+    ? 'this user may only read: see web.steering_users and web.sending_users'
+    : 'this user may only send samples and alerts: see web.sending_users and ingest.credentials';
+}
+
+export interface ConsoleAccess extends AccessConfig {
+  readonly console: Pick<TandemConfig['console'], 'mode'>;
+}
+
+/** The reasons why a client may not do something in the console. Each is undefined if it may. */
+export interface ConsoleLimits {
+  readonly reading?: string;
+  readonly steering?: string;
+}
+
+/** @param user undefined if the server has no users */
+export function consoleLimits(config: ConsoleAccess, user: string | undefined): ConsoleLimits {
+  const { mode } = config.console;
+  if (user === undefined && config.ingest.credentials.length > 0 && mode === undefined) {
+    return closed('the console shows all tenants, so with ingest.credentials it needs users or console.mode');
+  }
+  const role = user === undefined ? 'steerer' : roleOf(config, user);
+  if (role === 'sender') return closed(limitOf(role));
+  if (mode === 'read-only') return { steering: 'the console is read-only: see console.mode' };
+  return role === 'reader' ? { steering: limitOf(role) } : {};
+}
+
+function closed(reason: string): ConsoleLimits {
+  return { reading: reason, steering: reason };
+}
