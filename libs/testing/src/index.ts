@@ -104,5 +104,6 @@ export {
   runTandem,
   type TandemOptions,
   type TandemPeer,
+  TANDEM,
   withoutTestVariables,
 } from './tandem/launch-tandem.ts';

@@ -32,6 +32,10 @@ export const ROLLUP_METRICS = {
     help: 'Samples that arrived too late for an evaluation. Later evaluations include them.',
     labels: ['rule_group'],
   }),
+  selectedSamples: counter({
+    name: 'tandem_rollup_selected_samples_total',
+    help: 'Samples of the stream that rules have selected.',
+  }),
   old: counter({
     name: 'tandem_rollup_old_samples_total',
     help: 'Samples that rules ignore because they are not newer than the last sample of their series.',

@@ -203,6 +203,9 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
     late: (group) => {
       metrics.late.inc({ rule_group: group });
     },
+    selected: (samples) => {
+      metrics.selectedSamples.inc(samples);
+    },
     old: () => {
       metrics.old.inc();
     },

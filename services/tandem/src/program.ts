@@ -16,6 +16,7 @@ import { addRejectsCommands } from './rejects/cli.ts';
 import { addReplayCommand } from './replay/cli.ts';
 import type { ServiceName } from './run/service-parts.ts';
 import { addTemplateCommands } from './template/cli.ts';
+import { addTopCommand } from './top/cli.ts';
 import { addTopicCommands } from './topics/cli.ts';
 import type { PartitionOfFlags } from './topics/partition-of.ts';
 import { describeVersion } from './version.ts';
@@ -86,6 +87,7 @@ export function createProgram(finish: Finish): Command {
   for (const command of SERVICE_COMMANDS) addServiceCommand(program, command, finish);
   addAlertsCommand(program, finish);
   program.commandsGroup('Inspect and steer:');
+  addTopCommand(program, finish);
   addHaCommands(program, finish);
   addNflogCommands(program, finish);
   addRejectsCommands(program, finish);

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 
 import { expect, test } from '@jest/globals';
 import { ROOT } from '@tandem/testing';
@@ -71,6 +72,18 @@ export function testInstalledTandem(user: User, commit: () => string): void {
     const script = await (await fetch(`${url}/assets/page.js`)).text();
     expect(await server.stop()).toMatchObject({ code: 0 });
     expect(script).toBe(readFileSync(join(ROOT, 'services/alerts/assets/page.js'), 'utf8'));
+  });
+
+  test('serves the console, in less than 200 kB compressed', async () => {
+    const { server, url } = await user.start(['up', '--config.file=tandem.yaml']);
+    const page = await (await fetch(`${url}/`)).text();
+    const paths = Array.from(page.matchAll(/(?:src|href)="([^"#]+)"/gu), ([, path]) => `/${path ?? ''}`);
+    const answers = await Promise.all([...paths, '/api/v1/console/views/overview'].map((path) => fetch(url + path)));
+    const bodies = [page, ...(await Promise.all(answers.map((answer) => answer.text())))];
+    await server.stop();
+    expect(paths).toEqual(expect.arrayContaining(['/console/app.js', '/console/app.css']));
+    expect(answers.filter(({ ok }) => !ok).map((answer) => answer.url)).toEqual([]);
+    expect(bodies.reduce((sum, body) => sum + gzipSync(body).length, 0)).toBeLessThan(200_000);
   });
 
   test('runs up, and names the source line of a crash', async () => {

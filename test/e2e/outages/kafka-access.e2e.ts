@@ -164,6 +164,13 @@ ${forwardTo({ recorder: target })}
     expect(output()).not.toMatch(/authoriz/iu);
   });
 
+  test('without the ACL for reports, a service says so once and stays ready', async () => {
+    const lines = (): readonly string[] => peers.get('ingest')?.process.output.text.match(/cannot report/gu) ?? [];
+    await until(() => lines().length > 0, { what: 'the line in the log' });
+    expect(lines()).toHaveLength(1);
+    expect((await readiness(urlOf('ingest'))).status).toBe(200);
+  });
+
   test('with `unsupported: skip`, rollup leaves out the long windows whose topics are missing', async () => {
     const rules = [
       { record: 'short', expr: 'sum(steady)', labels: { cluster: 'skipping' } },

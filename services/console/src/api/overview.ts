@@ -25,8 +25,8 @@ export interface Overview {
   /** The samples that dedup passes on. */
   readonly emittedPerSecond: number | null;
   readonly targets: readonly { readonly name: string; readonly flow: Flow }[];
-  /** Null without rules. */
-  readonly rollup: { readonly rules: number; readonly flow: Flow } | null;
+  /** Null without rules. The flow and `series` count what the rules select. */
+  readonly rollup: { readonly series: number | null; readonly flow: Flow } | null;
   /** Null without an alerts service. */
   readonly alerts: { readonly firing: number; readonly silenced: number } | null;
 }

@@ -12,6 +12,8 @@ export interface SourceObserver {
   unreadable(problem: string): void;
   /** A sample was not newer than the last one of its series. */
   old(): void;
+  /** Rules have selected this many samples of a record. */
+  selected(samples: number): void;
 }
 
 /**
@@ -26,18 +28,21 @@ export function loadRecord(
   observer?: SourceObserver,
 ): boolean {
   let hasSamples = false;
+  let selected = 0;
   const unreadable = (problem: string): void => observer?.unreadable(problem);
   const problem = readBody(record, maxDecodedBytes, ({ tenant, pair }, { minTimestampMs, maxTimestampMs }) => {
     hasSamples = true;
     const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(minTimestampMs, maxTimestampMs);
     const onSample = (isAccepted: boolean, series: number, timeMs: number): void => {
+      selected++;
       if (!isAccepted) observer?.old();
       else for (const { id } of evaluator.missedBy(stage, series, timeMs)) observer?.late(id);
     };
     return readerInto(stage, { cluster: pair?.cluster ?? '', onSample: observer && onSample, unreadable });
   });
   if (problem !== undefined) unreadable(problem);
+  observer?.selected(selected);
   return hasSamples;
 }
 

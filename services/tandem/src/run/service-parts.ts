@@ -42,7 +42,8 @@ export interface ProcessContext {
   readonly awaitingRestart: () => readonly string[];
   /** The routes of the services in this process. Under `tandem console` there are none. */
   readonly localRoutes: readonly Route[];
-  readonly ownReports: OwnReports;
+  /** A command such as `tandem top` does not report. */
+  readonly ownReports?: OwnReports;
   readonly metrics: Metrics;
   readonly logger: Logger;
   readonly version: string;

@@ -11,7 +11,7 @@ import type { OwnReports } from './reporter.ts';
 export interface InstanceReaderOptions {
   readonly topic: Pick<InstancesTopic, 'name' | 'isOptional' | 'open' | 'write' | 'disconnect'>;
   /** The reports of this process, if it is a service. Only then does the reader delete the keys of dead instances. */
-  readonly own?: OwnReports;
+  readonly own?: OwnReports | undefined;
   /** Ends the reading. */
   readonly signal: AbortSignal;
   /** Unix ms. */

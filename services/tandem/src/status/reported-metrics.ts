@@ -2,7 +2,7 @@ import type { InstanceReport } from '@tandem/records';
 import type { Metrics, SeriesValue } from '@tandem/runtime/telemetry';
 
 /** The metrics in a report. A gauge that is set on demand must be set by `beforeRead`. */
-const REPORTED = [
+export const REPORTED = [
   'tandem_ingest_samples_total',
   'tandem_ingest_histograms_total',
   'tandem_ingest_refused_requests_total',
@@ -30,6 +30,7 @@ const REPORTED = [
   'tandem_rollup_rule_group_last_evaluation_timestamp_seconds',
   'tandem_rollup_late_samples_total',
   'tandem_rollup_selected_series',
+  'tandem_rollup_selected_samples_total',
   'tandem_rollup_lost_to_retention_records_total',
   'tandem_rollup_lag_records',
   'tandem_rollup_lag_seconds',

@@ -25,7 +25,10 @@ export function OverviewPage(): JSX.Element {
                 <Findings findings={overview.findings} />
               </Card>
             )}
-            {overview.senders.clusters === 0 ? <FirstSteps /> : <Tiles {...overview} />}
+            {overview.senders.clusters === 0 &&
+              overview.ingest.health === 'idle' &&
+              overview.ingest.ageSeconds === null && <FirstSteps />}
+            <Tiles {...overview} />
           </>
         )}
       </WhenLoaded>
@@ -66,7 +69,7 @@ function Stream({ senders, log, ingest, dedup, emittedPerSecond, targets, rollup
           <div class="step">
             <Arrow flow={rollup.flow} />
             <Stage name="Roll-ups" link="#/rules">
-              {plural(rollup.rules, 'rule')}
+              read {formatCount(rollup.series)} series
             </Stage>
           </div>
         )}
@@ -121,7 +124,7 @@ function Tiles({ senders, rollup, alerts }: Overview): JSX.Element {
           { name: 'Firing alerts', count: alerts.firing, link: '#/alerts' },
           { name: 'Silenced alerts', count: alerts.silenced, link: '#/silences' },
         ]),
-    ...(rollup === null ? [] : [{ name: 'Recording rules', count: rollup.rules, link: '#/rules' }]),
+    ...(rollup === null ? [] : [{ name: 'Series read by rules', count: rollup.series, link: '#/rules' }]),
   ];
   return (
     <div class="tiles">

@@ -1,7 +1,8 @@
 import type { OverviewViews } from '@tandem/console/api/overview';
 
-import { type ConsoleContext, type Handlers, Refused } from '../context.ts';
+import type { ConsoleContext, Handlers } from '../context.ts';
+import { overviewReader } from './reader.ts';
 
-export function overviewHandlers(_context: ConsoleContext): Handlers<OverviewViews> {
-  return { views: { overview: () => Promise.reject(new Refused(503, 'no instance has reported yet')) }, actions: {} };
+export function overviewHandlers(context: ConsoleContext): Handlers<OverviewViews> {
+  return { views: { overview: overviewReader(context) }, actions: {} };
 }

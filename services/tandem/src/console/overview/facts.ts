@@ -1,0 +1,20 @@
+import type { Finding } from '@tandem/console/api/common';
+import type { Overview } from '@tandem/console/api/overview';
+
+import type { Instances } from '../../status/instances.ts';
+
+export type StreamService = 'ingest' | 'dedup' | 'forward' | 'rollup';
+
+/** Everything that the overview is made from. */
+export interface Facts extends Instances, Pick<Overview, 'log' | 'senders' | 'alerts'> {
+  /** What the configuration of this process asks for. Other processes may have more. */
+  readonly configured: { readonly targets: readonly string[]; readonly hasRollups: boolean };
+  readonly pairFindings: readonly Finding[];
+  /** What went wrong while the clusters were read or the alerts counted. */
+  readonly errors: { readonly pairs?: string | undefined; readonly alerts?: string | undefined };
+}
+
+/** Whether a process that has reported lately runs the service. */
+export function isRunning({ instances }: Facts, service: StreamService): boolean {
+  return instances.some(({ isSilent, report }) => !isSilent && report.services.includes(service));
+}
