@@ -220,6 +220,19 @@ describeWithKafka('tandem ha on Kafka', () => {
     expect(exit.code).toBe(0);
   });
 
+  test('the console follows it, and steers', async () => {
+    const { url = '' } = tandem ?? {};
+    const view = async (name: string): Promise<unknown> =>
+      (await fetch(`${url}/api/v1/console/views/${name}?tenant=anonymous&cluster=team1`)).json();
+    expect(await view('pair')).toMatchObject({ pair: { elected: 'a', isPinned: false } });
+    await send(url, 'team1', 'a');
+    const body = JSON.stringify({ tenant: 'anonymous', cluster: 'team1', command: 'pin', replica: 'a', why: 'test' });
+    const headers = { 'content-type': 'application/json' };
+    await fetch(`${url}/api/v1/console/actions/steerPair`, { method: 'POST', headers, body });
+    expect(await view('pair')).toMatchObject({ pair: { isPinned: true }, elections: [{ epoch: 1 }] });
+    expect(await view('pairHistory')).toMatchObject({ ledger: [{ received: 2 }], commands: [{ why: 'test' }] });
+  });
+
   test('exits with 1 and names a missing topic without creating it', async () => {
     for (let again = 0; again < 2; again++) {
       const { exit, output } = await run('ha', 'list', '--stream.kafka.topic-prefix=other.');
