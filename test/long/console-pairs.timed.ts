@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { compress, encode } from '@tandem/remote-write';
-import { launchTandem, type TandemPeer, until } from '@tandem/testing';
+import { launchTandem, runTandem, type TandemPeer, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { browserProgram, type ConsoleBrowser, openBrowser } from '../e2e/console/browser.ts';
@@ -17,9 +17,9 @@ const CLICKS = [
   ['a cluster', 'a[href$="/c0050"]', '.timeline'],
   ['a dialog', '.heading button:enabled', 'dialog[open]'],
   ['cancel', 'dialog[open] button', 'main:not(:has(dialog[open]))'],
-  ['a range', 'a[href$="range=24h"]', 'a[href$="range=24h"][aria-current]'],
+  ['a range', 'a[href$="range=24h"]', 'table[aria-label="Samples in 24h"]'],
   ['the list', 'main a[href="#/pairs"]', 'a[href$="/c0049"]'],
-  ['a verdict', 'a[href$="verdict=ok"]', 'a[href$="verdict=ok"][aria-current]'],
+  ['a verdict', 'a[href$="verdict=pinned"]', 'tbody tr:only-child'],
 ] as const;
 
 /** Returns a script that measures the time from a click to the frame after its answer. */
@@ -59,6 +59,7 @@ describeWith('the page of HA pairs with 1,000 clusters that send', () => {
     await send();
     timer = setInterval(() => void (sending = sending.then(send)), SEND_EVERY_MS);
     await until(async () => (await dedupStatus(tandem.url)).clusters.length === CLUSTERS, { what: 'all clusters' });
+    await runTandem(['ha', 'pin', 'c0000', 'a', '--config.file=up.yaml'], { cwd: tandem.dir });
     browser = await openBrowser(tandem.url);
   });
   afterAll(async () => {

@@ -99,7 +99,7 @@ describeWith('the page of HA pairs', () => {
 
     await page.getByRole('link', { name: 'failing' }).press('Enter');
     await shows(events, /a → b.*was silent for \d+s.*[1-9]\d* samples filled in/u);
-    await shows('Samples', /^b\d+ standby/u);
+    await shows('Samples in 1h', /^b\d+ standby/u);
     expect(await page.locator('.timeline rect.span-filled').count()).toBe(1);
     expect(await page.getByRole('button', { name: 'Fail over' }).isDisabled()).toBe(true);
   });

@@ -116,6 +116,7 @@ export const RANGES_MS = { '15m': 900_000, '1h': 3_600_000, '6h': 21_600_000, '2
 export type Range = keyof typeof RANGES_MS;
 
 export interface PairHistory {
+  readonly range: Range;
   readonly ledger: readonly ReplicaLedger[];
   readonly seams: readonly Seam[];
   /** The newest hundred, oldest first. */

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 
-import type { ReplicaLedger } from '../../api/pairs.ts';
+import type { PairHistory, ReplicaLedger } from '../../api/pairs.ts';
 import { formatCount } from '../../format.ts';
 import { Empty } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
@@ -35,11 +35,11 @@ const COLUMNS: readonly Column<ReplicaLedger>[] = [
   { name: 'Filled for targets', isNumeric: true, cell: ({ filled }) => formatCount(filled) },
 ];
 
-export function Ledger({ ledger }: { readonly ledger: readonly ReplicaLedger[] }): JSX.Element {
+export function Ledger({ history: { ledger, range } }: { readonly history: PairHistory }): JSX.Element {
   if (ledger.length === 0) return <Empty>No samples were counted in this range.</Empty>;
   return (
     <>
-      <Table label="Samples" columns={COLUMNS} rows={ledger} keyOf={({ replica }) => replica} />
+      <Table label={`Samples in ${range}`} columns={COLUMNS} rows={ledger} keyOf={({ replica }) => replica} />
       <small class="muted">A filled sample was dropped at first and emitted later, so it counts as both.</small>
     </>
   );

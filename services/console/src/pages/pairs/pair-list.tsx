@@ -78,7 +78,7 @@ const COLUMNS: readonly Column<Pair>[] = [
     cell: (pair) => (
       <div class="pair-verdict">
         <Verdicts pair={pair} />
-        <Countdown pair={pair} />
+        {pair.failoverAtMs !== null && <Countdown pair={pair} />}
         {pair.findings[0] !== undefined && <small class="muted">{pair.findings[0].remedy}</small>}
       </div>
     ),

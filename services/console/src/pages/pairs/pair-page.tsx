@@ -107,8 +107,8 @@ function History({ detail }: { readonly detail: PairDetail }): JSX.Element {
         <Timeline detail={detail} rangeMs={RANGES_MS[range]} />
         <Events detail={detail} history={history.result} rangeMs={RANGES_MS[range]} />
       </Card>
-      <Card title={`Samples in the last ${range}`}>
-        <WhenLoaded view={history}>{({ ledger }) => <Ledger ledger={ledger} />}</WhenLoaded>
+      <Card title={`Samples in the last ${history.result?.range ?? range}`}>
+        <WhenLoaded view={history}>{(result) => <Ledger history={result} />}</WhenLoaded>
       </Card>
     </>
   );

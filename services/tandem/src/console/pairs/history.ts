@@ -44,7 +44,7 @@ export class PairHistories {
     if (known !== undefined && startMs < known.untilMs) return known.history;
     if (this.#reading >= MAX_READING) throw new Refused(503, 'Other histories are being read. This one follows.');
     const fromMs = Math.floor((startMs - RANGES_MS[range]) / MINUTE_MS) * MINUTE_MS;
-    const kept: Kept = { history: this.#load({ tenant, cluster, fromMs }, elections), untilMs: Infinity };
+    const kept: Kept = { history: this.#load({ tenant, cluster, range, fromMs }, elections), untilMs: Infinity };
     const keep = (keptMs: number): void => {
       this.#reading--;
       kept.untilMs = now() + Math.max(MIN_KEPT_MS, keptMs);
@@ -73,11 +73,12 @@ export class PairHistories {
     ]);
     const inRange = elections.filter(({ electedAtMs }) => electedAtMs >= request.fromMs);
     const seams = switchesOf(inRange, rows).map(({ election, ...counts }) => ({ epoch: election.epoch, ...counts }));
-    return { ledger: sumRows(rows, 'replica').map(replicaLedger), seams, commands };
+    return { range: request.range, ledger: sumRows(rows, 'replica').map(replicaLedger), seams, commands };
   }
 }
 
 interface HistoryRequest extends PairName {
+  readonly range: Range;
   readonly fromMs: number;
 }
 

@@ -1,3 +1,5 @@
+import { setTimeout as delay } from 'node:timers/promises';
+
 import type { Finding } from '@tandem/console/api/common';
 import type { Pair } from '@tandem/console/api/pairs';
 import { decodeActiveSettings } from '@tandem/dedup';
@@ -37,6 +39,9 @@ interface PairsReaderOptions {
 }
 
 const FRESH_MS = 500;
+/** A click must not wait for a busy log, so a state of this age is returned if a newer one does not come at once. */
+const USABLE_MS = 3000;
+const PATIENCE_MS = 25;
 const TIMEOUT_MS = 10_000;
 /** After a longer pause the topics are read anew, because compaction may have removed tombstones meanwhile. */
 const MAX_PAUSE_MS = 600_000;
@@ -55,10 +60,13 @@ export class PairsReader {
     this.#options = options;
   }
 
-  /** Returns the state of at most half a second ago. @throws {LogError} if the log is away or lacks the topics */
+  /** Returns a state that is a few seconds old at most. @throws {LogError} if the log is away or lacks the topics */
   async read(): Promise<PairsSnapshot> {
-    const ageMs = this.#options.now() - (this.#latest?.atMs ?? -Infinity);
-    return this.#latest !== undefined && ageMs >= 0 && ageMs < FRESH_MS ? this.#latest.snapshot : this.#join();
+    const latest = this.#latest;
+    const ageMs = this.#options.now() - (latest?.atMs ?? -Infinity);
+    if (latest === undefined || ageMs < 0 || ageMs > USABLE_MS) return this.#join();
+    if (ageMs < FRESH_MS) return latest.snapshot;
+    return Promise.race([this.#join(), delay(PATIENCE_MS, latest.snapshot)]);
   }
 
   /** Returns a state with everything that was committed before the call. @throws {LogError} */

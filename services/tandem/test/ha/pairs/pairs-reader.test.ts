@@ -98,6 +98,18 @@ describe('the reader of pairs', () => {
     expect((await reader.readToEnd()).counts).toEqual({ clusters: 1, replicas: 2, failoversIn24h: 2 });
   });
 
+  it('answers from a recent state while the log is slow, but not from an old one', async () => {
+    const log = await emptyLog(() => NOW);
+    let nowMs = NOW;
+    const reader = new PairsReader({ log, topics: TOPICS, now: () => nowMs, signal, timeoutMs: 1000 });
+    const first = await reader.read();
+    log.partitions = () => new Promise(() => undefined);
+    nowMs += 2000;
+    expect(await reader.read()).toBe(first);
+    nowMs += 2000;
+    await expect(reader.read()).rejects.toThrow('the log has not delivered them');
+  });
+
   it('says so when the log does not answer', async () => {
     const log = { partitions: () => new Promise(() => undefined) } as unknown as RecordReader;
     const reader = new PairsReader({ log, topics: TOPICS, now: () => NOW, signal, timeoutMs: 1 });
