@@ -1,4 +1,161 @@
-export type AlertState = 'active' | 'silenced' | 'inhibited' | 'muted';
+import type { Action, Health, View } from './common.ts';
 
-export type AlertsViews = Record<never, never>;
-export type AlertsActions = Record<never, never>;
+export type AlertState = 'active' | 'silenced' | 'inhibited' | 'muted';
+export const ALERT_STATES: readonly AlertState[] = ['active', 'silenced', 'inhibited', 'muted'];
+
+/** A label, with the matcher that selects it. */
+export type Label = readonly [name: string, value: string, matcher: string];
+export type Annotation = readonly [name: string, value: string];
+
+/** The value of the label `severity`, and how bad it is. */
+export interface Severity {
+  readonly label: Label | null;
+  readonly health: Health;
+}
+
+/** In a group, its labels and annotations are those that the group does not show. */
+export interface Alert {
+  readonly fingerprint: string;
+  readonly labels: readonly Label[];
+  readonly annotations: readonly Annotation[];
+  /** Matches all its labels. */
+  readonly filter: string;
+  readonly startsAtMs: number;
+  readonly state: AlertState;
+  readonly silencedBy: readonly string[];
+  /** The names of the alerts that inhibit it, and of the time intervals that mute it. */
+  readonly heldBy: readonly string[];
+  /** The sender's `generatorURL`, which may be anything. */
+  readonly source: string;
+}
+
+export interface AlertGroup {
+  readonly id: string;
+  readonly receiver: string;
+  /** That of its worst alert. */
+  readonly severity: Severity;
+  /** The labels and annotations that all its alerts share. The labels of `group_by` come first. */
+  readonly labels: readonly Label[];
+  readonly annotations: readonly Annotation[];
+  /** Matches the shared labels. */
+  readonly filter: string;
+  readonly total: number;
+  readonly alerts: readonly Alert[];
+}
+
+export interface AlertList {
+  /** The alerts that match the filter and the receiver, whichever states are shown. */
+  readonly states: Readonly<Record<AlertState, number>>;
+  readonly severities: readonly (Severity & { readonly count: number })[];
+  readonly receivers: readonly string[];
+  readonly total: number;
+  readonly groups: readonly AlertGroup[];
+}
+
+export type SilenceState = 'active' | 'pending' | 'expired';
+
+export interface Silence {
+  readonly id: string;
+  readonly state: SilenceState;
+  readonly matchers: readonly string[];
+  readonly startsAtMs: number;
+  readonly endsAtMs: number;
+  readonly createdBy: string;
+  readonly comment: string;
+}
+
+/** `unused` silences are active, but match no alert. `current` ones are active or pending. */
+export const SILENCE_CHOICES = ['current', 'active', 'pending', 'unused', 'expired'] as const;
+
+export interface SilenceList {
+  readonly counts: Readonly<Record<(typeof SILENCE_CHOICES)[number], number>>;
+  readonly total: number;
+  /** `covers` counts the alerts that it matches now. It is null once it has expired. */
+  readonly silences: readonly (Silence & { readonly covers: number | null })[];
+}
+
+/** The alerts that some matchers match now. */
+export interface Coverage {
+  readonly total: number;
+  readonly outOf: number;
+  /** The worst come first. */
+  readonly alerts: readonly (Alert & { readonly severity: Severity })[];
+}
+
+export const OUTCOMES = ['sent', 'failed', 'suppressed', 'skipped', 'held', 'stopped'] as const;
+
+export interface Decision {
+  readonly timeMs: number;
+  readonly outcome: string;
+  /** `receiver/integration/index`, or the receiver. */
+  readonly target: string;
+  readonly instance: string;
+  readonly groupLabels: readonly Label[];
+  /** Times in it are RFC 3339. */
+  readonly summary: string;
+  /** The receiver's answers, if an attempt has failed. */
+  readonly attempts: readonly { readonly timeMs: number; readonly answer: string }[];
+}
+
+export interface DecisionList {
+  /** The newest come first. */
+  readonly decisions: readonly Decision[];
+  readonly hasMore: boolean;
+}
+
+/** The answer of `tandem nflog why`. */
+export interface WhyTold {
+  readonly atMs: number;
+  readonly total: number;
+  readonly targets: readonly {
+    readonly target: string;
+    readonly groupLabels: readonly Label[];
+    readonly told: 'then' | 'earlier' | 'no';
+    readonly verdict: string;
+  }[];
+  /** Why nothing was decided, if there are no targets. */
+  readonly reasons: readonly string[];
+}
+
+/** The longest list that a view returns. */
+export const MAX_LISTED = 500;
+
+/** Each `filter` holds matchers, or a word to search for. */
+type Listing<More extends string> = Readonly<
+  { filter: readonly string[] } & Partial<Record<More | 'limit', string | undefined>>
+>;
+
+/** The lists are null without an alerts service. */
+export interface AlertsViews {
+  /** The group with the id `open` lists `rows` alerts, and the others their first few. */
+  readonly alerts: View<AlertList | null, Listing<AlertState | 'receiver' | 'open' | 'rows'>>;
+  readonly silences: View<SilenceList | null, Listing<'state'>>;
+  readonly silence: View<Silence, Readonly<{ id: string }>>;
+  readonly 'silence-preview': View<Coverage, Readonly<{ filter: string }>>;
+  readonly notifications: View<DecisionList | null, Listing<'receiver' | 'outcome' | 'at'>>;
+  readonly 'notifications-why': View<WhyTold, Listing<'receiver' | 'at'>>;
+}
+
+export interface SilenceDraft {
+  /** The silence to change, or null for a new one. */
+  readonly id: string | null;
+  readonly filter: string;
+  /** Null means now, or the start that the silence has. */
+  readonly startsAtMs: number | null;
+  /** Such as `2h`, from the start or from now, whichever is later. Empty keeps the end. */
+  readonly duration: string;
+  /** A user who has logged in cannot choose it. */
+  readonly createdBy: string;
+  readonly comment: string;
+}
+
+interface SilenceId {
+  readonly id: string;
+}
+
+export interface AlertsActions {
+  /** Other matchers make a new silence, and end the old one. */
+  readonly 'silence-save': Action<SilenceDraft, SilenceId>;
+  readonly 'silence-extend': Action<SilenceId & { readonly duration: string }, SilenceId>;
+  readonly 'silence-expire': Action<SilenceId, SilenceId>;
+}

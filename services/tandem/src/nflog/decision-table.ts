@@ -23,6 +23,10 @@ function decisionRow(decision: NotificationDecision): readonly string[] {
 }
 
 /** Returns `receiver/integration/index`, or just the receiver if the decision covers all its integrations. */
-export function targetOf({ receiver, integration, index }: NotificationDecision): string {
+export function targetOf({
+  receiver,
+  integration,
+  index,
+}: Pick<NotificationDecision, 'receiver' | 'integration' | 'index'>): string {
   return integration === null || index === null ? receiver : `${receiver}/${integration}/${index}`;
 }

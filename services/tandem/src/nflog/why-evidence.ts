@@ -43,6 +43,8 @@ export interface Why {
   /** The latest state of the matching alerts. It is read only if there are no decisions. */
   readonly alerts: readonly AlertInLog[];
   readonly unreadable: number;
+  /** The number of older decisions that were left out because of the limit. */
+  readonly cut: number;
 }
 
 /** A repeated decision is written only every four hours. The extra hour allows for delays. */
@@ -50,27 +52,32 @@ const LOOKBACK_MS = 5 * 3_600_000;
 const MAX_DECISIONS = 1_000_000;
 
 /** Reads the decisions about the matching alerts around a time or, if there are none, clues as to why. */
-export async function findWhy(reader: RecordReader, topics: WhyTopics, query: WhyQuery): Promise<Why> {
+export async function findWhy(
+  reader: RecordReader,
+  topics: WhyTopics,
+  query: WhyQuery,
+  limit = MAX_DECISIONS,
+): Promise<Why> {
   const { timeMs, windowMs, cluster, matchers } = query;
   const filter = { sinceMs: timeMs - Math.max(LOOKBACK_MS, windowMs), untilMs: timeMs + windowMs + 1 };
   const active = new Map<string, number>();
   const result = await readDecisions(reader, topics.notifications, {
     filter: { ...filter, alert: matchers },
     cluster,
-    limit: MAX_DECISIONS,
+    limit,
   });
   const targets = [...groupBy(result.decisions, receiverKey).values()].flatMap((decisions) =>
     groupByTarget(decisions).map((group) => targetWhy(group, query)),
   );
-  if (targets.length > 0) return { targets, active, alerts: [], unreadable: result.unreadable };
+  if (targets.length > 0) return { targets, active, alerts: [], unreadable: result.unreadable, cut: result.cut };
   const others = await readDecisions(reader, topics.notifications, {
     filter: { ...filter, sinceMs: timeMs - windowMs },
     cluster,
-    limit: MAX_DECISIONS,
+    limit,
   });
   for (const { instance } of others.decisions) active.set(instance, (active.get(instance) ?? 0) + 1);
   const alerts = await readAlerts(reader, topics.alerts, matchers);
-  return { targets, active, alerts, unreadable: result.unreadable };
+  return { targets, active, alerts, unreadable: result.unreadable, cut: result.cut };
 }
 
 function receiverKey({ cluster, groupKey, receiver }: NotificationDecision): string {

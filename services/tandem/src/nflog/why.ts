@@ -79,12 +79,11 @@ function targetText(target: TargetWhy, { timeMs }: WhyQuery): string {
 }
 
 /** Describes the notification sent in the current tick, or the decision that prevented one. */
-function verdict({ before, next, ticks }: TargetWhy, timeMs: number): string {
+export function verdict(target: TargetWhy, timeMs: number): string {
+  const { next, ticks } = target;
   const tick = `the group ticks at ${formatTime(ticks.beforeMs)} and ${formatTime(ticks.afterMs)}`;
-  const sent = before.find(({ outcome, decidedAtMs }) => outcome === 'sent' && decidedAtMs >= ticks.beforeMs);
+  const { sent, current } = decisive(target);
   if (sent !== undefined) return `at ${formatTime(sent.decidedAtMs)}, ${sent.instance}: ${summarizeDecision(sent)}`;
-  const [last] = before.filter(({ outcome }) => outcome !== 'held');
-  const current = last ?? before[0];
   if (current === undefined) {
     const first =
       next === undefined ? '' : `; the first decision is ${formatDelay(next, timeMs)}: ${summarizeDecision(next)}`;
@@ -97,12 +96,20 @@ function verdict({ before, next, ticks }: TargetWhy, timeMs: number): string {
     : `${summary}; ${tick}, and nothing new was decided until then`;
 }
 
+/** Finds the notification sent in the current tick, and the decision that stands. */
+export function decisive({ before, ticks }: TargetWhy): Record<'sent' | 'current', NotificationDecision | undefined> {
+  return {
+    sent: before.find(({ outcome, decidedAtMs }) => outcome === 'sent' && decidedAtMs >= ticks.beforeMs),
+    current: before.find(({ outcome }) => outcome !== 'held') ?? before[0],
+  };
+}
+
 function formatDelay({ decidedAtMs }: NotificationDecision, timeMs: number): string {
   return `${formatSpan(decidedAtMs - timeMs)} later, ${formatTime(decidedAtMs)}`;
 }
 
 /** Lists possible reasons why there is no decision. */
-function nothingDecided({ active, alerts }: Why, query: WhyQuery): readonly string[] {
+export function nothingDecided({ active, alerts }: Why, query: WhyQuery): readonly string[] {
   const { timeMs, windowMs } = query;
   const from = `${formatTime(timeMs - windowMs)} to ${formatTime(timeMs + windowMs)}`;
   const instances = [...active].map(([instance, count]) => `${printable(instance)} (${count})`).join(', ');

@@ -10,7 +10,7 @@ import { type Snapshot, snapshotOf } from './snapshot.ts';
 import { type ApiCall, localTransport, type Transport } from './transport.ts';
 
 /** An installation need not have an alerts service. */
-export class NoAlertsService extends Refused {
+class NoAlertsService extends Refused {
   constructor() {
     super(404, 'No alerts service runs. Set alerts.config_file for "tandem up", or start "tandem alerts".');
   }
@@ -75,11 +75,18 @@ export function alertsClientOf(context: ConsoleContext): AlertsClient {
  * @returns null without an alerts service
  * @throws {Refused} if it cannot be reached, or a `LogError` if it cannot be looked up
  */
-export async function alertCounts(context: ConsoleContext): Promise<{ firing: number; silenced: number } | null> {
-  try {
+export function alertCounts(context: ConsoleContext): Promise<{ firing: number; silenced: number } | null> {
+  return orNull(async () => {
     const counts = { active: 0, silenced: 0, inhibited: 0, muted: 0 };
     for (const { state } of (await alertsClientOf(context).alerts.get()).alerts.values()) counts[state]++;
     return { firing: counts.active, silenced: counts.silenced };
+  });
+}
+
+/** Resolves to null if there is no alerts service. */
+export async function orNull<Result>(read: () => Promise<Result>): Promise<Result | null> {
+  try {
+    return await read();
   } catch (error) {
     if (error instanceof NoAlertsService) return null;
     throw error;

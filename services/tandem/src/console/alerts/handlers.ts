@@ -1,7 +1,35 @@
 import type { AlertsActions, AlertsViews } from '@tandem/console/api/alerts';
 
-import type { ConsoleContext, Handlers } from '../context.ts';
+import { type ConsoleContext, type Handlers, Refused } from '../context.ts';
+import { AlertSearch } from './alert-search.ts';
+import { alertsClientOf, orNull } from './client.ts';
+import { Notifications } from './notifications.ts';
+import { matchersFrom } from './parameters.ts';
+import { silenceActions } from './silence-actions.ts';
+import { listSilences, silenceOf } from './silence-list.ts';
 
-export function alertsHandlers(_context: ConsoleContext): Handlers<AlertsViews, AlertsActions> {
-  return { views: {}, actions: {} };
+export function alertsHandlers(context: ConsoleContext): Handlers<AlertsViews, AlertsActions> {
+  const client = alertsClientOf(context);
+  const notifications = new Notifications(context, client);
+  let latest: AlertSearch | undefined;
+  const search = async (): Promise<AlertSearch> => {
+    const snapshot = await client.alerts.get();
+    if (latest?.snapshot !== snapshot) latest = new AlertSearch(snapshot, context.stopping);
+    return latest;
+  };
+  return {
+    views: {
+      alerts: (query) => orNull(async () => (await search()).list(query)),
+      silences: (query) => orNull(async () => listSilences(await client.silences.get(), await search(), query)),
+      silence: async (query) => {
+        const silence = (await client.silences.get()).find(({ id }) => id === query.get('id'));
+        if (silence === undefined) throw new Refused(404, 'This silence does not exist, or has been deleted.');
+        return silenceOf(silence);
+      },
+      'silence-preview': async (query) => (await search()).coverage(matchersFrom(query.get('filter') ?? '')),
+      notifications: (query) => orNull(() => notifications.list(query)),
+      'notifications-why': (query) => notifications.why(query),
+    },
+    actions: silenceActions(client, context.now),
+  };
 }

@@ -1,4 +1,4 @@
-import { compareText, formatLabelSet, type LabelSet } from '@tandem/alertmanager';
+import { fingerprint, type LabelSet } from '@tandem/alertmanager';
 import { type AlertView, type GroupView, inSlices } from '@tandem/alerts';
 import type { AlertState } from '@tandem/console/api/alerts';
 
@@ -8,6 +8,7 @@ export interface KnownAlert {
   readonly state: AlertState;
   /** 0 is the most severe. */
   readonly rank: number;
+  readonly startsAtMs: number;
 }
 
 export interface KnownGroup {
@@ -42,10 +43,10 @@ export async function snapshotOf(views: readonly GroupView[], signal: AbortSigna
         if (alerts.get(view.fingerprint)?.state !== 'active') alerts.set(view.fingerprint, alert);
         yield;
       }
-      members.sort((a, b) => a.rank - b.rank || compareText(b.view.startsAt, a.view.startsAt));
+      members.sort(worstFirst);
       const [receiver, labels] = [group.receiver.name, new Map(Object.entries(group.labels))];
       // Two routes can have the same receiver and group labels.
-      const name = receiver + formatLabelSet(labels);
+      const name = `${receiver}/${fingerprint(labels)}/`;
       uses.set(name, (uses.get(name) ?? 0) + 1);
       groups.push({ id: `${name}${uses.get(name)}`, receiver, labels, alerts: members });
     }
@@ -54,10 +55,20 @@ export async function snapshotOf(views: readonly GroupView[], signal: AbortSigna
   return { groups, alerts };
 }
 
+export function worstFirst(a: KnownAlert, b: KnownAlert): number {
+  return a.rank - b.rank || b.startsAtMs - a.startsAtMs;
+}
+
 function knownAlert(view: AlertView): KnownAlert {
   const labels = new Map(Object.entries(view.labels));
   const rank = SEVERITIES.findIndex((pattern) => pattern.test(labels.get('severity') ?? ''));
-  return { view, labels, state: stateOf(view), rank: rank === -1 ? SEVERITIES.length : rank };
+  return {
+    view,
+    labels,
+    state: stateOf(view),
+    startsAtMs: Date.parse(view.startsAt),
+    rank: rank === -1 ? SEVERITIES.length : rank,
+  };
 }
 
 function stateOf({ status }: AlertView): AlertState {

@@ -1,0 +1,138 @@
+import type { JSX } from 'preact';
+
+import type { Alert, AlertGroup, Severity } from '../../api/alerts.ts';
+import { plural } from '../../format.ts';
+import { linkTo } from '../../live/address.ts';
+import { Badge, RelativeTime } from '../../ui/figures.tsx';
+import { addFilter, LabelButtons, More } from './filters.tsx';
+import { Annotations, isWebAddress, WebLink } from './texts.tsx';
+
+interface Filtered {
+  readonly filters: readonly string[];
+}
+
+interface GroupProps extends Filtered {
+  readonly group: AlertGroup;
+  readonly onMore: (rows: number) => void;
+}
+
+/** Shows once what the alerts share, and then a line for each with what sets it apart. */
+export function GroupCard({ group, filters, onMore }: GroupProps): JSX.Element {
+  const { severity, receiver, annotations, alerts, total } = group;
+  const name = group.labels.find(([label]) => label === 'alertname');
+  const labels = group.labels.filter((label) => label !== name && label[0] !== 'severity');
+  const single = total === 1 ? alerts[0] : undefined;
+  return (
+    <article class={`alert-group ${severity.health}`}>
+      <header class="alert-line">
+        <div class="flowing">
+          <SeverityButton severity={severity} filters={filters} />
+          <h2>
+            {name === undefined ? (
+              'Various alerts'
+            ) : (
+              <button type="button" title="Filter by this name" onClick={() => addFilter(filters, name[2])}>
+                <bdi>{name[1]}</bdi>
+              </button>
+            )}
+          </h2>
+          <LabelButtons labels={labels} filters={filters} />
+          {single !== undefined && <StateOf alert={single} />}
+        </div>
+        <div class="flowing alert-actions">
+          <span class="muted">
+            {plural(total, 'alert')} → <bdi>{receiver}</bdi>
+          </span>
+          {single === undefined && group.labels.length > 0 && (
+            <a href={linkTo(['silences', 'new'], { filter: group.filter })}>Silence all</a>
+          )}
+        </div>
+      </header>
+      {(annotations.length > 0 || single !== undefined) && (
+        <div class="alert-line">
+          <div class="flowing">
+            <Annotations annotations={annotations} />
+          </div>
+          {single !== undefined && <Actions alert={single} />}
+        </div>
+      )}
+      {single === undefined && (
+        <ul>
+          {alerts.map((alert) => (
+            <AlertRow key={alert.fingerprint} alert={alert} filters={filters} />
+          ))}
+        </ul>
+      )}
+      {total > alerts.length && (
+        <More shown={alerts.length} step={45} onMore={onMore}>
+          Show more ({plural(total - alerts.length, 'alert')} left)
+        </More>
+      )}
+    </article>
+  );
+}
+
+function AlertRow({ alert, filters }: Filtered & { readonly alert: Alert }): JSX.Element {
+  return (
+    <li class="alert-line">
+      <div class="flowing">
+        <LabelButtons labels={alert.labels} filters={filters} />
+        <StateOf alert={alert} />
+        <Annotations annotations={alert.annotations} />
+      </div>
+      <Actions alert={alert} />
+    </li>
+  );
+}
+
+function Actions({ alert: { startsAtMs, source, filter } }: { readonly alert: Alert }): JSX.Element {
+  return (
+    <div class="flowing alert-actions">
+      <span class="muted">
+        <RelativeTime timeMs={startsAtMs} />
+      </span>
+      {isWebAddress(source) && <WebLink to={source}>Source</WebLink>}
+      <a href={linkTo(['notifications'], { filter })}>Told?</a>
+      <a href={linkTo(['silences', 'new'], { filter })}>Silence</a>
+    </div>
+  );
+}
+
+export function StateOf({ alert: { state, silencedBy, heldBy } }: { readonly alert: Alert }): JSX.Element | null {
+  if (state === 'active') return null;
+  if (state !== 'silenced') {
+    return (
+      <Badge health="idle">
+        {state} by <bdi>{heldBy.join(', ')}</bdi>
+      </Badge>
+    );
+  }
+  return (
+    <>
+      {silencedBy.map((id) => (
+        <a key={id} class="badge idle" href={linkTo(['silences', id])}>
+          silenced by {id.slice(0, 8)}
+        </a>
+      ))}
+    </>
+  );
+}
+
+interface SeverityProps extends Filtered {
+  readonly severity: Severity;
+  readonly count?: number;
+}
+
+export function SeverityButton({ severity: { label, health }, filters, count }: SeverityProps): JSX.Element | null {
+  if (label === null) return null;
+  return (
+    <button
+      type="button"
+      class={`badge ${health}`}
+      title="Filter by this severity"
+      onClick={() => addFilter(filters, label[2])}
+    >
+      {count?.toLocaleString('en')} <bdi>{label[1]}</bdi>
+    </button>
+  );
+}

@@ -1,0 +1,138 @@
+import type { JSX, TargetedSubmitEvent } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { Silence } from '../../api/alerts.ts';
+import { linkTo } from '../../live/address.ts';
+import { act, useView } from '../../live/hooks.ts';
+import { Field } from '../../ui/controls.tsx';
+import { Card, Empty, Problem, WhenLoaded } from '../../ui/page.tsx';
+import { Toggle } from './filters.tsx';
+import { filterOf, Preview, textOf } from './silence-parts.tsx';
+import { localInput } from './texts.tsx';
+
+const DURATIONS = ['1h', '2h', '8h', '1d', '1w'];
+/** The author of the last silence made in this tab. */
+let lastAuthor = '';
+
+export function EditSilence({ id }: { readonly id: string }): JSX.Element {
+  return (
+    <WhenLoaded view={useView('silence', { id })}>
+      {(silence) => <SilenceForm filter={filterOf(silence)} comment={silence.comment} old={silence} />}
+    </WhenLoaded>
+  );
+}
+
+interface FormProps {
+  readonly filter: string;
+  readonly comment: string;
+  readonly old?: Silence;
+}
+
+export function SilenceForm({ old, comment, ...given }: FormProps): JSX.Element {
+  const [filter, setFilter] = useState(given.filter);
+  const [{ isRunning, error }, setState] = useState<{ isRunning: boolean; error?: string | undefined }>({
+    isRunning: false,
+  });
+  const { user, maySteer } = useView('session', {}).result ?? {};
+  const isChange = old !== undefined && old.state !== 'expired';
+  const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
+    event.preventDefault();
+    if (isRunning) return;
+    setState({ isRunning: true });
+    setState({ isRunning: false, error: await save(new FormData(event.currentTarget), old?.id ?? null) });
+  };
+  return (
+    <div class="silence-page">
+      <Card title={isChange ? 'Edit the silence' : 'New silence'}>
+        <form class="stack" onSubmit={(event) => void submit(event)}>
+          <Field label="Matchers">
+            <textarea
+              name="filter"
+              rows={3}
+              required
+              spellcheck={false}
+              placeholder='alertname="DiskFull", instance=~"db-.*"'
+              value={filter}
+              onInput={({ currentTarget }) => setFilter(currentTarget.value)}
+            />
+          </Field>
+          <Times old={isChange ? old : undefined} />
+          {user === null && (
+            <Field label="Author">
+              <input name="createdBy" required autocomplete="name" defaultValue={old?.createdBy ?? lastAuthor} />
+            </Field>
+          )}
+          <Field label="Comment">
+            <input name="comment" required placeholder="Why, or a link to the ticket" defaultValue={comment} />
+          </Field>
+          {error !== undefined && <Problem>{error}</Problem>}
+          <div class="row end">
+            {maySteer === false && <span class="muted">You may only read.</span>}
+            <a class="button" href={linkTo(old === undefined ? ['silences'] : ['silences', old.id])}>
+              Cancel
+            </a>
+            <button type="submit" class="primary" disabled={maySteer !== true} aria-busy={isRunning}>
+              {isChange ? 'Save' : 'Silence'}
+            </button>
+          </div>
+        </form>
+      </Card>
+      {/^[\s{}]*$/u.test(filter) ? (
+        <Empty>Write a matcher to see the alerts that it covers.</Empty>
+      ) : (
+        <Preview filter={filter} />
+      )}
+    </div>
+  );
+}
+
+/** Saves the silence and opens its page, or returns why it cannot. */
+async function save(fields: FormData, id: string | null): Promise<string | undefined> {
+  const start = textOf(fields, 'start');
+  lastAuthor = textOf(fields, 'createdBy');
+  const { result, error } = await act('silence-save', {
+    id,
+    filter: textOf(fields, 'filter'),
+    startsAtMs: start === '' ? null : new Date(start).getTime(),
+    duration: textOf(fields, 'duration'),
+    createdBy: lastAuthor,
+    comment: textOf(fields, 'comment'),
+  });
+  if (result !== undefined) location.hash = linkTo(['silences', result.id]);
+  return error;
+}
+
+function Times({ old }: { readonly old: Silence | undefined }): JSX.Element {
+  const [duration, setDuration] = useState(old === undefined ? '2h' : '');
+  return (
+    <>
+      <div class="toggles duration">
+        <Field label="Duration">
+          <input
+            name="duration"
+            size={10}
+            required={old === undefined}
+            placeholder={old && 'unchanged'}
+            value={duration}
+            onInput={({ currentTarget }) => setDuration(currentTarget.value)}
+          />
+        </Field>
+        {DURATIONS.map((text) => (
+          <Toggle key={text} isOn={text === duration} onClick={() => setDuration(text)}>
+            {text}
+          </Toggle>
+        ))}
+      </div>
+      {old?.state !== 'active' && (
+        <Field label={old === undefined ? 'Start (empty for now)' : 'Start'}>
+          <input
+            name="start"
+            type="datetime-local"
+            step={old === undefined ? 60 : 1}
+            defaultValue={old === undefined ? '' : localInput(old.startsAtMs)}
+          />
+        </Field>
+      )}
+    </>
+  );
+}

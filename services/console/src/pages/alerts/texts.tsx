@@ -1,0 +1,69 @@
+// Texts with links in them. They come from users, so nothing but an http or https address becomes a link.
+import type { ComponentChildren, JSX } from 'preact';
+
+import type { Annotation } from '../../api/alerts.ts';
+import { linkTo } from '../../live/address.ts';
+import { ClockTime } from '../../ui/figures.tsx';
+
+export function isWebAddress(text: string): boolean {
+  return /^https?:\/\/\S+$/iu.test(text) && URL.canParse(text);
+}
+
+export function WebLink({ to, children }: { readonly to: string; readonly children: ComponentChildren }): JSX.Element {
+  return (
+    <a href={to} title={to} target="_blank" rel="noopener noreferrer">
+      <bdi>{children}</bdi>
+    </a>
+  );
+}
+
+/** An address within a sentence does not end in punctuation. */
+const ADDRESS = /(https?:\/\/[^\s<>"]*[^\s<>".,;:!?')])/iu;
+
+export function LinkedText({ text }: { readonly text: string }): JSX.Element {
+  return (
+    <bdi>{text.split(ADDRESS).map((part) => (isWebAddress(part) ? <WebLink to={part}>{part}</WebLink> : part))}</bdi>
+  );
+}
+
+/** The summary comes first, and needs no name. An annotation that is an address becomes a link with its name. */
+export function Annotations({ annotations }: { readonly annotations: readonly Annotation[] }): JSX.Element {
+  const place = ([name, value]: Annotation): number => (name === 'summary' ? 0 : 1 + Number(isWebAddress(value)));
+  return (
+    <>
+      {annotations
+        .toSorted((a, b) => place(a) - place(b))
+        .map(([name, value]) =>
+          isWebAddress(value) ? (
+            <WebLink key={name} to={value}>
+              {name}
+            </WebLink>
+          ) : (
+            <span key={name} class={name === 'summary' ? 'annotation' : 'annotation muted'}>
+              {name !== 'summary' && name !== 'description' && <bdi>{name}: </bdi>}
+              <LinkedText text={value} />
+            </span>
+          ),
+        )}
+    </>
+  );
+}
+
+const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/u;
+const SILENCE = /(?<=silenced by (?:[\da-f-]{36}, )*)[\da-f-]{36}/u;
+const PARTS = new RegExp(`(${TIME.source}|${SILENCE.source})`, 'u');
+
+/** Shows a sentence of `tandem nflog` with its times in the browser's zone, and links to its silences. */
+export function Reason({ text }: { readonly text: string }): JSX.Element {
+  const parts = text.split(PARTS).map((part, index) => {
+    if (index % 2 === 0) return part;
+    if (!TIME.test(part)) return <a href={linkTo(['silences', part])}>{part.slice(0, 8)}</a>;
+    return Number.isNaN(Date.parse(part)) ? part : <ClockTime timeMs={Date.parse(part)} />;
+  });
+  return <bdi>{parts}</bdi>;
+}
+
+/** Writes a time (Unix ms) for a `datetime-local` input. */
+export function localInput(timeMs: number): string {
+  return new Date(timeMs - new Date(timeMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+}
