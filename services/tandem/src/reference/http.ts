@@ -153,3 +153,18 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
   },
   { method: 'GET', path: '/metrics', by: 'all', answer: 'Returns metrics in the Prometheus text format.' },
 ];
+
+/** The console's views, with what each returns. */
+export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
+  pairs: 'A page of 50 clusters with their verdicts, problems first. Parameters: `q`, `verdict` and `page`.',
+  pair: 'The cluster named by `tenant` and `cluster`, with its elections of the last 24 hours.',
+  pairHistory: 'That cluster’s ledger, seams and commands within `range`: `15m`, `1h` (default), `6h` or `24h`.',
+  explainSample: 'What became of that cluster’s `series` within `window` seconds (default 30) of `time`.',
+};
+
+/** The console's actions, with what each does. */
+export const CONSOLE_ACTIONS: Readonly<Record<string, string>> = {
+  steerPair:
+    'Runs the `command` `failover`, `pin` or `release` on `tenant` and `cluster`. It needs `why`, and `replica` ' +
+    'except for a release. Returns 409 if dedup refuses it.',
+};

@@ -26,7 +26,7 @@ import { commandPath, commandTree } from '../cli/tandem-command.ts';
 import { tandemSchema } from '../config/schema.ts';
 import { LOG_METRICS } from '../log/health.ts';
 import { createProgram } from '../program.ts';
-import { HTTP_ROUTES } from './http.ts';
+import { CONSOLE_ACTIONS, CONSOLE_VIEWS, HTTP_ROUTES } from './http.ts';
 import { TOPIC_NOTES } from './topic-notes.ts';
 
 /** Generates the pages of `docs/reference` from the definitions that the code uses. */
@@ -93,9 +93,14 @@ function errorsPage(): Page {
 
 function httpPage(): Page {
   const rows = HTTP_ROUTES.map(({ method, path, by, answer }) => [code(`${method} ${path}`), by, answer]);
+  const named = (texts: Readonly<Record<string, string>>): string[][] =>
+    Object.entries(texts).map(([name, text]) => [code(name), text]);
   return page('http', 'HTTP', [
     '`tandem up` serves the routes of all its services on one address. It runs alerts only if `alerts.config_file` is set.\n',
     table(['request', 'service', 'response'], rows),
+    '## The console\n\nRead a view with `GET /api/v1/console/views/NAME`, and run an action by posting JSON to\n`/api/v1/console/actions/NAME`. Both answer in JSON, with times in Unix milliseconds.\n',
+    table(['view', 'result'], named(CONSOLE_VIEWS)),
+    table(['action', 'effect'], named(CONSOLE_ACTIONS)),
   ]);
 }
 
