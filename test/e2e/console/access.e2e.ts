@@ -3,7 +3,7 @@ import { createServer, request, type Server } from 'node:http';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { freePort, launchTandem, type TandemPeer, tempDir, untilPasses } from '@tandem/testing';
+import { freePort, httpOk, launchTandem, type TandemPeer, tempDir, until, untilPasses } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { bodyOf, post } from '../../harness/load/write-request.ts';
@@ -16,6 +16,7 @@ const PASSWORD = 'opensesame';
 const HASH = '$2b$04$FHPYOGpTFM1wL0.v6erBiO1k4SWOZygvniY1vSdP08E2ByKYkfX3q';
 const PREFIX = '/ops/tandem';
 const PAIR = '#/pairs/anonymous/prod';
+const PAIR_VIEW = '/api/v1/console/views/pair?tenant=anonymous&cluster=prod';
 const PIN = { tenant: 'anonymous', cluster: 'prod', command: 'pin', replica: 'a', why: 'not allowed' };
 
 const basic = (user: string): string => `Basic ${btoa(`${user}:${PASSWORD}`)}`;
@@ -63,7 +64,7 @@ dedup: { failover_timeout: 10m }`;
       const body = bodyOf({ metric: 'up', cluster: 'prod', replica, timestampsMs: [Date.now()] });
       await post(tandem.url, body, { authorization: basic('sender') });
     }
-    await untilPasses('the pair', async () => void (await isPinned()));
+    await until(() => httpOk(url + PAIR_VIEW, { authorization: basic('reader') }), { what: 'the pair' });
     browser = await openBrowser(url, { username: 'reader', password: PASSWORD });
     cleanups.push(() => browser.close());
   });
@@ -71,7 +72,7 @@ dedup: { failover_timeout: 10m }`;
 
   async function isPinned(): Promise<boolean> {
     const headers = { authorization: basic('reader') };
-    const response = await fetch(`${url}/api/v1/console/views/pair?tenant=anonymous&cluster=prod`, { headers });
+    const response = await fetch(url + PAIR_VIEW, { headers });
     expect(response.status).toBe(200);
     return (await response.text()).includes('"isPinned":true');
   }
