@@ -3,14 +3,14 @@ import { type DocumentedRoute, HTTP_ROUTES } from '@tandem/tandem';
 import { launchTandem, type TandemPeer } from '@tandem/testing';
 
 const PROCESSES = [
-  { command: 'up', services: ['ingest', 'dedup', 'forward'] },
+  { command: 'up', services: ['ingest', 'dedup', 'forward', 'console'] },
   { command: 'ingest', services: ['ingest'] },
   { command: 'dedup', services: ['dedup'] },
   { command: 'forward', services: ['forward'] },
+  { command: 'console', services: ['console'] },
 ];
 /** These paths must not be served. */
 const ELSEWHERE = [
-  '/',
   '/api/v1/query',
   '/api/v1/write/',
   '/api/v1/receive',
@@ -23,6 +23,15 @@ const ELSEWHERE = [
   '/__proto__',
 ];
 
+/** Requests for the routes that need a parameter, with the status for the other method. */
+const EXAMPLES: Readonly<Record<string, { readonly path: string; readonly otherwise: number }>> = {
+  '/api/v1/console/views/{name}': { path: '/api/v1/console/views/session', otherwise: 415 },
+  '/api/v1/console/events': { path: '/api/v1/console/events?view=session', otherwise: 405 },
+  '/api/v1/console/actions/{name}': { path: '/api/v1/console/actions/steerPair', otherwise: 405 },
+};
+/** An empty POST gets 400, except from these. Reloading is disabled by default. */
+const TO_EMPTY_POST: Readonly<Record<string, number>> = { '/-/reload': 403, '/api/v1/console/actions/{name}': 415 };
+
 describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   let tandem: TandemPeer;
   beforeAll(async () => {
@@ -33,20 +42,20 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   const answers = ({ by }: DocumentedRoute): boolean => by === 'all' || services.includes(by);
   const statusOf = async (method: string, path: string): Promise<number> => {
     const response = await fetch(tandem.url + path, { method });
-    await response.arrayBuffer();
+    await response.body?.cancel();
     return response.status;
   };
 
   test.each(HTTP_ROUTES.filter(answers))('answers $method $path', async ({ method, path }) => {
-    // An empty POST gets 400, and reloading is disabled by default.
-    const toPost = path === '/-/reload' ? 403 : 400;
-    expect(await statusOf(method, path)).toBe(method === 'GET' ? 200 : toPost);
-    expect(await statusOf(method === 'GET' ? 'POST' : 'GET', path)).toBe(405);
+    const example = EXAMPLES[path] ?? { path, otherwise: 405 };
+    expect(await statusOf(method, example.path)).toBe(method === 'GET' ? 200 : (TO_EMPTY_POST[path] ?? 400));
+    expect(await statusOf(method === 'GET' ? 'POST' : 'GET', example.path)).toBe(example.otherwise);
   });
 
   test('answers nothing else', async () => {
-    for (const { method, path } of HTTP_ROUTES.filter((route) => !answers(route))) {
-      expect({ path, status: await statusOf(method, path) }).toEqual({ path, status: 404 });
+    const served = new Set(HTTP_ROUTES.filter(answers).map(({ path }) => path));
+    for (const { method, path } of HTTP_ROUTES.filter((route) => !served.has(route.path))) {
+      expect({ path, status: await statusOf(method, EXAMPLES[path]?.path ?? path) }).toEqual({ path, status: 404 });
     }
     for (const path of ELSEWHERE) {
       for (const method of ['GET', 'POST']) {

@@ -136,6 +136,39 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
       'with a JSON string for an invalid parameter, and 503 while the log is unavailable.',
   },
   {
+    method: 'GET',
+    path: '/',
+    by: 'console',
+    answer:
+      'Serves [the console](../console.md) under `tandem up` and `tandem console`, in place of the minimal UI. Its ' +
+      'API returns JSON, with `error` in a refusal, and 403 to other origins and to those without ' +
+      '[access](../console.md#access).',
+  },
+  {
+    method: 'GET',
+    path: '/api/v1/console/views/{name}',
+    by: 'console',
+    answer:
+      'Returns the result of a view, or 404 for an unknown name. The view `session` has the version, the user and ' +
+      '`maySteer`. Long parameters can be sent with POST, as a JSON object.',
+  },
+  {
+    method: 'GET',
+    path: '/api/v1/console/events',
+    by: 'console',
+    answer:
+      'Sends a server-sent event whenever the result of a view changes. `view` is a name with its query, and can be ' +
+      'given up to ten times. Returns 503 if 100 streams are open.',
+  },
+  {
+    method: 'POST',
+    path: '/api/v1/console/actions/{name}',
+    by: 'console',
+    answer:
+      'Runs an action with a JSON body. Returns 400 for an invalid body, 403 to readers, 404 for an unknown name ' +
+      'and 415 for another content type.',
+  },
+  {
     method: 'POST',
     path: '/-/reload',
     by: 'all',
