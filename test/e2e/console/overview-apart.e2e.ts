@@ -2,8 +2,10 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   acquireKafka,
   createTopics,
+  freePort,
   kafka,
   launchTandem,
+  runTandem,
   type TandemPeer,
   uniquePrefix,
   until,
@@ -63,6 +65,14 @@ ${forwardTo({ store: target })}`;
     expect(up.process.output.text.match(/level=\w+(?=.*instances)/gu)).toEqual(['level=info']);
   });
 
+  test('while no broker answers, the overview says that alone, and the process stops cleanly', async () => {
+    const flags = [`--stream.kafka.brokers=127.0.0.1:${await freePort()}`];
+    const away = await launchTandem({ command: 'console', config, flags, untilReady: false });
+    const overview: unknown = await (await fetch(`${away.url}/api/v1/console/views/overview`)).json();
+    expect(await away.stop()).toMatchObject({ code: 0 });
+    expect(overview).toMatchObject({ verdict: { health: 'failing', sentence: 'The log cannot be reached.' } });
+  });
+
   test('tandem console finds services that run apart, and misses one that stops', async () => {
     await createTopics(config);
     const [ingest, dedup] = await Promise.all([launch('ingest'), launch('dedup'), launch('forward')]);
@@ -72,6 +82,9 @@ ${forwardTo({ store: target })}`;
     await browser.open('');
     await page.locator('.verdict', { hasText: /^All is well/u }).waitFor();
     await until(async () => (await page.locator('.arrow.ok').count()) === 3, { what: 'three arrows that flow' });
+
+    const top = await runTandem(['top', '--config.file=dedup.yaml'], { cwd: dedup.dir });
+    expect(top.output).toMatch(/^dedup → target store +ok/mu);
 
     await dedup.stop();
     peers.delete('dedup');

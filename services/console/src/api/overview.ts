@@ -11,6 +11,14 @@ export interface Flow {
   readonly recent: readonly number[];
 }
 
+/** What Prometheus must be told. */
+export interface FirstSteps {
+  /** The address of ingest, or null if this process runs it. */
+  readonly ingestUrl: string | null;
+  readonly clusterLabel: string;
+  readonly replicaLabel: string;
+}
+
 export interface Overview {
   /** The worst health of all findings, and one sentence that says whether all is well. */
   readonly verdict: { readonly health: Health; readonly sentence: string };
@@ -29,6 +37,8 @@ export interface Overview {
   readonly rollup: { readonly series: number | null; readonly flow: Flow } | null;
   /** Null without an alerts service. */
   readonly alerts: { readonly firing: number; readonly silenced: number } | null;
+  /** Null once a sender has been heard, and while no ingest runs. */
+  readonly firstSteps: FirstSteps | null;
 }
 
 export interface OverviewViews {

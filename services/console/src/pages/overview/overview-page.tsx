@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 
 import type { Health } from '../../api/common.ts';
-import type { Flow, Overview } from '../../api/overview.ts';
+import type { FirstSteps, Flow, Overview } from '../../api/overview.ts';
 import { formatCount, formatSeconds, plural } from '../../format.ts';
 import { useView } from '../../live/hooks.ts';
 import { Snippet } from '../../ui/controls.tsx';
@@ -25,9 +25,7 @@ export function OverviewPage(): JSX.Element {
                 <Findings findings={overview.findings} />
               </Card>
             )}
-            {overview.senders.clusters === 0 &&
-              overview.ingest.health === 'idle' &&
-              overview.ingest.ageSeconds === null && <FirstSteps />}
+            {overview.firstSteps !== null && <ConnectPair {...overview.firstSteps} />}
             <Tiles {...overview} />
           </>
         )}
@@ -47,7 +45,9 @@ function Stream({ senders, log, ingest, dedup, emittedPerSecond, targets, rollup
       <li class="step">
         <Arrow flow={ingest} ageName="last heard" />
         <Stage name="Log" link="#/system">
-          {log.driver}, {plural(log.partitions, 'partition')}
+          {log.driver}
+          <br />
+          {plural(log.partitions, 'partition')}
         </Stage>
       </li>
       <li class="step">
@@ -138,13 +138,13 @@ function Tiles({ senders, rollup, alerts }: Overview): JSX.Element {
   );
 }
 
-function FirstSteps(): JSX.Element {
+function ConnectPair({ ingestUrl, clusterLabel, replicaLabel }: FirstSteps): JSX.Element {
   const text = `global:
   external_labels:
-    cluster: team1
-    __replica__: a # b on the other one
+    ${clusterLabel}: team1
+    ${replicaLabel}: a # b on the other one
 remote_write:
-  - url: ${new URL('api/v1/write', location.origin + location.pathname).href}`;
+  - url: ${new URL('api/v1/write', ingestUrl ?? location.origin + location.pathname).href}`;
   return (
     <Card title="Connect a pair">
       <p>Give both Prometheus servers this configuration, each with its own replica name.</p>

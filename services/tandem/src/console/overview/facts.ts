@@ -8,7 +8,13 @@ export type StreamService = 'ingest' | 'dedup' | 'forward' | 'rollup';
 /** Everything that the overview is made from. */
 export interface Facts extends Instances, Pick<Overview, 'log' | 'senders' | 'alerts'> {
   /** What the configuration of this process asks for. Other processes may have more. */
-  readonly configured: { readonly targets: readonly string[]; readonly hasRollups: boolean };
+  readonly configured: {
+    readonly targets: readonly string[];
+    readonly hasRollups: boolean;
+    readonly servesIngest: boolean;
+    readonly clusterLabel: string;
+    readonly replicaLabel: string;
+  };
   readonly pairFindings: readonly Finding[];
   /** What went wrong while the clusters were read or the alerts counted. */
   readonly errors: { readonly pairs?: string | undefined; readonly alerts?: string | undefined };

@@ -1,6 +1,5 @@
 import type { Finding } from '@tandem/console/api/common';
 import type { Flow } from '@tandem/console/api/overview';
-import { formatSeconds } from '@tandem/console/format';
 
 import { type InstanceSeries, largest, perSecond, seriesOf } from '../../status/instances.ts';
 import type { MetricName } from '../../status/reported-metrics.ts';
@@ -33,7 +32,7 @@ export function ingestFlow(facts: Facts): JudgedFlow {
   const health = quiet === Infinity && facts.senders.clusters === 0 ? 'warning' : 'failing';
   const finding: Finding = {
     health,
-    problem: `No sender has been heard for ${formatSeconds(silence)}.`,
+    problem: `No sender has been heard ${quiet === Infinity ? 'since ingest started' : 'for over two minutes'}.`,
     remedy: 'Check that Prometheus runs and writes to /api/v1/write. Its log shows the errors of remote write.',
     link: '#/pairs',
   };
@@ -66,7 +65,7 @@ export function rollupFlow(facts: Facts): JudgedFlow {
 const RETRY_REASONS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['network', ['it cannot be reached', 'Check that the target runs, and its URL.']],
   ['timeout', ['it does not answer in time', 'Check the target’s load, or raise its remote_timeout.']],
-  ['server-error', ['it answers with server errors', 'Read the target’s log. Forward logs its answers too.']],
+  ['server-error', ['it answers with server errors', 'Check the target. Forward logs what it answers.']],
   ['throttled', ['it asks Tandem to slow down', 'Raise the target’s rate limit.']],
   ['not-accepted', ['it does not accept the requests', 'Check the target’s URL and credentials.']],
   ['credentials', ['its credentials are unavailable', 'Check the target’s secret files or token endpoint.']],

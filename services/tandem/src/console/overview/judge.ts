@@ -1,6 +1,6 @@
 import type { Finding } from '@tandem/console/api/common';
 import type { Overview } from '@tandem/console/api/overview';
-import { formatCount, plural } from '@tandem/console/format';
+import { plural } from '@tandem/console/format';
 
 import { perSecond, seriesOf } from '../../status/instances.ts';
 import { type Facts, isRunning } from './facts.ts';
@@ -35,6 +35,7 @@ export function judgeOverview(facts: Facts): Overview {
     targets: targets.map(({ name, flow }) => ({ name, flow })),
     rollup: rollup === undefined ? null : { series: isRunning(facts, 'rollup') ? selected : null, flow: rollup.flow },
     alerts,
+    firstSteps: senders.clusters === 0 && ingest.flow.ageSeconds === null ? firstSteps(facts) : null,
   };
   return { verdict: verdictOf(overview), ...overview };
 }
@@ -47,6 +48,15 @@ function targetNames({ instances, configured }: Facts): readonly string[] {
   return [...new Set(reported.length > 0 ? reported : configured.targets)].sort();
 }
 
+function firstSteps({ instances, configured }: Facts): Overview['firstSteps'] {
+  const { servesIngest, clusterLabel, replicaLabel } = configured;
+  const ingest = instances.find(({ isSilent, report }) => !isSilent && report.services.includes('ingest'));
+  return ingest === undefined
+    ? null
+    : { ingestUrl: servesIngest ? null : ingest.report.url, clusterLabel, replicaLabel };
+}
+
+/** Screen readers announce each new sentence, so it holds no figure that keeps changing. */
 function verdictOf({ findings, ingest, targets }: Omit<Overview, 'verdict'>): Overview['verdict'] {
   const [worst, ...others] = findings;
   if (worst !== undefined) return { health: worst.health, sentence: withCount(worst, others.length) };
@@ -55,8 +65,7 @@ function verdictOf({ findings, ingest, targets }: Omit<Overview, 'verdict'>): Ov
     targets.length === 0
       ? 'but no target is configured'
       : `and ${plural(targets.length, 'target keeps', 'targets keep')} up`;
-  const sentence = `All is well: ${formatCount(ingest.samplesPerSecond)} samples a second arrive, ${delivery}.`;
-  return { health: 'ok', sentence };
+  return { health: 'ok', sentence: `All is well: samples arrive, ${delivery}.` };
 }
 
 function withCount({ problem }: Finding, more: number): string {

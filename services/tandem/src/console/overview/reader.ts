@@ -12,7 +12,7 @@ import { judgeOverview } from './judge.ts';
 
 /** Returns a function that gathers the overview. It answers even while the log or the alerts service is away. */
 export function overviewReader(context: ConsoleContext): () => Promise<Overview> {
-  const { log, config } = context;
+  const { log, config, localRoutes } = context;
   const readPairs = latestOf(() => pairsReaderOf(context).read());
   const countAlerts = latestOf(() => alertCounts(context));
   // `tandem topics grow` can have changed what the configuration says.
@@ -24,10 +24,16 @@ export function overviewReader(context: ConsoleContext): () => Promise<Overview>
       countAlerts(),
       countPartitions(),
     ]);
-    const { stream, forward } = config();
+    const { stream, dedup, forward } = config();
     return judgeOverview({
       ...instances,
-      configured: { targets: forward.targets.map(({ name }) => name), hasRollups: hasRollups(config()) },
+      configured: {
+        targets: forward.targets.map(({ name }) => name),
+        hasRollups: hasRollups(config()),
+        servesIngest: localRoutes.some(({ path }) => path === '/api/v1/write'),
+        clusterLabel: dedup.cluster_label,
+        replicaLabel: dedup.replica_label,
+      },
       log: { driver: stream.driver, partitions: partitions.value ?? stream.partitions },
       senders: pairs.value?.counts ?? { clusters: 0, replicas: 0, failoversIn24h: 0 },
       pairFindings: pairs.value?.findings ?? [],

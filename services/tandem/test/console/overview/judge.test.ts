@@ -26,8 +26,9 @@ const NO_SENDERS = { senders: { clusters: 0, replicas: 0, failoversIn24h: 0 } };
 const SILENT_PAIR = {
   pairFindings: [{ health: 'failing', problem: 'Cluster c has gone silent.', remedy: 'r' }],
 } as const;
+const CONFIGURED = { targets: ['store'], hasRollups: false, servesIngest: true, clusterLabel: 'c', replicaLabel: 'r' };
 const UNUSABLE = { problem: { kind: 'unusable', message: 'm' } } as const;
-const WELL = 'ok: All is well: 200 samples a second arrive, and 1 target keeps up.';
+const WELL = 'ok: All is well: samples arrive, and 1 target keeps up.';
 
 const running = (metrics: MetricFields, fields: Partial<InstanceReport> = {}): Partial<Facts> => ({
   instances: [instanceOf({ ...FLOWING, ...metrics }, fields)],
@@ -37,7 +38,7 @@ const lately = (more: Record<string, string>, quiet = 10) => [{ labels: { ...lab
 function judge(facts: Partial<Facts>) {
   return judgeOverview({
     ...{ instances: [instanceOf(FLOWING)], problem: null, recent: () => [1, 2], pairFindings: [], errors: {} },
-    ...{ configured: { targets: ['store'], hasRollups: false }, log: { driver: 'kafka', partitions: 8 } },
+    ...{ configured: CONFIGURED, log: { driver: 'kafka', partitions: 8 } },
     ...{ senders: { clusters: 1, replicas: 2, failoversIn24h: 0 }, alerts: null },
     ...facts,
   });
@@ -46,15 +47,15 @@ function judge(facts: Partial<Facts>) {
 // prettier-ignore
 const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: string])[] = [
   ['a stream that flows', {}, WELL],
-  ['no target', { ...running({ tandem_forward_claimed_partitions: [] }), configured: { targets: [], hasRollups: false } }, 'ok: All is well: 200 samples a second arrive, but no target is configured.'],
+  ['no target', { ...running({ tandem_forward_claimed_partitions: [] }), configured: { ...CONFIGURED, targets: [], hasRollups: false } }, 'ok: All is well: samples arrive, but no target is configured.'],
   ['a first start', { ...running(UNHEARD, { startedAtMs: NOW_MS - 5000 }), ...NO_SENDERS }, 'idle: Tandem is running, and waits for samples.'],
-  ['a first start that nobody sends to', { ...running(UNHEARD), ...NO_SENDERS }, 'warning: No sender has been heard for 1h.'],
-  ['a restart that nobody sends to', running(UNHEARD), 'failing: No sender has been heard for 1h.'],
-  ['senders that stop', { ...running({ ...UNHEARD, tandem_ingest_samples_total: [{ quiet: 120 }] }), ...SILENT_PAIR }, 'failing: No sender has been heard for 2m.'],
+  ['a first start that nobody sends to', { ...running(UNHEARD), ...NO_SENDERS }, 'warning: No sender has been heard since ingest started.'],
+  ['a restart that nobody sends to', running(UNHEARD), 'failing: No sender has been heard since ingest started.'],
+  ['senders that stop', { ...running({ ...UNHEARD, tandem_ingest_samples_total: [{ quiet: 120 }] }), ...SILENT_PAIR }, 'failing: No sender has been heard for over two minutes.'],
   ['one cluster that stops', SILENT_PAIR, 'failing: Cluster c has gone silent.'],
   ['no dedup', { ...running({}, { services: ['ingest', 'forward'] }), ...SILENT_PAIR }, 'failing: No instance of dedup is running, so nothing new reaches the targets.'],
-  ['no forward for two targets', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup'] }), configured: { targets: ['a', 'b'], hasRollups: false } }, 'failing: No instance of forward is running, so no target receives samples.'],
-  ['rules without rollup', { configured: { targets: [], hasRollups: true } }, 'failing: No instance of rollup is running, so no rules are evaluated.'],
+  ['no forward for two targets', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup'] }), configured: { ...CONFIGURED, targets: ['a', 'b'], hasRollups: false } }, 'failing: No instance of forward is running, so no target receives samples.'],
+  ['rules without rollup', { configured: { ...CONFIGURED, targets: [], hasRollups: true } }, 'failing: No instance of rollup is running, so no rules are evaluated.'],
   ['a crash of everything', { instances: [{ ...instanceOf(FLOWING), isSilent: true }] }, 'failing: No instance of ingest is running, so no samples are accepted (and 3 more findings).'],
   ['a crash of one of two', { instances: [instanceOf(FLOWING), { ...instanceOf(STOPPED, { url: 'http://two' }), isSilent: true }] }, 'warning: http://two has stopped reporting.'],
   ['an instance that is not ready', running({}, { notReady: ['kafka: denied'] }), 'warning: http://one:9460 is not ready.'],
@@ -104,4 +105,12 @@ test('a target that stops is the only red arrow, and shows no rate', () => {
   const { ingest, dedup, targets } = judge(running(STOPPED));
   expect([ingest.health, dedup.health]).toEqual(['ok', 'ok']);
   expect(targets[0]?.flow).toMatchObject({ health: 'failing', samplesPerSecond: 0, ageSeconds: 20 });
+});
+
+test('the first steps name an ingest that runs apart, and end with the first samples', () => {
+  const first = { ...running(UNHEARD), ...NO_SENDERS };
+  expect(judge(first).firstSteps).toEqual({ ingestUrl: null, clusterLabel: 'c', replicaLabel: 'r' });
+  const apart = judge({ ...first, configured: { ...CONFIGURED, servesIngest: false } });
+  expect(apart.firstSteps?.ingestUrl).toBe('http://one:9460');
+  expect(judge(NO_SENDERS).firstSteps).toBeNull();
 });
