@@ -20,6 +20,7 @@ const CLICKS = [
   ['a range', 'a[href$="range=24h"]', 'table[aria-label="Samples in 24h"]'],
   ['the list', 'main a[href="#/pairs"]', 'a[href$="/c0049"]'],
   ['a verdict', 'a[href$="verdict=pinned"]', 'tbody tr:only-child'],
+  ['the overview', 'nav a', '.stream'],
 ] as const;
 
 /** Returns a script that measures the time from a click to the frame after its answer. */

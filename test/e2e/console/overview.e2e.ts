@@ -130,7 +130,9 @@ ${forwardTo({ mimir, archive })}`;
   test('a finding about a hostile name stays text, and the keyboard follows its link', async () => {
     const { page } = browser;
     send(HOSTILE, 'a');
-    await verdict(/<img src=x.*only one replica/u);
+    await page.getByText('3 replicas').waitFor();
+    await runTandem(['ha', 'pin', HOSTILE, 'a', '--config.file=up.yaml'], { cwd: folder.path });
+    await verdict(/<img src=x/u);
     expect(await browser.flaws()).toEqual([]);
     const link = page.locator('.findings a:focus');
     await until(() => page.keyboard.press('Tab').then(async () => (await link.count()) > 0), { what: 'the link' });

@@ -189,6 +189,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
 
 /** The console's views, with what each returns. */
 export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
+  overview: 'The verdict, the findings, and the rate and age of each arrow. `tandem top --json` prints the same.',
   pairs: 'A page of 50 clusters with their verdicts, problems first. Parameters: `q`, `verdict` and `page`.',
   pair: 'The cluster named by `tenant` and `cluster`, with its elections of the last 24 hours.',
   pairHistory: 'That cluster’s ledger, seams and commands within `range`: `15m`, `1h` (default), `6h` or `24h`.',
