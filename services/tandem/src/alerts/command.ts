@@ -77,7 +77,7 @@ function logIgnoredFlags({ given }: AlertsCommandLine, logger: RootLogger): void
 /** The schema is slow to load, so it is imported only if a `--tandem.…` flag is present. */
 async function tandemSwitches(argv: readonly string[]): Promise<(name: string) => boolean | undefined> {
   if (!argv.some((argument) => /^--(?:no-)?tandem\./u.test(argument))) return () => undefined;
-  const { tandemFlags } = await import('../config/command-line.ts');
+  const { tandemFlags } = await import('../config/arguments.ts');
   return tandemFlags();
 }
 

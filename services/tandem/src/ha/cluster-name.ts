@@ -1,7 +1,7 @@
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../common/command-exit.ts';
-import { takeOperands } from '../config/command-line.ts';
+import { takeOperands } from '../config/arguments.ts';
 
 export interface ClusterName {
   readonly tenant: string;

@@ -16,7 +16,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { CommandExit } from '../common/command-exit.ts';
 import { durationFlag } from '../common/flags.ts';
 import { formatJson } from '../common/output.ts';
-import { type OperandSpec, takeOperands } from '../config/command-line.ts';
+import { type OperandSpec, takeOperands } from '../config/arguments.ts';
 import { type HaTopics, withExistingLog } from '../log/existing-log.ts';
 import { type ClusterName, type ClusterQuery, findCluster } from './cluster-name.ts';
 import { operatorName } from './operator-name.ts';

@@ -8,7 +8,7 @@ import { CommandExit } from '../common/command-exit.ts';
 import { durationFlag } from '../common/flags.ts';
 import { formatJson, printable, printReport, unreadableNote } from '../common/output.ts';
 import { formatSpan, formatTime, rfc3339 } from '../common/times.ts';
-import { takeOperands } from '../config/command-line.ts';
+import { takeOperands } from '../config/arguments.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { decisionTable } from './decision-table.ts';
 import { pointInTime } from './flags.ts';

@@ -4,7 +4,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { CommandExit } from '../common/command-exit.ts';
 import { INTERRUPTED } from '../common/interruption.ts';
 import { counted, formatJson, printable, printReport } from '../common/output.ts';
-import { takeAllOperands } from '../config/command-line.ts';
+import { takeAllOperands } from '../config/arguments.ts';
 import { targetFlag, withResendContext } from '../replay/resend-context.ts';
 import { parseFilter, parseId, type RejectFilterFlags } from './flags.ts';
 

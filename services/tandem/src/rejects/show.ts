@@ -8,7 +8,7 @@ import { CommandExit } from '../common/command-exit.ts';
 import { countFlag } from '../common/flags.ts';
 import { formatFields, formatJson, formatTable, printReport } from '../common/output.ts';
 import { formatTime, formatTimeAndAge, NOTHING } from '../common/times.ts';
-import { takeOperands } from '../config/command-line.ts';
+import { takeOperands } from '../config/arguments.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { parseId } from './flags.ts';
 import { rejectJson } from './list.ts';

@@ -9,7 +9,7 @@ import { CommandExit } from '../common/command-exit.ts';
 import { tenantFlag } from '../common/flags.ts';
 import { formatJson, formatTable } from '../common/output.ts';
 import { parseSelector } from '../common/series-selector.ts';
-import { takeOperands } from '../config/command-line.ts';
+import { takeOperands } from '../config/arguments.ts';
 import { loadConfig } from '../config/load.ts';
 
 export interface PartitionOfFlags {

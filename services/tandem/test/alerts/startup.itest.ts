@@ -57,7 +57,9 @@ test('P7: --help loads neither services nor drivers', async () => {
   const loaded = loadedBy(output);
   expect(loaded).toContainEqual(expect.stringMatching(/\/src\/program\.ts/u));
   expect(
-    loaded.filter((line) => /\/(?:format-yaml|configuration-help|alert-flags)\.ts|\/completion\//u.test(line)),
+    loaded.filter((line) =>
+      /\/(?:format-yaml|configuration-help|alert-flags|config\/schema)\.ts|\/completion\//u.test(line),
+    ),
   ).toEqual([]);
   const unwanted =
     /\/src\/(?:embedded|kafka|redis|receivers|client)\/|\/node_modules\/(?:undici|lmdb|protobufjs)\/|\/services\/\w+\/src\/(?:index|ingest|dedup|forward|rollup|alerts)\.ts/u;

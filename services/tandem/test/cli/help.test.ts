@@ -8,7 +8,8 @@ import { parseFlags } from '../../src/alerts/flags/parse-flags.ts';
 import { formatShortHelp } from '../../src/alerts/flags/short-help.ts';
 import { configurationHelp, SECTIONS } from '../../src/cli/configuration-help.ts';
 import { commandPath, commandTree } from '../../src/cli/tandem-command.ts';
-import { isConfigured, takeAllOperands, tandemFlags } from '../../src/config/command-line.ts';
+import { takeAllOperands, tandemFlags } from '../../src/config/arguments.ts';
+import { isConfigured } from '../../src/config/command-line.ts';
 import { tandemSchema } from '../../src/config/schema.ts';
 import { createProgram } from '../../src/program.ts';
 

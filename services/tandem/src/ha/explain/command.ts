@@ -7,7 +7,7 @@ import { CommandExit } from '../../common/command-exit.ts';
 import { durationFlag } from '../../common/flags.ts';
 import { printable, printReport, type Report, unreadableNote } from '../../common/output.ts';
 import { formatSeries, type Matchers, parseSelector } from '../../common/series-selector.ts';
-import { takeOperands } from '../../config/command-line.ts';
+import { takeOperands } from '../../config/arguments.ts';
 import type { TandemConfig } from '../../config/schema.ts';
 import { dedupSettings } from '../../config/service-settings.ts';
 import { type HaLog, type HaTopics, withExistingLog } from '../../log/existing-log.ts';
