@@ -225,13 +225,13 @@ describeWithBrowser('the alerts pages of tandem up', () => {
 
   const draft = { id: null, filter: 'a="b"', startsAtMs: null, duration: '1h', createdBy: 'x', comment: 'y' };
   test.each([
-    ['actions/silence-expire', { id: '../alerts' }, 'expected the ID of a silence'],
-    ['actions/silence-save', { ...draft, filter: '{}' }, 'it needs a matcher'],
-    ['actions/silence-save', { ...draft, filter: 'a=~".*"' }, 'invalid silence'],
-    ['actions/silence-save', { ...draft, duration: '99999y' }, 'cannot read the duration'],
+    ['actions/expireSilence', { id: '../alerts' }, 'expected the ID of a silence'],
+    ['actions/saveSilence', { ...draft, filter: '{}' }, 'it needs a matcher'],
+    ['actions/saveSilence', { ...draft, filter: 'a=~".*"' }, 'invalid silence'],
+    ['actions/saveSilence', { ...draft, duration: '99999y' }, 'cannot read the duration'],
     ['views/alerts', { limit: '100000' }, 'from 1 to 500'],
     ['views/notifications', { outcome: 'lost' }, 'bad outcome'],
-    ['views/notifications-why', { filter: 'a="b"', at: 'noon' }, 'expected RFC 3339'],
+    ['views/whyTold', { filter: 'a="b"', at: 'noon' }, 'expected RFC 3339'],
   ])('refuses %s with %j', async (path, body, error) => {
     const response = await postJson(`${tandem.url}/api/v1/console/${path}`, body);
     expect([response.status, await response.text()]).toEqual([400, expect.stringContaining(error)]);

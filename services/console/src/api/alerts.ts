@@ -131,9 +131,9 @@ export interface AlertsViews {
   readonly alerts: View<AlertList | null, Listing<AlertState | 'receiver' | 'open' | 'rows'>>;
   readonly silences: View<SilenceList | null, Listing<'state'>>;
   readonly silence: View<Silence, Readonly<{ id: string }>>;
-  readonly 'silence-preview': View<Coverage, Readonly<{ filter: string }>>;
+  readonly silencePreview: View<Coverage, Readonly<{ filter: string }>>;
   readonly notifications: View<DecisionList | null, Listing<'receiver' | 'outcome' | 'at'>>;
-  readonly 'notifications-why': View<WhyTold, Listing<'receiver' | 'at'>>;
+  readonly whyTold: View<WhyTold, Listing<'receiver' | 'at'>>;
 }
 
 export interface SilenceDraft {
@@ -155,7 +155,7 @@ interface SilenceId {
 
 export interface AlertsActions {
   /** Other matchers make a new silence, and end the old one. */
-  readonly 'silence-save': Action<SilenceDraft, SilenceId>;
-  readonly 'silence-extend': Action<SilenceId & { readonly duration: string }, SilenceId>;
-  readonly 'silence-expire': Action<SilenceId, SilenceId>;
+  readonly saveSilence: Action<SilenceDraft, SilenceId>;
+  readonly extendSilence: Action<SilenceId & { readonly duration: string }, SilenceId>;
+  readonly expireSilence: Action<SilenceId, SilenceId>;
 }

@@ -153,7 +153,7 @@ function Answer({ question }: { readonly question: Question }): JSX.Element {
       )}
     </div>
   );
-  return <WhenLoaded view={useAnswer('notifications-why', { ...question })}>{show}</WhenLoaded>;
+  return <WhenLoaded view={useAnswer('whyTold', { ...question })}>{show}</WhenLoaded>;
 }
 
 function DecisionRow({

@@ -90,7 +90,7 @@ export function SilenceForm({ old, comment, ...given }: FormProps): JSX.Element 
 async function save(fields: FormData, id: string | null): Promise<string | undefined> {
   const start = textOf(fields, 'start');
   lastAuthor = textOf(fields, 'createdBy');
-  const { result, error } = await act('silence-save', {
+  const { result, error } = await act('saveSilence', {
     id,
     filter: textOf(fields, 'filter'),
     startsAtMs: start === '' ? null : new Date(start).getTime(),

@@ -68,7 +68,7 @@ export function SilenceButtons({ silence }: SilenceProps): JSX.Element {
       <Confirm
         verb="Extend"
         title="Extend this silence"
-        run={(fields) => act('silence-extend', { id, duration: textOf(fields, 'duration') })}
+        run={(fields) => act('extendSilence', { id, duration: textOf(fields, 'duration') })}
       >
         <Matchers silence={silence} />
         <p>
@@ -79,7 +79,7 @@ export function SilenceButtons({ silence }: SilenceProps): JSX.Element {
         </Field>
       </Confirm>
       {edit}
-      <Confirm verb="Expire" title="End this silence now?" run={() => act('silence-expire', { id })}>
+      <Confirm verb="Expire" title="End this silence now?" run={() => act('expireSilence', { id })}>
         <Matchers silence={silence} />
         <p>Receivers will be told about its alerts again.</p>
       </Confirm>
@@ -89,7 +89,7 @@ export function SilenceButtons({ silence }: SilenceProps): JSX.Element {
 
 /** Lists the alerts that the matchers cover, and keeps the list current. */
 export function Preview({ filter }: { readonly filter: string }): JSX.Element {
-  const view = useAnswer('silence-preview', { filter }, 2000);
+  const view = useAnswer('silencePreview', { filter }, 2000);
   const all = (
     <a href={linkTo(['alerts'], { filter, silenced: 'true', inhibited: 'true', muted: 'true' })}>Show in Alerts</a>
   );

@@ -26,9 +26,9 @@ export function alertsHandlers(context: ConsoleContext): Handlers<AlertsViews, A
         if (silence === undefined) throw new Refused(404, 'This silence does not exist, or has been deleted.');
         return silenceOf(silence);
       },
-      'silence-preview': async (query) => (await search()).coverage(matchersFrom(query.get('filter') ?? '')),
+      silencePreview: async (query) => (await search()).coverage(matchersFrom(query.get('filter') ?? '')),
       notifications: (query) => orNull(() => notifications.list(query)),
-      'notifications-why': (query) => notifications.why(query),
+      whyTold: (query) => notifications.why(query),
     },
     actions: silenceActions(client, context.now),
   };

@@ -32,7 +32,7 @@ export function silenceActions(client: AlertsClient, now: () => number): Handler
   const post = async (body: object): Promise<{ id: string }> =>
     changed((await client.call<{ silenceID: string }>({ method: 'POST', path: '/silences', body })).silenceID);
   return {
-    'silence-save': async (body, { user }) => {
+    saveSilence: async (body, { user }) => {
       const draft = DRAFT.parse(body);
       const createdBy = user ?? draft.createdBy;
       if (createdBy === '') throw new Refused(400, 'cannot save the silence: say who makes it');
@@ -49,13 +49,13 @@ export function silenceActions(client: AlertsClient, now: () => number): Handler
         comment: draft.comment,
       });
     },
-    'silence-extend': async (body) => {
+    extendSilence: async (body) => {
       const { id, duration } = z.strictObject({ id: ID, duration: z.string().trim() }).parse(body);
       const old = await read(id);
       if (old.status.state === 'expired') throw new Refused(409, 'cannot extend the silence: it has expired');
       return post({ ...old, endsAt: after(Date.parse(old.endsAt), duration) });
     },
-    'silence-expire': async (body) => {
+    expireSilence: async (body) => {
       const { id } = z.strictObject({ id: ID }).parse(body);
       await client.call({ method: 'DELETE', path: `/silence/${id}` });
       return changed(id);
