@@ -36,7 +36,7 @@ export function useAddress(): Address {
   return currentAddress();
 }
 
-function currentAddress(): Address {
+export function currentAddress(): Address {
   const [path = '', ...rest] = location.hash.slice(1).split('?');
   return { path: path.split('/').filter(Boolean).map(decode), query: new URLSearchParams(rest.join('?')) };
 }

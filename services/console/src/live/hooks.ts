@@ -61,12 +61,19 @@ export function useMaySteer(): boolean {
   return useView('session', {}).result?.maySteer ?? false;
 }
 
+/** All clocks on a page tick together, so that it is laid out once a second. */
+const clocks = new Set<() => void>();
+setInterval(() => {
+  for (const tick of clocks) tick();
+}, 1000);
+
 /** Returns the server's time (Unix ms), and renders again every second. */
 export function useNow(): number {
   const [, setTick] = useState(0);
   useEffect(() => {
-    const timer = setInterval(() => setTick((tick) => tick + 1), 1000);
-    return () => clearInterval(timer);
+    const tick = (): void => setTick((count) => count + 1);
+    clocks.add(tick);
+    return () => void clocks.delete(tick);
   }, []);
   return connection.nowMs;
 }

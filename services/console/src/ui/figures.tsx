@@ -15,13 +15,15 @@ export function Badge({
   return <span class={`badge ${health}`}>{children}</span>;
 }
 
+const DATE_AND_TIME = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+
 /** Shows how long ago or how far ahead a time (Unix ms) is, and keeps counting. */
 export function RelativeTime({ timeMs }: { readonly timeMs: number | null }): JSX.Element {
   const seconds = Math.round(((timeMs ?? 0) - useNow()) / 1000);
   if (timeMs === null) return <>{UNKNOWN}</>;
   const date = new Date(timeMs);
   return (
-    <time dateTime={date.toISOString()} title={date.toLocaleString()}>
+    <time dateTime={date.toISOString()} title={DATE_AND_TIME.format(date)}>
       {seconds > 0 ? `in ${formatSeconds(seconds)}` : `${formatSeconds(-seconds)} ago`}
     </time>
   );

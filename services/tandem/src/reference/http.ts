@@ -194,6 +194,16 @@ export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
   pair: 'The cluster named by `tenant` and `cluster`, with its elections of the last 24 hours.',
   pairHistory: 'That cluster’s ledger, seams and commands within `range`: `15m`, `1h` (default), `6h` or `24h`.',
   explainSample: 'What became of that cluster’s `series` within `window` seconds (default 30) of `time`.',
+  alerts:
+    'The first `limit` (default 20) groups, or null without an alerts service. It takes the parameters of `#/alerts`.',
+  silences:
+    'The first `limit` (default 25) silences by `filter` and `state`, with the number of alerts that each matches.',
+  silence: 'The silence with an `id`.',
+  silencePreview: 'The number of alerts that the matchers in `filter` match, and the worst 20.',
+  notifications:
+    'The last `limit` (default 25) decisions by `filter`, `receiver` and `outcome`, until 30 minutes after `at`.',
+  whyTold:
+    'The answer of `tandem nflog why` for the matchers in `filter` and the time `at`, optionally for one `receiver`.',
 };
 
 /** The console's actions, with what each does. */
@@ -201,4 +211,9 @@ export const CONSOLE_ACTIONS: Readonly<Record<string, string>> = {
   steerPair:
     'Runs the `command` `failover`, `pin` or `release` on `tenant` and `cluster`. It needs `why`, and `replica` ' +
     'except for a release. Returns 409 if dedup refuses it.',
+  saveSilence:
+    'Makes a silence, or changes the one with `id`, from `filter`, `startsAtMs`, `duration`, `createdBy` and ' +
+    '`comment`. `id` and `startsAtMs` may be null.',
+  extendSilence: 'Adds `duration` to the end of the silence with `id`. Returns 409 if it has expired.',
+  expireSilence: 'Ends the silence with `id` now.',
 };

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
 
 import type { Alert, AlertGroup, Severity } from '../../api/alerts.ts';
 import { plural } from '../../format.ts';
@@ -7,17 +8,18 @@ import { Badge, RelativeTime } from '../../ui/figures.tsx';
 import { addFilter, LabelButtons, More } from './filters.tsx';
 import { Annotations, isWebAddress, WebLink } from './texts.tsx';
 
-interface Filtered {
-  readonly filters: readonly string[];
-}
-
-interface GroupProps extends Filtered {
+interface GroupProps {
   readonly group: AlertGroup;
   readonly onMore: (rows: number) => void;
 }
 
+/** Drawing is the larger part of a click, so a group that has not changed is not drawn again. */
+export function GroupCard({ group, onMore }: GroupProps): JSX.Element {
+  return useMemo(() => <Group group={group} onMore={onMore} />, [JSON.stringify(group)]);
+}
+
 /** Shows once what the alerts share, and then a line for each with what sets it apart. */
-export function GroupCard({ group, filters, onMore }: GroupProps): JSX.Element {
+function Group({ group, onMore }: GroupProps): JSX.Element {
   const { severity, receiver, annotations, alerts, total } = group;
   const name = group.labels.find(([label]) => label === 'alertname');
   const labels = group.labels.filter((label) => label !== name && label[0] !== 'severity');
@@ -26,17 +28,17 @@ export function GroupCard({ group, filters, onMore }: GroupProps): JSX.Element {
     <article class={`alert-group ${severity.health}`}>
       <header class="alert-line">
         <div class="flowing">
-          <SeverityButton severity={severity} filters={filters} />
+          <SeverityButton severity={severity} />
           <h2>
             {name === undefined ? (
               'Various alerts'
             ) : (
-              <button type="button" title="Filter by this name" onClick={() => addFilter(filters, name[2])}>
+              <button type="button" title="Filter by this name" onClick={() => addFilter(name[2])}>
                 <bdi>{name[1]}</bdi>
               </button>
             )}
           </h2>
-          <LabelButtons labels={labels} filters={filters} />
+          <LabelButtons labels={labels} />
           {single !== undefined && <StateOf alert={single} />}
         </div>
         <div class="flowing alert-actions">
@@ -59,7 +61,7 @@ export function GroupCard({ group, filters, onMore }: GroupProps): JSX.Element {
       {single === undefined && (
         <ul>
           {alerts.map((alert) => (
-            <AlertRow key={alert.fingerprint} alert={alert} filters={filters} />
+            <AlertRow key={alert.fingerprint} alert={alert} />
           ))}
         </ul>
       )}
@@ -72,11 +74,11 @@ export function GroupCard({ group, filters, onMore }: GroupProps): JSX.Element {
   );
 }
 
-function AlertRow({ alert, filters }: Filtered & { readonly alert: Alert }): JSX.Element {
+function AlertRow({ alert }: { readonly alert: Alert }): JSX.Element {
   return (
     <li class="alert-line">
       <div class="flowing">
-        <LabelButtons labels={alert.labels} filters={filters} />
+        <LabelButtons labels={alert.labels} />
         <StateOf alert={alert} />
         <Annotations annotations={alert.annotations} />
       </div>
@@ -118,20 +120,15 @@ export function StateOf({ alert: { state, silencedBy, heldBy } }: { readonly ale
   );
 }
 
-interface SeverityProps extends Filtered {
+interface SeverityProps {
   readonly severity: Severity;
   readonly count?: number;
 }
 
-export function SeverityButton({ severity: { label, health }, filters, count }: SeverityProps): JSX.Element | null {
+export function SeverityButton({ severity: { label, health }, count }: SeverityProps): JSX.Element | null {
   if (label === null) return null;
   return (
-    <button
-      type="button"
-      class={`badge ${health}`}
-      title="Filter by this severity"
-      onClick={() => addFilter(filters, label[2])}
-    >
+    <button type="button" class={`badge ${health}`} title="Filter by this severity" onClick={() => addFilter(label[2])}>
       {count?.toLocaleString('en')} <bdi>{label[1]}</bdi>
     </button>
   );

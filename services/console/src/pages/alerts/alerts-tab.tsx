@@ -26,8 +26,7 @@ export function AlertsTab(): JSX.Element {
               <GroupCard
                 key={group.id}
                 group={group}
-                filters={filters}
-                onMore={(rows) => setPaging({ ...paging, open: group.id, rows: String(rows) })}
+                onMore={(rows) => setPaging((old) => ({ ...old, open: group.id, rows: String(rows) }))}
               />
             ))}
             {total === 0 && <Empty>{whyEmpty(states, filters.length > 0 || Boolean(query.get('receiver')))}</Empty>}
@@ -51,7 +50,7 @@ function whyEmpty(states: AlertList['states'], isFiltered: boolean): string {
 }
 
 function Choices({ list }: { readonly list: AlertList | undefined }): JSX.Element {
-  const [{ query }, filters] = [useAddress(), useFilters()];
+  const { query } = useAddress();
   const receiver = query.get('receiver') ?? '';
   const isOn = (state: AlertState): boolean => (query.get(state) ?? String(state === 'active')) === 'true';
   return (
@@ -81,7 +80,7 @@ function Choices({ list }: { readonly list: AlertList | undefined }): JSX.Elemen
         ))}
         <span class="spacer" />
         {list?.severities.map((severity) => (
-          <SeverityButton key={severity.label?.[1]} severity={severity} filters={filters} count={severity.count} />
+          <SeverityButton key={severity.label?.[1]} severity={severity} count={severity.count} />
         ))}
       </div>
     </div>

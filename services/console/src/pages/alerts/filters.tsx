@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX, TargetedKeyboardEvent } from 'preact';
 
 import { type Label, MAX_LISTED } from '../../api/alerts.ts';
-import { setQuery, useAddress } from '../../live/address.ts';
+import { currentAddress, setQuery, useAddress } from '../../live/address.ts';
 import type { Loaded } from '../../live/hooks.ts';
 import { Empty, WhenLoaded } from '../../ui/page.tsx';
 
@@ -10,7 +10,8 @@ export function useFilters(): readonly string[] {
   return useAddress().query.getAll('filter').filter(Boolean);
 }
 
-export function addFilter(filters: readonly string[], text: string): void {
+export function addFilter(text: string): void {
+  const filters = currentAddress().query.getAll('filter').filter(Boolean);
   if (text !== '' && !filters.includes(text)) setQuery({ filter: [...filters, text] });
 }
 
@@ -20,7 +21,7 @@ export function FilterBox({ placeholder }: { readonly placeholder: string }): JS
   const onKeyDown = ({ key, currentTarget: input }: TargetedKeyboardEvent<HTMLInputElement>): void => {
     if (key === 'Backspace' && input.value === '') setQuery({ filter: filters.slice(0, -1) });
     if (key !== 'Enter') return;
-    addFilter(filters, input.value.trim());
+    addFilter(input.value.trim());
     input.value = '';
   };
   const remove = (text: string, button: HTMLElement): void => {
@@ -52,23 +53,12 @@ export function FilterBox({ placeholder }: { readonly placeholder: string }): JS
   );
 }
 
-interface LabelsProps {
-  readonly labels: readonly Label[];
-  readonly filters: readonly string[];
-}
-
 /** A click on a label adds it to the filters. */
-export function LabelButtons({ labels, filters }: LabelsProps): JSX.Element {
+export function LabelButtons({ labels }: { readonly labels: readonly Label[] }): JSX.Element {
   return (
     <>
       {labels.map(([name, value, matcher]) => (
-        <button
-          key={name}
-          type="button"
-          class="label"
-          title="Filter by this label"
-          onClick={() => addFilter(filters, matcher)}
-        >
+        <button key={name} type="button" class="label" title="Filter by this label" onClick={() => addFilter(matcher)}>
           <bdi class="muted">{name}=</bdi>
           <bdi>{value}</bdi>
         </button>

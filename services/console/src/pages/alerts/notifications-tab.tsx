@@ -57,7 +57,7 @@ export function NotificationsTab(): JSX.Element {
               {decisions.length === 0 && <Empty>Nothing of this kind was decided.</Empty>}
               <ol class="decisions">
                 {decisions.map((decision, index) => (
-                  <DecisionRow key={index} decision={decision} filters={question.filter} />
+                  <DecisionRow key={index} decision={decision} />
                 ))}
               </ol>
               {hasMore && (
@@ -135,7 +135,7 @@ function Answer({ question }: { readonly question: Question }): JSX.Element {
             <strong>
               <bdi>{target}</bdi> was {TOLD[told][1]}
             </strong>
-            <LabelButtons labels={groupLabels} filters={question.filter} />
+            <LabelButtons labels={groupLabels} />
           </div>
           <Reason text={verdict} />
         </div>
@@ -156,13 +156,7 @@ function Answer({ question }: { readonly question: Question }): JSX.Element {
   return <WhenLoaded view={useAnswer('whyTold', { ...question })}>{show}</WhenLoaded>;
 }
 
-function DecisionRow({
-  decision,
-  filters,
-}: {
-  readonly decision: Decision;
-  readonly filters: readonly string[];
-}): JSX.Element {
+function DecisionRow({ decision }: { readonly decision: Decision }): JSX.Element {
   const { timeMs, outcome, target, groupLabels, instance, summary, attempts } = decision;
   const health = HEALTH[outcome] ?? 'idle';
   return (
@@ -174,7 +168,7 @@ function DecisionRow({
           <strong>
             <bdi>{target}</bdi>
           </strong>
-          <LabelButtons labels={groupLabels} filters={filters} />
+          <LabelButtons labels={groupLabels} />
           <span class="spacer" />
           <bdi class="muted">{instance}</bdi>
         </div>
