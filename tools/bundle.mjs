@@ -41,7 +41,8 @@ const requireNative = {
 const { output } = await build({
   write: false,
   cwd: ROOT,
-  input: 'services/tandem/src/main.ts',
+  // A worker thread needs a file of its own to start from.
+  input: ['services/tandem/src/main.ts', 'services/tandem/src/console/rules/trial-worker.ts'],
   resolve: {
     conditionNames: ['@tandem/source', 'node', 'default'],
     // avsc's main entry also compiles the schemas of its RPC and container files, which Tandem does not use.

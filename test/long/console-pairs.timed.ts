@@ -6,6 +6,7 @@ import { requires } from '@tandem/testing/suites';
 import { browserProgram, type ConsoleBrowser, openBrowser } from '../e2e/console/browser.ts';
 import { postOrThrow } from '../harness/load/write-request.ts';
 import { dedupStatus } from '../harness/stage/tandem-api.ts';
+import { clickScript } from './click-script.ts';
 
 const CLUSTERS = 1000;
 const DEADLINE_MS = 200;
@@ -22,18 +23,6 @@ const CLICKS = [
   ['a verdict', 'a[href$="verdict=pinned"]', 'tbody tr:only-child'],
   ['the overview', 'nav a', '.stream'],
 ] as const;
-
-/** Returns a script that measures the time from a click to the frame after its answer. */
-function clickScript(target: string, answer: string): string {
-  return `(async () => {
-    const frame = () => new Promise(requestAnimationFrame);
-    const began = performance.now();
-    document.querySelector(${JSON.stringify(target)}).click();
-    do await frame(); while (!document.querySelector(${JSON.stringify(answer)}));
-    await frame();
-    return Math.round(performance.now() - began);
-  })()`;
-}
 
 function samplesOf(replica: string): Uint8Array {
   const series = Array.from({ length: CLUSTERS }, (_, index) => {

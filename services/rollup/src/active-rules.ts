@@ -1,3 +1,4 @@
+import type { RefusedRule } from './engine/plan/plan-groups.ts';
 import { groupNameOf, type PlannedGroup } from './engine/plan/planned-group.ts';
 
 /** The rules of a configuration. */
@@ -5,6 +6,8 @@ export interface RollupRules {
   readonly groups: readonly PlannedGroup[];
   /** The ids of groups whose series are only for `/federate`. */
   readonly federatedOnly: ReadonlySet<string>;
+  /** The rules that are left out, because they cannot be computed on the stream. */
+  readonly skipped?: readonly RefusedRule[];
 }
 
 /**
@@ -25,6 +28,10 @@ export class ActiveRules {
   /** The groups in the current configuration. */
   get configured(): readonly PlannedGroup[] {
     return this.#rules.groups;
+  }
+
+  get skipped(): readonly RefusedRule[] {
+    return this.#rules.skipped ?? [];
   }
 
   /** All evaluated groups, with newer versions first. Every change creates a new array. */
@@ -55,6 +62,7 @@ export class ActiveRules {
 
   /** Activates new rules, and returns whether they differ from the current ones. */
   replace(rules: RollupRules): boolean {
+    this.#rules = { ...this.#rules, skipped: rules.skipped ?? [] };
     if (rulesKey(rules) === rulesKey(this.#rules)) return false;
     const ids = new Set(rules.groups.map(({ id }) => id));
     const names = new Set(rules.groups.map(({ id }) => groupNameOf(id)));

@@ -4,4 +4,5 @@ export { hasLongWindows } from './parts/long-windows.ts';
 export { type SeriesLayout } from './parts/series-owner.ts';
 export { ROLLUP_METRICS } from './metrics.ts';
 export { createRollup, type RollupOptions, type RollupService } from './rollup.ts';
+export { type GroupReport, type RuleReport } from './status/rules-report.ts';
 export { ActiveRules, type RollupRules } from './active-rules.ts';

@@ -13,6 +13,8 @@ import type { SeriesLayout } from './parts/series-owner.ts';
 import { readCommonProgress } from './records/rollups.ts';
 import type { RollupSettings } from './settings.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
+import { RuleStatus } from './status/rule-status.ts';
+import type { GroupReport } from './status/rules-report.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -38,6 +40,8 @@ export interface RollupService {
   stop(): Promise<void>;
   /** Returns the reason the service is not ready, if any. */
   readiness(): string | undefined;
+  /** Returns how each rule does in the partitions of this instance. */
+  report(): readonly GroupReport[];
 }
 
 /** A stage's consumer group, input topic and partition handler. */
@@ -57,6 +61,7 @@ export function createRollup(options: RollupOptions): RollupService {
   let hasCaughtUp = false;
   const stopping = new AbortController();
   const parts = createSharedParts(options);
+  const status = new RuleStatus(options.rules);
   const join = ({ group, topic, run }: Stage): Promise<Membership> =>
     log.join({
       group,
@@ -78,11 +83,12 @@ export function createRollup(options: RollupOptions): RollupService {
   return {
     name: 'rollup',
     loadParts: (signal) => parts.index.refresh(signal),
+    report: () => status.report(),
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
       stopping.signal.addEventListener('abort', followBackfills(options, parts.index, stopping.signal), { once: true });
-      for (const stage of createStages(options, parts, rebuilding)) memberships.push(await join(stage));
+      for (const stage of createStages(options, parts, rebuilding, status)) memberships.push(await join(stage));
     },
     async stop() {
       stopping.abort();
@@ -145,6 +151,7 @@ function createStages(
   { log, groupPrefix, settings, rules, metrics, now }: RollupOptions,
   parts: SharedParts,
   rebuilding: Set<Claim>,
+  status: RuleStatus,
 ): readonly Stage[] {
   const lags = new Map<LagTracker, { readonly partition: string }>();
   const { lagRecords, lagSeconds } = metrics.instruments(ROLLUP_METRICS);
@@ -170,7 +177,7 @@ function createStages(
     lags.set(lag, label);
     try {
       const common = { log, claim, settings, rules, parts };
-      await new SourcePartition({ ...common, observer, lag, now, onInterval, onRebuilt }).run();
+      await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, now, onInterval, onRebuilt }));
     } finally {
       onRebuilt();
       lags.delete(lag);
@@ -178,11 +185,24 @@ function createStages(
     }
   };
   const merge: Stage['run'] = (claim, telemetry) =>
-    new MergePartition({ log, claim, settings, rules, parts, observer: observeMerge(telemetry) }).run();
+    runAmong(
+      status.merges,
+      new MergePartition({ log, claim, settings, rules, parts, now, observer: observeMerge(telemetry) }),
+    );
   return [
     { group: `${groupPrefix}rollup`, topic: settings.topics.deduped, run: source },
     { group: `${groupPrefix}rollup-merge`, topic: settings.topics.partials, run: merge },
   ];
+}
+
+/** Keeps a partition in a set for as long as it runs. */
+async function runAmong<Member>(running: Set<Member>, partition: Member & { run(): Promise<void> }): Promise<void> {
+  running.add(partition);
+  try {
+    await partition.run();
+  } finally {
+    running.delete(partition);
+  }
 }
 
 interface PartitionTelemetry {

@@ -94,6 +94,11 @@ export class Pipeline {
     for (const { rules } of this.#instances.filter(isChosen)) rules.replace(this.#rules);
   }
 
+  /** What each instance says about its rules. */
+  get reports(): readonly ReturnType<RollupService['report']>[] {
+    return this.#instances.map(({ service }) => service.report());
+  }
+
   get instances(): number {
     return this.#instances.length;
   }

@@ -23,6 +23,11 @@ export interface InstanceReport {
   readonly configHash: string;
   /** The reasons that /-/ready lists, as check: reason. Empty if it is ready. */
   readonly notReady: readonly string[];
+  /**
+   * The groups of GET /api/v1/rules as JSON, gzipped. Empty if they are too large. Null if it runs no rules, or if
+   * those of its previous report still stand.
+   */
+  readonly rules: Uint8Array | null;
   /** Some of its metrics. */
   readonly metrics: readonly {
     readonly name: string;
@@ -51,6 +56,7 @@ export const INSTANCE_REPORT_SCHEMA = {
     { name: 'url', type: 'string' },
     { name: 'configHash', type: 'string' },
     { name: 'notReady', type: { type: 'array', items: 'string' } },
+    { name: 'rules', type: ['null', 'bytes'], default: null },
     {
       name: 'metrics',
       type: {
@@ -85,4 +91,4 @@ export const INSTANCE_REPORT_SCHEMA = {
 } as const;
 
 /** CRC-64-AVRO of the schema's canonical form, hexadecimal. */
-export const INSTANCE_REPORT_FINGERPRINT = 'f0ba370439261430';
+export const INSTANCE_REPORT_FINGERPRINT = '384aac6ec9a5702a';

@@ -2,9 +2,9 @@
 import type { AlertsActions, AlertsViews } from './alerts.ts';
 import type { OverviewViews } from './overview.ts';
 import type { PairsActions, PairsViews } from './pairs.ts';
-import type { RulesActions, RulesViews } from './rules.ts';
+import type { RulesViews } from './rules.ts';
 import type { SessionViews } from './session.ts';
 import type { SystemActions, SystemViews } from './system.ts';
 
 export type Views = SessionViews & OverviewViews & PairsViews & AlertsViews & RulesViews & SystemViews;
-export type Actions = PairsActions & AlertsActions & RulesActions & SystemActions;
+export type Actions = PairsActions & AlertsActions & SystemActions;

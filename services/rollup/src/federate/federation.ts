@@ -3,11 +3,10 @@ import { every } from '@tandem/runtime/lifecycle';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 
-import type { ActiveRules } from '../active-rules.ts';
 import { ROLLUP_METRICS } from '../metrics.ts';
 import type { FederationSettings } from '../settings.ts';
 import { federateRoute } from './federate-route.ts';
-import { currentMetadata } from './metadata.ts';
+import { currentMetadata, type DescribedRules } from './metadata.ts';
 import { NewestSamples } from './newest-samples.ts';
 import { RollupsReader } from './rollups-reader.ts';
 
@@ -20,7 +19,7 @@ export interface FederationOptions {
   readonly log: RecordReader;
   readonly settings: FederationSettings;
   /** The rules from which metric metadata is derived. */
-  readonly rules: Pick<ActiveRules, 'configured'>;
+  readonly rules: DescribedRules;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Wall clock, Unix ms. */

@@ -1,7 +1,6 @@
 import { type Expression, metricOf } from '@tandem/prometheus/promql';
 
-import type { ActiveRules } from '../active-rules.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { PlannedRule } from '../engine/plan/planned-group.ts';
 
 /** The TYPE and HELP of a recorded metric. */
 export interface MetricMetadata {
@@ -11,13 +10,18 @@ export interface MetricMetadata {
   readonly help: string;
 }
 
+/** The part of the rules that metadata is derived from. */
+export interface DescribedRules {
+  readonly configured: readonly { readonly rules: readonly Pick<PlannedRule, 'rule'>[] }[];
+}
+
 /** The name suffixes by which Prometheus recognises counters without metadata. */
 const COUNTERS = /_(?:total|sum|count|bucket)$/u;
 /** Matches a string literal, which is preserved, or a run of whitespace and comments. */
 const QUOTED_OR_BETWEEN = /("(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`)|(?:\s|#.*)+/gu;
 
 /** Derives metadata from the rules. A metric with several rules is a counter only if all of them yield counters. */
-export function metadataOf(groups: readonly PlannedGroup[]): ReadonlyMap<string, MetricMetadata> {
+export function metadataOf(groups: DescribedRules['configured']): ReadonlyMap<string, MetricMetadata> {
   const metadata = new Map<string, MetricMetadata>();
   for (const { rule } of groups.flatMap(({ rules }) => rules)) {
     // A stream aggregation's metric names depend on its input series.
@@ -32,7 +36,7 @@ export function metadataOf(groups: readonly PlannedGroup[]): ReadonlyMap<string,
 }
 
 /** Returns a getter that recomputes the metadata after a reload. */
-export function currentMetadata(rules: Pick<ActiveRules, 'configured'>): () => ReadonlyMap<string, MetricMetadata> {
+export function currentMetadata(rules: DescribedRules): () => ReadonlyMap<string, MetricMetadata> {
   let { configured } = rules;
   let metadata = metadataOf(configured);
   return () => {

@@ -8,10 +8,12 @@ import { labelsKey } from '../engine/labels/grouping.ts';
 import { HOME_PARTITION, type TickOutcome } from '../engine/merge/merge-stage.ts';
 import type { CompleteEvaluation } from '../engine/merge/pending-evaluations.ts';
 import { groupNameOf, isEvaluation, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { TenantWindows } from '../engine/source/tenant-windows.ts';
 import { LongWindows, type SharedParts } from '../parts/long-windows.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
+import { MergeResults } from '../status/rule-status.ts';
 import { GroupState, type LastEvaluation, type TenantOutcome } from './group-state.ts';
 import { HomeHistory } from './home-history.ts';
 import { readLastRecorded } from './last-recorded.ts';
@@ -34,10 +36,13 @@ interface MergePartitionOptions {
   readonly rules: ActiveRules;
   readonly parts: SharedParts;
   readonly observer: MergeObserver;
+  /** Wall clock, Unix ms. */
+  readonly now: () => number;
 }
 
 /** Runs the merge stage on one claimed partition of `partials` (see "Two stages" in SPEC.md). */
 export class MergePartition {
+  readonly results = new MergeResults();
   readonly #options: MergePartitionOptions;
   #groups = new Map<string, GroupState>();
   /** Only the home partition has a history. */
@@ -52,6 +57,11 @@ export class MergePartition {
   constructor(options: MergePartitionOptions) {
     this.#options = options;
     this.#committed = options.claim.position;
+  }
+
+  /** The windows of the recorded series that rules read, if this partition keeps them. */
+  get history(): TenantWindows | undefined {
+    return this.#history?.current?.windows;
   }
 
   /** Runs until the claim ends. Rejects when a commit fails. */
@@ -94,7 +104,10 @@ export class MergePartition {
   #replaceGroups(groups: Map<string, GroupState>): void {
     const previous = [...this.#groups.values()];
     this.#groups = groups;
-    for (const group of previous) if (!this.#has(group)) this.#options.observer.gone(group.planned);
+    for (const { planned } of previous.filter((group) => !this.#has(group))) {
+      this.results.forget(planned);
+      this.#options.observer.gone(planned);
+    }
   }
 
   /** Whether any version of a group is being evaluated. */
@@ -238,6 +251,7 @@ export class MergePartition {
     }
     if (group.recordedMs === recordedMs) return;
     this.#hasRecorded = true;
+    this.results.note(planned, timeMs, evaluated, this.#options.now());
     for (const id of this.#replacedBy(group)) {
       const replaced = this.#groups.get(id);
       this.#groups.delete(id);

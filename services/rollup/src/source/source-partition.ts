@@ -20,6 +20,7 @@ import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregato
 import { HOME_PARTITION, mergePartitionOf } from '../engine/merge/merge-stage.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { type SourceEvaluation, SourceEvaluator } from '../engine/source/source-evaluator.ts';
+import type { TenantWindows } from '../engine/source/tenant-windows.ts';
 import { LongWindows, type SharedParts } from '../parts/long-windows.ts';
 import { encodePartials } from '../records/partials.ts';
 import { readCommonProgress } from '../records/rollups.ts';
@@ -92,6 +93,10 @@ export class SourcePartition {
       signal: claim.signal,
       unreadable: (problem) => observer.unreadablePart(problem),
     });
+  }
+
+  get windows(): TenantWindows {
+    return this.#evaluator.windows;
   }
 
   /** Runs until the claim ends. Rejects when a commit fails. */

@@ -102,13 +102,15 @@ interface CheckedRuleFile {
   readonly rules: readonly CheckedRule[];
 }
 
-interface RuleCheck {
+export interface RuleCheck {
   readonly defaults: RuleDefaults;
   readonly maxWindowMs: number;
   readonly scrapeIntervalMs: number;
+  /** Whether a stream aggregation records a metric. */
+  readonly isAggregated?: (metric: string) => boolean;
 }
 
-interface ParsedFile {
+export interface ParsedFile {
   readonly file: string;
   readonly problems: readonly string[];
   readonly warnings: readonly string[];
@@ -117,13 +119,20 @@ interface ParsedFile {
 }
 
 /** Reads rule files and plans them together, like the rollup service. Read errors are returned as problems. */
-export function checkRuleFiles(
-  files: readonly string[],
-  { defaults, maxWindowMs, scrapeIntervalMs }: RuleCheck,
+export function checkRuleFiles(files: readonly string[], check: RuleCheck): readonly CheckedRuleFile[] {
+  return checkTogether(
+    files.flatMap(yamlFilesAt).map((file) => readFile(file, check.defaults)),
+    check,
+  );
+}
+
+/** Plans the groups of all files in their order, and judges each rule. */
+export function checkTogether(
+  parsedFiles: readonly ParsedFile[],
+  { defaults, scrapeIntervalMs, ...planning }: RuleCheck,
 ): readonly CheckedRuleFile[] {
-  const parsedFiles = files.flatMap(yamlFilesAt).map((file) => readFile(file, defaults));
   const groups = parsedFiles.flatMap((result) => result.groups);
-  const plan = planGroups(groups, { maxWindowMs, defaultStepMs: defaults.intervalMs });
+  const plan = planGroups(groups, { ...planning, defaultStepMs: defaults.intervalMs });
   const refusals = new Map(plan.refused.map(({ rule, refusal }) => [rule, refusal]));
   const costs = estimateCosts(plan.groups, scrapeIntervalMs);
   const warnings = new Map<RecordingRule, string[]>();
@@ -148,13 +157,16 @@ export function checkRuleFiles(
 }
 
 function readFile(file: string, defaults: RuleDefaults): ParsedFile {
-  const empty = { file, warnings: [], groups: [], alerting: [] };
   let text: string;
   try {
     text = readTextFile(file);
   } catch (error) {
-    return { ...empty, problems: [describeError(error)] };
+    return rejectedFile(file, [describeError(error)]);
   }
+  return parseRuleFile(text, file, defaults);
+}
+
+export function parseRuleFile(text: string, file: string, defaults: RuleDefaults): ParsedFile {
   const outcome = readRuleFile(text, file, defaults);
   if (outcome.ok)
     return {
@@ -164,7 +176,11 @@ function readFile(file: string, defaults: RuleDefaults): ParsedFile {
       groups: outcome.groups,
       alerting: outcome.alerting,
     };
-  return { ...empty, problems: outcome.problems.map(withPosition) };
+  return rejectedFile(file, outcome.problems.map(withPosition));
+}
+
+function rejectedFile(file: string, problems: readonly string[]): ParsedFile {
+  return { file, problems, warnings: [], groups: [], alerting: [] };
 }
 
 function checkedRule(

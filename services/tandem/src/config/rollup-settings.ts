@@ -1,13 +1,13 @@
 import { type TopicId, topicName } from '@tandem/log';
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
-import type { RollupRules, RollupSettings } from '@tandem/rollup';
+import type { FederationSettings, RollupRules, RollupSettings } from '@tandem/rollup';
 import { planGroups, type PlannedGroup, reachOf, type RefusedRule, type RuleGroup } from '@tandem/rollup/engine';
 import { formatDuration } from '@tandem/runtime/config';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../common/command-exit.ts';
-import { readAggregations, readRuleGroups } from './rule-files.ts';
+import { aggregatedAs, readAggregations, readRuleGroups } from './rule-files.ts';
 import type { TandemConfig } from './schema.ts';
 import { dedupSettings } from './service-settings.ts';
 
@@ -44,6 +44,19 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
   };
 }
 
+export function federationSettings({ stream, rollup: { federate }, ingest }: TandemConfig): FederationSettings {
+  return {
+    topic: topicName(stream.kafka.topic_prefix, 'rollups'),
+    lookbackMs: federate.lookback,
+    maxSeries: federate.max_series,
+    timeoutMs: federate.timeout,
+    externalLabels: Object.entries(federate.external_labels).map(([name, value]) => ({ name, value })),
+    tenantHeader: ingest.tenant_header,
+    defaultTenant: ingest.default_tenant,
+    maxDecodedBytes: ingest.max_decoded_size,
+  };
+}
+
 /**
  * Reads and plans all configured rules.
  *
@@ -57,13 +70,13 @@ export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>, lo
     maxWindowMs: rollup.max_window,
     longWindowProblem,
     defaultStepMs: rollup.evaluation_interval,
-    isAggregated: aggregations.records,
+    isAggregated: aggregatedAs(aggregations.names),
   });
   const groups = [...plan.groups, ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
   const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
-  return { groups, federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)) };
+  return { groups, federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)), skipped: plan.refused };
 }
 
 /** Skips or rejects rules that cannot be computed, according to `rollup.unsupported`. */

@@ -20,8 +20,8 @@ interface Aggregations {
   readonly groups: readonly PlannedGroup[];
   /** The reasons why entries cannot be computed, each formatted as `file:3:5: …`. */
   readonly refused: readonly string[];
-  /** Returns whether an aggregation produces the metric. */
-  readonly records: (metric: string) => boolean;
+  /** The metrics that aggregations produce. A leading `*` stands for any name. */
+  readonly names: readonly string[];
 }
 
 type FileOutcome<T> =
@@ -61,9 +61,13 @@ export function readAggregations({ rollup, forward }: TandemConfig): Aggregation
         refusals.map(({ line, column, message }) => `${file}:${line}:${column}: ${name}: ${message}`),
       ),
     ),
-    records: (metric) =>
-      names.some((name) => (name.startsWith('*') ? metric.endsWith(name.slice(1)) : metric === name)),
+    names,
   };
+}
+
+/** Returns a function that tells whether a metric is among the names of aggregations. */
+export function aggregatedAs(names: Aggregations['names']): (metric: string) => boolean {
+  return (metric) => names.some((name) => (name.startsWith('*') ? metric.endsWith(name.slice(1)) : metric === name));
 }
 
 /** Reads every file that matches one of the patterns exactly once. */

@@ -132,7 +132,7 @@ export function allHandlers(context: ConsoleContext): Handlers<Views, Actions> {
       session: (_query, { user, maySteer }) => ({ version: context.version, user, maySteer }),
       ...{ ...overview.views, ...pairs.views, ...alerts.views, ...rules.views, ...system.views },
     },
-    actions: { ...pairs.actions, ...alerts.actions, ...rules.actions, ...system.actions },
+    actions: { ...pairs.actions, ...alerts.actions, ...system.actions },
   };
 }
 

@@ -41,6 +41,16 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
   },
   {
     method: 'GET',
+    path: '/api/v1/rules',
+    by: 'rollup',
+    answer:
+      'Lists the rules in the shape of Prometheus’ API, with `health` and `lastError`. It exists only if rollups ' +
+      'are configured. A rule also has `seriesIn`, `seriesOut` and `skipped`, and a group `source`, `queryOffset` ' +
+      'and `delay` (seconds). The figures cover all tenants in the partitions that this process owns, so add up ' +
+      'those of several instances. `type=alert` returns no groups.',
+  },
+  {
+    method: 'GET',
     path: '/api/v2/status',
     by: 'alerts',
     answer:
@@ -204,6 +214,10 @@ export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
     'The last `limit` (default 25) decisions by `filter`, `receiver` and `outcome`, until 30 minutes after `at`.',
   whyTold:
     'The answer of `tandem nflog why` for the matchers in `filter` and the time `at`, optionally for one `receiver`.',
+  rules: 'A page of the rules with their health, delay and series. Parameters: `filter`, `state` and `page`.',
+  'rule-trial':
+    'The verdicts and costs of the rules in `text`, planned with the running ones. Optional: `scrapeInterval`.',
+  federation: 'The count, size and first series that `/federate` serves for `match` (repeatable) and `tenant`.',
 };
 
 /** The console's actions, with what each does. */

@@ -21,7 +21,7 @@ import { requiredTopics } from '../log/window-topics.ts';
 import { refusingForgedPosts } from '../security/cross-site.ts';
 import { openSecurity } from '../security/tenant-auth.ts';
 import { InstancesTopic } from '../status/instances-topic.ts';
-import { Reporter } from '../status/reporter.ts';
+import { Reporter, type ReporterOptions } from '../status/reporter.ts';
 import { RunningConfig } from './reload.ts';
 import type { BuiltServices, ProcessContext, ProcessOptions } from './service-parts.ts';
 import { createServices } from './services.ts';
@@ -72,11 +72,12 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
   const running = new RunningConfig(config, { ...built, logger });
   const reload = createReload(options, running, built);
   const stopping = new AbortController();
-  const reporter = createReporter(options, log, running, () => server);
+  const reporter = createReporter(options, log, running, { server: () => server, rules: built.packedRules });
   const routes = withConsole(options, {
     log,
     running,
     ownReports: reporter,
+    security,
     localRoutes: built.routes,
     stopping: stopping.signal,
   });
@@ -105,14 +106,19 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
   return { app, server, log, reload };
 }
 
-function createReporter(options: ProcessOptions, log: Log, running: RunningConfig, server: () => HttpServer): Reporter {
+function createReporter(
+  options: ProcessOptions,
+  log: Log,
+  running: RunningConfig,
+  sources: Pick<ReporterOptions, 'server' | 'rules'>,
+): Reporter {
   const { config, instance, version, metrics, logger } = options;
   return new Reporter({
     id: instance,
     services: [...options.services, ...(options.console === undefined ? [] : ['console'])],
     version,
     config: () => running.current,
-    server,
+    ...sources,
     topic: new InstancesTopic(config, log),
     metrics,
     logger: logger.child({ component: 'status' }),
@@ -149,7 +155,9 @@ function withConsole(
   {
     running,
     ...rest
-  }: Pick<ProcessContext, 'log' | 'ownReports' | 'localRoutes' | 'stopping'> & { readonly running: RunningConfig },
+  }: Pick<ProcessContext, 'log' | 'ownReports' | 'security' | 'localRoutes' | 'stopping'> & {
+    readonly running: RunningConfig;
+  },
 ): readonly Route[] {
   const { logger, metrics, version } = options;
   // Each open page and each reader of a topic listens to it.

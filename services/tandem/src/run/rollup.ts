@@ -1,4 +1,4 @@
-import { type RepartitionedLog, topicName } from '@tandem/log';
+import type { RepartitionedLog } from '@tandem/log';
 import { shardCountLookup } from '@tandem/records';
 import {
   ActiveRules,
@@ -6,15 +6,18 @@ import {
   createRollup,
   hasLongWindows,
   type RollupRules,
+  type RollupService,
   type SeriesLayout,
 } from '@tandem/rollup';
 import { TandemError } from '@tandem/runtime/errors';
+import type { Route } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { readRules, rollupSettings } from '../config/rollup-settings.ts';
+import { federationSettings, readRules, rollupSettings } from '../config/rollup-settings.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import { logGate } from '../log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../log/window-topics.ts';
+import { rulePacker } from '../status/packed-rules.ts';
 import type { ReadRules } from './reload.ts';
 import type { BuiltServices, ProcessOptions } from './service-parts.ts';
 
@@ -25,26 +28,13 @@ const CHECK_TIMEOUT_MS = 60_000;
 export function createRollupParts(
   { config, logger, metrics }: ProcessOptions,
   log: RepartitionedLog,
-): Pick<BuiltServices, 'components' | 'routes' | 'readiness'> & { readonly readRules: ReadRules } {
+): Pick<BuiltServices, 'components' | 'routes' | 'readiness' | 'packedRules'> & { readonly readRules: ReadRules } {
   const settings = rollupSettings(config);
   const rules = new ActiveRules(readRules(config, logger));
-  const { federate } = config.rollup;
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
   const layout = (): SeriesLayout => ({ version: log.layoutVersion, shardsOf: shardCountLookup(config.stream.spread) });
   const rollup = createRollup({ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings, layout });
-  const federation = createFederation({
-    ...common,
-    settings: {
-      ...settings,
-      topic: topicName(config.stream.kafka.topic_prefix, 'rollups'),
-      lookbackMs: federate.lookback,
-      maxSeries: federate.max_series,
-      timeoutMs: federate.timeout,
-      externalLabels: Object.entries(federate.external_labels).map(([name, value]) => ({ name, value })),
-      tenantHeader: config.ingest.tenant_header,
-      defaultTenant: config.ingest.default_tenant,
-    },
-  });
+  const federation = createFederation({ ...common, settings: federationSettings(config) });
   const windowsGate = logGate('long windows', common.logger, async (signal) => {
     const others = hasLongWindows(rules.groups) ? await fallbackRules(config, logger, signal) : undefined;
     if (others !== undefined) {
@@ -60,8 +50,9 @@ export function createRollupParts(
   });
   return {
     components: [windowsGate, rollup, federation],
-    routes: [federation.route],
+    routes: [federation.route, rulesRoute(rollup)],
     readiness: { rollup: () => rollup.readiness(), federation: federation.readiness },
+    packedRules: rulePacker(() => rollup.report(), Date.now),
     readRules: async (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section is replaced.
       const next = { ...config, rollup: changed.rollup };
@@ -69,6 +60,19 @@ export function createRollupParts(
       const isFirstLong = hasLongWindows(reloaded.groups) && !hasLongWindows(rules.groups);
       const others = isFirstLong ? await fallbackRules(next, logger, AbortSignal.timeout(CHECK_TIMEOUT_MS)) : undefined;
       return () => rules.replace(others ?? reloaded);
+    },
+  };
+}
+
+function rulesRoute(rollup: RollupService): Route {
+  return {
+    method: 'GET',
+    path: '/api/v1/rules',
+    handler: ({ query }) => {
+      // Prometheus' clients ask for alerting rules with this parameter, and Tandem runs none.
+      const groups = query.get('type') === 'alert' ? [] : rollup.report();
+      const body = `${JSON.stringify({ status: 'success', data: { groups } })}\n`;
+      return { status: 200, headers: { 'content-type': 'application/json' }, body };
     },
   };
 }

@@ -1,7 +1,7 @@
 import type { RepartitionedLog } from '@tandem/log';
 import type { Address } from '@tandem/runtime/config';
 import type { Component } from '@tandem/runtime/lifecycle';
-import type { ReadinessCheck, ReloadAnswer, Route } from '@tandem/runtime/server';
+import type { ReadinessCheck, ReloadAnswer, Route, ServerSecurity } from '@tandem/runtime/server';
 import type { Logger, Metrics, RootLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
@@ -44,6 +44,8 @@ export interface ProcessContext {
   readonly localRoutes: readonly Route[];
   /** A command such as `tandem top` does not report. */
   readonly ownReports?: OwnReports;
+  /** Decides who may use a route, if the server has users or tenant credentials. */
+  readonly security?: Pick<ServerSecurity, 'admit'> | undefined;
   readonly metrics: Metrics;
   readonly logger: Logger;
   readonly version: string;
@@ -70,6 +72,8 @@ export interface BuiltServices {
   readonly onTargets: OnTargets | undefined;
   /** Undefined unless the process runs rollup. */
   readonly readRules: ReadRules | undefined;
+  /** Returns the state of the rules for instance reports, if the process runs rollup. */
+  readonly packedRules: (() => Promise<Buffer>) | undefined;
   /** Reloads alertmanager.yml if the process runs alerts. Never rejects. */
   readonly reloadAlerts: (() => Promise<ReloadAnswer>) | undefined;
 }

@@ -57,6 +57,7 @@ export async function createServices(options: ProcessOptions, drivers: Drivers):
     },
     onTargets: parts.find(({ onTargets }) => onTargets !== undefined)?.onTargets,
     readRules: parts.find(({ readRules }) => readRules !== undefined)?.readRules,
+    packedRules: parts.find(({ packedRules }) => packedRules !== undefined)?.packedRules,
     reloadAlerts: parts.find(({ reloadAlerts }) => reloadAlerts !== undefined)?.reloadAlerts,
   };
 }

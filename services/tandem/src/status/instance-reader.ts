@@ -120,7 +120,8 @@ export class InstanceReader {
     if (!decoded.ok || (known === undefined && this.#entries.size >= MAX_INSTANCES)) return;
     const history = known?.history ?? new RateHistory();
     history.add(record.timestampMs, decoded.value);
-    this.#entries.set(id, { report: decoded.value, appendedAtMs: record.timestampMs, history });
+    const report = { ...decoded.value, rules: decoded.value.rules ?? known?.report.rules ?? null };
+    this.#entries.set(id, { report, appendedAtMs: record.timestampMs, history });
   }
 
   /** A read stalls during an outage, so only a ping can tell it from instances that have all gone silent. */

@@ -19,6 +19,8 @@ export interface ReporterOptions {
   readonly config: () => object;
   readonly server: () => Pick<HttpServer, 'url' | 'address' | 'notReady'>;
   readonly routePrefix?: string;
+  /** Returns the state of its rules. The same buffer is written only once. */
+  readonly rules?: (() => Promise<Buffer>) | undefined;
   readonly topic: Pick<InstancesTopic, 'name' | 'isOptional' | 'write' | 'disconnect'>;
   readonly metrics: Pick<Metrics, 'read'>;
   readonly logger: Logger;
@@ -53,6 +55,7 @@ export class Reporter implements Component, OwnReports {
   #latest: InstanceReport | undefined;
   #isWriting = false;
   #hasWritten = false;
+  #writtenRules: InstanceReport['rules'] = null;
   #retryAtMs: number | undefined;
   #left: Promise<unknown> | undefined;
 
@@ -115,6 +118,7 @@ export class Reporter implements Component, OwnReports {
       url: advertisedUrl(server()) + routePrefix,
       configHash: configHash(config()),
       notReady: notReady.map((reason) => reason.slice(0, MAX_REASON_LENGTH)),
+      rules: (await this.#options.rules?.()) ?? null,
       metrics,
     };
     this.history.add(this.#latest.sentAtMs, this.#latest);
@@ -128,7 +132,9 @@ export class Reporter implements Component, OwnReports {
     this.#isWriting = true;
     this.#hasWritten = true;
     try {
-      await topic.write([report.id], instanceReportRecord.encode(report));
+      const rules = report.rules === this.#writtenRules ? null : report.rules;
+      await topic.write([report.id], instanceReportRecord.encode({ ...report, rules }));
+      this.#writtenRules = report.rules;
       this.#retryAtMs = undefined;
     } catch (error) {
       logger.debug({ cause: describeError(error) }, 'cannot write the report of this instance');

@@ -115,3 +115,13 @@ test('an outage of the log is noticed, and so is its end', async () => {
   await states(3000);
   expect((await reader.current()).problem).toBeNull();
 });
+
+test('the rules of an instance stand until it reports others', async () => {
+  const { reader, report } = await setUp();
+  const rulesAfter = async (text?: string): Promise<string> => {
+    await report('a', 0, { rules: text === undefined ? null : Buffer.from(text) });
+    await jest.advanceTimersByTimeAsync(1);
+    return Buffer.from((await reader.current()).instances[0]?.report.rules ?? []).toString();
+  };
+  expect([await rulesAfter('old'), await rulesAfter(), await rulesAfter('new')]).toEqual(['old', 'old', 'new']);
+});

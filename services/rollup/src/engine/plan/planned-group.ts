@@ -6,7 +6,7 @@ import type { GroupSettings, RecordedAs } from './rule.ts';
 /** A rule that can be computed. */
 export interface PlannedRule {
   /** The output of a stream aggregation has no expression. */
-  readonly rule: RecordedAs & { readonly text: string; readonly expression?: Expression };
+  readonly rule: RecordedAs & { readonly text: string; readonly expression?: Expression; readonly line?: number };
   readonly program: VectorProgram;
   /** The leaves that the source stage computes for it, and those that read the history. */
   readonly leaves?: readonly Leaf[];

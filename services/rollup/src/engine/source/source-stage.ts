@@ -49,6 +49,8 @@ export class SourceStage {
   readonly #closed = new Set<number>();
   /** Series that belong to the same leaves share one list. */
   #lists: (readonly LeafState[])[] = [];
+  /** The number of open series of each list. */
+  readonly #listSizes: number[] = [];
   readonly #listByKey = new Map<string, number>();
 
   constructor(leaves: readonly Leaf[]) {
@@ -86,6 +88,14 @@ export class SourceStage {
     return oldestMs;
   }
 
+  /** Returns each combination of leaves that select the same series, with the number of those. */
+  selections(): readonly { readonly leaves: readonly Leaf[]; readonly series: number }[] {
+    return this.#lists.flatMap((list, index) => {
+      const series = this.#listSizes[index] ?? 0;
+      return series === 0 ? [] : [{ leaves: list.map(({ leaf }) => leaf), series }];
+    });
+  }
+
   /** Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first. */
   find(high: number, low: number): number | undefined {
     return this.#ids.get(high, low);
@@ -107,6 +117,7 @@ export class SourceStage {
     if (series === this.#selectedBy.length) this.#selectedBy.push(list);
     else this.#selectedBy.set(series, list);
     this.#ids.set(high, low, series);
+    this.#listSizes[list] = (this.#listSizes[list] ?? 0) + 1;
     this.#store.open(series);
     for (const leaf of selecting) leaf.join(series, labels);
     if (selecting.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
@@ -205,6 +216,8 @@ export class SourceStage {
   }
 
   #close(series: number): void {
+    const list = this.#selectedBy.at(series);
+    this.#listSizes[list] = (this.#listSizes[list] ?? 0) - 1;
     this.#store.close(series);
     this.#named.delete(series);
     this.#closed.add(series);

@@ -1,0 +1,155 @@
+import type { JSX } from 'preact';
+
+import { RULE_HEALTH, type RuleList as List, type RuleRow, RULES_PER_PAGE, type RuleState } from '../../api/rules.ts';
+import { formatCount, formatSeconds, plural } from '../../format.ts';
+import { linkTo, setQuery, useAddress } from '../../live/address.ts';
+import { useView } from '../../live/hooks.ts';
+import { Filter, Snippet } from '../../ui/controls.tsx';
+import { Badge, Labels, RelativeTime } from '../../ui/figures.tsx';
+import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+
+const HINTS: Readonly<Partial<Record<RuleState, string>>> = {
+  skipped: 'It cannot be computed on the stream:',
+  late: 'Results have stopped. Look for a lagging partition or a missing instance on the System page.',
+  waiting: 'It has not been evaluated yet. The first results take up to three minutes.',
+};
+
+const COLUMNS: readonly Column<RuleRow>[] = [
+  { name: 'Rule', cell: (rule) => <Definition {...rule} /> },
+  { name: 'Health', cell: ({ state }) => <Badge health={RULE_HEALTH[state]}>{state}</Badge> },
+  {
+    name: 'Group',
+    cell: ({ group, file, intervalSeconds }) => (
+      <>
+        <bdi title={file}>{group}</bdi>
+        <p class="muted">every {formatSeconds(intervalSeconds)}</p>
+      </>
+    ),
+  },
+  { name: 'Last result', isNumeric: true, cell: (rule) => <RelativeTime timeMs={rule.lastEvaluationMs} /> },
+  { name: 'Delay', isNumeric: true, cell: ({ delaySeconds }) => formatSeconds(delaySeconds) },
+  { name: 'Series in', isNumeric: true, cell: ({ seriesIn }) => formatCount(seriesIn) },
+  { name: 'Series out', isNumeric: true, cell: ({ seriesOut }) => formatCount(seriesOut) },
+];
+
+export function RuleList(): JSX.Element {
+  const { query } = useAddress();
+  const [filter, state, page] = ['filter', 'state', 'page'].map((name) => query.get(name) ?? undefined);
+  return (
+    <WhenLoaded view={useView('rules', { filter, state, page })}>
+      {(list) => {
+        const total = Object.values(list.counts).reduce((sum, count) => sum + count, 0);
+        return (
+          <>
+            {list.problem !== null && <p class="notice warning">{list.problem}</p>}
+            {total === 0 && list.problem === null && <FirstRule />}
+            {total > 0 && (
+              <Card title={plural(total, 'rule')} aside={<Filters counts={list.counts} chosen={state} />}>
+                {list.matching === 0 ? (
+                  <Empty>No rule matches the filter.</Empty>
+                ) : (
+                  <div class="rules">
+                    <Table label="Rules" columns={COLUMNS} rows={list.rules} keyOf={({ id }) => id} />
+                  </div>
+                )}
+                <Pages matching={list.matching} page={Number(page) || 1} />
+              </Card>
+            )}
+          </>
+        );
+      }}
+    </WhenLoaded>
+  );
+}
+
+function Filters({
+  counts,
+  chosen,
+}: {
+  readonly counts: List['counts'];
+  readonly chosen: string | undefined;
+}): JSX.Element {
+  const states = (Object.keys(RULE_HEALTH) as RuleState[]).filter((state) => counts[state] > 0 || state === chosen);
+  return (
+    <>
+      {states.map((state) => (
+        <button
+          key={state}
+          type="button"
+          class={`rule-state ${RULE_HEALTH[state]}`}
+          aria-pressed={state === chosen}
+          onClick={() => setQuery({ state: state === chosen ? undefined : state, page: undefined })}
+        >
+          {formatCount(counts[state])} {state}
+        </button>
+      ))}
+      <Filter name="filter" label="Filter the rules" placeholder="Name, expression, group or file" />
+    </>
+  );
+}
+
+function Definition({ name, expression, labels, state, error, seriesIn }: RuleRow): JSX.Element {
+  const hint = state === 'empty' && seriesIn === 0 ? 'No series matches its selectors.' : HINTS[state];
+  const match = /^[a-z_:][\w:]*$/iu.test(name) ? name : `{__name__=${JSON.stringify(name)}}`;
+  return (
+    <div class="rule">
+      {name !== '' && (
+        <div class="row">
+          <a href={linkTo(['rules', 'federate'], { match })} title="Show its series">
+            <bdi>{name}</bdi>
+          </a>
+          <Labels labels={labels} />
+        </div>
+      )}
+      <code class={name === '' ? undefined : 'muted'}>{expression.trim()}</code>
+      {(hint ?? error) !== null && <p class={`rule-note ${RULE_HEALTH[state]}`}>{[hint, error].join(' ').trim()}</p>}
+    </div>
+  );
+}
+
+function Pages({ matching, page }: { readonly matching: number; readonly page: number }): JSX.Element | null {
+  const pages = Math.ceil(matching / RULES_PER_PAGE);
+  if (pages <= 1) return null;
+  const current = Math.min(page, pages);
+  const turn = (by: number): void => setQuery({ page: String(current + by) });
+  return (
+    <div class="row end">
+      <span class="muted">
+        Page {current} of {pages}
+      </span>
+      <button type="button" disabled={current === 1} onClick={() => turn(-1)}>
+        Previous
+      </button>
+      <button type="button" disabled={current === pages} onClick={() => turn(1)}>
+        Next
+      </button>
+    </div>
+  );
+}
+
+const EXAMPLE = `groups:
+  - name: http
+    rules:
+      - record: job:http_requests:rate5m
+        expr: sum by (job) (rate(http_requests_total[5m]))`;
+
+function FirstRule(): JSX.Element {
+  return (
+    <Card title="No rules yet">
+      <p>
+        Tandem evaluates Prometheus’ recording rules across all clusters, and sends the results to your targets. You can{' '}
+        <a href="#/rules/try">try your rules</a> before you change anything.
+      </p>
+      <p>
+        Put them in a file such as <code>rules/http.yml</code>:
+      </p>
+      <Snippet label="Rule file" text={EXAMPLE} />
+      <p>
+        Then add this to <code>tandem.yaml</code>, and restart <code>tandem up</code> or start{' '}
+        <code>tandem rollup</code>:
+      </p>
+      <Snippet label="tandem.yaml" text={'rollup:\n  rule_files: [rules/*.yml]'} />
+    </Card>
+  );
+}

@@ -1,0 +1,115 @@
+import type { ActiveRules } from '../active-rules.ts';
+import type { TickOutcome } from '../engine/merge/merge-stage.ts';
+import { groupNameOf, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
+import type { TenantWindows } from '../engine/source/tenant-windows.ts';
+import type { GroupReport, RuleReport } from './rules-report.ts';
+import { countSeriesRead } from './series-read.ts';
+
+/** A problem can quote label values of any length. */
+const MAX_PROBLEM_LENGTH = 1000;
+
+/** A group's last evaluation in one merge partition. The lists have an entry for each rule. */
+interface LastResult {
+  readonly id: string;
+  readonly timeMs: number;
+  readonly delayMs: number;
+  readonly series: readonly number[];
+  readonly problems: readonly (string | undefined)[];
+}
+
+/** The last results of one merge partition. */
+export class MergeResults {
+  /** A new version of a group replaces the old one's entry. */
+  readonly #byName = new Map<string, LastResult>();
+  /** The problems since a rule's last evaluation. Its subqueries also run in between. */
+  readonly #problems = new WeakMap<PlannedRule, string>();
+
+  /** Notes the outcomes of all tenants at a tick. Times are Unix ms. */
+  note(planned: PlannedGroup, timeMs: number, tenants: readonly TickOutcome[], nowMs: number): void {
+    const series = planned.rules.map(() => 0);
+    for (const { outcomes, steps } of tenants) {
+      for (const { of, outcome } of steps) if (outcome.problem !== undefined) this.#problems.set(of, outcome.problem);
+      for (const [index, rule] of planned.rules.entries()) {
+        const outcome = outcomes[index];
+        if (outcome?.problem !== undefined) this.#problems.set(rule, outcome.problem);
+        if (outcome?.ok === true) series[index] = (series[index] ?? 0) + outcome.elements.length;
+      }
+    }
+    if (!isEvaluation(planned, timeMs)) return;
+    const problems = planned.rules.map((rule) => this.#problems.get(rule)?.slice(0, MAX_PROBLEM_LENGTH));
+    for (const rule of planned.rules) this.#problems.delete(rule);
+    this.#byName.set(groupNameOf(planned.id), { id: planned.id, timeMs, delayMs: nowMs - timeMs, series, problems });
+  }
+
+  forget({ id }: PlannedGroup): void {
+    this.#byName.delete(groupNameOf(id));
+  }
+
+  of({ id }: PlannedGroup): LastResult | undefined {
+    const result = this.#byName.get(groupNameOf(id));
+    return result?.id === id ? result : undefined;
+  }
+}
+
+/** Reports how each rule does in the partitions that this instance owns. Those register here while they run. */
+export class RuleStatus {
+  readonly sources = new Set<{ readonly windows: TenantWindows }>();
+  readonly merges = new Set<{ readonly results: MergeResults; readonly history: TenantWindows | undefined }>();
+  readonly #rules: ActiveRules;
+
+  constructor(rules: ActiveRules) {
+    this.#rules = rules;
+  }
+
+  report(): readonly GroupReport[] {
+    const { configured } = this.#rules;
+    const seriesIn = countSeriesRead(configured, {
+      stream: [...this.sources].map(({ windows }) => windows),
+      history: [...this.merges].flatMap(({ history }) => history ?? []),
+    });
+    return configured.map((planned) => this.#reportGroup(planned, seriesIn));
+  }
+
+  #reportGroup(planned: PlannedGroup, seriesIn: ReadonlyMap<PlannedRule, number>): GroupReport {
+    const { name, file, intervalMs, queryOffsetMs, limit } = planned.group;
+    const results = [...this.merges].flatMap((merge) => merge.results.of(planned) ?? []);
+    const [oldest] = results.toSorted((a, b) => a.timeMs - b.timeMs || b.delayMs - a.delayMs);
+    const running = planned.rules.map((own, index): RuleReport => {
+      const lastError = results.map(({ problems }) => problems[index]).find((problem) => problem !== undefined);
+      return {
+        ...definitionOf(own.rule),
+        ...(lastError === undefined ? { health: oldest ? 'ok' : 'unknown' } : { health: 'err', lastError }),
+        seriesIn: seriesIn.get(own) ?? 0,
+        seriesOut: results.reduce((sum, { series }) => sum + (series[index] ?? 0), 0),
+      };
+    });
+    const skipped = this.#rules.skipped
+      .filter(({ group }) => group.file === file && group.name === name)
+      .map(({ rule, refusal }): RuleReport => ({
+        ...definitionOf(rule),
+        ...{ health: 'err', lastError: refusal.reason, skipped: true, seriesIn: 0, seriesOut: 0 },
+      }));
+    return {
+      ...{ name, file, source: this.#sourceOf(planned), limit },
+      ...{ interval: intervalMs / 1000, queryOffset: queryOffsetMs / 1000 },
+      ...(oldest && { lastEvaluation: new Date(oldest.timeMs).toISOString(), delay: oldest.delayMs / 1000 }),
+      rules: [...running, ...skipped],
+    };
+  }
+
+  #sourceOf(planned: PlannedGroup): GroupReport['source'] {
+    if (this.#rules.isFederatedOnly(planned)) return 'federation';
+    return planned.rules.some(({ rule }) => rule.expression === undefined) ? 'aggregation' : 'rules';
+  }
+}
+
+function definitionOf(rule: PlannedRule['rule']): Pick<RuleReport, 'type' | 'name' | 'query' | 'labels' | 'line'> {
+  const labels = Object.fromEntries(rule.labels.map(({ name, value }) => [name, value]));
+  return {
+    type: 'recording',
+    name: rule.record,
+    query: rule.text,
+    labels,
+    ...(rule.line !== undefined && { line: rule.line }),
+  };
+}

@@ -1,0 +1,125 @@
+import type { IncomingHttpHeaders } from 'node:http';
+
+import type { FederationPreview } from '@tandem/console/api/rules';
+import { parseText } from '@tandem/prometheus/exposition';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+import { createFederation, type Federation, type FederationOptions } from '@tandem/rollup';
+import { wait } from '@tandem/runtime/lifecycle';
+import type { HttpResponse, Route } from '@tandem/runtime/server';
+import { createMetrics } from '@tandem/runtime/telemetry';
+
+import { federationSettings } from '../../config/rollup-settings.ts';
+import { type Caller, type ConsoleContext, Refused } from '../context.ts';
+import { ruleGroupsOf } from './reported-groups.ts';
+import type { Running } from './running-rules.ts';
+
+const PATH = '/federate';
+const FIRST_SERIES = 50;
+/** Each preview holds a whole response in memory. */
+const MAX_AT_ONCE = 2;
+/** The first preview waits this long for the recorded series. */
+const LOAD_MS = 10_000;
+const POLL_MS = 50;
+const COMMENT = '#'.codePointAt(0);
+
+/** Shows what `/federate` serves by calling its handler. A process without rollup reads `rollups` from the first use. */
+export class FederationPreviews {
+  readonly #context: ConsoleContext;
+  readonly #rules: { configured: FederationOptions['rules']['configured'] } = { configured: [] };
+  #describedGroups: Running['groups'] | undefined;
+  #own: Promise<Federation> | undefined;
+  #reading = 0;
+
+  constructor(context: ConsoleContext) {
+    this.#context = context;
+  }
+
+  async read(query: URLSearchParams, running: Running, request: Caller['request']): Promise<FederationPreview> {
+    const { ingest } = this.#context.config();
+    const headers = await this.#admit(request.headers, query.get('tenant') ?? '');
+    const tenant = String(headers[ingest.tenant_header.toLowerCase()] ?? '') || ingest.default_tenant;
+    if (this.#reading >= MAX_AT_ONCE) throw new Refused(503, 'other previews are being made, so try again in a moment');
+    this.#reading++;
+    try {
+      const local = this.#context.localRoutes.find(({ path }) => path === PATH);
+      const route = local ?? (await this.#ownRoute(running, request.signal));
+      const response = await route.handler({
+        ...{ method: 'GET', path: PATH, params: {}, remoteAddress: request.remoteAddress, signal: request.signal },
+        query: new URLSearchParams(query.getAll('match').map((selector): [string, string] => ['match[]', selector])),
+        headers: { ...headers, accept: 'text/plain' },
+        readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.alloc(0) }),
+        reserve: () => undefined,
+      });
+      if (response.status !== 200) throw new Refused(response.status, textOf(response));
+      return {
+        tenant,
+        tenantHeader: tenant === ingest.default_tenant ? null : ingest.tenant_header,
+        needsCredentials: ingest.credentials.length > 0 || /^basic /iu.test(request.headers.authorization ?? ''),
+        target: local === undefined ? (running.url ?? null) : null,
+        ...summarize(Buffer.from(response.body ?? '')),
+      };
+    } finally {
+      this.#reading--;
+    }
+  }
+
+  /** Returns the headers that the route would see. A tenant that a gateway has set cannot be overridden. */
+  async #admit(own: IncomingHttpHeaders, tenant: string): Promise<IncomingHttpHeaders> {
+    const name = this.#context.config().ingest.tenant_header.toLowerCase();
+    if (tenant !== '' && (own[name] ?? '') !== '' && own[name] !== tenant) {
+      throw new Refused(403, `your requests carry another tenant in ${name}`);
+    }
+    const headers = tenant === '' ? own : { ...own, [name]: tenant };
+    const admission = await this.#context.security?.admit({ method: 'GET', path: PATH, route: PATH, headers });
+    if (admission?.outcome !== 'refused') return admission?.headers ?? headers;
+    const { status } = admission.response;
+    throw new Refused(status === 401 ? 403 : status, `${PATH} would refuse you: ${textOf(admission.response)}`);
+  }
+
+  async #ownRoute({ groups, url, problem }: Running, signal: AbortSignal): Promise<Route> {
+    if (url === undefined) throw new Refused(404, problem ?? `No rules are configured, so nothing serves ${PATH}.`);
+    if (groups !== this.#describedGroups) {
+      this.#describedGroups = groups;
+      this.#rules.configured = ruleGroupsOf(groups).map(({ rules }) => ({ rules: rules.map((rule) => ({ rule })) }));
+    }
+    const { route, readiness } = await (this.#own ??= this.#start());
+    const loading = AbortSignal.any([signal, AbortSignal.timeout(LOAD_MS)]);
+    while (!loading.aborted && (await readiness()) !== undefined) await wait(POLL_MS, loading);
+    return route;
+  }
+
+  async #start(): Promise<Federation> {
+    const { log, config, logger, version, now, stopping } = this.#context;
+    stopping.throwIfAborted();
+    // This process serves no federation, so it must not export the metrics of one.
+    const metrics = createMetrics({ version, processMetrics: false });
+    const settings = federationSettings(config());
+    const federation = createFederation({ log, settings, rules: this.#rules, logger, metrics, now });
+    stopping.addEventListener('abort', () => void federation.stop(), { once: true });
+    await federation.start();
+    return federation;
+  }
+}
+
+function textOf({ body = '' }: HttpResponse): string {
+  return Buffer.from(body).toString().trim();
+}
+
+function summarize(body: Buffer): Pick<FederationPreview, 'series' | 'bytes' | 'first'> {
+  const lines: string[] = [];
+  let series = 0;
+  for (let start = 0; start < body.length;) {
+    const end = body.indexOf('\n', start) + 1 || body.length;
+    if (body[start] !== COMMENT && ++series <= FIRST_SERIES) lines.push(body.toString('utf8', start, end));
+    start = end;
+  }
+  const parsed = parseText(lines.join(''));
+  if (!parsed.ok) throw new Error(`cannot parse the response of ${PATH}: ${parsed.message}`);
+  const first = parsed.samples.map(({ labels, value, timestampMs }) => ({
+    name: labels.find(({ name }) => name === METRIC_NAME)?.value ?? '',
+    labels: labels.filter(({ name }) => name !== METRIC_NAME).map((label) => [label.name, label.value] as const),
+    value: String(value),
+    timeMs: timestampMs ?? null,
+  }));
+  return { series, bytes: body.length, first };
+}

@@ -1,0 +1,75 @@
+import type { GroupReport, RuleReport } from '@tandem/rollup';
+
+import { hasRollups } from '../../run/services.ts';
+import type { Instances } from '../../status/instances.ts';
+import { unpackRules } from '../../status/packed-rules.ts';
+import type { ConsoleContext } from '../context.ts';
+import { currentInstances } from '../instances.ts';
+
+export interface Running {
+  /** The groups in their order, with the figures of all instances. */
+  readonly groups: readonly GroupReport[];
+  /** The address of an instance that runs them. */
+  readonly url: string | undefined;
+  /** A sentence that says why rules may be missing. */
+  readonly problem: string | null;
+}
+
+/** Combines what the rollup instances report. The work is repeated only when a report has changed. */
+export class RunningRules {
+  readonly #context: ConsoleContext;
+  #packed: readonly Uint8Array[] = [];
+  #groups: readonly GroupReport[] = [];
+  #isIncomplete = false;
+
+  constructor(context: ConsoleContext) {
+    this.#context = context;
+  }
+
+  async current(): Promise<Running> {
+    const { instances, problem } = await currentInstances(this.#context);
+    const reports = instances.flatMap(({ report, isSilent }) => (isSilent || report.rules === null ? [] : [report]));
+    const packed = reports.flatMap(({ rules }) => rules ?? []);
+    if (packed.length !== this.#packed.length || packed.some((one, index) => one !== this.#packed[index])) {
+      const unpacked = packed.map(unpackRules);
+      this.#packed = packed;
+      this.#isIncomplete = unpacked.includes(undefined);
+      this.#groups = combineGroups(unpacked.flatMap((groups) => groups ?? []));
+    }
+    return { groups: this.#groups, url: reports[0]?.url, problem: this.#problem(problem, instances) };
+  }
+
+  #problem(problem: Instances['problem'], instances: Instances['instances']): string | null {
+    if (problem?.kind === 'away') return `The log cannot be read, so rules may be missing: ${problem.message}`;
+    if (this.#isIncomplete) return 'An instance has too many rules to report. Its /api/v1/rules lists them.';
+    if (this.#packed.length > 0) return null;
+    if (problem !== null) {
+      return `The reports of other processes cannot be read. Run "tandem topics create", and check the ACLs: ${problem.message}`;
+    }
+    return hasRollups(this.#context.config()) || instances.some(({ report }) => report.rules !== null)
+      ? 'Rules are configured, but no instance runs them. Start "tandem rollup", or restart "tandem up".'
+      : null;
+  }
+}
+
+/** Combines the reports of each group. During a reload instances can differ, and then both versions are listed. */
+export function combineGroups(reports: readonly GroupReport[]): readonly GroupReport[] {
+  const groups = new Map<string, GroupReport>();
+  for (const group of reports) {
+    const key = JSON.stringify([group.file, group.name, group.rules.map(({ name, query }) => [name, query])]);
+    const known = groups.get(key);
+    groups.set(key, known === undefined ? group : combineGroup(known, group));
+  }
+  return [...groups.values()];
+}
+
+/** A result is complete only when the slowest partition has recorded it. */
+function combineGroup(a: GroupReport, b: GroupReport): GroupReport {
+  const isSlower = b.lastEvaluation !== undefined && (a.lastEvaluation ?? b.lastEvaluation) >= b.lastEvaluation;
+  return { ...(isSlower ? b : a), rules: a.rules.map((rule, index) => combineRule(rule, b.rules[index] ?? rule)) };
+}
+
+function combineRule(a: RuleReport, b: RuleReport): RuleReport {
+  const worse = a.health === 'err' || b.health === 'unknown' ? a : b;
+  return { ...worse, seriesIn: a.seriesIn + b.seriesIn, seriesOut: a.seriesOut + b.seriesOut };
+}

@@ -1,0 +1,115 @@
+import { describe, expect, it } from '@jest/globals';
+import type { RuleList, RuleTrial } from '@tandem/console/api/rules';
+import type { GroupReport, RuleReport } from '@tandem/rollup';
+
+import { listRules } from '../../src/console/rules/rule-list.ts';
+import { combineGroups } from '../../src/console/rules/running-rules.ts';
+import { tryRules } from '../../src/console/rules/try-rules.ts';
+import { rulePacker, unpackRules } from '../../src/status/packed-rules.ts';
+
+function rule(name: string, query = 'sum(up)', changes: Partial<RuleReport> = {}): RuleReport {
+  return { type: 'recording', name, query, labels: {}, health: 'ok', seriesIn: 10, seriesOut: 1, ...changes };
+}
+
+function group(rules: readonly RuleReport[], evaluatedMs?: number): GroupReport {
+  const evaluation = evaluatedMs === undefined ? {} : { lastEvaluation: new Date(evaluatedMs).toISOString() };
+  return {
+    name: 'g',
+    file: '/rules.yml',
+    source: 'rules',
+    interval: 60,
+    queryOffset: 0,
+    limit: 0,
+    rules,
+    ...evaluation,
+  };
+}
+
+const many = (count: number): RuleReport[] => Array.from({ length: count }, (_, index) => rule(`r${index}`));
+
+describe('the reports of several instances', () => {
+  it('add up, with the worst health and the oldest evaluation in any order', () => {
+    const reports = [
+      group([rule('a')], 120_000),
+      group([rule('a', undefined, { health: 'err', lastError: 'clash' })], 60_000),
+      group([rule('a', undefined, { health: 'unknown', seriesOut: 0 })]),
+    ];
+    const sum = rule('a', undefined, { health: 'err', lastError: 'clash', seriesIn: 30, seriesOut: 2 });
+    for (const order of [reports, reports.toReversed()]) expect(combineGroups(order)).toEqual([group([sum], 60_000)]);
+  });
+
+  it('stay apart while they have different versions of a group', () => {
+    expect(combineGroups([group([rule('a')]), group([rule('a', 'max(up)')])])).toHaveLength(2);
+  });
+
+  it('carry many rules less often than every report', async () => {
+    let nowMs = 0;
+    const pack = rulePacker(
+      () => [group(many(200), nowMs)],
+      () => nowMs,
+    );
+    const first = await pack();
+    nowMs = 9000;
+    expect(await pack()).toBe(first);
+    nowMs = 10_000;
+    expect(unpackRules(await pack())).toEqual([group(many(200), 10_000)]);
+  });
+});
+
+describe('the list of rules', () => {
+  const list = (rules: readonly RuleReport[], query: string, nowMs = 0): RuleList => {
+    const watermarks = { watermark_delay: 70_000, watermark_patience: 120_000 };
+    return listRules({ groups: [group(rules, 0)], problem: null }, new URLSearchParams(query), watermarks, nowMs);
+  };
+
+  it('calls a rule late only when even a silent cluster cannot explain the wait', () => {
+    expect([250_000, 300_000].map((nowMs) => list(many(1), '', nowMs).rules[0]?.state)).toEqual(['ok', 'late']);
+  });
+
+  it.each([
+    ['page=2', 'r50'],
+    ['page=9', 'r100'],
+    ['page=x', 'r0'],
+    ['page=3&filter=R11', 'r11'],
+  ])('begins %s with %s', (query, name) => {
+    expect(list(many(120), query).rules[0]?.name).toBe(name);
+  });
+
+  it('refuses an unknown state', () => {
+    expect(() => list([], 'state=constructor')).toThrow('the state must be one of');
+  });
+});
+
+describe('pasted rules', () => {
+  const check = {
+    defaults: { intervalMs: 60_000, queryOffsetMs: 0 },
+    maxWindowMs: 3_600_000,
+    scrapeIntervalMs: 15_000,
+  };
+  const trial = (text: string, ...running: RuleReport[]): RuleTrial =>
+    tryRules({ ...check, text, running: [group(running)], aggregated: [] });
+
+  it.each([
+    ['a file', 'groups:\n- name: x\n  rules:\n  - record: a\n    expr: sum(up)', 5],
+    ['JSON', '{"groups":[{"name":"x","rules":[{"record":"a","expr":"sum(up)"}]}]}', 1],
+    ['a list of groups', '  - name: x\n    rules:\n    - record: a\n      expr: sum(up)', 4],
+    ['a group', 'name: x\nrules:\n- record: a\n  expr: sum(up)', 4],
+    ['an indented list of rules', '# mine\n      - record: a\n        expr: sum(up)', 3],
+    ['a rule', 'record: a\nexpr: sum(up)', 2],
+    ['an expression', '  sum(\njob:up:sum{a="b: c"})', 1],
+    ['a recorded name', 'job:groups:sum', 1],
+  ])('can be %s', (_name, text, line) => {
+    expect(trial(text)).toMatchObject({ problems: [], rules: [{ verdict: 'streamed', line }] });
+  });
+
+  it('get the position of a problem in the text as it was pasted', () => {
+    expect(trial('- record: a\n  expr: up\n  typo: 1').problems).toEqual([expect.stringMatching(/^3:3: .*typo/u)]);
+  });
+
+  it('replace the running group with their name, and say which other rules they would break', () => {
+    const file = (name: string): string => `groups: [{ name: ${name}, rules: [{ record: a, expr: up offset -1m }] }]`;
+    expect(trial(file('g'), rule('b', 'sum(a)'))).toMatchObject({ plannedWith: 0, warnings: [] });
+    const warnings = [expect.stringContaining('The running rule "b" would be refused')];
+    expect(trial(file('other'), rule('b', 'sum(a)'))).toMatchObject({ plannedWith: 1, warnings });
+  });
+});

@@ -1,0 +1,196 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+import { parse } from 'yaml';
+
+import { browserProgram, type ConsoleBrowser, HOSTILE, openBrowser } from './browser.ts';
+import { launchWithRules, SHARED_CONFIG, writeRequests } from './rules-fixture.ts';
+
+const describeWithBrowser = await requires(browserProgram);
+
+const JOBS = ['api', 'shop', HOSTILE];
+/** The bcrypt hash of `secret`. */
+const HASH = '$2b$04$rbDXW8rBJVnjCdC22ji0p.Km0lBJFi/IPClEwq4ttnX1qQdg.eXCy';
+const SECURED = `
+web: { config_file: web.yml, steering_users: [alice], sending_users: [] }
+ingest: { credentials: [{ username: alice, tenant: team2 }] }`;
+
+describeWithBrowser('the Rules page', () => {
+  const dir = tempDir('console-rules');
+  let tandem: TandemPeer;
+  let browser: ConsoleBrowser;
+
+  const federate = async (match: string, tenant = 'anonymous'): Promise<string> => {
+    const query = new URLSearchParams({ 'match[]': match }).toString();
+    return (await fetch(`${tandem.url}/federate?${query}`, { headers: { 'x-scope-orgid': tenant } })).text();
+  };
+  const cellsOf = (rule: string): Promise<string[]> =>
+    browser.page
+      .locator('tbody tr', { has: browser.page.getByText(rule, { exact: true }) })
+      .locator('td')
+      .allInnerTexts();
+  const view = async (url: string, name: string, query: object, headers = {}): Promise<object> => {
+    const request = { method: 'POST', headers: { 'content-type': 'application/json', ...headers } };
+    const response = await fetch(`${url}/api/v1/console/views/${name}`, { ...request, body: JSON.stringify(query) });
+    return { status: response.status, ...((await response.json()) as object) };
+  };
+
+  beforeAll(async () => {
+    tandem = await launchWithRules(dir.path);
+    browser = await openBrowser(tandem.url);
+    const isRecorded = async (): Promise<boolean> => {
+      await writeRequests(tandem.url, JOBS);
+      await writeRequests(tandem.url, ['other'], 'team2');
+      return (await federate('requests:sum')).includes(' 126 ') && (await federate('requests:sum', 'team2')) !== '';
+    };
+    await until(isRecorded, { what: 'recorded series', intervalMs: 500 });
+  });
+  afterAll(async () => {
+    await browser.close();
+    await tandem.stop();
+    await dir.remove();
+  });
+
+  test('shows each rule with its health, delay and series, the failing one first', async () => {
+    const { page } = browser;
+    await browser.open('#/rules');
+    await until(async () => (await cellsOf('job:requests:sum'))[6] === '4', { what: 'the series of both tenants' });
+    expect((await cellsOf('job:requests:sum')).slice(1)).toEqual([
+      ...['ok', expect.stringMatching(/^http\s+every 2s$/u), expect.stringContaining('ago')],
+      ...[expect.stringMatching(/^\d\ds$/u), '8', '4'],
+    ]);
+    const rows = await page.locator('tbody tr').allInnerTexts();
+    expect(rows[0]).toMatch(/requests:clash.*same labelset.*failing/su);
+    expect(rows[1]).toMatch(/requests:next.*negative offset.*skipped/su);
+    expect((await cellsOf('job:errors:rate5m')).join()).toMatch(/No series matches.*empty/su);
+    expect((await cellsOf('odd:requests'))[2]).toContain(HOSTILE);
+    expect(await browser.flaws()).toEqual([]);
+  });
+
+  test('filters from the address, and leads from a rule to its series by keyboard', async () => {
+    const { page } = browser;
+    await browser.open('#/rules?state=ok');
+    expect(await page.locator('tbody tr').count()).toBe(3);
+    await page.keyboard.press('/');
+    await page.keyboard.type('by (job)');
+    await until(async () => (await page.locator('tbody tr').count()) === 1, { what: 'one rule' });
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    await page.getByRole('heading', { name: '3 series' }).waitFor();
+    const rows = await page.locator('tbody tr').allInnerTexts();
+    expect(rows.filter((row) => /\s42\s/u.test(row))).toHaveLength(3);
+    expect(rows.join()).toContain(HOSTILE);
+    expect(await browser.flaws()).toEqual([]);
+  });
+
+  test('gives a scrape configuration for the series of a tenant, and the error of a bad selector', async () => {
+    const { page } = browser;
+    const match = `{__name__="job:requests:sum",job!="it's"}`;
+    await browser.open(`#/rules/federate?${new URLSearchParams({ match, tenant: 'team2' }).toString()}`);
+    await page.getByRole('heading', { name: '1 series' }).waitFor();
+    expect(await page.getByRole('status').innerText()).toContain(`${(await federate(match, 'team2')).length} B`);
+    expect(parse(await page.locator('.snippet pre').innerText())).toEqual({
+      scrape_configs: [
+        {
+          ...{ job_name: 'tandem', honor_labels: true, metrics_path: '/federate', params: { 'match[]': [match] } },
+          http_headers: { 'X-Scope-OrgID': { values: ['team2'] } },
+          static_configs: [{ targets: [new URL(tandem.url).host] }],
+        },
+      ],
+    });
+    await page.getByLabel('match[]').fill('{job=');
+    await page.keyboard.press('Enter');
+    expect(await page.getByRole('alert').innerText()).toBe((await federate('{job=')).trim());
+  });
+
+  test('says whether pasted rules run, where they are refused and what they cost', async () => {
+    const { page } = browser;
+    await browser.open('#/rules/try');
+    await page.locator('textarea').focus();
+    await page.keyboard.insertText(
+      [
+        ...['- record: job:requests:rate30d', '  expr: sum by (job) (rate(requests[30d]))'],
+        ...['- record: job:requests:ahead', '  expr: 1 + sum(requests offset -1m)'],
+        ...['- record: job:requests:sum', '  expr: sum by (job) (requests)'],
+        ...[`- alert: ${JSON.stringify(HOSTILE)}`, '  expr: up == 0'],
+      ].join('\n'),
+    );
+    await page.keyboard.press('Control+Enter');
+    await page.getByRole('heading', { name: '2 of 4 rules would run' }).waitFor();
+    const mebibytes: unknown = expect.stringContaining('MiB');
+    expect((await cellsOf('job:requests:rate30d')).slice(1)).toEqual(['runs', '2', mebibytes, mebibytes]);
+    expect(await page.locator('mark').innerText()).toContain('requests offset -1m');
+    expect((await cellsOf('job:requests:sum'))[0]).toMatch(/Warning: .*rules\.yml/u);
+    expect(await browser.flaws()).toEqual([]);
+  });
+
+  test('refuses rules that take too much to plan, and goes on', async () => {
+    const doubling = Array.from({ length: 40 }, (_, n) => `- { record: r${n + 1}, expr: r${n} + r${n} }`);
+    const text = `groups:\n- name: g\n  rules:\n${doubling.map((line) => `  ${line}\n`).join('')}`;
+    const error: unknown = expect.stringContaining('tandem check rules');
+    expect(await view(tandem.url, 'rule-trial', { text })).toEqual({ status: 400, error });
+    expect(await view(tandem.url, 'rule-trial', { text: 'sum(up)' })).toMatchObject({
+      rules: [{ verdict: 'streamed' }],
+    });
+  });
+
+  test('lists the rules in the shape of Prometheus’ API', async () => {
+    const rule: unknown = expect.objectContaining({
+      type: 'recording',
+      name: 'requests:sum',
+      labels: { team: 'web' },
+      health: 'ok',
+    });
+    expect(await (await fetch(`${tandem.url}/api/v1/rules`)).json()).toMatchObject({
+      status: 'success',
+      data: { groups: [{ name: 'http', interval: 2, rules: expect.arrayContaining([rule]) }, { name: HOSTILE }] },
+    });
+  });
+
+  test('tandem console knows the same without the rule files, and keeps users to their tenants', async () => {
+    writeFileSync(join(dir.path, 'web.yml'), JSON.stringify({ basic_auth_users: { alice: HASH, bob: HASH } }));
+    const [alice, bob] = ['alice', 'bob'].map((user) => ({ authorization: `Basic ${btoa(`${user}:secret`)}` }));
+    const apart = await launchTandem({ command: 'console', dir: dir.path, config: SHARED_CONFIG + SECURED, ...alice });
+    try {
+      expect(await view(apart.url, 'rules', { filter: 'odd' }, bob)).toMatchObject({
+        counts: { failing: 1, skipped: 1, empty: 1, ok: 3 },
+        rules: [{ name: 'odd:requests', seriesIn: 2, seriesOut: 1 }],
+      });
+      expect(await view(apart.url, 'rule-trial', { text: 'up' }, bob)).toMatchObject({ plannedWith: 5 });
+      const match = 'job:requests:sum';
+      expect(await view(apart.url, 'federation', { match }, alice)).toMatchObject({
+        ...{ tenant: 'team2', series: 1, bytes: (await federate(match, 'team2')).length },
+        ...{ needsCredentials: true, target: tandem.url },
+      });
+      expect(await view(apart.url, 'federation', { match, tenant: 'anonymous' }, alice)).toMatchObject({ status: 403 });
+      expect(await view(apart.url, 'federation', { match }, bob)).toMatchObject({ status: 403 });
+    } finally {
+      await apart.stop();
+    }
+  });
+
+  test('does not let the form override the tenant that a gateway has set', async () => {
+    const [gateway, match] = [{ 'x-scope-orgid': 'team2' }, 'job:requests:sum'];
+    expect(await view(tandem.url, 'federation', { match }, gateway)).toMatchObject({ tenant: 'team2', series: 1 });
+    expect(await view(tandem.url, 'federation', { match, tenant: 'anonymous' }, gateway)).toMatchObject({
+      status: 403,
+    });
+  });
+
+  test('says how to begin when there are no rules', async () => {
+    writeFileSync(join(dir.path, 'up.yaml'), SHARED_CONFIG);
+    await tandem.process.restart();
+    await browser.open('#/rules');
+    await browser.page.getByRole('heading', { name: 'No rules yet' }).waitFor();
+    expect(await browser.flaws()).toEqual([]);
+    await browser.open('#/rules/federate');
+    expect(await browser.page.getByRole('alert').innerText()).toContain('No rules are configured');
+  });
+
+  test('has run no script of a label, and asked no other host', () => {
+    expect(browser.problems).toEqual([]);
+  });
+});
