@@ -102,8 +102,9 @@ export {
   launchSink,
   launchTandem,
   runTandem,
+  STOP_TIMEOUT_MS,
+  TANDEM,
   type TandemOptions,
   type TandemPeer,
-  TANDEM,
   withoutTestVariables,
 } from './tandem/launch-tandem.ts';

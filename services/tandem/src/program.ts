@@ -103,10 +103,11 @@ export function createProgram(finish: Finish): Command {
   program
     .command('demo')
     .example('tandem demo')
-    .description('demonstrate a failover with two replicas, an embedded pipeline and a checking sink')
-    .action(async () => {
+    .description('tour the console with a pair, a failover, a rule and an alert')
+    .option('--keep', 'run on with a failover now and then, and give the verdict at Ctrl-C')
+    .action(async (flags: { readonly keep?: boolean }) => {
       const { demo } = await import('./demo/command.ts');
-      finish(await demo());
+      finish(await demo(flags));
     });
   addCompletionCommand(program);
   addHelpCommand(program);

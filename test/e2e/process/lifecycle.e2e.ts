@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { launchSink, launchTandem, runTandem, type TandemPeer, until } from '@tandem/testing';
+import { launchSink, launchTandem, type TandemPeer, until } from '@tandem/testing';
 
 import { countOf } from '../../harness/data/samples.ts';
 import { write } from '../../harness/load/write-request.ts';
@@ -82,18 +82,5 @@ describe('tandem sink', () => {
       seriesWithReplicaLabel: 1,
     });
     expect((await sink.stop()).code).toBe(1);
-  });
-});
-
-describe('tandem demo', () => {
-  test('exits with 0 and reports standby copies, no loss and no duplicates', async () => {
-    const { exit, output } = await runTandem(['demo']);
-    expect(output).toMatch(/"a" is elected.*\n.*killed "a".*\n.*"b" is elected/);
-    expect(output).toMatch(/acknowledged += delivered +\+ standby .*\+ lost$/m);
-    expect(output).toMatch(/^ +a(?: +[1-9]\d*){3}[ \d]* 0$/m);
-    expect(output).toMatch(/^ +b(?: +[1-9]\d*){3}[ \d]* 0$/m);
-    expect(output).toContain('twice: 0, out of order: 0');
-    expect(output).not.toMatch(/^ +NO /m);
-    expect(exit).toEqual({ code: 0, signal: null });
   });
 });

@@ -4,11 +4,11 @@ export interface ReplicaBalance {
   readonly acknowledged: number;
   /** Acknowledged samples that reached the sink. */
   readonly delivered: number;
-  /** Acknowledged samples missing between this replica's first and last delivered sample of a series. */
+  /** Acknowledged samples missing between two successive delivered ones of this replica. */
   readonly lost: number;
 }
 
-/** The join between two replicas' samples at a failover. */
+/** The worst join between two replicas' samples at any failover. */
 export interface Seam {
   /** Longest spacing between the last sample of one replica and the first of the other, ms. */
   readonly spacingMs: number;
@@ -16,64 +16,93 @@ export interface Seam {
   readonly readAgain: number;
 }
 
-type TimesBySeries = Map<string, Set<number>>;
+interface Samples {
+  /** The replica of each acknowledged sample, by timestamp. The replicas never scrape at the same time. */
+  readonly senders: Map<number, string>;
+  readonly delivered: Set<number>;
+}
+
+interface Tally {
+  readonly replicas: Map<string, { acknowledged: number; delivered: number; lost: number }>;
+  readonly seam: { spacingMs: number; readAgain: number };
+}
 
 /** Compares the samples that Tandem acknowledged with those the sink received. */
 export class Balance {
-  readonly #acknowledged = new Map<string, TimesBySeries>();
-  readonly #delivered: TimesBySeries = new Map();
+  readonly #failoverTimeoutMs: number;
+  readonly #series = new Map<string, Samples>();
+  readonly #settled: Tally = { replicas: new Map(), seam: { spacingMs: 0, readAgain: 0 } };
+
+  /** A replica is elected no sooner than `failoverTimeoutMs` after the other was last seen. */
+  constructor(failoverTimeoutMs: number) {
+    this.#failoverTimeoutMs = failoverTimeoutMs;
+  }
 
   acknowledged(replica: string, series: string, timestampMs: number): void {
-    let bySeries = this.#acknowledged.get(replica);
-    if (bySeries === undefined) {
-      bySeries = new Map();
-      this.#acknowledged.set(replica, bySeries);
-    }
-    timesOf(bySeries, series).add(timestampMs);
+    this.#samplesOf(series).senders.set(timestampMs, replica);
   }
 
   delivered(series: string, timestampMs: number): void {
-    timesOf(this.#delivered, series).add(timestampMs);
+    this.#samplesOf(series).delivered.add(timestampMs);
   }
 
   of(replica: string): ReplicaBalance {
-    const balance = { replica, acknowledged: 0, delivered: 0, lost: 0 };
-    for (const [series, times] of this.#acknowledged.get(replica) ?? []) {
-      const sent = [...times].sort((a, b) => a - b);
-      const arrived = sent.filter((time) => this.#delivered.get(series)?.has(time));
-      balance.acknowledged += sent.length;
-      balance.delivered += arrived.length;
-      const [first, last] = [arrived[0], arrived.at(-1)];
-      if (first === undefined || last === undefined) continue;
-      balance.lost += sent.filter((time) => time > first && time < last).length - Math.max(0, arrived.length - 2);
-    }
-    return balance;
+    return { replica, ...countsOf(this.#total(), replica) };
   }
 
-  /** Measures the seam. `to` is elected no sooner than `failoverTimeoutMs` after `from` was last seen. */
-  seam(from: string, to: string, failoverTimeoutMs: number): Seam {
-    const seam = { spacingMs: 0, readAgain: 0 };
-    for (const [series, delivered] of this.#delivered) {
-      const last = Math.max(...intersection(this.#acknowledged.get(from)?.get(series), delivered));
-      const next = intersection(this.#acknowledged.get(to)?.get(series), delivered).filter((time) => time > last);
-      const first = Math.min(...next);
-      if (!Number.isFinite(first - last)) continue;
-      seam.spacingMs = Math.max(seam.spacingMs, first - last);
-      seam.readAgain = Math.max(seam.readAgain, next.filter((time) => time < last + failoverTimeoutMs).length);
+  seam(): Seam {
+    return this.#total().seam;
+  }
+
+  /** Keeps only the counts of the samples before a time, so that a long run takes no more memory than a short one. */
+  settle(beforeMs: number): void {
+    for (const samples of this.#series.values()) {
+      // The last delivered sample stays, because the next is compared with it.
+      const keptMs = Math.max(...[...samples.delivered].filter((timeMs) => timeMs < beforeMs));
+      this.#count(this.#settled, samples, keptMs);
+      for (const times of [samples.senders, samples.delivered]) {
+        for (const timeMs of times.keys()) if (timeMs < keptMs) times.delete(timeMs);
+      }
     }
-    return seam;
+  }
+
+  #total(): Tally {
+    const tally = structuredClone(this.#settled);
+    for (const samples of this.#series.values()) this.#count(tally, samples, Infinity);
+    return tally;
+  }
+
+  /** Adds the samples before a time to a tally, with what follows each up to the next delivered one. */
+  #count(tally: Tally, { senders, delivered }: Samples, beforeMs: number): void {
+    const sent = [...senders].sort(([a], [b]) => a - b);
+    for (const [index, [timeMs, replica]] of sent.entries()) {
+      if (timeMs >= beforeMs) return;
+      const counts = countsOf(tally, replica);
+      counts.acknowledged++;
+      if (!delivered.has(timeMs)) continue;
+      counts.delivered++;
+      const later = sent.slice(index + 1);
+      const [nextMs, nextReplica] = later.find(([time]) => delivered.has(time)) ?? [];
+      if (nextMs === undefined) continue;
+      if (nextReplica === replica) {
+        counts.lost += later.filter(([time, sender]) => time < nextMs && sender === replica).length;
+        continue;
+      }
+      const early = later.filter(([time]) => delivered.has(time) && time < timeMs + this.#failoverTimeoutMs);
+      tally.seam.spacingMs = Math.max(tally.seam.spacingMs, nextMs - timeMs);
+      tally.seam.readAgain = Math.max(tally.seam.readAgain, early.length);
+    }
+  }
+
+  #samplesOf(series: string): Samples {
+    const samples = this.#series.get(series) ?? { senders: new Map(), delivered: new Set() };
+    this.#series.set(series, samples);
+    return samples;
   }
 }
 
-function timesOf(bySeries: TimesBySeries, series: string): Set<number> {
-  let times = bySeries.get(series);
-  if (times === undefined) {
-    times = new Set();
-    bySeries.set(series, times);
-  }
-  return times;
-}
-
-function intersection(a: ReadonlySet<number> | undefined, b: ReadonlySet<number>): number[] {
-  return [...(a ?? [])].filter((time) => b.has(time));
+function countsOf({ replicas }: Tally, replica: string): { acknowledged: number; delivered: number; lost: number } {
+  const counts = replicas.get(replica) ?? { acknowledged: 0, delivered: 0, lost: 0 };
+  replicas.set(replica, counts);
+  return counts;
 }

@@ -1,13 +1,16 @@
-import { parseText } from '@tandem/prometheus/exposition';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
 import { backoffMs, type RemoteWriteClient } from '@tandem/remote-write/client';
 
 import { seriesName } from '../sink/checker.ts';
+import { shopSamples } from './traffic.ts';
 
 interface ReplicaOptions {
   readonly name: string;
   readonly cluster: string;
-  readonly scrapeUrl: string;
+  /** The alert that fires at every scrape, and where it is posted. */
+  readonly alert: { readonly url: string; readonly labels: object; readonly annotations: object };
+  /** The time (Unix ms) at which the shop's counters were 0. */
+  readonly shopOpenedMs: number;
   readonly client: RemoteWriteClient;
   readonly intervalMs: number;
   /** Scrapes are due at this time (Unix ms) plus multiples of the interval, also after a restart. */
@@ -20,20 +23,21 @@ interface ReplicaOptions {
 
 /** If more scrapes than this are queued, the oldest is dropped and reported. */
 const MAX_QUEUED = 64;
-const SCRAPE_TIMEOUT_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 
 interface Scrape {
   readonly timestampMs: number;
   readonly series: readonly SeriesInput[];
 }
 
-/** A minimal stand-in for Prometheus. It scrapes, sends in order and retries until it is acknowledged. */
+/** A minimal stand-in for Prometheus. It scrapes, sends in order and retries until it is acknowledged, and alerts. */
 export class Replica {
   readonly #options: ReplicaOptions;
   readonly #queue: Scrape[] = [];
   #timer: NodeJS.Timeout | undefined;
   #sentScrapes = 0;
-  #scraping: Promise<void> | undefined;
+  #sentAlerts = 0;
+  #alerting: Promise<void> | undefined;
   #running = false;
   #sending: Promise<void> | undefined;
 
@@ -50,6 +54,11 @@ export class Replica {
     return this.#sentScrapes;
   }
 
+  /** The number of times that Tandem has accepted the alert. */
+  get sentAlerts(): number {
+    return this.#sentAlerts;
+  }
+
   start(): void {
     const { firstScrapeMs, intervalMs } = this.#options;
     this.#running = true;
@@ -61,7 +70,7 @@ export class Replica {
     this.#running = false;
     clearTimeout(this.#timer);
     this.#queue.length = 0;
-    await Promise.all([this.#scraping, this.#sending]);
+    await Promise.all([this.#alerting, this.#sending]);
   }
 
   /** Samples carry the time at which their scrape was due, so a timestamp identifies its replica. */
@@ -69,20 +78,28 @@ export class Replica {
     if (!this.#running) return;
     const { intervalMs, onError } = this.#options;
     const scrape = (): void => {
-      this.#scraping = this.#scrape(dueMs)
+      this.#scrape(dueMs);
+      this.#alerting ??= this.#sendAlert()
         .catch(onError)
-        .then(() => this.#schedule(dueMs + intervalMs));
+        .finally(() => {
+          this.#alerting = undefined;
+        });
+      this.#schedule(dueMs + intervalMs);
     };
     this.#timer = setTimeout(scrape, Math.max(0, dueMs - Date.now()));
   }
 
-  async #scrape(timestampMs: number): Promise<void> {
-    const { scrapeUrl, onError } = this.#options;
-    const response = await fetch(scrapeUrl, { signal: AbortSignal.timeout(SCRAPE_TIMEOUT_MS) });
-    const parsed = parseText(await response.text());
-    if (!parsed.ok) throw new Error(`cannot parse the scrape, line ${parsed.line}: ${parsed.message}`);
-    if (!this.#running) return;
-    this.#queue.push({ timestampMs, series: this.#seriesOf(parsed.samples, timestampMs) });
+  #scrape(timestampMs: number): void {
+    const { cluster, shopOpenedMs, onError } = this.#options;
+    const external = [
+      { name: '__replica__', value: this.name },
+      { name: 'cluster', value: cluster },
+    ];
+    const series = shopSamples(timestampMs - shopOpenedMs).map(({ labels, value }) => ({
+      labels: [...labels, ...external],
+      samples: [{ value, timestampMs }],
+    }));
+    this.#queue.push({ timestampMs, series });
     if (this.#queue.length > MAX_QUEUED) {
       this.#queue.shift();
       onError(new Error(`replica ${this.name}: dropped a scrape because the send queue is full`));
@@ -92,22 +109,18 @@ export class Replica {
     });
   }
 
-  #seriesOf(samples: readonly { labels: SeriesInput['labels']; value: number }[], timestampMs: number): SeriesInput[] {
-    const external = [
-      { name: '__replica__', value: this.name },
-      { name: 'cluster', value: this.#options.cluster },
-      { name: 'instance', value: new URL(this.#options.scrapeUrl).host },
-      { name: 'job', value: 'tandem' },
-    ];
-    return samples.map(({ labels, value }) => {
-      // Like in Prometheus, external labels do not override a series' own labels.
-      const labelNames = new Set(labels.filter((label) => label.value !== '').map(({ name }) => name));
-      const added = external.filter(({ name }) => !labelNames.has(name));
-      return {
-        labels: [...labels.filter(({ name }) => labelNames.has(name)), ...added],
-        samples: [{ value, timestampMs }],
-      };
+  async #sendAlert(): Promise<void> {
+    const { alert, cluster } = this.#options;
+    const labels = { ...alert.labels, cluster, __replica__: this.name };
+    const response = await fetch(alert.url, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify([{ labels, annotations: alert.annotations }]),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
+    const answer = await response.text();
+    if (!response.ok) throw new Error(`the alert of replica ${this.name} was refused: ${response.status} ${answer}`);
+    this.#sentAlerts += 1;
   }
 
   async #drainQueue(): Promise<void> {

@@ -4,62 +4,66 @@ import { join } from 'node:path';
 
 import { dedupTopics, type TallyRow } from '@tandem/dedup';
 import { RemoteWriteClient } from '@tandem/remote-write/client';
+import { createServer, type Handler, type HttpServer } from '@tandem/runtime/server';
 import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
 
-import { configFromText } from '../config/load.ts';
 import type { TandemConfig } from '../config/schema.ts';
+import { consoleRoutes } from '../console/routes.ts';
 import { readLedger } from '../ha/ledger/command.ts';
 import { composeProcess, type TandemProcess } from '../run/process.ts';
 import { SERVICES } from '../run/service-parts.ts';
 import { createSink, type Sink } from '../sink/sink.ts';
 import { VERSION } from '../version.ts';
 import { Balance } from './balance.ts';
+import { demoConfig, LOOPBACK } from './demo-config.ts';
 import { Replica } from './replica.ts';
+import { RULE, RuleResults } from './traffic.ts';
 
 export const TIMING = {
   intervalMs: 1000,
   /** One and a half scrape intervals. */
   widestSeamMs: 1500,
-  updateTimeoutMs: 1000,
-  failoverTimeoutMs: 3000,
-  /** The demo fails if a step takes longer. */
-  stepTimeoutMs: 30_000,
 } as const;
 
 const CLUSTER = 'demo';
-const LOOPBACK = '127.0.0.1';
+export const ALERT_NAME = 'CheckoutIsSlow';
+const ALERT = {
+  labels: { alertname: ALERT_NAME, severity: 'warning', job: 'shop' },
+  annotations: { summary: 'Both replicas of the demo send this alert every second.' },
+};
+
+interface Elected {
+  readonly replica: string;
+  readonly pinned: boolean;
+}
 
 export interface Stage {
   readonly sink: Sink;
   readonly pipeline: TandemProcess;
   readonly replicas: readonly [Replica, Replica];
   readonly balance: Balance;
+  readonly results: RuleResults;
+  /** Returns the number of notifications that the webhook has received. */
+  readonly notifications: () => number;
   /** Asks Tandem's API for the elected replica. */
-  readonly elected: () => Promise<string | undefined>;
+  readonly elected: () => Promise<Elected | undefined>;
   /** Reads dedup's committed counts, like `tandem ha ledger`. */
   readonly ledger: () => Promise<readonly TallyRow[]>;
   close(): Promise<void>;
 }
 
-/** Sets up two replicas, a pipeline on a temporary embedded log, and a sink. */
-export async function buildStage(onError: (error: unknown) => void): Promise<Stage> {
+/** Sets up two replicas, a pipeline on a temporary embedded log, a sink and a webhook. */
+export async function buildStage(failoverTimeoutMs: number, onError: (error: unknown) => void): Promise<Stage> {
   const directory = mkdtempSync(join(tmpdir(), 'tandem-demo-'));
   const logger = createLogger({ level: 'error', format: 'logfmt' });
-  const balance = new Balance();
-  const sink = createSink({
-    listenAddress: { host: LOOPBACK, port: 0 },
-    replicaLabel: '__replica__',
-    maxSeries: 100_000,
-    logger,
-    metrics: createMetrics({ version: VERSION, processMetrics: false }),
-    onSample: (series, timestampMs) => {
-      balance.delivered(series, timestampMs);
-    },
-  });
-  await sink.server.start();
-  const config = configFromText(demoConfig(directory, sink.server.url));
+  const [balance, results] = [new Balance(failoverTimeoutMs), new RuleResults()];
+  const sink = await startSink(balance, results, logger);
+  let notifications = 0;
+  const webhook = await startWebhook(() => notifications++, logger);
+  const config = demoConfig(directory, { sinkUrl: sink.server.url, webhookUrl: webhook.url, failoverTimeoutMs });
   const pipeline = await startPipeline(config, logger);
   const clients: RemoteWriteClient[] = [];
+  const startMs = Date.now() + TIMING.intervalMs / 10;
   const replica = (name: string, firstScrapeMs: number): Replica => {
     const client = new RemoteWriteClient({
       url: `${pipeline.server.url}/api/v1/write`,
@@ -69,7 +73,8 @@ export async function buildStage(onError: (error: unknown) => void): Promise<Sta
     return new Replica({
       name,
       cluster: CLUSTER,
-      scrapeUrl: `${pipeline.server.url}/metrics`,
+      alert: { ...ALERT, url: `${pipeline.server.url}/api/v2/alerts` },
+      shopOpenedMs: startMs,
       client,
       intervalMs: TIMING.intervalMs,
       firstScrapeMs,
@@ -77,31 +82,64 @@ export async function buildStage(onError: (error: unknown) => void): Promise<Sta
       onError,
     });
   };
-  const startMs = Date.now() + TIMING.intervalMs / 10;
   const replicas = [replica('a', startMs), replica('b', startMs + TIMING.intervalMs * 0.6)] as const;
   return {
     sink,
     pipeline,
     replicas,
-    balance,
+    ...{ balance, results, notifications: () => notifications },
     elected: () => electedReplica(pipeline),
     ledger: () => ledgerRows(pipeline, config),
     close: async () => {
       await Promise.all(replicas.map((instance) => instance.kill()));
       await pipeline.app.stop();
-      await sink.server.stop();
+      await Promise.all([sink.server.stop(), webhook.stop()]);
       await Promise.all(clients.map((client) => client.close()));
       rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
-async function electedReplica({ server }: TandemProcess): Promise<string | undefined> {
+async function startSink(balance: Balance, results: RuleResults, logger: RootLogger): Promise<Sink> {
+  const sink = createSink({
+    listenAddress: { host: LOOPBACK, port: 0 },
+    replicaLabel: '__replica__',
+    maxSeries: 100_000,
+    logger,
+    metrics: createMetrics({ version: VERSION, processMetrics: false }),
+    onSample: (series, timestampMs, value) => {
+      if (series.startsWith(`${RULE.record}{`)) results.add(timestampMs, value ?? NaN);
+      else balance.delivered(series, timestampMs);
+    },
+  });
+  await sink.server.start();
+  return sink;
+}
+
+async function startWebhook(onNotification: () => void, logger: RootLogger): Promise<HttpServer> {
+  const handler: Handler = async (request) => {
+    const body = await request.readBody();
+    if (body.outcome === 'refused') return body.response;
+    // Someone who explores the console may post other alerts.
+    if (body.bytes.includes(ALERT_NAME)) onNotification();
+    return { status: 204 };
+  };
+  const server = createServer({
+    listenAddress: { host: LOOPBACK, port: 0 },
+    routes: [{ method: 'POST', path: '/', handler }],
+    logger,
+    metrics: createMetrics({ version: VERSION, processMetrics: false }),
+  });
+  await server.start();
+  return server;
+}
+
+async function electedReplica({ server }: TandemProcess): Promise<Elected | undefined> {
   const response = await fetch(`${server.url}/api/v1/ha/clusters`);
   const { clusters } = (await response.json()) as {
-    readonly clusters: readonly { readonly elected?: { readonly replica: string } }[];
+    readonly clusters: readonly { readonly elected?: Elected }[];
   };
-  return clusters[0]?.elected?.replica;
+  return clusters[0]?.elected;
 }
 
 async function ledgerRows({ log }: TandemProcess, { stream, ingest }: TandemConfig): Promise<readonly TallyRow[]> {
@@ -119,21 +157,9 @@ async function startPipeline(config: TandemConfig, logger: RootLogger): Promise<
     logger,
     metrics: createMetrics({ version: VERSION }),
     instance: 'demo',
+    console: consoleRoutes,
     version: VERSION,
   });
   await pipeline.app.start();
   return pipeline;
-}
-
-function demoConfig(directory: string, sinkUrl: string): string {
-  return `
-storage: { path: ${JSON.stringify(join(directory, 'data'))} }
-web: { listen_address: "${LOOPBACK}:0" }
-dedup:
-  update_timeout: ${TIMING.updateTimeoutMs}ms
-  update_timeout_jitter: 0s
-  failover_timeout: ${TIMING.failoverTimeoutMs}ms
-forward:
-  targets: [{ name: sink, url: "${sinkUrl}/api/v1/write" }]
-`;
 }

@@ -23,7 +23,7 @@ export interface SinkReport {
 }
 
 /** Called for every sample that is neither a duplicate nor late. */
-export type SampleListener = (series: string, timestampMs: number) => void;
+export type SampleListener = (series: string, timestampMs: number, value?: number) => void;
 
 const MAX_EXAMPLES = 10;
 
@@ -86,7 +86,7 @@ export class StreamChecker {
       this.#labelled.add(name);
       this.#addExample(`${name} still has the label ${this.#replicaLabel}`);
     }
-    for (const sample of series.samples) this.#addSample(name, record, sample.timestampMs);
+    for (const sample of series.samples) this.#addSample(name, record, sample.timestampMs, sample.value);
     for (const timestampMs of series.histogramTimestampsMs) this.#addSample(name, record, timestampMs);
   }
 
@@ -102,11 +102,11 @@ export class StreamChecker {
     return record;
   }
 
-  #addSample(name: string, record: SeriesRecord, timestampMs: number): void {
+  #addSample(name: string, record: SeriesRecord, timestampMs: number, value?: number): void {
     this.#counts.samples += 1;
     const verdict = record.add(timestampMs);
     if (verdict === 'new') {
-      this.#onSample?.(name, timestampMs);
+      this.#onSample?.(name, timestampMs, value);
       return;
     }
     this.#counts[verdict] += 1;

@@ -4,7 +4,7 @@ import { Balance } from '../../src/demo/balance.ts';
 
 /** Replica a scrapes at 0, 10, 20 … and b at 5, 15, 25 …. All scrapes are acknowledged. */
 function balance(delivered: { readonly a: readonly number[]; readonly b: readonly number[] }): Balance {
-  const found = new Balance();
+  const found = new Balance(40);
   for (let time = 0; time < 100; time += 10) {
     found.acknowledged('a', 's', time);
     found.acknowledged('b', 's', time + 5);
@@ -28,10 +28,23 @@ describe('the demo’s sample balance', () => {
   });
 
   it('measures the seam’s spacing and the scrapes made before the election', () => {
-    expect(balance({ a: [0, 10], b: [45, 55] }).seam('a', 'b', 40)).toEqual({ spacingMs: 35, readAgain: 1 });
+    expect(balance({ a: [0, 10], b: [45, 55] }).seam()).toEqual({ spacingMs: 35, readAgain: 1 });
+  });
+
+  it('does not count a replica’s time as a standby between two of its terms as lost', () => {
+    const twice = balance({ a: [0, 10, 60, 70], b: [15, 25, 35] });
+    expect([twice.of('a').lost, twice.of('b').lost, twice.seam().spacingMs]).toEqual([0, 0, 25]);
+  });
+
+  it.each([0, 12, 22, 50, 200])('has the same figures after settling the samples before %i', (beforeMs) => {
+    const delivered = { a: [0, 20, 80], b: [45, 65] };
+    const [whole, settled] = [balance(delivered), balance(delivered)];
+    settled.settle(beforeMs);
+    settled.settle(beforeMs + 10);
+    expect([settled.of('a'), settled.of('b'), settled.seam()]).toEqual([whole.of('a'), whole.of('b'), whole.seam()]);
   });
 
   it('finds no seam if only one replica was delivered', () => {
-    expect(balance({ a: [0, 10], b: [] }).seam('a', 'b', 40)).toEqual({ spacingMs: 0, readAgain: 0 });
+    expect(balance({ a: [0, 10], b: [] }).seam()).toEqual({ spacingMs: 0, readAgain: 0 });
   });
 });

@@ -1,0 +1,46 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { configFromText } from '../config/load.ts';
+import type { TandemConfig } from '../config/schema.ts';
+import { RULE } from './traffic.ts';
+
+export const LOOPBACK = '127.0.0.1';
+
+/** No configuration file may set so short a delay. The demo's replicas send each scrape whole and at once. */
+const WATERMARK_DELAY_MS = 200;
+
+interface DemoSettings {
+  readonly sinkUrl: string;
+  readonly webhookUrl: string;
+  readonly failoverTimeoutMs: number;
+}
+
+/** Writes the demo's rule file and alertmanager.yml into a directory, and returns the configuration that uses them. */
+export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTimeoutMs }: DemoSettings): TandemConfig {
+  const write = (name: string, content: object): string => {
+    writeFileSync(join(directory, name), JSON.stringify(content));
+    return join(directory, name);
+  };
+  const rules = [{ record: RULE.record, expr: RULE.expr }];
+  const ruleFile = write('rules.yml', { groups: [{ name: 'shop', interval: `${RULE.intervalMs}ms`, rules }] });
+  // With this group interval, a second copy of the alert would be told within the demo's time.
+  const timers = { group_wait: '0s', group_interval: '1s', repeat_interval: '96h' };
+  const alertsFile = write('alertmanager.yml', {
+    route: { receiver: 'on-call', group_by: ['alertname'], ...timers },
+    receivers: [{ name: 'on-call', webhook_configs: [{ url: webhookUrl }] }],
+  });
+  const config = configFromText(
+    JSON.stringify({
+      storage: { path: join(directory, 'data') },
+      web: { listen_address: `${LOOPBACK}:0` },
+      // Rules would wait for further partitions to be found idle.
+      stream: { partitions: 1 },
+      dedup: { update_timeout: '1s', update_timeout_jitter: '0s', failover_timeout: `${failoverTimeoutMs}ms` },
+      rollup: { rule_files: [ruleFile] },
+      alerts: { config_file: alertsFile },
+      forward: { targets: [{ name: 'sink', url: `${sinkUrl}/api/v1/write` }] },
+    }),
+  );
+  return { ...config, dedup: { ...config.dedup, watermark_delay: WATERMARK_DELAY_MS } };
+}

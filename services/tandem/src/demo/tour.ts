@@ -1,0 +1,156 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { wait } from '@tandem/runtime/lifecycle';
+
+import type { Replica } from './replica.ts';
+import { ALERT_NAME, type Stage } from './stage.ts';
+import { RULE } from './traffic.ts';
+
+export interface Pace {
+  readonly failoverTimeoutMs: number;
+  /** The time to look at a page before the next step. */
+  readonly lookMs: number;
+  /** The time between the failovers of `--keep`. */
+  readonly restMs: number;
+}
+
+/** The elected replica before a kill, after it, and after the restart. */
+export type Failover = Readonly<Record<'before' | 'after' | 'atEnd', string | undefined>>;
+
+const POLL_MS = 50;
+/** The demo fails if a step takes longer. */
+const STEP_TIMEOUT_MS = 30_000;
+/** Samples of this age have long been delivered or dropped. */
+const SETTLED_AFTER_MS = 60_000;
+
+/** The steps of the demo. Each ends as soon as its effect is visible, apart from the time to look at it. */
+export class Tour {
+  readonly failovers: Failover[] = [];
+  /** The time of the last failover, Unix ms. */
+  #failedOverMs = Infinity;
+  readonly #stage: Stage;
+  readonly #pace: Pace;
+  readonly #startedAtMs = performance.now();
+
+  constructor(stage: Stage, pace: Pace) {
+    this.#stage = stage;
+    this.#pace = pace;
+  }
+
+  /** Shows the pair, a failover, the rule and the alert. Rejects when the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { elected, notifications, replicas } = this.#stage;
+    const [a, b] = replicas;
+    const look = (): Promise<void> => sleep(this.#pace.lookMs, undefined, { signal });
+    this.#report('Tandem runs on a temporary log, and forwards to a sink that checks every series');
+    this.#report('starting replica "a", which scrapes an imaginary shop every second and writes to Tandem');
+    a.start();
+    await this.#until('the first election', async () => (await elected()) !== undefined, signal);
+    this.#report('"a" is elected; starting replica "b", which sends the same series as a standby');
+    this.#point('', 'two copies go into the log, and one comes out');
+    b.start();
+    await this.#until('both replicas to write', () => a.sentScrapes >= 3 && b.sentScrapes >= 3, signal);
+    await look();
+    await look();
+
+    await this.#failOver(signal, look);
+    await look();
+
+    await this.#untilRecorded(signal);
+    this.#report(`the rule ${RULE.record} has results from after the failover`);
+    this.#point('rules', `its health and series; a click on its name shows its value, ${RULE.value}`);
+    await look();
+
+    await this.#until('the notification', () => notifications() > 0 && a.sentAlerts > 0 && b.sentAlerts > 0, signal);
+    this.#report(`both replicas keep sending the alert ${ALERT_NAME}, and the webhook was told`);
+    this.#point('notifications', 'one notification, and why there was no other');
+    await look();
+  }
+
+  /** Fails over now and then until the signal aborts. A failover that has begun is completed. */
+  async keep(signal: AbortSignal): Promise<void> {
+    const { restMs } = this.#pace;
+    this.#report(`running on, with a failover after every ${restMs / 1000} s; Ctrl-C ends the demo with its verdict`);
+    for (;;) {
+      await wait(restMs, signal);
+      if (signal.aborted) return;
+      this.#stage.balance.settle(Date.now() - SETTLED_AFTER_MS);
+      await this.#failOver();
+    }
+  }
+
+  /** Stops the replicas, and waits until everything they sent is accounted for. */
+  async finish(signal?: AbortSignal): Promise<void> {
+    await this.#untilRecorded(signal);
+    this.#report('stopping both replicas and counting every sample');
+    await Promise.all(this.#stage.replicas.map((replica) => replica.kill()));
+    await this.#until('the last samples', () => this.#isDrained(), signal);
+  }
+
+  async #failOver(signal?: AbortSignal, look?: () => Promise<void>): Promise<void> {
+    const { replicas, balance, elected } = this.#stage;
+    if (look !== undefined) {
+      this.#report('next, the elected replica is killed');
+      this.#point('pairs', 'the countdown runs out, and the standby takes over');
+      await look();
+    }
+    const before = await elected();
+    if (before?.pinned === true) {
+      this.#report(`"${before.replica}" is pinned, so it is left running`);
+      return;
+    }
+    const [killed, standby]: readonly [Replica, Replica] =
+      before?.replica === replicas[0].name ? replicas : [replicas[1], replicas[0]];
+    const { delivered } = balance.of(standby.name);
+    await killed.kill();
+    this.#report(
+      `killed "${killed.name}"; Tandem fails over after ${this.#pace.failoverTimeoutMs / 1000} s of silence`,
+    );
+    const hasTakenOver = async (): Promise<boolean> =>
+      (await elected())?.replica === standby.name && balance.of(standby.name).delivered > delivered;
+    await this.#until('the failover', hasTakenOver, signal);
+    this.#failedOverMs = Date.now();
+
+    const after = await elected();
+    const restart = `restarting "${killed.name}", which must not take over again`;
+    this.#report(`"${standby.name}" is elected and its samples reach the sink; ${restart}`);
+    const { sentScrapes } = killed;
+    killed.start();
+    await this.#until(`"${killed.name}" to write again`, () => killed.sentScrapes >= sentScrapes + 2, signal);
+    this.failovers.push({ before: before?.replica, after: after?.replica, atEnd: (await elected())?.replica });
+  }
+
+  /** Waits for a result of the rule from after the elected replica's silence. */
+  #untilRecorded(signal: AbortSignal | undefined): Promise<void> {
+    const fromMs = Math.min(Date.now(), this.#failedOverMs) - RULE.intervalMs;
+    return this.#until('the results of the rule', () => this.#stage.results.lastMs >= fromMs, signal);
+  }
+
+  /** Returns whether dedup has counted all acknowledged samples, and the sink has all that dedup emitted. */
+  async #isDrained(): Promise<boolean> {
+    const { replicas, balance, sink, ledger, results } = this.#stage;
+    const rows = await ledger();
+    const total = (column: 'samples' | 'emitted'): number => rows.reduce((sum, row) => sum + row[column], 0);
+    const acknowledged = replicas.reduce((sum, { name }) => sum + balance.of(name).acknowledged, 0);
+    return total('samples') >= acknowledged && sink.report().samples - results.count >= total('emitted');
+  }
+
+  /** @throws Error if the condition is not met in time */
+  async #until(what: string, isMet: () => boolean | Promise<boolean>, signal: AbortSignal | undefined): Promise<void> {
+    const deadlineMs = performance.now() + STEP_TIMEOUT_MS;
+    while (!(await isMet())) {
+      if (performance.now() > deadlineMs) {
+        throw new Error(`cannot finish the demo: waited ${STEP_TIMEOUT_MS / 1000} s for ${what}`);
+      }
+      await sleep(POLL_MS, undefined, { signal });
+    }
+  }
+
+  #report(line: string): void {
+    console.log(`${((performance.now() - this.#startedAtMs) / 1000).toFixed(1).padStart(5)}s  ${line}`);
+  }
+
+  #point(page: string, what: string): void {
+    console.log(`        look at ${this.#stage.pipeline.server.url}/#/${page} - ${what}`);
+  }
+}

@@ -1,0 +1,45 @@
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { LaunchedProcess, runTandem, STOP_TIMEOUT_MS, TANDEM, withoutTestVariables } from '@tandem/testing';
+
+let demo: LaunchedProcess | undefined;
+afterEach(() => demo?.stop());
+
+function launch(...flags: readonly string[]): Promise<LaunchedProcess> {
+  const options = { env: withoutTestVariables(), stopTimeoutMs: STOP_TIMEOUT_MS };
+  demo = new LaunchedProcess({ name: 'demo', command: process.execPath, args: [TANDEM, 'demo', ...flags], ...options });
+  return demo.start();
+}
+
+describe('tandem demo', () => {
+  test('exits with 0 and reports standby copies, no loss, no duplicates, the rule and one notification', async () => {
+    const { exit, output } = await runTandem(['demo']);
+    expect(output).toMatch(/Open the console.*"a" is elected.*#\/pairs.*killed "a".*"b" is elected/su);
+    expect(output).toMatch(/acknowledged += delivered +\+ standby .*\+ lost$/m);
+    expect(output).toMatch(/^ +a(?: +[1-9]\d*){3}[ \d]* 0$/m);
+    expect(output).toMatch(/^ +b(?: +[1-9]\d*){3}[ \d]* 0$/m);
+    expect(output).toContain('twice: 0, out of order: 0');
+    expect(output).toMatch(/results of the rule: [1-9]\d*, alerts sent: [1-9]\d* \+ [1-9]\d*, notifications: 1$/m);
+    expect(output).not.toMatch(/^ +(?:NO|!) /m);
+    expect(exit).toEqual({ code: 0, signal: null });
+  });
+
+  test('with --keep serves the console on loopback, fails over again, and gives the verdict at Ctrl-C', async () => {
+    const running = await launch('--keep');
+    const [, url = ''] = await running.waitForLine(/Open the console: (http:\/\/127\.0\.0\.1:\d+\/)/u);
+    await running.waitForLine(/killed "b"/u);
+    expect(await (await fetch(url)).text()).toContain('console/app.js');
+    expect(await (await fetch(`${url}api/v1/console/views/rules`)).json()).toMatchObject({
+      rules: [{ state: 'ok', seriesIn: 150, seriesOut: 1 }],
+    });
+    running.signal('SIGINT');
+    await running.waitForLine(/failovers: 2,/u);
+    expect(await running.exited).toEqual({ code: 0, signal: null });
+  });
+
+  test('exits with 130 if it is interrupted during the tour', async () => {
+    const running = await launch();
+    await running.waitForLine(/starting replica "a"/u);
+    running.signal('SIGINT');
+    expect(await running.exited).toEqual({ code: 130, signal: null });
+  });
+});
