@@ -9,6 +9,7 @@ import { addHelpCommand } from './cli/help-command.ts';
 import { addOutputOptions } from './cli/output-option.ts';
 import { TandemCommand } from './cli/tandem-command.ts';
 import { configured, type Finish } from './config/command-line.ts';
+import { addDoctorCommand } from './doctor/cli.ts';
 import { addHaCommands } from './ha/cli.ts';
 import { addNflogCommands } from './nflog/cli.ts';
 import type { PrometheusConfigFlags } from './prometheus-config/command.ts';
@@ -88,6 +89,7 @@ export function createProgram(finish: Finish): Command {
   addAlertsCommand(program, finish);
   program.commandsGroup('Inspect and steer:');
   addTopCommand(program, finish);
+  addDoctorCommand(program, finish);
   addHaCommands(program, finish);
   addNflogCommands(program, finish);
   addRejectsCommands(program, finish);

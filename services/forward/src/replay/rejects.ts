@@ -132,7 +132,7 @@ async function retryTimes(log: RecordReader, range: ReadRequest): Promise<Readon
   return times;
 }
 
-function summarize({
+export function summarize({
   by,
   reason,
   detail,

@@ -25,22 +25,37 @@ export interface LoadedConfig {
  * @throws {CommandExit} 2, listing every problem
  */
 export function loadConfig(argv: readonly string[], file?: string): LoadedConfig {
+  return orExit(inspectConfig(argv, file));
+}
+
+export interface InspectedConfig {
+  /** It is set in spite of problems if those are only files that cannot be read. */
+  readonly loaded: LoadedConfig | undefined;
+  readonly problems: readonly string[];
+}
+
+/** Like {@link loadConfig}, but returns the problems. */
+export function inspectConfig(argv: readonly string[], file?: string): InspectedConfig {
   const configFile = file ?? (existsSync(DEFAULT_CONFIG_FILE) ? DEFAULT_CONFIG_FILE : undefined);
-  return parseOrExit({ argv, env: process.env, ...(configFile === undefined ? {} : { file: configFile }) });
+  return inspect({ argv, env: process.env, ...(configFile === undefined ? {} : { file: configFile }) });
 }
 
 /** Parses a configuration from YAML text, ignoring flags and the environment. */
 export function configFromText(text: string): TandemConfig {
-  return parseOrExit({ argv: [], env: {}, text }).config;
+  return orExit(inspect({ argv: [], env: {}, text })).config;
 }
 
-function parseOrExit(sources: ConfigSources): LoadedConfig {
+function inspect(sources: ConfigSources): InspectedConfig {
   const outcome = parseConfig(tandemSchema, sources);
-  const problems = outcome.ok ? unreadableFiles(outcome.config) : outcome.problems;
-  if (!outcome.ok || problems.length > 0) {
-    throw new CommandExit(EXIT_CODES.usage, problems.map(formatProblem).join('\n'));
-  }
-  return { config: outcome.config, file: outcome.file, warnings: outcome.warnings.map(formatProblem) };
+  if (!outcome.ok) return { loaded: undefined, problems: outcome.problems.map(formatProblem) };
+  const { config, file, warnings } = outcome;
+  const problems = unreadableFiles(config).map(formatProblem);
+  return { loaded: { config, file, warnings: warnings.map(formatProblem) }, problems };
+}
+
+function orExit({ loaded, problems }: InspectedConfig): LoadedConfig {
+  if (loaded === undefined || problems.length > 0) throw new CommandExit(EXIT_CODES.usage, problems.join('\n'));
+  return loaded;
 }
 
 /** The sibling keys of a `_file` key. */

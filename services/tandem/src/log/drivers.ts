@@ -153,7 +153,7 @@ const NETWORK_FILE_SYSTEMS = new Map([
 /** LMDB maps its file and locks through shared memory, and a network file system keeps neither coherent. */
 export function warnAboutNetworkFileSystem(
   path: string,
-  logger: Logger,
+  logger: Pick<Logger, 'warn'>,
   statfs: (path: string) => { readonly type: number } = statfsSync,
 ): void {
   const type = NETWORK_FILE_SYSTEMS.get(statfs(path).type >>> 0);

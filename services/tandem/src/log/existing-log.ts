@@ -65,6 +65,11 @@ export async function withExistingLog<T>(
   }
 }
 
+/** Whether the log is embedded and has not been created. */
+export function isLogMissing({ stream, storage }: TandemConfig): boolean {
+  return stream.driver === 'embedded' && !existsSync(join(storage.path, 'log', 'data.mdb'));
+}
+
 /** Checks that an embedded log exists first, because the driver would otherwise create it. */
 export async function openExistingLog(
   config: TandemConfig,
@@ -73,7 +78,7 @@ export async function openExistingLog(
 ): Promise<RepartitionedLog> {
   if (config.stream.driver !== 'embedded') return openLog(config, logger, { onLayout });
   const path = join(config.storage.path, 'log');
-  if (!existsSync(join(path, 'data.mdb'))) {
+  if (isLogMissing(config)) {
     throw new LogError('misconfigured', `cannot open the log: there is none in "${path}"; check storage.path`);
   }
   const { openEmbeddedLog } = await import('@tandem/log/embedded');

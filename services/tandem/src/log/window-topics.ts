@@ -19,8 +19,12 @@ function isWindowTopic({ stream }: LogConfig, { name }: TopicSettings): boolean 
 
 /** Returns the topics that every process needs. The embedded log always gets all of them. */
 export function requiredTopics(config: LogConfig): readonly TopicSettings[] {
+  return config.stream.driver === 'embedded' ? topicSettings(topicOptions(config)) : essentialTopics(config);
+}
+
+/** Returns the topics without which Tandem cannot run. A log of an earlier version may lack the others. */
+export function essentialTopics(config: LogConfig): readonly TopicSettings[] {
   const all = topicSettings(topicOptions(config));
-  if (config.stream.driver === 'embedded') return all;
   const instances = topicName(config.stream.kafka.topic_prefix, 'instances');
   return all.filter((topic) => !isWindowTopic(config, topic) && topic.name !== instances);
 }

@@ -2,6 +2,7 @@ import { type LabelSet, type Matcher, matchesAll } from '@tandem/alertmanager';
 import { LogError, type LogRecord, type RecordReader } from '@tandem/log';
 import { alertGroupRecord, alertRecord, type NotificationDecision } from '@tandem/records';
 
+import { groupBy } from '../common/group-by.ts';
 import { readTopic } from '../log/read-topic.ts';
 import { targetOf } from './decision-table.ts';
 import { compareDecisions, readDecisions } from './read-decisions.ts';
@@ -117,16 +118,6 @@ function ticksAround(decision: NotificationDecision | undefined, timeMs: number)
   const intervalMs = Math.max(1, groupIntervalMs);
   const beforeMs = tickMs + Math.floor((timeMs - tickMs) / intervalMs) * intervalMs;
   return { beforeMs, afterMs: beforeMs + intervalMs };
-}
-
-function groupBy<T>(items: readonly T[], key: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const existing = groups.get(key(item));
-    if (existing === undefined) groups.set(key(item), [item]);
-    else existing.push(item);
-  }
-  return groups;
 }
 
 /** An alert's latest state in the log. Times are Unix ms. */

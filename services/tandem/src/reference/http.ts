@@ -218,6 +218,13 @@ export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
   'rule-trial':
     'The verdicts and costs of the rules in `text`, planned with the running ones. Optional: `scrapeInterval`.',
   federation: 'The count, size and first series that `/federate` serves for `match` (repeatable) and `tenant`.',
+  targets: 'Each target with its state, rate, lag in seconds and number of open rejects.',
+  lag: 'The age of each consumer’s oldest unread record, for up to 64 partitions of each topic.',
+  instances: 'The processes that report to the log, with their versions, readiness, clocks and configuration hashes.',
+  stores: 'The state of the log and the lease store, and this process’ versions.',
+  configuration: 'The configuration in force as YAML without secrets, and the keys that wait for a restart.',
+  rejects: 'The newest 200 open rejects. Parameters: `target`, and `search` for text.',
+  reject: 'The reject named by `id`, with its first 100 series.',
 };
 
 /** The console's actions, with what each does. */
@@ -230,4 +237,6 @@ export const CONSOLE_ACTIONS: Readonly<Record<string, string>> = {
     '`comment`. `id` and `startsAtMs` may be null.',
   extendSilence: 'Adds `duration` to the end of the silence with `id`. Returns 409 if it has expired.',
   expireSilence: 'Ends the silence with `id` now.',
+  retry:
+    'Sends the reject `id`, or all open rejects of `target`, again for up to 15 s. Returns 409 while another retry runs.',
 };

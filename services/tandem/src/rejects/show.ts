@@ -1,17 +1,16 @@
 import { findReject, rejectedRecord } from '@tandem/forward/replay';
-import { type LogRecord, topicName } from '@tandem/log';
-import { HEADER, isBody } from '@tandem/records';
-import { decode, type DecodedSeries, decompress } from '@tandem/remote-write';
+import { topicName } from '@tandem/log';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../common/command-exit.ts';
 import { countFlag } from '../common/flags.ts';
 import { formatFields, formatJson, formatTable, printReport } from '../common/output.ts';
-import { formatTime, formatTimeAndAge, NOTHING } from '../common/times.ts';
+import { formatTimeAndAge, NOTHING } from '../common/times.ts';
 import { takeOperands } from '../config/arguments.ts';
 import { withExistingLog } from '../log/existing-log.ts';
 import { parseId } from './flags.ts';
 import { rejectJson } from './list.ts';
+import { readSeries, type SeriesJson, seriesJson } from './series.ts';
 
 export interface RejectsShowFlags {
   readonly limit: string;
@@ -51,37 +50,6 @@ export function rejectsShow(args: readonly string[], flags: RejectsShowFlags): P
     printReport({ text: fields + table, notes });
     return 0;
   });
-}
-
-function readSeries(
-  record: LogRecord | undefined,
-  maxDecodedBytes: number,
-): { readonly series?: readonly DecodedSeries[]; readonly problem?: string } {
-  if (record === undefined) return { problem: 'the record was too large to keep, and has expired from its source' };
-  if (record.value === null || !isBody(record.headers)) return { problem: 'the record is not a remote-write request' };
-  const inflated = decompress(record.value, maxDecodedBytes);
-  const protocol = record.headers[HEADER.protocol] === '2.0' ? 'v2' : 'v1';
-  const decoded = inflated.ok ? decode(protocol, inflated.data) : inflated;
-  return decoded.ok ? decoded : { problem: decoded.problem.message };
-}
-
-interface SeriesJson {
-  readonly labels: Readonly<Record<string, string>>;
-  /** Values are strings, because JSON has no NaN or infinity. */
-  readonly samples: readonly { readonly time: string; readonly value: string }[];
-}
-
-function seriesJson({ labels, samples, histogramTimestampsMs }: DecodedSeries): SeriesJson {
-  return {
-    labels: Object.fromEntries(labels.map(({ name, value }) => [name, value])),
-    samples: [
-      ...samples.map(({ timestampMs, value, stale }) => ({
-        time: formatTime(timestampMs),
-        value: stale ? 'stale' : String(value),
-      })),
-      ...histogramTimestampsMs.map((timeMs) => ({ time: formatTime(timeMs), value: 'histogram' })),
-    ],
-  };
 }
 
 function rows({ labels: { __name__: metric = '', ...labels }, samples }: SeriesJson): readonly (readonly string[])[] {

@@ -17,18 +17,25 @@ export function withResendContext<T>(
 ): Promise<T> {
   return withExistingLog(argv, (log, _topics, config) =>
     withInterruption((signal) => {
-      const context = {
-        log,
-        groupPrefix: config.stream.kafka.topic_prefix,
-        settings: forwardSettings(config),
-        logger: throttleLogger(createLogger({ level: 'info', format: config.log.format }), { now: Date.now }),
-        userAgent: `tandem/${VERSION}`,
-        now: Date.now,
-        signal,
-      };
-      return work(context, config);
+      const logger = createLogger({ level: 'info', format: config.log.format });
+      return work(resendContext(config, { log, logger, signal }), config);
     }),
   );
+}
+
+export function resendContext(
+  config: TandemConfig,
+  { log, logger, signal }: Pick<ResendContext, 'log' | 'logger' | 'signal'>,
+): ResendContext {
+  return {
+    log,
+    groupPrefix: config.stream.kafka.topic_prefix,
+    settings: forwardSettings(config),
+    logger: throttleLogger(logger, { now: Date.now }),
+    userAgent: `tandem/${VERSION}`,
+    now: Date.now,
+    signal,
+  };
 }
 
 /** Resolves `--target`. @throws {CommandExit} 2 if it is not configured */

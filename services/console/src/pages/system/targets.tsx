@@ -1,0 +1,72 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { Health } from '../../api/common.ts';
+import type { RetryResult, TargetRow } from '../../api/system.ts';
+import { formatCount, formatSeconds } from '../../format.ts';
+import { linkTo } from '../../live/address.ts';
+import { useView } from '../../live/hooks.ts';
+import { Badge, Findings } from '../../ui/figures.tsx';
+import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { RetryButton, RetryReport } from './retry.tsx';
+
+const STATES: Readonly<Record<Health, string>> = {
+  ok: 'flowing',
+  idle: 'idle',
+  warning: 'behind',
+  failing: 'stopped',
+};
+
+const COLUMNS: readonly Column<TargetRow>[] = [
+  {
+    name: 'Target',
+    cell: ({ name, url }) => (
+      <>
+        <strong>{name}</strong>
+        <div class="muted">
+          <code>{url}</code>
+        </div>
+      </>
+    ),
+  },
+  { name: 'State', cell: ({ health }) => <Badge health={health}>{STATES[health]}</Badge> },
+  { name: 'Samples/s', isNumeric: true, cell: ({ samplesPerSecond }) => formatCount(samplesPerSecond) },
+  { name: 'Lag', isNumeric: true, cell: ({ lagSeconds }) => formatSeconds(lagSeconds) },
+];
+
+export function TargetList(): JSX.Element {
+  const [result, setResult] = useState<RetryResult>();
+  const rejects: Column<TargetRow> = {
+    name: 'Open rejects',
+    isNumeric: true,
+    cell: ({ name, openRejects }) =>
+      openRejects === 0 ? (
+        '0'
+      ) : (
+        <div class="open-rejects">
+          <a href={linkTo(['system', 'rejects'], { target: name })}>{formatCount(openRejects)} open</a>
+          <RetryButton request={{ target: name }} target={name} onResult={setResult} />
+        </div>
+      ),
+  };
+  return (
+    <Card title="Targets">
+      <RetryReport result={result} />
+      <WhenLoaded view={useView('targets', {})}>
+        {({ targets, findings }) => (
+          <>
+            {targets.length === 0 ? (
+              <Empty>
+                No target is configured. Add one to <code>forward.targets</code> to send the stream to a store.
+              </Empty>
+            ) : (
+              <Table label="Targets" columns={[...COLUMNS, rejects]} rows={targets} keyOf={({ name }) => name} />
+            )}
+            {findings.length > 0 && <Findings findings={findings} />}
+          </>
+        )}
+      </WhenLoaded>
+    </Card>
+  );
+}

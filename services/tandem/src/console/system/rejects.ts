@@ -1,0 +1,53 @@
+import type { RejectDetails, Rejects } from '@tandem/console/api/system';
+import { findReject, OpenRejects, rejectedRecord } from '@tandem/forward/replay';
+import { topicName } from '@tandem/log';
+
+import { parseId } from '../../rejects/flags.ts';
+import { readSeries, seriesJson } from '../../rejects/series.ts';
+import { type ConsoleContext, Refused } from '../context.ts';
+import { fromLog, sharedRead } from './shared-read.ts';
+
+const MAX_LISTED = 200;
+const MAX_SERIES = 100;
+const MAX_SAMPLES = 5;
+/** A long topic is read in steps of this length, and the page shows what is known so far. */
+const STEP_MS = 2000;
+const FIND_MS = 30_000;
+
+function rejectsTopic({ config }: ConsoleContext): string {
+  return topicName(config().stream.kafka.topic_prefix, 'rejects');
+}
+
+export function openRejectsOf(context: ConsoleContext): () => Promise<Omit<Rejects, 'total'>> {
+  const open = new OpenRejects(context.log, rejectsTopic(context));
+  const read = sharedRead(0, () => open.read(AbortSignal.timeout(STEP_MS)));
+  return () => fromLog(read);
+}
+
+export function filterRejects({ rejects, isComplete }: Omit<Rejects, 'total'>, query: URLSearchParams): Rejects {
+  const [target, search] = [query.get('target'), query.get('search')?.toLowerCase() ?? ''];
+  const matches = rejects.filter(
+    (one) =>
+      (target === null || one.target === target) &&
+      [one.id, one.by, one.tenant, one.cluster, one.reason, one.detail].some((text) =>
+        text?.toLowerCase().includes(search),
+      ),
+  );
+  return { rejects: matches.slice(0, MAX_LISTED), total: matches.length, isComplete };
+}
+
+export function rejectDetails(context: ConsoleContext, query: URLSearchParams): Promise<RejectDetails> {
+  const { log, config } = context;
+  const id = parseId(query.get('id') ?? '');
+  return fromLog(async () => {
+    const stored = await findReject(log, rejectsTopic(context), id);
+    if (stored === undefined) throw new Refused(404, `there is no reject ${id}; it may have expired`);
+    const record = await rejectedRecord(log, stored.reject);
+    const { series: all = [], problem = null } = readSeries(record, config().ingest.max_decoded_size);
+    const series = all.slice(0, MAX_SERIES).map((one) => {
+      const { labels, samples } = seriesJson(one);
+      return { labels, samples: samples.slice(0, MAX_SAMPLES), sampleCount: samples.length };
+    });
+    return { ...stored.summary, series, seriesCount: all.length, problem };
+  }, FIND_MS);
+}

@@ -1,0 +1,51 @@
+import type { RetryResult } from '@tandem/console/api/system';
+import { type RejectFilter, retryRejects } from '@tandem/forward/replay';
+import { z } from 'zod';
+
+import { parseId } from '../../rejects/flags.ts';
+import { resendContext } from '../../replay/resend-context.ts';
+import { type ConsoleContext, Refused } from '../context.ts';
+import { fromLog } from './shared-read.ts';
+
+const REQUEST = z.union([z.strictObject({ id: z.string() }), z.strictObject({ target: z.string() })], {
+  error: 'expected either the id of a reject or the name of a target',
+});
+
+/** No request is sent after this time. Those in flight, and the log, get the grace on top. */
+const SEND_MS = 15_000;
+const GRACE_MS = 10_000;
+const MAX_NOTES = 5;
+
+/** Returns the action that retries rejects. Two at once would send the same samples twice, so it refuses that. */
+export function retryAction(context: ConsoleContext): (body: unknown) => Promise<RetryResult> {
+  let isRunning = false;
+  return async (body) => {
+    const filter = filterOf(context, REQUEST.parse(body));
+    if (isRunning) throw new Refused(409, 'another retry is still running');
+    isRunning = true;
+    return fromLog(() => retry(context, filter).finally(() => (isRunning = false)), SEND_MS + GRACE_MS);
+  };
+}
+
+function filterOf({ config }: ConsoleContext, request: z.infer<typeof REQUEST>): RejectFilter {
+  if ('id' in request) return { ids: [parseId(request.id)], includeRetried: true };
+  if (config().forward.targets.some(({ name }) => name === request.target)) return request;
+  throw new Refused(404, `there is no target ${JSON.stringify(request.target)} in forward.targets`);
+}
+
+async function retry({ log, config, logger, stopping }: ConsoleContext, filter: RejectFilter): Promise<RetryResult> {
+  const deadline = AbortSignal.timeout(SEND_MS);
+  const context = resendContext(config(), { log, logger, signal: AbortSignal.any([stopping, deadline]) });
+  const counts = { delivered: 0, undelivered: 0, samples: 0 };
+  const [reasons, warnings] = [new Set<string>(), [] as string[]];
+  for await (const { outcome, samples, detail } of retryRejects(context, filter, (text) => warnings.push(text))) {
+    counts[outcome === 'delivered' || outcome === 'already-retried' ? 'delivered' : 'undelivered']++;
+    counts.samples += samples;
+    if (detail !== '' && reasons.size < MAX_NOTES) reasons.add(detail);
+  }
+  const isFinished = !deadline.aborted && !stopping.aborted;
+  if (isFinished && filter.ids !== undefined && counts.delivered + counts.undelivered === 0) {
+    throw new Refused(404, `there is no reject ${filter.ids.join()}; it may have expired`);
+  }
+  return { ...counts, isFinished, notes: counts.undelivered === 0 ? [] : [...reasons, ...warnings] };
+}

@@ -1,0 +1,41 @@
+import type { RejectRow, Targets } from '@tandem/console/api/system';
+
+import type { TandemConfig } from '../../config/schema.ts';
+import type { ConsumerLag } from '../../diagnosis/lag.ts';
+import { hasRollups } from '../../run/services.ts';
+import type { Instances } from '../../status/instances.ts';
+import type { Facts } from '../overview/facts.ts';
+import { targetFlow } from '../overview/flows.ts';
+
+/** Returns what the overview can judge from the instances' reports alone. */
+export function reportedFacts(config: TandemConfig, instances: Instances): Facts {
+  const { forward, stream } = config;
+  return {
+    ...instances,
+    configured: { targets: forward.targets.map(({ name }) => name), hasRollups: hasRollups(config) },
+    log: { driver: stream.driver, partitions: stream.partitions },
+    senders: { clusters: 0, replicas: 0, failoversIn24h: 0 },
+    pairFindings: [],
+    alerts: null,
+    errors: {},
+  };
+}
+
+export function describeTargets(
+  config: TandemConfig,
+  [instances, lags, rejects]: readonly [Instances, readonly ConsumerLag[], readonly RejectRow[]],
+): Targets {
+  const facts = reportedFacts(config, instances);
+  const judged = config.forward.targets.map(({ name, url }) => {
+    const { flow, findings } = targetFlow(facts, name);
+    const lagSeconds = Math.max(0, ...lags.flatMap(({ target, seconds }) => (target === name ? seconds : [])));
+    const openRejects = rejects.filter(({ target }) => target === name).length;
+    const { health, samplesPerSecond } = flow;
+    return { row: { name, url: String(url), health, samplesPerSecond, lagSeconds, openRejects }, findings };
+  });
+  const findings = judged.flatMap((one) => one.findings).map(({ link: _thisPage, ...finding }) => finding);
+  return {
+    targets: judged.map(({ row }) => row),
+    findings: [...new Map(findings.map((finding) => [finding.problem, finding])).values()],
+  };
+}

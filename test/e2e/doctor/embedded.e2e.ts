@@ -1,0 +1,189 @@
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import {
+  createCertificates,
+  freePort,
+  launchTandem,
+  runTandem,
+  ScriptedServer,
+  seenBy,
+  smallFileSystem,
+  type TandemOptions,
+  tempDir,
+  type TempDir,
+  until,
+  untilPasses,
+  withSmallFileSystem,
+} from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+
+import { write } from '../../harness/load/write-request.ts';
+import { clockAhead, runDoctor } from './run-doctor.ts';
+
+let folder: TempDir;
+let target: ScriptedServer;
+const running: { stop(): Promise<unknown> }[] = [];
+
+beforeEach(async () => {
+  folder = tempDir('doctor');
+  running.push((target = await new ScriptedServer().start()));
+});
+afterEach(async () => {
+  await Promise.all(running.splice(0).map((one) => one.stop()));
+  await folder.remove();
+});
+
+const site = (): string => `
+stream: { partitions: 2 }
+dedup: { failover_timeout: 10m }
+forward: { targets: [{ name: store, url: "${target.url}/write" }] }
+`;
+
+async function start(command: string, config = site(), options: Pick<TandemOptions, 'runWith' | 'env'> = {}) {
+  const tandem = await launchTandem({ command, config, dir: folder.path, ...options });
+  running.push(tandem);
+  return tandem;
+}
+
+test('finds nothing wrong with a healthy site, and changes nothing once that has stopped', async () => {
+  const tandem = await start('up');
+  for (const replica of ['a', 'b']) {
+    await write(tandem.url, { metric: 'up', cluster: 'team1', replica, timestampsMs: [Date.now()] });
+  }
+  await until(() => target.received.length > 0, { what: 'a sample at the target' });
+  await untilPasses('the diagnosis', async () => {
+    const { exit, output } = await runTandem(['doctor', '--config.file=up.yaml'], { cwd: folder.path });
+    expect(output).toMatch(/^ok +senders: 1 cluster.*^ok +target store: .*^All is well\.$/msu);
+    expect(exit.code).toBe(0);
+  });
+  // This is an empty Snappy block.
+  expect([...(target.received.at(-1)?.body ?? [])]).toEqual([0]);
+  await tandem.stop();
+  const data = (): Promise<Buffer> => readFile(join(folder.path, 'data', 'log', 'data.mdb'));
+  const before = await data();
+  const { code, states, texts } = await runDoctor(folder.path, site());
+  expect([code, states]).toMatchObject([0, { log: 'ok', lag: 'ok', instances: 'warning', senders: 'ok' }]);
+  expect(texts['instances']).toMatch(/no .*(?:runs|report)/iu);
+  expect(before.equals(await data())).toBe(true);
+});
+
+test('creates nothing before the first start', async () => {
+  const { code, states } = await runDoctor(folder.path, site());
+  expect([code, states]).toMatchObject([0, { log: 'warning', lag: 'skipped', 'target store': 'ok' }]);
+  expect(await readdir(folder.path)).toEqual(['tandem.yaml']);
+});
+
+test('exits with 1 for an invalid configuration, and with 2 for an invalid timeout', async () => {
+  const { code, states, texts } = await runDoctor(folder.path, 'dedup: { failover_timout: 1s }');
+  expect([code, states]).toEqual([1, { configuration: 'failing', 'everything else': 'skipped' }]);
+  expect(texts['configuration']).toContain('failover_timout');
+  const { exit, output } = await runTandem(['doctor', '--timeout=0s'], { cwd: folder.path });
+  expect([exit.code, output.trim()]).toEqual([2, '--timeout: expected 1s to 1h, got "0s"']);
+});
+
+test('reports each broken file, and still checks the rest', async () => {
+  await writeFile(join(folder.path, 'rules.yml'), 'groups: [{ name: g, rules: [{ record: r, expr: "sum(" }] }]');
+  await writeFile(join(folder.path, 'alertmanager.yml'), 'route: { receiver: nobody }');
+  const files =
+    'rollup: { rule_files: [rules.yml] }\nalerts: { config_file: alertmanager.yml }\nweb: { config_file: gone.yml }';
+  const { code, states, texts } = await runDoctor(folder.path, site() + files);
+  expect([code, states]).toMatchObject([1, { configuration: 'failing', 'target store': 'ok' }]);
+  expect(texts['configuration']).toMatch(/gone\.yml.*rules\.yml.*check rules.*nobody.*check alerts/su);
+});
+
+test('tells apart what is wrong with each target and with Redis, and prints no secret', async () => {
+  const { server, caFile } = await createCertificates(folder.path);
+  const secure = await new ScriptedServer(server).start();
+  running.push(secure);
+  target.answer = ({ url, headers, body }) => {
+    const echo = `${url} ${headers.authorization ?? ''} ${body.toString()}`;
+    return { status: Number(/\d+/u.exec(url)?.[0]), body: echo };
+  };
+  const closed = `127.0.0.1:${await freePort()}`;
+  const oauth2 = `client_id: a, client_secret: hunter2-a, endpoint_params: { b: "hunter2 b" }`;
+  const cases = [
+    ['trusted', `url: "${secure.url}", tls_config: { ca_file: "${caFile}" }`, 'ok', /accepts/u],
+    ['untrusted', `url: "${secure.url}"`, 'failing', /certificate.*ca_file/u],
+    ['closed', `url: "http://user:hunter2@${closed}"`, 'failing', /ECONNREFUSED.*store runs/u],
+    ['denied', `url: "${target.url}/401", bearer_token: hunter2-c`, 'failing', /401.*credentials/u],
+    ['lost', `url: "${target.url}/404?key=hunter2%2F"`, 'failing', /404.*path/u],
+    ['broken', `url: "${target.url}/503"`, 'failing', /503.*own log/u],
+    ['strict', `url: "${target.url}/400"`, 'warning', /without samples/u],
+    ['limited', `url: "${target.url}/429"`, 'warning', /rate limit/u],
+    [
+      'token',
+      `url: "${target.url}/204", oauth2: { ${oauth2}, token_url: "${target.url}/403?k=hunter2-d" }`,
+      'failing',
+      /403.*token endpoint/u,
+    ],
+  ] as const;
+  const config = `
+lease: { driver: redis, redis: { url: "redis://:hunter2@${closed}" } }
+forward: { targets: [${cases.map(([name, keys]) => `{ name: ${name}, ${keys} }`).join(', ')}] }`;
+  const { code, states, texts } = await runDoctor(folder.path, config);
+  for (const [name, , state, text] of cases) {
+    expect([name, states[`target ${name}`], texts[`target ${name}`]]).toEqual([
+      name,
+      state,
+      expect.stringMatching(text),
+    ]);
+  }
+  expect([code, states['leases'], texts['leases']]).toEqual([1, 'failing', expect.stringContaining('Redis runs')]);
+  expect(JSON.stringify(texts)).not.toContain('hunter2');
+});
+
+test('gives up on servers that never answer', async () => {
+  target.answer = () => new Promise(() => undefined);
+  const config = `
+stream: { driver: kafka, kafka: { brokers: ["127.0.0.1:${await freePort()}"], request_timeout: 2m } }
+forward: { targets: [{ name: store, url: "${target.url}", timeout: 1h }] }`;
+  const { code, states, texts } = await runDoctor(folder.path, config, { flags: ['--timeout=2s'] });
+  expect([code, states]).toMatchObject([1, { log: 'failing', senders: 'skipped', 'target store': 'failing' }]);
+  expect(texts['log']).toContain('brokers run');
+  expect(texts['target store']).toMatch(/within \d/u);
+});
+
+test('reports a consumer that is behind, and a service that nobody runs', async () => {
+  const ingest = await start('ingest');
+  await write(ingest.url, { metric: 'up', cluster: 'team1', replica: 'a', timestampsMs: [Date.now()] });
+  await untilPasses('the diagnosis', async () => {
+    expect((await runDoctor(folder.path, site())).texts['instances']).toMatch(/no .*dedup/iu);
+  });
+  await ingest.stop();
+  const { code, states, texts } = await runDoctor(folder.path, site(), { env: clockAhead(600) });
+  expect([code, states['lag'], texts['lag']]).toEqual([1, 'failing', expect.stringMatching(/dedup .*10m.* behind/iu)]);
+});
+
+test('reports senders that lack a label or whose clock is ahead', async () => {
+  // Dedup judges clocks once it has seen five minutes of log time.
+  const config = 'dedup: { update_timeout: 1s, update_timeout_jitter: 0s, failover_timeout: 10m }';
+  const tandem = await start('up', config, { env: clockAhead(-310) });
+  const send = (replica: string, aheadMs: number): Promise<unknown> =>
+    write(tandem.url, { metric: 'up', cluster: 'team1', replica, timestampsMs: [Date.now() + aheadMs] });
+  await send('a', -310_000);
+  process.kill(tandem.process.pid, 'SIGUSR2');
+  const timer = setInterval(() => void Promise.allSettled([send('a', 0), send('b', 20_000), send('', 0)]), 300);
+  try {
+    await untilPasses('the diagnosis', async () => {
+      const { texts } = await runDoctor(folder.path, '');
+      expect(texts['senders']).toMatch(/lacks the replica label.*external_labels/u);
+      expect(texts['clocks']).toMatch(/team1 has a replica whose clock is ahead \(b/u);
+    });
+  } finally {
+    clearInterval(timer);
+  }
+});
+
+const describeWithMounts = await requires(smallFileSystem);
+
+describeWithMounts('on a small disk', () => {
+  test('reports that the space is running out, even if the log cannot be opened', async () => {
+    const path = join(folder.path, 'data');
+    await mkdir(path);
+    const { process: tandem } = await start('up', '', { runWith: withSmallFileSystem(path, 32 * 1024 ** 2) });
+    const { code, texts } = await runDoctor(folder.path, `storage: { path: "${seenBy(tandem.pid, path)}" }`);
+    expect([code, texts['log']]).toEqual([1, expect.stringMatching(/has only .* of 32 MiB free/u)]);
+  });
+});
