@@ -1,6 +1,8 @@
 import type { Finding } from '@tandem/console/api/common';
 import type { Overview } from '@tandem/console/api/overview';
 
+import type { TandemConfig } from '../../config/schema.ts';
+import { hasRollups } from '../../run/services.ts';
 import type { Instances } from '../../status/instances.ts';
 
 export type StreamService = 'ingest' | 'dedup' | 'forward' | 'rollup';
@@ -18,6 +20,12 @@ export interface Facts extends Instances, Pick<Overview, 'log' | 'senders' | 'al
   readonly pairFindings: readonly Finding[];
   /** What went wrong while the clusters were read or the alerts counted. */
   readonly errors: { readonly pairs?: string | undefined; readonly alerts?: string | undefined };
+}
+
+export function configuredFacts(config: TandemConfig, servesIngest: boolean): Facts['configured'] {
+  const { cluster_label: clusterLabel, replica_label: replicaLabel } = config.dedup;
+  const targets = config.forward.targets.map(({ name }) => name);
+  return { targets, hasRollups: hasRollups(config), servesIngest, clusterLabel, replicaLabel };
 }
 
 /** Whether a process that has reported lately runs the service. */

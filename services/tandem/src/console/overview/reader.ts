@@ -4,10 +4,10 @@ import { runWithin, SYSTEM_CLOCK } from '@tandem/runtime/lifecycle';
 
 import { haTopics } from '../../log/existing-log.ts';
 import { pairsReaderOf } from '../../ha/pairs/pairs-reader.ts';
-import { hasRollups } from '../../run/services.ts';
 import { alertCounts } from '../alerts/client.ts';
 import type { ConsoleContext } from '../context.ts';
 import { currentInstances } from '../instances.ts';
+import { configuredFacts } from './facts.ts';
 import { judgeOverview } from './judge.ts';
 
 /** Returns a function that gathers the overview. It answers even while the log or the alerts service is away. */
@@ -24,16 +24,11 @@ export function overviewReader(context: ConsoleContext): () => Promise<Overview>
       countAlerts(),
       countPartitions(),
     ]);
-    const { stream, dedup, forward } = config();
+    const { stream } = config();
+    const servesIngest = localRoutes.some(({ path }) => path === '/api/v1/write');
     return judgeOverview({
       ...instances,
-      configured: {
-        targets: forward.targets.map(({ name }) => name),
-        hasRollups: hasRollups(config()),
-        servesIngest: localRoutes.some(({ path }) => path === '/api/v1/write'),
-        clusterLabel: dedup.cluster_label,
-        replicaLabel: dedup.replica_label,
-      },
+      configured: configuredFacts(config(), servesIngest),
       log: { driver: stream.driver, partitions: partitions.value ?? stream.partitions },
       senders: pairs.value?.counts ?? { clusters: 0, replicas: 0, failoversIn24h: 0 },
       pairFindings: pairs.value?.findings ?? [],

@@ -2,17 +2,16 @@ import type { RejectRow, Targets } from '@tandem/console/api/system';
 
 import type { TandemConfig } from '../../config/schema.ts';
 import type { ConsumerLag } from '../../diagnosis/lag.ts';
-import { hasRollups } from '../../run/services.ts';
 import type { Instances } from '../../status/instances.ts';
-import type { Facts } from '../overview/facts.ts';
+import { configuredFacts, type Facts } from '../overview/facts.ts';
 import { targetFlow } from '../overview/flows.ts';
 
 /** Returns what the overview can judge from the instances' reports alone. */
 export function reportedFacts(config: TandemConfig, instances: Instances): Facts {
-  const { forward, stream } = config;
+  const { stream } = config;
   return {
     ...instances,
-    configured: { targets: forward.targets.map(({ name }) => name), hasRollups: hasRollups(config) },
+    configured: configuredFacts(config, false),
     log: { driver: stream.driver, partitions: stream.partitions },
     senders: { clusters: 0, replicas: 0, failoversIn24h: 0 },
     pairFindings: [],
