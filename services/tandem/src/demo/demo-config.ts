@@ -9,6 +9,8 @@ export const LOOPBACK = '127.0.0.1';
 
 /** No configuration file may set so short a delay. The demo's replicas send each scrape whole and at once. */
 const WATERMARK_DELAY_MS = 200;
+/** Two scrape intervals. While a seam is open, rules can wait up to 15 s for its stale markers. */
+const SEAM_WINDOW_MS = 2000;
 
 interface DemoSettings {
   readonly sinkUrl: string;
@@ -42,5 +44,5 @@ export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTim
       forward: { targets: [{ name: 'sink', url: `${sinkUrl}/api/v1/write` }] },
     }),
   );
-  return { ...config, dedup: { ...config.dedup, watermark_delay: WATERMARK_DELAY_MS } };
+  return { ...config, dedup: { ...config.dedup, watermark_delay: WATERMARK_DELAY_MS, seam_window: SEAM_WINDOW_MS } };
 }
