@@ -131,8 +131,8 @@ describeWithBrowser('the Rules page', () => {
     const doubling = Array.from({ length: 40 }, (_, n) => `- { record: r${n + 1}, expr: r${n} + r${n} }`);
     const text = `groups:\n- name: g\n  rules:\n${doubling.map((line) => `  ${line}\n`).join('')}`;
     const error: unknown = expect.stringContaining('tandem check rules');
-    expect(await view(tandem.url, 'rule-trial', { text })).toEqual({ status: 400, error });
-    expect(await view(tandem.url, 'rule-trial', { text: 'sum(up)' })).toMatchObject({
+    expect(await view(tandem.url, 'ruleTrial', { text })).toEqual({ status: 400, error });
+    expect(await view(tandem.url, 'ruleTrial', { text: 'sum(up)' })).toMatchObject({
       rules: [{ verdict: 'streamed' }],
     });
   });
@@ -159,7 +159,7 @@ describeWithBrowser('the Rules page', () => {
         counts: { failing: 1, skipped: 1, empty: 1, ok: 3 },
         rules: [{ name: 'odd:requests', seriesIn: 2, seriesOut: 1 }],
       });
-      expect(await view(apart.url, 'rule-trial', { text: 'up' }, bob)).toMatchObject({ plannedWith: 5 });
+      expect(await view(apart.url, 'ruleTrial', { text: 'up' }, bob)).toMatchObject({ plannedWith: 5 });
       const match = 'job:requests:sum';
       expect(await view(apart.url, 'federation', { match }, alice)).toMatchObject({
         ...{ tenant: 'team2', series: 1, bytes: (await federate(match, 'team2')).length },

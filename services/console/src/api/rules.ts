@@ -96,6 +96,6 @@ export interface RulesViews {
     { filter?: string | undefined; state?: string | undefined; page?: string | undefined }
   >;
   /** `text` is a rule file, a list of rules, one rule or an expression. */
-  readonly 'rule-trial': View<RuleTrial, { text: string; scrapeInterval?: string }>;
+  readonly ruleTrial: View<RuleTrial, { text: string; scrapeInterval?: string }>;
   readonly federation: View<FederationPreview, { match: readonly string[]; tenant?: string | undefined }>;
 }

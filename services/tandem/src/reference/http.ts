@@ -215,7 +215,7 @@ export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
   whyTold:
     'The answer of `tandem nflog why` for the matchers in `filter` and the time `at`, optionally for one `receiver`.',
   rules: 'A page of the rules with their health, delay and series. Parameters: `filter`, `state` and `page`.',
-  'rule-trial':
+  ruleTrial:
     'The verdicts and costs of the rules in `text`, planned with the running ones. Optional: `scrapeInterval`.',
   federation: 'The count, size and first series that `/federate` serves for `match` (repeatable) and `tenant`.',
   targets: 'Each target with its state, rate, lag in seconds and number of open rejects.',

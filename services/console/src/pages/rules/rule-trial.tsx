@@ -31,7 +31,7 @@ export function RuleTrial(): JSX.Element {
   const [answer, expect] = useAnswer<Trial>();
   const submit = (event: Event): void => {
     event.preventDefault();
-    expect(ask('rule-trial', { text, scrapeInterval }));
+    expect(ask('ruleTrial', { text, scrapeInterval }));
   };
   return (
     <>

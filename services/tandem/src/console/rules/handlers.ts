@@ -12,7 +12,7 @@ export function rulesHandlers(context: ConsoleContext): Pick<Handlers<RulesViews
   return {
     views: {
       rules: async (query) => listRules(await running.current(), query, context.config().dedup, context.now()),
-      'rule-trial': async (query, { request }) => trials.run(query, await running.current(), request.signal),
+      ruleTrial: async (query, { request }) => trials.run(query, await running.current(), request.signal),
       federation: async (query, { request }) => previews.read(query, await running.current(), request),
     },
   };
