@@ -126,14 +126,6 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
   },
   {
     method: 'GET',
-    path: '/',
-    by: 'alerts',
-    answer:
-      'Serves a minimal UI at `#/alerts`, `#/silences` and `#/status`, which accepts the parameters used by links' +
-      ' in notifications.',
-  },
-  {
-    method: 'GET',
     path: '/api/v2/tandem/notifications',
     by: 'alerts',
     answer:
@@ -148,11 +140,12 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
   {
     method: 'GET',
     path: '/',
-    by: 'console',
+    by: 'alerts, console',
     answer:
-      'Serves [the console](../console.md) under `tandem up` and `tandem console`, in place of the minimal UI. Its ' +
-      'API returns JSON, with `error` in a refusal, and 403 to other origins and to those without ' +
-      '[access](../console.md#access).',
+      'Serves [the console](../console.md) under `tandem up` and `tandem console`. Its API returns JSON, with ' +
+      '`error` in a refusal, and 403 to other origins and to those without [access](../console.md#access). ' +
+      '`tandem alerts` serves a minimal UI at `#/alerts`, `#/silences` and `#/status`. Both accept the parameters ' +
+      'used by links in notifications.',
   },
   {
     method: 'GET',
