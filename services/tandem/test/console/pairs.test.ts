@@ -4,8 +4,8 @@ import { clusterKey, commandRecord } from '@tandem/records';
 
 import { loadConfig } from '../../src/config/load.ts';
 import type { Caller, ConsoleContext } from '../../src/console/context.ts';
+import { limitedLog } from '../../src/console/limited-log.ts';
 import { pairsHandlers } from '../../src/console/pairs/handlers.ts';
-import { limitedLog } from '../../src/console/pairs/limited-log.ts';
 import { clusterOutput, emptyLog, T0, TOPICS } from '../ha/ha-log.ts';
 
 const { signal } = new AbortController();
@@ -35,6 +35,12 @@ describe('the server of the page of HA pairs', () => {
     expect(await list('page=9')).toMatchObject({ page: 3, pairs: { length: 20 } });
     expect(await list('q=T/+C11&verdict=ok')).toMatchObject({ matching: 8 });
     await expect(list('page=0')).rejects.toThrow('page');
+  });
+
+  it('refuses a filter that is too long to try on every cluster', async () => {
+    const { list } = await stage();
+    expect(await list(`q=${'c+'.repeat(500)}`)).toMatchObject({ matching: 120 });
+    await expect(list(`q=${'c+'.repeat(501)}`)).rejects.toThrow('The filter is too long');
   });
 
   it('refuses a range that it does not offer', async () => {

@@ -28,7 +28,7 @@ export function alertsHandlers(context: ConsoleContext): Handlers<AlertsViews, A
       },
       silencePreview: async (query) => (await search()).coverage(matchersFrom(query.get('filter') ?? '')),
       notifications: (query) => orNull(() => notifications.list(query)),
-      whyTold: (query) => notifications.why(query),
+      whyTold: (query, { request }) => notifications.why(query, request.signal),
     },
     actions: silenceActions(client, context.now),
   };

@@ -9,6 +9,7 @@ import { pointInTime } from '../../nflog/flags.ts';
 import { decisive, nothingDecided, verdict } from '../../nflog/why.ts';
 import { findWhy, type TargetWhy } from '../../nflog/why-evidence.ts';
 import { type ConsoleContext, Refused } from '../context.ts';
+import { limitedLog } from '../limited-log.ts';
 import { Cached } from './cached.ts';
 import type { AlertsClient } from './client.ts';
 import { countOf, matchersFrom, receiverPattern, receiverTest } from './parameters.ts';
@@ -64,8 +65,8 @@ export class Notifications {
     return this.#lists.get(query.toString(), () => new Cached(load, this.#context.now)).get();
   }
 
-  async why(given: URLSearchParams): Promise<WhyTold> {
-    const { log, config, now } = this.#context;
+  async why(given: URLSearchParams, signal: AbortSignal): Promise<WhyTold> {
+    const { log, config, now, stopping } = this.#context;
     const [matchers, timeMs] = [matchersOf(given), this.#timeOf(given) ?? now()];
     if (matchers.length === 0) throw new Refused(400, 'cannot answer: name the alert, such as alertname="Down"');
     if (this.#questions >= MAX_QUESTIONS)
@@ -73,8 +74,9 @@ export class Notifications {
     const prefix = config().stream.kafka.topic_prefix;
     const topics = { notifications: topicName(prefix, 'notifications'), alerts: topicName(prefix, 'alerts') };
     const query = { matchers, timeMs, windowMs: WINDOW_MS, cluster: undefined };
+    const reader = limitedLog(log, [signal, stopping]);
     this.#questions++;
-    const why = await findWhy(log, topics, query, MAX_DECISIONS).finally(() => this.#questions--);
+    const why = await findWhy(reader, topics, query, MAX_DECISIONS).finally(() => this.#questions--);
     if (why.cut > 0) throw new Refused(400, 'cannot answer: too many decisions concern these alerts, add a matcher');
     const isWanted = receiverTest(given);
     const targets = why.targets.filter((target) => isWanted(anyDecision(target)?.receiver ?? ''));

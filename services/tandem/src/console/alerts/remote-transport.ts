@@ -1,5 +1,6 @@
 import { API_URL_HEADER } from '@tandem/alerts';
 import { LogError, type LogRecord, topicName } from '@tandem/log';
+import { SecretUrl } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { HttpClient, Redactor } from '@tandem/runtime/http-client';
 
@@ -50,6 +51,7 @@ function sender({
   const { alerts_url: configured, alerts_client: options } = config().console;
   const { basic_auth, authorization, tls_config = {} } = configured === undefined ? {} : options;
   const redactor = new Redactor();
+  if (configured !== undefined) redactor.addTokensOf(configured);
   const client = new HttpClient(
     { basic_auth, authorization, tls_config, follow_redirects: false, enable_http2: false },
     { userAgent: `Tandem/${version}`, environment: {}, redactor, now },
@@ -59,7 +61,8 @@ function sender({
   const remedy = `${configured === undefined ? 'set' : 'check'} console.alerts_url and console.alerts_client`;
   return async (base, { method, path, query, body }) => {
     const fail = (cause: string): never => {
-      throw new Refused(502, `cannot reach the alerts service at ${base}: ${redactor.redact(cause)}; ${remedy}`);
+      const shown = String(new SecretUrl(base));
+      throw new Refused(502, `cannot reach the alerts service at ${shown}: ${redactor.redact(cause)}; ${remedy}`);
     };
     const url = new URL(base);
     url.pathname = url.pathname.replace(/\/$/u, '') + API_PATH + path;

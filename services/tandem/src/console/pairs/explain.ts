@@ -10,7 +10,7 @@ import { formatValue } from '../../ha/explain/samples.ts';
 import { isEmitted, verdictText } from '../../ha/explain/verdict.ts';
 import { haTopics } from '../../log/existing-log.ts';
 import { type ConsoleContext, Refused } from '../context.ts';
-import { limitedLog } from './limited-log.ts';
+import { limitedLog } from '../limited-log.ts';
 
 const QUERY = z.object({
   series: z.string(),

@@ -8,7 +8,7 @@ import { readLedger, sumRows, switchesOf } from '../../ha/ledger/command.ts';
 import { haTopics } from '../../log/existing-log.ts';
 import { readTopic } from '../../log/read-topic.ts';
 import { type ConsoleContext, Refused } from '../context.ts';
-import { limitedLog } from './limited-log.ts';
+import { limitedLog } from '../limited-log.ts';
 
 const QUERY = z.object({ range: z.enum(Object.keys(RANGES_MS) as Range[]).default('1h') });
 

@@ -4,8 +4,11 @@ import { z } from 'zod';
 
 import type { PairsSnapshot } from '../../ha/pairs/pairs-reader.ts';
 
+/** Every word is tried on every cluster without a pause. */
+const MAX_FILTER_LENGTH = 1000;
+
 const QUERY = z.object({
-  q: z.string().default(''),
+  q: z.string().max(MAX_FILTER_LENGTH, 'The filter is too long.').default(''),
   verdict: z.string().optional(),
   page: z.coerce.number().int().min(1).default(1),
 });
@@ -21,7 +24,7 @@ export function listPairs(
   const words = q.toLowerCase().split(/\s+/u).filter(Boolean);
   const matching = pairs
     .filter((pair) => verdict === undefined || verdictsOf(pair).has(verdict))
-    .filter((pair) => words.every((word) => namesOf(pair).includes(word)))
+    .filter((pair) => words.length === 0 || hasAll(namesOf(pair), words))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const page = Math.min(wanted, Math.max(1, Math.ceil(matching.length / PAIRS_PER_PAGE)));
   const shown = matching.slice((page - 1) * PAIRS_PER_PAGE, page * PAIRS_PER_PAGE);
@@ -35,6 +38,10 @@ function rankOf({ health, failoverAtMs }: Pair): number {
 
 function namesOf({ tenant, cluster, replicas }: Pair): string {
   return [`${tenant}/${cluster}`, ...replicas.map(({ name }) => name)].join(' ').toLowerCase();
+}
+
+function hasAll(text: string, words: readonly string[]): boolean {
+  return words.every((word) => text.includes(word));
 }
 
 function verdictsOf({ findings }: Pair): ReadonlyMap<string, Health> {

@@ -9,7 +9,7 @@ import type { Instance, Instances } from '../../status/instances.ts';
 import { describeVersion } from '../../version.ts';
 import type { ConsoleContext, Handlers } from '../context.ts';
 import { currentInstances } from '../instances.ts';
-import { filterRejects, openRejectsOf, rejectDetails } from './rejects.ts';
+import { filterRejects, openRejectsOf, rejectReader } from './rejects.ts';
 import { retryAction } from './retry.ts';
 import { fromLog, sharedRead, WAIT_MS } from './shared-read.ts';
 import { describeTargets } from './targets.ts';
@@ -23,6 +23,7 @@ const MAX_CELLS = 64;
 export function systemHandlers(context: ConsoleContext): Handlers<SystemViews, SystemActions> {
   const { log, config, now } = context;
   const openRejects = openRejectsOf(context);
+  const readReject = rejectReader(context);
   const readLag = sharedRead(LAG_FRESH_MS, () =>
     fromLog((signal) => measureLag(log, config(), { now, signal }), MAX_LAG_MS),
   );
@@ -41,7 +42,7 @@ export function systemHandlers(context: ConsoleContext): Handlers<SystemViews, S
       }),
       configuration: () => ({ yaml: printConfig(tandemSchema, config()), awaitingRestart: context.awaitingRestart() }),
       rejects: async (query) => filterRejects(await openRejects(), query),
-      reject: (query) => rejectDetails(context, query),
+      reject: (query, { request }) => readReject(query, request.signal),
     },
     actions: { retry: retryAction(context) },
   };

@@ -1,10 +1,11 @@
 import type { RejectDetails, Rejects } from '@tandem/console/api/system';
 import { findReject, OpenRejects, rejectedRecord } from '@tandem/forward/replay';
-import { topicName } from '@tandem/log';
+import { type RecordReader, topicName } from '@tandem/log';
 
 import { parseId } from '../../rejects/flags.ts';
 import { readSeries, seriesJson } from '../../rejects/series.ts';
 import { type ConsoleContext, Refused } from '../context.ts';
+import { limitedLog } from '../limited-log.ts';
 import { fromLog, sharedRead } from './shared-read.ts';
 
 const MAX_LISTED = 200;
@@ -13,6 +14,8 @@ const MAX_SAMPLES = 5;
 /** A long topic is read in steps of this length, and the page shows what is known so far. */
 const STEP_MS = 2000;
 const FIND_MS = 30_000;
+/** Each search reads a partition of the topic twice, and decodes a whole request. */
+const MAX_SEARCHES = 2;
 
 function rejectsTopic({ config }: ConsoleContext): string {
   return topicName(config().stream.kafka.topic_prefix, 'rejects');
@@ -36,18 +39,28 @@ export function filterRejects({ rejects, isComplete }: Omit<Rejects, 'total'>, q
   return { rejects: matches.slice(0, MAX_LISTED), total: matches.length, isComplete };
 }
 
-export function rejectDetails(context: ConsoleContext, query: URLSearchParams): Promise<RejectDetails> {
-  const { log, config } = context;
-  const id = parseId(query.get('id') ?? '');
-  return fromLog(async () => {
-    const stored = await findReject(log, rejectsTopic(context), id);
-    if (stored === undefined) throw new Refused(404, `there is no reject ${id}; it may have expired`);
-    const record = await rejectedRecord(log, stored.reject);
-    const { series: all = [], problem = null } = readSeries(record, config().ingest.max_decoded_size);
-    const series = all.slice(0, MAX_SERIES).map((one) => {
-      const { labels, samples } = seriesJson(one);
-      return { labels, samples: samples.slice(0, MAX_SAMPLES), sampleCount: samples.length };
-    });
-    return { ...stored.summary, series, seriesCount: all.length, problem };
-  }, FIND_MS);
+/** Returns a function that reads one reject with its series. */
+export function rejectReader(
+  context: ConsoleContext,
+): (query: URLSearchParams, signal: AbortSignal) => Promise<RejectDetails> {
+  let searches = 0;
+  return (query, signal) => {
+    const id = parseId(query.get('id') ?? '');
+    if (searches >= MAX_SEARCHES) throw new Refused(503, 'other rejects are being read, so try again in a moment');
+    const log = limitedLog(context.log, [signal, context.stopping]);
+    searches++;
+    return fromLog(() => rejectDetails(context, log, id).finally(() => searches--), FIND_MS);
+  };
+}
+
+async function rejectDetails(context: ConsoleContext, log: RecordReader, id: string): Promise<RejectDetails> {
+  const stored = await findReject(log, rejectsTopic(context), id);
+  if (stored === undefined) throw new Refused(404, `there is no reject ${id}; it may have expired`);
+  const record = await rejectedRecord(log, stored.reject);
+  const { series: all = [], problem = null } = readSeries(record, context.config().ingest.max_decoded_size);
+  const series = all.slice(0, MAX_SERIES).map((one) => {
+    const { labels, samples } = seriesJson(one);
+    return { labels, samples: samples.slice(0, MAX_SAMPLES), sampleCount: samples.length };
+  });
+  return { ...stored.summary, series, seriesCount: all.length, problem };
 }

@@ -1,5 +1,5 @@
-import type { HaLog } from '../../log/existing-log.ts';
-import { Refused } from '../context.ts';
+import type { HaLog } from '../log/existing-log.ts';
+import { Refused } from './context.ts';
 
 const TIMEOUT_MS = 30_000;
 
