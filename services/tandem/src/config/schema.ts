@@ -42,7 +42,7 @@ const webSection = section({
   listen_address: address()
     .optional()
     .describe(
-      'Address to listen on. The default depends on the command: up :9460, ingest :9461, dedup :9462, rollup :9463, forward :9464.',
+      'Address to listen on. The default depends on the command: up :9460, ingest :9461, dedup :9462, rollup :9463, forward :9464, console :9465.',
     ),
   config_file: filePath()
     .optional()
