@@ -10,7 +10,7 @@ const DEADLINE_MS = 200;
 
 /** What to click, and an element that exists only once the answer is there. */
 const CLICKS = [
-  ['next page', '.row.end button:last-child', 'a[href$="g5%3Ar0"]'],
+  ['next page', 'a[href$="page=2"]', 'a[href$="g5%3Ar0"]'],
   ['a state', 'button.rule-state.warning', 'tbody tr:only-child'],
   ['a rule', 'tbody a', '.snippet'],
   ['the form', 'a[href="#/rules/try"]', 'textarea[required]'],

@@ -100,7 +100,7 @@ dedup: { failover_timeout: 10m }`;
     await page.keyboard.press('Enter');
     await untilPasses('the pin', async () => {
       expect(await isPinned()).toBe(true);
-      expect(tandem.process.output.text).toMatch(/console action.*user=steerer/u);
+      expect(tandem.process.output.text).toMatch(/console action.*user=steerer.*status=200.*upgrade/u);
     });
     expect(browser.problems).toEqual([]);
   });

@@ -19,11 +19,16 @@ export function linkTo(path: readonly string[], query: Query = {}): string {
   return `#/${path.map(encodeURIComponent).join('/')}${queryText(query)}`;
 }
 
-/** Changes parameters of the current page without adding to the browser's history. `undefined` removes one. */
-export function setQuery(changes: Query): void {
+/** Returns a link to the current page with other parameters. `undefined` removes one. */
+export function linkWith(changes: Query): string {
   const { path, query } = currentAddress();
   const kept = Object.fromEntries([...query.keys()].map((name) => [name, query.getAll(name)]));
-  location.replace(linkTo(path, { ...kept, ...changes }));
+  return linkTo(path, { ...kept, ...changes });
+}
+
+/** Changes parameters of the current page without adding to the browser's history. */
+export function setQuery(changes: Query): void {
+  location.replace(linkWith(changes));
 }
 
 export function useAddress(): Address {

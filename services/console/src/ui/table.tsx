@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { formatCount } from '../format.ts';
+import { linkWith } from '../live/address.ts';
 
 export interface Column<Row> {
   readonly name: string;
@@ -54,5 +55,33 @@ export function Table<Row>({ label, columns, rows, keyOf }: TableProps<Row>): JS
         </button>
       )}
     </>
+  );
+}
+
+interface PagerProps {
+  /** The page that is shown, from 1. It is the parameter `page` of the address. */
+  readonly page: number;
+  readonly perPage: number;
+  readonly rows: number;
+}
+
+/** Turns the pages of a list that the server cuts. */
+export function Pager({ page, perPage, rows }: PagerProps): JSX.Element | null {
+  if (rows <= perPage) return null;
+  const current = Math.min(page, Math.ceil(rows / perPage));
+  const last = Math.min(rows, current * perPage);
+  const link = (name: string, to: number): JSX.Element => (
+    <a key={name} class="button" href={linkWith({ page: String(to) })}>
+      {name}
+    </a>
+  );
+  return (
+    <nav class="row end" aria-label="Pages of the list">
+      <span class="muted">
+        {formatCount((current - 1) * perPage + 1)}–{formatCount(last)} of {formatCount(rows)}
+      </span>
+      {current > 1 && link('Previous', current - 1)}
+      {last < rows && link('Next', current + 1)}
+    </nav>
   );
 }

@@ -19,6 +19,8 @@ import { systemHandlers } from './system/handlers.ts';
 /** Each open page has one stream, with a few views. */
 const MAX_STREAMS = 100;
 const MAX_VIEWS = 10;
+/** This much of an action's body is logged. */
+const LOGGED_CHARACTERS = 500;
 
 const QUERY = z.record(z.string(), z.union([z.string(), z.array(z.string())]));
 
@@ -58,9 +60,16 @@ export class ConsoleApi {
       if (handler === undefined) throw new Refused(404, `there is no action ${JSON.stringify(name)}`);
       const { steering } = consoleLimits(this.#access, request.user);
       if (steering !== undefined) throw new Refused(403, steering);
-      const result = await handler(await readJson(request), caller);
-      this.#actionLog.info({ action: name, user: caller.user, from: request.remoteAddress }, 'console action');
-      return result;
+      const body = await readJson(request);
+      const outcome = await this.#attempt(() => handler(body, caller));
+      const status = 'result' in outcome ? 200 : outcome.status;
+      // An action that timed out may still take effect. Only an invalid one certainly has none.
+      if (status !== 400) {
+        const fields = { action: name, user: caller.user, from: request.remoteAddress, status };
+        this.#actionLog.info({ ...fields, body: JSON.stringify(body).slice(0, LOGGED_CHARACTERS) }, 'console action');
+      }
+      if ('error' in outcome) throw new Refused(status, outcome.error);
+      return outcome.result;
     });
   }
 

@@ -92,9 +92,10 @@ async function composeOn(log: RepartitionedLog, options: ProcessOptions): Promis
   });
   const components: Component[] = [
     closing('log', () => log.close()),
-    closing('console', () => stopping.abort()),
     ...built.beforeServer,
     server,
+    // The server waits for its requests, so the console's are cancelled first.
+    closing('console', () => stopping.abort()),
     reporter,
     ...orderAroundGate(gate, built.failOpen, createTopics),
     ...(onChange === undefined ? [] : [layoutWatch(log, onChange, logger.child({ component: 'log' }))]),

@@ -7,7 +7,7 @@ import { useView } from '../../live/hooks.ts';
 import { Filter } from '../../ui/controls.tsx';
 import { Findings, RelativeTime } from '../../ui/figures.tsx';
 import { Card, Empty, Page, WhenLoaded } from '../../ui/page.tsx';
-import { type Column, Table } from '../../ui/table.tsx';
+import { type Column, Pager, Table } from '../../ui/table.tsx';
 import { Countdown, Freshness, Role, Verdicts } from './pair-status.tsx';
 
 type Choice = Readonly<Record<'q' | 'verdict' | 'page', string | undefined>>;
@@ -109,7 +109,7 @@ function Clusters({ list, choice }: ListProps): JSX.Element {
           <div class="pair-table">
             <Table label="Clusters" columns={COLUMNS} rows={list.pairs} keyOf={keyOf} />
           </div>
-          <Pager list={list} choice={choice} />
+          <Pager page={list.page} perPage={PAIRS_PER_PAGE} rows={list.matching} />
           <Freshness pairs={list.pairs} />
         </>
       )}
@@ -135,25 +135,6 @@ function VerdictFilter({ list, choice }: ListProps): JSX.Element {
           {verdict ?? 'all'} <strong>{formatCount(count)}</strong>
         </a>
       ))}
-    </nav>
-  );
-}
-
-function Pager({ list: { page, matching }, choice }: ListProps): JSX.Element | null {
-  if (matching <= PAIRS_PER_PAGE) return null;
-  const last = Math.min(matching, page * PAIRS_PER_PAGE);
-  const link = (name: string, to: number): JSX.Element => (
-    <a class="button" href={linkTo(['pairs'], { ...choice, page: String(to) })}>
-      {name}
-    </a>
-  );
-  return (
-    <nav class="row end" aria-label="Pages of clusters">
-      <span class="muted">
-        {formatCount((page - 1) * PAIRS_PER_PAGE + 1)}–{formatCount(last)} of {formatCount(matching)}
-      </span>
-      {page > 1 && link('Previous', page - 1)}
-      {last < matching && link('Next', page + 1)}
     </nav>
   );
 }

@@ -10,7 +10,7 @@ import { Labels, RelativeTime } from '../../ui/figures.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { scrapeConfig } from './scrape-config.ts';
-import { useAnswer } from './use-answer.ts';
+import { useLatest } from './use-latest.ts';
 
 const EVERYTHING = '{__name__=~".+"}';
 
@@ -33,7 +33,7 @@ export function Federation(): JSX.Element {
   const match = query.has('match') ? query.getAll('match') : [EVERYTHING];
   const asked = { match, tenant: query.get('tenant') ?? undefined };
   const [draft, setDraft] = useState({ match: '', tenant: '' });
-  const [answer, expect] = useAnswer<FederationPreview>();
+  const [answer, expect] = useLatest<FederationPreview>();
   useLayoutEffect(() => {
     setDraft({ match: match.join('\n'), tenant: asked.tenant ?? '' });
     expect(ask('federation', asked));

@@ -7,7 +7,7 @@ import { useView } from '../../live/hooks.ts';
 import { Filter, Snippet } from '../../ui/controls.tsx';
 import { Badge, Labels, RelativeTime } from '../../ui/figures.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
-import { type Column, Table } from '../../ui/table.tsx';
+import { type Column, Pager, Table } from '../../ui/table.tsx';
 
 const HINTS: Readonly<Partial<Record<RuleState, string>>> = {
   skipped: 'It cannot be computed on the stream:',
@@ -53,7 +53,7 @@ export function RuleList(): JSX.Element {
                     <Table label="Rules" columns={COLUMNS} rows={list.rules} keyOf={({ id }) => id} />
                   </div>
                 )}
-                <Pages matching={list.matching} page={Number(page) || 1} />
+                <Pager page={Number(page) || 1} perPage={RULES_PER_PAGE} rows={list.matching} />
               </Card>
             )}
           </>
@@ -104,26 +104,6 @@ function Definition({ name, expression, labels, state, error, seriesIn }: RuleRo
       )}
       <code class={name === '' ? undefined : 'muted'}>{expression.trim()}</code>
       {(hint ?? error) !== null && <p class={`rule-note ${RULE_HEALTH[state]}`}>{[hint, error].join(' ').trim()}</p>}
-    </div>
-  );
-}
-
-function Pages({ matching, page }: { readonly matching: number; readonly page: number }): JSX.Element | null {
-  const pages = Math.ceil(matching / RULES_PER_PAGE);
-  if (pages <= 1) return null;
-  const current = Math.min(page, pages);
-  const turn = (by: number): void => setQuery({ page: String(current + by) });
-  return (
-    <div class="row end">
-      <span class="muted">
-        Page {current} of {pages}
-      </span>
-      <button type="button" disabled={current === 1} onClick={() => turn(-1)}>
-        Previous
-      </button>
-      <button type="button" disabled={current === pages} onClick={() => turn(1)}>
-        Next
-      </button>
     </div>
   );
 }

@@ -9,7 +9,7 @@ import { Field } from '../../ui/controls.tsx';
 import { Badge } from '../../ui/figures.tsx';
 import { Card, Empty, Problem, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { useAnswer } from './use-answer.ts';
+import { useLatest } from './use-latest.ts';
 
 const VERDICTS = {
   streamed: <Badge health="ok">runs</Badge>,
@@ -28,7 +28,7 @@ const COLUMNS: readonly Column<TriedRule>[] = [
 export function RuleTrial(): JSX.Element {
   const [text, setText] = useState(useAddress().query.get('text') ?? '');
   const [scrapeInterval, setScrapeInterval] = useState('15s');
-  const [answer, expect] = useAnswer<Trial>();
+  const [answer, expect] = useLatest<Trial>();
   const submit = (event: Event): void => {
     event.preventDefault();
     expect(ask('ruleTrial', { text, scrapeInterval }));

@@ -83,8 +83,10 @@ export class FederationPreviews {
       this.#rules.configured = ruleGroupsOf(groups).map(({ rules }) => ({ rules: rules.map((rule) => ({ rule })) }));
     }
     const { route, readiness } = await (this.#own ??= this.#start());
-    const loading = AbortSignal.any([signal, AbortSignal.timeout(LOAD_MS)]);
-    while (!loading.aborted && (await readiness()) !== undefined) await wait(POLL_MS, loading);
+    for (let waitedMs = 0; waitedMs < LOAD_MS && !signal.aborted; waitedMs += POLL_MS) {
+      if ((await readiness()) === undefined) break;
+      await wait(POLL_MS, signal);
+    }
     return route;
   }
 

@@ -7,8 +7,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { launchTandem, type TandemPeer, tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { alertmanagerYaml, postAlerts, type PostedAlert, postSilence } from './alerts-stage.ts';
-import { browserProgram, type ConsoleBrowser, openBrowser } from './browser.ts';
+import { alertmanagerYaml, postAlerts, type PostedAlert, postSilence } from '../e2e/console/alerts-stage.ts';
+import { browserProgram, type ConsoleBrowser, openBrowser } from '../e2e/console/browser.ts';
 
 const CLICK_LIMIT_MS = 200;
 const STALL_LIMIT_MS = 200;

@@ -3,7 +3,7 @@ import { useRef, useState } from 'preact/hooks';
 import type { Loaded } from '../../live/hooks.ts';
 
 /** Keeps the answer to the latest question. It is undefined before the first, and empty while one is on its way. */
-export function useAnswer<Result>(): readonly [Loaded<Result> | undefined, (asked: Promise<Loaded<Result>>) => void] {
+export function useLatest<Result>(): readonly [Loaded<Result> | undefined, (asked: Promise<Loaded<Result>>) => void] {
   const [answer, setAnswer] = useState<Loaded<Result>>();
   const latest = useRef<unknown>(null);
   const expect = (asked: Promise<Loaded<Result>>): void => {
