@@ -102,8 +102,8 @@ describeWithBrowser('the System page', () => {
   test('shows no secret, although the target repeats all that it was sent', async () => {
     const names = ['targets', 'lag', 'instances', 'stores', 'configuration', 'rejects'];
     const ids = await openIds();
-    const texts = await Promise.all([...names, ...ids.map((id) => `reject?id=${id}`)].map(view));
-    for (const id of ids) texts.push(JSON.stringify(await retry({ id })));
+    const texts = await Promise.all(names.map(view));
+    for (const id of ids) texts.push(await view(`reject?id=${id}`), JSON.stringify(await retry({ id })));
     expect(texts.filter((text) => text.includes('out of bounds'))).toHaveLength(7);
     expect(texts.filter((text) => text.includes(SECRET))).toEqual([]);
   });
