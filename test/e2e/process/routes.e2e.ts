@@ -39,7 +39,8 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   });
   afterAll(() => tandem.stop());
 
-  const answers = ({ by }: DocumentedRoute): boolean => by === 'all' || services.includes(by);
+  const answers = ({ by }: DocumentedRoute): boolean =>
+    by === 'all' || by.split(', ').some((service) => services.includes(service));
   const statusOf = async (method: string, path: string): Promise<number> => {
     const response = await fetch(tandem.url + path, { method });
     await response.body?.cancel();
