@@ -28,7 +28,7 @@ describe('tandem check config', () => {
   test.each([
     ['that are not there', 'other.yml', groupOf('sum(up)'), /rollup\.rule_files: there is no file .*other\.yml/u],
     ['that Prometheus refuses', 'rules.yml', groupOf('sum(up'), /rules\.yml:1:\d+: .*unexpected end of input/u],
-    ['with a rule that cannot be computed', 'rules.yml', groupOf('max_over_time(up[1h:1m])'), /group "g", rule "a"/u],
+    ['with a rule that cannot be computed', 'rules.yml', groupOf('up offset -1m'), /group "g", rule "a"/u],
   ])('rejects rule files %s, like startup does', async (_what, file, rules, says) => {
     await expect(check(file, rules)).rejects.toThrow(says);
   });
