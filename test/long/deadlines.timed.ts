@@ -1,3 +1,5 @@
+import { readdirSync, readFileSync } from 'node:fs';
+
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { openKafkaLog } from '@tandem/log/kafka';
 import { compress, encode } from '@tandem/remote-write';
@@ -161,9 +163,16 @@ describeWithKafka('on Kafka,', () => {
     await log.createTopics([{ name: 'deadlines', partitions: 1, policy: 'delete', maxRecordBytes: 1000 }]);
     await log.append(records);
     broker.pause();
+    await until(() => isStopped(broker.pid), { what: 'the pause of the broker' });
     const tookMs = await durationMs(() => expect(log.append(records)).rejects.toMatchObject({ reason: 'unavailable' }));
     broker.resume();
     await log.close();
     expect(tookMs).toBeLessThan(3 * timeoutMs);
   });
 });
+
+/** A signal takes a moment to stop all threads, in which they can still answer a request. */
+function isStopped(pid: number): boolean {
+  const tasks = `/proc/${pid}/task`;
+  return readdirSync(tasks).every((task) => readFileSync(`${tasks}/${task}/status`, 'utf8').includes('State:\tT'));
+}
