@@ -68,6 +68,7 @@ async function run(maxWindowMs: number, disturb?: Disturbance): Promise<Pipeline
       await scrape(pipeline, counters, minute);
       if (minute % 60 === 59 && !pipeline.isChanging) await pipeline.untilRecorded(pipeline.nowMs);
     }
+    await pipeline.untilRecorded(pipeline.nowMs);
   } finally {
     await pipeline.endAll();
   }
@@ -146,7 +147,13 @@ describe('windows that are kept in the log', () => {
     });
     const recorded = [...reloaded.recorded()];
     expect(recorded.some(([key]) => key.includes('added0'))).toBe(true);
-    const unchanged = new Map(recorded.filter(([key]) => !key.includes('added')));
+    // A series that ends at the switch gets its stale marker 1 ms earlier, in case another partition continues it.
+    const toMinute = (key: string): string => key.replace(/^\S+/u, (minute) => String(Math.round(Number(minute))));
+    const unchanged = new Map(
+      recorded
+        .filter(([key]) => !key.includes('added'))
+        .map(([key, values]) => [values[0] === 'stale' ? toMinute(key) : key, values]),
+    );
     expect(differences(unchanged, (await run(HOUR)).recorded(), 0).slice(0, 9)).toEqual([]);
   });
 
