@@ -3,7 +3,17 @@
 // node libs/remote-write/bench/walk.mjs [seconds per measurement]
 import { performance } from 'node:perf_hooks';
 import { SeriesTable } from '@tandem/prometheus/series';
-import { compress, decompress, inflate, observe, removeBlanked, rewrite, scan, toV1, toV2 } from '../dist/index.js';
+import {
+  compress,
+  decompress,
+  inflate,
+  observe,
+  removeBlanked,
+  rewriteBlock,
+  scan,
+  toV1,
+  toV2,
+} from '../dist/index.js';
 import { bodies } from './bodies.mjs';
 
 const SECONDS = Number(process.argv[2] ?? 1.5);
@@ -17,6 +27,11 @@ function need(result) {
   return result;
 }
 
+function dedup(protocol, block, series) {
+  const options = { replicaLabel: '__replica__', series };
+  return need(inflate(block, MAX, (data) => need(rewriteBlock(protocol, block, data, options)))).value.block;
+}
+
 /** Each round gets a fresh series table, so that timestamps always advance as they do in production. */
 const VARIANTS = {
   decompress: ({ block }) => need(decompress(block, MAX)),
@@ -26,14 +41,7 @@ const VARIANTS = {
   inflate: ({ block }) => need(inflate(block, MAX, () => undefined)),
   'inflate + scan (ingest)': ({ block, protocol }) =>
     need(need(inflate(block, MAX, (data) => scan(protocol, data, LABELS, LIMITS))).value),
-  'inflate + rewrite (dedup)': ({ block, protocol }, series) =>
-    need(inflate(block, MAX, (data) => need(rewrite(protocol, data, { replicaLabel: '__replica__', series })))),
-  'inflate + rewrite + compress (dedup)': ({ block, protocol }, series) =>
-    need(
-      inflate(block, MAX, (data) =>
-        compress(need(rewrite(protocol, data, { replicaLabel: '__replica__', series })).body),
-      ),
-    ),
+  'inflate + rewriteBlock (dedup)': ({ block, protocol }, series) => dedup(protocol, block, series),
   'inflate + observe (recovery)': ({ block, protocol }, series) =>
     need(inflate(block, MAX, (data) => need(observe(protocol, data, { replicaLabel: '__replica__', series })))),
   'inflate + toV2 (forward)': ({ block, protocol }) =>
@@ -76,8 +84,8 @@ for (const protocol of ['v1', 'v2']) {
   for (const samples of [500, 2000]) {
     const requests = bodies({ protocol, samples, count: 64 }).map((data) => {
       const { summary } = need(scan(protocol, data, LABELS));
-      const { body } = need(rewrite(protocol, data.slice(), { replicaLabel: '__replica__', mayBlank: true }));
-      return { protocol, data, block: compress(data), blanked: compress(body), samples: summary.samples };
+      const block = compress(data);
+      return { protocol, data, block, blanked: dedup(protocol, block), samples: summary.samples };
     });
     const bytes = (pick) => Math.round(requests.reduce((sum, request) => sum + pick(request).length, 0) / 64 / 1024);
     console.log(

@@ -13,10 +13,10 @@ export {
 } from './snappy/snappy.ts';
 export { type Relabeled, Relabeler } from './operations/relabel.ts';
 export { observe, rewrite, type Rewritten } from './operations/rewrite.ts';
+export { rewriteBlock, type RewrittenBlock } from './operations/rewrite-block.ts';
 export { type ItemView, SampleIndexFilter, type SeriesTracker } from './series-tracker.ts';
 export { failure, NoMemoryError, throwIfNoMemory, type Failure, type Problem, type ProblemCode } from './problem.ts';
 export { checkEncoding, protocolOf, REQUEST_HEADERS, WRITTEN_HEADERS, type Protocol } from './protocol.ts';
-export { patchBlock } from './snappy/patch-block.ts';
 export {
   type Identity,
   type HaLabels,

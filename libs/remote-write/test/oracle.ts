@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals';
 
-import { decompress, type Protocol } from '../src/index.ts';
+import { compress, decompress, inflate, type Protocol, rewriteBlock, type RewrittenBlock } from '../src/index.ts';
 import type { FamilyModel, HistogramModel, Pair, RequestModel, SeriesModel } from './arbitraries.ts';
 import { prometheus as v1 } from './generated/remote-write-v1.js';
 import { io } from './generated/remote-write-v2.js';
@@ -150,4 +150,16 @@ export function withoutEmptyLabels(series: SeriesModel): SeriesModel {
     labels: series.labels.filter(hasValue),
     exemplars: series.exemplars.map((exemplar) => ({ ...exemplar, labels: exemplar.labels.filter(hasValue) })),
   };
+}
+
+/** Compresses a request, applies `rewriteBlock`, and decompresses the result natively. */
+export function rewrittenBlock(
+  protocol: Protocol,
+  bytes: Uint8Array,
+  options: Parameters<typeof rewriteBlock>[3],
+): { readonly body: Uint8Array; readonly counts: Omit<RewrittenBlock, 'block'> } {
+  const input = compress(bytes);
+  const { value } = expectOk(inflate(input, Infinity, (data) => rewriteBlock(protocol, input, data, options)));
+  const { block, ...counts } = expectOk(value);
+  return { body: block === undefined ? new Uint8Array() : inflated(block), counts };
 }

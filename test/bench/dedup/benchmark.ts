@@ -146,21 +146,17 @@ function ratioOf({ single, pair }: ThroughputRound): number {
 function costs(result: DedupResult): string {
   const rows = byWorkload(result).map(([workload, rounds]) => {
     const median = (of: (round: DedupRound) => number): number => summarize(rounds.map(of)).median;
-    const snappyOf = ({ body }: DedupRound): number => body.inflate + body.deflate;
     return [
       workload,
       median(({ alone }) => cost(alone)).toFixed(3),
       median(({ body }) => body.inflate).toFixed(3),
       median(({ body }) => body.rewrite).toFixed(3),
-      median(({ body }) => body.deflate).toFixed(3),
-      median((round) => cost(round.alone) - snappyOf(round) - round.body.rewrite).toFixed(3),
-      `${(100 * median((round) => snappyOf(round) / cost(round.alone))).toFixed(0)} %`,
+      median(({ alone, body }) => cost(alone) - body.inflate - body.rewrite).toFixed(3),
       median(({ body }) => body.rawBytesPerSample).toFixed(0),
       median(({ body }) => body.snappyBytesPerSample).toFixed(1),
     ];
   });
-  const head = ['CPU s/M', 'total', 'decompress', 'rewrite', 'compress', 'rest', 'snappy’s share'];
-  return table([...head, 'bytes/sample', 'compressed'], rows);
+  return table(['CPU s/M', 'total', 'decompress', 'rewrite', 'rest', 'bytes/sample', 'compressed'], rows);
 }
 
 function memory({ memory: runs }: DedupResult): string {

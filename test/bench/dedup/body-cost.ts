@@ -1,5 +1,5 @@
 import { SeriesTable } from '@tandem/prometheus/series';
-import { compress, inflate, patchBlock, type Protocol, rewrite, type Rewritten } from '@tandem/remote-write';
+import { compress, inflate, type Protocol, rewriteBlock } from '@tandem/remote-write';
 
 import { summarize } from '../../harness/measure/statistics.ts';
 import { type WorkloadId, WORKLOADS } from '../workloads.ts';
@@ -8,10 +8,8 @@ import type { RecordedBodies } from './record-bodies.ts';
 /** The cost of each step that dedup applies to a body, in CPU seconds per million samples. */
 export interface BodyCost {
   readonly inflate: number;
-  /** Removal of the replica label and of repeated samples. */
+  /** Removal of the replica label and of repeated samples, up to the compressed result. */
   readonly rewrite: number;
-  /** Compression, or patching if only the replica label was removed. */
-  readonly deflate: number;
   readonly rawBytesPerSample: number;
   readonly snappyBytesPerSample: number;
 }
@@ -19,7 +17,7 @@ export interface BodyCost {
 const MAX_BYTES = 64 * 1_048_576;
 const ROUNDS = 30;
 
-/** Measures decompression, rewriting and compression separately, in this process. */
+/** Measures decompression and rewriting separately, in this process. */
 export function bodyCost(recording: RecordedBodies, workload: WorkloadId): BodyCost {
   const protocol: Protocol = WORKLOADS.find(({ id }) => id === workload)?.protocol ?? 'v1';
   const bodies = recording.bodies(workload);
@@ -28,26 +26,17 @@ export function bodyCost(recording: RecordedBodies, workload: WorkloadId): BodyC
   const inflating = (): void => {
     for (const block of blocks) need(inflate(block, MAX_BYTES, () => undefined));
   };
-  const reworking = (finish: (block: Uint8Array, rewritten: Rewritten) => void) => (): void => {
-    const series = new SeriesTable({ capacity: 100_000 });
-    for (const block of blocks) {
-      need(
-        inflate(block, MAX_BYTES, (data) => {
-          finish(block, need(rewrite(protocol, data, { replicaLabel: '__replica__', series, mayBlank: true })));
-        }),
-      );
-    }
+  const rewriting = (): void => {
+    const options = { replicaLabel: '__replica__', series: new SeriesTable({ capacity: 100_000 }) };
+    for (const block of blocks)
+      need(inflate(block, MAX_BYTES, (data) => need(rewriteBlock(protocol, block, data, options))));
   };
-  const deflating = reworking((block, { body, blanked }) =>
-    blanked === undefined ? compress(body) : patchBlock(block, body, blanked),
-  );
-  const [inflated = 0, reworked = 0, all = 0] = mediansOf([inflating, reworking(() => undefined), deflating]);
+  const [inflated = 0, rewritten = 0] = mediansOf([inflating, rewriting]);
   const bytes = (sizes: readonly Uint8Array[]): number => sizes.reduce((sum, { length }) => sum + length, 0) / samples;
   const perMillion = (seconds: number): number => (seconds * 1e6) / samples;
   return {
     inflate: perMillion(inflated),
-    rewrite: perMillion(reworked - inflated),
-    deflate: perMillion(all - reworked),
+    rewrite: perMillion(rewritten - inflated),
     rawBytesPerSample: bytes(bodies.map(({ raw }) => raw)),
     snappyBytesPerSample: bytes(blocks),
   };

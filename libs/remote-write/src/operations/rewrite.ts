@@ -1,12 +1,10 @@
 import type { SampleList } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
-import { V2 } from '../protobuf/tags.ts';
 import type { Protocol } from '../protocol.ts';
 import { SampleIndexFilter, type SeriesTracker } from '../series-tracker.ts';
 import { CurrentItem } from '../wire/current-item.ts';
-import { type Walker, walkOver } from '../wire/walker.ts';
-import type { ByteSpan } from '../wire/wasm-instance.ts';
+import { type Walker, type WalkOptions, walkOver } from '../wire/walker.ts';
 
 export interface RewriteOptions {
   /** Label to remove from every series and its fingerprint, or `null` for none. */
@@ -15,11 +13,6 @@ export interface RewriteOptions {
   readonly series?: SeriesTracker;
   /** Drops series with no remaining samples even if they have exemplars or metadata. */
   readonly onlyKept?: boolean;
-  /**
-   * If a 2.0 request loses only its replica label, this allows emptying the label's value instead. That is equivalent,
-   * changes only a few bytes and preserves the length. It is ignored with {@link onlyKept}.
-   */
-  readonly mayBlank?: boolean;
 }
 
 export interface Rewritten {
@@ -28,8 +21,6 @@ export interface Rewritten {
   readonly body: Uint8Array;
   /** If false, the body equals the input and the original compressed block can be reused. */
   readonly changed: boolean;
-  /** The bytes that changed, if the replica label was blanked. */
-  readonly blanked?: ByteSpan;
   readonly keptSeries: number;
   /** Samples and histograms kept. */
   readonly keptSamples: number;
@@ -51,13 +42,18 @@ export interface Rewritten {
  * A failure leaves `data` corrupted and the tracker partly advanced, so scan untrusted input first.
  */
 export function rewrite(protocol: Protocol, data: Uint8Array, options: RewriteOptions): Rewritten | Failure {
-  const { replicaLabel, series, onlyKept = false } = options;
-  const walkOptions = { clusterLabel: null, replicaLabel, fingerprints: series !== undefined, onlyKept };
-  const mayBlank = options.mayBlank === true && protocol === 'v2' && replicaLabel !== null && !onlyKept;
-  return walkOver(protocol, data, walkOptions, (walker) => {
-    if (series !== undefined && series.advanceAll === undefined) return rewritePerSample(walker, data, series);
-    return mayBlank ? blankOrWrite(walker, data, options) : rewriteBatched(walker, data, options);
-  });
+  return walkOver(protocol, data, walkOptionsOf(options), (walker) => rewriteWith(walker, data, options));
+}
+
+export function walkOptionsOf({ replicaLabel, series, onlyKept = false }: RewriteOptions): WalkOptions {
+  return { clusterLabel: null, replicaLabel, fingerprints: series !== undefined, onlyKept };
+}
+
+/** Rewrites the request that a new walker has loaded from `data`. */
+export function rewriteWith(walker: Walker, data: Uint8Array, options: RewriteOptions): Rewritten {
+  const { series } = options;
+  if (series !== undefined && series.advanceAll === undefined) return rewritePerSample(walker, data, series);
+  return rewriteBatched(walker, data, options);
 }
 
 export interface ObserveOptions {
@@ -87,29 +83,6 @@ export function observe(protocol: Protocol, data: Uint8Array, options: ObserveOp
     }
     return { ok: true, samples };
   });
-}
-
-/** Consults the tracker before writing, because usually all samples are kept and blanking is enough. */
-function blankOrWrite(walker: Walker, data: Uint8Array, { replicaLabel, series }: RewriteOptions): Rewritten {
-  const { samples, dropped } = gather(walker, series, false);
-  const blanked = samples > 0 && dropped.length === 0 ? blankReplica(walker, data) : undefined;
-  if (blanked === undefined) {
-    const restarted = walker.restart(data.length, { clusterLabel: null, replicaLabel });
-    return dropped.length === 0
-      ? rewriteBatched(restarted, data, { replicaLabel })
-      : rewritePerSample(restarted, data, new SampleIndexFilter(false, dropped));
-  }
-  return {
-    ok: true,
-    body: data,
-    changed: blanked.to > blanked.from,
-    blanked,
-    keptSeries: walker.field('series'),
-    keptSamples: samples,
-    droppedSamples: 0,
-    minTimestampMs: walker.oldestMs,
-    maxTimestampMs: walker.newestMs,
-  };
 }
 
 /** Consults the tracker one sample at a time. */
@@ -211,7 +184,7 @@ interface Gathered {
  * Walks a whole request and passes its samples to the tracker in batches. With `writes`, it also rewrites each series
  * as if nothing were dropped, and the caller must remove dropped samples afterwards.
  */
-function gather(walker: Walker, tracker: SeriesTracker | undefined, writes: boolean): Gathered {
+export function gather(walker: Walker, tracker: SeriesTracker | undefined, writes: boolean): Gathered {
   const dropped: number[] = [];
   let samples = 0;
   const drop = (index: number): void => {
@@ -229,28 +202,4 @@ function gather(walker: Walker, tracker: SeriesTracker | undefined, writes: bool
 function listOf(walker: Walker, length: number): SampleList {
   const { words, doubles } = walker.instance;
   return { words, doubles, from: walker.field('listAt') / 16, length };
-}
-
-/** Field 15 (length-delimited) is not in the protocol, so readers skip it. */
-const UNKNOWN_FIELD = 0x7a;
-const NO_REPLICA = -1;
-
-/**
- * Empties the symbol that holds the replica label's value, once a 2.0 request has been fully walked. The old text
- * becomes an unknown field, which preserves symbol numbers and the request's length.
- *
- * @returns the changed bytes (empty without a replica label), or `undefined` if blanking is impossible
- */
-function blankReplica(walker: Walker, data: Uint8Array): ByteSpan | undefined {
-  const symbol = walker.field('replicaValue');
-  if (symbol === NO_REPLICA) return { from: 0, to: 0 };
-  if (symbol < 0) return undefined;
-  const textFrom = walker.symbolFrom(symbol);
-  const length = walker.symbolTo(symbol) - textFrom;
-  const from = textFrom - 1;
-  if (length === 0 || data[from] !== length || data[from - 1] !== V2.request.symbol) return undefined;
-  // One byte is too short for an unknown field, so the zero length is padded to two bytes instead.
-  const bytes = length === 1 ? [0x80, 0] : [0, UNKNOWN_FIELD, length - 2];
-  data.set(bytes, from);
-  return { from, to: from + bytes.length };
 }

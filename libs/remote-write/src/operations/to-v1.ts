@@ -1,6 +1,6 @@
 import type { Failure } from '../problem.ts';
 import { varintLength, writeVarint } from '../protobuf/varint.ts';
-import { compress, decompress } from '../snappy/snappy.ts';
+import { recompress } from '../snappy/snappy.ts';
 import { withInstance } from '../wire/instance-pool.ts';
 import { WalkError } from '../wire/walk-error.ts';
 import { WasmInstance } from '../wire/wasm-instance.ts';
@@ -86,12 +86,6 @@ function readResult(instance: WasmInstance, address: number, wants: WantsMetadat
     droppedHistograms: field('customBuckets'),
     droppedStartTimestamps: field('startTimestamps'),
   };
-}
-
-function recompress(block: Uint8Array): Uint8Array {
-  const inflated = decompress(block, MAX_BYTES);
-  if (!inflated.ok) throw new WalkError(inflated.problem.code, inflated.problem.message);
-  return compress(inflated.data);
 }
 
 function wantedFamilies({ bytes, words }: WasmInstance, described: Int32Array, wants: WantsMetadata): Family[] {

@@ -71,6 +71,11 @@ export function compress(data: Uint8Array): Uint8Array {
   return compressSync(data, IN_HEAP);
 }
 
+/** Compresses a valid block anew, because it was written without a thorough search for repeats. */
+export function recompress(block: Uint8Array): Uint8Array {
+  return compress(uncompressSync(block, IN_HEAP) as Uint8Array);
+}
+
 function corrupt(cause: string): Failure {
   return failure('corrupt-snappy', `cannot decode snappy: ${cause}`);
 }

@@ -66,6 +66,7 @@ export const REQUEST_FIELD = {
   listAt: 20,
   replicaValue: 21,
   suspectSeries: 22,
+  recodedLength: 23,
 } as const;
 
 const encoder = new TextEncoder();

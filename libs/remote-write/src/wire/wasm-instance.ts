@@ -35,6 +35,10 @@ export interface WalkExports {
   rewriteNext(dropped: number): number;
   /** Lists the next batch of items, optionally rewriting their series. Returns 0 at the end. */
   gather(writes: number): number;
+  /** Makes a {@link gather} that does not write also compress a 1.0 request without its replica label, if it can. */
+  beginRecode(): number;
+  /** Returns the end of the block's elements, or 0 if there is no block. */
+  finishRecode(): number;
   finishRewrite(): number;
   beginSum(): void;
   sum(): number;
@@ -54,6 +58,8 @@ export const DATA = 4 * MIB;
 const MAX_INFLATED = 8 * MIB;
 /** Address at which `snappy.wat` notes block elements. */
 const NOTES = DATA - 4096;
+/** The decoder's table lies between the compressed block and the notes. */
+const MAX_BLOCK = NOTES - 2048;
 /** Zero padding after the request. It must match `memory.as`. */
 const SLACK = 64;
 /** This list space suffices for all but unusual requests. The OS only commits pages that are touched. */
@@ -97,7 +103,7 @@ export class WasmInstance {
 
   /** Checks that a block and its declared output fit in the default memory. */
   static fits(block: Uint8Array, length: number): boolean {
-    return block.length <= NOTES && length <= MAX_INFLATED;
+    return block.length <= MAX_BLOCK && length <= MAX_INFLATED;
   }
 
   /**

@@ -2,45 +2,21 @@ import { describe, expect, it } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 import fc from 'fast-check';
 
-import {
-  compress,
-  decode,
-  decompress,
-  inflate,
-  observe,
-  patchBlock,
-  rewrite,
-  type Rewritten,
-  toV1,
-} from '../../src/index.ts';
+import { compress, decode, decompress, inflate, observe, rewrite, toV1 } from '../../src/index.ts';
+import { patchBlock } from '../../src/snappy/patch-block.ts';
 import { bytesOf, type Pair, request, type RequestModel } from '../arbitraries.ts';
-import { expectOk, readBack } from '../oracle.ts';
+import { expectOk, readBack, rewrittenBlock } from '../oracle.ts';
 
 const REPLICA = '__replica__';
 const MAX_BYTES = 2 ** 20;
 
-interface Reworked {
-  readonly rewritten: Rewritten;
-  readonly body: Uint8Array;
-  readonly block: Uint8Array;
+/** Returns the body and counts of a 2.0 request as dedup writes it. */
+function blank(bytes: Uint8Array, series = new SeriesTable()): ReturnType<typeof rewrittenBlock> {
+  return rewrittenBlock('v2', bytes, { replicaLabel: REPLICA, series });
 }
 
-/** Rewrites a block the way dedup does. */
-function rework(block: Uint8Array, mayBlank: boolean, series = new SeriesTable()): Reworked {
-  const { value } = expectOk(
-    inflate(block, MAX_BYTES, (data) => {
-      const rewritten = expectOk(rewrite('v2', data, { replicaLabel: REPLICA, series, mayBlank }));
-      const { body, blanked } = rewritten;
-      return { rewritten, body: body.slice(), block: blanked ? patchBlock(block, body, blanked) : compress(body) };
-    }),
-  );
-  return value;
-}
-
-const countsOf = ({ rewritten }: Reworked): unknown => {
-  const { keptSeries, keptSamples, droppedSamples, minTimestampMs, maxTimestampMs } = rewritten;
-  return { keptSeries, keptSamples, droppedSamples, minTimestampMs, maxTimestampMs };
-};
+const hasBlank = (body: Uint8Array): boolean =>
+  readBack('v2', body).series.some(({ labels }) => labels.some(([name]) => name === REPLICA));
 
 const hasValue = ([, value]: Pair): boolean => value !== '';
 
@@ -94,13 +70,12 @@ describe('blanking the replica label', () => {
         const models = scraped ? generated.map(asScraped) : generated;
         const [some, others] = [new SeriesTable(), new SeriesTable()];
         for (const model of models) {
-          const block = compress(bytesOf('v2', model));
-          const quick = rework(block, true, some);
-          const plain = rework(block, false, others);
-          if (quick.rewritten.blanked !== undefined) blanked++;
+          const bytes = bytesOf('v2', model);
+          const quick = blank(bytes, some);
+          const plain = expectOk(rewrite('v2', bytes, { replicaLabel: REPLICA, series: others }));
+          if (hasBlank(quick.body)) blanked++;
           expect(withoutEmpty(readBack('v2', quick.body))).toEqual(withoutEmpty(readBack('v2', plain.body)));
-          expect(expectOk(decompress(quick.block, MAX_BYTES)).data).toEqual(Buffer.from(quick.body));
-          expect(countsOf(quick)).toEqual(countsOf(plain));
+          expect(plain).toMatchObject(quick.counts);
           expect(fingerprints(quick.body, null)).toEqual(fingerprints(plain.body, null));
           expect(toV1(quick.body)).toEqual(expectOk(toV1(plain.body)));
           expect(decode('v2', quick.body)).toEqual(decode('v2', plain.body));
@@ -119,10 +94,8 @@ describe('blanking the replica label', () => {
     exemplars: [],
     metadata: undefined,
   });
-  const isBlanked = (...series: RequestModel['series']): boolean => {
-    const { rewritten } = rework(compress(bytesOf('v2', { series, families: [] })), true);
-    return rewritten.blanked !== undefined;
-  };
+  const isBlanked = (...series: RequestModel['series']): boolean =>
+    hasBlank(blank(bytesOf('v2', { series, families: [] })).body);
 
   it.each(['a', 'ab', 'prometheus-k8s-0', 'x'.repeat(127)])('preserves the request length: %s', (value) => {
     const bytes = bytesOf('v2', {
@@ -134,9 +107,8 @@ describe('blanking the replica label', () => {
       ],
       families: [],
     });
-    const { rewritten, body } = rework(compress(bytes), true);
-    expect(rewritten).toMatchObject({ changed: true, keptSeries: 1, keptSamples: 1, droppedSamples: 0 });
-    expect(rewritten.blanked).toBeDefined();
+    const { counts, body } = blank(bytes);
+    expect(counts).toMatchObject({ keptSamples: 1, droppedSamples: 0 });
     expect(body).toHaveLength(bytes.length);
     expect(readBack('v2', body).series[0]?.labels).toEqual([
       ['__name__', 'm'],

@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { type Protocol, removeBlanked, rewrite, strip, toV2 } from '../../src/index.ts';
+import { type Protocol, removeBlanked, strip, toV2 } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel, seriesNamed } from '../arbitraries.ts';
 import { integer, message, request as requestOf, text } from '../bytes.ts';
 import { io } from '../generated/remote-write-v2.js';
-import { asCarried, expectOk, inflated, readBack, timesOf, withoutEmptyLabels } from '../oracle.ts';
+import { asCarried, expectOk, inflated, readBack, rewrittenBlock, timesOf, withoutEmptyLabels } from '../oracle.ts';
 import { emptyStores } from '../stores.ts';
 
 const UNDESCRIBED = { type: 0, help: '', unit: '' };
@@ -66,7 +66,7 @@ describe('removing a blanked label', () => {
   function expectRemoved(series: readonly SeriesModel[], place: number): void {
     const sent = series.map((one) => ({ ...one, labels: one.labels.toSpliced(place, 0, ['ha_replica', 'replica-1']) }));
     const data = bytesOf('v2', { series: sent, families: [] });
-    const { body } = expectOk(rewrite('v2', data, { replicaLabel: 'ha_replica', mayBlank: true }));
+    const { body } = rewrittenBlock('v2', data, { replicaLabel: 'ha_replica' });
     const { block } = expectOk(removeBlanked(body));
     expect(typeof block === 'string' ? block : readBack('v2', inflated(block)).series).toEqual(series);
   }

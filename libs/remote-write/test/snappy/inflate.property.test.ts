@@ -7,8 +7,8 @@ import { bytesOf, protocol, request } from '../arbitraries.ts';
 
 const MIB = 1 << 20;
 const LIMIT = 32 * MIB;
-/** Size of the largest block that fits below the element notes. */
-const MOST = 4 * MIB - 4096;
+/** Size of the largest block that fits below the decoder's table and notes. */
+const MOST = 4 * MIB - 6144;
 
 const copied = (data: Uint8Array): Buffer => Buffer.from(data);
 
@@ -152,7 +152,7 @@ describe('the WebAssembly decoder', () => {
 
   it('accepts blocks up to its capacity and reports larger ones', () => {
     const noise = Buffer.alloc(MOST - 1024, Buffer.from(Array.from({ length: 997 }, (_, i) => (i * i) & 0xff)));
-    const literal = Buffer.concat([Buffer.from([0x80, 0xd8, 0xff, 0x01, 0xf8, 0xff, 0xeb, 0x3f]), noise]);
+    const literal = Buffer.concat([Buffer.from([0x80, 0xc8, 0xff, 0x01, 0xf8, 0xff, 0xe3, 0x3f]), noise]);
     expect(WasmInstance.fits(literal, noise.length)).toBe(true);
     expect(inflated(literal, noise.length)?.equals(noise)).toBe(true);
     expect(WasmInstance.fits(new Uint8Array(MOST), 8 * MIB)).toBe(true);

@@ -6,7 +6,7 @@ import { fixed64, integer, message, request, text, varint } from '../bytes.ts';
 
 // Only a scan with limits has the fast path. The parser alone, and the exact validation, are its oracles.
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
-const LIMITS = { maxLabels: 9, maxNameBytes: 130, maxValueBytes: 300 };
+const LIMITS = { maxLabels: 10, maxNameBytes: 130, maxValueBytes: 300 };
 const NOW = 1_800_000_000_000;
 
 type Label = readonly [name: string, value: string];
@@ -22,6 +22,7 @@ const USUAL: readonly Label[] = [
   ['__replica__', 'prometheus-0'],
   ['cluster', 'eu'],
   ['cluster_id', '7'],
+  ['cluster_ip', '7'],
   ['id', '/kubepods'.repeat(20)],
   ['le', '0.5'],
   ['pod', 'checkout-'.repeat(9)],

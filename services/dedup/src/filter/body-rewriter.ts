@@ -2,11 +2,10 @@ import type { BodyProtocol } from '@tandem/records';
 import {
   compress,
   inflate,
-  patchBlock,
   type Problem,
   type Protocol,
-  rewrite,
-  type Rewritten,
+  rewriteBlock,
+  type RewrittenBlock,
   scan,
   type SeriesTracker,
   splitBySize,
@@ -78,20 +77,20 @@ export class BodyRewriter {
 
   #rewrite({ protocol, value, replicaLabel, series, onlyKept = false }: BodyRewrite): RewrittenBody | Unreadable {
     const wire: Protocol = protocol === '1.0' ? 'v1' : 'v2';
-    // The decompressed bytes are only valid inside the callback. Compressing the result copies it.
-    const inflated = inflate(value, this.#limits.maxDecodedBytes, (data) => {
-      const rewritten = rewrite(wire, data, { replicaLabel, series, onlyKept, mayBlank: !onlyKept });
-      return rewritten.ok ? this.#deflate(wire, rewritten, value) : { ...rewritten, tainted: true };
-    });
-    return inflated.ok ? inflated.value : { ...inflated, tainted: false };
+    const inflated = inflate(value, this.#limits.maxDecodedBytes, (data) =>
+      rewriteBlock(wire, value, data, { replicaLabel, series, onlyKept }),
+    );
+    if (!inflated.ok) return { ...inflated, tainted: false };
+    return inflated.value.ok ? this.#toParts(wire, inflated.value) : { ...inflated.value, tainted: true };
   }
 
-  #deflate(wire: Protocol, rewritten: Rewritten, value: Uint8Array): RewrittenBody | Unreadable {
-    if (rewritten.body.length === 0) return toResult(rewritten, []);
-    const deflated = deflate(rewritten, value);
-    if (deflated.length <= this.#limits.maxRecordBytes) return toResult(rewritten, [wholePart(rewritten, deflated)]);
+  #toParts(wire: Protocol, rewritten: RewrittenBlock): RewrittenBody | Unreadable {
+    const { block } = rewritten;
+    if (block === undefined) return toResult(rewritten, []);
+    if (block.length <= this.#limits.maxRecordBytes) return toResult(rewritten, [wholePart(rewritten, block)]);
     const parts: Part[] = [];
-    const problem = this.#split(wire, rewritten.body, deflated.length / rewritten.body.length, parts);
+    const split = inflate(block, Infinity, (body) => this.#split(wire, body, block.length / body.length, parts));
+    const problem = split.ok ? split.value : split.problem;
     return problem === undefined ? toResult(rewritten, parts) : { ok: false, problem, tainted: true };
   }
 
@@ -112,12 +111,6 @@ export class BodyRewriter {
   }
 }
 
-/** Compresses a rewritten body, reusing the original snappy block if little or nothing changed. */
-function deflate({ body, changed, blanked }: Rewritten, value: Uint8Array): Uint8Array {
-  if (!changed) return value;
-  return blanked === undefined ? compress(body) : patchBlock(value, body, blanked);
-}
-
 /** No series has these labels. A part is scanned only for its sample counts and timestamps. */
 const NO_LABELS = { clusterLabel: '\u0000', replicaLabel: '\u0000' };
 
@@ -129,12 +122,12 @@ function appendPart(protocol: Protocol, body: Uint8Array, value: Uint8Array, int
   return undefined;
 }
 
-function wholePart(rewritten: Rewritten, value: Uint8Array): Part {
+function wholePart(rewritten: RewrittenBlock, value: Uint8Array): Part {
   const { keptSamples, minTimestampMs, maxTimestampMs } = rewritten;
   return { value, samples: keptSamples, minTimestampMs, maxTimestampMs };
 }
 
-function toResult(rewritten: Rewritten, parts: readonly Part[]): RewrittenBody {
+function toResult(rewritten: RewrittenBlock, parts: readonly Part[]): RewrittenBody {
   const { keptSamples, droppedSamples, maxTimestampMs } = rewritten;
   return { ok: true, parts, keptSamples, droppedSamples, maxTimestampMs };
 }

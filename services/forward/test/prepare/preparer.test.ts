@@ -2,7 +2,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 import { encodeDedupedHeaders } from '@tandem/records';
-import { compress, decompress, type Protocol, rewrite } from '@tandem/remote-write';
+import { compress, decompress, inflate, type Protocol, rewriteBlock } from '@tandem/remote-write';
 import protobuf from 'protobufjs';
 
 import { FamilyCache } from '../../src/prepare/family-cache.ts';
@@ -23,10 +23,11 @@ type Input = Parameters<Preparer['prepare']>[0];
 
 /** Builds a record as dedup would write it. */
 function recordOf(protocol: Protocol, request: object, samples: number, tenant = 'team'): Input {
-  const rewritten = rewrite(protocol, MESSAGES[protocol].encode(request).finish(), {
-    replicaLabel: '__replica__',
-    mayBlank: true,
-  });
+  const block = compress(MESSAGES[protocol].encode(request).finish());
+  const inflated = inflate(block, Infinity, (data) =>
+    rewriteBlock(protocol, block, data, { replicaLabel: '__replica__' }),
+  );
+  const rewritten = inflated.ok ? inflated.value : inflated;
   if (!rewritten.ok) throw new Error(rewritten.problem.message);
   const headers = encodeDedupedHeaders({
     tenant,
@@ -37,7 +38,7 @@ function recordOf(protocol: Protocol, request: object, samples: number, tenant =
     sourcePartition: 0,
     sourceOffset: 0,
   });
-  return { headers, value: compress(rewritten.body), timestampMs: 0 };
+  return { headers, value: rewritten.block ?? compress(new Uint8Array()), timestampMs: 0 };
 }
 
 /** Returns the decoded requests, their number of samples, and the drop counts that are not zero. */

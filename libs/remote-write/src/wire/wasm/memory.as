@@ -11,14 +11,23 @@ export const MAX_NAME: i32 = 0x4000;
 /** A copy of the previous 2.0 series' references, used to skip identical labels. */
 export const PREVIOUS_LABELS: u32 = 0x20000;
 
-/** The sort keys of the first 16,384 symbols, as 32-bit integers. Only a scan uses them. */
-export const SORT_KEYS: u32 = 0x30000;
-
 /** The cache of 1.0 labels, 96 KiB. */
 export const LABEL_CACHE: u32 = 0x40000;
 
-/** The checkpoints of `prefix.as`, 64 KiB. A skimmed series has under 16 KiB, and a 1.0 label at least 7 bytes. */
-export const CHECKPOINTS: u32 = 0x60000;
+/** The two lists of `previous.as`, 64 KiB each. A series there has under 16 KiB, and a label at least 6 bytes. */
+export const LABEL_LISTS: u32 = 0x60000;
+
+/** The labels that a fast path has seen in the request, 32 KiB. */
+export const KNOWN_LABELS: u32 = 0x80000;
+
+/** The table of `words.as`, 16 KiB. */
+export const KNOWN_WORDS: u32 = 0x88000;
+
+/** `recode.as` writes its snappy block here. */
+export const RECODED: u32 = 0x100000;
+
+/** Holds a few bytes that are written to a block but are not in the request. */
+export const SCRATCH: u32 = 0x200;
 
 /** Zero padding after the request terminates any varint or double that starts inside it. */
 export const SLACK: u32 = 64;
@@ -132,9 +141,12 @@ export function sameBytes(a: u32, b: u32, length: u32): bool {
 /** Returns the length of the common prefix, up to `most`. */
 @inline
 export function sameLength(a: u32, b: u32, most: u32): u32 {
-  for (let i: u32 = 0; i < most; i += 16) {
-    const same = i8x16.bitmask(i8x16.eq(v128.load(a + i), v128.load(b + i)));
-    if (same != 0xffff) return min<u32>(most, i + ctz<u32>(~same));
-  }
-  return most;
+  let i: u32 = 0;
+  let differs: u32;
+  do {
+    const low = i8x16.bitmask(i8x16.eq(v128.load(a + i), v128.load(b + i)));
+    differs = ~(low | (i8x16.bitmask(i8x16.eq(v128.load(a + i, 16), v128.load(b + i, 16))) << 16));
+    i += 32;
+  } while ((differs | <u32>(i >= most)) == 0);
+  return min<u32>(most, i - 32 + ctz<u32>(differs));
 }

@@ -1,7 +1,11 @@
 // This is the entry point of the remote-write parser, which `walker.ts` calls.
+import * as block from './block';
 import * as cursor from './cursor';
 import { CHECK_SERIES, DATA, FLOAT, ITEM, LISTED, offset, REQUEST, sameBytes, SLACK, TIMES, UP } from './memory';
 import * as capacity from './capacity';
+import * as glean from './glean';
+import * as packed from './packed';
+import * as recode from './recode';
 import * as pairs from './pairs';
 import * as rewriter from './rewriter';
 import * as series from './series';
@@ -73,6 +77,7 @@ export function begin(protocol: i32, length: i32, flags: i32, clusterLength: i32
   isV2 = protocol == 2;
   stop = DATA + length;
   position = NOTHING;
+  isRecoding = false;
   text.setNames(clusterLength, replicaLength);
   for (let i: u32 = 0; i < SLACK; i += 16) v128.store(stop + i, i64x2.splat(0));
   if (copyAt != 0) memory.copy(copyAt, DATA, length);
@@ -126,6 +131,12 @@ export function gather(writes: i32): i32 {
   const enough = listAt + BATCH_SIZE * LISTED;
   let list = listAt;
   while (list < enough) {
+    if (isV2 && !writes) {
+      const from = list;
+      list = glean.run(list, enough, stop);
+      seriesCount += (list - from) / LISTED;
+    } else if (isRecoding && recode.isComplete) list = recode.run(list, enough, stop);
+    if (list >= enough) break;
     const found = step();
     if (found == NOTHING) break;
     if (found == ON_SERIES) {
@@ -136,7 +147,7 @@ export function gather(writes: i32): i32 {
     } else metadata++;
   }
   noteTimes(list);
-  store<i32>(REQUEST, seriesCount, 36);
+  store<i32>(REQUEST, seriesCount + (isRecoding ? recode.seriesCount : 0), 36);
   store<i32>(REQUEST, isV2 && !bare ? pairs.ownReplicaValue() : -2, 84);
   return <i32>((list - listAt) / LISTED);
 }
@@ -150,6 +161,19 @@ function noteTimes(to: u32): void {
   store<i32>(REQUEST, metadata, 52);
   store<f64>(TIMES, oldest);
   store<f64>(TIMES, newest, 8);
+}
+
+let isRecoding: bool = false;
+
+export function beginRecode(): bool {
+  return (isRecoding = recode.begin(stop));
+}
+
+export function finishRecode(): u32 {
+  if (!recode.isComplete) return 0;
+  block.flush();
+  store<i32>(REQUEST, block.position, 92);
+  return block.at;
 }
 
 /** Finishes a rewrite and returns the new length. */
@@ -180,6 +204,7 @@ export function beginSum(): void {
   seriesCount = samples = histograms = exemplars = metadata = mixed = suspectSeries = 0;
   bare = false;
   skim.reset();
+  if (isV2) packed.reset();
   oldest = Infinity;
   newest = -Infinity;
 }

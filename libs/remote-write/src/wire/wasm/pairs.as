@@ -272,6 +272,11 @@ export function add(name: u32, value: u32, nameFrom: u32, nameTo: u32, from: u32
   if (role != NONE) note(role, value, nameFrom, nameTo, from, to);
 }
 
+/** Returns a label's hash, with the high word first in memory. */
+export function hashOf(name: u32, value: u32): u64 {
+  return load<u64>(find(name, value), 8);
+}
+
 /** Validates a label without using the table and returns its role. */
 @inline
 function check(name: u32, value: u32): i32 {

@@ -72,6 +72,16 @@ function readSeries(from: u32, to: u32): void {
   if (walkFlags & CHECK_SERIES) checkSeries();
 }
 
+/** Reads the fields after a series' leading labels. Returns false if there are more labels among them. */
+export function readContent(seriesFrom: u32, from: u32, to: u32): bool {
+  series.reset(seriesFrom, seriesFrom, to);
+  labels = labelsAt;
+  cursor.moveTo(series.readPlainSamples(from, to));
+  while (cursor.at < to) readField(to);
+  cursor.finish(to);
+  return labels == labelsAt;
+}
+
 function checkSeries(): void {
   const isNamed = series.metricTo != series.metricFrom;
   if (hasSuspectLabel || plain.areSuspect || !isNamed || !validate.isCount((labels - labelsAt) / LABEL)) series.markSuspect();

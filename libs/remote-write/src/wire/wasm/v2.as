@@ -232,7 +232,12 @@ function checkExemplar(to: u32): void {
   if (count & 1) fail(ODD_EXEMPLAR, offset(to));
 }
 
-export function checkMetadata(to: u32): void {
+export function checkMetadataAt(from: u32, to: u32): void {
+  cursor.moveTo(from);
+  checkMetadata(to);
+}
+
+function checkMetadata(to: u32): void {
   const from = cursor.at;
   // Most metadata has only a type.
   if (to - from == 2 && (load<u16>(from) & 0x80ff) == METADATA_TYPE) {

@@ -1,0 +1,94 @@
+import type { Failure } from '../problem.ts';
+import { V2 } from '../protobuf/tags.ts';
+import { varintLength, writeVarint } from '../protobuf/varint.ts';
+import type { Protocol } from '../protocol.ts';
+import { SampleIndexFilter } from '../series-tracker.ts';
+import { patchBlock } from '../snappy/patch-block.ts';
+import { compress, recompress } from '../snappy/snappy.ts';
+import { type Walker, walkOver } from '../wire/walker.ts';
+import { gather, type RewriteOptions, rewriteWith, type Rewritten, walkOptionsOf } from './rewrite.ts';
+
+export interface RewrittenBlock extends Omit<Rewritten, 'body' | 'changed' | 'keptSeries'> {
+  /** A snappy block, or `undefined` if nothing is left. It is the input itself if nothing changed. */
+  readonly block: Uint8Array | undefined;
+}
+
+/** A recoded block may be this much larger than its input. Beyond that, a real compressor is worth its time. */
+const MAX_GROWTH = 1.25;
+/** This must match `memory.as`. */
+const RECODED = 0x100000;
+
+/**
+ * Works like `rewrite`, from snappy block to snappy block. A request that loses only its replica label needs no
+ * compressor: 1.0 is compressed during the walk, and 2.0 has the label's value emptied in the block, which is equivalent
+ * to removing the label.
+ *
+ * @param data the bytes that `inflate` lent for `block`; they may be overwritten
+ */
+export function rewriteBlock(
+  protocol: Protocol,
+  block: Uint8Array,
+  data: Uint8Array,
+  options: RewriteOptions,
+): RewrittenBlock | Failure {
+  const { replicaLabel, series, onlyKept = false } = options;
+  const isBatched = series === undefined || series.advanceAll !== undefined;
+  return walkOver(protocol, data, walkOptionsOf(options), (walker): RewrittenBlock => {
+    const hasShortcut =
+      isBatched && !onlyKept && replicaLabel !== null && (protocol === 'v2' || walker.walk.beginRecode() !== 0);
+    if (!hasShortcut) return compressed(rewriteWith(walker, data, options), block);
+    const { samples, dropped } = gather(walker, series, false);
+    const isWhole = samples > 0 && dropped.length === 0;
+    const result = isWhole ? (protocol === 'v1' ? recoded(walker, block) : blanked(walker, block, data)) : undefined;
+    if (result !== undefined) {
+      const { oldestMs: minTimestampMs, newestMs: maxTimestampMs } = walker;
+      return { ok: true, block: result, keptSamples: samples, droppedSamples: 0, minTimestampMs, maxTimestampMs };
+    }
+    // The tracker has seen the samples, so the second walk repeats its decisions.
+    const again =
+      dropped.length === 0 ? { replicaLabel } : { replicaLabel, series: new SampleIndexFilter(false, dropped) };
+    return compressed(
+      rewriteWith(walker.restart(data.length, { clusterLabel: null, replicaLabel }), data, again),
+      block,
+    );
+  });
+}
+
+function compressed(rewritten: Rewritten, input: Uint8Array): RewrittenBlock {
+  const { body, changed, keptSamples, droppedSamples, minTimestampMs, maxTimestampMs } = rewritten;
+  const block = body.length === 0 ? undefined : changed ? compress(body) : input;
+  return { ok: true, block, keptSamples, droppedSamples, minTimestampMs, maxTimestampMs };
+}
+
+/** Returns the block that the walk over a 1.0 request wrote, unless it gave up. */
+function recoded(walker: Walker, input: Uint8Array): Uint8Array | undefined {
+  const end = walker.walk.finishRecode();
+  if (end === 0) return undefined;
+  const length = walker.field('recodedLength');
+  const block = Buffer.allocUnsafeSlow(varintLength(length) + end - RECODED);
+  block.set(walker.instance.bytes.subarray(RECODED, end), writeVarint(block, 0, length));
+  return block.length > input.length * MAX_GROWTH ? recompress(block) : block;
+}
+
+/** Field 15 (length-delimited) is not in the protocol, so readers skip it. */
+const UNKNOWN_FIELD = 0x7a;
+const NO_REPLICA = -1;
+
+/**
+ * Empties the symbol that holds the replica label's value, once a 2.0 request has been fully walked. The old text
+ * becomes an unknown field, which preserves symbol numbers and the request's length. Returns `undefined` if that is
+ * impossible.
+ */
+function blanked(walker: Walker, block: Uint8Array, data: Uint8Array): Uint8Array | undefined {
+  const symbol = walker.field('replicaValue');
+  if (symbol === NO_REPLICA) return block;
+  if (symbol < 0) return undefined;
+  const textFrom = walker.symbolFrom(symbol);
+  const length = walker.symbolTo(symbol) - textFrom;
+  const from = textFrom - 1;
+  if (length === 0 || data[from] !== length || data[from - 1] !== V2.request.symbol) return undefined;
+  // One byte is too short for an unknown field, so the zero length is padded to two bytes instead.
+  const bytes = length === 1 ? [0x80, 0] : [0, UNKNOWN_FIELD, length - 2];
+  data.set(bytes, from);
+  return patchBlock(block, data, { from, to: from + bytes.length });
+}

@@ -1,0 +1,26 @@
+// The fast path of dedup's walk over 2.0. It lists the samples of series that have packed references, one float sample
+// and perhaps metadata. It stops before any other series, which the parser then reads.
+import * as cursor from './cursor';
+import { LISTED } from './memory';
+import * as packed from './packed';
+import * as usual from './usual';
+
+const REQUEST_SERIES: u32 = 0x2a;
+
+/** Appends a sample for each series to the tracker's batch, until it reaches `enough`. Returns the batch's end. */
+export function run(list: u32, enough: u32, stop: u32): u32 {
+  let at = cursor.at;
+  let listed = list;
+  for (; listed < enough && at < stop && load<u8>(at) == REQUEST_SERIES; listed += LISTED) {
+    const to = usual.endOf(at, stop);
+    const labelsTo = packed.read(usual.contentOf(at), to);
+    if (labelsTo == 0) break;
+    const sampleTo = usual.sampleEnd(labelsTo, to);
+    if (sampleTo == 0 || (sampleTo != to && !packed.isMetadata(sampleTo, to))) break;
+    store<u64>(listed, i64x2.extract_lane(packed.totals, 1));
+    store<f64>(listed, usual.timeMs, 8);
+    at = to;
+  }
+  cursor.moveTo(at);
+  return listed;
+}

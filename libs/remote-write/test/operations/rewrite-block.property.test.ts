@@ -1,0 +1,198 @@
+import { createHash } from 'node:crypto';
+
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+
+import {
+  compress,
+  decode,
+  inflate,
+  type Protocol,
+  rewrite,
+  rewriteBlock,
+  type SeriesTracker,
+} from '../../src/index.ts';
+import { bytesOf, damaged, type Pair, type SeriesModel } from '../arbitraries.ts';
+import { integer, message, request, text } from '../bytes.ts';
+import { expectOk, inflated } from '../oracle.ts';
+
+// A tracker without `advanceAll` keeps `rewrite` off the fast paths, which makes it their oracle.
+const REPLICA = '__replica__';
+const NOW = 1_800_000_000_000;
+
+const USUAL: readonly Pair[] = [
+  ['__name__', 'http_requests_total'],
+  [REPLICA, 'prometheus-0'],
+  ['cluster', 'eu'],
+  ['id', '/kubepods'.repeat(20)],
+  ['le', '0.5'],
+  ['pod', 'checkout-7d9f8b6c5-x2k9p'],
+  ['pod_ip', '10.0.0.1'],
+];
+const NAMES = [...USUAL.map(([name]) => name), '', 'a', 'zone', 'é', 'z'.repeat(128)];
+const VALUES = ['', '1', '0.25', 'prometheus-1', 'http_requests_seconds', 'cart-7d9f8b6c5-x2k9p', 'ab'.repeat(300)];
+
+const sample = fc.record({
+  value: fc.constantFrom(0, 1, 1, 1, 257, Math.PI),
+  timestamp: fc.oneof({ weight: 6, arbitrary: fc.constant(NOW) }, fc.constantFrom(NOW + 1, 5)),
+  startTimestamp: fc.constantFrom(0, 0, NOW - 9),
+});
+const HISTOGRAM = { countInt: 1, sum: 1, schema: 0, positiveSpans: [], positiveDeltas: [], startTimestamp: 0 };
+
+const rarely = <T>(usual: fc.Arbitrary<T>, ...others: T[]): fc.Arbitrary<T> =>
+  fc.oneof({ weight: 15, arbitrary: usual }, fc.constantFrom(...others));
+
+/** Replaces, inserts or removes labels. A new label without a name of its own takes that of the one in its place. */
+const edit = fc.record({
+  at: fc.nat(USUAL.length),
+  removed: rarely(fc.constant(1), 0, 2),
+  added: rarely(fc.constant(1), 0, 2).chain((length) =>
+    fc.array(fc.tuple(rarely<string | undefined>(fc.constant(undefined), ...NAMES), fc.constantFrom(...VALUES)), {
+      minLength: length,
+      maxLength: length,
+    }),
+  ),
+});
+
+const step = fc.record({
+  edits: fc.array(edit, { maxLength: 3 }),
+  samples: fc.tuple(rarely(fc.constant(1), 0, 2), sample).map(([length, one]) => Array.from({ length }, () => one)),
+  histograms: rarely<SeriesModel['histograms']>(fc.constant([]), [{ ...HISTOGRAM, timestamp: NOW + 2 }]),
+  exemplars: rarely<SeriesModel['exemplars']>(fc.constant([]), [{ labels: [['t', '1']], value: 1, timestamp: NOW }]),
+  metadata: fc.constantFrom(
+    undefined,
+    { type: 1, help: '', unit: '' },
+    { type: 2, help: 'Help', unit: 'prometheus-0' },
+  ),
+});
+
+/** Each series is an edit of the one before it, as in a scrape. Mostly, the replica label is spared. */
+const scrape = fc
+  .tuple(fc.array(step, { minLength: 1, maxLength: 25, size: 'max' }), rarely(fc.constant(true), false))
+  .map(([steps, isReplicaSpared]): SeriesModel[] => {
+    let labels = USUAL;
+    return steps.map(({ edits, ...rest }) => {
+      for (const { at, removed, added } of edits) {
+        const pairs = added.map(([name, value]): Pair => [name ?? labels[at]?.[0] ?? 'z', value]);
+        const touched = [...labels.slice(at, at + removed), ...pairs];
+        if (!isReplicaSpared || touched.every(([name]) => name !== REPLICA))
+          labels = labels.toSpliced(at, removed, ...pairs);
+      }
+      return { labels, ...rest };
+    });
+  });
+
+/** Notes every sample and drops the one with the given number. */
+function tracker(seen: string[], isBatched: boolean, dropped: number): SeriesTracker {
+  const advance = (high: number, low: number, timeMs: number): boolean =>
+    seen.push(`${high} ${low} ${timeMs}`) !== dropped;
+  if (!isBatched) return { advance };
+  return {
+    advance,
+    advanceAll: ({ words, doubles, from, length }, drop) => {
+      for (let i = from; i < from + length; i++)
+        if (!advance(words[i * 4] ?? 0, words[i * 4 + 1] ?? 0, doubles[i * 2 + 1] ?? 0)) drop(i - from);
+    },
+  };
+}
+
+/** Returns whether a fast path wrote the block. */
+function expectAgreement(protocol: Protocol, bytes: Uint8Array, dropped = 0): boolean {
+  const [quickSeen, plainSeen]: [string[], string[]] = [[], []];
+  const input = compress(bytes);
+  const { value: quick } = expectOk(
+    inflate(input, Infinity, (data) =>
+      rewriteBlock(protocol, input, data, { replicaLabel: REPLICA, series: tracker(quickSeen, true, dropped) }),
+    ),
+  );
+  const plain = rewrite(protocol, bytes.slice(), { replicaLabel: REPLICA, series: tracker(plainSeen, false, dropped) });
+  expect(quick.ok || quick.problem).toEqual(plain.ok || plain.problem);
+  if (!quick.ok || !plain.ok) return false;
+  const { block, ...counts } = quick;
+  const body = block === undefined ? new Uint8Array() : inflated(block);
+  const contentOf = (data: Uint8Array): string =>
+    protocol === 'v1' ? Buffer.from(data).toString('hex') : JSON.stringify(decode(protocol, data));
+  // Blanking can hide a replica name that is not UTF-8.
+  const isComparable = protocol === 'v1' || decode(protocol, plain.body).ok;
+  expect(isComparable && contentOf(body)).toBe(isComparable && contentOf(plain.body));
+  expect(quickSeen.join()).toBe(plainSeen.join());
+  expect(plain).toMatchObject(counts);
+  return block !== undefined && Buffer.compare(block, compress(plain.body)) !== 0;
+}
+
+function longScrape(labelsOf: (index: number) => readonly Pair[], length: number): SeriesModel[] {
+  return Array.from({ length }, (_, i) => ({
+    labels: labelsOf(i),
+    samples: [{ value: i % 5 === 0 ? 0 : Math.sqrt(i), timestamp: NOW + Math.floor(i / 700), startTimestamp: 0 }],
+    histograms: [],
+    exemplars: [],
+    metadata: undefined,
+  }));
+}
+
+describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
+  const bodyOf = (series: readonly SeriesModel[]): Uint8Array => bytesOf(protocol, { series, families: [] });
+
+  it('gives the fingerprints and the request that the parser gives', () => {
+    let fast = 0;
+    fc.assert(
+      fc.property(scrape, rarely(fc.constant(0), 1, 7), (series, dropped) => {
+        if (expectAgreement(protocol, bodyOf(series), dropped)) fast++;
+      }),
+      { numRuns: 400 },
+    );
+    expect(fast).toBeGreaterThan(40);
+  });
+
+  it('agrees with the parser whichever byte is damaged or missing', () => {
+    const body = bodyOf(longScrape((i) => USUAL.with(3, ['id', `/${'k'.repeat(i === 1 ? 130 : i)}`]), 3));
+    for (const [at, byte] of body.entries()) {
+      expectAgreement(protocol, body.subarray(0, at));
+      for (const other of [0, byte - 1, byte + 1, byte ^ 0x80]) expectAgreement(protocol, body.with(at, other));
+    }
+  });
+
+  it.each<[string, (index: number) => readonly Pair[]]>([
+    ['the same labels', () => USUAL],
+    ['labels that return after more than 64 KiB', (i) => USUAL.with(5, ['pod', `checkout-${(i * 7919) % 997}-x2k9p`])],
+    ['40 labels', (i) => [...USUAL, ...Array.from({ length: 33 }, (_, n): Pair => [`z${n}`, `${n === 9 ? i : n}`])]],
+  ])('keeps to the fast path over several batches of series with %s', (_, labelsOf) => {
+    const body = bodyOf(longScrape(labelsOf, 2100));
+    expect(expectAgreement(protocol, body)).toBe(true);
+    expectAgreement(protocol, body, 1500);
+  });
+
+  it('takes series that are too long for the fast path', () => {
+    expectAgreement(protocol, bodyOf(longScrape((i) => USUAL.with(3, ['id', 'k'.repeat(16_150 + i * 10)]), 30)));
+  });
+});
+
+describe('rewriting a block', () => {
+  it('agrees with the parser on damaged requests of any layout', () => {
+    fc.assert(
+      fc.property(damaged, fc.nat(3), ([protocol, bytes], dropped) => void expectAgreement(protocol, bytes, dropped)),
+      { numRuns: 500 },
+    );
+  });
+
+  it('keeps a 1.0 label with an explicitly empty value out of the fingerprint', () => {
+    const labels = USUAL.with(4, ['le', '']).map(([name, value]) => message(1, text(1, name), text(2, value)));
+    const series = message(1, ...labels, message(2, integer(2, NOW)));
+    expect(expectAgreement('v1', request(series, series))).toBe(true);
+  });
+
+  it('leaves the rest of a 1.0 request to the parser once the block has 2 MiB', () => {
+    const noise = (i: number): string => createHash('shake256', { outputLength: 6000 }).update(`${i}`).digest('base64');
+    const series = longScrape((i) => USUAL.with(3, ['id', noise(i)]), 300);
+    expect(expectAgreement('v1', bytesOf('v1', { series, families: [] }))).toBe(false);
+  });
+
+  it('uses a real compressor for 1.0 series with many samples', () => {
+    const samples = Array.from({ length: 200 }, (_, i) => ({ value: 1, timestamp: NOW + i * i, startTimestamp: 0 }));
+    const series = longScrape((i) => USUAL.with(4, ['le', `${i}`]), 20).map((one, i) => ({
+      ...one,
+      samples: samples.slice(i, 150 + 2 * i),
+    }));
+    expect(expectAgreement('v1', bytesOf('v1', { series, families: [] }))).toBe(false);
+  });
+});
