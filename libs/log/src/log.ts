@@ -8,8 +8,8 @@ export interface RecordAppender {
    * the promise resolves.
    *
    * Within a partition, records keep their order both within and across calls. The driver batches concurrent calls.
-   * After a rejection, any of the records may still be in the log, so retrying gives at-least-once delivery. Keys and
-   * values must not be modified until the promise settles.
+   * After a rejection, any of the records may still be in the log, so retrying gives at-least-once delivery. The
+   * records and their bytes must never be modified, because readers in this process may receive the same objects.
    *
    * @throws {LogError} `unavailable`, `full`, `too-large`, `unknown-topic`, `closed`
    */
@@ -78,8 +78,7 @@ export interface Claim {
   readonly signal: AbortSignal;
   /**
    * Commits the group's offset and the outputs in one transaction. Nothing is committed if the claim was lost. A claim
-   * allows one commit at a time, and a failed commit ends it. Keys and values must not be modified until the promise
-   * settles.
+   * allows one commit at a time, and a failed commit ends it. As with an append, the outputs must never be modified.
    *
    * @param next the offset of the first unprocessed record
    * @throws {LogError} `fenced` (another member holds the partition), `unavailable`, `full`, `too-large`, `closed`

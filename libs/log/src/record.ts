@@ -12,7 +12,7 @@ export interface OutgoingRecord {
   readonly headers?: RecordHeaders;
 }
 
-/** A record read from the log. Its byte arrays are never reused, so the reader may keep them. */
+/** A record read from the log. The reader may keep it, but must not modify it, because others may share its bytes. */
 export interface LogRecord {
   readonly offset: number;
   /** Log append time in Unix milliseconds: the log's own clock, never the sender's. */

@@ -33,6 +33,8 @@ export interface EmbeddedLogOptions {
   readonly maxBytes?: number;
   /** Appends fail with `unavailable` once this many bytes are queued. Default 64 MiB. */
   readonly maxWaitingBytes?: number;
+  /** After a commit with concurrent writers, the next one waits at most this long for as many. Default 4. */
+  readonly gatherMs?: number;
   /** The heartbeat interval of a client that has joined a group. Default 1000. */
   readonly heartbeatMs?: number;
   /** A client is evicted from its groups after this long without a heartbeat. Default 4000. */
@@ -56,6 +58,7 @@ export async function openEmbeddedLog(options: EmbeddedLogOptions): Promise<Log>
     now: options.now ?? Date.now,
     logger: options.logger ?? NO_LOGGER,
     maxWaitingBytes: options.maxWaitingBytes ?? 64 * MIB,
+    gatherMs: options.gatherMs ?? 4,
     housekeepingMs: options.housekeepingMs ?? 10_000,
     tombstoneMs: options.tombstoneMs ?? 86_400_000,
   });

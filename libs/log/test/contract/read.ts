@@ -1,4 +1,4 @@
-import type { RecordBatch } from '../../src/record.ts';
+import type { LogRecord, RecordBatch } from '../../src/record.ts';
 import {
   expect,
   expectLogError,
@@ -76,6 +76,28 @@ const tails: LogCases = {
     expect(seen).toEqual(Array.from({ length: 10 }, (_, i) => `${i}`));
     end.abort();
     await expect(tail).resolves.toBeUndefined();
+  },
+
+  'gives a reader that has caught up the same records as one that comes later': async ({ fixture }) => {
+    const log = await fixture.open();
+    const topic = await fixture.topic(log, { partitions: 1 });
+    const large = Uint8Array.from({ length: 600_000 }, (_, i) => i % 251);
+    const values = [large.slice(0, 5000), large.subarray(7, 9000), new Uint8Array(0), null];
+    const headers = [{ replica: 'a' }, { 'ключ ☃': 'значение ☃' }, { half: '\ud83d' }, {}];
+    const batches = log.read({ topic, partition: 0, from: 0, maxBatchBytes: 6000 })[Symbol.asyncIterator]();
+    const tailed: LogRecord[] = [];
+    const tail = async (count: number): Promise<void> => {
+      while (tailed.length < count) {
+        const next = await batches.next();
+        if (next.done === true) throw new Error('the read ended');
+        tailed.push(...next.value.records);
+      }
+    };
+    await Promise.all([tail(1), log.append([record(topic, 0, 'first', 'key')])]);
+    const more = values.map((value, i) => ({ topic, partition: 0, key: null, value, headers: headers[i] ?? {} }));
+    await Promise.all([tail(1 + more.length), log.append(more)]);
+    await batches.return?.();
+    expect(tailed).toEqual(await readAll(log, topic, 0));
   },
 
   'ends without an error when the signal aborts before or during the read': async ({ fixture }) => {

@@ -157,13 +157,13 @@ function claimKey({ group, topic, partition }: GroupPartition): Buffer {
 }
 
 function readClaim(tables: Tables, source: GroupPartition): ClaimRow {
-  const stored = tables.claims.get(claimKey(source));
+  const stored = tables.claims.getBinaryFast(claimKey(source));
   if (stored === undefined) return { fence: 0, position: undefined, owner: '' };
   const position = stored.readDoubleLE(POSITION_AT);
   return {
     fence: stored.readDoubleLE(0),
     position: Number.isNaN(position) ? undefined : position,
-    owner: stored.toString('utf8', OWNER_AT),
+    owner: stored.toString('utf8', OWNER_AT, stored.length),
   };
 }
 

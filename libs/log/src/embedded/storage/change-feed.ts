@@ -106,8 +106,9 @@ export class ChangeFeed {
   }
 
   #checkForChanges(): void {
-    if (this.#waiters.size === 0) return;
+    // A caller that is about to wait must not check its condition on an older snapshot.
     this.#tables.root.resetReadTxn();
+    if (this.#waiters.size === 0) return;
     const changes = countChanges(this.#tables);
     if (changes === this.#seen) return;
     this.#seen = changes;

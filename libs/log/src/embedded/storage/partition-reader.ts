@@ -3,24 +3,35 @@ import type { ReadRequest } from '../../log.ts';
 import { endOfRead } from '../../read.ts';
 import type { LogRecord, RecordBatch } from '../../record.ts';
 import { type ChangeFeed, partitionChange } from './change-feed.ts';
+import { type Handover, Inbox } from './handover.ts';
 import { decodeRecord, recordTimeMs } from './record-codec.ts';
-import { decodeState, idKey, offsetOfKey, type PartitionState, recordKey, type Tables } from './tables.ts';
+import { offsetOfKey, type PartitionState, readState, recordKey, type Tables } from './tables.ts';
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
+
+interface BatchRange {
+  readonly from: number;
+  /** The exclusive end of the batch. */
+  readonly limit: number;
+  /** The end of the partition. */
+  readonly end: number;
+}
 
 export class PartitionReader {
   readonly #tables: Tables;
   readonly #changes: ChangeFeed;
+  readonly #handover: Handover;
 
-  constructor(tables: Tables, changes: ChangeFeed) {
+  constructor(tables: Tables, changes: ChangeFeed, handover: Handover) {
     this.#tables = tables;
     this.#changes = changes;
+    this.#handover = handover;
   }
 
   /** Returns the current state, including commits by other processes. */
   state(id: number): PartitionState {
     this.#tables.root.resetReadTxn();
-    return decodeState(this.#tables.partitions.get(idKey(id)));
+    return readState(this.#tables, id);
   }
 
   /** Returns the first offset at or after a time. Binary search works because append times never decrease. */
@@ -39,33 +50,51 @@ export class PartitionReader {
 
   /** Yields batches until the read reaches `until` or the signal aborts. */
   async *read(id: number, request: ReadRequest, signal: AbortSignal): AsyncGenerator<RecordBatch, void, void> {
+    const inbox = new Inbox(id);
     let until = request.until ?? Infinity;
     let next = request.from;
     let lostFrom: number | undefined;
-    while (next < until && !signal.aborted) {
-      const { start, end } = this.state(id);
-      until = endOfRead(request, end);
-      const from = Math.max(next, start);
-      if (from >= Math.min(end, until)) {
-        if (from >= until) return;
-        await this.#changes.wait(partitionChange(id), () => this.#endOffset(id) > from, signal);
-        continue;
+    this.#tables.root.resetReadTxn();
+    try {
+      while (next < until && !signal.aborted) {
+        // The change feed keeps the snapshot fresh enough for a read that only ends on abort.
+        const { start, end } = until === Infinity ? readState(this.#tables, id) : this.state(id);
+        until = endOfRead(request, end);
+        const from = Math.max(next, start);
+        if (from >= Math.min(end, until)) {
+          if (from >= until) return;
+          await this.#waitFor(from, inbox, signal);
+          continue;
+        }
+        const batch = this.#readBatch(inbox, request, { from, limit: Math.min(end, until), end });
+        if (start > next) lostFrom ??= next;
+        next = batch.nextOffset;
+        inbox.advance(next);
+        if (batch.records.length > 0) {
+          yield lostFrom === undefined ? batch : { ...batch, lostFrom };
+          lostFrom = undefined;
+        }
+        // Either way the event loop gets a turn, so that a large backlog does not starve other work.
+        if (until === Infinity && this.#endOffset(id) <= next) await this.#waitFor(next, inbox, signal);
+        else await new Promise(setImmediate);
       }
-      const batch = this.#readBatch(id, { ...request, until }, from, end);
-      if (start > next) lostFrom ??= next;
-      next = batch.nextOffset;
-      if (batch.records.length > 0) {
-        yield lostFrom === undefined ? batch : { ...batch, lostFrom };
-        lostFrom = undefined;
-      }
-      // Yield to the event loop so that a large backlog does not starve other work.
-      await new Promise(setImmediate);
+    } finally {
+      this.#handover.unsubscribe(inbox);
     }
   }
 
-  #readBatch(id: number, request: ReadRequest, from: number, end: number): RecordBatch {
-    const { topic, partition, until = Infinity, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
-    const limit = Math.min(end, until);
+  /** Waits until the partition has a record at an offset. */
+  #waitFor(offset: number, inbox: Inbox, signal: AbortSignal): Promise<void> {
+    this.#handover.subscribe(inbox);
+    return this.#changes.wait(partitionChange(inbox.id), () => this.#endOffset(inbox.id) > offset, signal);
+  }
+
+  #readBatch(inbox: Inbox, request: ReadRequest, { from, limit, end }: BatchRange): RecordBatch {
+    const { topic, partition, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
+    const { id } = inbox;
+    inbox.advance(from);
+    const handed = inbox.peek(from, limit, maxBatchBytes);
+    if (handed.length > 0) return { topic, partition, records: handed, nextOffset: from + handed.length, end };
     const records: LogRecord[] = [];
     let bytes = 0;
     let nextOffset = limit;
@@ -83,7 +112,7 @@ export class PartitionReader {
   }
 
   #endOffset(id: number): number {
-    return decodeState(this.#tables.partitions.get(idKey(id))).end;
+    return readState(this.#tables, id).end;
   }
 
   #firstRecord(id: number, from: number, end: number): { offset: number; timeMs: number } | undefined {

@@ -1,3 +1,5 @@
+import { isAscii } from 'node:buffer';
+
 import { HeaderAssembler } from '../../header-assembler.ts';
 import { LogError } from '../../log-error.ts';
 import type { LogRecord, OutgoingRecord, RecordHeaders } from '../../record.ts';
@@ -18,10 +20,11 @@ const HEAD_BYTES = 1 + TIME_BYTES;
 export function encodeHead({ key, value, headers = {} }: Omit<OutgoingRecord, 'topic' | 'partition'>): Buffer {
   head.reset((key === null ? 0 : HAS_KEY) | (value === null ? 0 : HAS_VALUE), HEAD_BYTES);
   const names = Object.keys(headers);
+  const values = Object.values(headers);
   head.varint(names.length);
-  for (const name of names) {
-    head.text(name);
-    head.text(headers[name] ?? '');
+  for (let i = 0; i < names.length; i++) {
+    head.text(names[i] ?? '');
+    head.text(values[i] ?? '');
   }
   if (key !== null) head.bytes(key);
   return head.copy();
@@ -66,6 +69,11 @@ export function decodeRecord(stored: Buffer, offset: number): LogRecord {
   const key = (flags & HAS_KEY) === 0 ? null : Buffer.from(cursor.bytes());
   const value = (flags & HAS_VALUE) === 0 ? null : cursor.rest();
   return { offset, timestampMs: recordTimeMs(stored), key, value, headers };
+}
+
+/** Returns the headers that were encoded into a head, as a reader decodes them. UTF-8 has no lone surrogates. */
+export function headersOf(encodedHead: Buffer, written: RecordHeaders = {}): RecordHeaders {
+  return isAscii(encodedHead) ? written : decodeHeaders(new Cursor(encodedHead, HEAD_BYTES));
 }
 
 const assembler = new HeaderAssembler();

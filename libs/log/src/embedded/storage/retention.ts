@@ -2,7 +2,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { messageOf } from '../../log-error.ts';
 import { recordTimeMs } from './record-codec.ts';
-import { decodeState, idKey, offsetOfKey, parseTombstoneKey, recordKey, type Tables, tombstoneKey } from './tables.ts';
+import { parseTombstoneKey, readState, recordKey, type Tables, tombstoneKey } from './tables.ts';
 import type { StoredTopic, TopicCatalogue } from './topic-catalogue.ts';
 import type { WriteQueue } from './write-queue.ts';
 import type { WriteTransaction } from './write-transaction.ts';
@@ -72,10 +72,10 @@ export class Retention {
   /** Checks for records to trim without opening a write transaction. */
   #needsTrim(topic: StoredTopic, id: number): boolean {
     if (topic.policy === 'compact') return false;
-    const state = decodeState(this.#options.tables.partitions.get(idKey(id)));
+    const state = readState(this.#options.tables, id);
     if (state.start === state.end) return false;
     if (state.bytes > (topic.retentionBytes ?? Infinity)) return true;
-    const oldest = this.#options.tables.records.get(recordKey(id, state.start));
+    const oldest = this.#options.tables.records.getBinaryFast(recordKey(id, state.start));
     return oldest === undefined || recordTimeMs(oldest) < this.#cutoffMs(topic);
   }
 
@@ -87,23 +87,20 @@ export class Retention {
   #trimStep(topic: StoredTopic, id: number, transaction: WriteTransaction): boolean {
     const state = transaction.state(id);
     const cutoffMs = this.#cutoffMs(topic);
-    const expired: Buffer[] = [];
-    let next = state.end;
     let bytes = 0;
-    const range = { start: recordKey(id, state.start), end: recordKey(id, state.end), limit: STEP_RECORDS + 1 };
-    for (const { key, value } of transaction.tables.records.getRange(range)) {
-      const isOver = state.bytes - bytes > (topic.retentionBytes ?? Infinity);
-      const isRetained = !isOver && recordTimeMs(value) >= cutoffMs;
-      if (isRetained || expired.length === STEP_RECORDS || bytes > STEP_BYTES) {
-        next = offsetOfKey(key);
-        break;
+    for (let count = 0; count < STEP_RECORDS && bytes <= STEP_BYTES; count++) {
+      if (state.start === state.end) return false;
+      // Only compaction leaves gaps, and it does not apply to this topic.
+      const stored = transaction.tables.records.getBinaryFast(recordKey(id, state.start));
+      if (stored !== undefined) {
+        const isOver = state.bytes > (topic.retentionBytes ?? Infinity);
+        if (!isOver && recordTimeMs(stored) >= cutoffMs) return false;
+        bytes += stored.length;
+        transaction.removeSized(id, state.start, stored.length);
       }
-      bytes += value.length;
-      expired.push(key);
+      state.start += 1;
     }
-    for (const key of expired) transaction.remove(id, offsetOfKey(key));
-    state.start = next;
-    return expired.length === STEP_RECORDS || bytes > STEP_BYTES;
+    return true;
   }
 
   /** Removes a batch of expired tombstones and their index entries. Returns whether more may remain. */

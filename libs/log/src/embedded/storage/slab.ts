@@ -34,3 +34,10 @@ export class Slab {
     return this.#buffer.subarray(from, this.#at);
   }
 }
+
+/** Returns the same bytes, or a copy if keeping them would pin more memory than a value that was read into a slab. */
+export function shareOrCopy(bytes: Uint8Array): Buffer {
+  const { buffer, byteOffset, length } = bytes;
+  if (length <= SMALL_BYTES || buffer.byteLength > Math.max(SLAB_BYTES, 2 * length)) return Buffer.from(bytes);
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(buffer, byteOffset, length);
+}

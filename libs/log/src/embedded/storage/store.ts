@@ -6,6 +6,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { LogError, messageOf } from '../../log-error.ts';
 import { ChangeFeed, groupChange, partitionChange } from './change-feed.ts';
+import { Handover } from './handover.ts';
 import { PartitionReader } from './partition-reader.ts';
 import { Retention } from './retention.ts';
 import { openTables, type Tables } from './tables.ts';
@@ -18,6 +19,7 @@ interface StoreOptions {
   readonly now: () => number;
   readonly logger: Logger;
   readonly maxWaitingBytes: number;
+  readonly gatherMs: number;
   readonly housekeepingMs: number;
   readonly tombstoneMs: number;
 }
@@ -39,6 +41,7 @@ export class Store {
   readonly path: string;
   readonly #turnstile: ProcessLock;
   readonly #retention: Retention;
+  readonly #handover = new Handover();
   #refCount = 1;
   #closing: Promise<void> | undefined;
 
@@ -49,13 +52,14 @@ export class Store {
     this.#turnstile = turnstile;
     this.topics = new TopicCatalogue(this.tables);
     this.changes = new ChangeFeed(options.path, tables, options.logger);
-    this.reader = new PartitionReader(this.tables, this.changes);
+    this.reader = new PartitionReader(this.tables, this.changes, this.#handover);
     this.queue = new WriteQueue({
       tables,
       turnstile,
       path: options.path,
       now: options.now,
       maxWaitingBytes: options.maxWaitingBytes,
+      gatherMs: options.gatherMs,
       onCommit: (transaction) => this.#onCommit(transaction),
     });
     this.#retention = new Retention({ ...options, tables: this.tables, topics: this.topics, queue: this.queue });
@@ -113,8 +117,9 @@ export class Store {
     Store.#open.delete(this.path);
   }
 
-  #onCommit({ changes, appended, groups }: WriteTransaction): void {
+  #onCommit({ changes, appended, records, groups }: WriteTransaction): void {
     if (changes === undefined) return;
+    this.#handover.deliver(records);
     this.changes.committed(changes, [...[...appended].map(partitionChange), ...[...groups].map(groupChange)]);
   }
 }

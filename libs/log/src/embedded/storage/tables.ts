@@ -13,6 +13,7 @@ const FORMAT_KEY = Buffer.from('format');
 const MAP_BYTES = 2 ** 40;
 const MAX_READERS = 512;
 
+/** `getBinaryFast` allocates nothing, and its result is valid only until the next read from any table. */
 export type Table = lmdb.Database<Buffer, Buffer>;
 
 /** The tables of a data directory, in one LMDB environment. */
@@ -57,6 +58,8 @@ export function openTables(path: string): Tables {
       overlappingSync: false,
       // We batch ourselves; lmdb-js's own batch leaves an unhandled rejection behind when a commit fails.
       eventTurnBatching: false,
+      // The writing thread then sleeps until a transaction's callback has run. Otherwise it polls.
+      strictAsyncOrder: true,
     });
     lockProcessId(lmdb, root);
     const tables = openDatabases(root);
@@ -195,8 +198,9 @@ export function encodeState(state: PartitionState): Buffer {
   return into;
 }
 
-/** A missing row decodes as an empty partition. */
-export function decodeState(stored: Buffer | undefined): PartitionState {
+/** A missing row reads as an empty partition. */
+export function readState({ partitions }: Tables, id: number): PartitionState {
+  const stored = partitions.getBinaryFast(idKey(id));
   if (stored === undefined) return { start: 0, end: 0, bytes: 0, lastMs: 0 };
   return {
     start: stored.readDoubleLE(0),

@@ -23,6 +23,8 @@ interface WriteQueueOptions {
   readonly path: string;
   readonly now: () => number;
   readonly maxWaitingBytes: number;
+  /** How long after a commit the next one may wait for as many jobs as were in flight then. */
+  readonly gatherMs: number;
   readonly onCommit: (transaction: WriteTransaction) => void;
 }
 
@@ -42,6 +44,9 @@ export class WriteQueue {
   #waiting: QueuedJob[] = [];
   #waitingBytes = 0;
   #running: Promise<void> | undefined;
+  /** The number of jobs that were in flight when the last commit ended, and that time on the monotonic clock. */
+  #expected = { jobs: 0, sinceMs: 0 };
+  #onGathered: (() => void) | undefined;
 
   constructor(options: WriteQueueOptions) {
     this.#options = options;
@@ -75,6 +80,7 @@ export class WriteQueue {
           else resolve(outcome.value as T);
         },
       });
+      if (this.#isGathered()) this.#onGathered?.();
       this.#running ??= this.#drain();
     });
   }
@@ -87,8 +93,29 @@ export class WriteQueue {
   async #drain(): Promise<void> {
     // Jobs queued in the same event loop turn share the first transaction.
     await Promise.resolve();
-    while (this.#waiting.length > 0) await this.#commitGroup();
+    while (this.#waiting.length > 0) {
+      if (!this.#isGathered()) await this.#gather();
+      await this.#commitGroup();
+    }
     this.#running = undefined;
+  }
+
+  #isGathered(): boolean {
+    const isLarge = this.#waitingBytes >= Math.min(GROUP_BYTES, this.#options.maxWaitingBytes / 2);
+    return isLarge || this.#waiting.length >= this.#expected.jobs;
+  }
+
+  /** A commit costs more CPU time than its jobs, so writers that were concurrent wait briefly for each other. */
+  async #gather(): Promise<void> {
+    const remainingMs = this.#expected.sinceMs + this.#options.gatherMs - performance.now();
+    if (remainingMs < 1) return;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      this.#onGathered = resolve;
+      timer = setTimeout(resolve, remainingMs);
+    });
+    this.#onGathered = undefined;
+    clearTimeout(timer);
   }
 
   async #commitGroup(): Promise<void> {
@@ -105,6 +132,7 @@ export class WriteQueue {
       });
     try {
       const result = await turnstile.shared(commit);
+      this.#expected = { jobs: group.length + this.#waiting.length, sinceMs: performance.now() };
       tables.root.resetReadTxn();
       onCommit(result.transaction);
       for (const [i, outcome] of result.outcomes.entries()) group[i]?.settle(outcome);

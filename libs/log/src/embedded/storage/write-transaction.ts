@@ -3,10 +3,10 @@ import type { OutgoingRecord, Position } from '../../record.ts';
 import { encodeHead, RecordEncoder } from './record-codec.ts';
 import {
   compactionKey,
-  decodeState,
   encodeState,
   idKey,
   type PartitionState,
+  readState,
   recordKey,
   type Tables,
   tombstoneKey,
@@ -22,15 +22,14 @@ const NUMBER_BYTES = 8;
  * a reader that sees it also sees the changes. LMDB's own transaction id becomes visible too early for that.
  */
 export function countChanges({ meta }: Tables): number {
-  return meta.get(CHANGES)?.readDoubleLE(0) ?? 0;
+  return meta.getBinaryFast(CHANGES)?.readDoubleLE(0) ?? 0;
 }
 
 /** One encoder is enough, because LMDB has copied the record when `putSync` returns. */
 const encoder = new RecordEncoder();
 
 interface PreparedRecord {
-  readonly topic: string;
-  readonly partition: number;
+  readonly source: OutgoingRecord;
   /** Id of the partition. */
   readonly id: number;
   /** The encoded bytes before the value, without the append time. */
@@ -40,7 +39,14 @@ interface PreparedRecord {
   /** The stored size. */
   readonly bytes: number;
   /** The record's key, if the topic is compacted. */
-  readonly compactBy?: Uint8Array;
+  readonly compactBy: Uint8Array | null;
+}
+
+export interface AppendedRecord {
+  readonly prepared: PreparedRecord;
+  readonly offset: number;
+  /** The append time, Unix ms. */
+  readonly timeMs: number;
 }
 
 /**
@@ -51,6 +57,8 @@ export class WriteTransaction {
   readonly tables: Tables;
   /** Ids of the partitions that were appended to. */
   readonly appended = new Set<number>();
+  /** The appended records that compaction will never remove. */
+  readonly records: AppendedRecord[] = [];
   /** Names of the groups that changed. */
   readonly groups = new Set<string>();
   /** The new value of {@link countChanges}, or `undefined` if this transaction did not increment it. */
@@ -68,14 +76,14 @@ export class WriteTransaction {
   state(id: number): PartitionState {
     const cached = this.#states.get(id);
     if (cached !== undefined) return cached;
-    const state = decodeState(this.tables.partitions.get(idKey(id)));
+    const state = readState(this.tables, id);
     this.#states.set(id, state);
     return state;
   }
 
   /** Bytes of all stored records. */
   get totalBytes(): number {
-    this.#totalBytes ??= this.tables.meta.get(TOTAL_BYTES)?.readDoubleLE(0) ?? 0;
+    this.#totalBytes ??= this.tables.meta.getBinaryFast(TOTAL_BYTES)?.readDoubleLE(0) ?? 0;
     return this.#totalBytes;
   }
 
@@ -88,19 +96,22 @@ export class WriteTransaction {
     state.end = offset + 1;
     state.lastMs = timeMs;
     this.#addBytes(state, record.bytes);
-    if (record.compactBy !== undefined) this.#compact(record, record.compactBy, offset, timeMs);
+    if (record.compactBy === null) this.records.push({ prepared: record, offset, timeMs });
+    else this.#compact(record, record.compactBy, offset, timeMs);
     this.appended.add(record.id);
-    return { topic: record.topic, partition: record.partition, offset };
+    return { topic: record.source.topic, partition: record.source.partition, offset };
   }
 
-  /** Removes a record and returns whether it existed. */
-  remove(id: number, offset: number): boolean {
-    const key = recordKey(id, offset);
-    const stored = this.tables.records.get(key);
-    if (stored === undefined) return false;
-    this.tables.records.removeSync(key);
-    this.#addBytes(this.state(id), -stored.length);
-    return true;
+  /** Removes a record, if it exists. */
+  remove(id: number, offset: number): void {
+    const bytes = this.tables.records.getBinaryFast(recordKey(id, offset))?.length;
+    if (bytes !== undefined) this.removeSized(id, offset, bytes);
+  }
+
+  /** Removes an existing record whose stored size the caller has read. */
+  removeSized(id: number, offset: number, bytes: number): void {
+    this.tables.records.removeSync(recordKey(id, offset));
+    this.#addBytes(this.state(id), -bytes);
   }
 
   /** Writes the partition states back, and increments the change counter if waiters need waking. */
@@ -166,8 +177,7 @@ function prepareOne(topics: TopicCatalogue, record: OutgoingRecord): PreparedRec
     const limit = `the topic's limit is ${maxRecordBytes}`;
     throw new LogError('too-large', `cannot append ${bytes} bytes to topic "${topic}": ${limit}`);
   }
-  const compactBy = policy === 'compact' && key !== null ? { compactBy: key } : {};
-  return { topic, partition, id, head, value, bytes, ...compactBy };
+  return { source: record, id, head, value, bytes, compactBy: policy === 'compact' ? key : null };
 }
 
 /** @throws {LogError} `full` if the records would take the log over `maxBytes` */
