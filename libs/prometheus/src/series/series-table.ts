@@ -124,6 +124,8 @@ export class SeriesTable {
       if (this.#misses > PREFETCH_THRESHOLD) this.#prefetch(samples, block, stop);
       this.#misses = 0;
       for (let i = block; i < stop; i++) {
+        if (this.#misses <= 1) i = this.#advancePredicted(samples, i, stop);
+        if (i === stop) break;
         const at = (from + i) * 4;
         const order = this.classify(words[at] ?? 0, words[at + 1] ?? 0, doubles[(from + i) * 2 + 1] ?? 0);
         if (order !== 'newer') onOther(i, order);
@@ -210,6 +212,32 @@ export class SeriesTable {
 
   clear(): void {
     this.#rebuild(0, Infinity);
+  }
+
+  /**
+   * Records samples for as long as each is newer, in the predicted row and in that row's epoch. Nearly all are, and
+   * this loop keeps the table's fields in registers. Returns the index of the first other sample, or `stop`.
+   */
+  #advancePredicted({ words, doubles, from }: SampleList, start: number, stop: number): number {
+    const rows = this.#words;
+    const times = this.#times;
+    const epoch = this.#epoch;
+    const end = Math.min(stop, start + this.#size - this.#next);
+    let row = this.#next;
+    let i = start;
+    for (; i < end; i++, row++) {
+      const at = row * WORDS;
+      if (rows[at] !== words[(from + i) * 4] || rows[at + 1] !== words[(from + i) * 4 + 1]) break;
+      const timestampMs = doubles[(from + i) * 2 + 1] ?? 0;
+      const distanceMs = timestampMs - (times[row * DOUBLES + 1] ?? 0);
+      if (!(distanceMs > 0 && distanceMs <= MAX_DISTANCE_MS) || (rows[at + EPOCH_WORD] ?? 0) >>> 1 !== epoch) break;
+      times[row * DOUBLES + 1] = timestampMs;
+      rows[at + 6] = rows[at + 5] ?? 0;
+      rows[at + 5] = rows[at + 4] ?? 0;
+      rows[at + 4] = distanceMs;
+    }
+    this.#next = row;
+    return i;
   }
 
   /** Touches the index slots and rows of a block to load them into the cache. */

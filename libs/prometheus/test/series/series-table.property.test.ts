@@ -54,6 +54,37 @@ describe('a series table', () => {
     );
   });
 
+  it('classifies scrapes that repeat their order like individual samples', () => {
+    const series = 150;
+    const stepMs = fc.constantFrom(15_000, 15_000, 15_000, 0, -15_000, -7000, 2 ** 32, 2 ** 32 - 1);
+    const odd = fc.array(fc.record({ at: fc.nat(series - 1), high: fc.nat(series), shiftMs: stepMs }), {
+      maxLength: 3,
+    });
+    const scrapes = fc.array(fc.record({ stepMs, epoch: fc.constantFrom(1, 1, 1, 2), odd }), { maxLength: 12 });
+    fc.assert(
+      fc.property(scrapes, (all) => {
+        const [single, batched] = [new SeriesTable({ capacity: 1 }), new SeriesTable({ capacity: 1 })];
+        const buffer = new ArrayBuffer((1 + series) * 16);
+        const list = { words: new Int32Array(buffer), doubles: new Float64Array(buffer), from: 1, length: series };
+        let nowMs = 0;
+        for (const scrape of all) {
+          nowMs += scrape.stepMs;
+          for (const table of [single, batched]) table.setEpoch(scrape.epoch);
+          const orders = Array.from({ length: series }, (_, i) => {
+            const { high = i, shiftMs = 0 } = scrape.odd.find(({ at }) => at === i) ?? {};
+            list.words.set([high >> 1, high & 1], (1 + i) * 4);
+            list.doubles[(1 + i) * 2 + 1] = nowMs + shiftMs;
+            return single.classify(high >> 1, high & 1, nowMs + shiftMs);
+          });
+          const reported = new Array<string>(series).fill('newer');
+          batched.classifyAll(list, (index, order) => (reported[index] = order));
+          expect(reported).toEqual(orders);
+          expect(batched.distances(series)).toEqual(single.distances(series));
+        }
+      }),
+    );
+  });
+
   it('classifies and records a batch like individual samples', () => {
     const samples = fc.array(fc.record({ high: half, low: half, timestampMs: fc.integer({ min: -20, max: 20 }) }), {
       maxLength: 300,
