@@ -4,6 +4,11 @@ export async function concurrently<T>(
   width: number,
   work: (item: T, index: number) => Promise<unknown>,
 ): Promise<void> {
+  // Nearly every round has one shard and no metadata.
+  if (items.length <= 1) {
+    for (const item of items) await work(item, 0);
+    return;
+  }
   const waiting = items.entries();
   const workers = Array.from({ length: Math.min(width, items.length) }, async () => {
     for (const [index, item] of waiting) await work(item, index);

@@ -91,15 +91,16 @@ export class RoundSender {
       observer.retry(attempt, failures);
     };
     const delivery = { sender: this.#sender, target, stopping, abandon, onRetry };
-    const options = { round, delivery, limits, observer, budget: this.#budget, mayBeRepeated, maxShards: max };
+    const options = { round, delivery, limits, observer, mayBeRepeated, maxShards: max };
     const shards = this.#shards.assign(pieces, limits.request);
     observer.setShards(shards.length);
+    const budget = this.#budget;
     const refused = this.#refused;
     refused.expire();
     const width = max / shards.length;
-    await concurrently(shards, max, (shard) => new ShardSender({ ...options, refused, width }).send(shard));
-    await sendWithheld(refused, { ...options, budget: this.#withheldBudget }, now);
-    await concurrently(metadata, max, (piece) => new ShardSender({ ...options, width: 1 }).send([piece]));
+    await concurrently(shards, max, (shard) => new ShardSender({ budget, refused, width, ...options }).send(shard));
+    await sendWithheld(refused, { budget: this.#withheldBudget, ...options }, now);
+    await concurrently(metadata, max, (piece) => new ShardSender({ budget, width: 1, ...options }).send([piece]));
     return round;
   }
 

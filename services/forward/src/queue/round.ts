@@ -34,7 +34,8 @@ export class Round {
     const prepared = this.#preparer.prepare(record, protocol);
     if (prepared.ok) {
       this.dropped.push(prepared.dropped);
-      return prepared.bodies.map((body) => ({ ...body, source }));
+      // V8 makes a new hidden class each time that a property is added after a leading spread.
+      return prepared.bodies.map((body) => ({ source, ...body }));
     }
     this.#unreadable.push({
       record,

@@ -20,6 +20,7 @@ export async function sendWithheld(
   now: () => number,
 ): Promise<void> {
   const { pieces, unconfirmed, confirmed } = refused.takeWithheld();
+  if (pieces.length + unconfirmed.length + confirmed.length === 0) return;
   const keys = [...unconfirmed, ...confirmed.splice(0, MAX_TURNS)];
   const indexes = new Map(keys.map((key, index) => [key, index]));
   const singles = keys.map((key) => ({ keys: [key], pieces: new Array<Piece>() }));
