@@ -15,5 +15,6 @@ export {
 export { failure, type Outcome, success } from './outcome.ts';
 export { readQuoted } from './quoted-text.ts';
 export { SampleSet } from './sample-set.ts';
-export { type SampleList, type SampleOrder, SeriesTable } from './series-table.ts';
+export { type SampleOrder, SeriesTable } from './series-table.ts';
 export { isStaleMarker, STALE_MARKER_HIGH, STALE_MARKER_LOW } from './stale-marker.ts';
+export type { SampleList } from './sample-list.ts';

@@ -1,3 +1,5 @@
+import type { SampleList } from './sample-list.ts';
+
 /**
  * Classifies a sample within its series. It is `newer` than all accepted samples, a `repeat` of one (or too old to
  * check), or else `out-of-order`.
@@ -389,17 +391,4 @@ function allocateRows(series: number): readonly [Int32Array, Float64Array] {
 /** Returns the first slot to probe, before masking to the index size. */
 function firstSlot(high: number, low: number): number {
   return low ^ (high >>> 7);
-}
-
-/**
- * A packed batch of samples. Each takes 16 bytes: the two signed halves of its series fingerprint, then its timestamp
- * as a double in Unix ms.
- */
-export interface SampleList {
-  /** Two views of the same buffer. */
-  readonly words: Int32Array;
-  readonly doubles: Float64Array;
-  /** The start and length of the batch, both counted in samples. */
-  readonly from: number;
-  readonly length: number;
 }
