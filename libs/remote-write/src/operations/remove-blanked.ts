@@ -18,7 +18,7 @@ export interface Unblanked {
   readonly block: Uint8Array | 'unchanged' | 'unusual';
 }
 
-/** Removes the label that `rewrite` blanked from a 2.0 request, because the protocol forbids empty label values. */
+/** Removes the label that `rewriteBlock` blanked from a 2.0 request, because the protocol forbids empty label values. */
 export function removeBlanked(data: Uint8Array): Unblanked | Failure {
   return withInstance('v2', data, ({ instance: { walk, bytes } }): Unblanked => {
     const target = DATA + data.length + MARGIN;

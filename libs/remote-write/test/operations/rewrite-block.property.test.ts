@@ -10,11 +10,12 @@ import {
   type Protocol,
   rewrite,
   rewriteBlock,
+  scan,
   type SeriesTracker,
 } from '../../src/index.ts';
 import { bytesOf, damaged, type Pair, type SeriesModel } from '../arbitraries.ts';
-import { integer, message, request, text } from '../bytes.ts';
-import { expectOk, inflated } from '../oracle.ts';
+import { integer, message, request, text, varint } from '../bytes.ts';
+import { expectOk, inflated, rewrittenBlock } from '../oracle.ts';
 
 // A tracker without `advanceAll` keeps `rewrite` off the fast paths, which makes it their oracle.
 const REPLICA = '__replica__';
@@ -130,6 +131,12 @@ function longScrape(labelsOf: (index: number) => readonly Pair[], length: number
   }));
 }
 
+/** Returns a 1.0 request whose series have 8,000 bytes of noise each. */
+function incompressible(length: number): Uint8Array {
+  const noise = (i: number): string => createHash('shake256', { outputLength: 6000 }).update(`${i}`).digest('base64');
+  return bytesOf('v1', { series: longScrape((i) => USUAL.with(3, ['id', noise(i)]), length), families: [] });
+}
+
 describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
   const bodyOf = (series: readonly SeriesModel[]): Uint8Array => bytesOf(protocol, { series, families: [] });
 
@@ -182,9 +189,33 @@ describe('rewriting a block', () => {
   });
 
   it('leaves the rest of a 1.0 request to the parser once the block has 2 MiB', () => {
-    const noise = (i: number): string => createHash('shake256', { outputLength: 6000 }).update(`${i}`).digest('base64');
-    const series = longScrape((i) => USUAL.with(3, ['id', noise(i)]), 300);
-    expect(expectAgreement('v1', bytesOf('v1', { series, families: [] }))).toBe(false);
+    expect(expectAgreement('v1', incompressible(300))).toBe(false);
+  });
+
+  it('keeps a 1.0 request intact that repeats one series for 28 MiB', () => {
+    const [head, one, tail] = [incompressible(255), incompressible(1), incompressible(3)];
+    const bodyOf = (...parts: [Uint8Array, Uint8Array, Uint8Array]): Buffer =>
+      Buffer.concat([parts[0], ...Array<Uint8Array>(3600).fill(parts[1]), parts[2]]);
+    const stripped = (part: Uint8Array): Uint8Array =>
+      expectOk(rewrite('v1', Uint8Array.from(part), { replicaLabel: REPLICA })).body;
+    const { body } = rewrittenBlock('v1', bodyOf(head, one, tail), { replicaLabel: REPLICA });
+    expect(bodyOf(stripped(head), stripped(one), stripped(tail)).equals(body)).toBe(true);
+  });
+
+  it('takes a 2.0 request that ingest accepts, although its long labels keep evicting each other', () => {
+    // With 210 symbols, the labels (5, 9) and (14, 208) share their slots in both `packed.as` and `pairs.as`.
+    const names = Array.from({ length: 208 }, (_, i) => `s${100 + i}`);
+    const texts = ['', '__name__', ...names].with(9, 'a'.repeat(90_000)).with(208, 'b'.repeat(90_000));
+    const symbols = texts.map((symbol) => text(4, symbol));
+    const seriesOf = (...references: number[]): number[] =>
+      message(5, message(1, ...[1, 2, ...references].map(varint)), message(2, integer(2, NOW)));
+    const fillers = Array.from({ length: 1900 }, (_, i) => seriesOf(10 + (i % 10), 10 + Math.floor(i / 10)));
+    const body = request(...symbols, ...fillers, ...Array<number[]>(2000).fill(seriesOf(5, 9, 14, 208)));
+    const limits = { maxLabels: 9, maxNameBytes: 99, maxValueBytes: 90_000 };
+    expect(scan('v2', body, { clusterLabel: 'cluster', replicaLabel: REPLICA }, limits)).toMatchObject({
+      summary: { suspectSeries: 0 },
+    });
+    expect(rewrittenBlock('v2', body, { replicaLabel: REPLICA }).counts.keptSamples).toBe(3900);
   });
 
   it('uses a real compressor for 1.0 series with many samples', () => {

@@ -1,12 +1,15 @@
-// Defines the memory layout. `wasm-instance.ts`, `walker.ts` and `series-state.ts` repeat some of these constants.
+// Defines the memory layout. `wasm-instance.ts`, `walker.ts`, `series-state.ts` and `rewrite-block.ts` repeat some of
+// these constants.
 
-/** `snappy.wat` writes the request here. The space below holds the compressed input and is free afterwards. */
+/**
+ * `snappy.wat` writes the request here, and keeps its table and notes in the 6 KiB before it. The space below those
+ * holds the compressed input and is free afterwards.
+ */
 export const DATA: u32 = 0x400000;
 
 /** Names of the HA labels, at most 16 KiB each. */
 export const CLUSTER_NAME: u32 = 0x10000;
 export const REPLICA_NAME: u32 = 0x14000;
-export const MAX_NAME: i32 = 0x4000;
 
 /** A copy of the previous 2.0 series' references, used to skip identical labels. */
 export const PREVIOUS_LABELS: u32 = 0x20000;
@@ -138,7 +141,7 @@ export function sameBytes(a: u32, b: u32, length: u32): bool {
   return true;
 }
 
-/** Returns the length of the common prefix, up to `most`. */
+/** Returns the length of the common prefix, up to `most`. It may read 32 bytes beyond that. */
 @inline
 export function sameLength(a: u32, b: u32, most: u32): u32 {
   let i: u32 = 0;

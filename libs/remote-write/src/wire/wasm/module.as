@@ -5,8 +5,8 @@ import { CHECK_SERIES, DATA, FLOAT, ITEM, LISTED, offset, REQUEST, sameBytes, SL
 import * as capacity from './capacity';
 import * as glean from './glean';
 import * as packed from './packed';
-import * as recode from './recode';
 import * as pairs from './pairs';
+import * as recode from './recode';
 import * as rewriter from './rewriter';
 import * as series from './series';
 import * as skim from './skim';
@@ -25,6 +25,7 @@ const ON_SERIES: i32 = 1;
 let isV2: bool = false;
 let stop: u32 = 0;
 let position: i32 = NOTHING;
+let isRecoding: bool = false;
 
 /** Address of a copy of the request. It is needed if symbols follow a series, because a rewrite would move them. */
 let copyAt: u32 = 0;
@@ -131,23 +132,18 @@ export function gather(writes: i32): i32 {
   const enough = listAt + BATCH_SIZE * LISTED;
   let list = listAt;
   while (list < enough) {
-    if (isV2 && !writes) {
-      const from = list;
-      list = glean.run(list, enough, stop);
-      seriesCount += (list - from) / LISTED;
-    } else if (isRecoding && recode.isComplete) list = recode.run(list, enough, stop);
+    if (isV2 && !writes) list = glean.run(list, enough, stop);
+    else if (isRecoding && recode.isComplete) list = recode.run(list, enough, stop);
     if (list >= enough) break;
     const found = step();
     if (found == NOTHING) break;
     if (found == ON_SERIES) {
-      seriesCount++;
       if (series.isBare()) bare = true;
       list = series.list(list);
       if (writes) write(0);
     } else metadata++;
   }
   noteTimes(list);
-  store<i32>(REQUEST, seriesCount + (isRecoding ? recode.seriesCount : 0), 36);
   store<i32>(REQUEST, isV2 && !bare ? pairs.ownReplicaValue() : -2, 84);
   return <i32>((list - listAt) / LISTED);
 }
@@ -163,12 +159,12 @@ function noteTimes(to: u32): void {
   store<f64>(TIMES, newest, 8);
 }
 
-let isRecoding: bool = false;
-
+/** Makes `gather` also write a 1.0 request as a snappy block. Returns false if it cannot. */
 export function beginRecode(): bool {
   return (isRecoding = recode.begin(stop));
 }
 
+/** Returns the end of the block's elements, or 0 if the parser had to take over. */
 export function finishRecode(): u32 {
   if (!recode.isComplete) return 0;
   block.flush();
@@ -204,6 +200,7 @@ export function beginSum(): void {
   seriesCount = samples = histograms = exemplars = metadata = mixed = suspectSeries = 0;
   bare = false;
   skim.reset();
+  // In 1.0, `recode` may already be using the same table.
   if (isV2) packed.reset();
   oldest = Infinity;
   newest = -Infinity;

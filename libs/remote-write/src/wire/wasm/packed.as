@@ -14,7 +14,7 @@ const SERIES_METADATA: u32 = 0x2a;
 const SLOT: u32 = 16;
 const SLOT_BITS: u32 = 11;
 /** In a scan, each label adds this to the role bits, so that their sum also counts the labels. */
-export const LABEL: u32 = 0x10000;
+export const ONE_LABEL: u32 = 0x10000;
 
 /** The sum of the last series' slots. */
 export let totals: v128 = i32x4(0, 0, 0, 0);
@@ -49,6 +49,7 @@ export function read(field: u32, stop: u32): u32 {
       const rest = ends & (ends - 1);
       if (rest == 0) break;
       const end = window + <u32>ctz(rest);
+      // Shifts count modulo 32, so this pushes out the bytes after the label.
       bytes = load<u32>(at) << ((at - end) * 8);
       slot = ((bytes * 0x9e37_79b1) >> (32 - SLOT_BITS)) * SLOT;
       if (load<u32>(slot, KNOWN_LABELS) != bytes) break;
@@ -76,6 +77,7 @@ function referenceEnds(from: u32, to: u32): u64 {
   return (continued & (continued >> 1)) == 0 ? ~continued & within : 0;
 }
 
+/** Puts the label at `from` into its slot, where `read` then finds it. Returns false to leave it to the parser. */
 function learn(slot: u32, bytes: u32, from: u32): bool {
   const name = varint(load<u16>(from));
   const valueAt = from + 1 + (<u32>load<u8>(from) >> 7);
@@ -84,9 +86,12 @@ function learn(slot: u32, bytes: u32, from: u32): bool {
   if (series.checks) {
     const roles = skim.checkPair(name, value);
     if (roles < 0) return false;
-    store<u32>(slot, LABEL + roles, 4);
+    store<u32>(slot, ONE_LABEL + roles, 4);
     store<u64>(slot, skim.keyOfSymbol(name), 8);
-  } else store<u64>(slot, pairs.hashOf(name, value), 8);
+  } else {
+    if (!pairs.hasSpareLabelBytes()) return false;
+    store<u64>(slot, pairs.hashOf(name, value), 8);
+  }
   store<u32>(slot, bytes);
   return true;
 }

@@ -272,6 +272,14 @@ export function add(name: u32, value: u32, nameFrom: u32, nameTo: u32, from: u32
   if (role != NONE) note(role, value, nameFrom, nameTo, from, to);
 }
 
+/**
+ * The fast path also looks up labels that the parser skips, which ingest has therefore not counted. It must stop early
+ * enough to leave ingest's half of MAX_LABEL_BYTES to the parser.
+ */
+export function hasSpareLabelBytes(): bool {
+  return labelBytes < MAX_LABEL_BYTES / 4;
+}
+
 /** Returns a label's hash, with the high word first in memory. */
 export function hashOf(name: u32, value: u32): u64 {
   return load<u64>(find(name, value), 8);

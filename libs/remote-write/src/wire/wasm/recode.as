@@ -1,9 +1,9 @@
-// The fast path of dedup's walk over 1.0. It lists the samples and writes the request without its replica label straight
-// into a snappy block. What a series shares with the previous one becomes a copy, so no search is needed. The request
-// itself stays as it is, and the parser can take over at any series.
+// The fast path of dedup's walk over 1.0. It lists the samples and writes the request without its replica label
+// straight into a snappy block. What a series shares with the previous one becomes a copy, so no search is needed. The
+// request itself stays as it is, and the parser can take over at any series.
 import * as block from './block';
 import * as cursor from './cursor';
-import { KNOWN_LABELS, LISTED, RECODED, REPLICA, sameLength, SCRATCH } from './memory';
+import { DATA, KNOWN_LABELS, LISTED, RECODED, REPLICA, sameLength, SCRATCH } from './memory';
 import * as previous from './previous';
 import * as series from './series';
 import * as text from './text';
@@ -17,12 +17,17 @@ const SERIES_LABEL: u32 = 0x0a;
 /** A slot holds a label's hash, its address in the request, and its last position in the output. */
 const SLOT: u32 = 16;
 const SLOT_BITS: u32 = 11;
-/** This leaves room below the request for one more series and a long pending copy. */
+/**
+ * Almost 1 MiB is free after a block of this size. That holds one more series and the pending copy, which takes three
+ * bytes for every 64 and may span the whole request.
+ */
 const MAX_BLOCK: u32 = 0x20_0000;
+const MAX_REQUEST: u32 = 0x100_0000;
+/** Multiplies a label's size into both halves of its entry in `previous.as`, because it is written unchanged. */
+const READ_AND_WRITTEN: u32 = 0x1_0001;
 
 /** False once a series has been left to the parser. The block is useless then. */
 export let isComplete: bool = false;
-export let seriesCount: i32 = 0;
 /** The bytes that each series loses. The length of a series is written before its labels have been read. */
 let replicaSize: u32 = 0;
 
@@ -33,12 +38,12 @@ let lastLabelsPosition: u32 = 0;
 let lastContentFrom: u32 = 0;
 let lastContentTo: u32 = 0;
 
-/** Returns false if the first series has no replica label to remove. */
+/** Returns false if the request is too large, or if its first series has no replica label to remove. */
 export function begin(stop: u32): bool {
   replicaSize = load<u8>(cursor.at) == REQUEST_SERIES ? findReplica(cursor.at, stop) : 0;
-  isComplete = replicaSize != 0;
+  isComplete = replicaSize != 0 && stop - DATA <= MAX_REQUEST;
   if (!isComplete) return false;
-  seriesCount = lastLength = lastPosition = lastLabelsPosition = lastContentFrom = lastContentTo = 0;
+  lastLength = lastPosition = lastLabelsPosition = lastContentFrom = lastContentTo = 0;
   memory.fill(KNOWN_LABELS, 0, SLOT << SLOT_BITS);
   previous.reset();
   words.reset();
@@ -46,6 +51,7 @@ export function begin(stop: u32): bool {
   return true;
 }
 
+/** Returns the size of a series' replica label, or 0 if it is not among the leading labels in the usual layout. */
 function findReplica(field: u32, stop: u32): u32 {
   const to = usual.endOf(field, stop);
   for (let at = usual.contentOf(field); at < to && load<u8>(at) == SERIES_LABEL; ) {
@@ -74,7 +80,6 @@ export function run(list: u32, enough: u32, stop: u32): u32 {
       break;
     }
     listed = next;
-    seriesCount++;
     at = to;
   }
   cursor.moveTo(at);
@@ -89,6 +94,7 @@ function recodeSeries(from: u32, to: u32, list: u32): u32 {
   writeHeader(to - from - replicaSize);
   const labelsPosition = block.position;
   const contentFrom = recodeLabels(from, to);
+  // The header is wrong if this series loses more or less than the first. This also catches a `contentFrom` of 0.
   if (contentFrom - from != block.position - labelsPosition + replicaSize) return 0;
   const listed = listContent(from, contentFrom, to, list);
   if (listed == 0) return 0;
@@ -130,7 +136,7 @@ function recodeLabels(from: u32, stop: u32): u32 {
     if (to == 0) return 0;
     const isReplaced = previous.key() == key;
     if (isReplica(at)) previous.add(to - at, key, 0);
-    else previous.add((to - at) * 0x10001, key, recodeLabel(at, to, isReplaced));
+    else previous.add((to - at) * READ_AND_WRITTEN, key, recodeLabel(at, to, isReplaced));
     if (isReplaced) previous.drop();
     at = to;
   }

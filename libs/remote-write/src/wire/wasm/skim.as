@@ -46,7 +46,9 @@ export function begin(isV2: bool, stop: u32): void {
   replicaFrom = series.replicaFrom;
   replicaLength = series.replicaTo - replicaFrom;
   if (!series.checks || clusterLength > usual.ONE_BYTE || replicaLength > usual.ONE_BYTE) return;
-  expectedRoles = roleBit(METRIC_NAME) + (clusterFrom == 0 ? 0 : roleBit(CLUSTER)) + (replicaFrom == 0 ? 0 : roleBit(REPLICA));
+  expectedRoles = roleBit(METRIC_NAME);
+  if (clusterFrom != 0) expectedRoles += roleBit(CLUSTER);
+  if (replicaFrom != 0) expectedRoles += roleBit(REPLICA);
   isEnabled = !isV2 || areSymbolsShort(stop - DATA);
 }
 
@@ -128,7 +130,8 @@ function checkLabel(label: u32, to: u32): i32 {
   const valueFrom = usual.contentOf(nameTo);
   if (!validate.isName(nameFrom, nameTo) || !validate.isPlainValue(valueFrom, to)) return -1;
   // A value's tag and one-byte length are ASCII too.
-  const isAscii = valueFrom == nameTo + 2 ? text.isAscii(nameFrom, to) : text.isAscii(nameFrom, nameTo) && text.isAscii(valueFrom, to);
+  const isAscii =
+    valueFrom == nameTo + 2 ? text.isAscii(nameFrom, to) : text.isAscii(nameFrom, nameTo) && text.isAscii(valueFrom, to);
   return isAscii ? checkRole(text.roleOf(nameFrom, nameTo), valueFrom, to) : -1;
 }
 
@@ -136,7 +139,7 @@ function checkLabel(label: u32, to: u32): i32 {
 function checkReferences(from: u32, stop: u32): u32 {
   const to = packed.read(from, stop);
   const sum = <u32>i32x4.extract_lane(packed.totals, 1);
-  if (to == 0 || sum % packed.LABEL != expectedRoles || !validate.isCount(sum / packed.LABEL)) return 0;
+  if (to == 0 || sum % packed.ONE_LABEL != expectedRoles || !validate.isCount(sum / packed.ONE_LABEL)) return 0;
   return packed.areKeysSorted || areNamesSorted(from + 2, to) ? to : 0;
 }
 
@@ -145,7 +148,9 @@ function areNamesSorted(from: u32, to: u32): bool {
   let last: u32 = 0;
   for (let at = from; at < to; ) {
     const name = v2.symbolsAt + usual.varint(load<u16>(at)) * SYMBOL;
-    if (last != 0 && !validate.isBefore(load<u32>(last), load<u32>(last, 4), load<u32>(name), load<u32>(name, 4))) return false;
+    if (last != 0 && !validate.isBefore(load<u32>(last), load<u32>(last, 4), load<u32>(name), load<u32>(name, 4))) {
+      return false;
+    }
     last = name;
     at += 1 + (<u32>load<u8>(at) >> 7);
     at += 1 + (<u32>load<u8>(at) >> 7);

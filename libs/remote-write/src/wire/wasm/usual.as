@@ -1,11 +1,11 @@
-// Reads fields in the layout that Prometheus writes, for the fast paths. Whatever these functions decline is left to the
-// parser, so they never fail.
+// Reads fields in the layout that Prometheus writes, for the fast paths. Whatever these functions decline is left to
+// the parser, so they never fail.
 import * as cursor from './cursor';
 import { SAMPLE_TIMESTAMP, SAMPLE_VALUE } from './series';
 
 /** The largest varints of one and two bytes. */
 export const ONE_BYTE: u32 = 0x7f;
-export const TWO_BYTES: u32 = 0x3fff;
+const TWO_BYTES: u32 = 0x3fff;
 
 const LABEL_NAME: u32 = 0x0a;
 const LABEL_VALUE: u32 = 0x12;

@@ -1,6 +1,6 @@
 // Parses a `prometheus.WriteRequest`.
 import * as cursor from './cursor';
-import { CHECK_SERIES, CHECK_UTF8, FINGERPRINTS, LABEL, NONE, REPLICA, REQUEST, SERIES } from './memory';
+import { CHECK_SERIES, CHECK_UTF8, FINGERPRINTS, LABEL, REPLICA, REQUEST, SERIES } from './memory';
 import * as plain from './plain';
 import * as series from './series';
 import * as validate from './validate';

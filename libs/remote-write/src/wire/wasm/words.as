@@ -1,4 +1,4 @@
-// Writes new label values to a snappy block, and copies the words that they share with earlier ones.
+// Writes the new parts of labels to a snappy block, and copies the words that they share with earlier ones.
 import * as block from './block';
 import { KNOWN_WORDS, sameLength } from './memory';
 
