@@ -39,7 +39,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   render   regenerate docs/benchmarks.md from the stored results
 
   --rounds   measured rounds, after a warm-up (default 3)
-  --samples  samples per run and program (default 5000000, or 1600000 for path)
+  --samples  samples per run and program (default 5000000, or 6400000 for path)
   --minutes  duration of an alerts run or an ingest memory run (default 3)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory
              (default all, or cost with --subjects or --workloads),
@@ -72,7 +72,7 @@ const { values, positionals } = parseArgs({
 });
 const [name] = positionals;
 const rounds = Number(values.rounds);
-const samplesPerRun = Number(values.samples ?? (name === 'path' ? 1_600_000 : 5_000_000));
+const samplesPerRun = Number(values.samples ?? (name === 'path' ? 6_400_000 : 5_000_000));
 const samplesPerSecond = values.rate === undefined ? undefined : Number(values.rate);
 const minutes = Number(values.minutes);
 const series = values.series.split(',').map(Number);
