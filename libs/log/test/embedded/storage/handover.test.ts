@@ -70,9 +70,11 @@ test('nothing is held for a reader that falls far behind, until it has caught up
     const read = (await next())[0]?.value ?? Buffer.alloc(0);
     expect({ isEqual: value.equals(read), isShared: read === value }).toEqual({ isEqual: true, isShared: false });
   }
+  await Promise.all([next(), append([Buffer.from('caught up')])]);
+  // A reader that is already waiting may find a commit in the table before it is handed over.
   const value = Buffer.alloc(50_000);
-  const [[record]] = await Promise.all([next(), append([value])]);
-  expect(record?.value).toBe(value);
+  await append([value]);
+  expect((await next())[0]?.value).toBe(value);
 });
 
 test('a record that compaction has removed is not read', async () => {
