@@ -1,10 +1,9 @@
 import type { Failure } from '../problem.ts';
 import { V2 } from '../protobuf/tags.ts';
-import { varintLength, writeVarint } from '../protobuf/varint.ts';
 import type { Protocol } from '../protocol.ts';
 import { SampleIndexFilter } from '../series-tracker.ts';
 import { patchBlock } from '../snappy/patch-block.ts';
-import { compress, recompress } from '../snappy/snappy.ts';
+import { blockOf, compress, recompress } from '../snappy/snappy.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { gather, type RewriteOptions, rewriteWith, type Rewritten, walkOptionsOf } from './rewrite.ts';
 
@@ -64,9 +63,7 @@ function compressed(rewritten: Rewritten, input: Uint8Array): RewrittenBlock {
 function recoded(walker: Walker, input: Uint8Array): Uint8Array | undefined {
   const end = walker.walk.finishRecode();
   if (end === 0) return undefined;
-  const length = walker.field('recodedLength');
-  const block = Buffer.allocUnsafeSlow(varintLength(length) + end - RECODED);
-  block.set(walker.instance.bytes.subarray(RECODED, end), writeVarint(block, 0, length));
+  const block = blockOf(walker.instance.bytes.subarray(RECODED, end), walker.field('recodedLength'));
   return block.length > input.length * MAX_GROWTH ? recompress(block) : block;
 }
 

@@ -1,6 +1,5 @@
 import type { Failure } from '../problem.ts';
-import { varintLength, writeVarint } from '../protobuf/varint.ts';
-import { recompress } from '../snappy/snappy.ts';
+import { blockOf, recompress } from '../snappy/snappy.ts';
 import { withInstance } from '../wire/instance-pool.ts';
 import { WalkError } from '../wire/walk-error.ts';
 import { WasmInstance } from '../wire/wasm-instance.ts';
@@ -73,10 +72,7 @@ function convert(instance: WasmInstance, data: Uint8Array, wants: WantsMetadata 
 
 function readResult(instance: WasmInstance, address: number, wants: WantsMetadata | undefined): ConvertedToV1 {
   const field = (name: keyof typeof RESULT): number => instance.words[address / 4 + RESULT[name]] ?? 0;
-  const length = field('length');
-  const elements = instance.bytes.subarray(field('blockFrom'), field('blockTo'));
-  const block = Buffer.allocUnsafeSlow(varintLength(length) + elements.length);
-  block.set(elements, writeVarint(block, 0, length));
+  const block = blockOf(instance.bytes.subarray(field('blockFrom'), field('blockTo')), field('length'));
   const described = instance.words.subarray(field('describedFrom') / 4, field('describedTo') / 4);
   return {
     ok: true,

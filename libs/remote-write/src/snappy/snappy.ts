@@ -1,6 +1,7 @@
 import { compressSync, uncompressSync } from 'snappy';
 
 import { failure, type Failure } from '../problem.ts';
+import { varintLength, writeVarint } from '../protobuf/varint.ts';
 import { lendInflated } from '../wire/instance-pool.ts';
 import { WasmInstance } from '../wire/wasm-instance.ts';
 
@@ -69,6 +70,13 @@ export function decompress(block: Uint8Array, maxBytes: number): DecompressResul
 /** Compresses to a snappy block natively. The caller owns the result. */
 export function compress(data: Uint8Array): Uint8Array {
   return compressSync(data, IN_HEAP);
+}
+
+/** Copies snappy elements that stand for `length` bytes into a block that the caller owns. */
+export function blockOf(elements: Uint8Array, length: number): Uint8Array {
+  const block = Buffer.allocUnsafeSlow(varintLength(length) + elements.length);
+  block.set(elements, writeVarint(block, 0, length));
+  return block;
 }
 
 /** Compresses a valid block anew, because it was written without a thorough search for repeats. */
