@@ -8,8 +8,9 @@ export interface RecordAppender {
    * the promise resolves.
    *
    * Within a partition, records keep their order both within and across calls. The driver batches concurrent calls.
-   * After a rejection, any of the records may still be in the log, so retrying gives at-least-once delivery. The
-   * records and their bytes must never be modified, because readers in this process may receive the same objects.
+   * If the promise rejects, the log may still have stored any of the records, so a caller that retries can write them
+   * twice. The caller must never modify the records or their bytes, because the log may hand the same objects to readers
+   * in this process.
    *
    * @throws {LogError} `unavailable`, `full`, `too-large`, `unknown-topic`, `closed`
    */
@@ -78,7 +79,8 @@ export interface Claim {
   readonly signal: AbortSignal;
   /**
    * Commits the group's offset and the outputs in one transaction. Nothing is committed if the claim was lost. A claim
-   * allows one commit at a time, and a failed commit ends it. As with an append, the outputs must never be modified.
+   * allows one commit at a time, and a failed commit ends it. The caller must never modify the outputs, because the log
+   * may hand the same objects to readers in this process.
    *
    * @param next the offset of the first unprocessed record
    * @throws {LogError} `fenced` (another member holds the partition), `unavailable`, `full`, `too-large`, `closed`

@@ -217,8 +217,9 @@ export class SeriesTable {
   }
 
   /**
-   * Records samples for as long as each is newer, in the predicted row and in that row's epoch. Nearly all are, and
-   * this loop keeps the table's fields in registers. Returns the index of the first other sample, or `stop`.
+   * Prometheus sends series in the same order in every scrape, so the next sample usually belongs to the next row. This
+   * loop records such samples without a lookup, if they are newer than the row and from the same epoch. Returns the
+   * index of the first sample that it leaves to {@link classify}, or `stop`.
    */
   #advancePredicted({ words, doubles, from }: SampleList, start: number, stop: number): number {
     const rows = this.#words;

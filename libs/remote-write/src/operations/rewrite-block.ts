@@ -18,9 +18,9 @@ const MAX_GROWTH = 1.25;
 const RECODED = 0x100000;
 
 /**
- * Works like `rewrite`, from snappy block to snappy block. A request that loses only its replica label needs no
- * compressor: 1.0 is compressed during the walk, and 2.0 has the label's value emptied in the block, which is equivalent
- * to removing the label.
+ * Does what `rewrite` does, but takes and returns a snappy block. If a request loses only its replica label, this
+ * function does not call the compressor. For 1.0 it writes the block while it walks the request. For 2.0 it empties the
+ * label's value in the block, and Prometheus treats an empty label as a missing one.
  *
  * @param data the bytes that `inflate` lent for `block`; they may be overwritten
  */
@@ -43,7 +43,7 @@ export function rewriteBlock(
       const { oldestMs: minTimestampMs, newestMs: maxTimestampMs } = walker;
       return { ok: true, block: result, keptSamples: samples, droppedSamples: 0, minTimestampMs, maxTimestampMs };
     }
-    // The tracker has seen the samples, so the second walk repeats its decisions.
+    // Asked twice, the tracker would take every sample for a repeat. So the second walk drops samples by their index.
     const again =
       dropped.length === 0 ? { replicaLabel } : { replicaLabel, series: new SampleIndexFilter(false, dropped) };
     return compressed(
@@ -72,9 +72,9 @@ const UNKNOWN_FIELD = 0x7a;
 const NO_REPLICA = -1;
 
 /**
- * Empties the symbol that holds the replica label's value, once a 2.0 request has been fully walked. The old text
- * becomes an unknown field, which preserves symbol numbers and the request's length. Returns `undefined` if that is
- * impossible.
+ * Empties the symbol that holds the replica label's value, once a 2.0 request has been fully walked. It relabels the old
+ * text as a protobuf field that receivers skip, so no symbol changes its number and the request keeps its length.
+ * Returns `undefined` if something else uses the symbol too, or if the sender encoded it in an unusual way.
  */
 function blanked(walker: Walker, block: Uint8Array, data: Uint8Array): Uint8Array | undefined {
   const symbol = walker.field('replicaValue');

@@ -67,7 +67,7 @@ const step = fc.record({
   ),
 });
 
-/** Each series is an edit of the one before it, as in a scrape. Mostly, the replica label is spared. */
+/** Generates series that each differ from the previous one in a few labels, and rarely in the replica label. */
 const scrape = fc
   .tuple(fc.array(step, { minLength: 1, maxLength: 25, size: 'max' }), rarely(fc.constant(true), false))
   .map(([steps, isReplicaSpared]): SeriesModel[] => {
@@ -194,8 +194,8 @@ describe('rewriting a block', () => {
 
   it('keeps a 1.0 request intact that repeats one series for 28 MiB', () => {
     const [head, one, tail] = [incompressible(255), incompressible(1), incompressible(3)];
-    const bodyOf = (...parts: [Uint8Array, Uint8Array, Uint8Array]): Buffer =>
-      Buffer.concat([parts[0], ...Array<Uint8Array>(3600).fill(parts[1]), parts[2]]);
+    const bodyOf = (first: Uint8Array, repeated: Uint8Array, last: Uint8Array): Buffer =>
+      Buffer.concat([first, ...Array<Uint8Array>(3600).fill(repeated), last]);
     const stripped = (part: Uint8Array): Uint8Array =>
       expectOk(rewrite('v1', Uint8Array.from(part), { replicaLabel: REPLICA })).body;
     const { body } = rewrittenBlock('v1', bodyOf(head, one, tail), { replicaLabel: REPLICA });

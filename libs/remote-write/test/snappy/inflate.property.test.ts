@@ -7,7 +7,7 @@ import { bytesOf, protocol, request } from '../arbitraries.ts';
 
 const MIB = 1 << 20;
 const LIMIT = 32 * MIB;
-/** Size of the largest block that fits below the decoder's table and notes. */
+/** The decoder has 4 MiB for its input, and keeps the last 6 KiB of that for itself. */
 const MOST = 4 * MIB - 6144;
 
 const copied = (data: Uint8Array): Buffer => Buffer.from(data);

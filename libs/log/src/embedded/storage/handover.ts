@@ -30,7 +30,7 @@ export class Inbox {
     return this.#heldBytes;
   }
 
-  /** Skips a record that the reader has already found in the table, where a commit shows before it is announced. */
+  /** Ignores a record that the reader already has. It can see a commit in LMDB before the writer hands it over. */
   add(entry: SizedRecord): void {
     if (entry.record.offset < this.#next) return;
     this.#waiting.push(entry);

@@ -74,7 +74,7 @@ export class PartitionReader {
           yield lostFrom === undefined ? batch : { ...batch, lostFrom };
           lostFrom = undefined;
         }
-        // Either way the event loop gets a turn, so that a large backlog does not starve other work.
+        // The reader yields to the event loop after each batch, so that a large backlog does not starve other work.
         if (until === Infinity && this.#endOffset(id) <= next) await this.#waitFor(next, inbox, signal);
         else await new Promise(setImmediate);
       }

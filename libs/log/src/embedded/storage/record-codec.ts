@@ -71,7 +71,10 @@ export function decodeRecord(stored: Buffer, offset: number): LogRecord {
   return { offset, timestampMs: recordTimeMs(stored), key, value, headers };
 }
 
-/** Returns the headers that were encoded into a head, as a reader decodes them. UTF-8 has no lone surrogates. */
+/**
+ * Returns the headers that a reader would get from the file. Encoding replaces invalid Unicode, so this reuses the
+ * writer's object only if the head is ASCII.
+ */
 export function headersOf(encodedHead: Buffer, written: RecordHeaders = {}): RecordHeaders {
   return isAscii(encodedHead) ? written : decodeHeaders(new Cursor(encodedHead, HEAD_BYTES));
 }
