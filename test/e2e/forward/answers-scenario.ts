@@ -25,7 +25,13 @@ const isBad = (sample: string): boolean => sample.startsWith('m7@');
 export const HEALTHY: Behaviour = { name: 'healthy', script: () => false };
 
 export const BEHAVIOURS: readonly Behaviour[] = [
-  { name: 'answers-413', script: ({ samples }) => samples.length > 5 && [413], logs: 'sending smaller requests' },
+  {
+    name: 'answers-413',
+    script: ({ samples }) => samples.length > 5 && [413],
+    // On a busy machine, forward would shard such small requests. After a crash it then repeats one for each shard.
+    config: { queue_config: { max_shards: 1 } },
+    logs: 'sending smaller requests',
+  },
   {
     name: 'answers-400',
     script: ({ samples }) => samples.some(isBad) && [400],
