@@ -28,6 +28,7 @@ export {
   type ReadRequest,
   type RecordAppender,
   type RecordReader,
+  MAX_PROGRESS_LENGTH,
   type TopicAdmin,
   type TopicMismatch,
   type TopicOutcome,

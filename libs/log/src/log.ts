@@ -66,6 +66,9 @@ export interface RecordReader {
   partitions(topic: string): Promise<number>;
 }
 
+/** The longest progress of a claim, in ASCII characters. It fits Kafka's default `offset.metadata.max.bytes`. */
+export const MAX_PROGRESS_LENGTH = 4000;
+
 /**
  * Exclusive ownership of a partition within a group. The previous owner was fenced before `position` was read, so none
  * of its transactions can commit any more.
@@ -75,6 +78,8 @@ export interface Claim {
   readonly partition: number;
   /** The offset to resume from. It is the group's committed offset, or `JoinRequest.initial` if there is none. */
   readonly position: number;
+  /** The progress that was committed together with `position`, if the log has kept it. */
+  readonly progress?: string | undefined;
   /** Aborts when the claim is revoked or fenced, or the member leaves. */
   readonly signal: AbortSignal;
   /**
@@ -83,9 +88,11 @@ export interface Claim {
    * may hand the same objects to readers in this process.
    *
    * @param next the offset of the first unprocessed record
+   * @param progress an opaque note on the work done from `next` on, of up to {@link MAX_PROGRESS_LENGTH}. A commit
+   * without it clears it. The log may drop it, so it must only serve to avoid repeating work.
    * @throws {LogError} `fenced` (another member holds the partition), `unavailable`, `full`, `too-large`, `closed`
    */
-  commit(next: number, outputs?: readonly OutgoingRecord[]): Promise<void>;
+  commit(next: number, outputs?: readonly OutgoingRecord[], progress?: string): Promise<void>;
 }
 
 export interface JoinRequest {

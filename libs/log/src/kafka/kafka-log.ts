@@ -210,7 +210,7 @@ export class KafkaLog implements Log {
 
   committed(group: string, topic: string, partition: number): Promise<number | undefined> {
     const action = `read the position of group "${group}"`;
-    return this.#query(action, () => committedOffset(this.#cluster, { group, topic, partition }));
+    return this.#query(action, async () => (await committedOffset(this.#cluster, { group, topic, partition }))?.offset);
   }
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {

@@ -96,6 +96,7 @@ class MemoryClaim implements Claim {
   readonly topic: string;
   readonly partition: number;
   readonly position: number;
+  readonly progress: string | undefined;
   readonly signal: AbortSignal;
   readonly #storage: MemoryLogStorage;
   readonly #group: string;
@@ -109,10 +110,12 @@ class MemoryClaim implements Claim {
     this.topic = source.topic;
     this.partition = source.partition;
     this.signal = this.#abort.signal;
-    const { fences, positions } = storage.group(group);
+    const { fences, positions, progress } = storage.group(group);
     this.#fence = (fences.get(partitionKey(source)) ?? 0) + 1;
     fences.set(partitionKey(source), this.#fence);
     this.position = positions.get(partitionKey(source)) ?? storage.partition(source.topic, source.partition)[initial];
+    const stored = progress.get(partitionKey(source));
+    this.progress = stored?.position === this.position ? stored.text : undefined;
   }
 
   abort(): void {
@@ -125,14 +128,15 @@ class MemoryClaim implements Claim {
     this.#fenced = true;
   }
 
-  async commit(next: number, outputs: readonly OutgoingRecord[] = []): Promise<void> {
+  async commit(next: number, outputs: readonly OutgoingRecord[] = [], text?: string): Promise<void> {
     await Promise.resolve();
-    const { fences, positions } = this.#storage.group(this.#group);
+    const { fences, positions, progress } = this.#storage.group(this.#group);
     const key = partitionKey(this);
     try {
       if (this.#fenced || fences.get(key) !== this.#fence) throw new LogError('fenced', `cannot commit ${key}`);
       this.#storage.append(outputs);
       positions.set(key, next);
+      progress.set(key, { position: next, text });
     } catch (error) {
       this.abort();
       throw error;

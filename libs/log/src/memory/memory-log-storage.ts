@@ -20,6 +20,7 @@ export interface MemoryMember {
 interface MemoryGroup {
   readonly members: Map<string, MemoryMember>;
   readonly positions: Map<string, number>;
+  readonly progress: Map<string, { readonly position: number; readonly text: string | undefined }>;
   /** Fencing tokens by `partitionKey`. Each claim increments its partition's token. */
   readonly fences: Map<string, number>;
   owners: Map<string, string>;
@@ -91,6 +92,7 @@ export class MemoryLogStorage {
     const group = this.#groups.get(name) ?? {
       members: new Map(),
       positions: new Map(),
+      progress: new Map(),
       fences: new Map(),
       owners: new Map(),
     };

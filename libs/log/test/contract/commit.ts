@@ -1,4 +1,4 @@
-import type { Claim, Log } from '../../src/log.ts';
+import { type Claim, type Log, MAX_PROGRESS_LENGTH } from '../../src/log.ts';
 import {
   expect,
   expectLogError,
@@ -35,6 +35,31 @@ const positions: LogCases = {
     const again = await fixture.open();
     expect(await again.committed(group, topic, 0)).toBe(7);
     expect((await claimOf(fixture, again, { topic, group })).position).toBe(7);
+  },
+
+  'hands its progress to the next claim, until a commit without progress': async ({ fixture }) => {
+    let log = await fixture.open();
+    const topic = await fixture.topic(log, { partitions: 1 });
+    await log.append(Array.from({ length: 9 }, (_, i) => record(topic, 0, `${i}`)));
+    const group = fixture.name('group');
+    let claim = await claimOf(fixture, log, { topic, group });
+    const reclaim = async (): Promise<unknown[]> => {
+      await log.close();
+      log = await fixture.open();
+      claim = await claimOf(fixture, log, { topic, group });
+      return [claim.position, claim.progress];
+    };
+    const longest = 'x'.repeat(MAX_PROGRESS_LENGTH);
+    expect(claim.progress).toBeUndefined();
+    await claim.commit(0, [], 'first');
+    await claim.commit(0, [], longest);
+    expect(await reclaim()).toEqual([0, longest]);
+    expect(await reclaim()).toEqual([0, longest]);
+    await claim.commit(0);
+    expect(await reclaim()).toEqual([0, undefined]);
+    await claim.commit(4, [], 'second');
+    await claim.commit(4);
+    expect(await reclaim()).toEqual([4, undefined]);
   },
 
   'is rejected after the member has left': async ({ fixture }) => {
@@ -93,7 +118,7 @@ const outputs: LogCases = {
       onClaim: async (claim) => {
         if (failure === undefined) {
           const outputs = [record(output, 0, 'fine'), record(output, 1, 'x'.repeat(200_000))];
-          await claim.commit(1, outputs).catch((error: unknown) => {
+          await claim.commit(1, outputs, 'progress').catch((error: unknown) => {
             failure = error;
             throw error;
           });
@@ -104,6 +129,7 @@ const outputs: LogCases = {
     await fixture.eventually('the claim to be given again', () => member.claims.length === 2);
     expect(failure).toMatchObject({ name: 'LogError', reason: 'too-large' });
     expect(member.claims[0]?.signal.aborted).toBe(true);
+    expect(member.claims[1]?.progress).toBeUndefined();
     expect(await log.committed(group, topic, 0)).toBeUndefined();
     expect(await readTexts(log, output, 0)).toEqual([]);
   },

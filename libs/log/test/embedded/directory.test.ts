@@ -59,6 +59,29 @@ describe('a data directory', () => {
     await expect(refused).rejects.toThrow('format 9, but this version supports only up to 1; upgrade');
   });
 
+  test('drops progress once a version that does not know it has moved the offset', async () => {
+    const withClaim = async (work: (claim: Claim) => Promise<unknown>): Promise<unknown> => {
+      const log = await openEmbeddedLog({ path: directory.path });
+      await log.createTopics([TOPIC]);
+      const result = await new Promise((resolve, reject) => {
+        log.join({ group: 'g', topics: [TOPIC.name], onClaim: (claim) => work(claim).then(resolve) }).catch(reject);
+      });
+      await log.close();
+      return result;
+    };
+    await withClaim((claim) => claim.commit(3, [], 'half'));
+    const root = open<Buffer, Buffer>({ path: directory.path, encoding: 'binary', keyEncoding: 'binary' });
+    const claims = root.openDB<Buffer, Buffer>({ name: 'claims', encoding: 'binary', keyEncoding: 'binary' });
+    const key = Buffer.from(['g', TOPIC.name, 0].join('\0'));
+    // The row of a released claim has only the fencing token and the offset.
+    const row = Buffer.from(claims.get(key) ?? []);
+    expect([row.length, row.readDoubleLE(8)]).toEqual([16, 3]);
+    row.writeDoubleLE(5, 8);
+    await claims.put(key, row);
+    await root.close();
+    expect(await withClaim(({ position, progress }) => Promise.resolve([position, progress]))).toEqual([5, undefined]);
+  });
+
   test('that cannot be created is reported as unavailable', async () => {
     const file = join(directory.path, 'file');
     await writeFile(file, '');

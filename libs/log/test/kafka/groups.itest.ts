@@ -108,6 +108,7 @@ describeWith('members of a group', () => {
       timeoutMs: 10_000,
       guard: () => Promise.resolve(),
       signal: new AbortController().signal,
+      logger: NO_LOGGER,
     };
     const commit = (next: number, value: string): Parameters<TransactionalProducer['commit']>[0] => ({
       group: names.group,

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { freePort, type KafkaProcess, kafkaProcess, startKafka, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
@@ -30,7 +31,7 @@ describeWith('while brokers are unavailable,', () => {
   }
 
   beforeAll(async () => {
-    broker = await startKafka();
+    broker = await startKafka({ properties: { 'offset.metadata.max.bytes': '64' } });
   });
 
   afterAll(async () => {
@@ -120,6 +121,34 @@ describeWith('while brokers are unavailable,', () => {
     );
     expect(await Promise.all([0, 1].map((partition) => values(log, names.output, partition)))).toEqual(inputs);
     await Promise.all(memberships.map((one) => one.leave()));
+  });
+
+  test('a commit succeeds without its progress if the broker refuses that as too large', async () => {
+    const warnings: string[] = [];
+    const logger = { ...NO_LOGGER, warn: (_fields: object, message: string) => void warnings.push(message) };
+    const log = await open(broker.brokers, { logger });
+    const names = await copyTopics(log, 'progress');
+    const starts: unknown[] = [];
+    const membership = await log.join({
+      group: names.group,
+      topics: [names.input],
+      onClaim: async (claim) => {
+        if (claim.partition !== 0) return;
+        starts.push([claim.position, claim.progress]);
+        if (claim.position === 0) await claim.commit(1, [], 'short');
+        if (claim.position !== 1) return;
+        await claim.commit(2, [record(names.output, 'kept')], 'long'.repeat(20));
+        await claim.commit(3, [], 'long'.repeat(20));
+      },
+    });
+    await until(() => starts.length >= 3, { what: 'three claims' });
+    await membership.leave();
+    expect(starts.slice(1, 3)).toEqual([
+      [1, 'short'],
+      [3, undefined],
+    ]);
+    expect(await values(log, names.output, 0)).toEqual(['kept']);
+    expect(warnings.filter((message) => message.includes('offset.metadata.max.bytes'))).toHaveLength(1);
   });
 
   test('a partition without a leader does not block appends to other topics', async () => {

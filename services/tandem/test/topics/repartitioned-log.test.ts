@@ -174,6 +174,25 @@ describe('a repartitioned log', () => {
     });
   });
 
+  test('keeps progress in the current layout only', async () => {
+    const log = await newLog();
+    await readAll(log, GROUP, [DEDUPED]);
+    await log.append(KEYS.map((key) => record(key, 2, 1)));
+    await eachClaim(log, 2, (claim) => claim.commit(1, [], 'before the change'));
+    await growWithout(log, 4);
+    const expectProgress = (expected: string | undefined, next: (claim: Claim) => Promise<void>): Promise<void> =>
+      eachClaim(log, 4, async (claim) => {
+        expect(claim.progress).toBe(expected);
+        await next(claim);
+      });
+    await expectProgress(undefined, (claim) => claim.commit(1, [], 'in the old layout'));
+    await expectProgress(undefined, async (claim) => {
+      const { end } = await withActiveLayout(log, CONFIG).bounds(DEDUPED, claim.partition);
+      await claim.commit(end, [], 'in the new layout');
+    });
+    await expectProgress('in the new layout', () => Promise.resolve());
+  });
+
   test('lets readers reach the end of the old layout even if its last offsets hold no records', async () => {
     const log = await newLog();
     await log.append([record(clusterKey('t', 'c'), 2, 1)]);

@@ -11,6 +11,7 @@ import {
   type AcquiredClaim,
   checkClaim,
   commitClaim,
+  commitProgress,
   type GroupPartition,
   groupVersion,
   releaseClaim,
@@ -136,12 +137,14 @@ class EmbeddedClaim implements Claim {
   readonly topic: string;
   readonly partition: number;
   readonly position: number;
+  readonly progress: string | undefined;
   readonly signal: AbortSignal;
   readonly fence: number;
   hasCommitted = false;
   readonly #options: ClaimOptions;
   readonly #abort = new AbortController();
   #ended = false;
+  #hasProgress: boolean;
 
   constructor(options: ClaimOptions, acquired: AcquiredClaim) {
     const { store, source, request } = options;
@@ -151,6 +154,8 @@ class EmbeddedClaim implements Claim {
     this.signal = this.#abort.signal;
     this.fence = acquired.fence;
     this.position = acquired.position ?? firstPosition(store, source, request.initial ?? 'start');
+    this.progress = acquired.progress;
+    this.#hasProgress = acquired.progress !== undefined;
   }
 
   /** Signals the handler to stop. A commit in flight may still succeed. */
@@ -164,7 +169,7 @@ class EmbeddedClaim implements Claim {
     this.abort();
   }
 
-  async commit(next: number, outputs: readonly OutgoingRecord[] = []): Promise<void> {
+  async commit(next: number, outputs: readonly OutgoingRecord[] = [], progress?: string): Promise<void> {
     const { store, source, maxBytes } = this.#options;
     try {
       if (this.#ended) throw new LogError('fenced', `cannot commit partition ${source.partition}: the claim has ended`);
@@ -176,9 +181,11 @@ class EmbeddedClaim implements Claim {
           checkSpace(transaction, prepared, maxBytes);
           appendAll(transaction, prepared);
           commitClaim(transaction, source, next);
+          if (this.#hasProgress || progress !== undefined) commitProgress(transaction, source, next, progress);
         },
       });
       this.hasCommitted = true;
+      this.#hasProgress = progress !== undefined;
     } catch (error) {
       this.end();
       throw error;

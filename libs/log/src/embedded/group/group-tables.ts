@@ -86,6 +86,7 @@ function parsePartitionKey(key: string): TopicPartition {
 
 const POSITION_AT = 8;
 const OWNER_AT = 16;
+const PROGRESS_AT = 8;
 
 export interface GroupPartition extends TopicPartition {
   readonly group: string;
@@ -103,6 +104,7 @@ interface ClaimRow {
 export interface AcquiredClaim {
   readonly fence: number;
   readonly position: number | undefined;
+  readonly progress: string | undefined;
 }
 
 export function committedPosition(tables: Tables, source: GroupPartition): number | undefined {
@@ -128,7 +130,7 @@ export function acquireClaim(
   if (isHeld && !force) return undefined;
   const fence = row.fence + 1;
   writeClaim(tables, source, { ...row, fence, owner: member });
-  return { fence, position: row.position };
+  return { fence, position: row.position, progress: progressAt(tables, source, row.position) };
 }
 
 /** @throws {LogError} `fenced` if the fencing token is no longer current */
@@ -143,6 +145,31 @@ export function commitClaim({ tables }: WriteTransaction, source: GroupPartition
   writeClaim(tables, source, { ...readClaim(tables, source), position: next });
 }
 
+/** Stores or clears the progress that belongs to the offset `next`. Call it with {@link commitClaim}. */
+export function commitProgress(
+  { tables }: WriteTransaction,
+  source: GroupPartition,
+  next: number,
+  progress: string | undefined,
+): void {
+  if (progress === undefined) {
+    tables.claims.removeSync(progressKey(source));
+    return;
+  }
+  const head = Buffer.allocUnsafe(PROGRESS_AT);
+  head.writeDoubleLE(next, 0);
+  tables.claims.putSync(progressKey(source), Buffer.concat([head, Buffer.from(progress)]));
+}
+
+/** Removes progress that belongs to another offset. A version that does not know progress leaves it behind. */
+function progressAt(tables: Tables, source: GroupPartition, position: number | undefined): string | undefined {
+  const stored = tables.claims.get(progressKey(source));
+  if (stored === undefined) return undefined;
+  if (stored.readDoubleLE(0) === position) return stored.toString('utf8', PROGRESS_AT);
+  tables.claims.removeSync(progressKey(source));
+  return undefined;
+}
+
 /** Releases a partition so that its assignee can claim it immediately. */
 export function releaseClaim(transaction: WriteTransaction, source: GroupPartition, fence: number): void {
   const row = readClaim(transaction.tables, source);
@@ -154,6 +181,10 @@ export function releaseClaim(transaction: WriteTransaction, source: GroupPartiti
 
 function claimKey({ group, topic, partition }: GroupPartition): Buffer {
   return Buffer.from(`${group}\0${topic}\0${partition}`);
+}
+
+function progressKey(source: GroupPartition): Buffer {
+  return Buffer.concat([claimKey(source), Buffer.from('\0progress')]);
 }
 
 function readClaim(tables: Tables, source: GroupPartition): ClaimRow {

@@ -1,3 +1,5 @@
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import type { TopicPartition } from '../../assignment.ts';
 import { LogError } from '../../log-error.ts';
 import type { Claim, JoinRequest } from '../../log.ts';
@@ -6,18 +8,22 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { committedOffset, type Offsets } from '../read/offsets.ts';
 import { asLogError } from '../wire/errors.ts';
 import { Backoff, retry, sleep } from '../wire/retry.ts';
+import { progressAt } from './offset-metadata.ts';
 import { TransactionalProducer } from './transaction.ts';
 
 /** The dependencies shared by a member's claims. */
 interface ClaimContext {
   readonly cluster: Cluster;
   readonly offsets: Offsets;
+  readonly logger: Logger;
   readonly request: JoinRequest;
   readonly timeoutMs: number;
   readonly transactionTimeoutMs: number;
   /** Confirms the membership with the coordinator. Rejects if the partition may belong to another member. */
   readonly confirm: (source: TopicPartition) => Promise<void>;
 }
+
+type Start = Pick<Claim, 'position' | 'progress'>;
 
 const MAX_BACKOFF_MS = 5000;
 
@@ -92,7 +98,7 @@ export class ClaimRunner {
 
   /** Fences the previous owner before reading the offset, so that the offset cannot change afterwards. */
   async #acquire(): Promise<KafkaClaim> {
-    const { cluster, request, timeoutMs, transactionTimeoutMs, confirm } = this.#context;
+    const { cluster, logger, request, timeoutMs, transactionTimeoutMs, confirm } = this.#context;
     const { topic, partition } = this.source;
     const { signal } = this.#revoked;
     try {
@@ -102,25 +108,29 @@ export class ClaimRunner {
         timeoutMs,
         guard: () => confirm(this.source),
         signal,
+        logger,
       });
-      const position = await retry({ timeoutMs, signal }, () => this.#position());
-      return new KafkaClaim(request.group, this.source, position, producer);
+      const start = await retry({ timeoutMs, signal }, () => this.#start());
+      return new KafkaClaim(request.group, this.source, start, producer);
     } catch (error) {
       throw asLogError(error, `claim "${topic}" partition ${partition}`);
     }
   }
 
-  async #position(): Promise<number> {
+  async #start(): Promise<Start> {
     const { cluster, offsets, request } = this.#context;
     const { topic, partition } = this.source;
     const committed = await committedOffset(cluster, { group: request.group, topic, partition });
     // A live coordinator that loses its partition may have acknowledged an offset that its successor lacks
     // (KAFKA-20634). No other member commits while we own the partition, so our last commit is a lower bound.
-    if (committed !== undefined) return Math.max(committed, this.#committed ?? 0);
+    if (committed !== undefined) {
+      const position = Math.max(committed.offset, this.#committed ?? 0);
+      return { position, progress: progressAt(position, committed.metadata) };
+    }
     const { start, end } = await offsets.bounds(topic, partition);
     // Our offset is past the end if the topic was recreated, which also deletes the group's offsets.
-    if (this.#committed !== undefined && this.#committed <= end) return this.#committed;
-    return request.initial === 'end' ? end : start;
+    if (this.#committed !== undefined && this.#committed <= end) return { position: this.#committed };
+    return { position: request.initial === 'end' ? end : start };
   }
 }
 
@@ -129,6 +139,7 @@ class KafkaClaim implements Claim {
   readonly topic: string;
   readonly partition: number;
   readonly position: number;
+  readonly progress: string | undefined;
   readonly signal: AbortSignal;
   readonly #group: string;
   readonly #producer: TransactionalProducer;
@@ -137,10 +148,11 @@ class KafkaClaim implements Claim {
   #committed: number | undefined;
   #failure: LogError | undefined;
 
-  constructor(group: string, source: TopicPartition, position: number, producer: TransactionalProducer) {
+  constructor(group: string, source: TopicPartition, { position, progress }: Start, producer: TransactionalProducer) {
     this.topic = source.topic;
     this.partition = source.partition;
     this.position = position;
+    this.progress = progress;
     this.signal = this.#abort.signal;
     this.#group = group;
     this.#producer = producer;
@@ -165,11 +177,11 @@ class KafkaClaim implements Claim {
     await this.#committing?.catch(() => undefined);
   }
 
-  async commit(next: number, outputs: readonly OutgoingRecord[] = []): Promise<void> {
+  async commit(next: number, outputs: readonly OutgoingRecord[] = [], progress?: string): Promise<void> {
     if (this.signal.aborted) throw new LogError('fenced', `cannot commit ${this.#name}: the claim has ended`);
     if (this.#committing !== undefined) throw new Error(`cannot commit ${this.#name}: another commit is in flight`);
     const source = { topic: this.topic, partition: this.partition };
-    this.#committing = this.#producer.commit({ group: this.#group, source, next, outputs });
+    this.#committing = this.#producer.commit({ group: this.#group, source, next, outputs, progress });
     try {
       await this.#committing;
       this.#committed = next;

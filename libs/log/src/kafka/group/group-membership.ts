@@ -150,6 +150,7 @@ export class GroupMembership implements Membership {
       offsets,
       timeoutMs,
       transactionTimeoutMs,
+      logger: this.#context.logger,
       request: this.#request,
       confirm: (claimed: TopicPartition) => this.#confirm(claimed),
     };

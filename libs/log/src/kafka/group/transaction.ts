@@ -1,3 +1,5 @@
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
 import type { OutgoingRecord } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -8,6 +10,7 @@ import type { Producer } from '../wire/messages.ts';
 import { decodeProduceResponse, type PartitionBatch, produceRequest, type ProduceResult } from '../wire/produce.ts';
 import { encodeBatch, MAX_BATCH_BYTES, recordBytes } from '../wire/record-batch.ts';
 import { retry } from '../wire/retry.ts';
+import { offsetMetadata } from './offset-metadata.ts';
 
 /** The group offset and the output records of one transaction. */
 interface Commit {
@@ -15,6 +18,7 @@ interface Commit {
   readonly source: TopicPartition;
   readonly next: number;
   readonly outputs: readonly OutgoingRecord[];
+  readonly progress?: string | undefined;
 }
 
 interface TransactionOptions {
@@ -25,6 +29,7 @@ interface TransactionOptions {
   /** Runs before each attempt to initialise the producer, and throws if that is no longer allowed. */
   readonly guard: () => Promise<void>;
   readonly signal: AbortSignal;
+  readonly logger: Logger;
 }
 
 /** Commits are distributed over several connections, because a broker serves each connection sequentially. */
@@ -54,6 +59,8 @@ export class TransactionalProducer {
   readonly #options: TransactionOptions;
   readonly #producer: Producer;
   readonly #sequences = new Map<string, number>();
+  /** The length of the shortest offset metadata that the broker has refused. */
+  #refusedLength = Infinity;
 
   private constructor(cluster: Cluster, options: TransactionOptions, producer: Producer) {
     this.#cluster = cluster;
@@ -183,9 +190,27 @@ export class TransactionalProducer {
     });
   }
 
-  async #commitOffset({ group, source, next }: Commit): Promise<void> {
+  /** Leaves out progress that exceeds the broker's limit. The refusal does not end the transaction. */
+  async #commitOffset(commit: Commit): Promise<void> {
+    const metadata = offsetMetadata(commit.next, commit.progress);
+    if (metadata === null || metadata.length >= this.#refusedLength) return this.#sendOffset(commit, null);
+    try {
+      await this.#sendOffset(commit, metadata);
+    } catch (error) {
+      if (!(error instanceof BrokerError && error.type === 'OFFSET_METADATA_TOO_LARGE')) throw error;
+      if (this.#refusedLength === Infinity)
+        this.#options.logger.warn(
+          { group: commit.group, bytes: metadata.length },
+          "The broker's offset.metadata.max.bytes is too low to store progress, so a crash repeats more work",
+        );
+      this.#refusedLength = metadata.length;
+      await this.#sendOffset(commit, null);
+    }
+  }
+
+  async #sendOffset({ group, source, next }: Commit, metadata: string | null): Promise<void> {
     const { timeoutMs, signal } = this.#options;
-    const partitions = [{ partition: source.partition, offset: String(next), metadata: null }];
+    const partitions = [{ partition: source.partition, offset: String(next), metadata }];
     const fields = { ...this.#fields, groupId: group, topics: [{ topic: source.topic, partitions }] };
     await retry({ timeoutMs, signal, shouldRetry: isSafeToRetry }, async () => {
       try {

@@ -3,6 +3,7 @@ import type { PartitionBounds } from '../../log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { expectOk } from '../wire/errors.ts';
 import {
+  type CommittedOffset,
   decodeOffsetFetchResponse,
   EARLIEST,
   LATEST,
@@ -59,14 +60,17 @@ export class Offsets {
 /**
  * Fetches a group's committed offset, if any. It fails while a transaction on that offset is open, and does not retry.
  */
-export async function committedOffset(cluster: Cluster, fields: OffsetFetchFields): Promise<number | undefined> {
+export async function committedOffset(
+  cluster: Cluster,
+  fields: OffsetFetchFields,
+): Promise<CommittedOffset | undefined> {
   try {
     const coordinator = await cluster.coordinator('group', fields.group);
     await cluster.confirmCoordinator(fields.group, coordinator);
     const connection = await cluster.connection(coordinator, 'control');
     const response = decodeOffsetFetchResponse(await connection.send(offsetFetchRequest(fields)));
     expectOk(response.errorCode);
-    return response.offset < 0 ? undefined : response.offset;
+    return response.offset < 0 ? undefined : response;
   } catch (error) {
     cluster.forgetCoordinator('group', fields.group);
     throw error;

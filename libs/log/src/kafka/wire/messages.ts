@@ -81,7 +81,7 @@ export interface Exchanges {
         readonly partitions: readonly {
           readonly partition: number;
           readonly offset: string;
-          readonly metadata: null;
+          readonly metadata: string | null;
         }[];
       }[];
     };

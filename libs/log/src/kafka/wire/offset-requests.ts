@@ -86,30 +86,35 @@ function compactText(value: string): Buffer {
   return Buffer.concat([Buffer.from(length), bytes]);
 }
 
+export interface CommittedOffset {
+  readonly offset: number;
+  readonly metadata: string;
+}
+
 /** The offset is -1 if the group has never committed. */
-export function decodeOffsetFetchResponse(payload: Buffer): { readonly errorCode: number; readonly offset: number } {
+export function decodeOffsetFetchResponse(payload: Buffer): CommittedOffset & { readonly errorCode: number } {
   const reader = new ByteReader(payload);
   skipTags(reader);
   reader.int32();
-  let result = { errorCode: 0, offset: -1 };
+  let result = { errorCode: 0, offset: -1, metadata: '' };
   for (let topics = reader.uvarint() - 1; topics > 0; topics--) {
-    skipCompact(reader);
+    compactBytes(reader);
     for (let partitions = reader.uvarint() - 1; partitions > 0; partitions--) {
       reader.int32();
       const offset = reader.int64();
       reader.int32();
-      skipCompact(reader);
-      result = { offset, errorCode: reader.int16() };
+      const metadata = compactBytes(reader).toString();
+      result = { offset, metadata, errorCode: reader.int16() };
       skipTags(reader);
     }
     skipTags(reader);
   }
   const errorCode = reader.int16();
-  return errorCode === 0 ? result : { errorCode, offset: -1 };
+  return errorCode === 0 ? result : { errorCode, offset: -1, metadata: '' };
 }
 
-function skipCompact(reader: ByteReader): void {
-  reader.slice(Math.max(0, reader.uvarint() - 1));
+function compactBytes(reader: ByteReader): Buffer {
+  return reader.slice(Math.max(0, reader.uvarint() - 1));
 }
 
 function skipTags(reader: ByteReader): void {
