@@ -1,6 +1,13 @@
 export { type Canonical, type SeriesProblem, toCanonical } from './operations/canonical.ts';
 export { decode, type DecodedSample, type DecodedSeries, readSamples, type SampleReader } from './operations/decode.ts';
-export { type DivideResult, groupBySeries, halveBySeries, halveByTime, shardBySeries } from './operations/divide.ts';
+export {
+  type DivideResult,
+  groupBySeries,
+  halveBySeries,
+  halveByTime,
+  seriesHashes,
+  shardBySeries,
+} from './operations/divide.ts';
 export { merge } from './operations/merge.ts';
 export { encode, type SampleInput, type SeriesInput } from './operations/encode.ts';
 export {

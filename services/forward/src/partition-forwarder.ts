@@ -15,6 +15,7 @@ import { every } from '@tandem/runtime/lifecycle';
 import { buildReject, type RejectContext } from './convert.ts';
 import { InterruptedError } from './delivery.ts';
 import { Backlog } from './queue/backlog.ts';
+import { LEFT_OUT, Progress } from './queue/progress.ts';
 import type { RoundGate } from './queue/round-gate.ts';
 import { RoundSender, type RoundSenderOptions } from './queue/round-sender.ts';
 import { Wakeup } from './queue/wakeup.ts';
@@ -45,13 +46,14 @@ export interface PartitionForwarderOptions extends RoundSenderOptions {
 
 /**
  * Forwards one partition in rounds, while it reads ahead. Each round is committed, atomically with its records for
- * `rejects`, before the next one starts. So a crash repeats one round at most, and series stay in order however each
- * round is sharded.
+ * `rejects`, before the next one starts, so series stay in order however each round is sharded. A round of several
+ * requests also commits its progress, which the partition's next owner does not repeat.
  */
 export class PartitionForwarder {
   readonly #options: PartitionForwarderOptions;
   readonly #backlog = new Backlog();
   readonly #rounds: RoundSender;
+  readonly #inherited: Progress;
   readonly #done = new AbortController();
   readonly #stopping: AbortSignal;
   readonly #work = new Wakeup();
@@ -59,13 +61,14 @@ export class PartitionForwarder {
   /** All records before this offset have been put into the backlog or skipped. */
   #readUpTo: number;
   #committed: number;
+  #committedProgress: string | undefined;
   #end = 0;
   #firstEnd: number | undefined;
   #isReading = true;
   #isCommitDue = false;
 
   constructor(options: PartitionForwarderOptions) {
-    const { claim } = options;
+    const { claim, target, limits } = options;
     this.#options = options;
     this.#stopping = AbortSignal.any([claim.signal, options.stopping, this.#done.signal]);
     const abandon = AbortSignal.any([claim.signal, options.abandon]);
@@ -74,6 +77,10 @@ export class PartitionForwarder {
     this.#rounds = new RoundSender(this.#backlog, { ...options, stopping: this.#stopping, abandon });
     this.#readUpTo = claim.position;
     this.#committed = claim.position;
+    this.#committedProgress = claim.progress;
+    const leftOutOfV1 = target.sendNativeHistograms ? LEFT_OUT.customBuckets : LEFT_OUT.all;
+    const leftOut = limits.protocol === 'v1' ? leftOutOfV1 : LEFT_OUT.none;
+    this.#inherited = Progress.decode(claim.progress, claim.position, target.relabelingDigest, leftOut);
   }
 
   /** Runs until the selection is delivered, forwarding stops or the claim ends. Rejects if a read or commit fails. */
@@ -156,7 +163,12 @@ export class PartitionForwarder {
     const { observer, rejects, claim, now, busyMs } = this.#options;
     const startMs = now();
     const busyBeforeMs = busyMs();
-    const sending = this.#rounds.send(this.#firstEnd ?? 0);
+    const start = this.#position;
+    const sending = this.#rounds.send({
+      claimedAt: this.#firstEnd ?? 0,
+      inherited: this.#inherited,
+      commit: (progress) => this.#checkpoint(start, progress),
+    });
     this.#room.wake();
     const round = await sending;
     if (claim.signal.aborted) return;
@@ -176,12 +188,24 @@ export class PartitionForwarder {
     return this.#backlog.first?.record.offset ?? this.#readUpTo;
   }
 
-  async #commit(next: number, rejects: readonly OutgoingRecord[] = []): Promise<void> {
+  /** If the progress is too long, the last one stays in force. */
+  async #checkpoint(start: number, progress: Progress): Promise<void> {
+    const text = progress.encode(start, this.#options.target.relabelingDigest);
+    if (text !== undefined) await this.#commit(start, [], text);
+  }
+
+  /** Inherited progress can reach beyond a round, so it is kept until the position has passed it. */
+  async #commit(
+    next: number,
+    rejects: readonly OutgoingRecord[] = [],
+    progress = this.#inherited.encode(next, this.#options.target.relabelingDigest),
+  ): Promise<void> {
     const { claim } = this.#options;
     this.#isCommitDue = false;
-    if (next === this.#committed || claim.signal.aborted) return;
-    await claim.commit(next, rejects);
+    if ((next === this.#committed && progress === this.#committedProgress) || claim.signal.aborted) return;
+    await claim.commit(next, rejects, progress);
     this.#committed = next;
+    this.#committedProgress = progress;
   }
 
   /** Polls the end offset, because no new batches are read while the target is down. */

@@ -6,6 +6,7 @@ import { launchTandem, until } from '@tandem/testing';
 import { postOrThrow } from '../../harness/load/write-request.ts';
 import type { Backend } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
+import { metric } from '../../harness/stage/tandem-api.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
 import { samplesIn, type Script, ScriptedTarget } from './scripted-target.ts';
 
@@ -16,6 +17,8 @@ export interface Behaviour {
   /** A part of a line that Tandem must log. */
   readonly logs?: string;
   readonly refuses?: (sample: string) => boolean;
+  /** Whether a part of the record that hangs must be answered before the kill. */
+  readonly isCutInRecord?: boolean;
 }
 
 const V2 = { protobuf_message: 'io.prometheus.write.v2.Request' };
@@ -28,9 +31,20 @@ export const BEHAVIOURS: readonly Behaviour[] = [
   {
     name: 'answers-413',
     script: ({ samples }) => samples.length > 5 && [413],
-    // On a busy machine, forward would shard such small requests. After a crash it then repeats one for each shard.
-    config: { queue_config: { max_shards: 1 } },
     logs: 'sending smaller requests',
+    isCutInRecord: true,
+  },
+  {
+    name: 'answers-413-to-shards',
+    script: ({ samples }) => samples.length > 2 && [413],
+    config: { queue_config: { min_shards: 2 } },
+    isCutInRecord: true,
+  },
+  {
+    name: 'answers-some-shards',
+    script: () => false,
+    config: { queue_config: { min_shards: 4 } },
+    isCutInRecord: true,
   },
   {
     name: 'answers-400',
@@ -94,14 +108,25 @@ export async function expectDeliveryAcrossKill(backend: Backend, behaviours: rea
   try {
     await write(0, 1, 2);
     await delivered();
-    for (const { server } of targets) server.hangAtMs = startMs + 3;
+    for (const { server } of targets) server.hangs = (samples) => samples.includes(`${NAMES.at(-1)}@${startMs + 3}`);
     await write(3, 4, 5);
-    await until(() => targets.every(({ server }) => server.unanswered.length > 0), {
-      what: 'a request at each target',
-    });
+    for (const { name, server, isCutInRecord = false } of targets) {
+      const isAnswered = (sample: string): boolean =>
+        sample.endsWith(`@${startMs + 3}`) && !server.unanswered.includes(sample);
+      await until(() => server.unanswered.length > 0 && (!isCutInRecord || server.stored.some(isAnswered)), {
+        what: `a request that hangs at ${name}`,
+      });
+      server.hangs = () => true;
+      // Forward counts the answers of an unfinished round when it has committed them.
+      const counted = (): Promise<number> => metric(tandem.url, 'tandem_forward_samples_total', { target: name });
+      await until(async () => (await counted()) === server.stored.length - server.unanswered.length, {
+        what: `the answers of ${name} to be committed`,
+      });
+    }
     await write(6, 7);
     const output = tandem.process.output.text;
     await tandem.process.kill();
+    for (const { server } of targets) server.hangs = () => false;
     await tandem.process.start();
     await write(8, 9);
     await delivered();

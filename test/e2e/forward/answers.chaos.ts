@@ -18,7 +18,7 @@ describe.each(BEHAVIOURS)('a target that $name gets every sample in order across
 });
 
 describeWith('on Kafka', () => {
-  test('targets get every sample in order whatever they answer, and after kill -9 only one request again', async () => {
+  test('targets get every sample in order whatever they answer, and after kill -9 only unanswered requests again', async () => {
     const kafka = await acquireKafka();
     try {
       await expectDeliveryAcrossKill(await kafkaBackend(kafka), [...BEHAVIOURS, HEALTHY]);

@@ -10,7 +10,7 @@ import { BEHAVIOURS, expectDeliveryAcrossKill, HEALTHY, writeScrape } from './an
 
 const describeWith = await requires(prometheus3);
 
-test('targets get every sample in order whatever they answer, and after kill -9 only one request again', async () => {
+test('targets get every sample in order whatever they answer, and after kill -9 only unanswered requests again', async () => {
   await expectDeliveryAcrossKill(await EMBEDDED.open(), [...BEHAVIOURS, HEALTHY]);
 });
 

@@ -28,8 +28,8 @@ export class ScriptedTarget extends LoopbackServer {
   readonly stored: string[] = [];
   /** Samples that were stored without a response. */
   readonly unanswered: string[] = [];
-  /** The first stored request with a sample of this time gets no response. */
-  hangAtMs = NaN;
+  /** Chooses the stored requests that get no response. */
+  hangs: (samples: readonly string[]) => boolean = () => false;
   readonly #script: Script;
 
   constructor(script: Script) {
@@ -47,8 +47,7 @@ export class ScriptedTarget extends LoopbackServer {
       return;
     }
     this.stored.push(...samples);
-    if (this.unanswered.length === 0 && samples.some((sample) => sample.endsWith(`@${this.hangAtMs}`)))
-      this.unanswered.push(...samples);
+    if (this.hangs(samples)) this.unanswered.push(...samples);
     else response.writeHead(204).end();
   }
 }

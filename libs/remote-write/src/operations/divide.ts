@@ -21,23 +21,39 @@ export type DivideResult = { readonly ok: true; readonly parts: readonly Request
 const BY_SERIES = { clusterLabel: null, replicaLabel: null, fingerprints: true };
 
 /**
- * Divides a request by a hash of each series' labels. Doubling `shards` divides each shard in two. 1.0 metadata goes
- * into shard 0.
+ * Divides a request by the leading bits of its {@link seriesHashes}. Doubling `shards` divides each shard in two. 1.0
+ * metadata goes into shard 0.
  */
 export function shardBySeries(protocol: Protocol, data: Uint8Array, shards: number): DivideResult {
+  return walkOver(protocol, data, BY_SERIES, (walker) =>
+    distribute(walker, () => Math.floor((hashOf(walker) * shards) / 2 ** 32), 0),
+  );
+}
+
+/** Returns a 32-bit hash of each series' labels, in order. Stored data refers to these, so they must never change. */
+export function seriesHashes(
+  protocol: Protocol,
+  data: Uint8Array,
+): { readonly ok: true; readonly hashes: readonly number[] } | Failure {
   return walkOver(protocol, data, BY_SERIES, (walker) => {
-    const { series } = walker;
-    // The series of one partition have some fingerprint bits in common, so the bits are mixed again.
-    return distribute(walker, () => (Math.imul(series.high ^ series.low, 0x9e3779b1) >>> 16) % shards, 0);
+    const hashes: number[] = [];
+    while (walker.next()) hashes.push(hashOf(walker));
+    return { ok: true as const, hashes };
   });
 }
 
 /**
- * Divides a request as `indexOf` assigns its series. A series has the same key in every request. 1.0 metadata goes into
- * part 0.
+ * Divides a request as `indexOf` assigns its series. A series has the same key and hash in every request. 1.0 metadata
+ * goes into part 0.
  */
-export function groupBySeries(protocol: Protocol, data: Uint8Array, indexOf: (key: string) => number): DivideResult {
-  return walkOver(protocol, data, BY_SERIES, (walker) => distribute(walker, () => indexOf(keyOf(walker)), 0));
+export function groupBySeries(
+  protocol: Protocol,
+  data: Uint8Array,
+  indexOf: (key: string, hash: number) => number,
+): DivideResult {
+  return walkOver(protocol, data, BY_SERIES, (walker) =>
+    distribute(walker, () => indexOf(keyOf(walker), hashOf(walker)), 0),
+  );
 }
 
 /**
@@ -81,6 +97,11 @@ export function halveByTime(protocol: Protocol, data: Uint8Array): DivideResult 
       parts: sizes.map((samples, index) => ({ index, samples, data: copyHalf(walker, halves, index) })),
     };
   });
+}
+
+/** The series of one partition have some fingerprint bits in common, so the bits are mixed again. */
+function hashOf({ series }: Walker): number {
+  return Math.imul(series.high ^ series.low, 0x9e3779b1) >>> 0;
 }
 
 function keyOf({ series }: Walker): string {

@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+
 import type { Relabeling } from '@tandem/prometheus/relabel';
 import type { Protocol } from '@tandem/remote-write';
 import type { RemoteWriteClientOptions } from '@tandem/remote-write/client';
@@ -14,6 +16,8 @@ export interface Target {
   readonly client: RemoteWriteClientOptions;
   readonly protocol: Protocol;
   readonly relabeling?: Relabeling | undefined;
+  /** Changes with the relabeling rules. */
+  readonly relabelingDigest: string;
   readonly queue: QueueSettings;
   readonly metadata: { readonly send: boolean; readonly sendIntervalMs: number; readonly maxSamplesPerSend: number };
   readonly sendExemplars: boolean;
@@ -28,6 +32,10 @@ export function targetSettings(config: TargetConfig): Target {
     client: clientOptions(config),
     protocol: config.protobuf_message === 'prometheus.WriteRequest' ? 'v1' : 'v2',
     relabeling: relabelingOf(config.write_relabel_configs),
+    relabelingDigest: createHash('sha256')
+      .update(JSON.stringify(config.write_relabel_configs))
+      .digest('hex')
+      .slice(0, 16),
     queue: queueSettings(config.queue_config),
     metadata: { send, sendIntervalMs, maxSamplesPerSend },
     sendExemplars: config.send_exemplars,

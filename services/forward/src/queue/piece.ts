@@ -1,21 +1,14 @@
 import type { LogRecord } from '@tandem/log';
 import { decodeDedupedHeaders, encodeDedupedHeaders } from '@tandem/records';
-import {
-  compress,
-  declaredLength,
-  type DivideResult,
-  inflate,
-  merge,
-  type Protocol,
-  scan,
-  throwIfNoMemory,
-} from '@tandem/remote-write';
+import { declaredLength, inflate, merge, scan, throwIfNoMemory } from '@tandem/remote-write';
 
 import { type Body, RELABELED_HEADER } from '../prepare/preparer.ts';
+import type { Share } from './share.ts';
 
 /** A prepared body, or a part of one. A request consists of one or more pieces. */
 export interface Piece extends Body {
   readonly source: LogRecord;
+  readonly share: Share;
 }
 
 export interface Size {
@@ -41,19 +34,6 @@ export function fits(size: Size, limit: Size): boolean {
   return size.samples <= limit.samples && size.bytes <= limit.bytes;
 }
 
-/** Returns no parts if the piece is indivisible or damaged. */
-export function divide(
-  { body, protocol, source }: Piece,
-  how: (protocol: Protocol, data: Uint8Array) => DivideResult,
-): (Piece & { readonly index: number })[] {
-  const inflated = inflate(body, Infinity, (data) => how(protocol, data));
-  const result = inflated.ok ? inflated.value : inflated;
-  if (result.ok)
-    return result.parts.map(({ index, data, samples }) => ({ index, body: compress(data), samples, protocol, source }));
-  throwIfNoMemory(result.problem);
-  return [];
-}
-
 /** Merges pieces of one protocol into a compressed body. Returns `undefined` if one of several is damaged. */
 export function join(pieces: readonly Body[]): Body | undefined {
   const protocol = pieces[0]?.protocol ?? 'v1';
@@ -70,7 +50,7 @@ export function join(pieces: readonly Body[]): Body | undefined {
 const ANY_LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 
 /** Returns the piece's source record with the piece as its value, and headers that describe it. */
-export function asRecord({ source, body, protocol, samples }: Piece): LogRecord {
+export function asRecord({ source, body, protocol, samples }: Omit<Piece, 'share'>): LogRecord {
   const decoded = decodeDedupedHeaders(source.headers);
   const scanned = inflate(body, Infinity, (data) => scan(protocol, data, ANY_LABELS));
   const result = scanned.ok ? scanned.value : scanned;

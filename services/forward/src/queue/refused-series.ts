@@ -1,6 +1,5 @@
-import { groupBySeries } from '@tandem/remote-write';
-
-import { divide, type Piece } from './piece.ts';
+import { groupsOf } from './divide.ts';
+import type { Piece } from './piece.ts';
 
 const MAX_SERIES = 10_000;
 const EXPIRY_MS = 600_000;
@@ -29,7 +28,7 @@ export class RefusedSeries {
 
   /** Remembers the series of a piece that was refused, if there is room. */
   add(piece: Piece): void {
-    group(piece, (key) => {
+    groupsOf(piece, (key) => {
       if (!this.isFull) this.#entries.set(key, { refusedAtMs: this.#now(), isConfirmed: false });
       return 0;
     });
@@ -39,7 +38,7 @@ export class RefusedSeries {
   withhold(pieces: readonly Piece[]): readonly Piece[] {
     if (this.#entries.size === 0) return pieces;
     return pieces.flatMap((piece) => {
-      const parts = group(piece, (key) => {
+      const parts = groupsOf(piece, (key) => {
         if (!this.#entries.has(key)) return 0;
         this.#withheldKeys.add(key);
         return 1;
@@ -75,8 +74,4 @@ export class RefusedSeries {
     const nowMs = this.#now();
     for (const [key, { refusedAtMs }] of this.#entries) if (nowMs - refusedAtMs >= EXPIRY_MS) this.#entries.delete(key);
   }
-}
-
-export function group(piece: Piece, indexOf: (key: string) => number): ReturnType<typeof divide> {
-  return divide(piece, (protocol, data) => groupBySeries(protocol, data, indexOf));
 }

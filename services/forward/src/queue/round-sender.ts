@@ -5,8 +5,10 @@ import type { DeliveryOptions, DeliverySignals, Sender } from '../delivery.ts';
 import type { PartitionObserver } from '../observer.ts';
 import type { Preparer } from '../prepare/preparer.ts';
 import { type Backlog, MAX_RECORDS } from './backlog.ts';
+import { coalesced } from './coalesced.ts';
 import { concurrently } from './concurrently.ts';
 import { add, fits, type Piece, type Size, sizeOf } from './piece.ts';
+import type { Progress } from './progress.ts';
 import { RefusedSeries } from './refused-series.ts';
 import { Round } from './round.ts';
 import { SearchBudget } from './search-budget.ts';
@@ -23,6 +25,16 @@ export interface RoundSenderOptions extends DeliverySignals {
   readonly observer: PartitionObserver;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
+}
+
+/** What a round needs to know of its partition's claim. */
+export interface RoundContext {
+  /** The partition's end when it was claimed. The previous owner may have sent records before it. */
+  readonly claimedAt: number;
+  /** What earlier owners have had accepted. */
+  readonly inherited: Progress;
+  /** Commits progress in the middle of the round. Calls do not overlap, and none outlives the round. */
+  readonly commit: (progress: Progress) => Promise<void>;
 }
 
 /** Records of this age justify the CPU time that sharding takes. */
@@ -75,13 +87,12 @@ export class RoundSender {
   /**
    * Sends the next round. It takes its records from the backlog synchronously.
    *
-   * @param claimedAt the partition's end when it was claimed; the previous owner may have sent records before it
    * @throws {InterruptedError}
    */
-  async send(claimedAt: number): Promise<Round> {
+  async send({ claimedAt, inherited, commit }: RoundContext): Promise<Round> {
     const { preparer, limits, observer, target, stopping, abandon, now } = this.#options;
     const { max } = this.#shards;
-    const round = new Round(preparer);
+    const round = new Round(preparer, inherited);
     const { pieces, metadata } = this.#take(round);
     const isEarly = this.#sentSamples < max * target.queue.maxSamplesPerSend;
     const mayBeRepeated = ({ offset }: LogRecord): boolean => isEarly && offset < claimedAt;
@@ -91,7 +102,12 @@ export class RoundSender {
       observer.retry(attempt, failures);
     };
     const delivery = { sender: this.#sender, target, stopping, abandon, onRetry };
-    const options = { round, delivery, limits, observer, mayBeRepeated, maxShards: max };
+    const checkpoint = coalesced(async () => {
+      // The commit that ends the round covers its last request.
+      const progress = round.isSettled ? undefined : round.progress();
+      if (progress !== undefined) await commit(progress);
+    });
+    const options = { round, checkpoint, delivery, limits, observer, mayBeRepeated, maxShards: max };
     const shards = this.#shards.assign(pieces, limits.request);
     observer.setShards(shards.length);
     const budget = this.#budget;
@@ -124,7 +140,7 @@ export class RoundSender {
       if (first === undefined) break;
       if (count > 0 && !fits(add(size, first), capacity)) break;
       this.#backlog.shift();
-      const prepared = round.prepare(first.record, this.#options.limits.protocol);
+      const prepared = round.add(first.record, this.#options.limits.protocol);
       for (const piece of prepared) (piece.isMetadata === true ? metadata : pieces).push(piece);
       size = add(size, sizeOf(prepared));
     }

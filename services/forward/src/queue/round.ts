@@ -2,8 +2,11 @@ import type { LogRecord } from '@tandem/log';
 import type { Protocol } from '@tandem/remote-write';
 
 import type { RejectReason } from '../convert.ts';
-import type { Prepared, Preparer } from '../prepare/preparer.ts';
+import type { Body, Prepared, Preparer } from '../prepare/preparer.ts';
+import { groupsOf, hashesOf } from './divide.ts';
 import { asRecord, join, type Piece, sizeOf } from './piece.ts';
+import { LEFT_OUT, orderOf, Progress, type SeriesOrder } from './progress.ts';
+import { gapsOf, NO_SERIES, Share, type SharedRecord, WHOLE_RECORD } from './share.ts';
 
 export interface Rejected {
   readonly record: LogRecord;
@@ -17,36 +20,74 @@ interface Refused extends Piece {
   readonly missing: number;
 }
 
-/** The records that are sent between two commits, and what became of them. */
+/** The records that are sent before the position moves on, and what became of them. */
 export class Round {
   readonly dropped: Prepared['dropped'][] = [];
   hadRetries = false;
   readonly #preparer: Preparer;
+  readonly #inherited: Progress;
+  readonly #records: SharedRecord[] = [];
+  readonly #metadata: Share[] = [];
   readonly #unreadable: Rejected[] = [];
   readonly #refused = new Map<LogRecord, Refused[]>();
   readonly #partlyAccepted = new Set<LogRecord>();
+  #end = 0;
 
-  constructor(preparer: Preparer) {
+  /** @param inherited what the partition's earlier owners have had accepted */
+  constructor(preparer: Preparer, inherited: Progress) {
     this.#preparer = preparer;
+    this.#inherited = inherited;
   }
 
-  prepare(record: LogRecord, protocol: Protocol, source = record): Piece[] {
-    const prepared = this.#preparer.prepare(record, protocol);
-    if (prepared.ok) {
-      this.dropped.push(prepared.dropped);
-      // V8 makes a new hidden class each time that a property is added after a leading spread.
-      return prepared.bodies.map((body) => ({ source, ...body }));
+  /** Whether nothing is left to send. */
+  get isSettled(): boolean {
+    return this.#records.every(({ share }) => share.isSettled) && this.#metadata.every((share) => share.isSettled);
+  }
+
+  /** Adds the next record, and returns what has to be sent of it. */
+  add(source: LogRecord, protocol: Protocol): Piece[] {
+    const { offset } = source;
+    this.#end = offset + 1;
+    const bodies = this.#prepare(source, protocol);
+    if (bodies === undefined) {
+      const share = new Share(WHOLE_RECORD);
+      share.outcome = 'refused';
+      this.#records.push({ offset, share, order: () => orderOf([]) });
     }
-    this.#unreadable.push({
-      record,
-      reason: { code: 'unreadable', detail: prepared.detail },
-      samples: prepared.samples,
+    return (bodies ?? []).flatMap((body) => {
+      // V8 makes a new hidden class each time that a property is added after a leading spread.
+      const whole = { source, share: new Share(body.isMetadata === true ? NO_SERIES : WHOLE_RECORD), ...body };
+      if (body.isMetadata === true) {
+        this.#metadata.push(whole.share);
+        return whole;
+      }
+      let known: SeriesOrder | undefined;
+      const order = (): SeriesOrder => (known ??= orderOf(hashesOf(body)));
+      const piece = this.#inherited.covers(offset) ? this.#withoutAccepted(whole, order()) : whole;
+      if (piece !== undefined) this.#records.push({ offset, share: piece.share, order });
+      return piece ?? [];
     });
-    return [];
+  }
+
+  /** Converts a piece for a target that has fallen back to 1.0. */
+  toV1(piece: Piece): Piece[] {
+    const { source, share } = piece;
+    const bodies = this.#prepare(asRecord(piece), 'v1');
+    const parts = (bodies ?? []).map((body) => ({
+      source,
+      share: new Share(body.isMetadata === true ? NO_SERIES : share.extent),
+      ...body,
+    }));
+    share.divideInto(parts.map((part) => part.share));
+    if (parts.length === 0) share.outcome = bodies === undefined ? 'refused' : 'accepted';
+    return parts;
   }
 
   accept(pieces: readonly Piece[]): void {
-    for (const { source } of pieces) this.#partlyAccepted.add(source);
+    for (const { source, share } of pieces) {
+      share.outcome = 'accepted';
+      this.#partlyAccepted.add(source);
+    }
   }
 
   /** `stored` of the samples were written, but the target did not say which. */
@@ -55,10 +96,21 @@ export class Round {
     for (const piece of pieces) {
       const missing = Math.min(unaccounted, piece.samples);
       unaccounted -= missing;
+      piece.share.outcome = 'refused';
       const refused = this.#refused.get(piece.source) ?? [];
       refused.push({ ...piece, detail, missing });
       this.#refused.set(piece.source, refused);
     }
+  }
+
+  /**
+   * Returns what has been accepted, or `undefined` if that is too scattered. Refused samples are gaps too, because they
+   * reach `rejects` only when the round ends.
+   */
+  progress(): Progress | undefined {
+    const gaps = gapsOf(this.#records);
+    const leftOut = this.dropped.reduce((most, counts) => Math.max(most, leftOutBy(counts)), 0);
+    return gaps && new Progress(this.#end, gaps, leftOut).union(this.#inherited);
   }
 
   /** Returns what goes to `rejects`, in log order. A record of which nothing was accepted is kept as it was. */
@@ -71,6 +123,34 @@ export class Round {
     });
     return [...this.#unreadable, ...refused].sort((a, b) => a.record.offset - b.record.offset);
   }
+
+  /** Returns `undefined` if the record is unreadable. */
+  #prepare(record: LogRecord, protocol: Protocol): readonly Body[] | undefined {
+    const prepared = this.#preparer.prepare(record, protocol);
+    if (prepared.ok) {
+      this.dropped.push(prepared.dropped);
+      return prepared.bodies;
+    }
+    this.#unreadable.push({
+      record,
+      reason: { code: 'unreadable', detail: prepared.detail },
+      samples: prepared.samples,
+    });
+    return undefined;
+  }
+
+  #withoutAccepted(whole: Piece, order: SeriesOrder): Piece | undefined {
+    const wasAccepted = this.#inherited.acceptedIn(whole.source.offset, order);
+    const parts = groupsOf(whole, (_key, hash) => (wasAccepted(hash) ? 1 : 0));
+    if (!parts.some(({ index }) => index === 1)) return whole;
+    this.#partlyAccepted.add(whole.source);
+    return parts.find(({ index }) => index === 0);
+  }
+}
+
+function leftOutBy(counts: Prepared['dropped']): number {
+  if ((counts['native-histograms-disabled'] ?? 0) > 0) return LEFT_OUT.all;
+  return (counts['custom-buckets-on-1.0'] ?? 0) > 0 ? LEFT_OUT.customBuckets : LEFT_OUT.none;
 }
 
 const MAX_DETAILS = 3;

@@ -1,10 +1,10 @@
 import type { LogRecord } from '@tandem/log';
-import { halveBySeries, halveByTime, shardBySeries } from '@tandem/remote-write';
 
 import { deliver, type DeliveryOptions } from '../delivery.ts';
 import type { PartitionObserver } from '../observer.ts';
 import { concurrently } from './concurrently.ts';
-import { add, asRecord, divide, fits, join, type Piece, sizeOf } from './piece.ts';
+import { halvesBySeries, halvesByTime, shardsOf } from './divide.ts';
+import { add, fits, join, type Piece, sizeOf } from './piece.ts';
 import type { RefusedSeries } from './refused-series.ts';
 import type { Round } from './round.ts';
 import type { Search, SearchBudget } from './search-budget.ts';
@@ -12,6 +12,8 @@ import type { TargetLimits } from './target-limits.ts';
 
 export interface ShardSenderOptions {
   readonly round: Round;
+  /** Commits what the round has had accepted so far. */
+  readonly checkpoint: () => Promise<void>;
   readonly delivery: DeliveryOptions;
   readonly limits: TargetLimits;
   readonly budget: SearchBudget;
@@ -45,11 +47,16 @@ interface Suspect extends Part {
 /** After this many 413s in a row, size is evidently not the problem. */
 const MAX_TOO_LARGE = 64;
 
-/** Sends one shard of a round, each series in order, until every sample is accepted, withheld or set aside for `rejects`. */
+/**
+ * Sends one shard of a round, each series in order, until every sample is accepted, withheld or set aside for `rejects`.
+ * An accepted request is committed before the next is sent. Only a search goes on meanwhile, because it takes many.
+ */
 export class ShardSender {
   readonly #options: ShardSenderOptions;
   #tooLargeInARow = 0;
   #hasRefused = false;
+  /** The commit of the last accepted request. */
+  #committing: Promise<void> | undefined;
 
   constructor(options: ShardSenderOptions) {
     this.#options = options;
@@ -88,6 +95,7 @@ export class ShardSender {
     const [piece] = pieces;
     if (piece === undefined) return true;
     const refusal = await this.#request(pieces);
+    await this.#committing;
     if (refusal === undefined) return true;
     if (refusal.kind === 'refused' && !this.#mayHalve()) this.#refuse(pieces, refusal.detail);
     else if (pieces.length > 1) {
@@ -102,7 +110,7 @@ export class ShardSender {
           halves.map((half) => [half]),
           refusal,
         );
-    } else await this.#searchSeries(piece, refusal.detail);
+    } else await this.#searchSeries(piece, refusal.detail).finally(() => this.#committing);
     return false;
   }
 
@@ -118,7 +126,7 @@ export class ShardSender {
     const { budget, refused, maxShards, mayBeRepeated } = this.#options;
     // After a crash the target may have some shards already, and refuse those as out of order.
     const isRepeat = mayBeRepeated(piece.source);
-    const shards = isRepeat ? divide(piece, (protocol, data) => shardBySeries(protocol, data, maxShards)) : [];
+    const shards = isRepeat ? shardsOf(piece, maxShards) : [];
     const acceptedShards = new Set<number>();
     let suspects: Suspect[] = [{ piece, detail, shard: 0 }];
     if (shards.length > 1) suspects = await this.#probe(shards.map((part) => ({ piece: part, shard: part.index })));
@@ -127,7 +135,7 @@ export class ShardSender {
       const halves: Part[] = [];
       for (const suspect of suspects) {
         const { shard } = suspect;
-        const parts = divide(suspect.piece, halveBySeries);
+        const parts = halvesBySeries(suspect.piece);
         halves.push(...parts.map((part) => ({ piece: part, shard })));
         if (parts.length > 0) continue;
         await this.#searchSamples(suspect, search);
@@ -144,7 +152,7 @@ export class ShardSender {
 
   /** Halves a single series depth first, which keeps its samples in order. */
   async #searchSamples({ piece, detail, shard }: Suspect, search: Search): Promise<void> {
-    const halves = piece.samples > 1 && this.#mayHalve() && search.mayHalve(1) ? divide(piece, halveByTime) : [];
+    const halves = piece.samples > 1 && this.#mayHalve() && search.mayHalve(1) ? halvesByTime(piece) : [];
     if (halves.length === 0) this.#refuse([piece], detail);
     for (const half of halves) {
       const [suspect] = await this.#probe([{ piece: half, shard }], () => search.saved(half.samples));
@@ -174,13 +182,9 @@ export class ShardSender {
 
   /** Returns a refusal if smaller requests might succeed. Otherwise the pieces are settled. */
   async #request(pieces: readonly Piece[]): Promise<Refusal | undefined> {
-    const { round, delivery, limits, observer } = this.#options;
+    const { round, checkpoint, delivery, limits, observer } = this.#options;
     if (limits.protocol === 'v1' && pieces.some(({ protocol }) => protocol === 'v2')) {
-      await this.send(
-        pieces.flatMap((piece) =>
-          piece.protocol === 'v1' ? piece : round.prepare(asRecord(piece), 'v1', piece.source),
-        ),
-      );
+      await this.send(pieces.flatMap((piece) => (piece.protocol === 'v1' ? piece : round.toV1(piece))));
       return undefined;
     }
     const body = join(pieces);
@@ -189,8 +193,11 @@ export class ShardSender {
     if (verdict.kind === 'overloaded') return { kind: 'overloaded', detail: 'the target is overloaded' };
     this.#tooLargeInARow = verdict.kind === 'too-large' ? this.#tooLargeInARow + 1 : 0;
     if (verdict.kind === 'accepted') {
-      observer.delivered(body);
       round.accept(pieces);
+      // Samples are counted once a crash would not repeat them, unless they end the round.
+      this.#committing = checkpoint().finally(() => observer.delivered(body));
+      // A search learns of a failure only at its end.
+      this.#committing.catch(() => undefined);
       return undefined;
     }
     observer.refused(verdict.stored);
@@ -205,6 +212,6 @@ export class ShardSender {
 }
 
 function halve(piece: Piece): Piece[] {
-  const halves = divide(piece, halveBySeries);
-  return halves.length > 0 ? halves : divide(piece, halveByTime);
+  const halves = halvesBySeries(piece);
+  return halves.length > 0 ? halves : halvesByTime(piece);
 }

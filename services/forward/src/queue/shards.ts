@@ -1,7 +1,6 @@
-import { shardBySeries } from '@tandem/remote-write';
-
 import type { QueueSettings } from '../config/queue.ts';
-import { divide, type Piece, type Size, sizeOf } from './piece.ts';
+import { shardsOf } from './divide.ts';
+import { type Piece, type Size, sizeOf } from './piece.ts';
 
 /** Series do not spread evenly, so each shard is planned with room to spare. */
 const FILL = 0.7;
@@ -59,7 +58,7 @@ export class Shards {
     if (count === 1) return [pieces];
     const shards = Array.from({ length: count }, (): Piece[] => []);
     for (const piece of pieces) {
-      const parts = divide(piece, (protocol, data) => shardBySeries(protocol, data, count));
+      const parts = shardsOf(piece, count);
       if (parts.length < 2) shards[parts[0]?.index ?? 0]?.push(piece);
       else for (const part of parts) shards[part.index]?.push(part);
     }

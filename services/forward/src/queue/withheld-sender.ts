@@ -1,6 +1,7 @@
 import { concurrently } from './concurrently.ts';
+import { groupsOf } from './divide.ts';
 import type { Piece } from './piece.ts';
-import { group, type RefusedSeries } from './refused-series.ts';
+import type { RefusedSeries } from './refused-series.ts';
 import { ShardSender, type ShardSenderOptions } from './shard-sender.ts';
 
 /** After this long, a round spends no more requests on telling the samples of refused series apart. */
@@ -25,7 +26,7 @@ export async function sendWithheld(
   const indexes = new Map(keys.map((key, index) => [key, index]));
   const singles = keys.map((key) => ({ keys: [key], pieces: new Array<Piece>() }));
   const rest = { keys: confirmed, pieces: new Array<Piece>() };
-  for (const part of pieces.flatMap((piece) => group(piece, (key) => indexes.get(key) ?? keys.length)))
+  for (const part of pieces.flatMap((piece) => groupsOf(piece, (key) => indexes.get(key) ?? keys.length)))
     (singles[part.index] ?? rest).pieces.push(part);
 
   const startMs = now();

@@ -42,6 +42,8 @@ export function replay(
 interface Cursor extends ReplayRange {
   position: number;
   claim?: Claim;
+  /** The progress that was last committed, with its position. */
+  committed?: Pick<Claim, 'position' | 'progress'>;
 }
 
 class Replayer {
@@ -100,6 +102,7 @@ class Replayer {
     if (cursor !== undefined) {
       await this.#followGroup(cursor);
       cursor.claim = claim;
+      cursor.committed = claim;
     }
     if (!claim.signal.aborted) await once(claim.signal, 'abort');
   }
@@ -155,18 +158,20 @@ class Replayer {
   }
 
   async #send(cursor: Cursor, claim: Claim, until: number): Promise<void> {
-    const { topic, partition, position, layoutStarts } = cursor;
-    const commit: Claim['commit'] = async (next, rejects = []) => {
+    const { topic, partition, position, layoutStarts, committed } = cursor;
+    const commit: Claim['commit'] = async (next, rejects = [], progress) => {
       const state = { ...this.#plan.state, positions: { [`${topic}/${partition}`]: next } };
-      const isPastLayout = next < (layoutStarts.at(-1) ?? 0);
-      await claim.commit(next, isPastLayout ? [...rejects, stateRecord(this.#context, state)] : rejects);
+      const movesInPastLayout = next !== cursor.position && next < (layoutStarts.at(-1) ?? 0);
+      await claim.commit(next, movesInPastLayout ? [...rejects, stateRecord(this.#context, state)] : rejects, progress);
       cursor.position = next;
+      cursor.committed = { position: next, progress };
       this.#rejects += rejects.length;
       this.#onProgress(await this.#progress());
     };
     const selection = { until, filter: (record: LogRecord) => isSelected(this.#plan, record) };
+    const progress = committed?.position === position ? committed.progress : undefined;
     await this.#resender.forwarder.forwardClaim(
-      { topic, partition, position, signal: claim.signal, commit },
+      { topic, partition, position, progress, signal: claim.signal, commit },
       selection,
     );
     if (cursor.position >= until || claim.signal.aborted || this.#context.signal.aborted) return;

@@ -80,3 +80,78 @@ it('stores every good sample and keeps every bad one, whatever the responses, de
     { numRuns: 40 },
   );
 });
+
+const lifetime = fc.record({
+  config: fc.constantFrom({}, V2),
+  zone: fc.constantFrom('', '', '', 'a'),
+  minShards: fc.constantFrom(1, 1, 2, 4),
+  maxShards: fc.constantFrom(4, 16),
+  perRequest: fc.integer({ min: 4, max: 60 }),
+  targetLimit: fc.integer({ min: 3, max: 40 }),
+  speaksV2: fc.boolean(),
+  delaysMs: fc.array(fc.oneof(fc.nat(100), fc.nat(3000)), { minLength: 1, maxLength: 20, size: 'max' }),
+  commitMs: fc.nat(50),
+  records: fc.array(
+    fc.record({
+      series: fc.shuffledSubarray([...scrape(12, 0).map(([name]) => name), 'bad'], { minLength: 1 }),
+      protocol: fc.constantFrom<Protocol>('v1', 'v2'),
+    }),
+    { maxLength: 10 },
+  ),
+  durationMs: fc.integer({ min: 200, max: 4000 }),
+});
+
+it('repeats no committed answer and loses nothing, however the settings change between crashes', async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(lifetime, { minLength: 2, maxLength: 5 }), async (lifetimes) => {
+      const written: Sample[] = [];
+      const stored = new Set<string>();
+      const committed = new Set<string>();
+      let rig = new Rig();
+      for (const [index, life] of lifetimes.entries()) {
+        const { zone, minShards, maxShards, perRequest, delaysMs, commitMs } = life;
+        if (zone !== lifetimes[index - 1]?.zone) committed.clear();
+        rig = rig.restart({
+          ...life.config,
+          write_relabel_configs: zone === '' ? [] : [{ target_label: 'zone', replacement: zone }],
+          queue_config: { min_shards: minShards, max_shards: maxShards, max_samples_per_send: perRequest },
+        });
+        const { store } = rig;
+        const answers: { readonly samples: string[]; readonly atMs: number }[] = [];
+        rig.beforeCommit = () => new Promise((resolve) => setTimeout(resolve, commitMs));
+        store.delayMs = () => delaysMs[store.requests.length % delaysMs.length] ?? 0;
+        store.answer = ({ samples, protocol }) => {
+          if (protocol === 'v2' && !life.speaksV2) return refusal(415);
+          if (samples.length > life.targetLimit) return refusal(413);
+          if (samples.some(([name]) => name === 'bad')) return refusal(400);
+          answers.push({ samples: sorted(samples), atMs: Date.now() });
+          return {
+            outcome: 'delivered',
+            status: 204,
+            written: { samples: samples.length, histograms: 0, exemplars: 0 },
+          };
+        };
+        for (const { series, protocol } of life.records) {
+          const samples = series.map((name): Sample => [name, rig.records.length]);
+          written.push(...samples);
+          rig.append(samples, protocol);
+        }
+        await (index === lifetimes.length - 1 ? rig.drain() : Promise.race([rig.start(), pass(life.durationMs)]));
+        rig.crash();
+
+        const sent = sorted(store.requests.flatMap(({ samples }) => samples));
+        expect(sent.filter((sample) => committed.has(sample))).toEqual([]);
+        for (const { samples, atMs } of answers) {
+          for (const sample of samples) stored.add(sample);
+          // An answer waits for the commit that is under way, and then for its own. Timers take a millisecond at least.
+          if (Date.now() - atMs > 2 * (commitMs + 1)) for (const sample of samples) committed.add(sample);
+        }
+      }
+      const rejected = sorted(rig.rejects.flatMap(samplesOfReject));
+      expect([...new Set([...stored, ...rejected])].sort()).toEqual(sorted(written));
+      expect(rejected).toEqual([...new Set(rejected)]);
+      expect([rig.position, rig.progress]).toEqual([rig.records.length, undefined]);
+    }),
+    { numRuns: 100 },
+  );
+});

@@ -45,11 +45,13 @@ export function samplesOfReject({ headers, value }: Reject): Sample[] {
 export class Rig {
   readonly store = new Store();
   readonly records: LogRecord[] = [];
+  /** The position of every commit. */
   readonly commits: number[] = [];
   readonly rejects: Reject[] = [];
   readonly logged: Record<string, unknown>[] = [];
   readonly metrics = createMetrics({ version: 'test', processMetrics: false });
   readonly forwarder: TargetForwarder;
+  progress: string | undefined;
   /** The most records that were read but not committed. */
   maxUncommitted = 0;
   /** Retention has removed the records before this offset. */
@@ -60,6 +62,7 @@ export class Rig {
   beforeCommit: () => Promise<void> = () => Promise.resolve();
   readonly #appended = new Wakeup();
   #claim = new AbortController();
+  #committing: AbortSignal | undefined;
 
   /** `config` has the keys of a target in the configuration file. */
   constructor(config: object = {}) {
@@ -129,18 +132,34 @@ export class Rig {
   start(selection: Selection = {}): Promise<void> {
     this.#claim = new AbortController();
     const { signal } = this.#claim;
-    const commit: Claim['commit'] = async (next, outputs = []) => {
+    const commit: Claim['commit'] = async (next, outputs = [], progress) => {
+      if (this.#committing === signal) throw new Error('a claim allows one commit at a time');
+      this.#committing = signal;
       await this.beforeCommit();
+      this.#committing = undefined;
       if (signal.aborted) return;
       this.commits.push(next);
+      this.progress = progress;
       this.rejects.push(...outputs.map(decodeReject));
     };
-    return this.forwarder.forwardClaim({ ...SOURCE, position: this.position, signal, commit }, selection);
+    const { position, progress } = this;
+    return this.forwarder.forwardClaim({ ...SOURCE, position, progress, signal, commit }, selection);
   }
 
   /** Cuts off all requests and commits. */
   crash(): void {
     this.#claim.abort();
+  }
+
+  /** Crashes, and returns another process with the same log. It has a store of its own. */
+  restart(config: object = {}): Rig {
+    this.crash();
+    const next = new Rig(config);
+    next.records.push(...this.records);
+    next.commits.push(...this.commits);
+    next.rejects.push(...this.rejects);
+    next.progress = this.progress;
+    return next;
   }
 
   /** Forwards everything that has been appended. */

@@ -110,6 +110,22 @@ describe('a replay', () => {
     for (const cluster of CLUSTERS) expect(minutesOf(cluster)).toEqual([0, 20, 40, 60, 80]);
   });
 
+  test('resumes in the middle of a record that was halved', async () => {
+    const names = ['w', 'x', 'y', 'z'];
+    await log.append([deduped('a', T0, { names })]);
+    const controller = new AbortController();
+    store.answer = (samples) => {
+      if (samples.length > 1) return 413;
+      if (samples[0]?.name !== 'z') return 204;
+      controller.abort();
+      return 503;
+    };
+    expect(await run({}, context(controller.signal))).toMatchObject({ finished: false, samples: 3 });
+    store.answer = () => 204;
+    expect(await run()).toMatchObject({ isResumed: true, finished: true, samples: 1 });
+    expect(store.samples.map(({ name }) => name)).toEqual(names);
+  });
+
   test('starts over on request, and after it has finished', async () => {
     await scrape(2);
     await interruptAt(20);

@@ -1,0 +1,170 @@
+import { MAX_PROGRESS_LENGTH } from '@tandem/log';
+import { z } from 'zod';
+
+/** The series whose hash begins with the `bits` bits of `index`. A shard is such a class. */
+export interface HashClass {
+  readonly bits: number;
+  readonly index: number;
+}
+
+export const HASH_BITS = 32;
+export const ALL_SERIES: HashClass = { bits: 0, index: 0 };
+
+/** The series of a record from the `first` to the `last`, provided that they are still in the same `order`. */
+export interface Ranks {
+  readonly order: number;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Samples that may not have been accepted. They are those of some series in the records before `until`. */
+export interface Gap extends HashClass {
+  readonly from: number;
+  readonly until: number;
+  readonly ranks?: Ranks | undefined;
+}
+
+/** The order in which series first appear in a record. */
+export interface SeriesOrder {
+  readonly digest: number;
+  readonly rankByHash: ReadonlyMap<number, number>;
+}
+
+/** The histograms that requests lack. Each level includes the one before. */
+export const LEFT_OUT = { none: 0, customBuckets: 1, all: 2 } as const;
+
+const VERSION = 1;
+const natural = z.int().min(0);
+const hashBits = natural.max(HASH_BITS);
+/** Offsets are relative to the committed position. */
+const stored = z.tuple([
+  z.literal(VERSION),
+  z.string(),
+  natural,
+  natural,
+  z.array(
+    z.union([
+      z.tuple([natural, natural, hashBits, natural]),
+      z.tuple([natural, natural, hashBits, natural, natural, natural, natural]),
+    ]),
+  ),
+]);
+
+/** Says that a target has accepted all samples in the records before `end`, except for the gaps. */
+export class Progress {
+  static readonly NONE = new Progress(0, [], LEFT_OUT.none);
+  readonly #end: number;
+  readonly #gaps: readonly Gap[];
+  readonly #leftOut: number;
+
+  constructor(end: number, gaps: readonly Gap[], leftOut: number) {
+    this.#end = end;
+    this.#gaps = gaps;
+    this.#leftOut = leftOut;
+  }
+
+  /**
+   * Returns no progress if the text is unreadable, if other relabeling rules gave its series other hashes, or if its
+   * requests lacked histograms that would now be sent.
+   */
+  static decode(text: string | undefined, position: number, rulesDigest: string, leftOutNow: number): Progress {
+    const parsed = text === undefined ? undefined : stored.safeParse(parseJson(text)).data;
+    if (parsed === undefined) return Progress.NONE;
+    const [, rules, leftOut, end, rows] = parsed;
+    if (rules !== rulesDigest || leftOut > leftOutNow) return Progress.NONE;
+    const gaps = rows.map((row): Gap => {
+      const [from, until, bits, index] = row;
+      const ranks = row.length === 4 ? undefined : { order: row[4], first: row[5], last: row[6] };
+      return { from: position + from, until: position + until, bits, index, ranks };
+    });
+    return new Progress(position + end, gaps, leftOut);
+  }
+
+  /** Returns `undefined` if it says nothing about the records from `position` on, or is too long for the log. */
+  encode(position: number, rulesDigest: string): string | undefined {
+    if (position >= this.#end) return undefined;
+    const rows = this.#gaps
+      .filter(({ until }) => until > position)
+      .map(({ from, until, bits, index, ranks }) => [
+        Math.max(0, from - position),
+        until - position,
+        bits,
+        index,
+        ...(ranks === undefined ? [] : [ranks.order, ranks.first, ranks.last]),
+      ]);
+    const text = JSON.stringify([VERSION, rulesDigest, this.#leftOut, this.#end - position, rows]);
+    return text.length <= MAX_PROGRESS_LENGTH ? text : undefined;
+  }
+
+  /** Returns what was accepted according to either. */
+  union(other: Progress): Progress {
+    const theirs = other.#withRest();
+    const gaps = this.#withRest().flatMap((a) => theirs.flatMap((b) => intersection(a, b) ?? []));
+    return new Progress(
+      Math.max(this.#end, other.#end),
+      gaps.filter(({ until }) => until < Infinity),
+      Math.max(this.#leftOut, other.#leftOut),
+    );
+  }
+
+  covers(offset: number): boolean {
+    return offset < this.#end;
+  }
+
+  /** Returns a test for the hashes of the series that were accepted in a record. */
+  acceptedIn(offset: number, order: SeriesOrder): (hash: number) => boolean {
+    const gaps = this.#withRest().filter(({ from, until }) => from <= offset && offset < until);
+    return (hash) => !gaps.some((gap) => contains(gap, classOf(hash)) && mayInclude(gap.ranks, order, hash));
+  }
+
+  #withRest(): Gap[] {
+    return [...this.#gaps, { from: this.#end, until: Infinity, ...ALL_SERIES }];
+  }
+}
+
+/** Returns the narrowest class of a series. */
+export function classOf(hash: number): HashClass {
+  return { bits: HASH_BITS, index: hash };
+}
+
+/** Two classes are either disjoint, or one contains the other. */
+export function contains(outer: HashClass, inner: HashClass): boolean {
+  return outer.bits === 0 || (outer.bits <= inner.bits && inner.index >>> (inner.bits - outer.bits) === outer.index);
+}
+
+export function orderOf(hashes: readonly number[]): SeriesOrder {
+  const rankByHash = new Map<number, number>();
+  let digest = 0;
+  for (const hash of new Set(hashes)) {
+    rankByHash.set(hash, rankByHash.size);
+    digest = Math.imul(digest ^ (digest >>> 15) ^ hash, 0x85ebca6b) >>> 0;
+  }
+  return { digest, rankByHash };
+}
+
+function mayInclude(ranks: Ranks | undefined, { digest, rankByHash }: SeriesOrder, hash: number): boolean {
+  const rank = rankByHash.get(hash);
+  if (ranks?.order !== digest || rank === undefined) return true;
+  return ranks.first <= rank && rank <= ranks.last;
+}
+
+function intersection(a: Gap, b: Gap): Gap | undefined {
+  const [wide, narrow] = a.bits <= b.bits ? [a, b] : [b, a];
+  const from = Math.max(a.from, b.from);
+  const until = Math.min(a.until, b.until);
+  if (from >= until || !contains(wide, narrow)) return undefined;
+  let ranks = a.ranks ?? b.ranks;
+  if (ranks !== undefined && ranks.order === b.ranks?.order) {
+    ranks = { ...ranks, first: Math.max(ranks.first, b.ranks.first), last: Math.min(ranks.last, b.ranks.last) };
+    if (ranks.first > ranks.last) return undefined;
+  }
+  return { from, until, bits: narrow.bits, index: narrow.index, ranks };
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
