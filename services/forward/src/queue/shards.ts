@@ -59,8 +59,9 @@ export class Shards {
     const shards = Array.from({ length: count }, (): Piece[] => []);
     for (const piece of pieces) {
       const parts = shardsOf(piece, count);
-      if (parts.length < 2) shards[parts[0]?.index ?? 0]?.push(piece);
-      else for (const part of parts) shards[part.index]?.push(part);
+      if (parts.length === 0) shards[0]?.push(piece);
+      // Even a single part replaces the piece, because only the part tells progress its shard.
+      for (const part of parts) shards[part.index]?.push(part);
     }
     return shards;
   }

@@ -83,11 +83,15 @@ describe('the next owner of a partition', () => {
     expect(await resent(second)).toEqual(without(all, [...rig.store.samples, ...second.store.samples]));
   });
 
-  it('repeats only one shard of thousands of small records', async () => {
+  it.each(['good', 'bad'])('repeats only one shard of thousands of small records, after a %s series', async (name) => {
     const rig = new Rig(SHARDED);
+    rig.append(scrape(1, 0, 'first'));
+    await hang(rig, (request) => hasSeries(request, 'm0'));
+    rig.append([[name, 0]]);
+    await pass(1000);
     const all = scrape(2000, 1);
     for (const sample of all) rig.append([sample]);
-    await hang(rig, (request) => hasSeries(request, 'm0'));
+    await pass(1000);
     expect(rig.store.samples.length).toBeGreaterThan(1000);
     expect(await resent(rig)).toEqual(without(all, rig.store.samples));
   });
@@ -102,6 +106,13 @@ describe('the next owner of a partition', () => {
       expect(await resent(rig, V2)).toEqual(sorted(scrape(8000, 1).slice(parts * 1000)));
     },
   );
+
+  it('repeats an accepted series that has the hash of an unanswered one', async () => {
+    const rig = new Rig({ queue_config: { max_samples_per_send: 2 } });
+    rig.append(['m0', 'c3_6515', 'm1', 'c7_11652'].map((name) => [name, 1]));
+    await hang(rig, (request) => hasSeries(request, 'm1'));
+    expect(await resent(rig)).toEqual(['c3_6515,1', 'c7_11652,1', 'm1,1']);
+  });
 
   it('goes on with a search, and keeps only the refused samples of the record', async () => {
     const rig = new Rig();
@@ -164,6 +175,19 @@ describe('a round is repeated whole', () => {
     const { rig, all, stuck } = await withStuckShard(rules('a'));
     expect(await resent(rig, rules('a'))).toEqual(stuck);
     expect(await resent(rig, rules('b'))).toEqual(sorted(all));
+  });
+
+  it.each([
+    { action: 'lowercase' },
+    { source_labels: ['job'] },
+    { separator: ',' },
+    { regex: '(.+)' },
+    { modulus: 2 },
+    { target_label: 'region' },
+  ])('if a relabeling rule has changed in %j', async (change) => {
+    const rule = { source_labels: ['__name__'], target_label: 'zone' };
+    const { rig, all } = await withStuckShard({ write_relabel_configs: [rule] });
+    expect(await resent(rig, { write_relabel_configs: [{ ...rule, ...change }] })).toEqual(sorted(all));
   });
 
   it('if it lacked histograms that would now be sent', async () => {
