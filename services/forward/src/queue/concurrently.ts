@@ -1,3 +1,5 @@
+import { InterruptedError } from '../delivery.ts';
+
 /** Runs `work` on the items in order, `width` at a time. */
 export async function concurrently<T>(
   items: readonly T[],
@@ -14,6 +16,9 @@ export async function concurrently<T>(
     for (const [index, item] of waiting) await work(item, index);
   });
   // No request may outlive its round, or it could overtake the next one.
-  await Promise.allSettled(workers);
+  for (const result of await Promise.allSettled(workers)) {
+    // A failed commit interrupts the other workers, and their errors must not hide it.
+    if (result.status === 'rejected' && !(result.reason instanceof InterruptedError)) throw result.reason;
+  }
   await Promise.all(workers);
 }

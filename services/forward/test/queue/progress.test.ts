@@ -287,4 +287,15 @@ describe('progress', () => {
     rig.beforeCommit = () => Promise.reject(new LogError('fenced', 'taken over'));
     await expect(rig.drain()).rejects.toThrow('taken over');
   });
+
+  it.each([1, 2, 3, 4])('reports the failed commit of shard %d, not the shards that it interrupts', async (shard) => {
+    const rig = new Rig(SHARDED);
+    rig.append(scrape(40, 1));
+    rig.store.delayMs = () => (rig.store.requests.length === shard ? 1 : FOR_GOOD_MS);
+    rig.beforeCommit = () => {
+      rig.crash();
+      return Promise.reject(new LogError('unavailable', 'no broker'));
+    };
+    await expect(rig.drain()).rejects.toThrow('no broker');
+  });
 });
