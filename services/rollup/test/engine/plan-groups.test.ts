@@ -66,8 +66,10 @@ const historyReaders = (...groups: readonly RuleGroup[]): readonly string[] =>
 
 describe('the history of recorded metrics', () => {
   const sum = groupOf('first', { 'x:sum': 'sum by (job) (x)' });
+  const doubling = Object.fromEntries(Array.from({ length: 15 }, (_, n) => [`r${n + 1}`, `r${n} + r${n}`]));
 
   test.each<readonly [string, readonly RuleGroup[], readonly string[]]>([
+    ['for rules whose expressions would grow exponentially', [groupOf('b', doubling)], ['r15']],
     ['not for an earlier rule', [sum, groupOf('b', { y: 'x:sum' })], []],
     ['for a range', [sum, groupOf('b', { y: 'rate(x:sum[5m])' })], ['y']],
     ['for a later rule', [groupOf('b', { y: 'x:sum' }), sum], ['y']],

@@ -26,6 +26,9 @@ export interface Reading {
   readonly fromStream: boolean;
 }
 
+/** Inlining grows exponentially along rules that each read the one before several times. */
+const MAX_INLINED = 10_000;
+
 const ONLY_STREAM: Reading = { sources: [], fromHistory: false, fromStream: true };
 
 /** Knows which rules read which, judging by metric names and by the labels whose values are fixed. */
@@ -37,6 +40,8 @@ export class RuleGraph {
   readonly #alsoStreamed = new Set<string>();
   readonly #readsHistory = new Set<RuleNode>();
   readonly #inHistory = new Set<RuleNode>();
+  /** How many expressions are inlined into each rule, directly or not. */
+  readonly #inlined = new Map<RuleNode, number>();
 
   /** @param defaultStepMs the step of subqueries that have none */
   constructor(groups: readonly RuleGroup[], defaultStepMs: number) {
@@ -110,15 +115,24 @@ export class RuleGraph {
     const fromHistory =
       !isOnlyRaw && (fromStream || !isInstant || !sources.every((source) => this.#canInline(source, reader)));
     this.#readings.set(selector, { sources, fromHistory, fromStream });
-    if (!fromHistory) return;
+    if (!fromHistory) {
+      const added = sources.reduce((sum, source) => sum + 1 + this.#inlinedInto(source), 0);
+      this.#inlined.set(reader, this.#inlinedInto(reader) + added);
+      return;
+    }
     this.#readsHistory.add(reader);
     for (const source of sources) this.#inHistory.add(source);
   }
 
-  /** A rule can be inlined if it runs just before its reader, and its result depends only on the stream. */
+  /** A rule can be inlined if it runs just before its reader, depends only on the stream and is not too large. */
   #canInline(source: RuleNode, reader: RuleNode): boolean {
     const isSameTime = source.intervalMs === reader.intervalMs && source.offsetMs === reader.offsetMs;
-    return isSameTime && source.order < reader.order && !this.#readsHistory.has(source);
+    const isSmall = this.#inlinedInto(source) <= MAX_INLINED;
+    return isSameTime && isSmall && source.order < reader.order && !this.#readsHistory.has(source);
+  }
+
+  #inlinedInto(node: RuleNode): number {
+    return this.#inlined.get(node) ?? 0;
   }
 }
 
