@@ -128,8 +128,11 @@ describeWithBrowser('the Rules page', () => {
   });
 
   test('refuses rules that take too much to plan, and goes on', async () => {
-    const doubling = Array.from({ length: 40 }, (_, n) => `- { record: r${n + 1}, expr: r${n} + r${n} }`);
-    const text = `groups:\n- name: g\n  rules:\n${doubling.map((line) => `  ${line}\n`).join('')}`;
+    // Each of the later rules reads all of the earlier ones.
+    const rules = ['record: a, expr: x', 'record: b, expr: a + a + a + a'].map((rule) =>
+      `  - { ${rule} }\n`.repeat(2000),
+    );
+    const text = `groups:\n- name: g\n  rules:\n${rules.join('')}`;
     const error: unknown = expect.stringContaining('tandem check rules');
     expect(await view(tandem.url, 'ruleTrial', { text })).toEqual({ status: 400, error });
     expect(await view(tandem.url, 'ruleTrial', { text: 'sum(up)' })).toMatchObject({

@@ -1,5 +1,5 @@
-import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
+import { fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 
 import type { RuleTrial } from '@tandem/console/api/rules';
 
@@ -9,16 +9,16 @@ import { readAggregations } from '../../config/rule-files.ts';
 import type { TandemConfig } from '../../config/schema.ts';
 import { type ConsoleContext, Refused } from '../context.ts';
 import type { Running } from './running-rules.ts';
-import type { TrialRequest } from './try-rules.ts';
+import type { TrialOutcome, TrialRequest } from './try-rules.ts';
 
-const WORKER = new URL('../../../dist/bundle/trial-worker.js', import.meta.url);
+const PLANNER = fileURLToPath(new URL('../../../dist/bundle/trial-process.js', import.meta.url));
 const TIMEOUT_MS = 20_000;
 const MAX_HEAP_MB = 256;
 const TOO_COSTLY = `planning these rules takes more than ${TIMEOUT_MS / 1000} s or ${MAX_HEAP_MB} MB: use "tandem check rules"`;
 
 /**
- * Plans pasted rules in a thread, one text at a time. The work can grow exponentially with rules that read each other,
- * and must not hold up the samples of this process.
+ * Plans pasted rules in a child process, one text at a time, so that they cannot hold up the samples of this one. A
+ * thread would not do: when it runs out of memory, Node can abort the whole process.
  */
 export class Trials {
   readonly #context: ConsoleContext;
@@ -41,7 +41,7 @@ export class Trials {
     this.#isBusy = true;
     try {
       const stop = AbortSignal.any([signal, this.#context.stopping]);
-      const trial = await inThread({ ...check, text, running: groups, aggregated }, stop);
+      const trial = await inChildProcess({ ...check, text, running: groups, aggregated }, stop);
       return { ...trial, warnings: [...(problem === null ? [] : [problem]), ...warnings, ...trial.warnings] };
     } finally {
       this.#isBusy = false;
@@ -58,17 +58,26 @@ function aggregatedNames(config: TandemConfig): Record<'aggregated' | 'warnings'
   }
 }
 
-async function inThread(request: TrialRequest, signal: AbortSignal): Promise<RuleTrial> {
-  const worker = new Worker(WORKER, { workerData: request, resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB } });
-  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+async function inChildProcess(request: TrialRequest, signal: AbortSignal): Promise<RuleTrial> {
+  const child = fork(PLANNER, [String(TIMEOUT_MS)], {
+    execArgv: [`--max-old-space-size=${MAX_HEAP_MB}`],
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    killSignal: 'SIGKILL',
+    signal,
+  });
   try {
-    const [trial] = (await once(worker, 'message', { signal: AbortSignal.any([signal, timeout]) })) as [RuleTrial];
-    return trial;
-  } catch (error) {
-    const isFull = error instanceof RangeError || (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
-    throw isFull || timeout.aborted ? new Refused(400, TOO_COSTLY) : error;
+    const outcome = await new Promise<TrialOutcome>((resolve, reject) => {
+      child.on('message', resolve).on('error', reject);
+      child.on('close', (code, killedBy) => {
+        if (killedBy === null) reject(new Error(`cannot plan the rules: their process exited with code ${code}`));
+        else resolve({ outcome: 'too-costly' });
+      });
+      child.send(request);
+    });
+    if (outcome.outcome === 'planned') return outcome.trial;
+    throw outcome.outcome === 'failed' ? outcome.error : new Refused(400, TOO_COSTLY);
   } finally {
-    // An error that comes after the outcome would otherwise end the process.
-    await worker.on('error', () => undefined).terminate();
+    child.kill('SIGKILL');
   }
 }

@@ -6,13 +6,18 @@ import { checkTogether, type ParsedFile, parseRuleFile, type RuleCheck } from '.
 import { aggregatedAs } from '../../config/rule-files.ts';
 import { ruleGroupsOf } from './reported-groups.ts';
 
-/** It consists of plain data, so that it can be sent to a thread. */
+/** It consists of plain data, so that it can be sent to another process. */
 export interface TrialRequest extends Omit<RuleCheck, 'isAggregated'> {
   readonly text: string;
   readonly running: readonly GroupReport[];
   /** The names that stream aggregations record. */
   readonly aggregated: readonly string[];
 }
+
+export type TrialOutcome =
+  | { readonly outcome: 'planned'; readonly trial: RuleTrial }
+  | { readonly outcome: 'too-costly' }
+  | { readonly outcome: 'failed'; readonly error: Error };
 
 const FILE = 'the pasted text';
 
