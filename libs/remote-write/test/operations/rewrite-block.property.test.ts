@@ -148,7 +148,8 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
       }),
       { numRuns: 400 },
     );
-    expect(fast).toBeGreaterThan(40);
+    // About one 2.0 request in ten takes the fast path, and the number varies with the seed.
+    expect(fast).toBeGreaterThan(10);
   });
 
   it('agrees with the parser whichever byte is damaged or missing', () => {
