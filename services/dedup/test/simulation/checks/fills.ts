@@ -115,7 +115,25 @@ function checkNarrow(fills: FillView, series: string, { before, after }: Gap): v
   if (isLate(run, after)) findings.count('samples behind a fill, nearer than half an interval: their shard was late');
   else if (!isIntervalKnown(run, series, after))
     findings.count('samples behind a fill, nearer than half an interval: nobody had shown it');
+  else if (widthMs >= shortestDistanceMs(run, series, after) / 2)
+    findings.count('samples behind a fill, nearer than half an interval: a replica had shown a shorter one');
   else findings.violate('D2', run.key, `too narrow: ${sampleText(before)} → ${sampleText(after)}`);
+}
+
+/** Returns Δ as the specification defines it. A scrape off schedule makes it shorter than the configured interval. */
+function shortestDistanceMs({ entries }: KeyRun, series: string, { sourceOffset }: EmittedSample): number {
+  const newestMs = new Map<string, number>();
+  let shortestMs = Infinity;
+  for (const { replica, samples, offset } of entries) {
+    if (offset >= sourceOffset) break;
+    for (const { timestampMs } of samples.filter((each) => each.series === series && !each.stale)) {
+      const distanceMs = timestampMs - (newestMs.get(replica.name) ?? -Infinity);
+      if (distanceMs <= 0) continue;
+      shortestMs = Math.min(shortestMs, distanceMs);
+      newestMs.set(replica.name, timestampMs);
+    }
+  }
+  return shortestMs;
 }
 
 /** Checks whether a replica had already sent two samples of the series, which dedup needs to learn the interval. */
