@@ -146,10 +146,10 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
       fc.property(scrape, rarely(fc.constant(0), 1, 7), (series, dropped) => {
         if (expectAgreement(protocol, bodyOf(series), dropped)) fast++;
       }),
-      { numRuns: 400 },
+      // Only about one 2.0 request in twelve takes the fast path.
+      { numRuns: protocol === 'v2' ? 900 : 400 },
     );
-    // About one 2.0 request in ten takes the fast path, and the number varies with the seed.
-    expect(fast).toBeGreaterThan(10);
+    expect(fast).toBeGreaterThan(40);
   });
 
   it('agrees with the parser whichever byte is damaged or missing', () => {
