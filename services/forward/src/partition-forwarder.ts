@@ -188,7 +188,7 @@ export class PartitionForwarder {
     return this.#backlog.first?.record.offset ?? this.#readUpTo;
   }
 
-  /** If the progress is too long, the last one stays in force. */
+  /** Commits progress within a round. If it is too long for the log, the log keeps what was committed before. */
   async #checkpoint(start: number, progress: Progress): Promise<void> {
     const text = progress.encode(start, this.#options.target.relabelingDigest);
     if (text !== undefined) await this.#commit(start, [], text);

@@ -43,7 +43,7 @@ export function rewriteBlock(
       const { oldestMs: minTimestampMs, newestMs: maxTimestampMs } = walker;
       return { ok: true, block: result, keptSamples: samples, droppedSamples: 0, minTimestampMs, maxTimestampMs };
     }
-    // Asked twice, the tracker would take every sample for a repeat. So the second walk drops samples by their index.
+    // The tracker has seen these samples and would now call them all repeats, so the second walk drops them by index.
     const again =
       dropped.length === 0 ? { replicaLabel } : { replicaLabel, series: new SampleIndexFilter(false, dropped) };
     return compressed(

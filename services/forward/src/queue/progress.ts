@@ -111,7 +111,7 @@ export class Progress {
     return offset < this.#end;
   }
 
-  /** Returns a test for the hashes of the series that were accepted in a record. */
+  /** Returns a function that says, for a series' hash, whether the target has accepted its samples in a record. */
   acceptedIn(offset: number, order: SeriesOrder): (hash: number) => boolean {
     const gaps = this.#withRest().filter(({ from, until }) => from <= offset && offset < until);
     return (hash) => !gaps.some((gap) => contains(gap, classOf(hash)) && mayInclude(gap.ranks, order, hash));

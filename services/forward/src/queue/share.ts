@@ -1,6 +1,6 @@
 import { ALL_SERIES, classOf, contains, type Gap, type HashClass, type Ranks, type SeriesOrder } from './progress.ts';
 
-/** Bounds the series of a piece. It may include others, but never leaves one out. */
+/** Says which series a piece can hold. An extent may name more series than its piece has, but never fewer. */
 export interface Extent {
   readonly shard: HashClass;
   /** The hashes of series that are neighbours in their record. */
