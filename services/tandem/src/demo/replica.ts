@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
 import { backoffMs, type RemoteWriteClient } from '@tandem/remote-write/client';
 
@@ -35,7 +37,8 @@ export class Replica {
   readonly #options: ReplicaOptions;
   readonly #queue: Scrape[] = [];
   #timer: NodeJS.Timeout | undefined;
-  #sentScrapes = 0;
+  #startedMs = Infinity;
+  #acknowledgedMs = -Infinity;
   #sentAlerts = 0;
   #alerting: Promise<void> | undefined;
   #running = false;
@@ -49,9 +52,9 @@ export class Replica {
     return this.#options.name;
   }
 
-  /** The number of scrapes that Tandem has acknowledged. */
-  get sentScrapes(): number {
-    return this.#sentScrapes;
+  /** The times (Unix ms) of the first scrape since the last start, and of the last acknowledged one. */
+  get written(): { readonly fromMs: number; readonly untilMs: number } {
+    return { fromMs: this.#startedMs, untilMs: this.#acknowledgedMs };
   }
 
   /** The number of times that Tandem has accepted the alert. */
@@ -62,7 +65,8 @@ export class Replica {
   start(): void {
     const { firstScrapeMs, intervalMs } = this.#options;
     this.#running = true;
-    this.#schedule(firstScrapeMs + Math.ceil((Date.now() - firstScrapeMs) / intervalMs) * intervalMs);
+    this.#startedMs = firstScrapeMs + Math.ceil((Date.now() - firstScrapeMs) / intervalMs) * intervalMs;
+    this.#schedule(this.#startedMs);
   }
 
   /** Simulates a crash, discarding queued scrapes. */
@@ -123,26 +127,29 @@ export class Replica {
     this.#sentAlerts += 1;
   }
 
+  /** Sends all queued scrapes in one request, so that the replica keeps up even if answers take seconds. */
   async #drainQueue(): Promise<void> {
-    for (let failures = 0; this.#running;) {
-      const scrape = this.#queue[0];
-      if (scrape === undefined) return;
-      const body = compress(encode('v1', scrape.series));
-      const outcome = await this.#options.client.send({ body, protocol: 'v1', attempt: failures });
+    while (this.#queue.length > 0) await this.#send(this.#queue.splice(0));
+  }
+
+  async #send(scrapes: readonly Scrape[]): Promise<void> {
+    const { client, onError } = this.#options;
+    const series = scrapes.flatMap((scrape) => scrape.series);
+    const body = compress(encode('v1', series));
+    for (let attempt = 0; this.#running; attempt++) {
+      const outcome = await client.send({ body, protocol: 'v1', attempt });
       if (outcome.outcome === 'retry') {
-        failures += 1;
-        await new Promise((resolve) => setTimeout(resolve, outcome.retryAfterMs ?? backoffMs(failures)));
+        await sleep(outcome.retryAfterMs ?? backoffMs(attempt + 1));
         continue;
       }
-      failures = 0;
-      if (this.#queue[0] === scrape) this.#queue.shift();
-      if (outcome.outcome === 'delivered') this.#acknowledge(scrape);
-      else this.#options.onError(new Error(`replica ${this.name} was refused: ${outcome.status} ${outcome.message}`));
+      if (outcome.outcome === 'delivered') for (const scrape of scrapes) this.#acknowledge(scrape);
+      else onError(new Error(`replica ${this.name} was refused: ${outcome.status} ${outcome.message}`));
+      return;
     }
   }
 
   #acknowledge(scrape: Scrape): void {
-    this.#sentScrapes += 1;
+    this.#acknowledgedMs = scrape.timestampMs;
     for (const { labels } of scrape.series) {
       this.#options.onAcknowledged(seriesName(labels, '__replica__'), scrape.timestampMs);
     }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { wait } from '@tandem/runtime/lifecycle';
 
 import type { Replica } from './replica.ts';
-import { ALERT_NAME, type Stage } from './stage.ts';
+import { ALERT_NAME, type Stage, TIMING } from './stage.ts';
 import { RULE } from './traffic.ts';
 
 export interface Pace {
@@ -20,6 +20,8 @@ export type Failover = Readonly<Record<'before' | 'after' | 'atEnd', string | un
 const POLL_MS = 50;
 /** The demo fails if a step takes longer. */
 const STEP_TIMEOUT_MS = 30_000;
+/** How long both replicas write before one is killed. */
+const OVERLAP_MS = 2 * TIMING.intervalMs;
 /** Samples of this age have long been delivered or dropped. */
 const SETTLED_AFTER_MS = 60_000;
 
@@ -49,7 +51,7 @@ export class Tour {
     this.#report('"a" is elected; starting replica "b", which sends the same series as a standby');
     this.#point('', 'two copies go into the log, and one comes out');
     b.start();
-    await this.#until('both replicas to write', () => a.sentScrapes >= 3 && b.sentScrapes >= 3, signal);
+    await this.#untilOverlapping(signal);
     await look();
     await look();
 
@@ -114,10 +116,18 @@ export class Tour {
     const after = await elected();
     const restart = `restarting "${killed.name}", which must not take over again`;
     this.#report(`"${standby.name}" is elected and its samples reach the sink; ${restart}`);
-    const { sentScrapes } = killed;
     killed.start();
-    await this.#until(`"${killed.name}" to write again`, () => killed.sentScrapes >= sentScrapes + 2, signal);
+    await this.#untilOverlapping(signal);
     this.failovers.push({ before: before?.replica, after: after?.replica, atEnd: (await elected())?.replica });
+  }
+
+  /** Waits until both replicas have written the same seconds. On a slow disk, the one that started first lags. */
+  #untilOverlapping(signal: AbortSignal | undefined): Promise<void> {
+    const overlaps = (): boolean => {
+      const spans = this.#stage.replicas.map(({ written }) => written);
+      return spans.every(({ untilMs }) => spans.every(({ fromMs }) => untilMs >= fromMs + OVERLAP_MS));
+    };
+    return this.#until('both replicas to write', overlaps, signal);
   }
 
   /** Waits for a result of the rule from after the elected replica's silence. */
