@@ -3,7 +3,16 @@ import { cpSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, relative } from 'node:path';
 
-import { freePort, httpOk, launch, type LaunchedProcess, ROOT, runToEnd, tempDir } from '@tandem/testing';
+import {
+  freePort,
+  httpOk,
+  launch,
+  type LaunchedProcess,
+  ROOT,
+  runToEnd,
+  tempDir,
+  withExtraCertificates,
+} from '@tandem/testing';
 
 type Env = Record<string, string | undefined>;
 
@@ -22,6 +31,7 @@ export class User {
     const own = [join(this.home, 'bin'), join(this.home, 'node_modules/.bin')];
     this.#env = {
       ...Object.fromEntries(inherited.map((name) => [name, undefined])),
+      ...withExtraCertificates(),
       HOME: this.home,
       PATH: [...own, dirname(process.execPath), ...path].join(delimiter),
       npm_config_prefix: this.home,

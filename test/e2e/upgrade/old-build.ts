@@ -5,7 +5,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { type Requirement, ROOT, withFileLock } from '@tandem/testing';
+import { type Requirement, ROOT, withFileLock, withExtraCertificates } from '@tandem/testing';
 
 /** The commit that today's build must stay compatible with. */
 export const OLD_COMMIT = '3a42f4e';
@@ -29,7 +29,7 @@ async function build(): Promise<void> {
   await rm(OLD_ROOT, { recursive: true, force: true });
   await mkdir(OLD_ROOT);
   const run = (command: string, ...args: string[]): Promise<unknown> =>
-    promisify(execFile)(command, args, { cwd: OLD_ROOT });
+    promisify(execFile)(command, args, { cwd: OLD_ROOT, env: { ...process.env, ...withExtraCertificates() } });
   await run('git', '-C', ROOT, 'archive', `--output=${OLD_ROOT}/source.tar`, OLD_COMMIT).catch((cause: unknown) => {
     throw new Error(`cannot read commit ${OLD_COMMIT}: run "git fetch --unshallow" if the clone is shallow`, { cause });
   });

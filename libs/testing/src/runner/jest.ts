@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 
 import { tempDir } from '../launch/temp-dir.ts';
 import { type Command, inBackground, ROOT, run } from './command.ts';
+import { withoutExtraCertificates } from './extra-certificates.ts';
 import { failure, type Result } from './results.ts';
 
 /** Starts Jest with the files of all lanes. Without `--testMatch` it finds only those of the check. */
@@ -48,8 +49,7 @@ export async function runJest(files: readonly string[], options: JestOptions): P
     `--outputFile=${report}`,
     ...options.flags,
   ];
-  // Node reads extra certificates at each of some hundred starts, and tests talk only to the loopback.
-  const env = { ...options.env, NODE_EXTRA_CA_CERTS: undefined };
+  const env = { ...options.env, ...withoutExtraCertificates() };
   const { ok } = await run(options.background === true ? inBackground(command) : command, env);
   const text = await readFile(report, 'utf8').catch(() => undefined);
   await folder.remove();
