@@ -45,6 +45,10 @@ export const ERROR_CATALOGUE = {
     meaning: 'The series in the store have other labels than Tandem’s, so a backfill would double them.',
     remedy: 'Compare the two series in the message. Pass --drop-label for labels that the store adds, or --reevaluate.',
   }),
+  TANDEM_BACKFILL_QUERY: entry('limit', false, {
+    meaning: 'A backfill writes out the earlier rules that a rule reads, and the query has become too long.',
+    remedy: 'Shorten the chain of rules, or run the backfill with rule files that leave out the long window on it.',
+  }),
   TANDEM_BACKFILL_STORE: entry('unavailable', true, {
     meaning: 'The store of a backfill is unreachable, refused a query, or gave an incomplete or invalid answer.',
     remedy: 'Fix the reported problem and run the same command again. It resumes where it stopped.',

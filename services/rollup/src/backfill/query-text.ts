@@ -1,11 +1,15 @@
 // Writes the PromQL that a store is asked.
 import { METRIC_NAME, metricOf, parseExpression, typeOf } from '@tandem/prometheus/promql';
 import type { Label, Matcher } from '@tandem/prometheus/series';
+import { TandemError } from '@tandem/runtime/errors';
 
 import { collectSelectors, mayRecord, type RecordedAs, type RecordingRule } from '../engine/plan/rule.ts';
 
 /** This label marks the series that a matcher accepts, and is removed again. */
 const MARK = '__matches__';
+
+/** Prometheus refuses a longer form. A query doubles with each rule that reads the one before twice. */
+const MAX_QUERY_MIB = 10;
 
 type MatcherText = Pick<Matcher, 'name' | 'type' | 'value'>;
 
@@ -30,6 +34,7 @@ export function outputLabelsOf({ record, labels }: RecordedAs): readonly Label[]
  * such a rule falls back on that rule's expression. A range of one cannot be rewritten.
  *
  * @param usesRecorded whether the store's own samples of those rules come first
+ * @throws TandemError if the result is too long for a store
  */
 export function withRulesInlined(text: string, earlier: readonly RecordingRule[], usesRecorded: boolean): string {
   const parsed = parseExpression(text);
@@ -49,6 +54,10 @@ export function withRulesInlined(text: string, earlier: readonly RecordingRule[]
     const computed = `(${sources.join(' or ')})`;
     const replacement = usesRecorded ? `(${selectorText(matchers)} or on () ${computed})` : computed;
     rewritten = rewritten.slice(0, span.from) + replacement + rewritten.slice(span.to);
+    if (rewritten.length > MAX_QUERY_MIB * 2 ** 20) {
+      const reason = `with the rules that it reads written out, it is longer than ${MAX_QUERY_MIB} MiB`;
+      throw new TandemError('TANDEM_BACKFILL_QUERY', `cannot backfill ${JSON.stringify(text)}: ${reason}`);
+    }
   }
   return rewritten;
 }

@@ -109,6 +109,16 @@ test('a rule is evaluated only where the store lacks its samples, unless that is
   expect([await evaluations(true), await evaluations(false)]).toEqual([0, 4]);
 });
 
+test('rules that each read the one before twice are refused before the store is asked', async () => {
+  const chain = Array.from({ length: 40 }, (_, at) => `r${at} + r${at}`);
+  const pipeline = pipelineOf('sum(a)', ...chain, 'avg_over_time(r40[2h])');
+  await expect(runBackfill(pipeline, store.url)).rejects.toMatchObject({
+    code: 'TANDEM_BACKFILL_QUERY',
+    message: expect.stringMatching(/^cannot backfill "r(\d+) \+ r\1": .* longer than 10 MiB$/u),
+  });
+  expect(asked).toEqual([]);
+});
+
 test('recorded series with a label that their rule does not give are refused, unless that is overridden', async () => {
   const metric = { __name__: 'r0', cluster: 'eu' };
   answerWith((timeMs, rangeMs) => {
