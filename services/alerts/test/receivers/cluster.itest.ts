@@ -9,7 +9,7 @@ import {
   fetchDecisions,
   launchAlerts,
   postAlert,
-  tempDir,
+  memoryDir,
   until,
 } from '@tandem/testing';
 
@@ -18,7 +18,8 @@ import { FakeService } from './suite/fake-service.ts';
 
 const TOKEN = 'xoxb-s3cret';
 
-const folder = tempDir('slack-cluster');
+// If the disk stalled for 3 s, every instance would notify.
+const folder = memoryDir('slack-cluster');
 let slack: FakeService;
 let instances: AlertsPeer[] = [];
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { type AlertsPeer, launchAlerts, tempDir, type TempDir, until } from '@tandem/testing';
+import { type AlertsPeer, launchAlerts, memoryDir, type TempDir, until } from '@tandem/testing';
 
 import { alertnames, clusterOf, post, quickConfig, untilFlushed } from './alerts-stage.ts';
 import { WebhookSink } from './webhook-sink.ts';
@@ -20,7 +20,8 @@ interface Stage {
 
 /** Starts instances that share a data directory and a webhook. */
 async function stage(names: readonly string[], flags: readonly string[] = []): Promise<Stage> {
-  const folder = tempDir('alerts-cluster');
+  // If the disk stalled for 3 s, every instance would notify.
+  const folder = memoryDir('alerts-cluster');
   cleanups.push(() => folder.remove());
   const sink = await WebhookSink.start();
   cleanups.push(() => sink.stop());

@@ -4,12 +4,13 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import {
   type AlertsPeer,
+  httpOk,
   launchAlerts,
   launchPrometheus,
+  memoryDir,
   prometheus,
   type PrometheusPeer,
   TcpBalancer,
-  tempDir,
   until,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
@@ -42,7 +43,8 @@ function rule(alert: string, holdFor = '8s'): string {
 }
 
 describeWithPrometheus('real Prometheus pairs with three instances', () => {
-  const folder = tempDir('alerts-prometheus');
+  // If the disk stalled for 3 s, every instance would notify.
+  const folder = memoryDir('alerts-prometheus');
   const peers: AlertsPeer[] = [];
   const direct: PrometheusPeer[] = [];
   const balanced: PrometheusPeer[] = [];
@@ -105,6 +107,7 @@ describeWithPrometheus('real Prometheus pairs with three instances', () => {
     for (const one of balanced) expect((await fetch(`${one.url}/-/reload`, { method: 'POST' })).status).toBe(200);
     await until(() => sink.count('AmidTheKill') > 0, { what: 'the second notification' });
     await peers[0]?.process.start();
+    for (const { url } of peers) await until(() => httpOk(`${url}/-/ready`), { what: `${url} to be ready` });
     // An alert that was not resent would expire within six flushes.
     await untilFlushed(peers, 6);
     const counts = ['Balanced', 'AmidTheKill'].flatMap((name) => [sink.count(name), sink.count(name, 'resolved')]);
