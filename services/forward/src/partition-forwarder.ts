@@ -188,7 +188,10 @@ export class PartitionForwarder {
     return this.#backlog.first?.record.offset ?? this.#readUpTo;
   }
 
-  /** Commits progress within a round. If it is too long for the log, the log keeps what was committed before. */
+  /**
+   * Commits the offset with a note of the samples that the target has accepted so far. If the note is too long to
+   * store, forward skips this commit, and a restart resumes from the previous one.
+   */
   async #checkpoint(start: number, progress: Progress): Promise<void> {
     const text = progress.encode(start, this.#options.target.relabelingDigest);
     if (text !== undefined) await this.#commit(start, [], text);

@@ -69,7 +69,7 @@ describe('a data directory shared by processes that are killed', () => {
       await survivor.waitFor(() => acknowledged.size > before + 20, { what: 'the survivor to make progress' });
     }
     await survivor.kill();
-    // A commit that the kill interrupted may appear with the next write.
+    // If the kill interrupted a commit, LMDB may hide its records from readers until another process writes.
     const positions = await log.append([{ topic: 'output', partition: 0, key: null, value: Buffer.from('last') }]);
     expect(positions).toMatchObject([{ offset: 0 }]);
     const kept = [await valuesOf('input', 0), await valuesOf('input', 1)];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { reapDirectory, spareDirectory } from './reaper.ts';
 
 const SHARED_MEMORY = '/dev/shm';
-/** A container has only 64 MiB there by default. */
+/** Tests use /dev/shm only if this much is free. By default, Docker limits it to 64 MiB. */
 const MIN_FREE_BYTES = 2 ** 30;
 
 export interface TempDir {

@@ -18,7 +18,7 @@ import { FakeService } from './suite/fake-service.ts';
 
 const TOKEN = 'xoxb-s3cret';
 
-// If the disk stalled for 3 s, every instance would notify.
+// The log is in memory, because each instance sends its own notification if the log does not answer for 3 s.
 const folder = memoryDir('slack-cluster');
 let slack: FakeService;
 let instances: AlertsPeer[] = [];

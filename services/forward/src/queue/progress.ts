@@ -111,7 +111,10 @@ export class Progress {
     return offset < this.#end;
   }
 
-  /** Returns a function that says, for a series' hash, whether the target has accepted its samples in a record. */
+  /**
+   * Returns a filter for the record at `offset`. Given a series' hash, the filter returns true if the target has
+   * already accepted that series' samples from this record.
+   */
   acceptedIn(offset: number, order: SeriesOrder): (hash: number) => boolean {
     const gaps = this.#withRest().filter(({ from, until }) => from <= offset && offset < until);
     return (hash) => !gaps.some((gap) => contains(gap, classOf(hash)) && mayInclude(gap.ranks, order, hash));

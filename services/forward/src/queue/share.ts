@@ -1,6 +1,9 @@
 import { ALL_SERIES, classOf, contains, type Gap, type HashClass, type Ranks, type SeriesOrder } from './progress.ts';
 
-/** Says which series a piece can hold. An extent may name more series than its piece has, but never fewer. */
+/**
+ * Describes by their hashes which series of a record one part of a request carries. The description covers all of those
+ * series, and may also match others.
+ */
 export interface Extent {
   readonly shard: HashClass;
   /** The hashes of series that are neighbours in their record. */

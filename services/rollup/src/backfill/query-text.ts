@@ -8,7 +8,10 @@ import { collectSelectors, mayRecord, type RecordedAs, type RecordingRule } from
 /** This label marks the series that a matcher accepts, and is removed again. */
 const MARK = '__matches__';
 
-/** Prometheus refuses a longer form. A query doubles with each rule that reads the one before twice. */
+/**
+ * Prometheus rejects a query request whose body is larger than this. Backfill replaces each recorded metric in a query
+ * with its rule's expression, so a chain of rules can reach the limit.
+ */
 const MAX_QUERY_MIB = 10;
 
 type MatcherText = Pick<Matcher, 'name' | 'type' | 'value'>;

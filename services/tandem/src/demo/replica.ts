@@ -127,7 +127,7 @@ export class Replica {
     this.#sentAlerts += 1;
   }
 
-  /** Sends all queued scrapes in one request, so that the replica keeps up even if answers take seconds. */
+  /** Sends all queued scrapes in one request, so that the replica keeps up even if Tandem takes seconds to answer. */
   async #drainQueue(): Promise<void> {
     while (this.#queue.length > 0) await this.#send(this.#queue.splice(0));
   }

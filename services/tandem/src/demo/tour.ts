@@ -20,7 +20,7 @@ export type Failover = Readonly<Record<'before' | 'after' | 'atEnd', string | un
 const POLL_MS = 50;
 /** The demo fails if a step takes longer. */
 const STEP_TIMEOUT_MS = 30_000;
-/** How long both replicas write before one is killed. */
+/** The tour kills a replica only after both replicas have sent scrapes for a common period of this length. */
 const OVERLAP_MS = 2 * TIMING.intervalMs;
 /** Samples of this age have long been delivered or dropped. */
 const SETTLED_AFTER_MS = 60_000;
@@ -121,7 +121,10 @@ export class Tour {
     this.failovers.push({ before: before?.replica, after: after?.replica, atEnd: (await elected())?.replica });
   }
 
-  /** Waits until both replicas have written the same seconds. On a slow disk, the one that started first lags. */
+  /**
+   * Waits until Tandem has acknowledged both replicas' scrapes for a common period. If the tour killed a lagging
+   * replica sooner, neither replica would have sent the scrapes in between.
+   */
   #untilOverlapping(signal: AbortSignal | undefined): Promise<void> {
     const overlaps = (): boolean => {
       const spans = this.#stage.replicas.map(({ written }) => written);

@@ -20,7 +20,7 @@ interface Stage {
 
 /** Starts instances that share a data directory and a webhook. */
 async function stage(names: readonly string[], flags: readonly string[] = []): Promise<Stage> {
-  // If the disk stalled for 3 s, every instance would notify.
+  // The log is in memory, because each instance sends its own notification if the log does not answer for 3 s.
   const folder = memoryDir('alerts-cluster');
   cleanups.push(() => folder.remove());
   const sink = await WebhookSink.start();

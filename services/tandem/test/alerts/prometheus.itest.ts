@@ -43,7 +43,7 @@ function rule(alert: string, holdFor = '8s'): string {
 }
 
 describeWithPrometheus('real Prometheus pairs with three instances', () => {
-  // If the disk stalled for 3 s, every instance would notify.
+  // The log is in memory, because each instance sends its own notification if the log does not answer for 3 s.
   const folder = memoryDir('alerts-prometheus');
   const peers: AlertsPeer[] = [];
   const direct: PrometheusPeer[] = [];

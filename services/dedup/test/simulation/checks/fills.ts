@@ -120,7 +120,10 @@ function checkNarrow(fills: FillView, series: string, { before, after }: Gap): v
   else findings.violate('D2', run.key, `too narrow: ${sampleText(before)} → ${sampleText(after)}`);
 }
 
-/** Returns Δ as the specification defines it. A scrape off schedule makes it shorter than the configured interval. */
+/**
+ * Returns the shortest time between two samples of a series from one replica, which SPEC.md calls Δ. If a replica
+ * scrapes off schedule, this is shorter than the configured interval.
+ */
 function shortestDistanceMs({ entries }: KeyRun, series: string, { sourceOffset }: EmittedSample): number {
   const newestMs = new Map<string, number>();
   let shortestMs = Infinity;
