@@ -24,7 +24,7 @@ import type { AlertsWriter } from '../state/alerts-writer.ts';
 import { sharedAbortController } from '../time/shared-abort.ts';
 import { inSlices } from '../time/slices.ts';
 import { type NotifyContext, notifyTarget } from './notify.ts';
-import type { AlertsObserver, TargetOutcome } from './observer.ts';
+import type { AlertsObserver, TargetFlush, TargetOutcome } from './observer.ts';
 import { type OwedResolutions, owedResolutions, surplusAlerts } from './owed-resolutions.ts';
 import { routeLabelsOf, type Routing } from './routing.ts';
 
@@ -211,20 +211,24 @@ export class Dispatcher {
 
     // Apply inhibition, time intervals and silences. Each integration does this again after its wait.
     const suppressors = { inhibitor, times, silences };
-    const read = (): Suppression => {
-      const nowMs = clock.now();
-      return suppress(groups.alertsAt(group.id, nowMs), group.route.options, { tickMs, nowMs }, suppressors);
-    };
-    const alertsAtTick = groups.alertsAt(group.id, tickMs);
-    const suppression = read();
+    const suppressed = (alerts: readonly FlushedAlert[]): Suppression =>
+      suppress(alerts, group.route.options, { tickMs, nowMs: clock.now() }, suppressors);
+    let handled = groups.alertsAt(group.id, clock.now());
+    const suppression = suppressed(handled);
     const integrations = this.#integrations(group);
     observer.suppressed(group, suppression, { tickMs, integrations: integrations.length });
 
-    if (suppression.alerts.length > 0) {
+    if (suppression.alerts.length > 0 && integrations.length > 0) {
       const position = this.#context.position();
       const waitMs = position * peerTimeoutMs;
       const deadlineMs = clock.now() + flushTimeoutMs(group.schedule.groupIntervalMs, waitMs);
       const routeLabels = (): LabelSet => routeLabelsOf(this.#routing, group, clock.now());
+      const lastReads = new Map<Integration, readonly FlushedAlert[]>();
+      const read = ({ integration }: TargetFlush): Suppression => {
+        const alerts = groups.alertsAt(group.id, clock.now());
+        lastReads.set(integration, alerts);
+        return suppressed(alerts);
+      };
       const outcomes = await Promise.all(
         integrations.map((integration) => {
           const target = toTarget(group, integration);
@@ -234,12 +238,13 @@ export class Dispatcher {
       );
       // After a failure the resolved alerts stay in the group, and the next tick tries again.
       if (!outcomes.every(succeeded)) {
-        this.#dropSurplus(group, alertsAtTick);
+        this.#dropSurplus(group, handled);
         return;
       }
+      handled = [...lastReads.values()].reduce(resolvedInBoth);
     }
 
-    const isEmpty = groups.flushed(group.id, alertsAtTick);
+    const isEmpty = groups.flushed(group.id, handled);
     if (isEmpty) {
       state.groupEnded(group.id);
       void writer.flush();
@@ -295,6 +300,12 @@ function toTarget({ group, route }: GroupRef, { type, index }: Integration): Not
 /** Reports whether the outcome allows resolved alerts to leave the group. */
 function succeeded(outcome: TargetOutcome): boolean {
   return outcome.kind === 'sent' || outcome.kind === 'skipped' || outcome.kind === 'suppressed';
+}
+
+/** Integrations read a group at different times, and an alert may leave it only once all have seen it resolved. */
+function resolvedInBoth(some: readonly FlushedAlert[], others: readonly FlushedAlert[]): readonly FlushedAlert[] {
+  const updates = new Map(others.filter(({ resolved }) => resolved).map((one) => [one.fingerprint, one.updatedAtMs]));
+  return some.filter(({ resolved, fingerprint, updatedAtMs }) => resolved && updates.get(fingerprint) === updatedAtMs);
 }
 
 /** Reports whether a target last saw the alert firing, or may have under a claim that was never completed. */

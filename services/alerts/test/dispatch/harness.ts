@@ -56,6 +56,8 @@ export interface HarnessOptions {
   readonly peerTimeoutMs?: number;
   readonly receiver?: Receiver;
   readonly sendResolved?: boolean;
+  /** The number of the receiver's webhooks. The default is one. */
+  readonly integrations?: number;
 }
 
 /** Dispatchers that share a simulated log, clock and receiver. */
@@ -127,11 +129,14 @@ export class Instance {
     this.name = options.name;
     this.groups = new GroupTable(harness.root);
     const receiver: Receiver = rest.receiver ?? (() => ({ afterMs: 10, outcome: SENT }));
+    const webhooks = Array.from({ length: rest.integrations ?? 1 }, (_, index) =>
+      this.#webhook(index, receiver, rest.sendResolved ?? true),
+    );
     const routing = {
       groups: this.groups,
       inhibitor: new Inhibitor([]),
       times: new TimeIntervals([]),
-      integrations: new Map([[harness.root.options.receiver, [this.#webhook(receiver, rest.sendResolved ?? true)]]]),
+      integrations: new Map([[harness.root.options.receiver, webhooks]]),
     };
     const context: DispatchContext = {
       state: new AlertsState(this.name, this.silences, 0),
@@ -200,10 +205,10 @@ export class Instance {
     await this.dispatcher.stopped();
   }
 
-  #webhook(receiver: Receiver, sendResolved: boolean): Integration {
+  #webhook(index: number, receiver: Receiver, sendResolved: boolean): Integration {
     return {
       type: 'webhook',
-      index: 0,
+      index,
       sendResolved,
       send: async (notification, signal) => {
         const { time, deliveries } = this.#harness;
