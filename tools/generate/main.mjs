@@ -30,7 +30,7 @@ async function formatted(path, content) {
 
 async function current(path) {
   try {
-    return await readFile(join(ROOT, path), 'utf8');
+    return await readFile(join(ROOT, path));
   } catch (error) {
     if (error.code === 'ENOENT') return undefined;
     throw error;
@@ -53,7 +53,7 @@ async function main() {
   const files = await wanted();
   const stale = [];
   for (const [path, content] of files) {
-    if ((await current(path)) === content) continue;
+    if ((await current(path))?.equals(Buffer.from(content))) continue;
     stale.push(path);
     if (check) continue;
     await mkdir(dirname(join(ROOT, path)), { recursive: true });

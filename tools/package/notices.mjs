@@ -11,6 +11,7 @@ export function writeNotices() {
     .flatMap((name) => readJson(join(BUNDLE, name)).sources)
     .flatMap((source) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
   const notices = [...new Set(folders)].sort().map((folder) => noticeOf(join(BUNDLE, folder)));
+  notices.push(readFileSync(join(ROOT, 'libs/runtime/assets/zstd-licence.txt'), 'utf8').trim());
   const text = ['Tandem contains code from the following packages.', ...notices].join(`\n\n${'='.repeat(80)}\n`);
   writeFileSync(join(ROOT, 'THIRD-PARTY-NOTICES.txt'), `${text}\n`);
 }
