@@ -13,8 +13,9 @@ import { benchGrowth } from './ingest/growth.ts';
 import { benchLatency } from './ingest/latency.ts';
 import { benchMemory } from './ingest/memory.ts';
 import { SUBJECTS } from './ingest/subject.ts';
+import { benchPaced } from './paced/benchmark.ts';
 import { benchPath } from './path/benchmark.ts';
-import { ROUTE_IDS } from './path/relays.ts';
+import { ENCODINGS, ROUTE_IDS } from './path/relays.ts';
 import { benchRollup } from './rollup/benchmark.ts';
 import { benchSlos } from './rollup/slo/benchmark.ts';
 import { reportOf, type Result } from './sections.ts';
@@ -28,10 +29,16 @@ const PARTS = Object.keys(INGEST_PARTS) as PartId[];
 const ROLLUP_PARTS = ['rates', 'slo'] as const;
 const SLOS = 100;
 const SERIES = '100000,1000000';
+const PACED = {
+  series: `0,${SERIES},10000000`,
+  subjects: 'tandem-kafka,tandem-embedded,vmagent-zstd',
+  routes: '1.0,2.0',
+};
 
 const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
 
-  path     CPU and memory from HA pairs through tandem up to a store, compared with vmagent
+  paced    CPU, memory, bytes and delay of tandem up at the pace of real senders, compared with vmagent
+  path     CPU and memory of a saturated tandem up from HA pairs to a store, compared with vmagent
   ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
   dedup    CPU, memory and failover time of dedup, with requests from a real Prometheus
   alerts   CPU, memory, latency and notification delay, compared with Alertmanager
@@ -43,19 +50,22 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   --rounds   measured rounds, after a warm-up (default 3)
   --samples  samples per run and program (default 5000000, or 6400000 for path)
   --minutes  duration of an alerts run or an ingest memory run (default 3)
+  --warm-up  seconds before paced measures (default 45)
+  --seconds  seconds for which it measures (default 30)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory
              (default all, or cost with --subjects or --workloads),
              or of rollup: rates, slo (default both, or slo with --slos)
 
 These flags change what is measured, so docs/benchmarks.md stays as it is. Lists are comma-separated:
   --series     series counts for the rates of rollup (default ${SERIES});
-               a million needs two idle cores and a lot of memory
+               a million needs two idle cores and a lot of memory;
+               or per replica for paced (default ${PACED.series})
   --subjects   programs: ${SUBJECTS.join(', ')}
   --workloads  bodies: ${WORKLOADS.map(({ id }) => id).join(', ')}
-  --protocols  protocols of path: ${ROUTE_IDS.join(', ')}
+  --protocols  protocols of paced and path: ${ROUTE_IDS.join(', ')}
+  --encodings  encodings of paced: ${ENCODINGS.join(', ')}
   --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
-  --against    the path of another build's tandem command, whose dedup is compared with this one
-  --rate       samples per second for path (default: as many as are accepted)
+  --against    the path of another build's tandem command, which dedup and paced compare with this one
 `;
 
 const { values, positionals } = parseArgs({
@@ -70,23 +80,30 @@ const { values, positionals } = parseArgs({
     workloads: { type: 'string' },
     protocols: { type: 'string' },
     against: { type: 'string' },
-    rate: { type: 'string' },
+    encodings: { type: 'string' },
+    'warm-up': { type: 'string', default: '45' },
+    seconds: { type: 'string', default: '30' },
     slos: { type: 'string' },
   },
 });
 const [name] = positionals;
 const rounds = Number(values.rounds);
 const samplesPerRun = Number(values.samples ?? (name === 'path' ? 6_400_000 : 5_000_000));
-const samplesPerSecond = values.rate === undefined ? undefined : Number(values.rate);
+const warmUpSeconds = Number(values['warm-up']);
+const seconds = Number(values.seconds);
+const defaults = name === 'paced' ? PACED : undefined;
 const minutes = Number(values.minutes);
-const series = (values.series ?? SERIES).split(',').map(Number);
-const subjects = chosen(values.subjects, SUBJECTS);
+const series = (values.series ?? defaults?.series ?? SERIES).split(',').map(Number);
+const subjects = chosen(values.subjects ?? defaults?.subjects, SUBJECTS);
 const workloads = chosen(
   values.workloads,
   WORKLOADS.map(({ id }) => id),
 );
-const routes = chosen(values.protocols, ROUTE_IDS);
-const isPart = [values.subjects, values.workloads, values.protocols, values.rate].some((flag) => flag !== undefined);
+const routes = chosen(values.protocols ?? defaults?.routes, ROUTE_IDS);
+const encodings = chosen(values.encodings, ENCODINGS);
+const isPart = [values.subjects, values.workloads, values.protocols, values.encodings].some(
+  (flag) => flag !== undefined,
+);
 const parts = chosen(values.parts ?? (isPart ? 'cost' : undefined), PARTS);
 const slos = Number(values.slos ?? SLOS);
 const rollupParts = chosen(values.parts ?? (values.slos === undefined ? undefined : 'slo'), ROLLUP_PARTS);
@@ -96,8 +113,10 @@ if (
   !isPositive(rounds) ||
   !isPositive(samplesPerRun) ||
   !isPositive(minutes) ||
-  !series.every(isPositive) ||
-  !isPositive(samplesPerSecond ?? 1) ||
+  !series.every((count) => isPositive(count) || (name === 'paced' && count === 0)) ||
+  !isPositive(warmUpSeconds) ||
+  !isPositive(seconds) ||
+  !encodings ||
   !routes ||
   !isPositive(slos) ||
   !(name === 'rollup' ? rollupParts : parts) ||
@@ -105,8 +124,12 @@ if (
   !workloads
 ) {
   fail(USAGE);
+} else if (name === 'paced') {
+  const against = values.against === undefined ? undefined : resolve(values.against);
+  const result = await benchPaced({ series, subjects, routes, encodings, warmUpSeconds, seconds, against, report });
+  await show(result, !isPart && values.series === undefined && against === undefined);
 } else if (name === 'path') {
-  await show(await benchPath({ rounds, samplesPerRun, samplesPerSecond, subjects, routes, report }));
+  await show(await benchPath({ rounds, samplesPerRun, subjects, routes, report }));
 } else if (name === 'ingest') {
   const options = { rounds, samplesPerRun, minutes, select: { subjects, workloads }, report };
   for (const part of parts ?? []) await show(await INGEST_PARTS[part](options));

@@ -9,12 +9,14 @@ import { type IngestResult, renderIngest } from './ingest/cost.ts';
 import { type IngestGrowthResult, renderIngestGrowth } from './ingest/growth.ts';
 import { type IngestLatencyResult, renderIngestLatency } from './ingest/latency.ts';
 import { type IngestMemoryResult, renderIngestMemory } from './ingest/memory.ts';
+import { type PacedResult, renderPaced } from './paced/report.ts';
 import { type PathResult, renderPath } from './path/report.ts';
 import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
 import { renderSlos, type SloResult } from './rollup/slo/benchmark.ts';
 import { renderStart, type StartResult } from './start/benchmark.ts';
 
 interface Results {
+  readonly paced: PacedResult;
   readonly path: PathResult;
   readonly ingest: IngestResult;
   readonly 'ingest-latency': IngestLatencyResult;
@@ -30,6 +32,7 @@ interface Results {
 }
 
 const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Results[Name]) => readonly string[]] } = {
+  paced: ["At a sender's pace", renderPaced],
   path: ['From pair to store', renderPath],
   ingest: ['Ingest', renderIngest],
   'ingest-latency': ['Ingest latency', renderIngestLatency],

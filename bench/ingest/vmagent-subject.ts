@@ -19,8 +19,8 @@ const VARIANT_FLAGS: Readonly<Record<VmagentVariant, readonly string[]>> = {
   snappy: ['-remoteWrite.forcePromProto'],
 };
 
-/** Starts vmagent on one core, writing to its own null sink. */
-export async function startVmagent(variant: VmagentVariant): Promise<Subject> {
+/** Starts vmagent, by default on one core, writing to its own null sink. */
+export async function startVmagent(variant: VmagentVariant, isPinned = true): Promise<Subject> {
   const program = await acquireBinary({ binary: 'vmagent', debianPackage: 'victoria-metrics' });
   const version = await programVersion(program, 'victoria-metrics');
   const sink = await launchNullSink();
@@ -33,10 +33,10 @@ export async function startVmagent(variant: VmagentVariant): Promise<Subject> {
     `-remoteWrite.url=${sink.writeUrl}`,
     ...VARIANT_FLAGS[variant],
   ];
+  const command = { command: program, args };
   const vmagent = await launch({
     name: `vmagent-${variant}`,
-    ...(await pinned('server', { command: program, args })),
-    env: { GOMAXPROCS: '1' },
+    ...(isPinned ? { ...(await pinned('server', command)), env: { GOMAXPROCS: '1' } } : command),
     cwd: dir.path,
     ready: () => httpOk(`${url}/health`),
   });

@@ -16,8 +16,6 @@ interface PathOptions {
   readonly rounds: number;
   /** This counts both replicas, and is rounded up to whole scrapes. */
   readonly samplesPerRun: number;
-  /** Without a rate, the programs are saturated. */
-  readonly samplesPerSecond: number | undefined;
   readonly subjects: readonly SubjectId[];
   readonly routes: readonly RouteId[];
   readonly report: (line: string) => void;
@@ -38,9 +36,10 @@ async function measureAll(options: PathOptions, broker?: KafkaProcess): Promise<
   const relays: Relay[] = [];
   try {
     if (subjects.includes('tandem-embedded')) for (const route of routes) relays.push(await tandemRelay(route));
-    if (broker !== undefined) for (const route of routes) relays.push(await tandemRelay(route, broker));
+    if (broker !== undefined) for (const route of routes) relays.push(await tandemRelay(route, { broker }));
     if (subjects.includes('vmagent-zstd')) relays.push(await vmagentRelay('zstd'));
     if (subjects.includes('vmagent-snappy')) relays.push(await vmagentRelay('snappy'));
+    for (const { pid } of relays) await pin('server', pid);
     // This process sends the load. Children would inherit its core, so it moves only now.
     await pin('load', process.pid);
     return await measureRounds(relays, options);
@@ -79,7 +78,7 @@ async function measureRounds(relays: readonly Relay[], options: PathOptions): Pr
     for (const { pairs, receivers } of groups) {
       const load = pairs.next(scrapes);
       for (const relay of rotated(receivers, round)) {
-        const run = { round, ...(await measure(relay, load, options.samplesPerSecond)) };
+        const run = { round, ...(await measure(relay, load)) };
         options.report(`round ${round}: ${describeRun(run)}`);
         runs.push(run);
       }
@@ -88,18 +87,19 @@ async function measureRounds(relays: readonly Relay[], options: PathOptions): Pr
   return runs;
 }
 
-async function measure(relay: Relay, load: PairsLoad, samplesPerSecond?: number): Promise<Omit<PathRun, 'round'>> {
+async function measure(relay: Relay, load: PairsLoad): Promise<Omit<PathRun, 'round'>> {
   const { subject, route, version, pid, brokerPid } = relay;
   await syncDisk();
-  const delivery = await relay.expect(load);
+  const delivery = await relay.begin();
+  const sent = { ...load, samplesOfOne: load.samples / 2 };
   const readCpu = () => Promise.all([cpuOf(pid), brokerPid === undefined ? undefined : cpuOf(brokerPid)]);
   const memory = watchMemory(pid, 100);
   const [before, brokerBefore] = await readCpu();
-  await sendLoad(relay.writeUrl, load, samplesPerSecond);
-  await delivery.idle();
+  await sendLoad(relay.writeUrl, load);
+  await delivery.idle(sent);
   const [after, brokerAfter] = await readCpu();
   const peakMemoryBytes = Math.max(...(await memory.end()));
-  await delivery.verify();
+  await delivery.verify(sent);
   return {
     subject,
     route,

@@ -23,7 +23,7 @@ export function seriesPerPair({ shards, requests, samplesPerRequest }: PairsShap
 }
 
 /** The second replica scrapes this much later than the first. */
-const OFFSET_MS = 4000;
+export const OFFSET_MS = 4000;
 
 /** The compressed bodies that one connection sends, in order. */
 export interface Shard {
@@ -80,7 +80,7 @@ export class Pairs {
       for (const replica of [0, 1]) {
         const templates = requests.map(({ series, steps }) => ({
           steps,
-          body: bodyOf(protocol, series, replica, startMs),
+          body: bodyOf(protocol, series, `prometheus-k8s-${replica}`, startMs + replica * OFFSET_MS),
         }));
         this.#shards.push({ replica, templates });
       }
@@ -106,13 +106,13 @@ export class Pairs {
 }
 
 /** Most series are integer counters. The rest are floats. */
-function stepOf(random: Random): number {
+export function stepOf(random: Random): number {
   return random.next() < 0.7 ? random.between(1, 999) : 1 + random.next() * 1e6;
 }
 
-function bodyOf(protocol: Protocol, series: readonly Labels[], replica: number, startMs: number): TimedBody {
-  const replicaLabel = { name: '__replica__', value: `prometheus-k8s-${replica}` };
-  const samples = [{ value: 1, timestampMs: startMs + replica * OFFSET_MS }];
+export function bodyOf(protocol: Protocol, series: readonly Labels[], replica: string, timestampMs: number): TimedBody {
+  const replicaLabel = { name: '__replica__', value: replica };
+  const samples = [{ value: 1, timestampMs }];
   const inputs = series.map((labels) => ({
     labels: [replicaLabel, ...Object.entries(labels).map(([name, value]) => ({ name, value }))],
     samples,

@@ -1,13 +1,13 @@
+import { join } from 'node:path';
+
 import type { Protocol } from '@tandem/remote-write';
 import { createTopics, delay, type KafkaProcess, launchTandem, uniquePrefix, until } from '@tandem/testing';
 
-import { pin } from '@tandem/system-tests/harness/measure/machine';
-import { launchNullSink, type SinkCounts } from '@tandem/system-tests/harness/servers/null-sink';
+import { launchNullSink, type NullSink, type SinkCounts } from '@tandem/system-tests/harness/servers/null-sink';
 import { expectArrived } from '../ingest/run.ts';
 import type { SubjectId } from '../ingest/subject.ts';
 import { versionOfTandem } from '../ingest/tandem-subject.ts';
 import { startVmagent } from '../ingest/vmagent-subject.ts';
-import type { PairsLoad } from './pairs.ts';
 
 /** The protocol that the pairs send, and the one that the store receives. */
 export const ROUTES = {
@@ -20,6 +20,19 @@ export type RouteId = keyof typeof ROUTES;
 
 export const ROUTE_IDS = Object.keys(ROUTES) as RouteId[];
 
+/** The values of `stream.encoding`. */
+export const ENCODINGS = ['default', 'compact'] as const;
+
+export type Encoding = (typeof ENCODINGS)[number];
+
+/** What both replicas of all pairs have sent. */
+export interface Sent {
+  readonly requests: number;
+  readonly samples: number;
+  /** The samples of the first replicas, which are elected. */
+  readonly samplesOfOne: number;
+}
+
 /** A program between the pairs and a sink. */
 export interface Relay {
   readonly subject: SubjectId;
@@ -28,29 +41,37 @@ export interface Relay {
   readonly pid: number;
   readonly brokerPid?: number;
   readonly writeUrl: string;
+  readonly isOtherBuild: boolean;
+  /** The folder that holds Tandem's log, and the sink behind Tandem. */
+  readonly logPath?: string;
+  readonly sink?: NullSink;
   /** Starts counting what reaches the sink. */
-  expect(load: PairsLoad): Promise<Delivery>;
+  begin(): Promise<Delivery>;
   stop(): Promise<void>;
 }
 
 interface Delivery {
   /** Resolves when the program has no work left, without causing it any. */
-  idle(): Promise<void>;
+  idle(sent: Sent): Promise<void>;
   /** Throws unless the sink has what it should. */
-  verify(): Promise<void>;
+  verify(sent: Sent): Promise<void>;
 }
 
-export async function vmagentRelay(variant: 'zstd' | 'snappy'): Promise<Relay> {
-  const vmagent = await startVmagent(variant);
+export async function vmagentRelay(variant: 'zstd' | 'snappy', isPinned = true): Promise<Relay> {
+  const vmagent = await startVmagent(variant, isPinned);
   return {
     subject: vmagent.description.id,
     route: '1.0',
     version: vmagent.description.version,
     pid: vmagent.pids[0] ?? 0,
     writeUrl: vmagent.writeUrls[0] ?? '',
-    expect: async (load) => {
+    isOtherBuild: false,
+    begin: async () => {
       const arrival = await vmagent.begin();
-      return { idle: () => arrival.idle(), verify: async () => expectArrived(vmagent, [load], await arrival.count()) };
+      return {
+        idle: () => arrival.idle(),
+        verify: async (sent) => expectArrived(vmagent, [sent], await arrival.count()),
+      };
     },
     stop: () => vmagent.stop(),
   };
@@ -59,14 +80,22 @@ export async function vmagentRelay(variant: 'zstd' | 'snappy'): Promise<Relay> {
 /** The last commits follow the last delivery, and count too. */
 const SETTLE_MS = 500;
 
-/** Starts `tandem up` with its defaults, on Kafka if there is a broker. */
-export async function tandemRelay(route: RouteId, broker?: KafkaProcess): Promise<Relay> {
+interface TandemChoices {
+  /** Without a broker, the log is embedded. */
+  readonly broker?: KafkaProcess | undefined;
+  readonly encoding?: Encoding;
+  /** The command of another build. */
+  readonly script?: string;
+}
+
+/** Starts `tandem up`, with defaults for all that is not chosen. */
+export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): Promise<Relay> {
+  const { broker, script } = choices;
   const { to } = ROUTES[route];
   const sink = await launchNullSink(to);
-  const config = configOf(sink.writeUrl, to, broker);
+  const config = configOf(sink.writeUrl, to, choices);
   if (broker !== undefined) await createTopics(config);
-  const tandem = await launchTandem({ command: 'up', config });
-  await pin('server', tandem.process.pid);
+  const tandem = await launchTandem({ command: 'up', config, script });
   return {
     subject: broker === undefined ? 'tandem-embedded' : 'tandem-kafka',
     route,
@@ -74,24 +103,27 @@ export async function tandemRelay(route: RouteId, broker?: KafkaProcess): Promis
     pid: tandem.process.pid,
     ...(broker && { brokerPid: broker.pid }),
     writeUrl: `${tandem.url}/api/v1/write`,
-    expect: async (load) => {
+    isOtherBuild: script !== undefined,
+    logPath: broker?.dataPath ?? join(tandem.dir, 'data'),
+    sink,
+    begin: async () => {
       const before = await sink.counts();
       let arrived = 0;
-      const isDecided = async (): Promise<boolean> => {
+      const isDecided = async (expected: number): Promise<boolean> => {
         const { samples, opaqueRequests } = await sink.counts();
         arrived = samples - before.samples;
-        return arrived >= load.samples / 2 || opaqueRequests > 0;
+        return arrived >= expected || opaqueRequests > 0;
       };
       return {
-        idle: async () => {
-          await until(isDecided, {
-            what: `${load.samples / 2} samples at the sink`,
+        idle: async ({ samplesOfOne }) => {
+          await until(() => isDecided(samplesOfOne), {
+            what: `${samplesOfOne} samples at the sink`,
             intervalMs: 50,
             detail: () => `${arrived} arrived\n${tandem.process.output.tail()}`,
           });
           await delay(SETTLE_MS);
         },
-        verify: async () => expectOneCopy(load.samples, before, await sink.counts()),
+        verify: async ({ samplesOfOne }) => expectOneCopy(samplesOfOne, before, await sink.counts()),
       };
     },
     stop: async () => {
@@ -101,23 +133,24 @@ export async function tandemRelay(route: RouteId, broker?: KafkaProcess): Promis
   };
 }
 
-function configOf(url: string, protocol: Protocol, broker: KafkaProcess | undefined): string {
+function configOf(url: string, protocol: Protocol, { broker, encoding }: TandemChoices): string {
   const target = {
     name: 'store',
     url,
     ...(protocol === 'v2' && { protobuf_message: 'io.prometheus.write.v2.Request' }),
   };
-  const stream = broker && {
+  const driver = broker && {
     driver: 'kafka',
     kafka: { brokers: broker.brokers, replication_factor: 1, topic_prefix: uniquePrefix('path') },
   };
+  const stream = { ...driver, ...(encoding === 'compact' && { encoding }) };
   return JSON.stringify({ storage: { path: 'data' }, stream, forward: { targets: [target] } });
 }
 
-/** Throws unless the sink received half of the pairs' samples, all readable and without a replica label. */
+/** Throws unless the sink received the samples that one replica sent, all readable and without a replica label. */
 export function expectOneCopy(sent: number, before: SinkCounts, after: SinkCounts): void {
   const arrived = after.samples - before.samples;
   if (after.opaqueRequests > 0) throw new Error(`the sink could not read ${after.opaqueRequests} requests`);
-  if (arrived !== sent / 2) throw new Error(`each replica sent ${sent / 2} samples, but ${arrived} arrived`);
+  if (arrived !== sent) throw new Error(`a replica sent ${sent} samples, but ${arrived} arrived`);
   if (after.replicaRequests > 0) throw new Error(`${after.replicaRequests} requests still had a replica label`);
 }

@@ -90,8 +90,7 @@ export function renderPath({ rounds, shape, runs }: PathResult): readonly string
 everything, per million samples received from both replicas. Each pair has ${seriesPerPair(shape)} generated
 Kubernetes series without metadata. A replica sends ${shape.samplesPerRequest} samples per request over
 ${shape.shards} connections, as fast as they are accepted. In each of ${rounds} rounds after a warm-up, the programs
-take turns with the same ${(runs[0]?.samples ?? 0) / 1e6} million samples. Under a lighter load, which \`--rate\` sets,
-fewer requests share a commit.`,
+take turns with the same ${(runs[0]?.samples ?? 0) / 1e6} million samples.`,
     `The programs do different work. \`tandem up\`, with its defaults, stores both copies before it responds and delivers
 one. vmagent ${version} responds from memory and delivers both, with zstd by default or with snappy as other stores
 need. It does not accept 2.0, so all ratios use its cost for 1.0. In \`2.0-to-1.0\` the pairs send 2.0 and the sink

@@ -25,7 +25,7 @@ describe('the path benchmark', () => {
     [{ samples: 50, opaqueRequests: 1 }, 'could not read'],
   ])('fails a run of 100 samples whose sink counts %j', (counts, message) => {
     const none = { requests: 0, bytes: 0, samples: 0, replicaRequests: 0, opaqueRequests: 0 };
-    expect(() => expectOneCopy(100, none, { ...none, ...counts })).toThrow(message);
+    expect(() => expectOneCopy(50, none, { ...none, ...counts })).toThrow(message);
   });
 
   it('compares runs of the same round, with system time and the broker included', () => {

@@ -9,22 +9,27 @@ import type { SinkCounts } from './null-sink.ts';
 const [PORT, PROTOCOL] = process.argv.slice(2);
 
 const MAX_DECODED_BYTES = 256 * 1_048_576;
+const MAX_AGES = 1_000_000;
 /** No series has this cluster label, so only replica labels can make a request mixed. */
 const LABELS = { clusterLabel: '\u0000', replicaLabel: '__replica__' };
 
-/** Counts and discards the body of every POST. A GET returns the counts. */
+/** Counts and discards the body of every POST. A GET returns the counts, or takes the ages. */
 class NullSink {
   #counts: SinkCounts = { requests: 0, bytes: 0, samples: 0, replicaRequests: 0, opaqueRequests: 0 };
+  readonly #agesMs: number[] = [];
 
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (request.method === 'POST') {
       const body = await readBody(request);
       const summary = summaryOf(request, body);
       this.#count(body, summary);
+      const oldestMs = summary?.minTimestampMs;
+      if (oldestMs !== undefined && this.#agesMs.length < MAX_AGES) this.#agesMs.push(Date.now() - oldestMs);
       response.writeHead(204, PROTOCOL === 'v2' ? { [WRITTEN_HEADERS.samples]: summary?.samples ?? 0 } : {}).end();
       return;
     }
-    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(this.#counts));
+    const result = request.url === '/ages' ? this.#agesMs.splice(0) : this.#counts;
+    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(result));
   }
 
   #count(body: Uint8Array, summary: Summary | undefined): void {

@@ -21,6 +21,8 @@ const PROGRAM = join(ROOT, 'test/dist/harness/servers/null-sink-main.js');
 export interface NullSink {
   readonly writeUrl: string;
   counts(): Promise<SinkCounts>;
+  /** Returns the age in ms of the oldest sample in each request since the last call. */
+  takeAges(): Promise<readonly number[]>;
   stop(): Promise<void>;
 }
 
@@ -33,6 +35,7 @@ export async function launchNullSink(protocol: Protocol = 'v1'): Promise<NullSin
   return {
     writeUrl: `${url}/api/v1/write`,
     counts: async () => (await (await fetch(url)).json()) as SinkCounts,
+    takeAges: async () => (await (await fetch(`${url}/ages`)).json()) as number[],
     stop: async () => {
       await sink.stop();
     },

@@ -1,0 +1,153 @@
+import { readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { delay, type KafkaProcess } from '@tandem/testing';
+
+import { AVAILABLE_CORES, describeEnvironment } from '@tandem/system-tests/harness/measure/machine';
+import { cpuOf, cpuSeconds, watchMemory } from '@tandem/system-tests/harness/measure/process-usage';
+import { percentilesOf } from '@tandem/system-tests/harness/measure/statistics';
+import type { SubjectId } from '../ingest/subject.ts';
+import { withBroker } from '../ingest/tandem-subject.ts';
+import { type Encoding, type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from '../path/relays.ts';
+import { type PacedResult, type PacedRun, pacedTable } from './report.ts';
+import { Senders } from './senders.ts';
+
+interface PacedOptions {
+  /** Series per replica, of all pairs together. */
+  readonly series: readonly number[];
+  readonly subjects: readonly SubjectId[];
+  readonly routes: readonly RouteId[];
+  readonly encodings: readonly Encoding[];
+  readonly warmUpSeconds: number;
+  readonly seconds: number;
+  /** Another build's command, which runs on the embedded log beside this one. */
+  readonly against: string | undefined;
+  readonly report: (line: string) => void;
+}
+
+/** The programs of a stage run side by side. It has one Tandem on Kafka, which all of the broker's CPU is put down to. */
+interface Stage {
+  readonly series: number;
+  readonly route: RouteId;
+  readonly encoding: Encoding;
+  readonly subjects: readonly SubjectId[];
+}
+
+/** All programs, their senders and their sinks need about one core for this many series. */
+const SERIES_PER_CORE = 1_500_000;
+
+/** Measures what Tandem and vmagent cost when the pairs send at their own pace. */
+export async function benchPaced(options: PacedOptions): Promise<PacedResult> {
+  const environment = { ...(await describeEnvironment()), pinned: false };
+  const { warmUpSeconds, seconds, report } = options;
+  const runs: PacedRun[] = [];
+  let idleBrokerCores: number | undefined;
+  const measureAll = async (broker?: KafkaProcess): Promise<void> => {
+    for (const stage of stagesOf(options)) {
+      const measured = await measureStage(stage, options, broker);
+      report(measured.length === 0 ? `${stage.series} series are too many for this machine` : pacedTable(measured));
+      runs.push(...measured);
+      if (stage.series === 0 && broker !== undefined) idleBrokerCores = await idleCoresOf(broker.pid);
+    }
+  };
+  await (options.subjects.includes('tandem-kafka') ? withBroker(measureAll) : measureAll());
+  return { benchmark: 'paced', environment, warmUpSeconds, seconds, runs, idleBrokerCores };
+}
+
+/** The largest load that all programs share comes first and warms the broker up. */
+export function stagesOf(
+  { series, routes, encodings, subjects }: Pick<PacedOptions, 'series' | 'routes' | 'encodings' | 'subjects'>,
+  cores = AVAILABLE_CORES,
+): readonly Stage[] {
+  const variants = routes.flatMap((route) => encodings.map((encoding) => ({ route, encoding })));
+  const isShared = (count: number): boolean => count <= cores * SERIES_PER_CORE;
+  const ordered = [...series.filter(isShared).toSorted((a, b) => b - a), ...series.filter((one) => !isShared(one))];
+  const alone = subjects.includes('tandem-embedded') ? (['tandem-embedded'] as const) : subjects.slice(0, 1);
+  return ordered.flatMap((count) =>
+    variants
+      .slice(0, count > 0 && isShared(count) ? undefined : 1)
+      .map((variant) => ({ ...variant, series: count, subjects: isShared(count) ? subjects : alone })),
+  );
+}
+
+async function measureStage(stage: Stage, options: PacedOptions, broker?: KafkaProcess): Promise<readonly PacedRun[]> {
+  const { subjects, route, encoding } = stage;
+  const relays: Relay[] = [];
+  try {
+    if (subjects.includes('tandem-kafka')) relays.push(await tandemRelay(route, { encoding, broker }));
+    if (subjects.includes('tandem-embedded')) relays.push(await tandemRelay(route, { encoding }));
+    if (options.against !== undefined) relays.push(await tandemRelay(route, { encoding, script: options.against }));
+    if (subjects.includes('vmagent-zstd')) relays.push(await vmagentRelay('zstd', false));
+    if (subjects.includes('vmagent-snappy')) relays.push(await vmagentRelay('snappy', false));
+    return await measure(relays, stage, options);
+  } finally {
+    await Promise.all(relays.map((relay) => relay.stop()));
+  }
+}
+
+/** Returns no runs if the senders could not keep their pace. */
+async function measure(relays: readonly Relay[], stage: Stage, options: PacedOptions): Promise<readonly PacedRun[]> {
+  const senders = new Senders(relays.map(({ writeUrl: url, route }) => ({ url, protocol: ROUTES[route].from })));
+  const deliveries = await Promise.all(relays.map((relay) => relay.begin()));
+  const [isInTime, runs] = await Promise.all([
+    senders.run(stage.series, (options.warmUpSeconds + options.seconds) * 1000),
+    delay(options.warmUpSeconds * 1000).then(() =>
+      Promise.all(relays.map((relay) => watch(relay, senders, stage, options.seconds))),
+    ),
+  ]);
+  if (!isInTime) return [];
+  await Promise.all(deliveries.map((delivery) => delivery.idle(senders.sent)));
+  await Promise.all(deliveries.map((delivery) => delivery.verify(senders.sent)));
+  return runs;
+}
+
+async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: number): Promise<PacedRun> {
+  const { subject, route, version, pid, brokerPid, sink, logPath, isOtherBuild } = relay;
+  const read = async () => {
+    const { samplesOfOne, bytes } = senders.sent;
+    const io = await readFile(`/proc/${pid}/io`, 'utf8');
+    const counter = (name: string): number => Number(new RegExp(`^${name}: (\\d+)$`, 'm').exec(io)?.[1]);
+    return {
+      seconds: performance.now() / 1000,
+      cpu: cpuSeconds(await cpuOf(pid)),
+      brokerCpu: brokerPid === undefined ? 0 : cpuSeconds(await cpuOf(brokerPid)),
+      samples: samplesOfOne,
+      logBytes: logPath === undefined ? 0 : await sizeOf(logPath),
+      // All that the process reads and writes, apart from the senders' and the store's bodies, is Kafka's traffic.
+      readBytes: counter('rchar') - bytes[ROUTES[route].from],
+      writtenBytes: counter('wchar') - ((await sink?.counts())?.bytes ?? 0),
+    };
+  };
+  const before = await read();
+  await sink?.takeAges();
+  const memory = watchMemory(pid, 250);
+  await delay(seconds * 1000);
+  const after = await read();
+  const ages = (await sink?.takeAges()) ?? [];
+  const grown = (name: keyof typeof after): number => after[name] - before[name];
+  const perSecond = (name: keyof typeof after): number => grown(name) / grown('seconds');
+  return {
+    ...{ subject, route, version, isOtherBuild, series: stage.series, encoding: stage.encoding },
+    cores: perSecond('cpu'),
+    peakMemoryBytes: Math.max(...(await memory.end())),
+    ...(brokerPid !== undefined && {
+      broker: { cores: perSecond('brokerCpu'), inBytes: perSecond('writtenBytes'), outBytes: perSecond('readBytes') },
+    }),
+    ...(logPath !== undefined && stage.series > 0 && { logBytesPerSample: grown('logBytes') / grown('samples') }),
+    ...(ages.length > 0 && { delayMs: percentilesOf(ages) }),
+  };
+}
+
+async function idleCoresOf(pid: number): Promise<number> {
+  const seconds = 10;
+  const before = cpuSeconds(await cpuOf(pid));
+  await delay(seconds * 1000);
+  return (cpuSeconds(await cpuOf(pid)) - before) / seconds;
+}
+
+/** Returns the bytes that a folder's files take on the disk. Files may vanish meanwhile. */
+async function sizeOf(folder: string): Promise<number> {
+  const names = await readdir(folder, { recursive: true });
+  const stats = await Promise.all(names.map((name) => stat(join(folder, name)).catch(() => undefined)));
+  return stats.reduce((sum, one) => sum + (one?.blocks ?? 0) * 512, 0);
+}

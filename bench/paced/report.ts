@@ -1,0 +1,88 @@
+import type { Environment } from '@tandem/system-tests/harness/measure/machine';
+import type { Percentiles } from '@tandem/system-tests/harness/measure/statistics';
+import { mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
+import type { SubjectId } from '../ingest/subject.ts';
+import type { Encoding, RouteId } from '../path/relays.ts';
+import { PAIRS, SAMPLES_PER_REQUEST } from './senders.ts';
+
+export interface PacedRun {
+  readonly series: number;
+  readonly subject: SubjectId;
+  readonly isOtherBuild: boolean;
+  readonly route: RouteId;
+  readonly encoding: Encoding;
+  readonly version: string;
+  readonly cores: number;
+  /** Resident memory without mapped files. */
+  readonly peakMemoryBytes: number;
+  /** The bytes are per second. */
+  readonly broker?: { readonly cores: number; readonly inBytes: number; readonly outBytes: number };
+  /** Per delivered sample. */
+  readonly logBytesPerSample?: number;
+  readonly delayMs?: Percentiles;
+}
+
+/** The contents of `results/at-a-sender-s-pace.json`. */
+export interface PacedResult {
+  readonly benchmark: 'paced';
+  readonly environment: Environment;
+  readonly warmUpSeconds: number;
+  readonly seconds: number;
+  /** In the order of their stages. Each vmagent follows the Tandems that ran beside it. */
+  readonly runs: readonly PacedRun[];
+  /** The broker without any client. */
+  readonly idleBrokerCores: number | undefined;
+}
+
+const percent = (cores: number): string => (cores * 100).toFixed(1);
+const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(2);
+
+function nameOf({ subject, route, encoding, series, isOtherBuild }: PacedRun): string {
+  if (subject.startsWith('vmagent')) return subject;
+  const log = `${subject === 'tandem-kafka' ? 'Kafka' : 'embedded'}${isOtherBuild ? ', other build' : ''}`;
+  return series === 0 ? log : `${log}, ${route}${encoding === 'compact' ? ', compact' : ''}`;
+}
+
+/** Gives each run a row. vmagent with its defaults is shown in the rows of the programs that ran beside it. */
+export function pacedTable(runs: readonly PacedRun[]): string {
+  const isPeer = ({ subject }: PacedRun): boolean => subject === 'vmagent-zstd';
+  const shown = runs.every(isPeer) ? runs : runs.filter((run) => !isPeer(run));
+  const rows = shown
+    .toSorted((a, b) => a.series - b.series || a.subject.localeCompare(b.subject))
+    .map((run) => {
+      const { series, cores, broker, logBytesPerSample, delayMs } = run;
+      const peer = runs.slice(runs.indexOf(run)).find((other) => isPeer(other) && other.series === series);
+      return [
+        `${series.toLocaleString('en')}: ${nameOf(run)}`,
+        percent(cores) + (broker ? ` + ${percent(broker.cores)}` : ''),
+        peer ? percent(peer.cores) : '',
+        peer && series > 0 ? (peer.cores / (cores + (broker?.cores ?? 0))).toFixed(2) : '',
+        mebibytes(run.peakMemoryBytes) + (peer ? ` / ${mebibytes(peer.peakMemoryBytes)}` : ''),
+        logBytesPerSample?.toFixed(0) ?? '',
+        broker && series > 0 ? `${megabytes(broker.inBytes)} / ${megabytes(broker.outBytes)}` : '',
+        delayMs ? `${delayMs.p50} / ${delayMs.p99}` : '',
+      ];
+    });
+  return table(['series', 'CPU %', 'vmagent', 'ratio', 'MiB', 'log B', 'Kafka MB/s', 'delay ms'], rows);
+}
+
+export function renderPaced({ runs, warmUpSeconds, seconds, idleBrokerCores }: PacedResult): readonly string[] {
+  const version = runs.find(({ subject }) => subject.startsWith('vmagent'))?.version;
+  return [
+    `\`npm run bench -- paced\` shows what an installation costs. ${PAIRS} pairs share the series, which are generated
+Kubernetes series without metadata or churn. Each replica sends them every 15 s, in evenly spaced requests of
+${SAMPLES_PER_REQUEST} samples. New processes run side by side with their defaults, and are measured for ${seconds} s
+after ${warmUpSeconds} s. \`tandem up\` stores both copies before it responds, and delivers one.
+vmagent${version === undefined ? '' : ` ${version}`} always gets 1.0, responds from memory and delivers both. A load that
+is too large for all of them goes to one Tandem alone.`,
+    pacedTable(runs),
+    `- **CPU %** is of one core, for Tandem + its single broker. **Ratio** is vmagent's CPU divided by that sum.${
+      idleBrokerCores === undefined ? '' : ` Without a client the broker took ${percent(idleBrokerCores)} %.`
+    }
+- **MiB** is the peak of Tandem / vmagent, without mapped files and the broker.
+- **Log B** is the growth of the log per delivered sample, before replication.
+- **Kafka MB/s** is what Tandem writes / reads.
+- **Delay** is the median / 99th percentile over the store's requests, from the time at which a sender was due to send
+  the oldest sample in them.`,
+  ];
+}
