@@ -1,5 +1,5 @@
-// The constants are measured on series with nine labels of about 250 bytes in all. test/engine/cost.test.ts compares
-// the model with the memory that windows really take.
+// The constants are measured on series with nine labels of about 250 bytes in all. test/engine/cost.itest.ts
+// compares the model with the memory that windows really take.
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 
 import { type LongWindow, keyOfWindow, SPAN_MS, spanAt, TOP_LEVEL } from '../part-format/spans.ts';
