@@ -1,7 +1,7 @@
 /** All packages are one Jest project, so that each source is compiled once. `npm test` picks the lanes. */
 export default {
   testEnvironment: '<rootDir>/tools/test/jest-environment.js',
-  setupFiles: ['<rootDir>/tools/test/jest-seed.js'],
+  moduleNameMapper: { '^fast-check$': '<rootDir>/tools/test/seeded-fast-check.js' },
   testMatch: ['<rootDir>/**/*.{test,itest,e2e}.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   testEnvironmentOptions: { customExportConditions: ['@tandem/source', 'node', 'node-addons'] },

@@ -3,13 +3,13 @@ import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 
 import { tempDir } from '../launch/temp-dir.ts';
+import { SHORT_RUN_FLAGS } from '../launch/v8-flags.ts';
 import { type Command, inBackground, ROOT, run } from './command.ts';
 import { withoutExtraCertificates } from './extra-certificates.ts';
 import { failure, type Result } from './results.ts';
 
-/** Starts Jest with the files of all lanes. Without `--testMatch` it finds only those of the check. */
-export const JEST: Command = [
-  process.execPath,
+/** Node's arguments that start Jest with the files of all lanes. Without `--testMatch` it finds only those of the check. */
+const JEST = [
   '--experimental-vm-modules',
   '--no-warnings=ExperimentalWarning',
   join(ROOT, 'node_modules/jest/bin/jest.js'),
@@ -39,6 +39,8 @@ export async function runJest(files: readonly string[], options: JestOptions): P
   const folder = tempDir('jest');
   const report = join(folder.path, 'report.json');
   const command: Command = [
+    process.execPath,
+    ...(inLanes(files, CHECK_LANES).length > 0 ? SHORT_RUN_FLAGS : []),
     ...JEST,
     '--runTestsByPath',
     ...files,
@@ -97,7 +99,7 @@ export function inLanes(files: readonly string[], lanes: readonly Lane[]): strin
 
 /** Lists the test files whose paths match one of the patterns, or all of them. Paths are relative to the root. */
 export function listTestFiles(patterns: readonly string[]): string[] {
-  const [program, ...args] = [...JEST, '--listTests', '--json', '--', ...patterns];
-  const files = JSON.parse(execFileSync(program, args, { cwd: ROOT, encoding: 'utf8' })) as readonly string[];
+  const args = [...JEST, '--listTests', '--json', '--', ...patterns];
+  const files = JSON.parse(execFileSync(process.execPath, args, { cwd: ROOT, encoding: 'utf8' })) as readonly string[];
   return files.map((file) => relative(ROOT, file)).sort();
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
+import { SERVER_FLAGS } from '../launch/v8-flags.ts';
 import { STOP_TIMEOUT_MS, TANDEM, withoutTestVariables } from './launch-tandem.ts';
 
 export interface AlertsPeerOptions {
@@ -41,6 +42,7 @@ export async function launchAlerts(options: AlertsPeerOptions): Promise<AlertsPe
     name: `tandem-alerts-${name}`,
     command: process.execPath,
     args: [
+      ...SERVER_FLAGS,
       options.script ?? TANDEM,
       'alerts',
       `--config.file=${configFile}`,

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { freePort, httpOk } from '../launch/ports.ts';
 import { type Exit, LaunchedProcess, runToEnd } from '../launch/process.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
+import { SERVER_FLAGS } from '../launch/v8-flags.ts';
 
 /** The built command line. */
 export const TANDEM = fileURLToPath(new URL('../../../../services/tandem/bin/tandem.js', import.meta.url));
@@ -86,7 +87,7 @@ export async function launchTandem(options: TandemOptions): Promise<TandemPeer> 
 
 function nodeWith({ runWith = [] }: TandemOptions): [command: string, ...args: string[]] {
   const [command, ...args] = [...runWith, process.execPath];
-  return [command, ...args];
+  return [command, ...args, ...SERVER_FLAGS];
 }
 
 /** Starts `tandem sink`, a target that checks what it is sent; its findings are at `url` + `/report`. */
@@ -97,7 +98,7 @@ export async function launchSink(): Promise<TandemPeer> {
   const launched = new LaunchedProcess({
     name: 'tandem-sink',
     command: process.execPath,
-    args: [TANDEM, 'sink', `--listen-address=127.0.0.1:${port}`],
+    args: [...SERVER_FLAGS, TANDEM, 'sink', `--listen-address=127.0.0.1:${port}`],
     cwd: own.path,
     env: withoutTestVariables(),
     ready: () => httpOk(`${url}/-/ready`),
