@@ -118,7 +118,7 @@ interface Copy {
 
 async function copyOf(source: FilledLog): Promise<Copy> {
   const dir = tempDir('bench-dedup-run');
-  const [from, to] = [source.dir, dir].map(({ path }) => join(path, 'data', 'log', 'data.mdb')) as [string, string];
+  const [from, to] = [source.dir, dir].map(({ path }) => join(path, 'data', 'log')) as [string, string];
   await cp(from, to, { recursive: true });
   return { source, dir, log: await openLogOf(dir.path) };
 }

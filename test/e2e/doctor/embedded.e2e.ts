@@ -63,7 +63,7 @@ test('finds nothing wrong with a healthy site, and changes nothing once that has
   // This is an empty Snappy block.
   expect([...(target.received.at(-1)?.body ?? [])]).toEqual([0]);
   await tandem.stop();
-  const data = (): Promise<Buffer> => readFile(join(folder.path, 'data', 'log', 'data.mdb'));
+  const data = (): Promise<Buffer> => readFile(join(folder.path, 'data', 'log', 'head'));
   const before = await data();
   const { code, states, texts } = await runDoctor(folder.path, site());
   expect([code, states]).toMatchObject([0, { log: 'ok', lag: 'ok', instances: 'warning', senders: 'ok' }]);

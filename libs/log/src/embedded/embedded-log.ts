@@ -13,41 +13,34 @@ import type {
 } from '../log.ts';
 import type { OutgoingRecord, Position, RecordBatch } from '../record.ts';
 import type { TopicSettings } from '../topics.ts';
+import type { Damage } from './files/damage.ts';
 import { GroupMember } from './group/group-member.ts';
-import { committedPosition, storedProgress } from './group/group-tables.ts';
+import { readClaim } from './group/group-tables.ts';
 import { Session } from './group/session.ts';
-import { checkRange } from './storage/partition-reader.ts';
-import { Store } from './storage/store.ts';
-import { expectUnsealed, setSealed } from './storage/topic-catalogue.ts';
-import { appendAll, checkSpace, prepare, type WriteTransaction } from './storage/write-transaction.ts';
+import type { GroupPartition, StoredClaim } from './journal/tables.ts';
+import type { Transaction } from './journal/transaction.ts';
+import { backUp, type Backup, type BackupOptions } from './repair/backup.ts';
+import { repair, type Verification, verify } from './repair/verify.ts';
+import type { LogUsage } from './space/usage.ts';
+import { appendAll, prepare } from './access/append.ts';
+import { checkRange } from './access/partition-reader.ts';
+import { checkedKey, checkTopics, createTopics, expectUnsealed, topicOf } from './access/topic-catalogue.ts';
+import { type EmbeddedLogOptions, openStore } from './store/options.ts';
+import type { Store } from './store/store.ts';
 
-const MIB = 1_048_576;
 const MAX_GROUP_LENGTH = 249;
 
-export interface EmbeddedLogOptions {
-  /** The data directory, created if missing. It must be local, because LMDB uses mmap and shared-memory locks. */
-  readonly path: string;
-  /** The clock for append times, in Unix ms. Default `Date.now`. */
-  readonly now?: () => number;
-  readonly logger?: Logger;
-  /** Appends fail with `full` once the stored records would exceed this size. Unlimited by default. */
-  readonly maxBytes?: number;
-  /** Appends fail with `unavailable` once this many bytes are queued. Default 64 MiB. */
-  readonly maxWaitingBytes?: number;
-  /** After a commit with concurrent writers, the next one waits at most this long for as many. Default 4. */
-  readonly gatherMs?: number;
-  /** The heartbeat interval of a client that has joined a group. Default 1000. */
-  readonly heartbeatMs?: number;
-  /** A client is evicted from its groups after this long without a heartbeat. Default 4000. */
-  readonly sessionTimeoutMs?: number;
-  /** The time a handler has to return after its claim is revoked, before it is fenced. Default 10 000. */
-  readonly revokeTimeoutMs?: number;
-  /** The interval between retention passes. Default 10 000. */
-  readonly housekeepingMs?: number;
-  /** The retention of tombstones in compacted topics. Default one day. */
-  readonly tombstoneMs?: number;
-  /** Called when the disk turns out to be full, and when it has room again. */
-  readonly onDiskFull?: ((isFull: boolean) => void) | undefined;
+/** The log, with what only its own files allow. */
+export interface EmbeddedLog extends Log {
+  usage(): LogUsage;
+  /** Returns the damage that any process has found since the last repair. */
+  damage(): readonly Damage[];
+  /** Checks the records, the newest first, until the signal aborts. The result includes the damage that was known. */
+  verify(options?: { readonly signal?: AbortSignal }): Promise<Verification>;
+  /** Rewrites damaged files with all that can be read, and returns what is lost. Other processes may go on working. */
+  repair(): Promise<readonly Damage[]>;
+  /** Writes the log as it is now into an empty folder. Other processes may go on working. */
+  backup(to: string, options?: BackupOptions): Promise<Backup>;
 }
 
 /**
@@ -55,37 +48,26 @@ export interface EmbeddedLogOptions {
  *
  * @throws {LogError} `misconfigured` if the directory has a newer format, `unavailable` if it cannot be opened
  */
-export async function openEmbeddedLog(options: EmbeddedLogOptions): Promise<Log> {
-  const store = await Store.open({
-    path: options.path,
-    now: options.now ?? Date.now,
-    logger: options.logger ?? NO_LOGGER,
-    maxWaitingBytes: options.maxWaitingBytes ?? 64 * MIB,
-    gatherMs: options.gatherMs ?? 4,
-    housekeepingMs: options.housekeepingMs ?? 10_000,
-    tombstoneMs: options.tombstoneMs ?? 86_400_000,
-    onDiskFull: options.onDiskFull,
-  });
-  return new EmbeddedLog(store, options);
+export async function openEmbeddedLog(options: EmbeddedLogOptions): Promise<EmbeddedLog> {
+  return new Client(await openStore(options), options);
 }
 
 /** One client of a shared {@link Store}. */
-class EmbeddedLog implements Log {
+class Client implements EmbeddedLog {
   readonly #store: Store;
   readonly #options: EmbeddedLogOptions;
   readonly #logger: Logger;
-  readonly #maxBytes: number;
   readonly #session: Session;
   readonly #members = new Set<GroupMember>();
-  readonly #closing = new AbortController();
+  readonly #reads = new Set<AbortController>();
   readonly #inFlight = new Set<Promise<unknown>>();
+  #isClosing = false;
   #closed: Promise<void> | undefined;
 
   constructor(store: Store, options: EmbeddedLogOptions) {
     this.#store = store;
     this.#options = options;
     this.#logger = options.logger ?? NO_LOGGER;
-    this.#maxBytes = options.maxBytes ?? Infinity;
     this.#session = new Session({
       store,
       logger: this.#logger,
@@ -96,42 +78,47 @@ class EmbeddedLog implements Log {
 
   async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
     this.#checkOpen('append');
-    const prepared = prepare(this.#store.topics, records);
+    const { queue, space, handover, journal } = this.#store;
+    // Waiting here would change the order of calls, so a topic that another process has just created is looked up now.
+    if (records.some(({ topic }) => this.#store.rows.get('topics', topic) === undefined)) journal.catchUp();
+    const prepared = prepare(this.#store.rows, records);
     if (prepared.records.length === 0) return [];
-    const refusal = this.#store.disk.refusalOf(prepared.bytes);
-    if (refusal !== undefined) throw refusal;
-    return this.#track(
-      this.#store.queue.offer({
-        bytes: prepared.bytes,
-        run: (transaction) => {
-          expectUnsealed(transaction.tables, records);
-          checkSpace(transaction, prepared, this.#maxBytes);
-          return appendAll(transaction, prepared);
-        },
-      }),
-    );
+    const run = (transaction: Transaction): Position[] => {
+      expectUnsealed(transaction, records);
+      return appendAll(transaction, prepared, handover);
+    };
+    return this.#track(space.admit(prepared, () => queue.offer({ bytes: prepared.bytes, run })));
   }
 
   async *read(request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
-    this.#checkOpen('read');
     checkRange(request);
-    const id = this.#store.topics.id(request.topic, request.partition);
-    const { signal = this.#closing.signal } = request;
-    yield* this.#store.reader.read(id, request, AbortSignal.any([signal, this.#closing.signal]));
+    await this.#refresh('read');
+    const read = new AbortController();
+    const abort = (): void => read.abort();
+    if (this.#isClosing || request.signal?.aborted === true) abort();
+    request.signal?.addEventListener('abort', abort);
+    this.#reads.add(read);
+    try {
+      yield* this.#store.reader.read(request, read.signal);
+    } finally {
+      this.#reads.delete(read);
+      request.signal?.removeEventListener('abort', abort);
+    }
   }
 
   async bounds(topic: string, partition: number): Promise<PartitionBounds> {
-    const { start, end } = this.#store.reader.state(this.#id(topic, partition));
-    return Promise.resolve({ start, end });
+    await this.#refresh('look up a topic');
+    return this.#store.reader.bounds({ topic, partition });
   }
 
   async offsetAt(topic: string, partition: number, timeMs: number): Promise<number> {
-    return Promise.resolve(this.#store.reader.offsetAt(this.#id(topic, partition), timeMs));
+    await this.#refresh('look up a topic');
+    return this.#store.reader.offsetAt({ topic, partition }, timeMs);
   }
 
   async partitions(topic: string): Promise<number> {
-    this.#checkOpen('look up a topic');
-    return Promise.resolve(this.#store.topics.get(topic).partitions);
+    await this.#refresh('look up a topic');
+    return topicOf(this.#store.rows, topic).partitions;
   }
 
   async join(request: JoinRequest): Promise<Membership> {
@@ -142,55 +129,74 @@ class EmbeddedLog implements Log {
         `cannot join group "${request.group}": the name must have 1 to ${MAX_GROUP_LENGTH} characters`,
       );
     }
+    await this.#refresh('join');
     await this.#session.start();
     const member = await GroupMember.join({
       store: this.#store,
       session: this.#session.id,
       request,
       revokeTimeoutMs: this.#options.revokeTimeoutMs ?? 10_000,
-      maxBytes: this.#maxBytes,
       onError: (error) => this.#onClaimError(request, error),
     });
     this.#members.add(member);
-    if (this.#closing.signal.aborted) await member.leave();
+    if (this.#isClosing) await member.leave();
     this.#checkOpen('join');
     return member;
   }
 
   async committed(group: string, topic: string, partition: number): Promise<number | undefined> {
-    this.#id(topic, partition);
-    this.#store.tables.root.resetReadTxn();
-    return Promise.resolve(committedPosition(this.#store.tables, { group, topic, partition }));
+    return (await this.#claimRow({ group, topic, partition })).position;
   }
 
   async committedProgress(group: string, topic: string, partition: number): Promise<CommittedProgress | undefined> {
-    const position = await this.committed(group, topic, partition);
-    const stored = storedProgress(this.#store.tables, { group, topic, partition });
-    return stored?.position === position ? stored : undefined;
+    const { position, progress } = await this.#claimRow({ group, topic, partition });
+    return position === undefined || progress === undefined ? undefined : { position, progress };
   }
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
-    this.#checkOpen('create topics');
-    return this.#track(this.#store.queue.run({ bytes: 0, run: () => this.#store.topics.create(topics) }));
+    return this.#change('create topics', (transaction) => createTopics(transaction, topics));
   }
 
   async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
-    this.#checkOpen('check topics');
-    this.#store.tables.root.resetReadTxn();
-    return Promise.resolve(this.#store.topics.check(topics));
+    await this.#refresh('check topics');
+    return checkTopics(this.#store.rows, topics);
   }
 
   /** Claims can still commit outputs to a sealed topic. */
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {
-    this.#checkOpen('seal topics');
-    const names = topics.map(({ name }) => name);
-    const run = ({ tables }: WriteTransaction): void => setSealed(tables, names, isSealed);
-    return this.#track(this.#store.queue.run({ bytes: 0, run }));
+    return this.#change('seal topics', (transaction) => {
+      for (const { name } of topics) {
+        if (isSealed) transaction.set('sealed', name, true);
+        else transaction.delete('sealed', name);
+      }
+    });
   }
 
   async ping(): Promise<void> {
-    this.#checkOpen('ping');
-    await this.#track(this.#store.queue.run({ bytes: 0, run: () => undefined }));
+    await this.#refresh('ping');
+  }
+
+  usage(): LogUsage {
+    return this.#store.usage();
+  }
+
+  damage(): readonly Damage[] {
+    return this.#store.damage.all();
+  }
+
+  async verify(options: { readonly signal?: AbortSignal } = {}): Promise<Verification> {
+    this.#checkOpen('verify');
+    return this.#track(verify(this.#store, options.signal));
+  }
+
+  async repair(): Promise<readonly Damage[]> {
+    this.#checkOpen('repair');
+    return this.#track(repair(this.#store));
+  }
+
+  async backup(to: string, options: BackupOptions = {}): Promise<Backup> {
+    this.#checkOpen('back up');
+    return this.#track(backUp(this.#store, to, options));
   }
 
   close(): Promise<void> {
@@ -199,7 +205,8 @@ class EmbeddedLog implements Log {
   }
 
   async #close(): Promise<void> {
-    this.#closing.abort();
+    this.#isClosing = true;
+    for (const read of this.#reads) read.abort();
     const results = await Promise.allSettled([...this.#members].map((member) => member.leave()));
     await Promise.allSettled(this.#inFlight);
     results.push(...(await Promise.allSettled([this.#session.stop()])));
@@ -214,13 +221,27 @@ class EmbeddedLog implements Log {
     await this.#store.release();
   }
 
-  #id(topic: string, partition: number): number {
-    this.#checkOpen('look up a topic');
-    return this.#store.topics.id(topic, partition);
+  /** The row is taken before the sync, so that it is never ahead of the disk. */
+  async #claimRow(source: GroupPartition): Promise<StoredClaim> {
+    const refreshed = this.#refresh('look up a topic');
+    const row = readClaim(this.#store.rows, source);
+    await refreshed;
+    checkedKey(this.#store.rows, source);
+    return row;
+  }
+
+  async #refresh(action: string): Promise<void> {
+    this.#checkOpen(action);
+    await this.#track(this.#store.refresh());
+  }
+
+  #change<T>(action: string, run: (transaction: Transaction) => T): Promise<T> {
+    this.#checkOpen(action);
+    return this.#track(this.#store.queue.run({ bytes: 0, run }));
   }
 
   #checkOpen(action: string): void {
-    if (this.#closing.signal.aborted) throw new LogError('closed', `cannot ${action}: the log is closed`);
+    if (this.#isClosing) throw new LogError('closed', `cannot ${action}: the log is closed`);
   }
 
   async #track<T>(call: Promise<T>): Promise<T> {

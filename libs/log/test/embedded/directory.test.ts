@@ -1,9 +1,9 @@
-import { stat, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { crc32c } from '@node-rs/crc32';
 import { tempDir, type TempDir } from '@tandem/testing';
-import { open } from 'lmdb';
 
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
 import type { LogError } from '../../src/log-error.ts';
@@ -39,47 +39,16 @@ describe('a data directory', () => {
     await second.close();
   });
 
-  test('keeps its change notification file at one byte', async () => {
-    const log = await openEmbeddedLog({ path: directory.path });
-    await log.createTopics([TOPIC]);
-    for (let i = 0; i < 5; i++) await log.append([record(10)]);
-    await log.close();
-    expect((await stat(join(directory.path, 'changed'))).size).toBe(1);
-  });
-
   test('with a newer format is rejected with advice to upgrade', async () => {
     const log = await openEmbeddedLog({ path: directory.path });
     await log.close();
-    const root = open<Buffer, Buffer>({ path: directory.path, encoding: 'binary', keyEncoding: 'binary' });
-    const meta = root.openDB<Buffer, Buffer>({ name: 'meta', encoding: 'binary', keyEncoding: 'binary' });
-    await meta.put(Buffer.from('format'), Buffer.of(0, 0, 0, 9));
-    await root.close();
+    const head = Buffer.alloc(12);
+    head.writeUInt16LE(9, 4);
+    head.writeUInt32LE(crc32c(head.subarray(4)), 0);
+    await writeFile(join(directory.path, 'head'), head);
     const refused = openEmbeddedLog({ path: directory.path });
     await expect(refused).rejects.toMatchObject({ reason: 'misconfigured' });
-    await expect(refused).rejects.toThrow('format 9, but this version supports only up to 1; upgrade');
-  });
-
-  test('drops progress once a version that does not know it has moved the offset', async () => {
-    const withClaim = async (work: (claim: Claim) => Promise<unknown>): Promise<unknown> => {
-      const log = await openEmbeddedLog({ path: directory.path });
-      await log.createTopics([TOPIC]);
-      const result = await new Promise((resolve, reject) => {
-        log.join({ group: 'g', topics: [TOPIC.name], onClaim: (claim) => work(claim).then(resolve) }).catch(reject);
-      });
-      await log.close();
-      return result;
-    };
-    await withClaim((claim) => claim.commit(3, [], 'half'));
-    const root = open<Buffer, Buffer>({ path: directory.path, encoding: 'binary', keyEncoding: 'binary' });
-    const claims = root.openDB<Buffer, Buffer>({ name: 'claims', encoding: 'binary', keyEncoding: 'binary' });
-    const key = Buffer.from(['g', TOPIC.name, 0].join('\0'));
-    // The row of a released claim has only the fencing token and the offset.
-    const row = Buffer.from(claims.get(key) ?? []);
-    expect([row.length, row.readDoubleLE(8)]).toEqual([16, 3]);
-    row.writeDoubleLE(5, 8);
-    await claims.put(key, row);
-    await root.close();
-    expect(await withClaim(({ position, progress }) => Promise.resolve([position, progress]))).toEqual([5, undefined]);
+    await expect(refused).rejects.toThrow('format 9, but this version supports only up to 2; upgrade');
   });
 
   test('that cannot be created is reported as unavailable', async () => {
@@ -87,16 +56,6 @@ describe('a data directory', () => {
     await writeFile(file, '');
     const refused = openEmbeddedLog({ path: join(file, 'below') });
     await expect(refused).rejects.toMatchObject({ name: 'LogError', reason: 'unavailable' });
-  });
-
-  test('rejects appends over maxBytes as full and keeps existing records', async () => {
-    const log = await openEmbeddedLog({ path: directory.path, maxBytes: 10_000 });
-    await log.createTopics([TOPIC]);
-    for (let i = 0; i < 9; i++) await log.append([record(1000)]);
-    await expect(log.append([record(1000)])).rejects.toMatchObject({ reason: 'full', retryable: true });
-    await expect(log.append([record(100)])).resolves.toHaveLength(1);
-    expect(await log.bounds(TOPIC.name, 0)).toEqual({ start: 0, end: 10 });
-    await log.close();
   });
 
   test('rejects appends as unavailable when the queue is full', async () => {

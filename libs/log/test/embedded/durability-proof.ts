@@ -9,13 +9,11 @@ import { childArgs } from './child/launch-child.ts';
 
 const TOPIC = 'proof';
 
-type TracedEvent =
-  | { readonly what: 'call' | 'ack'; readonly append: number }
-  | { readonly what: 'data-synced' | 'meta-written' };
+type TracedEvent = { readonly what: 'call' | 'ack'; readonly append: number } | { readonly what: 'written' | 'synced' };
 
 /**
- * Runs a child that appends, under strace, and looks for the fdatasync of the data and the synchronous write of the
- * meta page between each call and its acknowledgement.
+ * Runs a child that appends, under strace, and looks for a write to the journal and then its fdatasync
+ * between each call and its acknowledgement.
  */
 export function stracedDurability(strace: string): DurabilityHook {
   return {
@@ -45,31 +43,34 @@ function tally(events: readonly TracedEvent[]): { acknowledged: number; proven: 
     if (event.what === 'call') under.set(event.append, new Set());
     else if (event.what === 'ack') {
       acknowledged += 1;
-      if (under.get(event.append)?.has('meta-written') === true) proven += 1;
+      if (under.get(event.append)?.has('synced') === true) proven += 1;
     } else for (const seen of under.values()) note(seen, event.what);
   }
   return { acknowledged, proven };
 }
 
-/** The meta page counts only after the pages it points to. */
+/** A sync counts only after a write. */
 function note(seen: Set<TracedEvent['what']>, what: TracedEvent['what']): void {
-  if (what === 'data-synced' || seen.has('data-synced')) seen.add(what);
+  if (what === 'written' || seen.has('written')) seen.add(what);
 }
 
-/** Tracks the data file's descriptors. LMDB opens it normally for pages and with O_DSYNC for the meta page. */
+/** Tracks the descriptors of the journal's segments. */
 class DataFiles {
-  readonly #pages = new Set<string>();
-  readonly #meta = new Set<string>();
+  readonly #segments = new Set<string>();
+  #written: string | undefined;
 
   noteOpened(call: string): void {
-    const [, flags = '', file = ''] = /^openat\(.*data\.mdb", (\S+?)[,)].*= (\d+)$/.exec(call) ?? [];
-    if (file !== '') (flags.includes('O_DSYNC') ? this.#meta : this.#pages).add(file);
+    const [, path = '', file = ''] = /^openat\(.*?"(.*)", .*= (\d+)$/.exec(call) ?? [];
+    if (path.endsWith('.log')) this.#segments.add(file);
+    else this.#segments.delete(file);
   }
 
   synced(call: string): TracedEvent[] {
     const [, name = '', file = ''] = /^(\w+)\((\d+).* = \d+$/.exec(call) ?? [];
-    if (name === 'fdatasync' && this.#pages.has(file)) return [{ what: 'data-synced' }];
-    return name.startsWith('pwrite') && this.#meta.has(file) ? [{ what: 'meta-written' }] : [];
+    if (name === 'fdatasync') return file === this.#written ? [{ what: 'synced' }] : [];
+    if (name !== 'writev' || !this.#segments.has(file)) return [];
+    this.#written = file;
+    return [{ what: 'written' }];
   }
 }
 

@@ -7,7 +7,7 @@ import { stracedDurability } from './durability-proof.ts';
 const describeTraced = await requires(program({ binary: 'strace', debianPackage: 'strace' }));
 
 describeTraced('the embedded log under strace', () => {
-  it('acknowledges an append only after its pages and the meta page are on disk', async () => {
+  it('acknowledges an append only after its commit is on disk', async () => {
     const { acknowledged, proven, evidence } = await stracedDurability('strace').prove();
     expect(acknowledged).toBeGreaterThanOrEqual(20);
     expect({ proven, evidence }).toEqual({ proven: acknowledged, evidence });

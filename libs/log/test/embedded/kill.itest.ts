@@ -1,15 +1,17 @@
+import { readdir } from 'node:fs/promises';
+
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { type LaunchedProcess, Random, tempDir, type TempDir, testSeed, until } from '@tandem/testing';
 
-import { openEmbeddedLog } from '../../src/embedded/index.ts';
-import type { Log } from '../../src/log.ts';
+import { type EmbeddedLog, openEmbeddedLog } from '../../src/embedded/index.ts';
+import { CHURN, CHURN_KEYS } from './child/commands.ts';
 import { launchChild } from './child/launch-child.ts';
 
-const KILLS = 12;
+const KILLS = 8;
 const random = new Random(testSeed());
 
 let directory: TempDir;
-let log: Log;
+let log: EmbeddedLog;
 const children = new Set<LaunchedProcess>();
 
 async function child(...command: string[]): Promise<LaunchedProcess> {
@@ -36,7 +38,7 @@ beforeEach(async () => {
   directory = tempDir('log-kill');
   log = await openEmbeddedLog({ path: directory.path });
   const settings = { partitions: 2, policy: 'delete', maxRecordBytes: 100_000 } as const;
-  await log.createTopics(['input', 'output'].map((name) => ({ name, ...settings })));
+  await log.createTopics([CHURN, ...['input', 'output'].map((name) => ({ name, ...settings }))]);
 });
 
 afterEach(async () => {
@@ -51,6 +53,14 @@ function listen(launched: LaunchedProcess, acknowledged: Map<string, string>): v
   launched.output.onLine((line) => {
     const [, partition, offset, value] = /^ack (\d+) (\d+) (\S+)$/.exec(line) ?? [];
     if (value !== undefined) acknowledged.set(`${partition}/${offset}`, value);
+  });
+}
+
+async function lostOf(acknowledged: ReadonlyMap<string, string>): Promise<unknown[]> {
+  const kept = [await valuesOf('input', 0), await valuesOf('input', 1)];
+  return [...acknowledged].filter(([position, value]) => {
+    const [partition, offset] = position.split('/').map(Number);
+    return kept[partition ?? -1]?.[offset ?? -1] !== value;
   });
 }
 
@@ -69,19 +79,18 @@ describe('a data directory shared by processes that are killed', () => {
       await survivor.waitFor(() => acknowledged.size > before + 20, { what: 'the survivor to make progress' });
     }
     await survivor.kill();
-    // If the kill interrupted a commit, LMDB may hide its records from readers until another process writes.
     const positions = await log.append([{ topic: 'output', partition: 0, key: null, value: Buffer.from('last') }]);
     expect(positions).toMatchObject([{ offset: 0 }]);
-    const kept = [await valuesOf('input', 0), await valuesOf('input', 1)];
-    const lost = [...acknowledged].filter(([position, value]) => {
-      const [partition, offset] = position.split('/').map(Number);
-      return kept[partition ?? -1]?.[offset ?? -1] !== value;
-    });
-    expect(lost).toEqual([]);
+    expect(await lostOf(acknowledged)).toEqual([]);
     expect(acknowledged.size).toBeGreaterThan(KILLS * 50);
-    for (const [partition, values] of kept.entries()) {
+    for (const partition of [0, 1]) {
+      const values = await valuesOf('input', partition);
+      expect(new Set(values).size).toBe(values.length);
       expect(await log.bounds('input', partition)).toEqual({ start: 0, end: values.length });
     }
+    expect(await valuesOf(CHURN.name, 0)).toHaveLength(CHURN_KEYS);
+    expect((await log.verify()).damage).toEqual([]);
+    expect((await readdir(directory.path)).some((file) => file.endsWith('.packed'))).toBe(true);
   });
 
   test('copies every record exactly once, and a killed member’s partitions move before its session ends', async () => {
@@ -111,19 +120,23 @@ describe('a data directory shared by processes that are killed', () => {
     }
   });
 
-  test('is unlocked when a process exits mid-commit', async () => {
-    const survivor = await child('append', 'input');
-    for (let exits = 0; exits < KILLS / 2; exits++) {
-      const acknowledged = new Map<string, string>();
-      const leaver = await child('append', 'input');
-      listen(leaver, acknowledged);
-      await until(() => acknowledged.size > 50, { what: 'acknowledgements', intervalMs: 1 });
-      process.kill(leaver.pid, 'SIGUSR2');
-      await until(() => leaver.exit, { what: 'its end' });
-      const afterExit = new Map<string, string>();
-      listen(survivor, afterExit);
-      await survivor.waitFor(() => afterExit.size > 20, { what: 'the survivor to make progress' });
+  test('lets others write and clean while a process is suspended, which then goes on where they are', async () => {
+    const acknowledged = new Map<string, string>();
+    const [sleeper, other] = await Promise.all([child('append', 'input'), child('append', 'input')]);
+    const goesOn = async (launched: LaunchedProcess): Promise<void> => {
+      const own = new Map<string, string>();
+      listen(launched, own);
+      await launched.waitFor(() => own.size > 300, { what: 'progress' });
+    };
+    for (const launched of [sleeper, other]) listen(launched, acknowledged);
+    for (let pause = 0; pause < 3; pause++) {
+      process.kill(sleeper.pid, 'SIGSTOP');
+      await goesOn(other);
+      process.kill(sleeper.pid, 'SIGCONT');
+      await goesOn(sleeper);
     }
-    expect(survivor.running).toBe(true);
+    await Promise.all([sleeper.kill(), other.kill()]);
+    expect(await lostOf(acknowledged)).toEqual([]);
+    expect((await log.verify()).damage).toEqual([]);
   });
 });

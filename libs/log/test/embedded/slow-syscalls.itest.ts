@@ -11,11 +11,10 @@ const slowed = (call: string, byMs: number): string[] => [
   ...['-D', '-f', '-qq', '-o', '/dev/null'],
   ...['-e', `trace=${call}`, '-e', `inject=${call}:delay_exit=${byMs * 1000}`],
 ];
-/** Widens the window between reading and republishing the latest transaction id, which is normally microseconds. */
-const SLOW_OPEN = slowed('pread64', 20);
-/** Makes a commit's new meta page visible well before the commit completes. */
-const SLOW_COMMIT = slowed('pwrite64', 400);
-/** Keeps writers mostly idle, so that the next commit sees the id that an opening process published. */
+/** Others end, clean and remove segments between any two steps of an opening. */
+const SLOW_OPEN = slowed('getdents64,fdatasync', 20);
+/** Leaves a commit in the file well before its writer has synced it. */
+const SLOW_COMMIT = slowed('writev', 400);
 const PAUSE_MS = '20';
 const OPENS = 4;
 const HOUR_MS = 3_600_000;

@@ -3,19 +3,11 @@ import { Backoff, sleep, withTimeout } from '@tandem/runtime/time';
 import { LogError } from '../../log-error.ts';
 import type { Claim, JoinRequest } from '../../log.ts';
 import type { OutgoingRecord } from '../../record.ts';
-import { groupChange } from '../storage/change-feed.ts';
-import type { Store } from '../storage/store.ts';
-import { appendAll, checkSpace, prepare } from '../storage/write-transaction.ts';
-import {
-  acquireClaim,
-  type AcquiredClaim,
-  checkClaim,
-  commitClaim,
-  commitProgress,
-  type GroupPartition,
-  groupVersion,
-  releaseClaim,
-} from './group-tables.ts';
+import type { GroupPartition } from '../journal/tables.ts';
+import { appendAll, prepare } from '../access/append.ts';
+import { groupChange } from '../access/change-feed.ts';
+import type { Store } from '../store/store.ts';
+import { acquireClaim, type AcquiredClaim, commitClaim, groupVersion, releaseClaim } from './group-tables.ts';
 
 export interface ClaimOptions {
   readonly store: Store;
@@ -25,7 +17,6 @@ export interface ClaimOptions {
   readonly request: JoinRequest;
   /** The time to wait for the previous owner to release the partition, and for a revoked handler to return. */
   readonly revokeTimeoutMs: number;
-  readonly maxBytes: number;
   readonly onError: (error: unknown) => void;
 }
 
@@ -81,14 +72,13 @@ export class ClaimRunner {
     const timeout = AbortSignal.timeout(revokeTimeoutMs);
     const signal = AbortSignal.any([this.#stopping.signal, timeout]);
     while (!this.#stopping.signal.aborted) {
-      store.tables.root.resetReadTxn();
-      const version = groupVersion(store.tables, source.group);
+      const version = groupVersion(store.rows, source.group);
       const force = timeout.aborted;
       const acquired = await store.queue.run({ bytes: 0, run: (t) => acquireClaim(t, source, member, force) });
       if (acquired !== undefined || force) return acquired;
       await store.changes.wait(
         groupChange(source.group),
-        () => groupVersion(store.tables, source.group) !== version,
+        () => groupVersion(store.rows, source.group) !== version,
         signal,
       );
     }
@@ -130,7 +120,6 @@ class EmbeddedClaim implements Claim {
   readonly #options: ClaimOptions;
   readonly #abort = new AbortController();
   #ended = false;
-  #hasProgress: boolean;
 
   constructor(options: ClaimOptions, acquired: AcquiredClaim) {
     const { store, source, request } = options;
@@ -139,9 +128,8 @@ class EmbeddedClaim implements Claim {
     this.partition = source.partition;
     this.signal = this.#abort.signal;
     this.fence = acquired.fence;
-    this.position = acquired.position ?? firstPosition(store, source, request.initial ?? 'start');
+    this.position = acquired.position ?? store.reader.bounds(source)[request.initial ?? 'start'];
     this.progress = acquired.progress;
-    this.#hasProgress = acquired.progress !== undefined;
   }
 
   /** Signals the handler to stop. A commit in flight may still succeed. */
@@ -156,29 +144,22 @@ class EmbeddedClaim implements Claim {
   }
 
   async commit(next: number, outputs: readonly OutgoingRecord[] = [], progress?: string): Promise<void> {
-    const { store, source, maxBytes } = this.#options;
+    const { store, source } = this.#options;
     try {
       if (this.#ended) throw new LogError('fenced', `cannot commit partition ${source.partition}: the claim has ended`);
-      const prepared = prepare(store.topics, outputs);
+      const prepared = prepare(store.rows, outputs);
+      store.space.checkOutputs(prepared);
       await store.queue.run({
         bytes: prepared.bytes,
         run: (transaction) => {
-          checkClaim(transaction, source, this.fence);
-          checkSpace(transaction, prepared, maxBytes);
-          appendAll(transaction, prepared);
-          commitClaim(transaction, source, next);
-          if (this.#hasProgress || progress !== undefined) commitProgress(transaction, source, next, progress);
+          commitClaim(transaction, source, this.fence, { position: next, progress });
+          appendAll(transaction, prepared, store.handover);
         },
       });
       this.hasCommitted = true;
-      this.#hasProgress = progress !== undefined;
     } catch (error) {
       this.end();
       throw error;
     }
   }
-}
-
-function firstPosition(store: Store, { topic, partition }: GroupPartition, initial: 'start' | 'end'): number {
-  return store.reader.state(store.topics.id(topic, partition))[initial];
 }

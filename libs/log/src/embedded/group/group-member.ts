@@ -5,7 +5,8 @@ import { sleep } from '@tandem/runtime/time';
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
 import type { Membership } from '../../log.ts';
 import { rebalance } from '../../group/rebalance.ts';
-import { groupChange } from '../storage/change-feed.ts';
+import { groupChange } from '../access/change-feed.ts';
+import { topicOf } from '../access/topic-catalogue.ts';
 import { type ClaimOptions, ClaimRunner } from './claim-runner.ts';
 import { assignedTo, changeMembers, groupVersion, readGroup } from './group-tables.ts';
 
@@ -57,15 +58,15 @@ export class GroupMember implements Membership {
 
   async #register(): Promise<void> {
     const { session, request } = this.#options;
-    for (const topic of request.topics) this.#options.store.topics.get(topic);
+    for (const topic of request.topics) topicOf(this.#options.store.rows, topic);
     await this.#updateMembers((members) => (members[this.#id] = { session, topics: request.topics }));
   }
 
-  async #updateMembers(change: Parameters<typeof changeMembers>[3]): Promise<void> {
+  async #updateMembers(change: Parameters<typeof changeMembers>[2]): Promise<void> {
     const { store, request } = this.#options;
     await store.queue.run({
       bytes: 0,
-      run: (transaction) => changeMembers(transaction, request.group, store.topics, change),
+      run: (transaction) => changeMembers(transaction, request.group, change),
     });
   }
 
@@ -73,10 +74,9 @@ export class GroupMember implements Membership {
     const { store, request, onError } = this.#options;
     while (!this.#leaving.signal.aborted) {
       try {
-        store.tables.root.resetReadTxn();
-        const version = groupVersion(store.tables, request.group);
+        const version = groupVersion(store.rows, request.group);
         await this.#reconcile();
-        const changed = (): boolean => groupVersion(store.tables, request.group) !== version;
+        const changed = (): boolean => groupVersion(store.rows, request.group) !== version;
         await store.changes.wait(groupChange(request.group), changed, this.#leaving.signal);
       } catch (error) {
         onError(error);
@@ -88,7 +88,7 @@ export class GroupMember implements Membership {
   /** Starts and stops claims to match the current assignment. */
   async #reconcile(): Promise<void> {
     const { store, request, revokeTimeoutMs } = this.#options;
-    const group = readGroup(store.tables, request.group);
+    const group = readGroup(store.rows, request.group);
     const isMember = group.members[this.#id] !== undefined;
     const assigned = new Map(assignedTo(group, this.#id).map((partition) => [partitionKey(partition), partition]));
     if ([...this.#runners.keys()].some((key) => !assigned.has(key)))

@@ -1,17 +1,12 @@
 import { randomUUID } from 'node:crypto';
 
-import { hasEnded, type ProcessIdentity, thisProcess } from '@tandem/runtime/lifecycle';
+import { hasEnded, thisProcess } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { messageOf } from '../../log-error.ts';
-import type { Store } from '../storage/store.ts';
-import type { WriteTransaction } from '../storage/write-transaction.ts';
-import { changeMembers, groupNames, readGroup } from './group-tables.ts';
-
-interface SessionRow {
-  readonly beat: number;
-  readonly process: ProcessIdentity;
-}
+import type { Transaction } from '../journal/transaction.ts';
+import type { Store } from '../store/store.ts';
+import { changeMembers } from './group-tables.ts';
 
 interface SessionOptions {
   readonly store: Store;
@@ -54,7 +49,7 @@ export class Session {
     if (this.#beat === 0) return;
     await this.#options.store.queue.run({
       bytes: 0,
-      run: ({ tables }) => tables.sessions.removeSync(this.#key(this.id)),
+      run: (transaction) => transaction.delete('sessions', this.id),
     });
   }
 
@@ -72,14 +67,18 @@ export class Session {
   }
 
   async #tick(): Promise<void> {
+    const { store } = this.#options;
+    await store.refresh();
+    // Nobody watches the heartbeat of a client that is alone.
+    if (store.rows.all('sessions').size === 1 && store.rows.get('sessions', this.id) !== undefined) return;
     const dead = this.#findDead();
     this.#beat += 1;
-    const row: SessionRow = { beat: this.#beat, process: this.#process };
-    await this.#options.store.queue.run({
+    const row = { beat: this.#beat, process: this.#process };
+    await store.queue.run({
       bytes: 0,
       run: (transaction) => {
         if (this.#ended) return;
-        transaction.tables.sessions.putSync(this.#key(this.id), Buffer.from(JSON.stringify(row)));
+        transaction.set('sessions', this.id, row);
         for (const [session, beat] of dead) this.#evict(transaction, session, beat);
       },
     });
@@ -93,42 +92,28 @@ export class Session {
     const { store, heartbeatMs, sessionTimeoutMs } = this.#options;
     const maxMissed = Math.ceil(sessionTimeoutMs / heartbeatMs);
     const dead = new Map<string, number>();
-    store.tables.root.resetReadTxn();
-    for (const { key, value } of store.tables.sessions.getRange()) {
-      const id = key.toString();
+    const sessions = store.rows.all('sessions');
+    for (const [id, row] of sessions) {
       if (id === this.id) continue;
-      const row = parse(value);
       const before = this.#lastSeen.get(id);
       const unchanged = before?.beat === row.beat ? before.unchanged + 1 : 0;
       this.#lastSeen.set(id, { beat: row.beat, unchanged });
       if (unchanged >= maxMissed || hasEnded(row.process)) dead.set(id, row.beat);
     }
-    for (const id of dead.keys()) this.#lastSeen.delete(id);
+    for (const id of this.#lastSeen.keys()) if (dead.has(id) || !sessions.has(id)) this.#lastSeen.delete(id);
     return dead;
   }
 
-  #evict(transaction: WriteTransaction, session: string, beat: number): void {
-    const { sessions } = transaction.tables;
-    const stored = sessions.get(this.#key(session));
-    if (stored === undefined || parse(stored).beat !== beat) return;
-    sessions.removeSync(this.#key(session));
-    for (const group of groupNames(transaction.tables)) {
-      const { members } = readGroup(transaction.tables, group);
+  #evict(transaction: Transaction, session: string, beat: number): void {
+    if (transaction.get('sessions', session)?.beat !== beat) return;
+    transaction.delete('sessions', session);
+    for (const [group, { members }] of transaction.all('groups')) {
       if (!Object.values(members).some((member) => member.session === session)) continue;
-      changeMembers(transaction, group, this.#options.store.topics, (all) => {
+      changeMembers(transaction, group, (all) => {
         for (const [id, member] of Object.entries(all)) {
           if (member.session === session) Reflect.deleteProperty(all, id);
         }
       });
     }
   }
-
-  #key(session: string): Buffer {
-    return Buffer.from(session);
-  }
-}
-
-/** The cast is safe because only `#tick` writes these rows. */
-function parse(stored: Buffer): SessionRow {
-  return JSON.parse(stored.toString()) as SessionRow;
 }

@@ -2,11 +2,17 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
+import type { EmbeddedLog } from '../../../src/embedded/index.ts';
 import { LogError } from '../../../src/log-error.ts';
 import type { Claim, Log } from '../../../src/log.ts';
 import type { OutgoingRecord } from '../../../src/record.ts';
+import type { TopicSettings } from '../../../src/topics.ts';
 
 const CONCURRENT = 8;
+
+/** If the log has this topic, each append also replaces one of its keys, which gives the cleaner work. */
+export const CHURN: TopicSettings = { name: 'churn', partitions: 1, policy: 'compact', maxRecordBytes: 100_000 };
+export const CHURN_KEYS = 10;
 
 /** Prints a line. Writes to a pipe are synchronous. */
 export function printLine(line: string): void {
@@ -21,12 +27,15 @@ function record(topic: string, partition: number, value: string): OutgoingRecord
 export async function append(log: Log, topic: string, pauseMs: number): Promise<void> {
   const partitions = await log.partitions(topic);
   const padding = 'x'.repeat(500);
+  const isChurning = (await log.checkTopics([CHURN])).length === 0;
+  const replacing = (i: number): OutgoingRecord[] =>
+    isChurning ? [{ ...record(CHURN.name, 0, padding.repeat(3)), key: Buffer.from(String(i % CHURN_KEYS)) }] : [];
   let next = 0;
   const appender = async (): Promise<never> => {
     for (;;) {
       const i = next++;
       const value = `${process.pid}/${i}`;
-      const [position] = await log.append([record(topic, i % partitions, `${value} ${padding}`)]);
+      const [position] = await log.append([record(topic, i % partitions, `${value} ${padding}`), ...replacing(i)]);
       printLine(`ack ${i % partitions} ${position?.offset ?? -1} ${value}`);
       if (pauseMs > 0) await delay(pauseMs);
     }
@@ -66,7 +75,7 @@ export async function copy(log: Log, input: string, output: string): Promise<voi
  * Fills a small file system, frees space and appends again. Prints `ack <offset>` for each append, `full <reason>` for
  * each failure and `room` after freeing space.
  */
-export async function fill(log: Log, topic: string, path: string): Promise<void> {
+export async function fill(log: EmbeddedLog, topic: string, path: string): Promise<void> {
   const ballast = join(path, 'ballast');
   await writeFile(ballast, Buffer.alloc(4 * 1_048_576));
   for (let refusals = 0; refusals < 3;) {
@@ -79,6 +88,7 @@ export async function fill(log: Log, topic: string, path: string): Promise<void>
   }
   await rm(ballast);
   printLine('room');
+  while (log.usage().isFull) await delay(10);
   for (let i = 0; i < 20; i++) await appendOne(log, topic);
   const { end } = await log.bounds(topic, 0);
   for await (const batch of log.read({ topic, partition: 0, from: 0, until: end })) {

@@ -5,13 +5,12 @@ const [path = '', command = '', ...topics] = process.argv.slice(2);
 const [first = '', second = ''] = topics;
 // Long timeouts keep timers from hiding an undetected exit or a missed wakeup.
 const HOUR_MS = 3_600_000;
-const longTimeouts = { sessionTimeoutMs: HOUR_MS, housekeepingMs: HOUR_MS, revokeTimeoutMs: HOUR_MS };
-const log = await openEmbeddedLog({ path, ...(command === 'fill' ? {} : longTimeouts) });
+const longTimeouts = { sessionTimeoutMs: HOUR_MS, revokeTimeoutMs: HOUR_MS };
+// Small segments and frequent passes have every process end, index and clean segments all the time.
+const log = await openEmbeddedLog({ path, ...longTimeouts, housekeepingMs: 20, segmentBytes: 32_768 });
 process.once('SIGTERM', () => {
   void log.close().then(() => process.exit(0));
 });
-// Exit immediately, as after an uncaught exception.
-process.once('SIGUSR2', () => process.exit(1));
 printLine('open');
 switch (command) {
   case 'append':

@@ -47,7 +47,7 @@ const NEVER_MS = 2 ** 31 - 1;
 
 /** Whether the log is embedded and has not been created. */
 export function isLogMissing({ stream, storage }: TandemConfig): boolean {
-  return stream.driver === 'embedded' && !existsSync(join(storage.path, 'log', 'data.mdb'));
+  return stream.driver === 'embedded' && !existsSync(join(storage.path, 'log'));
 }
 
 /** Checks that an embedded log exists first, because the driver would otherwise create it. */

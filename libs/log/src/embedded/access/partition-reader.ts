@@ -1,0 +1,138 @@
+import type { TopicPartition } from '../../assignment.ts';
+import { LogError } from '../../log-error.ts';
+import type { PartitionBounds, ReadRequest } from '../../log.ts';
+import { endOfRead } from '../../read.ts';
+import type { LogRecord, RecordBatch } from '../../record.ts';
+import { decodeRecord } from '../files/record-codec.ts';
+import type { Entry } from '../files/segment.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { ChangeFeed } from './change-feed.ts';
+import type { DamageRegister } from './damage-register.ts';
+import { type Handover, Inbox } from './handover.ts';
+import { checkedKey, topicOf } from './topic-catalogue.ts';
+
+const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
+
+interface ReaderOptions {
+  readonly journal: Journal;
+  readonly changes: ChangeFeed;
+  readonly handover: Handover;
+  readonly damage: DamageRegister;
+  /** Whether a record is a tombstone that is no longer kept for lagging readers. */
+  readonly isExpired: (entry: Entry) => boolean;
+}
+
+export class PartitionReader {
+  readonly #options: ReaderOptions;
+
+  constructor(options: ReaderOptions) {
+    this.#options = options;
+  }
+
+  bounds(source: TopicPartition): PartitionBounds {
+    const { contents } = this.#options.journal;
+    const key = checkedKey(contents.rows, source);
+    return { start: contents.start(key), end: contents.partition(key).end };
+  }
+
+  offsetAt(source: TopicPartition, timeMs: number): Promise<number> {
+    const { journal } = this.#options;
+    const key = checkedKey(journal.contents.rows, source);
+    return journal.reading(() => {
+      const partition = journal.contents.partition(key);
+      return partition.firstAt(journal.contents.start(key), timeMs)?.offset ?? partition.end;
+    });
+  }
+
+  /** Yields batches until the read reaches `until` or the signal aborts. */
+  async *read(request: ReadRequest, signal: AbortSignal): AsyncGenerator<RecordBatch, void, void> {
+    const { journal, handover } = this.#options;
+    const inbox = new Inbox(checkedKey(journal.contents.rows, request));
+    let until = request.until ?? Infinity;
+    let next = request.from;
+    try {
+      while (next < until && !signal.aborted) {
+        const { start, end } = this.bounds(request);
+        until = endOfRead(request, end);
+        const from = Math.max(next, start);
+        if (from >= Math.min(end, until)) {
+          if (from >= until) return;
+          await this.#waitFor(from, inbox, signal);
+          continue;
+        }
+        const batch = this.#fromMemory(inbox, request, next, until) ?? (await this.#fromFiles(request, next, until));
+        next = batch.nextOffset;
+        inbox.advance(next);
+        if (batch.records.length > 0 || batch.lostFrom !== undefined) yield batch;
+        // The reader yields to the event loop after each batch, so that a large backlog does not starve other work.
+        if (until === Infinity && this.#end(inbox) <= next) await this.#waitFor(next, inbox, signal);
+        else await new Promise(setImmediate);
+      }
+    } finally {
+      handover.unsubscribe(inbox);
+    }
+  }
+
+  /** Waits until the partition has a record at an offset. */
+  #waitFor(offset: number, inbox: Inbox, signal: AbortSignal): Promise<void> {
+    this.#options.handover.subscribe(inbox);
+    return this.#options.changes.wait(inbox.partition, () => this.#end(inbox) > offset, signal);
+  }
+
+  #end({ partition }: Inbox): number {
+    return this.#options.journal.contents.partition(partition).end;
+  }
+
+  #fromMemory(inbox: Inbox, request: ReadRequest, from: number, until: number): RecordBatch | undefined {
+    const { topic, partition, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
+    inbox.advance(from);
+    const records = inbox.peek(from, until, maxBatchBytes);
+    if (records.length === 0) return undefined;
+    return { topic, partition, records, nextOffset: from + records.length, end: this.#end(inbox) };
+  }
+
+  async #fromFiles(request: ReadRequest, from: number, until: number): Promise<RecordBatch> {
+    const { topic, partition } = request;
+    const { journal, damage } = this.#options;
+    const { records, damaged, nextOffset, end } = await journal.reading(() => this.#readRecords(request, from, until));
+    damage.reportRecords(damaged);
+    const first = records[0]?.offset ?? nextOffset;
+    const isCompacted = topicOf(journal.contents.rows, topic).policy === 'compact';
+    const lostFrom = isCompacted ? damaged[0]?.offset : first > from ? from : undefined;
+    return { topic, partition, records, nextOffset, end, ...(lostFrom === undefined ? {} : { lostFrom }) };
+  }
+
+  /** Whatever is lost comes before the first record, so the batch ends where the next loss begins. */
+  #readRecords(request: ReadRequest, from: number, until: number): StoredRecords {
+    const { journal, isExpired } = this.#options;
+    const { contents } = journal;
+    const { start, end } = this.bounds(request);
+    const limit = Math.min(end, until);
+    const found = { records: [] as LogRecord[], damaged: [] as Entry[], end };
+    const { records, damaged } = found;
+    /** Where the next record must be, unless the partition is compacted. */
+    let expected: number | undefined;
+    let bytes = 0;
+    for (const entry of contents.partition(checkedKey(contents.rows, request)).entries(Math.max(from, start))) {
+      const { offset } = entry;
+      if (offset >= limit || offset !== (expected ?? offset)) break;
+      if (isExpired(entry)) continue;
+      bytes += entry.length;
+      const isFull = bytes > (request.maxBatchBytes ?? DEFAULT_BATCH_BYTES) && records.length + damaged.length > 0;
+      const stored = isFull ? undefined : entry.segment.read(entry);
+      if (stored !== undefined) records.push(decodeRecord(stored, offset, entry.timeMs));
+      else if (isFull || records.length > 0) return { ...found, nextOffset: offset };
+      else damaged.push(entry);
+      if (stored !== undefined && entry.key === undefined) expected = offset + 1;
+    }
+    return { ...found, nextOffset: expected ?? limit };
+  }
+}
+
+interface StoredRecords extends Pick<RecordBatch, 'records' | 'nextOffset' | 'end'> {
+  readonly damaged: readonly Entry[];
+}
+
+export function checkRange({ from }: ReadRequest): void {
+  if (!Number.isInteger(from) || from < 0) throw new LogError('misconfigured', `cannot read from offset ${from}`);
+}

@@ -1,0 +1,74 @@
+import { randomBytes } from 'node:crypto';
+import { readdirSync, rmSync } from 'node:fs';
+import { open, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/** A `log` is a segment of the journal. A `packed` segment has what was left of one or more others. */
+type SegmentKind = 'log' | 'packed';
+
+const SEGMENT_NAME = /^\d{10}-[\da-f]+\.(?:log|packed)$/;
+const NUMBER_DIGITS = 10;
+const TEMPORARY = '.tmp';
+
+/** Processes that create a log at the same time must agree on its first segment. */
+export const FIRST_SEGMENT = '0000000000-0.log';
+
+/** Names sort in the order of their records. */
+export function newSegmentName(number: number, kind: SegmentKind): string {
+  return `${String(number).padStart(NUMBER_DIGITS, '0')}-${randomBytes(4).toString('hex')}.${kind}`;
+}
+
+export function numberOf(name: string): number {
+  return Number(name.slice(0, NUMBER_DIGITS));
+}
+
+export function isPacked(name: string): boolean {
+  return name.endsWith('.packed');
+}
+
+export function indexName(segment: string): string {
+  return `${segment}.index`;
+}
+
+/** Returns the segment to which a file belongs: itself, its index, or an index that is being written. */
+export function segmentOf(file: string): string | undefined {
+  const name = file.split('.', 2).join('.');
+  return SEGMENT_NAME.test(name) ? name : undefined;
+}
+
+export function listSegments(path: string): string[] {
+  return readdirSync(path)
+    .filter((name) => SEGMENT_NAME.test(name))
+    .sort();
+}
+
+export function isMissing(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT';
+}
+
+export function removeSegment(path: string, name: string): void {
+  for (const file of [name, indexName(name)]) rmSync(join(path, file), { force: true });
+}
+
+/** Makes the names of new files durable. */
+export async function syncFolder(path: string): Promise<void> {
+  const folder = await open(path, 'r');
+  await folder.sync().finally(() => folder.close());
+}
+
+/** Writes a file that is either whole or absent. */
+export async function writeWhole(file: string, content: Buffer, { isDurable } = { isDurable: false }): Promise<void> {
+  const temporary = `${file}.${randomBytes(4).toString('hex')}${TEMPORARY}`;
+  try {
+    const handle = await open(temporary, 'wx');
+    try {
+      await handle.writeFile(content);
+      if (isDurable) await handle.datasync();
+    } finally {
+      await handle.close();
+    }
+    await rename(temporary, file);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+}

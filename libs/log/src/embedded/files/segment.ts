@@ -1,0 +1,256 @@
+import { closeSync, fstatSync, openSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { crc32c } from '@node-rs/crc32';
+
+import { type Commit, readCommits, type StoredEntry } from './commit.ts';
+import { type Damage, lostCommits } from './damage.ts';
+import { isMissing } from './folder.ts';
+import { FrameReader, readAt } from './frame.ts';
+import { type Extent, readIndexPart, type Summary, writeIndex } from './segment-index.ts';
+import { Slab } from './slab.ts';
+
+/** Where a record lies, and what it must be. */
+export interface Entry {
+  readonly segment: Segment;
+  readonly partition: string;
+  readonly offset: number;
+  /** The append time, Unix ms. */
+  readonly timeMs: number;
+  readonly position: number;
+  readonly length: number;
+  readonly crc: number;
+  /** Set in compacted partitions. */
+  readonly key: string | undefined;
+  readonly isTombstone: boolean;
+}
+
+export function storedEntry(entry: Omit<Entry, 'segment'>): StoredEntry {
+  const { partition, offset, timeMs, position, length, crc, key } = entry;
+  const stored = [partition, offset, timeMs, position, length, crc] as const;
+  if (key === undefined) return stored;
+  return entry.isTombstone ? [...stored, key, 1] : [...stored, key];
+}
+
+/** Thrown when another process has replaced a segment. The caller catches up with the journal, and tries again. */
+export class SegmentReplaced extends Error {}
+
+export interface SegmentFolder {
+  readonly path: string;
+  /** Whether the newest commit of any process still has the segment. */
+  readonly has: (name: string) => boolean;
+  readonly onDamage: (damage: Damage) => void;
+}
+
+/** The number of indexed segments whose entries stay in memory. */
+const CACHED_SEGMENTS = 12;
+const cached = new Set<Segment>();
+const slab = new Slab();
+
+/** A file with records. Only the newest segment of the journal grows, and no byte of a segment is ever changed. */
+export class Segment {
+  readonly name: string;
+  readonly extents = new Map<string, Extent>();
+  /** The number of records by compacted partition, including those that newer ones have replaced. */
+  readonly keyedCounts = new Map<string, number>();
+  fileBytes = 0;
+  /** The size of the index file, or 0 if it has yet to be written. */
+  indexBytes = 0;
+  recordBytes = 0;
+  readonly #folder: SegmentFolder;
+  #entries: Map<string, Entry[]> | undefined = new Map();
+  #fd: number | undefined;
+  #users = 0;
+  #isLost = false;
+
+  constructor(folder: SegmentFolder, name: string) {
+    this.#folder = folder;
+    this.name = name;
+  }
+
+  get file(): string {
+    return join(this.#folder.path, this.name);
+  }
+
+  /**
+   * Opens a complete segment, and returns its records of compacted partitions.
+   *
+   * @param expectedBytes the size that the journal has noted
+   * @throws {SegmentReplaced}
+   */
+  open(expectedBytes: number): Entry[] {
+    const fd = this.#open();
+    this.fileBytes = fd === undefined ? 0 : fstatSync(fd).size;
+    if (fd !== undefined && this.fileBytes < expectedBytes) {
+      const description = 'the file is damaged: it is cut short';
+      this.#folder.onDamage({ file: this.file, fromByte: this.fileBytes, toByte: expectedBytes, description });
+    }
+    const summary = readIndexPart<Summary>(this.#folder.path, this.name, 0);
+    if (summary === undefined) return this.#scan().flatMap((stored) => this.#addKeyed(stored));
+    const { extents, keyed, keyedCounts, recordBytes } = summary.content;
+    for (const [partition, extent] of extents) this.extents.set(partition, extent);
+    for (const [partition, count] of keyedCounts) this.keyedCounts.set(partition, count);
+    this.recordBytes = recordBytes;
+    this.indexBytes = summary.fileBytes;
+    this.#entries = undefined;
+    return keyed.map((stored) => this.#entry(stored, 0));
+  }
+
+  /** Takes note of a record of the file. `bodyAt` is the position from which the entry counts its own. */
+  add(stored: StoredEntry, bodyAt: number): Entry {
+    const entry = this.#entry(stored, bodyAt);
+    const { partition, offset, timeMs, length } = entry;
+    this.recordBytes += length;
+    if (entry.key !== undefined) {
+      this.keyedCounts.set(partition, (this.keyedCounts.get(partition) ?? 0) + 1);
+      return entry;
+    }
+    const extent = this.extents.get(partition) ?? { from: offset, to: 0, firstMs: timeMs, lastMs: 0, bytes: 0 };
+    if (extent.to === 0) this.extents.set(partition, extent);
+    extent.to = offset + 1;
+    extent.lastMs = timeMs;
+    extent.bytes += length;
+    if (this.#entries !== undefined) addTo(this.#entries, entry);
+    return entry;
+  }
+
+  /**
+   * Returns the records of a partition that is not compacted, in the order of their offsets.
+   *
+   * @throws {SegmentReplaced}
+   */
+  entries(partition: string): readonly Entry[] {
+    const entries = (this.#entries ??= this.#loadEntries());
+    if (this.indexBytes > 0) this.#keepCached();
+    return entries.get(partition) ?? [];
+  }
+
+  /**
+   * Returns a record as it was stored, or `undefined` if it is damaged.
+   *
+   * @throws {SegmentReplaced}
+   */
+  read({ position, length, crc }: Entry): Buffer | undefined {
+    const fd = this.#open();
+    if (fd === undefined) return undefined;
+    const stored = slab.reserve(length);
+    return readAt(fd, stored, position) === length && crc32c(stored) === crc ? stored : undefined;
+  }
+
+  /** Takes up the index that another process has written, if there is one. It has the entries from then on. */
+  findIndex(): boolean {
+    const { path } = this.#folder;
+    const summary = readIndexPart<Summary>(path, this.name, 0);
+    if (summary === undefined || readIndexPart(path, this.name, summary.end) === undefined) return false;
+    this.indexBytes = summary.fileBytes;
+    this.#entries = undefined;
+    return true;
+  }
+
+  /** @param keyed the records of compacted partitions that are still the newest of their keys */
+  async writeIndex(keyed: readonly Entry[]): Promise<void> {
+    const { extents, keyedCounts, recordBytes } = this;
+    const entries = [...extents.keys()].flatMap((partition) => this.entries(partition).map(storedEntry));
+    const summary = {
+      extents: [...extents],
+      keyed: keyed.map(storedEntry),
+      keyedCounts: [...keyedCounts],
+      recordBytes,
+    };
+    this.indexBytes = await writeIndex(this.#folder.path, this.name, summary, entries);
+    if (!cached.has(this)) this.#entries = undefined;
+  }
+
+  /**
+   * Keeps the file readable, even if it is removed, until the returned function is called.
+   *
+   * @throws {SegmentReplaced}
+   */
+  hold(): () => void {
+    this.#open();
+    this.#users += 1;
+    return () => this.#release();
+  }
+
+  /** The file is closed after the caller's turn, so that no reader keeps a removed segment on the disk. */
+  #open(): number | undefined {
+    if (this.#fd !== undefined || this.#isLost) return this.#fd;
+    try {
+      this.#fd = openSync(this.file, 'r');
+    } catch (error) {
+      if (!isMissing(error)) throw error;
+      if (!this.#folder.has(this.name)) throw new SegmentReplaced(`the segment "${this.file}" has been replaced`);
+      this.#isLost = true;
+      const description = 'the log is damaged: this file is missing';
+      this.#folder.onDamage({ file: this.file, fromByte: 0, toByte: this.fileBytes, description });
+      return undefined;
+    }
+    this.#users += 1;
+    queueMicrotask(() => this.#release());
+    return this.#fd;
+  }
+
+  #release(): void {
+    this.#users -= 1;
+    if (this.#users > 0 || this.#fd === undefined) return;
+    closeSync(this.#fd);
+    this.#fd = undefined;
+  }
+
+  #keepCached(): void {
+    cached.delete(this);
+    cached.add(this);
+    for (const oldest of cached) {
+      if (cached.size <= CACHED_SEGMENTS) return;
+      cached.delete(oldest);
+      if (oldest.indexBytes > 0) oldest.#entries = undefined;
+    }
+  }
+
+  #loadEntries(): Map<string, Entry[]> {
+    const { path } = this.#folder;
+    const summary = readIndexPart<Summary>(path, this.name, 0);
+    const listed = summary && readIndexPart<readonly StoredEntry[]>(path, this.name, summary.end)?.content;
+    const entries = new Map<string, Entry[]>();
+    for (const stored of listed ?? this.#scan()) {
+      const entry = this.#entry(stored, 0);
+      if (entry.key === undefined) addTo(entries, entry);
+    }
+    if (listed === undefined) this.indexBytes = 0;
+    return entries;
+  }
+
+  /** Lists the records from the file itself, and reports the commits that it lacks. */
+  #scan(): StoredEntry[] {
+    const fd = this.#open();
+    if (fd === undefined) return [];
+    const { size } = fstatSync(fd);
+    const frames = readCommits(new FrameReader<Commit>(fd, this.name, { from: 0, size }));
+    for (const [i, { position, sequence, content }] of frames.entries()) {
+      const before = frames[i - 1];
+      const isNext = before ? sequence === before.sequence + 1 : sequence === 1 || content.checkpoint !== undefined;
+      if (!isNext) this.#folder.onDamage(lostCommits(this.file, before?.end ?? 0, position));
+    }
+    const last = frames.at(-1);
+    if (last?.content.next === undefined) this.#folder.onDamage(lostCommits(this.file, last?.end ?? 0, size));
+    return frames.flatMap(({ content, bodyAt }) =>
+      (content.entries ?? []).map((stored) => storedEntry(this.#entry(stored, bodyAt))),
+    );
+  }
+
+  #addKeyed(stored: StoredEntry): Entry[] {
+    const entry = this.add(stored, 0);
+    return entry.key === undefined ? [] : [entry];
+  }
+
+  #entry([partition, offset, timeMs, at, length, crc, key, isTombstone]: StoredEntry, bodyAt: number): Entry {
+    const position = bodyAt + at;
+    return { segment: this, partition, offset, timeMs, position, length, crc, key, isTombstone: isTombstone === 1 };
+  }
+}
+
+function addTo(entries: Map<string, Entry[]>, entry: Entry): void {
+  const list = entries.get(entry.partition);
+  if (list === undefined) entries.set(entry.partition, [entry]);
+  else list.push(entry);
+}

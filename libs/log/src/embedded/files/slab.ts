@@ -1,0 +1,37 @@
+const SLAB_BYTES = 262_144;
+/**
+ * Values up to this size are kept separately, as in the Kafka driver. Retaining one then pins at most a chunk of
+ * Node's 8 KiB buffer pool instead of a whole slab.
+ */
+const SMALL_BYTES = 4096;
+/** Larger values get their own buffer, because they would waste the rest of a slab. */
+const LARGE_BYTES = SLAB_BYTES / 2;
+
+/**
+ * Holds many values in one large buffer. Allocating a buffer per record costs more than reading it and fragments the
+ * heap. A slab stays in memory while any value in it is referenced.
+ */
+export class Slab {
+  #buffer = Buffer.alloc(0);
+  #at = 0;
+
+  /** Returns uninitialised room for a value. */
+  reserve(length: number): Buffer {
+    if (length <= SMALL_BYTES) return Buffer.allocUnsafe(length);
+    if (length > LARGE_BYTES) return Buffer.allocUnsafeSlow(length);
+    if (this.#at + length > this.#buffer.length) {
+      this.#buffer = Buffer.allocUnsafeSlow(SLAB_BYTES);
+      this.#at = 0;
+    }
+    const from = this.#at;
+    this.#at += length;
+    return this.#buffer.subarray(from, this.#at);
+  }
+}
+
+/** Returns the same bytes, or a copy if keeping them would pin more memory than a value that was read into a slab. */
+export function shareOrCopy(bytes: Uint8Array): Buffer {
+  const { buffer, byteOffset, length } = bytes;
+  if (length <= SMALL_BYTES || buffer.byteLength > Math.max(SLAB_BYTES, 2 * length)) return Buffer.from(bytes);
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(buffer, byteOffset, length);
+}

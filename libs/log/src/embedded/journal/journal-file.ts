@@ -1,0 +1,92 @@
+import { closeSync, constants, fdatasync, fdatasyncSync, fstatSync, openSync, writeSync, writevSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+import { crc32c } from '@node-rs/crc32';
+
+import { type Commit, readCommits } from '../files/commit.ts';
+import { type Frame, FrameReader, readAt } from '../files/frame.ts';
+
+/** Node splits a write of more buffers than the system takes, and another process could write in between. */
+const MAX_BUFFERS = 512;
+const READ_ONLY_CODES: ReadonlySet<unknown> = new Set(['EROFS', 'EACCES']);
+
+const sync = promisify(fdatasync);
+
+/** An open segment of the journal, to which any process may append. */
+export class JournalFile {
+  readonly name: string;
+  readonly path: string;
+  /** The size when it was last read or written. */
+  size = 0;
+  /** The position after the last whole frame. */
+  position = 0;
+  readonly #fd: number;
+  /** Why the file could be opened only for reading. */
+  readonly #refusal: Error | undefined;
+
+  constructor(folder: string, name: string, { create } = { create: false }) {
+    this.name = name;
+    this.path = join(folder, name);
+    try {
+      this.#fd = openSync(this.path, constants.O_RDWR | constants.O_APPEND | (create ? constants.O_CREAT : 0));
+    } catch (error) {
+      if (create || !READ_ONLY_CODES.has((error as NodeJS.ErrnoException).code)) throw error;
+      this.#fd = openSync(this.path, 'r');
+      this.#refusal = error as Error;
+    }
+  }
+
+  /** Returns the commits since the last call, or `undefined` if somebody has removed the file or cut it short. */
+  read(): Frame<Commit>[] | undefined {
+    const { size, nlink } = fstatSync(this.#fd);
+    if (size < this.size || nlink === 0) return undefined;
+    this.size = size;
+    if (size === this.position) return [];
+    const reader = new FrameReader<Commit>(this.#fd, this.name, { from: this.position, size });
+    const frames = readCommits(reader);
+    this.position = reader.position;
+    return frames;
+  }
+
+  /**
+   * Appends a frame that was made for the position `size`. The system puts each write at the end of the file, whole,
+   * so the frame is valid exactly if nobody has written since the last `read`.
+   *
+   * @returns whether it is certain that the frame is valid; otherwise `read` will tell
+   */
+  append({ position, end }: Frame<Commit>, buffers: readonly Uint8Array[]): boolean {
+    if (this.#refusal !== undefined) throw this.#refusal;
+    const written = writevSync(this.#fd, buffers.length > MAX_BUFFERS ? [Buffer.concat(buffers)] : buffers);
+    if (written < end - position) {
+      // Only the next write tells why. Its bytes are no part of the frame, which therefore stays incomplete.
+      const rest = Buffer.alloc(end - position - written);
+      for (let at = 0; at < rest.length;) at += writeSync(this.#fd, rest, at);
+      return false;
+    }
+    if (fstatSync(this.#fd).size !== end) return false;
+    this.size = end;
+    this.position = end;
+    return true;
+  }
+
+  /** Whether all records of a commit have their checksums. */
+  isIntact({ bodyAt, content }: Frame<Commit>): boolean {
+    return (content.entries ?? []).every(([, , , position, length, crc]) => {
+      const stored = Buffer.allocUnsafe(length);
+      return readAt(this.#fd, stored, bodyAt + position) === length && crc32c(stored) === crc;
+    });
+  }
+
+  sync(): Promise<void> {
+    return sync(this.#fd);
+  }
+
+  syncNow(): void {
+    fdatasyncSync(this.#fd);
+  }
+
+  close(): void {
+    closeSync(this.#fd);
+  }
+}

@@ -1,0 +1,92 @@
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { partitionKey } from '../../assignment.ts';
+import type { Commit, Row } from '../files/commit.ts';
+import { FIRST_SEGMENT, isMissing, isPacked, listSegments, numberOf } from '../files/folder.ts';
+import type { Frame } from '../files/frame.ts';
+import { readHead } from '../files/head.ts';
+import type { Contents } from './contents.ts';
+import { JournalFile } from './journal-file.ts';
+import { parseClaimKey } from './tables.ts';
+
+export interface JournalPart {
+  readonly file: JournalFile;
+  readonly frames: Frame<Commit>[];
+}
+
+export interface FoundJournal {
+  /** From the newest checkpoint that can be read to the segment that takes the next commit. */
+  readonly parts: readonly JournalPart[];
+  /** The number of a commit that is known to have been durable. */
+  readonly durableSequence: number;
+}
+
+/** Opens the end of the journal, and creates it if the folder has none. It never changes a file. */
+export function findJournal(path: string): FoundJournal {
+  for (;;) {
+    const durableSequence = readHead(path);
+    const names = listSegments(path);
+    const parts: JournalPart[] = [];
+    try {
+      if (collect(path, names, parts, durableSequence)) return { parts, durableSequence };
+    } catch (error) {
+      const hasMoved = isMissing(error) && listSegments(path).join() !== names.join();
+      if (!hasMoved) throw error;
+    }
+    for (const { file } of parts) file.close();
+  }
+}
+
+/** Returns `false` if other processes have changed the folder meanwhile. */
+function collect(path: string, names: readonly string[], parts: JournalPart[], durableSequence: number): boolean {
+  const logs = names.filter((name) => !isPacked(name));
+  for (const name of logs.toReversed()) {
+    const file = new JournalFile(path, name);
+    const frames = file.read() ?? [];
+    if (frames.length === 0) file.close();
+    else parts.unshift({ file, frames });
+    if (frames[0]?.content.checkpoint !== undefined) break;
+  }
+  const newest = parts.at(-1);
+  const last = newest?.frames.at(-1);
+  if (last !== undefined && last.content.next === undefined) {
+    // A power loss can leave holes in a write that was never acknowledged.
+    const isDoubtful = last.sequence > durableSequence && last.content.checkpoint === undefined;
+    if (isDoubtful && newest?.file.isIntact(last) === false) newest.frames.pop();
+  } else {
+    const next = last?.content.next ?? logs.at(-1) ?? firstName(names);
+    if (!names.includes(next)) {
+      // A process that was slow must not bring back a segment that is already gone, and take it for the newest.
+      const isNewest = listSegments(path).every((name) => isPacked(name) || numberOf(name) < numberOf(next));
+      if (isNewest || listSegments(path).join() === names.join()) new JournalFile(path, next, { create: true }).close();
+      return false;
+    }
+    parts.push({ file: new JournalFile(path, next), frames: [] });
+  }
+  return true;
+}
+
+/** A folder with packed segments alone has lost its journal, which must go on after them. */
+function firstName(names: readonly string[]): string {
+  const last = names.at(-1);
+  return last === undefined ? FIRST_SEGMENT : `${String(numberOf(last) + 1).padStart(10, '0')}-0.log`;
+}
+
+/** Makes sure that no offset is used again which a consumer has passed, although its commit is lost. */
+export function skipConsumedOffsets(contents: Contents): void {
+  for (const [key, { position = 0 }] of contents.rows.all('claims')) {
+    const partition = contents.partition(partitionKey(parseClaimKey(key)));
+    if (position > partition.writtenEnd) partition.reach(position, 0);
+  }
+}
+
+/** Lists the segments that only lost commits knew of. They may have the only copy of their records. */
+export function adoptSegments(path: string, contents: Contents): Row[] {
+  const newest = contents.inOrder().at(-1)?.name ?? '';
+  return listSegments(path).flatMap((name): Row[] => {
+    if (name > newest || contents.segments.has(name) || contents.rows.get('segments', name) !== undefined) return [];
+    const bytes = statSync(join(path, name), { throwIfNoEntry: false })?.size ?? 0;
+    return bytes === 0 ? [] : [['segments', name, { bytes }]];
+  });
+}

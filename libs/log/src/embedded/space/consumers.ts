@@ -1,0 +1,58 @@
+import { partitionKey } from '../../assignment.ts';
+import type { Contents } from '../journal/contents.ts';
+import type { Partition } from '../journal/partition.ts';
+import { claimKey, parseClaimKey, type StoredTopic } from '../journal/tables.ts';
+import { partitionsOf } from '../access/topic-catalogue.ts';
+
+export interface KnownGroup {
+  readonly group: string;
+  readonly hasMembers: boolean;
+}
+
+/** Who needs a topic's records, and for how long after that they are still read again. */
+export interface Need {
+  readonly groups: readonly string[];
+  readonly keepMs: number;
+}
+
+/**
+ * Says whether a topic may lose delivered records before its retention when space is short. `undefined` means never.
+ *
+ * @param known the groups that have ever claimed a partition of the topic
+ */
+export type Needs = (topic: string, known: readonly KnownGroup[]) => Need | undefined;
+
+/** How far a partition's consumers are. */
+export interface Delivery {
+  readonly topic: StoredTopic;
+  readonly partition: Partition;
+  readonly start: number;
+  /** All consumers have the records below this offset. It is `undefined` if the topic never loses records early. */
+  readonly delivered: number | undefined;
+  readonly keepMs: number;
+  /** The groups that have not reached the end. */
+  readonly behind: readonly string[];
+}
+
+export function deliveries(contents: Contents, needs: Needs | undefined): Delivery[] {
+  const { rows } = contents;
+  const groupsByTopic = new Map<string, Set<string>>();
+  for (const { topic, group } of [...rows.all('claims').keys()].map(parseClaimKey)) {
+    groupsByTopic.set(topic, (groupsByTopic.get(topic) ?? new Set<string>()).add(group));
+  }
+  const hasMembers = (group: string): boolean => Object.keys(rows.get('groups', group)?.members ?? {}).length > 0;
+  return [...rows.all('topics').values()].flatMap((topic) => {
+    const known = [...(groupsByTopic.get(topic.name) ?? [])].map((group) => ({ group, hasMembers: hasMembers(group) }));
+    const need = topic.policy === 'delete' ? needs?.(topic.name, known) : undefined;
+    return partitionsOf(topic).map((source): Delivery => {
+      const partition = contents.partition(partitionKey(source));
+      const start = contents.start(partition.key);
+      const positionOf = (group: string): number =>
+        Math.max(start, rows.get('claims', claimKey({ ...source, group }))?.position ?? 0);
+      const groups = need?.groups ?? [];
+      const delivered = need && Math.min(partition.end, ...groups.map(positionOf));
+      const behind = groups.filter((group) => positionOf(group) < partition.end);
+      return { topic, partition, start, delivered, keepMs: need?.keepMs ?? 0, behind };
+    });
+  });
+}

@@ -1,0 +1,81 @@
+import type { Contents } from '../journal/contents.ts';
+import { bytesFrom } from '../journal/partition.ts';
+import type { Delivery } from './consumers.ts';
+
+/** New first offsets, by partition. */
+export type Starts = Map<string, number>;
+
+/**
+ * Returns the starts that the topics' limits of age and size ask for.
+ *
+ * @throws {SegmentReplaced}
+ */
+export function retainedStarts(partitions: readonly Delivery[], nowMs: number): Starts {
+  const starts: Starts = new Map();
+  for (const delivery of partitions) {
+    const { topic, partition, start } = delivery;
+    if (topic.policy === 'compact' || start === partition.end) continue;
+    const young = partition.firstAt(start, nowMs - (topic.retentionMs ?? Infinity))?.offset ?? partition.end;
+    const retained = Math.max(topic.retentionMs === undefined ? start : young, startForSize(delivery));
+    if (retained > start) starts.set(partition.key, retained);
+  }
+  return starts;
+}
+
+function startForSize({ topic, partition, start }: Delivery): number {
+  let room = topic.retentionBytes;
+  if (room === undefined) return start;
+  for (const { segment, extent } of partition.extents.toReversed()) {
+    if (extent.to <= start) break;
+    if (extent.bytes <= room) {
+      room -= extent.bytes;
+      continue;
+    }
+    for (const { offset, length } of segment.entries(partition.key).toReversed()) {
+      room -= length;
+      if (room < 0) return offset + 1;
+    }
+  }
+  return start;
+}
+
+export interface EarlyStarts {
+  readonly starts: Starts;
+  readonly bytes: number;
+  /** Of those, the bytes that might have been read again. */
+  readonly neededBytes: number;
+}
+
+/**
+ * Returns the starts that free delivered records, the oldest segments' first.
+ *
+ * @param wanted `bytes` to free in all, and how many of them must go even if they are younger than their `keepMs`
+ */
+export function earlyStarts(
+  contents: Contents,
+  partitions: readonly Delivery[],
+  wanted: { readonly bytes: number; readonly urgentBytes: number; readonly nowMs: number },
+): EarlyStarts {
+  const starts: Starts = new Map();
+  const segments = contents.inOrder();
+  const expendable = partitions.filter(({ start, delivered = 0 }) => delivered > start);
+  let bytes = 0;
+  const free = (goal: number, isUrgent: boolean): void => {
+    for (const { extents } of segments) {
+      if (bytes >= goal) return;
+      for (const { partition, start, delivered = 0, keepMs } of expendable) {
+        const extent = extents.get(partition.key);
+        if (extent === undefined || (!isUrgent && extent.lastMs > wanted.nowMs - keepMs)) continue;
+        const from = starts.get(partition.key) ?? start;
+        const to = Math.min(extent.to, delivered);
+        if (to <= Math.max(from, extent.from)) continue;
+        bytes += bytesFrom(extent, from) - bytesFrom(extent, to);
+        starts.set(partition.key, to);
+      }
+    }
+  };
+  free(wanted.bytes, false);
+  const unneededBytes = bytes;
+  if (bytes < wanted.urgentBytes) free(wanted.bytes, true);
+  return { starts, bytes, neededBytes: bytes - unneededBytes };
+}

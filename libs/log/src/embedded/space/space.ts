@@ -1,0 +1,188 @@
+import { statfsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { LogError, OUT_OF_SPACE } from '../../log-error.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { PreparedRecords } from '../access/append.ts';
+import { deliveries, type Needs } from './consumers.ts';
+import { type Limits, limitsFor } from './limits.ts';
+import { Reserve } from './reserve.ts';
+
+/** How long an append waits for room, which a consumer that keeps up makes within a commit or two. */
+const WAIT_MS = 3000;
+const RETRY_MS = 25;
+const MEASURE_MS = 1000;
+const REMINDER_MS = 60_000;
+/** Settings, commands and silences are smaller. They must get through, since they may be the way out. */
+const SMALL_BYTES = 2048;
+/** With less, not even the smallest commits go on for long. */
+const MIN_FREE_BYTES = 262_144;
+
+export interface SpaceOptions {
+  readonly path: string;
+  readonly logger: Logger;
+  readonly maxBytes: number;
+  readonly maxWaitingBytes: number;
+  readonly segmentBytes?: number;
+  readonly needs?: Needs | undefined;
+  /** Called when the log begins to refuse appends for lack of space, and when it has room again. */
+  readonly onDiskFull?: ((isFull: boolean) => void) | undefined;
+}
+
+interface SpaceParts {
+  readonly journal: Journal;
+  /** The size of the commits that this process has yet to write. */
+  readonly queuedBytes: () => number;
+  /** Frees space soon. Returns `false` if this process never does. */
+  readonly makeRoom: () => boolean;
+}
+
+/** Knows how large the log may be, and holds back or refuses what does not fit. */
+export class Space {
+  readonly reserve: Reserve;
+  /** The size of the appends that wait for room. */
+  wantedBytes = 0;
+  /** What the file system had free when it was last measured. */
+  freeBytes = Infinity;
+  readonly #options: SpaceOptions;
+  readonly #parts: SpaceParts;
+  #limits: Limits = limitsFor(Number.MAX_SAFE_INTEGER);
+  #reserveBytes = 0;
+  #measuredMs = -Infinity;
+  #lastWaiter: Promise<unknown> | undefined;
+  #outage: { readonly sinceMs: number; toldMs: number } | undefined;
+
+  constructor(options: SpaceOptions, parts: SpaceParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.reserve = new Reserve(options.path);
+  }
+
+  get isFull(): boolean {
+    return this.#outage !== undefined;
+  }
+
+  /** The size of the folder. */
+  get bytes(): number {
+    return this.#parts.journal.contents.bytes + this.#reserveBytes;
+  }
+
+  get limits(): Limits {
+    if (performance.now() - this.#measuredMs >= MEASURE_MS) this.measure();
+    return this.#limits;
+  }
+
+  measure(): void {
+    const { path, maxBytes, segmentBytes } = this.#options;
+    this.#measuredMs = performance.now();
+    this.#reserveBytes = this.reserve.bytes;
+    this.freeBytes = freeBytesAt(path);
+    const limits = limitsFor(Math.min(maxBytes, this.bytes + this.freeBytes, Number.MAX_SAFE_INTEGER));
+    this.#limits = { ...limits, segmentBytes: segmentBytes ?? limits.segmentBytes };
+  }
+
+  /**
+   * Calls `append` once the records fit, in the order of the calls.
+   *
+   * @throws {LogError} `full`
+   */
+  admit<T>(records: PreparedRecords, append: () => Promise<T>): Promise<T> {
+    if (this.#lastWaiter === undefined && this.#fits(records)) return append();
+    if (this.#lastWaiter === undefined && this.isFull) return Promise.reject(this.#refusal());
+    if (this.wantedBytes > this.#options.maxWaitingBytes) {
+      return Promise.reject(new LogError('unavailable', 'cannot append: too many appends wait for room in the log'));
+    }
+    this.wantedBytes += records.bytes;
+    const turn = (this.#lastWaiter ?? Promise.resolve()).then(async () => {
+      const fits = await this.#waitForRoom(records);
+      this.wantedBytes -= records.bytes;
+      if (this.#lastWaiter === turn) this.#lastWaiter = undefined;
+      // The wrapper keeps the next append from waiting for this one's commit.
+      return { result: fits ? append() : Promise.reject(this.#refusal()) };
+    });
+    this.#lastWaiter = turn;
+    return turn.then(({ result }) => result);
+  }
+
+  /** @throws {LogError} `full` if a claim's outputs do not fit */
+  checkOutputs({ bytes }: PreparedRecords): void {
+    if (bytes > SMALL_BYTES && !this.#isBelow(this.limits.outputs, bytes)) throw this.#refusal();
+  }
+
+  /** Takes note that the file system has refused a write. Returns whether that is worth trying again. */
+  onWriteFailed(error: LogError): boolean {
+    const isReleased = this.reserve.release();
+    this.measure();
+    this.#parts.makeRoom();
+    if (!isReleased) this.#noteFull(error);
+    return isReleased;
+  }
+
+  /** Ends an outage once there is room for more than a moment. */
+  checkRoom(): void {
+    if (this.#outage === undefined) return;
+    const { appends, freeAllAbove } = this.limits;
+    if (this.bytes > (freeAllAbove + appends) / 2 || this.freeBytes < MIN_FREE_BYTES) return;
+    const seconds = Math.round((performance.now() - this.#outage.sinceMs) / 1000);
+    this.#outage = undefined;
+    this.#options.logger.info({ path: this.#options.path, seconds }, 'the disk has room again');
+    this.#options.onDiskFull?.(false);
+  }
+
+  async #waitForRoom(records: PreparedRecords): Promise<boolean> {
+    const untilMs = performance.now() + WAIT_MS;
+    while (!this.#fits(records)) {
+      if (this.isFull || performance.now() > untilMs || !this.#parts.makeRoom()) return false;
+      await delay(RETRY_MS);
+    }
+    return true;
+  }
+
+  #fits({ records, bytes }: PreparedRecords): boolean {
+    const { appends, outputs } = this.limits;
+    if (this.#isBelow(appends, bytes)) return true;
+    const { needs } = this.#options;
+    const hasSamples = records.some(({ source }) => needs === undefined || needs(source.topic, []) !== undefined);
+    if (!hasSamples) return bytes <= SMALL_BYTES || this.#isBelow(outputs, bytes);
+    return bytes <= SMALL_BYTES && this.#isBelow(appends + (outputs - appends) / 8, bytes);
+  }
+
+  #isBelow(limit: number, bytes: number): boolean {
+    return this.bytes + this.#parts.queuedBytes() + bytes <= limit;
+  }
+
+  #refusal(): LogError {
+    const { path, needs } = this.#options;
+    const behind = new Set(deliveries(this.#parts.journal.contents, needs).flatMap((delivery) => delivery.behind));
+    const waits = behind.size === 0 ? '' : `, and it waits for ${[...behind].join(', ')}`;
+    const size = `it has ${this.bytes} of the ${this.limits.appends} bytes that it may take${waits}`;
+    const error = new LogError('full', `cannot write to the log in "${path}": ${OUT_OF_SPACE}${size}`);
+    this.#noteFull(error);
+    return error;
+  }
+
+  #noteFull(error: LogError): void {
+    const { path, logger, onDiskFull } = this.#options;
+    const isNew = this.#outage === undefined;
+    const outage = (this.#outage ??= { sinceMs: performance.now(), toldMs: -Infinity });
+    if (performance.now() - outage.toldMs >= REMINDER_MS) {
+      outage.toldMs = performance.now();
+      const remedy = 'let the consumers that are behind catch up, or give the log more space; it resumes by itself';
+      logger.error({ path, error, remedy }, `the disk is ${isNew ? '' : 'still '}full, so senders are told to retry`);
+    }
+    this.#parts.makeRoom();
+    if (isNew) onDiskFull?.(true);
+  }
+}
+
+/** If the file system cannot tell, only a write can. */
+function freeBytesAt(path: string): number {
+  try {
+    const { bavail, bsize, blocks } = statfsSync(path);
+    return blocks === 0 ? Infinity : bavail * bsize;
+  } catch {
+    return Infinity;
+  }
+}

@@ -1,0 +1,109 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { tempDir, type TempDir, until } from '@tandem/testing';
+
+import { type EmbeddedLog, type EmbeddedLogOptions, openEmbeddedLog } from '../../../src/embedded/index.ts';
+import { claimSamples, folderBytes, readBack, sample, SAMPLES, state, STATE } from '../support.ts';
+
+const MIB = 1_048_576;
+const MAX_BYTES = 4 * MIB;
+const RECORD_BYTES = 100_000;
+const MINUTE = 60_000;
+
+let directory: TempDir;
+let log: EmbeddedLog;
+let nowMs: number;
+let fullness: boolean[];
+
+async function open(options: Partial<EmbeddedLogOptions> = {}): Promise<void> {
+  log = await openEmbeddedLog({
+    path: directory.path,
+    now: () => nowMs,
+    maxBytes: MAX_BYTES,
+    needs: (topic) => (topic === SAMPLES.name ? { groups: ['store'], keepMs: 5 * MINUTE } : undefined),
+    onDiskFull: (isFull) => fullness.push(isFull),
+    ...options,
+  });
+}
+
+beforeEach(() => {
+  directory = tempDir('log-space');
+  nowMs = 1_700_000_000_000;
+  fullness = [];
+});
+
+afterEach(async () => {
+  await log.close();
+  await directory.remove();
+});
+
+test('ten times its size passes through a log whose consumer keeps up, and its state stays', async () => {
+  await open();
+  await log.createTopics([SAMPLES, STATE]);
+  await log.append([state('silence', 'kept')]);
+  const claim = await claimSamples(log, 'store');
+  let largest = 0;
+  for (let i = 0; i < (10 * MAX_BYTES) / RECORD_BYTES; i += 4) {
+    await log.append([0, 1, 2, 3].map((k) => sample(`${i + k}`, RECORD_BYTES)));
+    await claim.commit(i + 4);
+    nowMs += 10 * MINUTE;
+    largest = Math.max(largest, folderBytes(directory.path));
+  }
+  expect(largest).toBeLessThan(MAX_BYTES);
+  expect(fullness).toEqual([]);
+  expect([...(await readBack(log, STATE.name)).texts.values()]).toEqual(['kept']);
+  const { freedEarlyBytes, freedNeededBytes } = log.usage();
+  expect(freedEarlyBytes).toBeGreaterThan(9 * MAX_BYTES);
+  expect(freedNeededBytes).toBe(0);
+});
+
+test('samples are refused only once all that is left is undelivered, and are accepted again after delivery', async () => {
+  await open();
+  await log.createTopics([SAMPLES, STATE]);
+  const claim = await claimSamples(log, 'store');
+  for (let i = 0; i < 10; i++) await log.append([sample(`${i}`, RECORD_BYTES)]);
+  await claim.commit(10);
+  let end = 10;
+  const fill = async (): Promise<never> => {
+    for (; ; end++) await log.append([sample(`${end}`, RECORD_BYTES)]);
+  };
+  await expect(fill()).rejects.toMatchObject({ reason: 'full', message: expect.stringContaining('waits for store') });
+  await until(async () => (await log.bounds(SAMPLES.name, 0)).start === 10, { what: 'delivered records to go' });
+  const { texts, lost } = await readBack(log, SAMPLES.name, 10);
+  expect({ count: texts.size, lost }).toEqual({ count: end - 10, lost: [] });
+  expect(log.usage().freedNeededBytes).toBeGreaterThan(9 * RECORD_BYTES);
+  expect(log.usage().topics.find(({ topic }) => topic === SAMPLES.name)).toMatchObject({ waitsFor: ['store'] });
+
+  await log.append([state('silence', 'during the outage', 10_000)]);
+  await claim.commit(end);
+  await until(() => fullness.at(-1) === false, { what: 'room' });
+  await log.append([sample('more', RECORD_BYTES)]);
+});
+
+test('expired and replaced records give their space back to the file system', async () => {
+  await open({ maxBytes: undefined, housekeepingMs: 5 });
+  await log.createTopics([{ ...SAMPLES, retentionMs: MINUTE }, STATE]);
+  for (let i = 0; i < 30; i++) await log.append([sample('', RECORD_BYTES), state('key', `${i}`, RECORD_BYTES)]);
+  nowMs += 2 * MINUTE;
+  await log.append([sample('', 10 * RECORD_BYTES - 10), sample('', 10 * RECORD_BYTES - 10)]);
+  nowMs += 2 * MINUTE;
+  await until(() => folderBytes(directory.path) < 1.5 * MIB, { what: 'the folder to shrink' });
+  expect([...(await readBack(log, STATE.name)).texts.values()]).toEqual(['29']);
+});
+
+test('a deleted key does not come back once its tombstone has expired', async () => {
+  const options = { housekeepingMs: 1, segmentBytes: 50_000, tombstoneMs: MINUTE };
+  await open({ ...options, housekeepingMs: Infinity });
+  await log.createTopics([SAMPLES, STATE]);
+  // The value lies in a segment that is not worth cleaning, and the tombstone in one that is.
+  await log.append([state('gone', 'old'), sample('', RECORD_BYTES)]);
+  await log.append([sample('', RECORD_BYTES)]);
+  await log.close();
+  await open(options);
+  await log.append([state('gone', null), state('other', 'first', RECORD_BYTES)]);
+  nowMs += 2 * MINUTE;
+  for (let i = 0; i < 6; i++) await log.append([state('other', 'last', RECORD_BYTES)]);
+  await until(() => log.usage().bytes < 8.5 * RECORD_BYTES, { what: 'cleaning' });
+  await log.close();
+  await open(options);
+  expect([...(await readBack(log, STATE.name)).texts.values()]).toEqual(['last']);
+});
