@@ -50,7 +50,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   --rounds   measured rounds, after a warm-up (default 3)
   --samples  samples per run and program (default 5000000, or 6400000 for path)
   --minutes  duration of an alerts run or an ingest memory run (default 3)
-  --warm-up  seconds before paced measures (default 45)
+  --warm-up  seconds before paced measures, over 30 (default 45)
   --seconds  seconds for which it measures (default 30)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory
              (default all, or cost with --subjects or --workloads),
@@ -60,6 +60,7 @@ These flags change what is measured, so docs/benchmarks.md stays as it is. Lists
   --series     series counts for the rates of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
+  --new-series the same for series that have just begun (default 1000000, or none with --series)
   --subjects   programs: ${SUBJECTS.join(', ')}
   --workloads  bodies: ${WORKLOADS.map(({ id }) => id).join(', ')}
   --protocols  protocols of paced and path: ${ROUTE_IDS.join(', ')}
@@ -80,6 +81,7 @@ const { values, positionals } = parseArgs({
     workloads: { type: 'string' },
     protocols: { type: 'string' },
     against: { type: 'string' },
+    'new-series': { type: 'string' },
     encodings: { type: 'string' },
     'warm-up': { type: 'string', default: '45' },
     seconds: { type: 'string', default: '30' },
@@ -93,7 +95,9 @@ const warmUpSeconds = Number(values['warm-up']);
 const seconds = Number(values.seconds);
 const defaults = name === 'paced' ? PACED : undefined;
 const minutes = Number(values.minutes);
-const series = (values.series ?? defaults?.series ?? SERIES).split(',').map(Number);
+const isAllSeries = values.series === undefined && values['new-series'] === undefined;
+const series = numbers(isAllSeries ? (defaults?.series ?? SERIES) : values.series);
+const newSeries = numbers(isAllSeries ? '1000000' : values['new-series']);
 const subjects = chosen(values.subjects ?? defaults?.subjects, SUBJECTS);
 const workloads = chosen(
   values.workloads,
@@ -114,7 +118,8 @@ if (
   !isPositive(samplesPerRun) ||
   !isPositive(minutes) ||
   !series.every((count) => isPositive(count) || (name === 'paced' && count === 0)) ||
-  !isPositive(warmUpSeconds) ||
+  !newSeries.every(isPositive) ||
+  !(warmUpSeconds > 30) ||
   !isPositive(seconds) ||
   !encodings ||
   !routes ||
@@ -126,8 +131,8 @@ if (
   fail(USAGE);
 } else if (name === 'paced') {
   const against = values.against === undefined ? undefined : resolve(values.against);
-  const result = await benchPaced({ series, subjects, routes, encodings, warmUpSeconds, seconds, against, report });
-  await show(result, !isPart && values.series === undefined && against === undefined);
+  const options = { series, newSeries, subjects, routes, encodings, warmUpSeconds, seconds, against, report };
+  await show(await benchPaced(options), !isPart && isAllSeries && against === undefined);
 } else if (name === 'path') {
   await show(await benchPath({ rounds, samplesPerRun, subjects, routes, report }));
 } else if (name === 'ingest') {
@@ -166,6 +171,10 @@ function chosen<Id extends string>(list: string | undefined, all: readonly Id[])
   const names = new Set(list.split(','));
   const ids = all.filter((id) => names.has(id));
   return ids.length === names.size ? ids : undefined;
+}
+
+function numbers(list: string | undefined): readonly number[] {
+  return list?.split(',').map(Number) ?? [];
 }
 
 function isPositive(value: number): boolean {

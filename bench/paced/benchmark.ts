@@ -10,7 +10,7 @@ import type { SubjectId } from '../ingest/subject.ts';
 import { withBroker } from '../ingest/tandem-subject.ts';
 import { type Encoding, type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from '../path/relays.ts';
 import { type PacedResult, type PacedRun, pacedTable } from './report.ts';
-import { Senders } from './senders.ts';
+import { type Load, Senders } from './senders.ts';
 
 interface PacedOptions {
   /** Series per replica, of all pairs together. */
@@ -18,6 +18,8 @@ interface PacedOptions {
   readonly subjects: readonly SubjectId[];
   readonly routes: readonly RouteId[];
   readonly encodings: readonly Encoding[];
+  /** The series that also get a stage in which they count as new. */
+  readonly newSeries: readonly number[];
   readonly warmUpSeconds: number;
   readonly seconds: number;
   /** Another build's command, which runs on the embedded log beside this one. */
@@ -26,8 +28,7 @@ interface PacedOptions {
 }
 
 /** The programs of a stage run side by side. It has one Tandem on Kafka, which all of the broker's CPU is put down to. */
-interface Stage {
-  readonly series: number;
+interface Stage extends Load {
   readonly route: RouteId;
   readonly encoding: Encoding;
   readonly subjects: readonly SubjectId[];
@@ -56,18 +57,23 @@ export async function benchPaced(options: PacedOptions): Promise<PacedResult> {
 
 /** The largest load that all programs share comes first and warms the broker up. */
 export function stagesOf(
-  { series, routes, encodings, subjects }: Pick<PacedOptions, 'series' | 'routes' | 'encodings' | 'subjects'>,
+  options: Pick<PacedOptions, 'series' | 'newSeries' | 'routes' | 'encodings' | 'subjects'>,
   cores = AVAILABLE_CORES,
 ): readonly Stage[] {
+  const { routes, encodings, subjects } = options;
   const variants = routes.flatMap((route) => encodings.map((encoding) => ({ route, encoding })));
-  const isShared = (count: number): boolean => count <= cores * SERIES_PER_CORE;
-  const ordered = [...series.filter(isShared).toSorted((a, b) => b - a), ...series.filter((one) => !isShared(one))];
+  const isShared = ({ series }: Load): boolean => series <= cores * SERIES_PER_CORE;
   const alone = subjects.includes('tandem-embedded') ? (['tandem-embedded'] as const) : subjects.slice(0, 1);
-  return ordered.flatMap((count) =>
-    variants
-      .slice(0, count > 0 && isShared(count) ? undefined : 1)
-      .map((variant) => ({ ...variant, series: count, subjects: isShared(count) ? subjects : alone })),
-  );
+  return [
+    ...options.newSeries.map((series) => ({ series, hasNewSeries: true })),
+    ...options.series.map((series) => ({ series, hasNewSeries: false })),
+  ]
+    .toSorted((a, b) => Number(isShared(b)) - Number(isShared(a)) || b.series - a.series)
+    .flatMap((load) =>
+      variants
+        .slice(0, load.series > 0 && isShared(load) && !load.hasNewSeries ? undefined : 1)
+        .map((variant) => ({ ...load, ...variant, subjects: isShared(load) ? subjects : alone })),
+    );
 }
 
 async function measureStage(stage: Stage, options: PacedOptions, broker?: KafkaProcess): Promise<readonly PacedRun[]> {
@@ -90,7 +96,7 @@ async function measure(relays: readonly Relay[], stage: Stage, options: PacedOpt
   const senders = new Senders(relays.map(({ writeUrl: url, route }) => ({ url, protocol: ROUTES[route].from })));
   const deliveries = await Promise.all(relays.map((relay) => relay.begin()));
   const [isInTime, runs] = await Promise.all([
-    senders.run(stage.series, (options.warmUpSeconds + options.seconds) * 1000),
+    senders.run(stage, (options.warmUpSeconds + options.seconds) * 1000),
     delay(options.warmUpSeconds * 1000).then(() =>
       Promise.all(relays.map((relay) => watch(relay, senders, stage, options.seconds))),
     ),
@@ -103,6 +109,7 @@ async function measure(relays: readonly Relay[], stage: Stage, options: PacedOpt
 
 async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: number): Promise<PacedRun> {
   const { subject, route, version, pid, brokerPid, sink, logPath, isOtherBuild } = relay;
+  const { series, hasNewSeries, encoding } = stage;
   const read = async () => {
     const { samplesOfOne, bytes } = senders.sent;
     const io = await readFile(`/proc/${pid}/io`, 'utf8');
@@ -127,13 +134,13 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
   const grown = (name: keyof typeof after): number => after[name] - before[name];
   const perSecond = (name: keyof typeof after): number => grown(name) / grown('seconds');
   return {
-    ...{ subject, route, version, isOtherBuild, series: stage.series, encoding: stage.encoding },
+    ...{ subject, route, version, isOtherBuild, series, hasNewSeries, encoding },
     cores: perSecond('cpu'),
     peakMemoryBytes: Math.max(...(await memory.end())),
     ...(brokerPid !== undefined && {
       broker: { cores: perSecond('brokerCpu'), inBytes: perSecond('writtenBytes'), outBytes: perSecond('readBytes') },
     }),
-    ...(logPath !== undefined && stage.series > 0 && { logBytesPerSample: grown('logBytes') / grown('samples') }),
+    ...(logPath !== undefined && series > 0 && { logBytesPerSample: grown('logBytes') / grown('samples') }),
     ...(ages.length > 0 && { delayMs: percentilesOf(ages) }),
   };
 }

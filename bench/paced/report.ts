@@ -3,10 +3,9 @@ import type { Percentiles } from '@tandem/system-tests/harness/measure/statistic
 import { mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
 import type { SubjectId } from '../ingest/subject.ts';
 import type { Encoding, RouteId } from '../path/relays.ts';
-import { PAIRS, SAMPLES_PER_REQUEST } from './senders.ts';
+import { type Load, PAIRS, SAMPLES_PER_REQUEST } from './senders.ts';
 
-export interface PacedRun {
-  readonly series: number;
+export interface PacedRun extends Load {
   readonly subject: SubjectId;
   readonly isOtherBuild: boolean;
   readonly route: RouteId;
@@ -48,12 +47,12 @@ export function pacedTable(runs: readonly PacedRun[]): string {
   const isPeer = ({ subject }: PacedRun): boolean => subject === 'vmagent-zstd';
   const shown = runs.every(isPeer) ? runs : runs.filter((run) => !isPeer(run));
   const rows = shown
-    .toSorted((a, b) => a.series - b.series || a.subject.localeCompare(b.subject))
+    .toSorted((a, b) => a.series - b.series || +a.hasNewSeries - +b.hasNewSeries || a.subject.localeCompare(b.subject))
     .map((run) => {
       const { series, cores, broker, logBytesPerSample, delayMs } = run;
       const peer = runs.slice(runs.indexOf(run)).find((other) => isPeer(other) && other.series === series);
       return [
-        `${series.toLocaleString('en')}: ${nameOf(run)}`,
+        `${series.toLocaleString('en')}${run.hasNewSeries ? ' new' : ''}: ${nameOf(run)}`,
         percent(cores) + (broker ? ` + ${percent(broker.cores)}` : ''),
         peer ? percent(peer.cores) : '',
         peer && series > 0 ? (peer.cores / (cores + (broker?.cores ?? 0))).toFixed(2) : '',
@@ -70,13 +69,15 @@ export function renderPaced({ runs, warmUpSeconds, seconds, idleBrokerCores }: P
   const version = runs.find(({ subject }) => subject.startsWith('vmagent'))?.version;
   return [
     `\`npm run bench -- paced\` shows what an installation costs. ${PAIRS} pairs share the series, which are generated
-Kubernetes series without metadata or churn. Each replica sends them every 15 s, in evenly spaced requests of
+Kubernetes series without metadata. Each replica sends them every 15 s, in evenly spaced requests of
 ${SAMPLES_PER_REQUEST} samples. New processes run side by side with their defaults, and are measured for ${seconds} s
 after ${warmUpSeconds} s. \`tandem up\` stores both copies before it responds, and delivers one.
 vmagent${version === undefined ? '' : ` ${version}`} always gets 1.0, responds from memory and delivers both. A load that
 is too large for all of them goes to one Tandem alone.`,
     pacedTable(runs),
-    `- **CPU %** is of one core, for Tandem + its single broker. **Ratio** is vmagent's CPU divided by that sum.${
+    `- **New** series make dedup read the standby too, for three minutes after any series of a pair begins or ends. Go by
+  these rows if pods come and go all day.
+- **CPU %** is of one core, for Tandem + its single broker. **Ratio** is vmagent's CPU divided by that sum.${
       idleBrokerCores === undefined ? '' : ` Without a client the broker took ${percent(idleBrokerCores)} %.`
     }
 - **MiB** is the peak of Tandem / vmagent, without mapped files and the broker.

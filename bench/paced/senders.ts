@@ -30,8 +30,18 @@ export interface Turn {
   readonly scrape: number;
 }
 
-/** Yields evenly spaced requests, in which the second replica follows the first. */
-export function* turnsOf(series: number): Generator<Turn> {
+export interface Load {
+  /** Series per replica, of all pairs together. */
+  readonly series: number;
+  /** Dedup reads the standby too, for three minutes after a series of a pair has begun or ended. */
+  readonly hasNewSeries: boolean;
+}
+
+/**
+ * Yields evenly spaced requests, in which the second replica follows the first. Unless the series are to count as new,
+ * it joins only after two scrapes, which spares the run those three minutes.
+ */
+export function* turnsOf({ series, hasNewSeries }: Load): Generator<Turn> {
   const blocks = Math.ceil(series / SAMPLES_PER_REQUEST);
   if (blocks === 0) return;
   const spacingMs = SCRAPE_INTERVAL_MS / blocks;
@@ -40,7 +50,8 @@ export function* turnsOf(series: number): Generator<Turn> {
     for (const replica of [0, 1]) {
       const count = slot - replica * behind;
       const dueMs = Math.round((slot + replica / 2) * spacingMs);
-      if (count >= 0) yield { dueMs, replica, block: count % blocks, scrape: Math.floor(count / blocks) };
+      const hasJoined = replica === 0 || hasNewSeries || slot > 2 * blocks;
+      if (count >= 0 && hasJoined) yield { dueMs, replica, block: count % blocks, scrape: Math.floor(count / blocks) };
     }
   }
 }
@@ -111,12 +122,12 @@ export class Senders {
   }
 
   /** Resolves to whether all requests were accepted at the senders' pace, or rejects if one was refused. */
-  async run(series: number, durationMs: number): Promise<boolean> {
+  async run(load: Load, durationMs: number): Promise<boolean> {
     const startMs = Date.now();
     const open = new Map<Promise<unknown>, number>();
     let isInTime = true;
     try {
-      for (const turn of turnsOf(series)) {
+      for (const turn of turnsOf(load)) {
         const dueMs = startMs + turn.dueMs;
         await delay(dueMs - Date.now());
         const [oldestMs = dueMs] = open.values();

@@ -8,7 +8,7 @@ import { Bodies, turnsOf } from '../paced/senders.ts';
 describe('the paced benchmark', () => {
   it('sends each series every 15 s from both replicas, evenly spaced', () => {
     const turns = [];
-    for (const turn of turnsOf(10_000)) if (turns.push(turn) === 14) break;
+    for (const turn of turnsOf({ series: 10_000, hasNewSeries: true })) if (turns.push(turn) === 14) break;
     expect(turns.slice(1, 5).map(({ dueMs }) => dueMs)).toEqual([3000, 4500, 6000, 7500]);
     const ofFirstBlock = turns.filter(({ block }) => block === 0).map(({ dueMs, replica }) => `${replica}@${dueMs}`);
     expect(ofFirstBlock).toEqual(['0@0', '1@4500', '0@15000', '1@19500']);
@@ -26,7 +26,10 @@ describe('the paced benchmark', () => {
 
   it('measures idle once, and gives a load that is too large to share to one program', () => {
     const subjects = ['tandem-kafka', 'tandem-embedded'] as const;
-    const stages = stagesOf({ series: [0, 1e6, 1e7], routes: ['1.0', '2.0'], encodings: ['default'], subjects }, 2);
+    const stages = stagesOf(
+      { series: [0, 1e6, 1e7], newSeries: [], routes: ['1.0', '2.0'], encodings: ['default'], subjects },
+      2,
+    );
     expect(stages.map((stage) => `${stage.series} ${stage.route} ${stage.subjects.length}`)).toEqual([
       '1000000 1.0 2',
       '1000000 2.0 2',
@@ -36,7 +39,14 @@ describe('the paced benchmark', () => {
   });
 
   it('compares Tandem and its broker with the vmagent that ran beside them', () => {
-    const run = { series: 1, route: '1.0', encoding: 'default', version: '', isOtherBuild: false } as const;
+    const run = {
+      series: 1,
+      hasNewSeries: false,
+      route: '1.0',
+      encoding: 'default',
+      version: '',
+      isOtherBuild: false,
+    } as const;
     const runs: PacedRun[] = [0.4, 0.8].flatMap((cores) => [
       {
         ...run,
