@@ -13,6 +13,7 @@ import { LeasePurge } from './clusters/lease-purge.ts';
 import type { ClaimState } from './clusters/restore-elections.ts';
 import { DEDUP_METRICS } from './metrics.ts';
 import type { ClaimStatus, ClaimWorker, WorkerContext } from './partition/claim-worker.ts';
+import { CommitBeat } from './partition/commit-beat.ts';
 import { type PartitionStatus, PartitionWorker } from './partition/partition-worker.ts';
 import { retryWhileUnavailable } from './retry.ts';
 import { type UnpairedStatus, unpairedStatuses } from './senders/unpaired-watch.ts';
@@ -118,6 +119,7 @@ class Dedup implements DedupService {
       reader: log,
       appender: log,
       configured: () => this.#configured,
+      beat: new CommitBeat(settings, clock),
       leases,
       limit: new ClusterLimit({ clock, logger }),
       logger,

@@ -89,8 +89,12 @@ export class PartitionForwarder {
   /** Runs until the selection is delivered, forwarding stops or the claim ends. Rejects if a read or commit fails. */
   async run(): Promise<void> {
     for (const { wake } of [this.#work, this.#room]) this.#stopping.addEventListener('abort', wake, { once: true });
+    let committedBefore = this.#committed;
     const stopTicks = every(this.#options.commitIntervalMs, () => {
-      void this.#refreshEndOffset();
+      const isStuck = this.#committed === committedBefore;
+      committedBefore = this.#committed;
+      if (this.#committed === this.#readUpTo) return;
+      if (isStuck) void this.#refreshEndOffset();
       this.#isCommitDue = true;
       this.#work.wake();
     });

@@ -18,6 +18,18 @@ function rigWith(records: number, config: object = {}): Rig {
 
 const sizesOf = ({ store }: Rig): number[] => store.requests.map(({ samples }) => samples.length);
 
+it('asks the log for the end of a partition only while its target is stuck', async () => {
+  const rig = rigWith(1);
+  void rig.start();
+  await pass(10_000);
+  expect([rig.position, rig.boundsRequests]).toEqual([1, 0]);
+  rig.store.answer = () => FAILED;
+  rig.append(scrape(1, 1));
+  await pass(3000);
+  expect(rig.boundsRequests).toBe(3);
+  rig.crash();
+});
+
 describe('batching', () => {
   it.each([{}, V2])('merges records of both protocols up to max_samples_per_send (%j)', async (config) => {
     const rig = new Rig({ ...config, queue_config: { max_samples_per_send: 30 } });

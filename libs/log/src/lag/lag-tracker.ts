@@ -20,6 +20,8 @@ interface Progress {
 
 /** After this long without progress, only the log can tell whether a consumer is idle or stuck. */
 const STALLED_MS = 5000;
+/** A partition that was found idle is left alone for this long. */
+const IDLE_MS = 15_000;
 /** A scrape must succeed while the log is down, so it waits no longer than this. */
 const PROBE_WAIT_MS = 250;
 
@@ -29,7 +31,7 @@ export class LagTracker {
   readonly #claim: Claim;
   readonly #now: () => number;
   #progress: Progress;
-  #advancedAtMs: number;
+  #probeFromMs: number;
   #isProbing = false;
 
   /** @param now the wall clock, Unix ms */
@@ -38,18 +40,18 @@ export class LagTracker {
     this.#claim = claim;
     this.#now = now;
     this.#progress = { next: claim.position, end: claim.position, timestampMs: undefined };
-    this.#advancedAtMs = now();
+    this.#probeFromMs = now() + STALLED_MS;
   }
 
   advance({ next, end, timestampMs = this.#progress.timestampMs }: Progress): void {
     if (next <= this.#progress.next) return;
     this.#progress = { next, end, timestampMs };
-    this.#advancedAtMs = this.#now();
+    this.#probeFromMs = this.#now() + STALLED_MS;
   }
 
   /** Never rejects. If the log does not answer, the last known backlog keeps ageing. */
   async measure(): Promise<Lag> {
-    if (!this.#isProbing && this.#now() - this.#advancedAtMs >= STALLED_MS) {
+    if (!this.#isProbing && this.#now() >= this.#probeFromMs) {
       await withTimeout(this.#probe(), PROBE_WAIT_MS, () => undefined);
     }
     const nowMs = this.#now();
@@ -64,7 +66,11 @@ export class LagTracker {
     this.#isProbing = true;
     try {
       const { end } = await this.#reader.bounds(topic, partition);
-      if (this.#progress.next !== next || end <= next) return;
+      if (this.#progress.next !== next) return;
+      if (end <= next) {
+        this.#probeFromMs = this.#now() + IDLE_MS;
+        return;
+      }
       // The backlog starts to age now, in case this read hangs like the consumer's.
       const knownMs = next < this.#progress.end ? this.#progress.timestampMs : undefined;
       this.#progress = { next, end, timestampMs: knownMs ?? this.#now() };

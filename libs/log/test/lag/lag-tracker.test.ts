@@ -35,3 +35,15 @@ test('a backlog that cannot be read ages from when it was noticed', async () => 
   nowMs = 70_000;
   expect(await tracker.measure()).toEqual({ records: 5, seconds: 60 });
 });
+
+test('an idle partition is asked for its end every 15 s, however often it is measured', async () => {
+  let nowMs = 0;
+  const askedAtMs: number[] = [];
+  const bounds: RecordReader['bounds'] = () => {
+    askedAtMs.push(nowMs);
+    return Promise.resolve({ start: 0, end: 0 });
+  };
+  const tracker = new LagTracker({ bounds, read: () => Readable.from([]) }, claim, () => nowMs);
+  for (; nowMs < 40_000; nowMs += 1000) await tracker.measure();
+  expect(askedAtMs).toEqual([5000, 20_000, 35_000]);
+});

@@ -18,6 +18,7 @@ import type { ClusterName } from '../replica-record.ts';
 import { SenderWatches } from '../senders/sender-watches.ts';
 import type { ConfiguredSettings } from '../settings/partition-settings.ts';
 import type { DedupTopics, WorkSettings } from '../settings/settings.ts';
+import type { CommitBeat } from './commit-beat.ts';
 import { CommitLoop } from './commit-loop.ts';
 import type { ClaimContext } from './election-keeper.ts';
 import { SettingsPublisher } from './settings-sync.ts';
@@ -31,6 +32,7 @@ export interface WorkerContext {
   /** Returns the most recently loaded decision settings. */
   readonly configured: () => ConfiguredSettings;
   readonly instance: string;
+  readonly beat: CommitBeat;
   readonly leases: LeaseKeeper;
   readonly limit: ClusterLimit;
   readonly slots: ClusterSlots;
@@ -86,6 +88,8 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
     this.runner = new CommitLoop({
       ...context,
       claim,
+      // The shards of a spread cluster wait for its elections, so those never rest.
+      beat: scope === 'samples' ? context.beat : undefined,
       onCommit: (transaction) => this.beforeCommit?.(transaction),
       onCommitted: (transaction, durationMs) => this.committed(transaction, durationMs),
       onLost: (lost) => this.reportRetentionLoss(lost),

@@ -9,16 +9,19 @@ import {
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
-import { type Clock, withTimeout } from '@tandem/runtime/time';
+import { type Clock, sleep, withTimeout } from '@tandem/runtime/time';
 
 import { Transaction } from '../output/transaction.ts';
 import type { DedupSettings } from '../settings/settings.ts';
+import type { CommitBeat } from './commit-beat.ts';
 
 interface RunnerOptions {
   readonly reader: Pick<RecordReader, 'read'>;
   readonly claim: Claim;
   readonly settings: Pick<DedupSettings, 'commitIntervalMs' | 'commitBytes'>;
   readonly clock: Clock;
+  /** Without a beat, input is always processed at once. */
+  readonly beat: Pick<CommitBeat, 'count' | 'next'> | undefined;
   /** Runs before each commit and may still write to the transaction. */
   readonly onCommit: (transaction: Transaction) => void;
   /** Runs after each commit, in commit order. */
@@ -55,6 +58,8 @@ export class CommitLoop {
   #commit: Promise<void> = Promise.resolve();
   #turnStartMs = 0;
   #isProcessing = false;
+  /** Whether the next batch has to be waited for. One that was read ahead says nothing about the backlog now. */
+  #isCaughtUp = false;
 
   constructor(options: RunnerOptions) {
     this.#options = options;
@@ -122,6 +127,8 @@ export class CommitLoop {
       // The read is awaited in the next turn and must not count as an unhandled rejection until then.
       reading.catch(() => undefined);
       this.#isProcessing = true;
+      if (this.#filling.isEmpty && !(await this.#open(turn.value))) break;
+      this.#isCaughtUp = false;
       await this.#process(turn.value, processor, signal);
       this.#isProcessing = false;
     }
@@ -134,13 +141,14 @@ export class CommitLoop {
     if (this.#filling.isEmpty) return reading;
     const remainingMs = this.#filling.openedAtMs + settings.commitIntervalMs - clock.now();
     if (remainingMs <= 0) return 'due';
-    return withTimeout(reading, remainingMs, () => 'due' as const, clock);
+    const turn = await withTimeout(reading, remainingMs, () => 'due' as const, clock);
+    this.#isCaughtUp = turn === 'due';
+    return turn;
   }
 
   async #process(batch: RecordBatch, processor: RecordProcessor, signal: AbortSignal): Promise<void> {
     const { clock, settings } = this.#options;
     this.#turnStartMs = clock.now();
-    if (this.#filling.isEmpty) this.#open();
     this.#reportLost(batch);
     for (const record of batch.records) {
       if (record.offset < this.#filling.next) continue;
@@ -164,8 +172,12 @@ export class CommitLoop {
     if (lost !== undefined) this.#filling.afterCommit(() => this.#options.onLost(lost));
   }
 
-  #open(): void {
-    this.#filling = new Transaction(this.#filling.next, this.#options.clock.now());
+  /** Opens a transaction, at the next beat unless there is a backlog. Resolves to false if the run ends first. */
+  async #open({ nextOffset, end }: RecordBatch): Promise<boolean> {
+    const { beat, clock } = this.#options;
+    const atMs = (this.#isCaughtUp && nextOffset >= end ? beat?.next() : undefined) ?? clock.now();
+    this.#filling = new Transaction(this.#filling.next, atMs);
+    return atMs <= clock.now() || sleep(atMs - clock.now(), this.#signal, clock);
   }
 
   async #yield(): Promise<void> {
@@ -179,6 +191,7 @@ export class CommitLoop {
     this.#throwIfFailed();
     const transaction = this.#filling;
     this.#options.onCommit(transaction);
+    this.#options.beat?.count(transaction.inputBytes);
     this.#committing = transaction;
     this.#filling = new Transaction(transaction.next, this.#options.clock.now());
     this.#commit = this.#commitNow(transaction, transaction.records);

@@ -28,6 +28,11 @@ const writtenSection = section({
   commit_interval: duration({ min: '1ms', max: '10s' })
     .prefault('100ms')
     .describe('The time for which input is collected into one transaction.'),
+  commit_spacing: duration({ max: '5s' })
+    .optional()
+    .describe(
+      'Under a steady load, partitions rest between transactions and commit together, at most this far apart. That saves CPU and delays samples by up to this time. The default is 500ms while commit_interval is 100ms, and otherwise 0s, which means no rest.',
+    ),
   commit_bytes: size({ min: '64KiB', max: '64MiB' })
     .prefault('4MiB')
     .describe('The maximum input size of one transaction.'),
@@ -91,6 +96,8 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     replayWindowMs: config.replay_window,
     seamWindowMs: config.seam_window,
     commitIntervalMs: config.commit_interval,
+    // Whoever has chosen an interval has chosen a delay.
+    commitSpacingMs: config.commit_spacing ?? (config.commit_interval === 100 ? 500 : 0),
     commitBytes: config.commit_bytes,
     maxDecodedBytes: environment.maxDecodedBytes,
     maxRecordBytes: environment.maxRecordBytes,

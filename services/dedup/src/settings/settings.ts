@@ -57,6 +57,8 @@ export interface WorkSettings {
   /** Input is committed after this time or after `commitBytes`, whichever comes first. */
   readonly commitIntervalMs: number;
   readonly commitBytes: number;
+  /** The longest time from one commit of a partition to its next under a steady load, if it rests in between. */
+  readonly commitSpacingMs: number;
   /** The size limit of a decompressed body. */
   readonly maxDecodedBytes: number;
   /** Largest value of a record of `deduped` or `rejects`, bytes; a larger body is split by series. */

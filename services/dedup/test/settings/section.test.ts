@@ -32,6 +32,7 @@ describe('configuration', () => {
       replayWindowMs: 120_000,
       seamWindowMs: 120_000,
       commitIntervalMs: 100,
+      commitSpacingMs: 500,
       commitBytes: 4_194_304,
       spread: [],
       maxDecodedBytes: 1000,

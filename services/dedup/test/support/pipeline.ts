@@ -40,6 +40,7 @@ export const SETTINGS: DedupSettings = {
   replayWindowMs: 60_000,
   seamWindowMs: 120_000,
   commitIntervalMs: 1,
+  commitSpacingMs: 0,
   commitBytes: 65_536,
   maxDecodedBytes: 1_000_000,
   maxRecordBytes: 100_000,

@@ -58,6 +58,7 @@ export class Rig {
   startOffset = 0;
   /** Whether the event loop always has work. */
   isBusy = false;
+  boundsRequests = 0;
   joined: JoinRequest | undefined;
   beforeCommit: () => Promise<void> = () => Promise.resolve();
   readonly #readers = new Set<Wakeup>();
@@ -78,7 +79,10 @@ export class Rig {
       sender: this.store,
       log: {
         read: (request) => this.#read(request),
-        bounds: () => Promise.resolve({ start: this.startOffset, end: this.records.length }),
+        bounds: () => {
+          this.boundsRequests++;
+          return Promise.resolve({ start: this.startOffset, end: this.records.length });
+        },
         join: (request) => {
           this.joined = request;
           return Promise.resolve({ assignment: () => [], leave: () => Promise.resolve() });

@@ -7,6 +7,7 @@ import type { OperationContext } from '../../operations/context.ts';
 import { EXPOSURE_REMEDY } from '../../setup/security/exposure.ts';
 import { REPORT_INTERVAL_MS, SILENT_AFTER_MS } from '../../setup/status/rate-history.ts';
 import type { OwnReports } from '../../setup/status/reporter.ts';
+import { LookSchedule } from './look-schedule.ts';
 import type { BuiltServices, ServiceName } from './service-parts.ts';
 
 interface Options extends Pick<BuiltServices, 'leads'> {
@@ -16,7 +17,7 @@ interface Options extends Pick<BuiltServices, 'leads'> {
 
 type Context = OperationContext & { readonly ownReports: OwnReports };
 
-/** A look takes a few requests for each partition, which cost next to nothing on the embedded log. */
+/** The shortest time between two looks, which cost more on Kafka. */
 const INTERVALS_MS = { embedded: 2000, kafka: 5000 } as const;
 
 /**
@@ -59,15 +60,16 @@ async function run(context: Context, { leads, services, logger }: Options, signa
     return ownFindings(reportedFacts(config(), { instances, problem: null, recent: () => [] }));
   };
   const log = new FindingsLog(logger);
+  const schedule = new LookSchedule();
   let hasLed = false;
-  while (isRunning()) {
+  for (; isRunning(); await sleep(INTERVALS_MS[config().stream.driver], signal)) {
     const isLeading = leads() && performance.now() >= leadsFromMs;
+    if (isLeading && !schedule.isDue(await ownReports.latest(), performance.now())) continue;
     const findings = isLeading ? (await readOverview()).findings : await readOwn();
     if (hasLed && !isLeading) log.forget();
     hasLed = isLeading;
     // Every process that is open to web pages has said so at its start.
     const untold = findings.filter(({ remedy }) => remedy !== EXPOSURE_REMEDY);
     if (isRunning()) log.update(untold, now());
-    await sleep(INTERVALS_MS[config().stream.driver], signal);
   }
 }

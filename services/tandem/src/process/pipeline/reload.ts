@@ -15,6 +15,7 @@ const RESTART_KEYS: ReadonlySet<string> = new Set([
   'dedup.replica_label',
   'dedup.replay_window',
   'dedup.commit_interval',
+  'dedup.commit_spacing',
   'dedup.commit_bytes',
 ]);
 
