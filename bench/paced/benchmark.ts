@@ -117,7 +117,7 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
     return {
       seconds: performance.now() / 1000,
       cpu: cpuSeconds(await cpuOf(pid)),
-      brokerCpu: brokerPid === undefined ? 0 : cpuSeconds(await cpuOf(brokerPid)),
+      brokerCpu: brokerPid === undefined ? 0 : await brokerSecondsOf(brokerPid),
       samples: samplesOfOne,
       logBytes: logPath === undefined ? 0 : await sizeOf(logPath),
       // All that the process reads and writes, apart from the senders' and the store's bodies, is Kafka's traffic.
@@ -145,11 +145,21 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
   };
 }
 
+/** Leaves out Java's compilers, which keep a new broker busy for many minutes and then fall silent. */
+async function brokerSecondsOf(pid: number): Promise<number> {
+  const secondsOf = async (thread: string): Promise<number> => {
+    const read = (name: string) => readFile(`/proc/${pid}/task/${thread}/${name}`, 'utf8').catch(() => '0');
+    return /^C\d Compiler/.test(await read('comm')) ? 0 : Number.parseInt(await read('schedstat')) / 1e9;
+  };
+  const threads = await Promise.all((await readdir(`/proc/${pid}/task`)).map(secondsOf));
+  return threads.reduce((sum, seconds) => sum + seconds, 0);
+}
+
 async function idleCoresOf(pid: number): Promise<number> {
   const seconds = 10;
-  const before = cpuSeconds(await cpuOf(pid));
+  const before = await brokerSecondsOf(pid);
   await delay(seconds * 1000);
-  return (cpuSeconds(await cpuOf(pid)) - before) / seconds;
+  return ((await brokerSecondsOf(pid)) - before) / seconds;
 }
 
 /** Returns the bytes that a folder's files take on the disk. Files may vanish meanwhile. */

@@ -77,7 +77,7 @@ is too large for all of them goes to one Tandem alone.`,
     pacedTable(runs),
     `- **New** series make dedup read the standby too, for three minutes after any series of a pair begins or ends. Go by
   these rows if pods come and go all day.
-- **CPU %** is of one core, for Tandem + its single broker. **Ratio** is vmagent's CPU divided by that sum.${
+- **CPU %** is of one core, for Tandem + its single broker, without Java's compilers. **Ratio** is vmagent's CPU divided by that sum.${
       idleBrokerCores === undefined ? '' : ` Without a client the broker took ${percent(idleBrokerCores)} %.`
     }
 - **MiB** is the peak of Tandem / vmagent, without mapped files and the broker.
