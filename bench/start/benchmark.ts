@@ -5,6 +5,7 @@ import { findBinary, programVersion, ROOT, tempDir } from '@tandem/testing';
 import { describeEnvironment, type Environment } from '@tandem/system-tests/harness/measure/machine';
 import { cell, table } from '@tandem/system-tests/harness/report/markdown';
 import { KafkaAndRedis, PARTITIONS } from '@tandem/system-tests/harness/stage/backend';
+import { fillLargeLog, forgetPages, LARGE_LOG_GB } from './large-log.ts';
 import { measureBareNode, measureStart, POLL_MS, type Server, type Start } from './measure.ts';
 
 interface Run {
@@ -21,7 +22,7 @@ export interface StartResult {
   readonly runs: readonly Run[];
 }
 
-/** The benchmark writes no samples or alerts, so nothing is sent here. */
+/** Nothing listens here. */
 const TARGET = 'http://127.0.0.1:9/';
 const FORWARD = `forward: { targets: [{ name: store, url: "${TARGET}" }] }\n`;
 const ALERTS_FILES = {
@@ -51,12 +52,13 @@ export async function benchStart(rounds: number, report: (line: string) => void)
     { program: 'Node alone', first: await measureBareNode(), restart: await measureBareNode() },
     ...(await startEachTwice([...peers, ...tandemServers('embedded')])),
   ]);
+  const large = await measureLargeLog(rounds, report);
   const servers = await KafkaAndRedis.shared();
   const kafka = await measureRounds('Kafka', rounds, report, async () => {
     const backend = await servers.open();
     return startEachTwice(tandemServers('Kafka', backend.config)).finally(() => backend.remove());
   }).finally(() => servers.stop());
-  const runs = [...embedded, ...kafka];
+  const runs = [...embedded, ...large, ...kafka];
   report(startTable(runs));
   return { benchmark: 'start', environment: { ...(await describeEnvironment()), pinned: false }, rounds, runs };
 }
@@ -75,6 +77,22 @@ async function measureRounds(
     runs.push(...(await measure()));
   }
   return runs;
+}
+
+async function measureLargeLog(rounds: number, report: (line: string) => void): Promise<Run[]> {
+  const title = `log of ${LARGE_LOG_GB} GB`;
+  const server = tandemServer('up', title, { 'tandem.yaml': FORWARD });
+  const dir = tempDir('bench-start');
+  try {
+    await fillLargeLog(dir.path);
+    return await measureRounds(title, rounds, report, async () => {
+      await forgetPages(dir.path);
+      const first = await measureStart(server, dir.path);
+      return [{ program: server.name, first, restart: await measureStart(server, dir.path) }];
+    });
+  } finally {
+    await dir.remove();
+  }
 }
 
 async function startEachTwice(servers: readonly Server[]): Promise<Run[]> {
@@ -101,16 +119,15 @@ async function installedPeers(report: (line: string) => void): Promise<Server[]>
   return servers;
 }
 
+function tandemServer(subcommand: string, log: string, files: Server['files']): Server {
+  const args = [join(ROOT, 'services/tandem/bin/tandem.js'), subcommand];
+  return { name: `\`tandem ${subcommand}\`, ${log}`, command: process.execPath, args, files };
+}
+
 function tandemServers(log: string, config = ''): Server[] {
-  const server = (subcommand: string, files: Server['files']): Server => ({
-    name: `\`tandem ${subcommand}\`, ${log}`,
-    command: process.execPath,
-    args: [join(ROOT, 'services/tandem/bin/tandem.js'), subcommand],
-    files,
-  });
   return [
-    server('up', { 'tandem.yaml': config + FORWARD }),
-    server('alerts', config === '' ? ALERTS_FILES : { ...ALERTS_FILES, 'tandem.yaml': config }),
+    tandemServer('up', log, { 'tandem.yaml': config + FORWARD }),
+    tandemServer('alerts', log, config === '' ? ALERTS_FILES : { ...ALERTS_FILES, 'tandem.yaml': config }),
   ];
 }
 
@@ -120,7 +137,8 @@ export function renderStart({ rounds, runs }: StartResult): readonly string[] {
 answers 200. In each of ${rounds} rounds after a warm-up, it starts in an empty folder, is stopped, and starts there again.
 \`tandem up\` has one target and no rules or alerts, and \`tandem alerts\` has one webhook. On Kafka, new topics with
 ${PARTITIONS} partitions exist already and leases are in Redis. Partitions are claimed in the background, so the time
-does not include a rebalance. "Node alone" runs \`node -e\` to its exit. \`NODE_EXTRA_CA_CERTS\` is unset, because it
+does not include a rebalance. The log of ${LARGE_LOG_GB} GB is embedded and holds requests that dedup has yet to read; before
+a first start there, its files leave the page cache. "Node alone" runs \`node -e\` to its exit. \`NODE_EXTRA_CA_CERTS\` is unset, because it
 slows down every start of Node.`,
     startTable(runs),
   ];

@@ -77,14 +77,14 @@ async function contentOf(log: EmbeddedLog): Promise<{ samples: unknown[]; values
   return { samples: [...found.texts.values()], values: [...texts.values()], position };
 }
 
-test('any damage to any file gives the right records or a message, and a repair keeps what can be read', async () => {
+test('any damage to any files gives the right records or a message, and a repair keeps what can be read', async () => {
   const place = fc.integer({ min: 0, max: 1_000_000 });
   const one = fc.tuple(fc.nat(1000), fc.constantFrom(...(Object.keys(harms) as Harm[])), place, fc.nat(3000));
   await fc.assert(
-    fc.asyncProperty(fc.noBias(one), async ([pick, how, at, length]) => {
-      const file = files[pick % files.length] ?? '';
+    fc.asyncProperty(fc.noBias(fc.array(one, { minLength: 1, maxLength: 4 })), async (all) => {
       copyOriginal();
-      harm(file, how, at, length);
+      const byFile = new Map(all.map(([pick, ...rest]) => [files[pick % files.length] ?? '', rest]));
+      for (const [file, [how, at, length]] of byFile) harm(file, how, at, length);
       const told: Damage[] = [];
       let log = await open(told);
       try {

@@ -1,9 +1,10 @@
-import { closeSync, constants, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, constants, fdatasyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { crc32c } from '@node-rs/crc32';
 
 import { LogError } from '../../log-error.ts';
+import type { Damage } from './damage.ts';
 
 /** The version of the storage format. Format 1 was LMDB. */
 const FORMAT = 2;
@@ -15,26 +16,46 @@ const SEQUENCE_AT = 6;
 const HEAD_BYTES = 12;
 
 /**
- * Returns the number of a commit that is known to have reached the disk, or 0. It tells a journal that was cut short
- * from one whose last write never ended.
+ * Returns the number of a commit that is known to have reached the disk. It tells a journal that was cut short from one
+ * whose last write never ended.
  *
+ * @returns `undefined` if the file is missing or damaged
  * @throws {LogError} `misconfigured` if the folder has a newer format
  */
-export function readHead(path: string): number {
-  let head: Buffer;
-  try {
-    head = readFileSync(join(path, HEAD_FILE));
-  } catch {
-    return 0;
-  }
-  if (head.length < HEAD_BYTES || head.readUInt32LE(0) !== crc32c(head.subarray(FORMAT_AT, HEAD_BYTES))) return 0;
+export function readHead(path: string): number | undefined {
+  // A read can overlap another process's write.
+  const head = readChecked(path) ?? readChecked(path) ?? readChecked(path);
+  if (head === undefined) return undefined;
   const format = head.readUInt16LE(FORMAT_AT);
   if (format <= FORMAT) return head.readUIntLE(SEQUENCE_AT, HEAD_BYTES - SEQUENCE_AT);
   const message = `cannot open the log: its directory has format ${format}, but this version supports only up to ${FORMAT}; upgrade Tandem`;
   throw new LogError('misconfigured', message);
 }
 
-/** Notes each durable commit. The file is never synced, so it may lag behind the journal, but never leads it. */
+function readChecked(path: string): Buffer | undefined {
+  try {
+    const head = readFileSync(join(path, HEAD_FILE));
+    return head.readUInt32LE(0) === crc32c(head.subarray(FORMAT_AT, HEAD_BYTES)) && head.length >= HEAD_BYTES
+      ? head
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes the file durably. A new log does so before its first commit, so that a missing one is always damage. */
+export function createHead(path: string, sequence: number): void {
+  const head = new HeadWriter(path);
+  head.write(sequence);
+  head.close({ isDurable: true });
+}
+
+export function lostHead(path: string): Damage {
+  const description = 'the file is missing or damaged, so the newest commits may be lost too';
+  return { file: join(path, HEAD_FILE), fromByte: 0, toByte: HEAD_BYTES, description };
+}
+
+/** Notes each durable commit. The file is not synced for that, so it may lag behind the journal, but never leads it. */
 export class HeadWriter {
   readonly #file: string;
   readonly #head = Buffer.alloc(HEAD_BYTES);
@@ -56,7 +77,9 @@ export class HeadWriter {
     }
   }
 
-  close(): void {
-    if (this.#fd !== undefined) closeSync(this.#fd);
+  close({ isDurable } = { isDurable: false }): void {
+    if (this.#fd === undefined) return;
+    if (isDurable) fdatasyncSync(this.#fd);
+    closeSync(this.#fd);
   }
 }

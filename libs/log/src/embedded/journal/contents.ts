@@ -26,6 +26,9 @@ export class Contents {
   /** The sizes of the complete segments that published commits list. */
   readonly #listed = new Map<string, number>();
   readonly #unlisted = new Set<string>();
+  /** The segments that are not yet complete. */
+  readonly #followed = new Set<Segment>();
+  #completeBytes = 0;
   #isListChanged = false;
 
   constructor(folder: SegmentFolder) {
@@ -37,10 +40,10 @@ export class Contents {
     return this.#isListChanged;
   }
 
-  /** The size of all files. */
+  /** The size of all files. Each append asks for it, so an index counts only from the next change of segments on. */
   get bytes(): number {
-    let bytes = 0;
-    for (const { fileBytes, indexBytes } of this.segments.values()) bytes += fileBytes + indexBytes;
+    let bytes = this.#completeBytes;
+    for (const { fileBytes } of this.#followed) bytes += fileBytes;
     return bytes;
   }
 
@@ -78,6 +81,7 @@ export class Contents {
   follow(name: string): Segment {
     const segment = new Segment(this.#folder, name);
     this.segments.set(name, segment);
+    this.#followed.add(segment);
     return segment;
   }
 
@@ -147,6 +151,9 @@ export class Contents {
       for (const entry of keyed) changeOf(entry.partition).keyed.push(entry);
     }
     for (const [key, { extents, keyed }] of changes) this.partition(key).exchange(removed, extents, keyed);
+    const complete = [...this.segments.values()].filter((segment) => this.isComplete(segment));
+    for (const segment of [...complete, ...removed]) this.#followed.delete(segment);
+    this.#completeBytes = complete.reduce((sum, { fileBytes, indexBytes }) => sum + fileBytes + indexBytes, 0);
     this.#unlisted.clear();
     this.#isListChanged = false;
   }

@@ -7,7 +7,7 @@ import type { Commit, Row } from '../files/commit.ts';
 import { covers, type Damage, lostCommits } from '../files/damage.ts';
 import { FIRST_SEGMENT, isMissing, newSegmentName, numberOf, syncFolder } from '../files/folder.ts';
 import { encodeFrame, type Frame } from '../files/frame.ts';
-import { HeadWriter } from '../files/head.ts';
+import { HeadWriter, lostHead } from '../files/head.ts';
 import { type Segment, type SegmentFolder, SegmentReplaced } from '../files/segment.ts';
 import { Contents, type WrittenCommit } from './contents.ts';
 import { JournalFile } from './journal-file.ts';
@@ -267,7 +267,7 @@ export class Journal {
     const { parts, durableSequence } = findJournal(this.#options.path);
     const damage: Damage[] = [];
     const first = parts[0]?.frames[0];
-    const knownSequence = Math.max(durableSequence, this.#sequence);
+    const knownSequence = Math.max(durableSequence ?? 0, this.#sequence);
     if (this.#isOpen) this.#left.push(this.#active.file);
     this.#isOpen = true;
     this.contents = new Contents(this.#folder);
@@ -290,6 +290,7 @@ export class Journal {
     expect(knownSequence, this.#active.file.size);
     const isNew = this.#sequence === 0 && this.#active.file.name === FIRST_SEGMENT;
     if (this.#sequence === 0 && !isNew) damage.push(lostCommits(this.#active.file.path, 0, this.#active.file.size));
+    if (durableSequence === undefined && !isNew) damage.push(lostHead(this.#options.path));
     this.#unsaved = [];
     if (damage.length > 0) this.#salvage(damage);
     // Nobody may read the new contents before they are whole, so this sync cannot be left to another thread.

@@ -6,7 +6,7 @@ import type { Commit, Row } from '../files/commit.ts';
 import { newSegmentName, removeSegment, syncFolder, writeWhole } from '../files/folder.ts';
 import { type EncodedRecord, encodeRecord } from '../files/frame-body.ts';
 import { encodeFrame } from '../files/frame.ts';
-import { HeadWriter } from '../files/head.ts';
+import { createHead } from '../files/head.ts';
 import { PackWriter } from '../files/pack-writer.ts';
 import type { LogContent } from './tables.ts';
 
@@ -51,11 +51,10 @@ export class LogBuilder {
     const file = newSegmentName(this.#segments.size + 1, 'log');
     const commit: Commit = { checkpoint: { rows: [...rows, ...listed], ends } };
     const { buffers } = encodeFrame({ file, position: 0, sequence: 1 }, commit);
+    createHead(this.#path, 0);
     await writeWhole(join(this.#path, file), Buffer.concat(buffers), { isDurable: true });
     await syncFolder(this.#path);
-    const head = new HeadWriter(this.#path);
-    head.write(1);
-    head.close();
+    createHead(this.#path, 1);
   }
 
   /** Removes what was written. */

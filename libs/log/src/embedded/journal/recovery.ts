@@ -5,7 +5,7 @@ import { partitionKey } from '../../assignment.ts';
 import type { Commit, Row } from '../files/commit.ts';
 import { FIRST_SEGMENT, isMissing, isPacked, listSegments, numberOf } from '../files/folder.ts';
 import type { Frame } from '../files/frame.ts';
-import { readHead } from '../files/head.ts';
+import { createHead, readHead } from '../files/head.ts';
 import type { Contents } from './contents.ts';
 import { JournalFile } from './journal-file.ts';
 import { parseClaimKey } from './tables.ts';
@@ -18,18 +18,21 @@ export interface JournalPart {
 export interface FoundJournal {
   /** From the newest checkpoint that can be read to the segment that takes the next commit. */
   readonly parts: readonly JournalPart[];
-  /** The number of a commit that is known to have been durable. */
-  readonly durableSequence: number;
+  /** The number of a commit that is known to have been durable, or `undefined` if nothing tells. */
+  readonly durableSequence: number | undefined;
 }
 
-/** Opens the end of the journal, and creates it if the folder has none. It never changes a file. */
+/** Opens the end of the journal, and creates it if the folder has none. It never changes a segment. */
 export function findJournal(path: string): FoundJournal {
   for (;;) {
     const durableSequence = readHead(path);
     const names = listSegments(path);
+    if (durableSequence === undefined && names.length === 0) createHead(path, 0);
+    // Another process has created the log between the two reads.
+    else if (durableSequence === undefined && readHead(path) !== undefined) continue;
     const parts: JournalPart[] = [];
     try {
-      if (collect(path, names, parts, durableSequence)) return { parts, durableSequence };
+      if (collect(path, names, parts, durableSequence ?? Infinity)) return { parts, durableSequence };
     } catch (error) {
       const hasMoved = isMissing(error) && listSegments(path).join() !== names.join();
       if (!hasMoved) throw error;

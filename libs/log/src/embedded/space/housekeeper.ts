@@ -1,6 +1,7 @@
 import { MAX_TIMER_MS } from '@tandem/runtime/time';
 import type { Logger } from '@tandem/runtime/telemetry';
 
+import { isMissing } from '../files/folder.ts';
 import { SegmentReplaced } from '../files/segment.ts';
 import type { Journal } from '../journal/journal.ts';
 import { writeError, type WriteQueue } from '../access/write-queue.ts';
@@ -116,7 +117,7 @@ export class Housekeeper {
     } catch (cause) {
       const error = writeError(cause, this.#options.path);
       // Another process is doing the same work.
-      if (cause instanceof SegmentReplaced || error.reason === 'fenced' || !this.#frees) return;
+      if (cause instanceof SegmentReplaced || isMissing(cause) || error.reason === 'fenced' || !this.#frees) return;
       if (error.reason === 'full') this.#parts.space.onWriteFailed(error);
       else this.#warn({ error: error.message }, 'cannot remove expired records, will retry');
     }
