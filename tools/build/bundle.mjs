@@ -23,7 +23,7 @@ const keepModuleUrls = {
 
 /**
  * These packages load native code from their own folders, so they stay outside. Requiring them is faster than
- * importing them: lmdb is then one file instead of many, and Node does not scan the others for their exports.
+ * importing them, because Node then does not scan them for their exports.
  */
 const NATIVE = Object.keys(readJson('package.json').dependencies);
 const requireNative = {

@@ -48,7 +48,8 @@ export function testInstalledTandem(user: User, commit: () => string): void {
       )
       .map((file) => JSON.parse(read(file)) as { name: string; version: string })
       .map(({ name, version }) => `${name}@${version}`);
-    expect(installed).toContainEqual(expect.stringContaining('lmdb'));
+    expect(installed).toContainEqual(expect.stringContaining('snappy'));
+    expect(installed).not.toContainEqual(expect.stringContaining('lmdb'));
     expect(installed.length).toBeLessThan(25);
     expect(installed.filter((id) => !locked.includes(id))).toEqual([]);
   });

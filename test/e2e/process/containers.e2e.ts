@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { launchSink, launchTandem, smallFileSystem, tempDir, untilPasses } from '@tandem/testing';
+import { launchSink, launchTandem, smallFileSystem, type TandemPeer, tempDir, untilPasses } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { write } from '../../harness/load/write-request.ts';
@@ -11,16 +11,30 @@ const AS_ROOT = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
 const AS_PROCESS_1 = ['unshare', ...AS_ROOT, '--pid', '--kill-child', '--mount-proc'];
 
 describeWith('two containers on one data directory, each with process id 1', () => {
-  test('the second fails with the reason, and the first keeps running', async () => {
+  test('share the log: one delivers what both acknowledged', async () => {
     const folder = tempDir('containers');
-    const options = { command: 'up', config: '', dir: folder.path, runWith: AS_PROCESS_1 };
-    const first = await launchTandem(options);
+    const sink = await launchSink();
+    const config = `forward: { targets: [{ name: sink, url: '${sink.url}/api/v1/write' }] }`;
+    const options = { config, dir: folder.path, runWith: AS_PROCESS_1 };
+    const running: TandemPeer[] = [];
     try {
-      await expect(launchTandem(options)).rejects.toThrow('with the same process id (1)');
-      const answer = await write(first.url, { metric: 'm', cluster: 'c', replica: 'a', timestampsMs: [Date.now()] });
-      expect(answer.status).toBe(204);
+      for (const command of ['up', 'ingest']) {
+        const tandem = await launchTandem({ ...options, command });
+        running.push(tandem);
+        const answer = await write(tandem.url, {
+          metric: command,
+          cluster: 'c',
+          replica: 'a',
+          timestampsMs: [Date.now()],
+        });
+        expect(answer.status).toBe(204);
+      }
+      await untilPasses('both samples arrive', async () => {
+        expect(await (await fetch(`${sink.url}/report`)).json()).toMatchObject({ series: 2, samples: 2 });
+      });
     } finally {
-      await first.process.kill();
+      await Promise.all(running.map((tandem) => tandem.process.kill()));
+      await sink.stop();
       await folder.remove();
     }
   });

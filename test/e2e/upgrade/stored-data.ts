@@ -107,7 +107,11 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       leases = site.own(
         servers
           ? openRedisLeaseStore({ url: servers.redisUrl, keyPrefix: 'tandem.', timeoutMs: 30_000 })
-          : await openEmbeddedLeaseStore({ path: join(site.dir, 'data/leases'), now: clock.now }),
+          : await openEmbeddedLeaseStore({
+              path: join(site.dir, 'data/log'),
+              oldPath: join(site.dir, 'data/leases'),
+              now: clock.now,
+            }),
       );
       oldLeases = await leases.list();
 

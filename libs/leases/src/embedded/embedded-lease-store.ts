@@ -1,9 +1,13 @@
+import { importLmdbLeases, openSharedTable, type SharedTable } from '@tandem/log/embedded';
+import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
+
 import {
   checkLeaseRequest,
   checkPurgeRequest,
   decideLease,
   isExpiredFor,
   type LeaseOperation,
+  parseLease,
 } from '../lease-decision.ts';
 import {
   type Lease,
@@ -13,37 +17,63 @@ import {
   type LeaseStore,
   LeaseStoreError,
 } from '../lease.ts';
-import { LeaseDirectory } from './lease-directory.ts';
-import { messageOf } from './lease-tables.ts';
+
+/** The maximum number of calls that wait for the disk. */
+const CAPACITY = 10_000;
 
 export interface EmbeddedLeaseOptions {
-  /** The lease directory, `<data directory>/leases`. It is created if missing and must be on a local file system. */
+  /** The folder of the embedded log. It is created if missing and must be on a local file system. */
   readonly path: string;
+  /** The folder in which earlier versions kept the leases. They are taken over, and the folder is removed. */
+  readonly oldPath?: string;
   /** The store's clock, in Unix ms. All processes must use the same clock. Default `Date.now`. */
   readonly now?: () => number;
-  /** The longest time a change may wait for the disk or for other writers. Default 5000. */
+  /** The longest time a call may wait for the disk. Default 5000. */
   readonly timeoutMs?: number;
+  readonly logger?: Logger;
 }
 
 /**
- * Opens the leases in a data directory, which any number of stores and processes on the machine may share.
+ * Opens the leases in the folder of an embedded log, which any number of stores and processes on the machine may share.
  *
- * @throws {LeaseStoreError} if the directory cannot be opened
+ * @throws {LeaseStoreError} if the folder cannot be opened
  */
 export async function openEmbeddedLeaseStore(options: EmbeddedLeaseOptions): Promise<EmbeddedLeaseStore> {
-  return new EmbeddedLeaseStore(await LeaseDirectory.open(options.path), options);
+  const { path, oldPath, now = Date.now, logger = NO_LOGGER } = options;
+  const table = await openSharedTable<Lease>({ path, now, logger }, 'leases').catch((cause: unknown) => {
+    throw new LeaseStoreError(`cannot open the leases in "${path}": ${messageOf(cause)}`, { cause });
+  });
+  if (oldPath !== undefined) await takeOver(oldPath, table, logger);
+  return new EmbeddedLeaseStore(table, options);
 }
 
-/** A lease store on LMDB. Create it with {@link openEmbeddedLeaseStore}. */
+/** A failure stops nothing, because each owner writes a missing lease again. */
+async function takeOver(path: string, table: SharedTable<Lease>, logger: Logger): Promise<void> {
+  const store = (texts: readonly string[]): Promise<void> =>
+    table.update((rows) => {
+      for (const lease of texts.flatMap((text) => parseLease(text) ?? [])) {
+        if (lease.epoch > (rows.get(lease.cluster)?.epoch ?? -1)) rows.set(lease.cluster, lease);
+      }
+    });
+  const error = await importLmdbLeases(path, store).then(
+    (isDamaged) => (isDamaged ? 'data.mdb is damaged' : undefined),
+    messageOf,
+  );
+  if (error === undefined) return;
+  logger.warn({ path, error }, 'cannot take over all leases of the previous version; dedup writes them again');
+}
+
+/** A lease store in a table of the embedded log. Create it with {@link openEmbeddedLeaseStore}. */
 export class EmbeddedLeaseStore implements LeaseStore {
-  readonly #directory: LeaseDirectory;
+  readonly #table: SharedTable<Lease>;
   readonly #now: () => number;
   readonly #timeoutMs: number;
   readonly #closing = new AbortController();
+  readonly #waiting = new Set<Promise<unknown>>();
   #closed: Promise<void> | undefined;
 
-  constructor(directory: LeaseDirectory, { now = Date.now, timeoutMs = 5000 }: Omit<EmbeddedLeaseOptions, 'path'>) {
-    this.#directory = directory;
+  constructor(table: SharedTable<Lease>, { now = Date.now, timeoutMs = 5000 }: Omit<EmbeddedLeaseOptions, 'path'>) {
+    this.#table = table;
     this.#now = now;
     this.#timeoutMs = timeoutMs;
   }
@@ -62,62 +92,79 @@ export class EmbeddedLeaseStore implements LeaseStore {
 
   async purge(expiredForMs: number): Promise<number> {
     checkPurgeRequest(expiredForMs);
-    this.#checkOpen('remove leases');
-    const { tables, queue } = this.#directory;
-    return queue.run(() => {
-      const nowMs = this.#now();
-      const expired = tables.list().filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
-      for (const { cluster } of expired) tables.remove(cluster);
-      return expired.length;
-    }, this.#timeoutMs);
-  }
-
-  async list(): Promise<readonly Lease[]> {
-    return this.#read('list leases', ({ tables }) => tables.list());
-  }
-
-  async watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
-    return this.#read('watch leases', (directory) => {
-      const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
-      if (!stopSignal.aborted) stopSignal.addEventListener('abort', directory.watch(listener), { once: true });
+    return this.#call('remove leases', async () => {
+      const clusters = [...(await this.#table.read()).keys()];
+      return this.#table.update((rows) => {
+        const nowMs = this.#now();
+        const leases = clusters.flatMap((cluster) => rows.get(cluster) ?? []);
+        const expired = leases.filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
+        for (const { cluster } of expired) rows.delete(cluster);
+        return expired.length;
+      });
     });
   }
 
+  async list(): Promise<readonly Lease[]> {
+    const leases = await this.#call('list leases', () => this.#table.read());
+    return [...leases.values()].sort((a, b) => (a.cluster < b.cluster ? -1 : 1));
+  }
+
+  async watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
+    // Changes from before the call are read first, so that they are not reported.
+    await this.#call('watch leases', () => this.#table.read());
+    const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
+    if (stopSignal.aborted) return;
+    const stop = this.#table.watch((_, lease) => {
+      if (lease !== undefined) listener(lease);
+    });
+    stopSignal.addEventListener('abort', stop, { once: true });
+  }
+
   async ping(): Promise<void> {
-    return this.#read('reach the lease store', ({ tables }) => void tables.lastChange());
+    await this.#call('reach the lease store', () => this.#table.read());
   }
 
   close(): Promise<void> {
     this.#closing.abort();
-    this.#closed ??= this.#directory.release();
+    this.#closed ??= Promise.allSettled(this.#waiting).then(() => this.#table.close());
     return this.#closed;
   }
 
   async #change(operation: LeaseOperation, claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
     checkLeaseRequest(claim, ttlMs);
-    this.#checkOpen('change a lease');
-    const { tables, queue } = this.#directory;
-    return queue.run(() => {
-      const stored = tables.get(claim.cluster)?.lease;
-      const outcome = decideLease({ operation, claim, ttlMs, stored, nowMs: this.#now() });
-      if (outcome.outcome === 'granted') tables.put(outcome.lease);
-      return outcome;
-    }, this.#timeoutMs);
+    return this.#call('change a lease', (isLate) =>
+      this.#table.update((rows) => {
+        const outcome = decideLease({ operation, claim, ttlMs, stored: rows.get(claim.cluster), nowMs: this.#now() });
+        if (outcome.outcome === 'granted' && !isLate()) rows.set(claim.cluster, outcome.lease);
+        return outcome;
+      }),
+    );
   }
 
-  // This is async so that failures become rejections, as LeaseStore requires.
-  // oxlint-disable-next-line typescript/require-await
-  async #read<T>(action: string, read: (directory: LeaseDirectory) => T): Promise<T> {
-    this.#checkOpen(action);
+  /** Runs a call within the timeout. `isLate` tells the call that its caller has been given an error. */
+  async #call<T>(action: string, run: (isLate: () => boolean) => Promise<T>): Promise<T> {
+    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
+    if (this.#waiting.size >= CAPACITY) throw new LeaseStoreError(`cannot ${action}: ${CAPACITY} calls are waiting`);
+    let isLate = false;
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => {
+        isLate = true;
+        reject(new Error(`the disk did not answer within ${this.#timeoutMs} ms`));
+      }, this.#timeoutMs);
+    });
     try {
-      this.#directory.tables.root.resetReadTxn();
-      return read(this.#directory);
+      const running: Promise<T> = run(() => isLate).finally(() => this.#waiting.delete(running));
+      this.#waiting.add(running);
+      return await Promise.race([running, timeout]);
     } catch (cause) {
       throw new LeaseStoreError(`cannot ${action}: ${messageOf(cause)}`, { cause });
+    } finally {
+      clearTimeout(timer);
     }
   }
+}
 
-  #checkOpen(action: string): void {
-    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
-  }
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

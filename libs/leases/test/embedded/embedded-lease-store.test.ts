@@ -1,12 +1,14 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
+import type { SharedTable } from '@tandem/log/embedded';
+import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 import { open } from 'lmdb';
 
-import { openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
-import { LeaseStoreError } from '../../src/lease.ts';
+import { EmbeddedLeaseStore, openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import { type Lease, LeaseStoreError } from '../../src/lease.ts';
 
 const dir = tempDir('leases');
 afterAll(() => dir.remove());
@@ -42,29 +44,57 @@ test('reports a directory that cannot be created', async () => {
   await expect(openEmbeddedLeaseStore({ path: join(file, 'leases') })).rejects.toThrow(/^cannot open the leases in /);
 });
 
-test('rejects a directory with a newer format', async () => {
-  const path = join(dir.path, 'newer');
-  mkdirSync(path);
+async function writeOldLeases(path: string, leases: Readonly<Record<string, string>>): Promise<void> {
   const root = open<Buffer, Buffer>({ path, encoding: 'binary', keyEncoding: 'binary', noSubdir: false, maxDbs: 4 });
-  const meta = root.openDB<Buffer, Buffer>({ name: 'meta', encoding: 'binary', keyEncoding: 'binary' });
-  meta.putSync(Buffer.from('format'), Buffer.from([0, 0, 0, 9]));
+  const table = root.openDB<Buffer, Buffer>({ name: 'leases', encoding: 'binary', keyEncoding: 'binary' });
+  for (const [cluster, text] of Object.entries(leases)) table.putSync(Buffer.from(cluster), Buffer.from(text));
   await root.close();
-  await expect(openEmbeddedLeaseStore({ path })).rejects.toThrow(
-    'the directory has format 9, but this version supports only up to 1',
-  );
-});
+}
 
-test('treats a malformed lease as missing', async () => {
-  const path = join(dir.path, 'damaged');
-  const store = await openEmbeddedLeaseStore({ path });
+test('takes over the leases of an old folder, except malformed and superseded ones, and removes it', async () => {
+  const options = { path: join(dir.path, 'upgraded'), oldPath: join(dir.path, 'old') };
+  const store = await openEmbeddedLeaseStore(options);
   await store.acquire(claim, 60_000);
   await store.close();
-  const root = open<Buffer, Buffer>({ path, encoding: 'binary', keyEncoding: 'binary', noSubdir: false, maxDbs: 4 });
-  const leases = root.openDB<Buffer, Buffer>({ name: 'leases', encoding: 'binary', keyEncoding: 'binary' });
-  leases.putSync(Buffer.from('t/eu'), Buffer.from('{"epoch":"four"'));
-  await root.close();
-  const again = await openEmbeddedLeaseStore({ path });
-  await expect(again.list()).resolves.toEqual([]);
-  await expect(again.acquire({ ...claim, epoch: 1 }, 1000)).resolves.toMatchObject({ outcome: 'granted' });
+  const other = { ...claim, cluster: 't/us', expiresAtMs: 3 };
+  await writeOldLeases(options.oldPath, {
+    't/asia': JSON.stringify({ ...other, cluster: 't/asia', epoch: 'four' }),
+    't/eu': JSON.stringify({ ...claim, epoch: 3, expiresAtMs: 3, change: 1 }),
+    't/us': JSON.stringify({ ...other, change: 2 }),
+  });
+  const again = await openEmbeddedLeaseStore(options);
+  await expect(again.list()).resolves.toEqual([expect.objectContaining(claim), other]);
   await again.close();
+  expect(existsSync(options.oldPath)).toBe(false);
+});
+
+test('warns about a damaged old folder, and works', async () => {
+  const oldPath = join(dir.path, 'damaged');
+  mkdirSync(oldPath);
+  writeFileSync(join(oldPath, 'data.mdb'), '');
+  const warnings: unknown[] = [];
+  const logger: Logger = { ...NO_LOGGER, warn: (fields) => warnings.push(fields) };
+  const store = await openEmbeddedLeaseStore({ path: join(dir.path, 'beside-damaged'), oldPath, logger });
+  expect(warnings).toEqual([{ path: oldPath, error: 'data.mdb is damaged' }]);
+  await expect(store.acquire(claim, 1000)).resolves.toMatchObject({ outcome: 'granted' });
+  await store.close();
+});
+
+test('a change that the disk holds up fails at its timeout, and is not applied later', async () => {
+  const rows = new Map<string, Lease>();
+  let resume = (): void => undefined;
+  const stalled = new Promise<void>((resolve) => (resume = resolve));
+  const table: SharedTable<Lease> = {
+    read: () => Promise.resolve(rows),
+    update: (change) => stalled.then(() => change(rows)),
+    watch: () => () => undefined,
+    close: () => Promise.resolve(),
+  };
+  const store = new EmbeddedLeaseStore(table, { timeoutMs: 1 });
+  await expect(store.acquire(claim, 1000)).rejects.toThrow(
+    'cannot change a lease: the disk did not answer within 1 ms',
+  );
+  resume();
+  await store.close();
+  expect(rows.size).toBe(0);
 });

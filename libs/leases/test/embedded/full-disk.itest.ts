@@ -15,9 +15,7 @@ describeWith('leases on a full file system', () => {
     const { exit, output } = await runToEnd({ name: 'fill-disk', command, args });
     await folder.remove();
     const printed = output.match(/^(?:LeaseStoreError: .*|granted)$/gm);
-    const refusal = expect.stringMatching(
-      /^LeaseStoreError: cannot change a lease: (?:No space left on device|Input\/output error)/,
-    );
+    const refusal = expect.stringMatching(/^LeaseStoreError: cannot change a lease: .*out of space: ENOSPC/);
     expect({ exit, printed }).toEqual({
       exit: { code: 0, signal: null },
       printed: [refusal, refusal, refusal, 'granted'],

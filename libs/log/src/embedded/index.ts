@@ -1,5 +1,6 @@
 export { type EmbeddedLog, openEmbeddedLog } from './embedded-log.ts';
 export type { Damage } from './files/damage.ts';
+export { importLmdbLeases } from './lmdb/old-leases.ts';
 export type { Backup } from './repair/backup.ts';
 export type { Verification } from './repair/verify.ts';
 export { openSharedTable, type RowChanges, type SharedTable } from './shared-table.ts';

@@ -1,7 +1,174 @@
+import { randomUUID } from 'node:crypto';
+import {
+  chownSync,
+  copyFileSync,
+  existsSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { LogError } from '../../log-error.ts';
+import { LogError, messageOf } from '../../log-error.ts';
+import { listSegments, syncFolder, writeWhole } from '../files/folder.ts';
+import { copyLog, DAMAGED_FILE, DATA_FILE } from './copy.ts';
+import { LmdbFile } from './lmdb-file.ts';
+import { formatOf, OldLog } from './old-log.ts';
+import { type Needs, noRoomError } from './room.ts';
+import { FORMAT, signpost } from './signpost.ts';
+import { enterAlone, filesIn, TURNSTILE } from './turnstile.ts';
 
-export function convertLmdb(path: string, _logger: Logger): Promise<void> {
-  return Promise.reject(new LogError('misconfigured', `cannot open the log in "${path}": it has format 1`));
+/** Each attempt works in a folder of its own with this prefix. */
+const WORK = 'converting.';
+/** The finished copy waits here until its files are moved into the log's folder. */
+const FINISHED = 'converted';
+const OLD_FILES = ['lock.mdb', 'changed', TURNSTILE];
+/** The errors of an attempt that another process has overtaken. */
+const OVERTAKEN = ['ENOENT', 'ENOTEMPTY', 'ESTALE'];
+const MAX_ATTEMPTS = 5;
+
+/**
+ * Turns a folder of format 1 into a journal, and gives any other folder a signpost for old versions.
+ *
+ * One rename decides: that of the signpost over `data.mdb`. Until then the old log is untouched and a copy counts for
+ * nothing. From then on the copy is the log, and whoever comes next moves the rest of it into place. The turnstile
+ * only saves work. Safety comes from taking away the work folders of others, without which they cannot rename.
+ *
+ * @param needs says which delivered records may be left out if the volume has no room for all
+ * @throws {LogError} `misconfigured` while an old version uses the folder, `full` if there is no room for a copy
+ */
+export async function convertLmdb(path: string, logger: Logger, needs?: Needs): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      if (await needsConversion(path)) await convert(path, logger, needs);
+      return;
+    } catch (cause) {
+      if (cause instanceof LogError) throw cause;
+      const { code = '' } = cause as NodeJS.ErrnoException;
+      if (code === 'ENOSPC' || code === 'EDQUOT') throw noRoomError(path);
+      if (attempt < MAX_ATTEMPTS && OVERTAKEN.includes(code)) continue;
+      throw new LogError('unavailable', `cannot convert the log in "${path}": ${messageOf(cause)}`, { cause });
+    }
+  }
+}
+
+/** Other processes may convert meanwhile, so the signs are read in the order in which they appear. */
+async function needsConversion(path: string): Promise<boolean> {
+  const data = join(path, DATA_FILE);
+  const hasFile = lstatSync(data, { throwIfNoEntry: false }) !== undefined;
+  const format = (hasFile ? withOldFile(path, formatOf) : undefined) ?? 1;
+  const hasJournal = listSegments(path).length > 0;
+  if (hasFile && filesIn(path).some(isUnfinished)) return true;
+  if (format === FORMAT || (format > FORMAT && hasJournal)) return false;
+  if (hasFile && !hasJournal) return true;
+  if (hasFile) expectNoOldLog(path);
+  // The signpost is missing or damaged. A full disk must not stop the start, and the next one tries again.
+  await writeWhole(data, signpost(), { isDurable: true }).catch(() => undefined);
+  return false;
+}
+
+async function convert(path: string, logger: Logger, needs: Needs | undefined): Promise<void> {
+  const leave = await enterAlone(path, logger);
+  const work = join(path, WORK + randomUUID());
+  try {
+    mkdirSync(work);
+    for (const name of filesIn(path)) {
+      if (name.startsWith(WORK) && join(path, name) !== work) discard(join(path, name), work);
+    }
+    if (withOldFile(path, formatOf) !== FORMAT) await replace(path, work, logger, needs);
+    for (const name of filesIn(join(path, FINISHED))) move(join(path, FINISHED, name), join(path, name));
+    await syncFolder(path);
+    // An old process in another container that was too idle to be noticed cannot commit without its turnstile.
+    for (const name of [FINISHED, ...OLD_FILES]) discard(join(path, name), work);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+    leave();
+  }
+}
+
+function isUnfinished(name: string): boolean {
+  return name === FINISHED || name.startsWith(WORK);
+}
+
+async function replace(path: string, work: string, logger: Logger, needs: Needs | undefined): Promise<void> {
+  const data = join(path, DATA_FILE);
+  const before = statSync(data);
+  writeFileSync(join(work, DATA_FILE), signpost(), { flush: true });
+  const format = withOldFile(path, formatOf) ?? 1;
+  if (format > FORMAT) {
+    const problem = `"${data}" has format ${format}, but this version supports only up to ${FORMAT}; upgrade Tandem`;
+    throw new LogError('misconfigured', `cannot open the log: ${problem}`);
+  }
+  if (listSegments(path).length > 0) expectNoOldLog(path);
+  else {
+    discard(join(path, FINISHED), work);
+    const copy = join(work, 'log');
+    const isDamaged = await copyLog({ path, to: copy, logger, needs });
+    if (isDamaged) keep(data, join(copy, DAMAGED_FILE));
+    // A command that root runs must not lock the service's user out.
+    if (process.getuid?.() === 0 && before.uid !== 0) {
+      for (const name of ['.', `../${DATA_FILE}`, ...filesIn(copy)])
+        chownSync(join(copy, name), before.uid, before.gid);
+    }
+    // An old version ignores the turnstile of a process in another container that was suspended for long.
+    if (statSync(data).mtimeMs !== before.mtimeMs) {
+      throw Object.assign(new Error(`another process changed ${DATA_FILE} meanwhile`), { code: 'ESTALE' });
+    }
+    await syncFolder(copy);
+    renameSync(copy, join(path, FINISHED));
+    await syncFolder(path);
+  }
+  renameSync(join(work, DATA_FILE), data);
+  await syncFolder(path);
+}
+
+/** Beside a journal, the file should be the signpost. */
+function expectNoOldLog(path: string): void {
+  if (withOldFile(path, (file) => new OldLog(file).topics.length === 0)) return;
+  throw new LogError(
+    'misconfigured',
+    `cannot open the log in "${path}": the folder holds two logs, an older version's ${DATA_FILE} and this version's ` +
+      `files. To keep this version's, move ${DATA_FILE} away. To keep the older one, move all other files away`,
+  );
+}
+
+function withOldFile<T>(path: string, read: (file: LmdbFile) => T): T {
+  const file = new LmdbFile(join(path, DATA_FILE));
+  try {
+    return read(file);
+  } finally {
+    file.close();
+  }
+}
+
+/** Removes by way of the work folder, so that it takes one step, and fails in a process that has lost that folder. */
+function discard(path: string, work: string): void {
+  const trash = join(work, 'trash');
+  if (move(path, trash)) rmSync(trash, { recursive: true, force: true });
+}
+
+/** Returns `false` if there is nothing to move. */
+function move(from: string, to: string): boolean {
+  try {
+    renameSync(from, to);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT' && !existsSync(from)) return false;
+    throw error;
+  }
+}
+
+function keep(file: string, name: string): void {
+  try {
+    linkSync(file, name);
+  } catch {
+    // Some file systems have no hard links.
+    copyFileSync(file, name);
+  }
 }

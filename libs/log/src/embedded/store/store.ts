@@ -118,7 +118,7 @@ export class Store {
   static async #create(options: StoreOptions): Promise<Store> {
     const { path, logger } = options;
     try {
-      if (hasLmdb(path)) await convertLmdb(path, logger);
+      await convertLmdb(path, logger, options.needs);
       const store = new Store(options);
       await store.journal.open();
       store.changes.start();

@@ -102,7 +102,7 @@ export async function examineDisk({ storage: { path } }: TandemConfig, timeoutMs
 export async function examineLeases(config: TandemConfig, timeoutMs: number): Promise<Store> {
   const { driver, redis } = config.lease;
   if (driver === 'embedded') {
-    const facts: Facts = [['Folder', resolve(config.storage.path, 'leases')]];
+    const facts: Facts = [['Folder', resolve(config.storage.path, 'log')]];
     return { title: 'Embedded leases', facts, findings: [] };
   }
   const facts: Facts = [redisPlace(redis), ['Key prefix', redis.key_prefix]];

@@ -62,10 +62,10 @@ export async function openDriver(config: LogConfig, logger: Logger, health?: Log
 export async function openLeases(config: TandemConfig, logger: Logger): Promise<LeaseStore> {
   if (config.lease.driver === 'embedded') {
     const { openEmbeddedLeaseStore } = await import('@tandem/leases/embedded');
-    const path = join(config.storage.path, 'leases');
+    const path = join(config.storage.path, 'log');
     requireWritable(path);
-    const leases = await openEmbeddedLeaseStore({ path });
-    warnAboutNetworkFileSystem(path, logger);
+    const leases = await openEmbeddedLeaseStore({ path, oldPath: join(config.storage.path, 'leases'), logger });
+    if (config.stream.driver !== 'embedded') warnAboutNetworkFileSystem(path, logger);
     return leases;
   }
   const { openRedisLeaseStore } = await import('@tandem/leases/redis');

@@ -63,7 +63,7 @@ test('--help loads neither services nor drivers', async () => {
     ),
   ).toEqual([]);
   const unwanted =
-    /\/src\/(?:embedded|kafka|redis|receivers|client)\/|\/node_modules\/(?:undici|lmdb|protobufjs)\/|\/services\/\w+\/src\/(?:index|ingest|dedup|forward|rollup|alerts)\.ts/u;
+    /\/src\/(?:embedded|kafka|redis|receivers|client)\/|\/node_modules\/(?:undici|protobufjs)\/|\/services\/\w+\/src\/(?:index|ingest|dedup|forward|rollup|alerts)\.ts/u;
   expect(loaded.filter((line) => unwanted.test(line))).toEqual([]);
 });
 

@@ -1,0 +1,189 @@
+import { HeaderAssembler } from '../../header-assembler.ts';
+import type { LogRecord } from '../../record.ts';
+import type { TopicSettings } from '../../topics.ts';
+import type { LmdbFile, TableShape } from './lmdb-file.ts';
+
+// The tables of format 1 that outlive a process. Numbers in keys are big-endian, and those in values are doubles.
+//   meta        name → `format`: u32; `sealed`: JSON of topic names
+//   topics      name → JSON of the settings and the id of the first partition
+//   partitions  u32 id → start, end, bytes, newest append time
+//   claims      group \0 topic \0 partition → fencing token, committed offset or NaN, owner
+//               the same, then \0 progress → the offset that the progress belongs to, progress
+//   records     u32 id, u48 offset → u8 flags, u48 append time, headers, key, value
+const CLAIM_KEY = /^([^\0]+)\0([\w.-]+)\0(\d+)(\0progress)?$/;
+const META: TableShape = {
+  name: 'meta',
+  matches: ({ key, data }) => /^(?:format|next-id|bytes|changes|sealed)$/.test(key.toString()) && data.length > 0,
+};
+const TOPICS: TableShape = {
+  name: 'topics',
+  matches: ({ key, data }) => data.includes(`"name":"${key.toString()}"`) && data.includes('"firstId":'),
+};
+const PARTITIONS: TableShape = { name: 'partitions', matches: ({ key, size }) => key.length === 4 && size === 32 };
+const CLAIMS: TableShape = { name: 'claims', matches: ({ key, size }) => CLAIM_KEY.test(key.toString()) && size >= 8 };
+/** The index of compacted topics can have keys of the same length, but its values are too short for a record. */
+const RECORDS: TableShape = {
+  name: 'records',
+  matches: ({ key, size }) => key.length === 10 && key[0] === 0 && size >= 8,
+};
+
+const HAS_KEY = 1;
+const HAS_VALUE = 2;
+const HEAD_BYTES = 7;
+/** These topics hold compressed samples, in which a whole page of zeros, or many at the end, can only be damage. */
+const COMPRESSED_TOPIC = /(?:samples|deduped|rollups)(?:\.v\d+)?$/;
+const ZEROS = Buffer.alloc(4096);
+const ZEROS_AT_END = Buffer.alloc(256);
+
+type OldTopic = Omit<TopicSettings, 'replicationFactor'>;
+
+type TopicRow = OldTopic & { readonly firstId: number };
+
+export interface OldPartition {
+  readonly topic: OldTopic;
+  readonly partition: number;
+  /** The stored bounds, which are missing if nothing was ever appended. */
+  readonly bounds: { readonly start: number; readonly end: number; readonly lastMs: number } | undefined;
+  /** The groups that ever held the partition. */
+  readonly groups: Map<string, { position: number | undefined; progress?: string }>;
+}
+
+/** The format of the folder that a file belongs to, if that can be read. */
+export function formatOf(file: LmdbFile): number | undefined {
+  const value = [...file.rows(META)].find(({ key }) => key.toString() === 'format')?.value;
+  return value?.length === 4 ? value.readUInt32BE(0) : undefined;
+}
+
+/** The content of a log of format 1. A row that makes no sense is left out and counted. */
+export class OldLog {
+  readonly topics: OldTopic[] = [];
+  /** By id. */
+  readonly partitions = new Map<number, OldPartition>();
+  readonly sealed: string[] = [];
+  readonly #file: LmdbFile;
+  readonly #firstIds = new Map<string, number>();
+  readonly #malformed = new Set<string>();
+  readonly #headers = new HeaderAssembler();
+
+  constructor(file: LmdbFile) {
+    this.#file = file;
+    const bounds = new Map<number, OldPartition['bounds']>();
+    this.#each(PARTITIONS, (key, value) => {
+      const start = countAt(value, 0);
+      bounds.set(key.readUInt32BE(0), { start, end: countAt(value, 8, start), lastMs: value.readDoubleLE(24) || 0 });
+    });
+    this.#each(TOPICS, (_, value) => {
+      const { firstId, ...topic } = parseTopic(value);
+      this.#firstIds.set(topic.name, firstId);
+      this.topics.push(topic);
+      for (let partition = 0; partition < topic.partitions; partition++) {
+        const id = firstId + partition;
+        this.partitions.set(id, { topic, partition, bounds: bounds.get(id), groups: new Map() });
+      }
+    });
+    this.#each(CLAIMS, (key, value) => this.#readClaim(key, value));
+    this.#each(META, (key, value) => {
+      if (key.toString() === 'sealed') this.sealed.push(...(JSON.parse(value.toString()) as unknown[]).map(String));
+    });
+  }
+
+  /** The tables in which rows were left out. */
+  get malformed(): readonly string[] {
+    return [...this.#malformed];
+  }
+
+  /** Yields the records of one partition after the other, each in the order of its offsets. */
+  *records(): Generator<{ readonly of: OldPartition; readonly record: LogRecord; readonly bytes: number }, void> {
+    for (const { key, value } of this.#file.rows(RECORDS)) {
+      const of = this.partitions.get(key.readUInt32BE(0));
+      const offset = key.readUIntBE(4, 6);
+      // A search of a damaged file also finds records that retention has removed.
+      if (offset < (of?.bounds?.start ?? 0) && this.#file.damage !== undefined) continue;
+      const record = this.#decode(value, offset);
+      if (of === undefined || record === undefined || !this.#isPlausible(of, record, value)) {
+        this.#malformed.add(RECORDS.name);
+      } else yield { of, record, bytes: value.length };
+    }
+  }
+
+  #isPlausible({ topic, bounds }: OldPartition, { offset, timestampMs }: LogRecord, stored: Buffer): boolean {
+    const hasZeros = (): boolean =>
+      stored.includes(ZEROS) || stored.subarray(-ZEROS_AT_END.length).equals(ZEROS_AT_END);
+    if (COMPRESSED_TOPIC.test(topic.name) && hasZeros()) return false;
+    // The bounds of a damaged file may be older than its records.
+    if (bounds === undefined || this.#file.damage !== undefined) return true;
+    return offset >= bounds.start && offset < bounds.end && timestampMs <= bounds.lastMs;
+  }
+
+  #each(table: TableShape, read: (key: Buffer, value: Buffer) => void): void {
+    for (const { key, value } of this.#file.rows(table)) {
+      try {
+        read(key, value);
+      } catch {
+        this.#malformed.add(table.name);
+      }
+    }
+  }
+
+  /** A claim's key sorts before that of its progress. */
+  #readClaim(key: Buffer, value: Buffer): void {
+    const [, group = '', name = '', partition, isProgress] = CLAIM_KEY.exec(key.toString()) ?? [];
+    const firstId = this.#firstIds.get(name) ?? Number.NaN;
+    const of = this.partitions.get(firstId + Number(partition));
+    if (of === undefined || of.topic.name !== name) throw new RangeError('no such partition');
+    const claim = of.groups.get(group);
+    if (isProgress === undefined) {
+      of.groups.set(group, { position: Number.isNaN(value.readDoubleLE(8)) ? undefined : countAt(value, 8) });
+    } else if (claim?.position === value.readDoubleLE(0)) claim.progress = value.toString('utf8', 8);
+  }
+
+  #decode(stored: Buffer, offset: number): LogRecord | undefined {
+    let at = HEAD_BYTES;
+    const varint = (): number => {
+      for (let value = 0, scale = 1; ; scale *= 128) {
+        const byte = stored.readUInt8(at++);
+        value += (byte & 0x7f) * scale;
+        if (byte < 0x80) return value;
+      }
+    };
+    const field = (): Buffer => {
+      const length = varint();
+      if (!(at + length <= stored.length)) throw new RangeError('the record is cut');
+      at += length;
+      return stored.subarray(at - length, at);
+    };
+    try {
+      const flags = stored.readUInt8(0);
+      for (let texts = 2 * varint(); texts > 0; texts--) {
+        const text = field();
+        this.#headers.add(text, 0, text.length);
+      }
+      const headers = this.#headers.finish();
+      const key = (flags & HAS_KEY) === 0 ? null : field();
+      const value = (flags & HAS_VALUE) === 0 ? null : stored.subarray(at);
+      const timestampMs = stored.readUIntBE(1, 6);
+      const isWhole = flags <= HAS_KEY + HAS_VALUE && timestampMs > 0 && (value !== null || at === stored.length);
+      return isWhole ? { offset, timestampMs, key, value, headers } : undefined;
+    } catch {
+      this.#headers.reset();
+      return undefined;
+    }
+  }
+}
+
+function countAt(value: Buffer, at: number, least = 0): number {
+  const count = value.readDoubleLE(at);
+  if (!Number.isSafeInteger(count) || count < least || count >= 2 ** 48) throw new RangeError(`${count} is no offset`);
+  return count;
+}
+
+function parseTopic(value: Buffer): TopicRow {
+  const topic = JSON.parse(value.toString()) as TopicRow;
+  const { name, policy, partitions, firstId, maxRecordBytes } = topic;
+  const isWhole =
+    /^[\w.-]+$/.test(name) &&
+    ['delete', 'compact'].includes(policy) &&
+    [partitions, firstId, maxRecordBytes].every((count) => Number.isSafeInteger(count) && count >= 0);
+  if (!isWhole) throw new RangeError('not the settings of a topic');
+  return topic;
+}

@@ -1,0 +1,3 @@
+import { describeUpgrades } from './rolling.ts';
+
+await describeUpgrades('3a42f4e');

@@ -1,0 +1,3 @@
+import { describeUpgrades } from './rolling.ts';
+
+await describeUpgrades('b42d96ef');
