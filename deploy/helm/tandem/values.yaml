@@ -31,6 +31,9 @@ existingConfigMaps: []
 # On Kafka, runs `tandem topics create` before each pod starts.
 createTopics: true
 
+# On Kafka, the label of a pod that holds its zone. It becomes stream.kafka.client_rack, to read from a near replica.
+rackLabel: ''
+
 # The volume of mode single. Kubernetes does not let an upgrade change these.
 persistence:
   # Without a volume, undelivered samples and silences are lost with the pod.

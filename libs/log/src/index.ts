@@ -35,6 +35,7 @@ export {
   type TopicMismatch,
   type TopicOutcome,
 } from './log.ts';
+export { CompactedReader } from './compacted-reader.ts';
 export { firstRecordFrom, lastRecordBefore, type PartitionSource, readToBarrier } from './read.ts';
 export { partitionOf } from './partitioning.ts';
 export {

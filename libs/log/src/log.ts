@@ -38,6 +38,8 @@ export interface ReadRequest {
    * copies. This option is for consumers that have not yet processed the originals.
    */
   readonly withMoved?: boolean;
+  /** Asks for `RecordBatch.isCompacted`, even if that takes a batch without records. */
+  readonly reportsCompaction?: boolean;
 }
 
 /** The first retained offset, and the offset after the newest record. */
@@ -159,7 +161,11 @@ export interface TopicMismatch {
 /** Creates, checks and seals topics. */
 export interface TopicAdmin {
   createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]>;
-  checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]>;
+  /** @param onWeak receives each setting that Tandem can run with, but that puts acknowledged records at risk */
+  checkTopics(
+    topics: readonly TopicSettings[],
+    onWeak?: (weak: TopicMismatch) => void,
+  ): Promise<readonly TopicMismatch[]>;
   /**
    * Seals or unseals topics. Once sealing resolves, no append by any client is acknowledged, even one that started
    * earlier. Appends fail with `unavailable` so that senders retry. Reads are unaffected. Whether claims can still

@@ -36,6 +36,8 @@ export interface RecordBatch {
    * once.
    */
   readonly lostFrom?: number;
+  /** Set if compaction may have removed records since the previous batch. See `ReadRequest.reportsCompaction`. */
+  readonly isCompacted?: boolean;
 }
 
 /** Records that retention removed before they were read. */

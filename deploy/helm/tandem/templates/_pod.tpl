@@ -122,6 +122,11 @@ env:
   - name: POD_NAME
     valueFrom:
       fieldRef: { fieldPath: metadata.name }
+  {{- with $root.Values.rackLabel }}
+  - name: TANDEM_STREAM_KAFKA_CLIENT_RACK
+    valueFrom:
+      fieldRef: { fieldPath: {{ printf "metadata.labels['%s']" . | quote }} }
+  {{- end }}
   {{- with include "tandem.env" (last .) | fromJsonArray }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- with $pod.envFrom }}
 envFrom: {{- toYaml . | nindent 2 }}

@@ -18,10 +18,13 @@ import type { TopicSettings } from '../topics.ts';
 import { Appender } from './append/appender.ts';
 import { parseAddress } from './cluster/brokers.ts';
 import { Cluster, retryOrFail } from './cluster/cluster.ts';
+import type { ThrottleListener } from './cluster/throttling.ts';
 import { GroupMembership, type MembershipContext } from './group/group-membership.ts';
+import { storedPosition } from './group/kept-position.ts';
 import { progressAt } from './group/offset-metadata.ts';
-import { FetchConnections } from './read/fetch-connections.ts';
-import { committedOffset, Offsets } from './read/offsets.ts';
+import { SessionTimeout } from './group/session-timeout.ts';
+import { Fetcher } from './read/fetcher.ts';
+import { Offsets } from './read/offsets.ts';
 import { type ReadContext, readPartition } from './read/partition-reader.ts';
 import { KafkaTopicAdmin } from './topics/topic-admin.ts';
 import type { KafkaSasl, SocketFactory } from './wire/connection.ts';
@@ -62,13 +65,22 @@ export interface KafkaLogOptions {
   readonly logger?: Logger;
   /** Called for each failure that needs operator action, such as a missing ACL. */
   readonly onLastingError?: (operation: KafkaOperation, error: LogError) => void;
+  /** Called when a quota makes the client wait. */
+  readonly onThrottled?: ThrottleListener;
+  /** Called when a claim resumes from the copy of a position that the brokers have deleted. */
+  readonly onPositionExpired?: (group: string) => void;
   /** Makes such a failure end a read, which suits CLI commands. By default the read waits until it is fixed. */
   readonly failReads?: boolean;
   /** The time after which an append, commit or lookup fails with `unavailable`. Default 10 000. */
   readonly timeoutMs?: number;
   /** Appends fail with `unavailable` once this many bytes are queued. Default 64 MiB. */
   readonly maxQueuedBytes?: number;
-  /** A member loses its claims after this long without a heartbeat. Default 6000, the brokers' default minimum. */
+  /** Reads of the topics whose names start with one of `topics` may use a follower in the rack `id`. */
+  readonly rack?: { readonly id: string; readonly topics: readonly string[] };
+  /**
+   * A member loses its claims after this long without a heartbeat. Default 6000, the brokers' default minimum. If the
+   * brokers refuse it, another is used.
+   */
   readonly sessionTimeoutMs?: number;
   /** Brokers abort a transaction that stays open this long, and readers are blocked until then. Default 15 000. */
   readonly transactionTimeoutMs?: number;
@@ -117,24 +129,30 @@ export class KafkaLog implements Log {
     this.#timeoutMs = timeoutMs;
     this.#sasl = options.sasl;
     this.#report = persistentErrorReporter(options);
-    this.#cluster = new Cluster(options.brokers.map(parseAddress), {
-      clientId: options.clientId,
-      ssl: options.tls === undefined ? null : tlsOptions(options.tls),
-      sasl: options.sasl ?? null,
-      connectTimeoutMs: Math.min(MAX_CONNECT_MS, Math.ceil(timeoutMs / 2)),
-      requestTimeoutMs: timeoutMs,
-      logger,
-      sockets,
-    });
+    this.#cluster = new Cluster(
+      options.brokers.map(parseAddress),
+      {
+        clientId: options.clientId,
+        ssl: options.tls === undefined ? null : tlsOptions(options.tls),
+        sasl: options.sasl ?? null,
+        connectTimeoutMs: Math.min(MAX_CONNECT_MS, Math.ceil(timeoutMs / 2)),
+        requestTimeoutMs: timeoutMs,
+        logger,
+        sockets,
+      },
+      options.onThrottled,
+    );
     const cluster = this.#cluster;
     const maxQueuedBytes = options.maxQueuedBytes ?? DEFAULT_QUEUED_BYTES;
     this.#appender = new Appender(cluster, { timeoutMs, maxQueuedBytes });
     this.#offsets = new Offsets(cluster);
     this.#topics = new KafkaTopicAdmin(cluster, timeoutMs);
     const offsets = this.#offsets;
+    const { rack, onPositionExpired: onExpired = (): void => undefined } = options;
     this.#readContext = {
       cluster,
-      connections: new FetchConnections(cluster),
+      fetcher: new Fetcher((nodeId) => cluster.dedicated(nodeId)),
+      rackFor: (topic) => (rack?.topics.some((name) => topic.startsWith(name)) === true ? rack.id : ''),
       offsets,
       logger,
       closing: this.#closing.signal,
@@ -143,9 +161,9 @@ export class KafkaLog implements Log {
         this.#report('read', error);
       },
     };
-    const sessionTimeoutMs = options.sessionTimeoutMs ?? DEFAULT_SESSION_MS;
+    const session = new SessionTimeout(options.sessionTimeoutMs ?? DEFAULT_SESSION_MS, logger);
     const transactionTimeoutMs = options.transactionTimeoutMs ?? DEFAULT_TRANSACTION_MS;
-    this.#groupContext = { cluster, offsets, logger, timeoutMs, sessionTimeoutMs, transactionTimeoutMs };
+    this.#groupContext = { cluster, offsets, logger, timeoutMs, session, transactionTimeoutMs, onExpired };
   }
 
   async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
@@ -212,12 +230,12 @@ export class KafkaLog implements Log {
 
   committed(group: string, topic: string, partition: number): Promise<number | undefined> {
     const action = `read the position of group "${group}"`;
-    return this.#query(action, async () => (await committedOffset(this.#cluster, { group, topic, partition }))?.offset);
+    return this.#query(action, async () => (await storedPosition(this.#cluster, { group, topic, partition }))?.offset);
   }
 
   async committedProgress(group: string, topic: string, partition: number): Promise<CommittedProgress | undefined> {
     const action = `read the progress of group "${group}"`;
-    const committed = await this.#query(action, () => committedOffset(this.#cluster, { group, topic, partition }));
+    const committed = await this.#query(action, () => storedPosition(this.#cluster, { group, topic, partition }));
     if (committed === undefined) return undefined;
     const progress = progressAt(committed.offset, committed.metadata);
     return progress === undefined ? undefined : { position: committed.offset, progress };
@@ -228,9 +246,12 @@ export class KafkaLog implements Log {
     return this.#topics.createTopics(topics);
   }
 
-  async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
+  async checkTopics(
+    topics: readonly TopicSettings[],
+    onWeak?: (weak: TopicMismatch) => void,
+  ): Promise<readonly TopicMismatch[]> {
     this.#expectOpen();
-    return this.#topics.checkTopics(topics);
+    return this.#topics.checkTopics(topics, onWeak);
   }
 
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {

@@ -141,6 +141,7 @@ export class RepartitionedLog implements Log {
         nextOffset: nextOffset + base,
         end: batch.end + base,
         ...(lostFrom === undefined ? {} : { lostFrom: lostFrom + base }),
+        ...(batch.isCompacted === true ? { isCompacted: true } : {}),
       };
     }
   }
@@ -261,9 +262,12 @@ export class RepartitionedLog implements Log {
   }
 
   /** Accepts any current or past partition count, because the configuration may be older than the layout. */
-  async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
+  async checkTopics(
+    topics: readonly TopicSettings[],
+    onWeak?: (weak: TopicMismatch) => void,
+  ): Promise<readonly TopicMismatch[]> {
     const map = await this.#loadMap();
-    if (map === undefined) return this.#log.checkTopics(topics);
+    if (map === undefined) return this.#log.checkTopics(topics, onWeak);
     const { layout } = map;
     const known = new Set([layout, ...layout.past].map(({ partitions }) => partitions));
     const mismatches = topics
@@ -271,7 +275,8 @@ export class RepartitionedLog implements Log {
       .map(({ name, partitions }) => {
         return { topic: name, setting: 'partitions', expected: String(partitions), actual: String(layout.partitions) };
       });
-    return [...mismatches, ...(await this.#log.checkTopics(topics.map((topic) => map.settings(topic))))];
+    const physical = topics.map((topic) => map.settings(topic));
+    return [...mismatches, ...(await this.#log.checkTopics(physical, onWeak))];
   }
 
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {

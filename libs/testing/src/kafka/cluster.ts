@@ -25,9 +25,12 @@ export class KafkaCluster {
     this.nodes = nodes;
   }
 
-  static async start(): Promise<KafkaCluster> {
+  /** @param propertiesOf returns a node's own entries of `server.properties` */
+  static async start(propertiesOf?: (nodeId: number) => Record<string, string>): Promise<KafkaCluster> {
     const controllerPorts = await freePorts(3);
-    const starts = [1, 2, 3].map((nodeId) => startKafka({ properties: REPLICATED, node: { nodeId, controllerPorts } }));
+    const starts = [1, 2, 3].map((nodeId) =>
+      startKafka({ properties: { ...REPLICATED, ...propertiesOf?.(nodeId) }, node: { nodeId, controllerPorts } }),
+    );
     try {
       return new KafkaCluster(await Promise.all(starts));
     } catch (error) {

@@ -1,11 +1,18 @@
-import type { LogRecord, PartitionBounds, ReadRequest, RecordBatch, RecordReader } from '@tandem/log';
+import {
+  CompactedReader,
+  type LogRecord,
+  type PartitionBounds,
+  type ReadRequest,
+  type RecordBatch,
+  type RecordReader,
+} from '@tandem/log';
 
 import { type RetryOptions, retryUntilSuccess } from '../time/log-timeout.ts';
 
 export interface TopicTailOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
   readonly topic: string;
-  /** Returns the offset to start from. Defaults to the start of the partition. */
+  /** Returns the offset to start from. Without it, the topic is a compacted one and is read whole. */
   readonly from?: (partition: number) => Promise<number>;
   /** Defaults to the log's own limit. */
   readonly maxBatchBytes?: number;
@@ -27,6 +34,7 @@ const CHASED_BATCHES = 8;
 /** Follows all partitions of a topic and lets callers wait until it has caught up. */
 export class TopicTail {
   readonly #options: TopicTailOptions;
+  readonly #reader: Pick<RecordReader, 'read'>;
   readonly #positions = new Map<number, number>();
   /** The offset at which each partition was last fully read. Only then has a compacted topic shown every key. */
   readonly #caughtUp = new Map<number, number>();
@@ -37,6 +45,7 @@ export class TopicTail {
 
   private constructor(options: TopicTailOptions) {
     this.#options = options;
+    this.#reader = options.from === undefined ? new CompactedReader(options.reader) : options.reader;
   }
 
   /** Starts following all partitions, or none. @throws {LogError} if the log is unavailable */
@@ -127,10 +136,10 @@ export class TopicTail {
   }
 
   async #read(partition: number, range: Pick<ReadRequest, 'from' | 'until' | 'catchUp'>): Promise<void> {
-    const { reader, topic, apply, beforeBatch, signal, maxBatchBytes } = this.#options;
+    const { topic, apply, beforeBatch, signal, maxBatchBytes } = this.#options;
     const size = maxBatchBytes === undefined ? {} : { maxBatchBytes };
     const recent: number[] = [];
-    for await (const batch of reader.read({ topic, partition, signal, ...range, ...size })) {
+    for await (const batch of this.#reader.read({ topic, partition, signal, ...range, ...size })) {
       await beforeBatch?.();
       for (const record of batch.records) apply(record, partition);
       recent.unshift(batch.nextOffset);

@@ -1,4 +1,4 @@
-import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
+import { CompactedReader, type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 import {
   forgottenRecord,
   isSettings,
@@ -45,6 +45,7 @@ interface ElectedCluster {
  */
 export class ClusterCensus {
   readonly #options: CensusOptions;
+  readonly #reader: CompactedReader;
   readonly #partitions = new Map<number, Counted>();
   readonly #counts = new Map<string, number>();
   readonly #stopped = new AbortController();
@@ -54,6 +55,7 @@ export class ClusterCensus {
 
   constructor(options: CensusOptions) {
     this.#options = options;
+    this.#reader = new CompactedReader(options.reader);
   }
 
   /** Counts once, waiting for the log if necessary, then keeps counting in the background. */
@@ -127,7 +129,7 @@ export class ClusterCensus {
     const counted = this.#partitions.get(partition) ?? nothingCounted(start);
     this.#partitions.set(partition, counted);
     const source = { topic, partition, signal };
-    const next = await readToBarrier(reader, source, Math.max(counted.next, start), (record) => {
+    const next = await readToBarrier(this.#reader, source, Math.max(counted.next, start), (record) => {
       if (isSettings(record.headers) || OTHERS.some((kind) => kind.is(record.headers))) return;
       const key = Buffer.from(record.key ?? []).toString();
       const reserved = reservedClusterId(key);

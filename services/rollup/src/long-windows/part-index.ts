@@ -1,4 +1,4 @@
-import { type LogRecord, type OutgoingRecord, readToBarrier, type RecordReader } from '@tandem/log';
+import { CompactedReader, type LogRecord, type OutgoingRecord, readToBarrier, type RecordReader } from '@tandem/log';
 import { type WindowPart, windowPartRecord } from '@tandem/records';
 
 import type { Span } from '../engine/part-format/spans.ts';
@@ -46,7 +46,7 @@ export class PartIndex {
   #backfilled = 0;
 
   constructor(log: Pick<RecordReader, 'read' | 'bounds'>, topic: string) {
-    this.#log = log;
+    this.#log = new CompactedReader(log);
     this.#topic = topic;
   }
 

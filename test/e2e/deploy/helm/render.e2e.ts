@@ -28,6 +28,7 @@ const EVERYTHING = {
   image: { repository: 'tandem', digest: `sha256:${'0'.repeat(64)}`, pullSecrets: ['registry'] },
   config: { stream: { partitions: 16 } },
   existingConfigMaps: ['on'],
+  rackLabel: 'topology.kubernetes.io/zone',
   pod: {
     labels: { team: 'metrics', 'app.kubernetes.io/component': 'must-not-win' },
     annotations: { owner: 'metrics' },
@@ -242,6 +243,13 @@ describeWith('the Helm chart', () => {
     const container = (name: string) => named(workloadsOf(full), name).spec.template.spec.containers[0];
     expect(container('tandem-dedup')).toHaveProperty('resources.requests', { cpu: '100m', memory: '2Gi' });
     expect(container('tandem-forward')).toHaveProperty('resources.requests', { cpu: '100m', memory: '256Mi' });
+  });
+
+  test('takes the rack from a label of the pod', () => {
+    const fieldRef = { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" };
+    expect(JSON.stringify(full)).toContain(
+      JSON.stringify({ name: 'TANDEM_STREAM_KAFKA_CLIENT_RACK', valueFrom: { fieldRef } }),
+    );
   });
 
   test('leaves out the services that have nothing to do', async () => {

@@ -5,6 +5,7 @@ import { LogError } from '../../log-error.ts';
 import type { RecordAppender } from '../../log.ts';
 import type { OutgoingRecord, Position } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { QUOTAS } from '../cluster/throttling.ts';
 import { ConnectionLostError } from '../wire/connection.ts';
 import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
 import { groupBy } from '../wire/group-by.ts';
@@ -38,6 +39,8 @@ export class Appender implements RecordAppender {
   /** Queues with something to send, longest waiting first. */
   readonly #ready = new Set<PartitionQueue>();
   readonly #busyBrokers = new Set<number>();
+  /** The time until which each broker has asked for no more requests, in monotonic ms. */
+  readonly #throttledUntil = new Map<number, number>();
   readonly #inFlight = new Set<Promise<unknown>>();
   #queuedBytes = 0;
   #scheduled = false;
@@ -76,7 +79,16 @@ export class Appender implements RecordAppender {
   #checkCapacity(bytes: number): void {
     // An append larger than the limit is accepted if the queue is empty.
     if (this.#queuedBytes === 0 || this.#queuedBytes + bytes <= this.#options.maxQueuedBytes) return;
-    throw new LogError('unavailable', `cannot append: ${this.#queuedBytes} bytes are waiting for the brokers`);
+    throw new LogError(
+      'unavailable',
+      `cannot append: ${this.#queuedBytes} bytes are waiting for the brokers${this.#quota}`,
+    );
+  }
+
+  /** Ends the message of an append that may have failed because of a quota. */
+  get #quota(): string {
+    const isRecent = Math.max(...this.#throttledUntil.values()) > performance.now() - this.#options.timeoutMs;
+    return isRecent ? `, because they throttle this client (quota ${QUOTAS.produce})` : '';
   }
 
   #queue(topic: string, partition: number): PartitionQueue {
@@ -106,7 +118,8 @@ export class Appender implements RecordAppender {
     const byLeader = groupBy(sendable, (queue) => this.#cluster.knownLeader(queue.topic, queue.partition));
     for (const [leader, queues] of byLeader) {
       if (leader === undefined) for (const queue of queues) void this.#findLeader(queue);
-      else if (!this.#busyBrokers.has(leader)) void this.#send(leader, queues);
+      else if (!this.#busyBrokers.has(leader) && now >= (this.#throttledUntil.get(leader) ?? 0))
+        void this.#send(leader, queues);
     }
   }
 
@@ -133,8 +146,13 @@ export class Appender implements RecordAppender {
       selected.push(queue);
     }
     this.#busyBrokers.add(leader);
-    const results = await sendBatches(this.#cluster, leader, this.#producers, selected);
+    const { results, throttledMs } = await sendBatches(this.#cluster, leader, this.#producers, selected);
     this.#busyBrokers.delete(leader);
+    if (throttledMs > 0) {
+      // Records wait here and not in the socket, so that those whose append times out are never written.
+      this.#throttledUntil.set(leader, performance.now() + throttledMs);
+      setTimeout(() => this.#dispatch(), throttledMs + 1).unref();
+    }
     for (const [queue, result] of results) {
       queue.busy = false;
       if (typeof result === 'number') queue.acknowledge(result);
@@ -169,8 +187,9 @@ export class Appender implements RecordAppender {
   /** Rejects timed-out records and dispatches retries that are due. */
   #sweep(): void {
     const now = performance.now();
-    for (const queue of this.#queues.values()) {
-      const error = queue.lastError ?? new LogError('unavailable', 'cannot append: the brokers are too slow');
+    for (const queue of [...this.#queues.values()].filter(({ isEmpty }) => !isEmpty)) {
+      const error =
+        queue.lastError ?? new LogError('unavailable', `cannot append: the brokers are too slow${this.#quota}`);
       if (queue.expireBatch(now, asLogError(error, `append to "${queue.topic}"`))) this.#producers.renew();
       queue.expireWaiting(now, asLogError(error, `append to "${queue.topic}"`));
       if (queue.isEmpty && !queue.busy) this.#ready.delete(queue);
@@ -192,27 +211,33 @@ export class Appender implements RecordAppender {
   }
 }
 
-/** Maps each queue to its batch's base offset, or to an error. */
-type SendResults = ReadonlyMap<PartitionQueue, unknown>;
+interface Sent<Results> {
+  readonly results: Results;
+  /** The time for which the broker wants no further request. */
+  readonly throttledMs: number;
+}
 
 const REQUEST_TIMED_OUT = 7;
 /** Gives the broker time to report its own timeout. */
 const GRACE_MS = 200;
 const MIN_TIMEOUT_MS = 100;
 
-/** Sends the next batch of each queue in one request. Never rejects. */
+/** Sends the next batch of each queue in one request. Never rejects: a queue gets its base offset, or an error. */
 async function sendBatches(
   cluster: Cluster,
   leader: number,
   producers: ProducerIds,
   queues: readonly PartitionQueue[],
-): Promise<SendResults> {
+): Promise<Sent<ReadonlyMap<PartitionQueue, unknown>>> {
   try {
-    const results = await exchange(cluster, leader, producers, queues);
+    const { results, throttledMs } = await exchange(cluster, leader, producers, queues);
     const byPartition = new Map(results.map((result) => [partitionKey(result), result]));
-    return new Map(queues.map((queue) => [queue, outcome(byPartition.get(partitionKey(queue)))]));
+    return {
+      results: new Map(queues.map((queue) => [queue, outcome(byPartition.get(partitionKey(queue)))])),
+      throttledMs,
+    };
   } catch (error) {
-    return new Map(queues.map((queue) => [queue, error]));
+    return { results: new Map(queues.map((queue) => [queue, error])), throttledMs: 0 };
   }
 }
 
@@ -226,7 +251,7 @@ async function exchange(
   leader: number,
   producers: ProducerIds,
   queues: readonly PartitionQueue[],
-): Promise<ProduceResult[]> {
+): Promise<Sent<ProduceResult[]>> {
   const deadline = Math.min(...queues.map((queue) => queue.deadline));
   const remainingMs = (): number => Math.max(MIN_TIMEOUT_MS, Math.ceil(deadline - performance.now()));
   const connection = await ready(remainingMs(), cluster.connection(leader, 'produce'));
@@ -241,7 +266,8 @@ async function exchange(
   }));
   const timeoutMs = remainingMs();
   const request = produceRequest(batches, { transactionalId: null, timeoutMs });
-  return decodeProduceResponse(await connection.send(request, timeoutMs + GRACE_MS));
+  const results = decodeProduceResponse(await connection.send(request, timeoutMs + GRACE_MS));
+  return { results, throttledMs: connection.throttledMs };
 }
 
 /** Stops waiting after `ms`. The work continues, so the next attempt can use its result. */

@@ -5,6 +5,8 @@ import type { Exchanges } from '../wire/messages.ts';
 import { fetchMetadata, type Leadership, type Metadata } from '../wire/metadata.ts';
 import { hedge, retry } from '../wire/retry.ts';
 import { type BrokerQuery, Brokers, HEDGE_DELAY_MS } from './brokers.ts';
+import { ConnectionPool } from './connection-pool.ts';
+import { type ThrottleListener, Throttling } from './throttling.ts';
 
 /** The leader's node id for each partition of a topic, or -1 if a partition has no leader. */
 interface TopicLeaders {
@@ -25,6 +27,12 @@ const REFRESH_MS = 2000;
 
 /** Knows which broker leads a partition, and which one coordinates a group or a transaction. */
 export class Cluster {
+  readonly throttling: Throttling;
+  /**
+   * Carries the records of transactions, so that no request to a coordinator waits behind a throttled one. Under a
+   * quota they go one by one, which keeps the waits short for everything else that this client writes.
+   */
+  readonly outputs = new ConnectionPool((nodeId) => this.dedicated(nodeId), { connections: 4, whileThrottled: 1 });
   readonly #brokers: Brokers;
   readonly #topics = new Map<string, readonly Leadership[]>();
   readonly #pendingLookups = new Map<string, Promise<readonly Leadership[]>>();
@@ -32,8 +40,9 @@ export class Cluster {
   readonly #refresher = setInterval(() => this.#refresh(), REFRESH_MS).unref();
   #refreshes = 0;
 
-  constructor(seeds: readonly Address[], settings: ConnectionSettings) {
-    this.#brokers = new Brokers(seeds, settings);
+  constructor(seeds: readonly Address[], settings: ConnectionSettings, onThrottled?: ThrottleListener) {
+    this.throttling = new Throttling(settings, onThrottled);
+    this.#brokers = new Brokers(seeds, { ...settings, onThrottled: this.throttling.note });
   }
 
   /** See {@link Brokers.connection}. */
@@ -64,6 +73,12 @@ export class Cluster {
   knownLeader(topic: string, partition: number): number | undefined {
     const leader = this.#topics.get(topic)?.[partition]?.leader;
     return leader === undefined || leader < 0 ? undefined : leader;
+  }
+
+  /** Returns the lowest number of replicas that a partition of a topic has, and the number of live brokers. */
+  async replication(topic: string): Promise<{ readonly factor: number; readonly brokers: number }> {
+    const factor = Math.min(...(await this.#partitions(topic)).map(({ replicas }) => replicas.length));
+    return { factor, brokers: this.#brokers.nodeIds.length };
   }
 
   async leader(topic: string, partition: number): Promise<number> {

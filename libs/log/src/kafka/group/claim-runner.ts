@@ -6,10 +6,11 @@ import { LogError } from '../../log-error.ts';
 import type { Claim, JoinRequest } from '../../log.ts';
 import type { OutgoingRecord } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { committedOffset, type Offsets } from '../read/offsets.ts';
+import type { Offsets } from '../read/offsets.ts';
 import { asLogError } from '../wire/errors.ts';
 import { FIRST_BACKOFF_MS, retry } from '../wire/retry.ts';
-import { progressAt } from './offset-metadata.ts';
+import { PositionKeeper, storedPosition } from './kept-position.ts';
+import { offsetMetadata, progressAt } from './offset-metadata.ts';
 import { TransactionalProducer } from './transaction.ts';
 
 /** The dependencies shared by a member's claims. */
@@ -20,6 +21,8 @@ interface ClaimContext {
   readonly request: JoinRequest;
   readonly timeoutMs: number;
   readonly transactionTimeoutMs: number;
+  /** Called when a claim resumes from the copy of a position that the brokers have deleted. */
+  readonly onExpired: (group: string) => void;
   /** Confirms the membership with the coordinator. Rejects if the partition may belong to another member. */
   readonly confirm: (source: TopicPartition) => Promise<void>;
 }
@@ -80,7 +83,16 @@ export class ClaimRunner {
   }
 
   async #runOnce(): Promise<void> {
-    const claim = await this.#acquire();
+    const { cluster, request, logger } = this.#context;
+    const keeper = new PositionKeeper(cluster, { group: request.group, ...this.source }, logger);
+    try {
+      await this.#hold(await this.#acquire(keeper));
+    } finally {
+      await keeper.end();
+    }
+  }
+
+  async #hold(claim: KafkaClaim): Promise<void> {
     this.#claim = claim;
     // The partition may have been revoked while it was being claimed.
     if (this.#isRevoked()) return;
@@ -98,7 +110,7 @@ export class ClaimRunner {
   }
 
   /** Fences the previous owner before reading the offset, so that the offset cannot change afterwards. */
-  async #acquire(): Promise<KafkaClaim> {
+  async #acquire(keeper: PositionKeeper): Promise<KafkaClaim> {
     const { cluster, logger, request, timeoutMs, transactionTimeoutMs, confirm } = this.#context;
     const { topic, partition } = this.source;
     const { signal } = this.#revoked;
@@ -111,28 +123,46 @@ export class ClaimRunner {
         signal,
         logger,
       });
-      const start = await retry({ timeoutMs, signal }, () => this.#start());
-      return new KafkaClaim(request.group, this.source, start, producer);
+      const start = await retry({ timeoutMs, signal }, () => this.#start(keeper));
+      return new KafkaClaim(request.group, this.source, start, { producer, keeper });
     } catch (error) {
       throw asLogError(error, `claim "${topic}" partition ${partition}`);
     }
   }
 
-  async #start(): Promise<Start> {
-    const { cluster, offsets, request } = this.#context;
+  async #start(keeper: PositionKeeper): Promise<Start> {
+    const { cluster, offsets, request, logger, onExpired } = this.#context;
     const { topic, partition } = this.source;
-    const committed = await committedOffset(cluster, { group: request.group, topic, partition });
+    const { group } = request;
+    const committed = await storedPosition(cluster, { group, topic, partition });
     // A live coordinator that loses its partition may have acknowledged an offset that its successor lacks
     // (KAFKA-20634). No other member commits while we own the partition, so our last commit is a lower bound.
     if (committed !== undefined) {
       const position = Math.max(committed.offset, this.#committed ?? 0);
+      if (committed.isCopy) {
+        onExpired(group);
+        logger.warn(
+          { group, topic, partition, position },
+          "The group's offset has expired (offsets.retention.minutes) or was deleted; resuming from its copy, which after a crash repeats up to 15 s of work",
+        );
+      }
+      keeper.note({ offset: position, metadata: committed.metadata });
       return { position, progress: progressAt(position, committed.metadata) };
     }
     const { start, end } = await offsets.bounds(topic, partition);
     // Our offset is past the end if the topic was recreated, which also deletes the group's offsets.
     if (this.#committed !== undefined && this.#committed <= end) return { position: this.#committed };
-    return { position: request.initial === 'end' ? end : start };
+    const position = request.initial === 'end' ? end : start;
+    // A new group cannot be told from one whose offsets were deleted together with their copy.
+    if (end > 0)
+      logger.info({ group, topic, partition, position, end }, 'The group has no offset, and starts as a new one');
+    return { position };
   }
+}
+
+interface Writers {
+  readonly producer: TransactionalProducer;
+  readonly keeper: PositionKeeper;
 }
 
 /** The claim passed to a handler. Its first failed commit ends it. */
@@ -143,20 +173,20 @@ class KafkaClaim implements Claim {
   readonly progress: string | undefined;
   readonly signal: AbortSignal;
   readonly #group: string;
-  readonly #producer: TransactionalProducer;
+  readonly #writers: Writers;
   readonly #abort = new AbortController();
   #committing: Promise<void> | undefined;
   #committed: number | undefined;
   #failure: LogError | undefined;
 
-  constructor(group: string, source: TopicPartition, { position, progress }: Start, producer: TransactionalProducer) {
+  constructor(group: string, source: TopicPartition, { position, progress }: Start, writers: Writers) {
     this.topic = source.topic;
     this.partition = source.partition;
     this.position = position;
     this.progress = progress;
     this.signal = this.#abort.signal;
     this.#group = group;
-    this.#producer = producer;
+    this.#writers = writers;
   }
 
   /** The error of the commit that ended the claim. */
@@ -182,10 +212,11 @@ class KafkaClaim implements Claim {
     if (this.signal.aborted) throw new LogError('fenced', `cannot commit ${this.#name}: the claim has ended`);
     if (this.#committing !== undefined) throw new Error(`cannot commit ${this.#name}: another commit is in flight`);
     const source = { topic: this.topic, partition: this.partition };
-    this.#committing = this.#producer.commit({ group: this.#group, source, next, outputs, progress });
+    this.#committing = this.#writers.producer.commit({ group: this.#group, source, next, outputs, progress });
     try {
       await this.#committing;
       this.#committed = next;
+      this.#writers.keeper.note({ offset: next, metadata: offsetMetadata(next, progress) ?? '' });
     } catch (error) {
       this.#failure = asLogError(error, `commit ${this.#name}`);
       this.end();

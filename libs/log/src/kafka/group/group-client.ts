@@ -4,11 +4,11 @@ import type { BrokerConnection } from '../wire/connection.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
 import { retry } from '../wire/retry.ts';
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './consumer-protocol.ts';
+import type { SessionTimeout } from './session-timeout.ts';
 import { assignPartitions } from './sticky-assignor.ts';
 
 interface GroupTimeouts {
-  /** The coordinator evicts a member after this long without a heartbeat. */
-  readonly sessionTimeoutMs: number;
+  readonly session: SessionTimeout;
   readonly requestTimeoutMs: number;
 }
 
@@ -20,6 +20,7 @@ export interface Generation {
 type Joined = Generation & { readonly assigned: readonly TopicPartition[] };
 
 const PROTOCOL = 'tandem-sticky';
+const INVALID_SESSION_TIMEOUT = 26;
 const MEMBER_ID_REQUIRED = 79;
 
 /** Sends group requests to the coordinator. It uses a dedicated connection because JoinGroup blocks. */
@@ -40,8 +41,9 @@ export class GroupClient {
 
   /** Joins (again) and waits for the assignment. `memberId` is empty for a new member. */
   async join(memberId: string, owned: readonly TopicPartition[]): Promise<Joined> {
-    const { sessionTimeoutMs, requestTimeoutMs } = this.#timeouts;
+    const { session, requestTimeoutMs } = this.#timeouts;
     const connection = await this.#coordinator();
+    const sessionTimeoutMs = session.ms;
     const fields = {
       groupId: this.#group,
       sessionTimeout: sessionTimeoutMs,
@@ -54,7 +56,10 @@ export class GroupClient {
     if (joined.errorCode === MEMBER_ID_REQUIRED) {
       joined = await connection.call('JoinGroup', { ...fields, memberId: joined.memberId }, joinTimeoutMs);
     }
+    if (joined.errorCode === INVALID_SESSION_TIMEOUT && session.refused(sessionTimeoutMs))
+      return this.join(memberId, owned);
     expectOk(joined.errorCode);
+    session.accepted(sessionTimeoutMs);
     const isLeader = joined.leaderId === joined.memberId;
     const synced = await connection.call(
       'SyncGroup',
@@ -93,13 +98,13 @@ export class GroupClient {
   async heartbeat({ memberId, generationId }: Generation): Promise<void> {
     const connection = await this.#coordinator();
     const fields = { groupId: this.#group, groupGenerationId: generationId, memberId };
-    expectOk((await connection.call('Heartbeat', fields, this.#timeouts.sessionTimeoutMs)).errorCode);
+    expectOk((await connection.call('Heartbeat', fields, this.#timeouts.session.ms)).errorCode);
   }
 
   /** Leaves, so that the others take over at once. */
   async leave(memberId: string): Promise<void> {
     const connection = await this.#coordinator();
-    await connection.call('LeaveGroup', { groupId: this.#group, memberId }, this.#timeouts.sessionTimeoutMs);
+    await connection.call('LeaveGroup', { groupId: this.#group, memberId }, this.#timeouts.session.ms);
   }
 
   /** Drops the cached coordinator and the connection after a failure. */
@@ -121,7 +126,7 @@ export class GroupClient {
 
   async #connect(): Promise<BrokerConnection> {
     // Retry while the coordinator is being elected or is initialising on first use.
-    return retry({ timeoutMs: this.#timeouts.sessionTimeoutMs }, async () => {
+    return retry({ timeoutMs: this.#timeouts.session.ms }, async () => {
       try {
         const connection = await this.#cluster.dedicated(await this.#cluster.coordinator('group', this.#group));
         this.#connection = connection;

@@ -11,14 +11,16 @@ import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
 import { ClaimRunner } from './claim-runner.ts';
 import { type Generation, GroupClient, isEvicted, isRebalance } from './group-client.ts';
+import type { SessionTimeout } from './session-timeout.ts';
 
 export interface MembershipContext {
   readonly cluster: Cluster;
   readonly offsets: Offsets;
   readonly logger: Logger;
   readonly timeoutMs: number;
-  readonly sessionTimeoutMs: number;
+  readonly session: SessionTimeout;
   readonly transactionTimeoutMs: number;
+  readonly onExpired: (group: string) => void;
 }
 
 const MAX_BACKOFF_MS = 2000;
@@ -50,8 +52,8 @@ export class GroupMembership implements Membership {
   constructor(context: MembershipContext, request: JoinRequest) {
     this.#context = context;
     this.#request = request;
-    const { cluster, sessionTimeoutMs, timeoutMs } = context;
-    const timeouts = { sessionTimeoutMs, requestTimeoutMs: timeoutMs };
+    const { cluster, session, timeoutMs } = context;
+    const timeouts = { session, requestTimeoutMs: timeoutMs };
     this.#client = new GroupClient(cluster, request.group, request.topics, timeouts);
     this.#loop = this.#run();
   }
@@ -66,10 +68,10 @@ export class GroupMembership implements Membership {
 
   async #run(): Promise<void> {
     const backoff = new Backoff({ firstMs: FIRST_BACKOFF_MS, maxMs: MAX_BACKOFF_MS });
-    // The coordinator waits one session timeout for a member that it asks to rejoin. After a failure, there may be less.
-    const graceMs = this.#context.sessionTimeoutMs / 2;
     let isAsked = false;
     while (!this.#isStopped()) {
+      // The coordinator waits one session timeout for a member that it asks to rejoin. After a failure, there may be less.
+      const graceMs = this.#context.session.ms / 2;
       try {
         await (isAsked ? rebalance(this.#request, graceMs, () => this.#joinOnce()) : this.#joinOnce());
         backoff.reset();
@@ -95,7 +97,7 @@ export class GroupMembership implements Membership {
 
   /** Sends heartbeats until stopped. A rebalance surfaces as an error. */
   async #heartbeatLoop(): Promise<void> {
-    const intervalMs = Math.min(MAX_HEARTBEAT_MS, this.#context.sessionTimeoutMs / 4);
+    const intervalMs = Math.min(MAX_HEARTBEAT_MS, this.#context.session.ms / 4);
     while (!this.#isStopped()) {
       await sleep(intervalMs, this.#stopped.signal);
       if (!this.#isStopped()) await this.#heartbeat();
@@ -112,7 +114,7 @@ export class GroupMembership implements Membership {
     this.#stable = false;
     if (isRebalance(error)) return;
     const silentMs = performance.now() - this.#confirmedAt;
-    const lost = isEvicted(error) || silentMs > this.#context.sessionTimeoutMs;
+    const lost = isEvicted(error) || silentMs > this.#context.session.ms;
     if (isEvicted(error)) this.#generation = NO_GENERATION;
     if (lost) this.#reconcile([]);
     if (!(error instanceof BrokerError) || error.transient) this.#client.reset();
@@ -145,13 +147,8 @@ export class GroupMembership implements Membership {
   }
 
   #runner(source: TopicPartition): ClaimRunner {
-    const { cluster, offsets, timeoutMs, transactionTimeoutMs } = this.#context;
     const context = {
-      cluster,
-      offsets,
-      timeoutMs,
-      transactionTimeoutMs,
-      logger: this.#context.logger,
+      ...this.#context,
       request: this.#request,
       confirm: (claimed: TopicPartition) => this.#confirm(claimed),
     };
@@ -166,7 +163,7 @@ export class GroupMembership implements Membership {
     if (this.#stable) await this.#heartbeat().catch(expectMember);
     const silentMs = performance.now() - this.#confirmedAt;
     const assigned = this.#runners.has(partitionKey(source));
-    if (!assigned || !this.#stable || silentMs > this.#context.sessionTimeoutMs) throw rebalancing();
+    if (!assigned || !this.#stable || silentMs > this.#context.session.ms) throw rebalancing();
   }
 
   leave(): Promise<void> {

@@ -1,16 +1,19 @@
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { partitionKey, type TopicPartition } from '../../assignment.ts';
+import type { TopicPartition } from '../../assignment.ts';
+import { LogError } from '../../log-error.ts';
 import type { OutgoingRecord } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Turn } from '../cluster/connection-pool.ts';
+import { QUOTAS } from '../cluster/throttling.ts';
 import type { BrokerConnection } from '../wire/connection.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
 import { groupBy } from '../wire/group-by.ts';
+import { initProducer } from '../wire/init-producer.ts';
 import type { Producer } from '../wire/messages.ts';
-import { decodeProduceResponse, type PartitionBatch, produceRequest, type ProduceResult } from '../wire/produce.ts';
-import { encodeBatch, MAX_BATCH_BYTES, recordBytes } from '../wire/record-batch.ts';
 import { retry } from '../wire/retry.ts';
 import { offsetMetadata } from './offset-metadata.ts';
+import { QuotaWaitError, TransactionOutputs } from './transaction-outputs.ts';
 
 /** The group offset and the output records of one transaction. */
 interface Commit {
@@ -32,7 +35,22 @@ interface TransactionOptions {
   readonly logger: Logger;
 }
 
-/** Commits are distributed over several connections, because a broker serves each connection sequentially. */
+/** One epoch of a transactional id. */
+interface Epoch {
+  readonly producer: Producer;
+  readonly outputs: TransactionOutputs;
+  readonly transactionTimeoutMs: number;
+  /** Whether it has the long timeout that a transaction needs under a quota. */
+  readonly isPatient: boolean;
+}
+
+/** The default of the brokers' `transaction.max.timeout.ms`. A timeout that they refuse is halved. */
+const PATIENT_TIMEOUT_MS = 15 * 60_000;
+const MIN_TIMEOUT_MS = 1000;
+/** The share of its timeout for which a transaction waits for a quota. The rest is left for ending it. */
+const WAITING_SHARE = 2 / 3;
+
+/** Requests to coordinators are distributed over several connections, because a broker serves each connection sequentially. */
 const CONNECTIONS = 4;
 /** These errors mean that the coordinator is not ready and the request had no effect, so a retry is safe. */
 const SAFE_TO_RETRY = new Set([
@@ -57,52 +75,89 @@ const isSafeToRetry = (error: unknown): boolean => error instanceof BrokerError 
 export class TransactionalProducer {
   readonly #cluster: Cluster;
   readonly #options: TransactionOptions;
-  readonly #producer: Producer;
-  readonly #sequences = new Map<string, number>();
+  #epoch: Epoch;
+  #isInTransaction = false;
   /** The length of the shortest offset metadata that the broker has refused. */
   #refusedLength = Infinity;
 
-  private constructor(cluster: Cluster, options: TransactionOptions, producer: Producer) {
+  private constructor(cluster: Cluster, options: TransactionOptions, epoch: Epoch) {
     this.#cluster = cluster;
     this.#options = options;
-    this.#producer = producer;
+    this.#epoch = epoch;
   }
 
   /** Takes over the transactional id and waits for any open transaction to end. */
   static async open(cluster: Cluster, options: TransactionOptions): Promise<TransactionalProducer> {
-    const { transactionalId, transactionTimeoutMs: transactionTimeout, timeoutMs, signal } = options;
-    const producer = await retry({ timeoutMs, signal }, async () => {
-      await options.guard();
-      return withCoordinator(cluster, transactionalId, async (coordinator) => {
-        const response = await coordinator.call('InitProducerId', { transactionalId, transactionTimeout });
-        expectOk(response.errorCode);
-        return { producerId: response.producerId, producerEpoch: response.producerEpoch };
-      });
-    });
-    return new TransactionalProducer(cluster, options, producer);
+    return new TransactionalProducer(cluster, options, await startEpoch(cluster, options, options.guard));
   }
 
-  /** Commits the offset and outputs in one transaction. A coordinator request is retried only if it had no effect. */
+  /**
+   * Commits the offset and outputs in one transaction. It is repeated in a new epoch if the brokers have forgotten the
+   * idle transactional id, or if a quota makes it too slow for its timeout. Either way nothing was committed.
+   */
   async commit(commit: Commit): Promise<void> {
-    let started = false;
+    if (this.#epoch.isPatient !== this.#cluster.throttling.slowsCommits) await this.#renew();
+    for (let hasExpired = false; ;) {
+      try {
+        await this.#transact(commit);
+        return;
+      } catch (error) {
+        if (this.#isInTransaction) throw error;
+        if (error instanceof QuotaWaitError && !this.#epoch.isPatient) await this.#renew();
+        else if (isType(error, 'INVALID_PRODUCER_ID_MAPPING') && !hasExpired) {
+          hasExpired = true;
+          await this.#renew(this.#options.guard);
+        } else throw error;
+      }
+    }
+  }
+
+  /**
+   * The coordinator refuses the new epoch if another member has taken the id. If it has forgotten the id it cannot
+   * know that, and returns a new producer. Then the group is asked instead.
+   */
+  async #renew(before?: () => Promise<void>): Promise<void> {
+    const { producer } = this.#epoch;
+    const { timeoutMs, signal, guard } = this.#options;
+    this.#epoch = await startEpoch(this.#cluster, this.#options, before, producer);
+    if (this.#epoch.producer.producerId === producer.producerId) return;
+    await retry({ timeoutMs, signal }, guard);
+    if (signal.aborted) throw new LogError('fenced', 'cannot commit: the partition has moved to another member');
+  }
+
+  /** A coordinator request is retried only if it had no effect. */
+  async #transact(commit: Commit): Promise<void> {
+    const turn = this.#turn();
     try {
       if (commit.outputs.length > 0) {
         await this.#addPartitions(commit.outputs);
-        started = true;
-        await this.#produce(commit.outputs);
+        this.#isInTransaction = true;
+        await this.#epoch.outputs.write(commit.outputs, turn);
       }
       await this.#addOffsets(commit.group);
-      started = true;
+      this.#isInTransaction = true;
       await this.#commitOffset(commit);
       await this.#endTransaction(true);
     } catch (error) {
-      if (started) await this.#endTransaction(false).catch(() => undefined);
+      if (this.#isInTransaction) await this.#endTransaction(false).catch(() => undefined);
       throw error;
     }
   }
 
+  /** Under a quota the oldest transaction goes first, because readers wait for it. */
+  #turn(): Turn {
+    const startedAt = performance.now();
+    const limitMs = Math.round(WAITING_SHARE * this.#epoch.transactionTimeoutMs);
+    const giveUp = (): Error | undefined => {
+      if (this.#options.signal.aborted) return new LogError('fenced', 'cannot commit: the claim has ended');
+      if (performance.now() - startedAt < limitMs) return undefined;
+      return new QuotaWaitError(`the brokers have throttled it for ${limitMs} ms (quota ${QUOTAS.produce})`);
+    };
+    return { rank: startedAt, giveUp };
+  }
+
   get #fields(): Producer & { readonly transactionalId: string } {
-    return { ...this.#producer, transactionalId: this.#options.transactionalId };
+    return { ...this.#epoch.producer, transactionalId: this.#options.transactionalId };
   }
 
   #callCoordinator(request: (coordinator: BrokerConnection) => Promise<void>): Promise<void> {
@@ -128,62 +183,6 @@ export class TransactionalProducer {
     });
   }
 
-  async #produce(outputs: readonly OutgoingRecord[]): Promise<void> {
-    const queues = [...groupBy(outputs, partitionKey).values()].map(splitBatches);
-    for (let round = 0; queues.some((batches) => round < batches.length); round++) {
-      await this.#produceRound(queues.flatMap((batches) => batches.slice(round, round + 1)));
-    }
-  }
-
-  /**
-   * Sends one batch per partition, in one request per leader. A batch is resent unchanged if it gets no response or a
-   * transient error, such as a leader change or a partition that is not yet verified. The broker deduplicates by
-   * sequence number.
-   */
-  async #produceRound(batches: readonly (readonly OutgoingRecord[])[]): Promise<void> {
-    const { timeoutMs, signal } = this.#options;
-    let pending = batches.map((records) => this.#encode(records));
-    await retry({ timeoutMs, signal }, async () => {
-      try {
-        const failed = (await this.#send(pending)).filter(({ errorCode }) => errorCode !== 0);
-        const keys = new Set(failed.map(partitionKey));
-        pending = pending.filter((batch) => keys.has(partitionKey(batch)));
-        throwWorst(failed);
-      } catch (error) {
-        for (const { topic } of pending) this.#cluster.forgetTopic(topic);
-        throw error;
-      }
-    });
-  }
-
-  #encode(records: readonly OutgoingRecord[]): PartitionBatch {
-    const { topic = '', partition = 0 } = records[0] ?? {};
-    const baseSequence = this.#nextSequence({ topic, partition }, records.length);
-    return { topic, partition, batch: encodeBatch(records, { ...this.#producer, transactional: true, baseSequence }) };
-  }
-
-  async #send(batches: readonly PartitionBatch[]): Promise<ProduceResult[]> {
-    const { transactionalId, timeoutMs } = this.#options;
-    const routed = await Promise.all(
-      batches.map(async (batch) => ({ batch, leader: await this.#cluster.leader(batch.topic, batch.partition) })),
-    );
-    const results = await Promise.all(
-      [...groupBy(routed, (entry) => entry.leader)].map(async ([leader, entries]) => {
-        const connection = await this.#cluster.connection(leader, this.#purpose);
-        const forLeader = entries.map(({ batch }) => batch);
-        return decodeProduceResponse(await connection.send(produceRequest(forLeader, { transactionalId, timeoutMs })));
-      }),
-    );
-    return results.flat();
-  }
-
-  #nextSequence(target: TopicPartition, count: number): number {
-    const key = partitionKey(target);
-    const sequence = this.#sequences.get(key) ?? 0;
-    this.#sequences.set(key, (sequence + count) % 0x8000_0000);
-    return sequence;
-  }
-
   #addOffsets(groupId: string): Promise<void> {
     return this.#callCoordinator(async (coordinator) => {
       expectOk((await coordinator.call('AddOffsetsToTxn', { ...this.#fields, groupId })).errorCode);
@@ -197,7 +196,7 @@ export class TransactionalProducer {
     try {
       await this.#sendOffset(commit, metadata);
     } catch (error) {
-      if (!(error instanceof BrokerError && error.type === 'OFFSET_METADATA_TOO_LARGE')) throw error;
+      if (!isType(error, 'OFFSET_METADATA_TOO_LARGE')) throw error;
       if (this.#refusedLength === Infinity)
         this.#options.logger.warn(
           { group: commit.group, bytes: metadata.length },
@@ -228,6 +227,7 @@ export class TransactionalProducer {
   #endTransaction(transactionResult: boolean): Promise<void> {
     return this.#callCoordinator(async (coordinator) => {
       expectOk((await coordinator.call('EndTxn', { ...this.#fields, transactionResult })).errorCode);
+      this.#isInTransaction = false;
     });
   }
 
@@ -236,11 +236,35 @@ export class TransactionalProducer {
   }
 }
 
-/** Throws one of the errors, preferring a permanent one. */
-function throwWorst(failed: readonly ProduceResult[]): void {
-  const errors = failed.map(({ errorCode }) => new BrokerError(errorCode));
-  const error = errors.find((entry) => !entry.transient) ?? errors[0];
-  if (error !== undefined) throw error;
+/** @param before runs before each attempt */
+function startEpoch(
+  cluster: Cluster,
+  options: TransactionOptions,
+  before: (() => Promise<void>) | undefined,
+  current?: Producer,
+): Promise<Epoch> {
+  const { transactionalId, timeoutMs, signal } = options;
+  const isPatient = cluster.throttling.slowsCommits;
+  let transactionTimeout = Math.max(options.transactionTimeoutMs, isPatient ? PATIENT_TIMEOUT_MS : 0);
+  const init = async (coordinator: BrokerConnection): Promise<Producer> => {
+    try {
+      return await initProducer(coordinator, { transactionalId, transactionTimeout }, current);
+    } catch (error) {
+      if (!isType(error, 'INVALID_TRANSACTION_TIMEOUT') || transactionTimeout < 2 * MIN_TIMEOUT_MS) throw error;
+      transactionTimeout = Math.floor(transactionTimeout / 2);
+      return init(coordinator);
+    }
+  };
+  return retry({ timeoutMs, signal }, async () => {
+    await before?.();
+    const producer = await withCoordinator(cluster, transactionalId, init);
+    const outputs = new TransactionOutputs(cluster, options, producer);
+    return { producer, outputs, transactionTimeoutMs: transactionTimeout, isPatient };
+  });
+}
+
+function isType(error: unknown, type: string): boolean {
+  return error instanceof BrokerError && error.type === type;
 }
 
 async function withCoordinator<T>(
@@ -252,7 +276,7 @@ async function withCoordinator<T>(
     const node = await cluster.coordinator('transaction', transactionalId);
     return await request(await cluster.connection(node, purpose(transactionalId)));
   } catch (error) {
-    if (!(error instanceof BrokerError && error.type === 'CONCURRENT_TRANSACTIONS')) {
+    if (!isType(error, 'CONCURRENT_TRANSACTIONS')) {
       cluster.forgetCoordinator('transaction', transactionalId);
     }
     throw error;
@@ -263,20 +287,4 @@ function purpose(transactionalId: string): string {
   let sum = 0;
   for (let i = 0; i < transactionalId.length; i++) sum += transactionalId.charCodeAt(i);
   return `transaction ${sum % CONNECTIONS}`;
-}
-
-/** Splits one partition's records into batches, in order. */
-function splitBatches(records: readonly OutgoingRecord[]): OutgoingRecord[][] {
-  const batches: OutgoingRecord[][] = [[]];
-  let bytes = 0;
-  for (const record of records) {
-    const size = recordBytes(record);
-    if (bytes > 0 && bytes + size > MAX_BATCH_BYTES) {
-      batches.push([]);
-      bytes = 0;
-    }
-    bytes += size;
-    batches.at(-1)?.push(record);
-  }
-  return batches;
 }

@@ -6,23 +6,19 @@ import type { ReadRequest } from '../../log.ts';
 import { endOfRead } from '../../read.ts';
 import type { LogRecord, RecordBatch } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { BrokerConnection } from '../wire/connection.ts';
 import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
-import { decodeFetchResponse, fetchRequest } from '../wire/fetch.ts';
 import { decodeBatches, UnreadableBatchError } from '../wire/record-batch.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
-import type { FetchConnections } from './fetch-connections.ts';
+import type { Fetch, Fetcher } from './fetcher.ts';
 import type { Offsets } from './offsets.ts';
-
-/** The part of `FetchConnections` that readers use. */
-interface FetchPool extends Pick<FetchConnections, 'isSaturated'> {
-  use(nodeId: number, request: (connection: Pick<BrokerConnection, 'send'>) => Promise<Buffer>): Promise<Buffer>;
-}
+import { ReplicaChoice } from './replica-choice.ts';
 
 /** The dependencies shared by all readers. */
 export interface ReadContext {
   readonly cluster: Pick<Cluster, 'leadership' | 'forgetTopic'>;
-  readonly connections: FetchPool;
+  readonly fetcher: Pick<Fetcher, 'fetch'>;
+  /** Returns the rack from which a topic is best read, or nothing if only its leaders are. */
+  readonly rackFor: (topic: string) => string;
   readonly offsets: Pick<Offsets, 'bounds'>;
   /** Called for each fetch failure that needs operator action. If it throws, the read ends. */
   readonly onLastingError: (error: LogError) => void;
@@ -37,14 +33,12 @@ interface Fetched {
   readonly end: number;
   /** See `RecordBatch`. */
   readonly lostFrom?: number;
+  readonly isCompacted: boolean;
 }
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
-/** The time for which a broker holds a fetch when there are no new records. */
-const LONG_POLL_MS = 1000;
-/** The shorter wait used when there are more readers than connections. */
-const SATURATED_POLL_MS = 50;
-const FETCH_GRACE_MS = 10_000;
+/** A compressed response is inflated to this multiple of the batch size, and the rest is fetched again. */
+const MAX_INFLATION = 8;
 const MAX_BACKOFF_MS = 1000;
 
 /** Implements `RecordReader.read`, prefetching one response ahead of the consumer. */
@@ -69,15 +63,16 @@ export async function* readPartition(context: ReadContext, request: ReadRequest)
 }
 
 /** Trims a response to the requested range and splits it into batches. */
-function* toBatches({ lostFrom, ...fetched }: Fetched, request: ReadRequest): Generator<RecordBatch> {
+function* toBatches({ lostFrom, isCompacted, ...fetched }: Fetched, request: ReadRequest): Generator<RecordBatch> {
   const { topic, partition, until = Infinity, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
   const records = fetched.records.filter((record) => record.offset < until);
   let lost = lostFrom === undefined ? {} : { lostFrom };
-  for (const chunk of chunkBySize(records, maxBatchBytes)) {
+  const compacted = isCompacted ? { isCompacted } : {};
+  for (const chunk of isCompacted && records.length === 0 ? [[]] : chunkBySize(records, maxBatchBytes)) {
     const last = chunk.at(-1);
     const isLast = last === records.at(-1);
     const nextOffset = isLast ? Math.min(fetched.nextOffset, until) : (last?.offset ?? 0) + 1;
-    yield { topic, partition, records: chunk, nextOffset, end: fetched.end, ...lost };
+    yield { topic, partition, records: chunk, nextOffset, end: fetched.end, ...lost, ...compacted };
     lost = {};
   }
 }
@@ -90,12 +85,16 @@ class PartitionReader {
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
   readonly #backoff = new Backoff({ firstMs: FIRST_BACKOFF_MS, maxMs: MAX_BACKOFF_MS });
+  readonly #replicas: ReplicaChoice;
+  #expects: Fetch['expects'] = 'unknown';
   #lost: Pick<Fetched, 'lostFrom'> = {};
 
   constructor(context: ReadContext, request: ReadRequest) {
     this.#context = context;
     this.#request = request;
     this.until = request.until ?? Infinity;
+    // Only the leader knows the end that such a read has to catch up with.
+    this.#replicas = new ReplicaChoice(request.catchUp === true ? '' : context.rackFor(request.topic));
     const { signal } = request;
     this.#signal = AbortSignal.any([this.#stop.signal, context.closing, ...(signal === undefined ? [] : [signal])]);
   }
@@ -124,7 +123,7 @@ class PartitionReader {
         const fetched = await this.#unlessEnded(this.#fetch(offset));
         if (fetched === undefined) return undefined;
         this.#backoff.reset();
-        if (fetched.records.length > 0) return { ...fetched, ...this.#lost };
+        if (fetched.records.length > 0 || fetched.isCompacted) return { ...fetched, ...this.#lost };
         offset = fetched.nextOffset;
       } catch (error) {
         offset = await this.#recover(error, offset);
@@ -144,23 +143,33 @@ class PartitionReader {
   }
 
   async #fetch(offset: number): Promise<Fetched> {
-    const { cluster, connections } = this.#context;
-    const { topic, partition, maxBatchBytes: maxBytes = DEFAULT_BATCH_BYTES } = this.#request;
+    const { cluster, fetcher } = this.#context;
+    const {
+      topic,
+      partition,
+      maxBatchBytes: maxBytes = DEFAULT_BATCH_BYTES,
+      reportsCompaction = false,
+    } = this.#request;
     const { leader, epoch: leaderEpoch } = await cluster.leadership(topic, partition);
-    const maxWaitMs = connections.isSaturated(leader) ? SATURATED_POLL_MS : LONG_POLL_MS;
-    const payload = await connections.use(leader, (connection) => {
-      const request = fetchRequest({ topic, partition, leaderEpoch, offset, maxBytes, maxWaitMs });
-      return connection.send(request, maxWaitMs + FETCH_GRACE_MS);
-    });
-    const response = decodeFetchResponse(payload);
-    expectOk(response.errorCode);
-    this.until = Math.max(this.until, endOfRead(this.#request, response.lastStableOffset));
-    const { records, nextOffset = offset } = decodeBatches(response.batches, offset, response.aborted);
-    return { records, nextOffset, end: Math.max(response.highWatermark, nextOffset) };
+    const fetch = { topic, partition, leaderEpoch, offset, maxBytes, expects: this.#expects, signal: this.#signal };
+    const response = await fetcher.fetch({ ...fetch, ...this.#replicas.next(leader) });
+    const { errorCode, highWatermark, lastStableOffset, batches, aborted } = response;
+    expectOk(errorCode);
+    this.#replicas.answered(offset, response);
+    this.#expects = lastStableOffset > offset ? 'records' : 'nothing';
+    this.until = Math.max(this.until, endOfRead(this.#request, lastStableOffset));
+    const {
+      records,
+      nextOffset = offset,
+      isCompacted,
+    } = decodeBatches(batches, offset, aborted, MAX_INFLATION * maxBytes);
+    const end = Math.max(highWatermark, nextOffset);
+    return { records, nextOffset, end, isCompacted: reportsCompaction && isCompacted };
   }
 
   /** Backs off and returns the offset to resume from, which is never lower than `offset`. */
   async #recover(error: unknown, offset: number): Promise<number> {
+    if (this.#replicas.failed()) return offset;
     if (error instanceof BrokerError && error.type === 'OFFSET_OUT_OF_RANGE') {
       const next = await this.#skipRemoved(offset);
       if (next > offset) return next;

@@ -18,7 +18,7 @@ export function topicConfiguration(settings: TopicSettings): Readonly<Record<str
     // Elections are decided in log time, so the broker must set the timestamps.
     'message.timestamp.type': 'LogAppendTime',
     'max.message.bytes': String(settings.maxRecordBytes + BATCH_OVERHEAD_BYTES),
-    // Values are already compressed, and readers skip records by their headers.
+    // Values are already compressed. Any other setting works too, at the cost of CPU in brokers and readers.
     'compression.type': 'producer',
     ...(replicationFactor >= 3 ? { 'min.insync.replicas': '2' } : {}),
     ...(policy === 'compact' ? COMPACTED : retention(settings)),
@@ -49,8 +49,6 @@ function retention({ retentionMs = -1, retentionBytes = -1 }: TopicSettings): Re
 const CHECKS: Readonly<Record<string, (actual: string, expected: string) => boolean>> = {
   'cleanup.policy': (actual, expected) => actual === expected,
   'message.timestamp.type': (actual, expected) => actual === expected,
-  // If the broker compressed batches, readers could no longer skip records by their headers alone.
-  'compression.type': (actual) => actual === 'producer' || actual === 'uncompressed',
   // Services that replicate by majority, such as Redpanda, have no such setting.
   'min.insync.replicas': (actual, expected) => actual === 'unset' || atLeast(actual, expected),
   // Sealing is temporary and does not affect readers.
@@ -79,4 +77,28 @@ export function configurationMismatches(
     const isValid = CHECKS[setting]?.(value, expected) ?? true;
     return isValid ? [] : [{ topic: settings.name, setting, expected, actual: value }];
   });
+}
+
+/** A topic's real number of replicas, and the number of brokers that could hold one. */
+export interface Replication {
+  readonly factor: number;
+  readonly brokers: number;
+}
+
+/** Returns the settings with which a failure of one broker can lose acknowledged records. */
+export function weakSettings(
+  { name: topic, replicationFactor = 1 }: TopicSettings,
+  actual: ReadonlyMap<string, string>,
+  { factor, brokers }: Replication,
+): readonly TopicMismatch[] {
+  const weak = (isWeak: boolean, setting: string, expected: string, value = actual.get(setting)): TopicMismatch[] =>
+    isWeak ? [{ topic, setting, expected, actual: value ?? 'unset' }] : [];
+  // With two replicas, either a record may rest on one broker, or every restart of a broker stops all writes.
+  const wanted = Math.max(replicationFactor, Math.min(3, brokers));
+  const unclean = 'unclean.leader.election.enable';
+  return [
+    ...weak(factor < wanted, 'the replication factor', String(wanted), String(factor)),
+    ...weak(factor > 1 && actual.get('min.insync.replicas') === '1', 'min.insync.replicas', '2'),
+    ...weak(factor > 1 && actual.get(unclean) === 'true', unclean, 'false'),
+  ];
 }

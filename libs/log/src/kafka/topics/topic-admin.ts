@@ -3,16 +3,25 @@ import type { TopicAdmin, TopicMismatch, TopicOutcome } from '../../log.ts';
 import type { OutgoingRecord } from '../../record.ts';
 import type { TopicSettings } from '../../topics.ts';
 import { type Cluster, retryOrFail } from '../cluster/cluster.ts';
-import { BrokerError, expectOk } from '../wire/errors.ts';
+import { BrokerError, expectOk, isTransient } from '../wire/errors.ts';
 import type { Exchanges } from '../wire/messages.ts';
 import { decodeProduceResponse, produceRequest } from '../wire/produce.ts';
 import { encodeBatch, recordBytes } from '../wire/record-batch.ts';
-import { configurationMismatches, isSealedAt, SEALED_BYTES, topicConfiguration } from './configuration.ts';
+import {
+  configurationMismatches,
+  isSealedAt,
+  SEALED_BYTES,
+  topicConfiguration,
+  weakSettings,
+} from './configuration.ts';
 
 const UNKNOWN_TOPIC = 3;
 const TOPIC_ALREADY_EXISTS = 36;
 
-export type TopicCluster = Pick<Cluster, 'controller' | 'askAny' | 'topic' | 'leader' | 'connection' | 'forgetTopic'>;
+export type TopicCluster = Pick<
+  Cluster,
+  'controller' | 'askAny' | 'topic' | 'leader' | 'connection' | 'forgetTopic' | 'replication'
+>;
 
 /** Creates, checks and seals Kafka topics. */
 export class KafkaTopicAdmin implements TopicAdmin {
@@ -28,7 +37,28 @@ export class KafkaTopicAdmin implements TopicAdmin {
     if (topics.length === 0) return [];
     const outcomes = await retryOrFail(this.#timeoutMs, 'create topics', () => this.#create(topics));
     for (const { name, partitions } of topics) await this.#waitForLeaders(name, partitions);
+    for (const { name } of topics) {
+      await retryOrFail(this.#timeoutMs, `set ${MIN_IN_SYNC} of "${name}"`, () => this.#requireTwoCopies(name));
+    }
     return outcomes;
+  }
+
+  /**
+   * Raises `min.insync.replicas` from the brokers' default of 1, once the real replication factor is known. A value that
+   * was set for the topic stays, and so does one that may not be changed. The check reports both.
+   */
+  async #requireTwoCopies(name: string): Promise<void> {
+    if ((await this.#cluster.replication(name)).factor < 3) return;
+    const isWeak = ({ configName, configValue, configSource }: ConfigEntries[number]): boolean =>
+      configName === MIN_IN_SYNC && configValue === '1' && configSource !== DYNAMIC_TOPIC_CONFIG;
+    try {
+      const entries = await fetchConfig(this.#cluster, name);
+      if (!entries.some(isWeak)) return;
+      await override(this.#cluster, name, entries, { name: MIN_IN_SYNC, value: '2' });
+      if ((await fetchConfig(this.#cluster, name)).some(isWeak)) throw new BrokerError(REQUEST_TIMED_OUT);
+    } catch (error) {
+      if (isTransient(error)) throw error;
+    }
   }
 
   async #create(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
@@ -70,24 +100,35 @@ export class KafkaTopicAdmin implements TopicAdmin {
     }
   }
 
-  async checkTopics(topics: readonly TopicSettings[]): Promise<readonly TopicMismatch[]> {
-    const mismatches = await Promise.all(
+  async checkTopics(
+    topics: readonly TopicSettings[],
+    onWeak?: (weak: TopicMismatch) => void,
+  ): Promise<readonly TopicMismatch[]> {
+    const checked = await Promise.all(
       topics.map((entry) => retryOrFail(this.#timeoutMs, `check topic "${entry.name}"`, () => this.#check(entry))),
     );
-    return mismatches.flat();
+    for (const entry of checked.flatMap(({ weak }) => weak)) onWeak?.(entry);
+    return checked.flatMap(({ wrong }) => wrong);
   }
 
-  async #check(settings: TopicSettings): Promise<readonly TopicMismatch[]> {
+  async #check(settings: TopicSettings): Promise<Record<'wrong' | 'weak', readonly TopicMismatch[]>> {
     const { name, partitions } = settings;
     try {
       this.#cluster.forgetTopic(name);
       const { leaders } = await this.#cluster.topic(name);
       const setting = { topic: name, setting: 'partitions', expected: String(partitions), actual: `${leaders.length}` };
       const actual = await this.#configuration(name);
-      return [...(leaders.length === partitions ? [] : [setting]), ...configurationMismatches(settings, actual)];
+      const wrong = [...(leaders.length === partitions ? [] : [setting]), ...configurationMismatches(settings, actual)];
+      return {
+        wrong,
+        weak: wrong.length > 0 ? [] : weakSettings(settings, actual, await this.#cluster.replication(name)),
+      };
     } catch (error) {
       if (!(error instanceof LogError && error.reason === 'unknown-topic')) throw error;
-      return [{ topic: name, setting: 'partitions', expected: String(partitions), actual: 'missing' }];
+      return {
+        wrong: [{ topic: name, setting: 'partitions', expected: String(partitions), actual: 'missing' }],
+        weak: [],
+      };
     }
   }
 
@@ -118,6 +159,7 @@ function creationError(topic: string, code: number, message: string | null): Err
 }
 
 const RESOURCE_TOPIC = 2;
+const MIN_IN_SYNC = 'min.insync.replicas';
 const MAX_BYTES = 'max.message.bytes';
 /** Kafka's config source for a per-topic override. */
 const DYNAMIC_TOPIC_CONFIG = 1;
@@ -131,16 +173,22 @@ export async function setSealed(cluster: TopicCluster, settings: TopicSettings, 
   const { name } = settings;
   const entries = await fetchConfig(cluster, name);
   if (isSealedBy(entries) === isSealed) return;
-  const overrides = entries.filter(
-    ({ configName, configSource }) => configSource === DYNAMIC_TOPIC_CONFIG && configName !== MAX_BYTES,
-  );
   const value = isSealed ? String(SEALED_BYTES) : (topicConfiguration(settings)[MAX_BYTES] ?? '');
+  await override(cluster, name, entries, { name: MAX_BYTES, value });
+}
+
+/** Changes one setting of a topic. AlterConfigs replaces all overrides, so the others are repeated. */
+async function override(
+  cluster: TopicCluster,
+  name: string,
+  entries: ConfigEntries,
+  changed: { readonly name: string; readonly value: string },
+): Promise<void> {
+  const others = entries
+    .filter(({ configName, configSource }) => configSource === DYNAMIC_TOPIC_CONFIG && configName !== changed.name)
+    .map(({ configName, configValue }) => ({ name: configName, value: configValue ?? '' }));
+  const configEntries = [...others, changed];
   const controller = await cluster.controller();
-  // AlterConfigs replaces all overrides, so the others must be repeated.
-  const configEntries = [
-    ...overrides.map(({ configName, configValue }) => ({ name: configName, value: configValue ?? '' })),
-    { name: MAX_BYTES, value },
-  ];
   const altered = await controller.call('AlterConfigs', { resources: [{ type: RESOURCE_TOPIC, name, configEntries }] });
   for (const { errorCode } of altered.resources) expectOk(errorCode);
 }

@@ -11,6 +11,7 @@ import { messageOf } from '../../log-error.ts';
 import { stopIdlePolling } from './idle-queue.ts';
 import type { Exchanges, RequestName } from './messages.ts';
 import { BearerLogin, type BearerSasl } from './oauth-bearer.ts';
+import { ByteReader, skipTags } from './primitives.ts';
 
 export interface Address {
   readonly host: string;
@@ -41,11 +42,13 @@ export interface ConnectionSettings {
   readonly logger: Logger;
   /** Default: plain TCP or TLS. */
   readonly sockets?: SocketFactory | undefined;
+  /** Called for each response in which the broker asks the client to wait. */
+  readonly onThrottled?: (apiName: string, waitMs: number) => void;
 }
 
 /** A request that we encode ourselves, because kafkajs is too slow or lacks the version. */
 export interface EncodedRequest {
-  readonly name: 'Produce' | 'Fetch' | 'OffsetFetch' | 'Metadata' | 'ListOffsets';
+  readonly name: 'Produce' | 'Fetch' | 'OffsetFetch' | 'OffsetCommit' | 'Metadata' | 'ListOffsets' | 'InitProducerId';
   readonly version: number;
   /** The body, in chunks that are written to the socket without copying. */
   readonly body: readonly Uint8Array[];
@@ -76,6 +79,8 @@ export class BrokerConnection {
   readonly #bearer: BearerLogin | undefined;
   #versions: Versions = {};
   #hasLoggedIn = false;
+  /** The broker reads nothing from this connection until then (KIP-219). It is in monotonic ms. */
+  #throttledUntil = -Infinity;
   /** Requests wait for the same renewal, which keeps them in order. */
   #renewal: Promise<void> | undefined;
 
@@ -162,6 +167,18 @@ export class BrokerConnection {
     return this.#connection.isConnected();
   }
 
+  /** The time for which a quota still holds requests back. Their timeouts start after it. */
+  get throttledMs(): number {
+    return Math.max(0, this.#throttledUntil - performance.now());
+  }
+
+  #throttle(apiName: string, waitMs: number): void {
+    if (waitMs <= 0) return;
+    this.#throttledUntil = Math.max(this.#throttledUntil, performance.now() + waitMs);
+    this.#connection.requestQueue.maybeThrottle(waitMs);
+    this.#settings.onThrottled?.(apiName, waitMs);
+  }
+
   /** Sends a request and returns the decoded response. The caller must check its error codes. */
   async call<Name extends RequestName>(
     name: Name,
@@ -181,14 +198,16 @@ export class BrokerConnection {
     const { buffer } = await request.encode();
     const payload = await this.#send({ ...request, body: [buffer] }, timeoutMs);
     const response = (await codec.decode(payload)) as { readonly clientSideThrottleTime?: number };
-    this.#connection.requestQueue.maybeThrottle(response.clientSideThrottleTime);
+    this.#throttle(request.apiName, response.clientSideThrottleTime ?? 0);
     return response;
   }
 
   /** Sends an already encoded request and returns the response body. */
   async send(request: EncodedRequest, timeoutMs: number = this.#settings.requestTimeoutMs): Promise<Buffer> {
     const { name, version, body } = request;
-    return this.#send({ apiKey: apiKey(name), apiName: name, apiVersion: version, body }, timeoutMs);
+    const payload = await this.#send({ apiKey: apiKey(name), apiName: name, apiVersion: version, body }, timeoutMs);
+    this.#throttle(name, throttleTimeOf(name, payload));
+    return payload;
   }
 
   async #send(frame: Frame, timeoutMs: number): Promise<Buffer> {
@@ -226,8 +245,10 @@ export class BrokerConnection {
     socket.uncork();
   }
 
-  #withTimeout<T>(timeoutMs: number, operation: string, response: Promise<T>): Promise<T> {
-    return withTimeout(response, timeoutMs, () => {
+  #withTimeout<T>(timeoutMs: number, operation: string, response: Promise<T>, waitMs = timeoutMs): Promise<T> {
+    return withTimeout(response, waitMs, () => {
+      const restMs = this.#throttledUntil + timeoutMs - performance.now();
+      if (restMs > 0) return this.#withTimeout(timeoutMs, operation, response, restMs);
       const error = new ConnectionLostError(`no answer to ${operation} from ${this.#name} within ${timeoutMs} ms`);
       this.#abandon(error);
       return Promise.reject(error);
@@ -248,6 +269,13 @@ export class BrokerConnection {
     void this.#connection.disconnect().catch(() => undefined);
     this.#connection.socket?.destroy();
   }
+}
+
+/** It is the last field of a Produce response, and the first of the others. */
+function throttleTimeOf(name: EncodedRequest['name'], payload: Buffer): number {
+  const reader = new ByteReader(payload, name === 'Produce' ? payload.length - 4 : 0);
+  if (name === 'OffsetFetch' || name === 'InitProducerId') skipTags(reader);
+  return reader.int32();
 }
 
 function apiKey(name: string): number {

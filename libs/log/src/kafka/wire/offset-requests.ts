@@ -1,6 +1,6 @@
 import type { BrokerConnection, EncodedRequest } from './connection.ts';
 import { expectOk } from './errors.ts';
-import { ByteReader, int32, int64, text } from './primitives.ts';
+import { ByteReader, compactText, int32, int64, NO_TAGS, skipTags, text } from './primitives.ts';
 
 export interface ListOffsetsFields {
   readonly topic: string;
@@ -61,29 +61,17 @@ const OFFSET_FETCH_VERSION = 7;
 export function offsetFetchRequest({ group, topic, partition }: OffsetFetchFields): EncodedRequest {
   const body = [
     // The end of request header version 2.
-    TAGS,
+    NO_TAGS,
     compactText(group),
     Buffer.from([2]),
     compactText(topic),
     Buffer.from([2]),
     int32(partition),
-    TAGS,
+    NO_TAGS,
     Buffer.from([1]),
-    TAGS,
+    NO_TAGS,
   ];
   return { name: 'OffsetFetch', version: OFFSET_FETCH_VERSION, body };
-}
-
-const TAGS = Buffer.from([0]);
-
-function compactText(value: string): Buffer {
-  const bytes = Buffer.from(value);
-  const length: number[] = [];
-  for (let rest = bytes.length + 1; ; rest >>>= 7) {
-    length.push(rest < 0x80 ? rest : (rest & 0x7f) | 0x80);
-    if (rest < 0x80) break;
-  }
-  return Buffer.concat([Buffer.from(length), bytes]);
 }
 
 export interface CommittedOffset {
@@ -117,9 +105,25 @@ function compactBytes(reader: ByteReader): Buffer {
   return reader.slice(Math.max(0, reader.uvarint() - 1));
 }
 
-function skipTags(reader: ByteReader): void {
-  for (let left = reader.uvarint(); left > 0; left--) {
-    reader.uvarint();
-    reader.slice(reader.uvarint());
-  }
+/** The last version with a retention time. */
+const OFFSET_COMMIT_VERSION = 4;
+const NO_GENERATION = -1;
+const OFFSET_METADATA_TOO_LARGE = 12;
+
+/** Commits an offset of a group without members, to be kept for `retentionMs`. Metadata that is too long is left out. */
+export async function commitLasting(
+  coordinator: Pick<BrokerConnection, 'send'>,
+  { group, topic, partition }: OffsetFetchFields,
+  { offset, metadata }: CommittedOffset,
+  retentionMs: number,
+): Promise<void> {
+  const head = [text(group), int32(NO_GENERATION), text(''), int64(retentionMs)];
+  const commit = async (note: string): Promise<number> => {
+    const body = [...head, int32(1), text(topic), int32(1), int32(partition), int64(offset), text(note)];
+    const response = await coordinator.send({ name: 'OffsetCommit', version: OFFSET_COMMIT_VERSION, body });
+    // The response ends with the error code of its one partition.
+    return response.readInt16BE(response.length - 2);
+  };
+  const code = await commit(metadata);
+  expectOk(code === OFFSET_METADATA_TOO_LARGE ? await commit('') : code);
 }

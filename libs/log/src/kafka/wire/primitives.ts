@@ -17,10 +17,30 @@ export function text(value: string): Buffer {
   return Buffer.concat([int16(bytes.length), bytes]);
 }
 
-export function int64(value: number): Buffer {
+export function int64(value: number | bigint): Buffer {
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(BigInt(value));
   return bytes;
+}
+
+/** The end of a structure, or of the request header, in the flexible encoding. */
+export const NO_TAGS = Buffer.from([0]);
+
+export function compactText(value: string): Buffer {
+  const bytes = Buffer.from(value);
+  const length: number[] = [];
+  for (let rest = bytes.length + 1; ; rest >>>= 7) {
+    length.push(rest < 0x80 ? rest : (rest & 0x7f) | 0x80);
+    if (rest < 0x80) break;
+  }
+  return Buffer.concat([Buffer.from(length), bytes]);
+}
+
+export function skipTags(reader: ByteReader): void {
+  for (let left = reader.uvarint(); left > 0; left--) {
+    reader.uvarint();
+    reader.slice(reader.uvarint());
+  }
 }
 
 /** Returns the encoded size of a safe integer as a zigzag varint. */

@@ -1,9 +1,9 @@
-import { gunzipSync } from 'node:zlib';
-
 import { crc32c } from '@node-rs/crc32';
 
 import { HeaderAssembler } from '../../header-assembler.ts';
+import { messageOf } from '../../log-error.ts';
 import type { LogRecord, OutgoingRecord, RecordHeaders } from '../../record.ts';
+import { CODECS } from './codecs.ts';
 import type { Producer } from './messages.ts';
 import { ByteReader, varintSize, writeVarint } from './primitives.ts';
 
@@ -142,6 +142,8 @@ interface DecodedBatches {
   readonly records: LogRecord[];
   /** The offset after the last complete batch, visible or not, or `undefined` if there is none. */
   readonly nextOffset: number | undefined;
+  /** Whether offsets are missing that no transaction accounts for. */
+  readonly isCompacted: boolean;
 }
 
 /** The batch is corrupt or has an unsupported format. */
@@ -155,24 +157,34 @@ export class UnreadableBatchError extends Error {
  */
 const COPY_BELOW_BYTES = 4096;
 const EMPTY = Buffer.alloc(0);
+/** Tandem's batches hold about 1 MiB, so only another producer's can come near this. */
+const MAX_INFLATED_BYTES = 64 * 1_048_576;
 
 /**
  * Decodes fetched batches. It skips control records, aborted records and records before `from`, since brokers return
- * whole batches. A truncated final batch is left for the next fetch.
+ * whole batches. A truncated final batch is left for the next fetch, and so are those after the first `maxBytes` of
+ * inflated records.
  */
-export function decodeBatches(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): DecodedBatches {
+export function decodeBatches(
+  bytes: Buffer,
+  from: number,
+  aborted: readonly AbortedTransaction[],
+  maxBytes = Infinity,
+): DecodedBatches {
   const filter = new AbortedFilter(aborted);
   const records: LogRecord[] = [];
   let nextOffset: number | undefined;
-  for (let at = 0; at + BATCH.records <= bytes.length;) {
+  let isCompacted = false;
+  for (let at = 0, decodedBytes = 0; at + BATCH.records <= bytes.length && decodedBytes < maxBytes;) {
     const size = BATCH_PREFIX_BYTES + bytes.readInt32BE(at + BATCH.length);
     if (at + size > bytes.length) break;
     const batch = new Batch(bytes.subarray(at, at + size));
-    if (filter.isVisible(batch)) batch.decode(from, records);
+    if (filter.isVisible(batch)) decodedBytes += batch.decode(from, records);
+    isCompacted ||= batch.baseOffset > (nextOffset ?? from) || batch.count <= batch.lastOffset - batch.baseOffset;
     nextOffset = batch.lastOffset + 1;
     at += size;
   }
-  return { records, nextOffset };
+  return { records, nextOffset, isCompacted };
 }
 
 /** Tracks which producers are inside an aborted transaction. */
@@ -204,6 +216,7 @@ class Batch {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly producerId: number;
+  readonly count: number;
 
   constructor(bytes: Buffer) {
     if (bytes.readInt8(BATCH.magic) !== MAGIC) throw new UnreadableBatchError('unsupported record batch format');
@@ -212,20 +225,26 @@ class Batch {
     this.baseOffset = Number(bytes.readBigInt64BE(BATCH.baseOffset));
     this.lastOffset = this.baseOffset + bytes.readInt32BE(BATCH.lastOffsetDelta);
     this.producerId = Number(bytes.readBigInt64BE(BATCH.producerId));
+    this.count = bytes.readInt32BE(BATCH.count);
+    // Brokers check a batch when they store it, but send it from the disk as it is.
+    if (crc32c(bytes.subarray(BATCH.attributes)) !== bytes.readUInt32BE(BATCH.crc)) {
+      throw new UnreadableBatchError(`the batch at offset ${this.baseOffset} is damaged: its checksum is wrong`);
+    }
   }
 
   has(bit: number): boolean {
     return (this.#attributes & bit) !== 0;
   }
 
-  decode(from: number, records: LogRecord[]): void {
+  /** Returns the size of its records. */
+  decode(from: number, records: LogRecord[]): number {
+    if (this.count === 0) return 0;
     const first = Number(this.#bytes.readBigInt64BE(BATCH.firstTimestamp));
     const appended = this.has(ATTRIBUTES.logAppendTime)
       ? Number(this.#bytes.readBigInt64BE(BATCH.maxTimestamp))
       : undefined;
     const reader = new ByteReader(this.#records());
-    const count = this.#bytes.readInt32BE(BATCH.count);
-    for (let i = 0; i < count; i++) {
+    for (let i = 0; i < this.count; i++) {
       const end = reader.varint() + reader.at;
       reader.int8();
       const timestampMs = first + reader.varint();
@@ -233,15 +252,22 @@ class Batch {
       if (offset >= from) records.push(decodeRecord(reader, offset, appended ?? timestampMs));
       reader.at = end;
     }
+    return reader.bytes.length;
   }
 
-  /** Tandem never compresses batches, but another producer might. */
+  /** Tandem never compresses batches, but a broker does if the topic's `compression.type` names a codec. */
   #records(): Buffer {
     const bytes = this.#bytes.subarray(BATCH.records);
-    const codec = this.#attributes & ATTRIBUTES.codec;
-    if (codec === 0) return bytes;
-    if (codec === 1) return gunzipSync(bytes);
-    throw new UnreadableBatchError(`records at offset ${this.baseOffset} are compressed with codec ${codec}`);
+    const number = this.#attributes & ATTRIBUTES.codec;
+    if (number === 0) return bytes;
+    const codec = CODECS[number];
+    const batch = `the batch at offset ${this.baseOffset}`;
+    if (codec === undefined) throw new UnreadableBatchError(`${batch} is compressed with the unknown codec ${number}`);
+    try {
+      return codec.inflate(bytes, MAX_INFLATED_BYTES);
+    } catch (cause) {
+      throw new UnreadableBatchError(`${batch} cannot be inflated with ${codec.name}: ${messageOf(cause)}`, { cause });
+    }
   }
 }
 

@@ -12,18 +12,21 @@ interface RetryOptions {
   readonly signal?: AbortSignal;
   /** Defaults to {@link isTransient}. */
   readonly shouldRetry?: (error: unknown) => boolean;
+  /** The clock of the timeout, in monotonic ms. */
+  readonly now?: () => number;
 }
 
 /** Retries with backoff. Throws the last error on timeout, or immediately if it is not retryable. */
 export async function retry<T>(options: RetryOptions, attempt: () => Promise<T>): Promise<T> {
   const { timeoutMs, firstPauseMs = FIRST_BACKOFF_MS, signal, shouldRetry = isTransient } = options;
-  const deadline = performance.now() + timeoutMs;
+  const { now = (): number => performance.now() } = options;
+  const deadline = now() + timeoutMs;
   const backoff = new Backoff({ firstMs: firstPauseMs, maxMs: 500 });
   for (;;) {
     try {
       return await attempt();
     } catch (error) {
-      const remainingMs = deadline - performance.now();
+      const remainingMs = deadline - now();
       if (remainingMs <= 0 || signal?.aborted === true || !shouldRetry(error)) throw error;
       await sleep(Math.min(backoff.next(), remainingMs), signal);
     }

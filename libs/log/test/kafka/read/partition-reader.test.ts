@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { type ReadContext, readPartition } from '../../../src/kafka/read/partition-reader.ts';
+import type { PartitionResponse } from '../../../src/kafka/wire/fetch.ts';
 import { BATCH, encodeBatch } from '../../../src/kafka/wire/record-batch.ts';
 import type { RecordBatch } from '../../../src/record.ts';
 
@@ -14,41 +15,36 @@ interface ScriptedResponse {
   readonly errorCode?: number;
   readonly from?: number;
   readonly count?: number;
+  readonly preferredReplica?: number;
 }
 
-function payloadOf({ errorCode = 0, from = 0, count = 0 }: ScriptedResponse): Buffer {
+function responseOf({
+  errorCode = 0,
+  from = 0,
+  count = 0,
+  preferredReplica = -1,
+}: ScriptedResponse): PartitionResponse {
   const records = Array.from({ length: count }, () => ({ key: null, value: Buffer.alloc(500) }));
   const batches = count === 0 ? Buffer.alloc(0) : encodeBatch(records, ORIGIN);
   if (count > 0) batches.writeBigInt64BE(BigInt(from), BATCH.baseOffset);
-  const name = Buffer.from(topic);
-  const head = Buffer.alloc(16 + name.length + 46);
-  // Throttle time, error and session; one topic of one partition.
-  let at = head.writeInt32BE(1, 10);
-  at = head.writeInt16BE(name.length, at);
-  at += name.copy(head, at);
-  at = head.writeInt32BE(1, at);
-  at = head.writeInt16BE(errorCode, at + 4);
-  at = head.writeBigInt64BE(100n, at);
-  // Last stable offset, start of the log, no aborted transactions, no preferred replica.
-  at = head.writeInt32BE(-1, at + 20);
-  head.writeInt32BE(batches.length, at);
-  return Buffer.concat([head, batches]);
+  return { errorCode, highWatermark: 100, lastStableOffset: 0, aborted: [], preferredReplica, batches };
 }
 
-function contextOf(answers: readonly ScriptedResponse[], start: number, end = 100): ReadContext {
+function contextOf(answers: readonly ScriptedResponse[], start: number, end = 100, asked: string[] = []): ReadContext {
   const left = [...answers];
   return {
     cluster: {
       leadership: () => Promise.resolve({ leader: 0, epoch: 0, replicas: [0], inSync: [0] }),
       forgetTopic: () => undefined,
     },
-    connections: {
-      isSaturated: () => false,
-      use: () => {
+    fetcher: {
+      fetch: ({ nodeId, rack }) => {
+        asked.push(`${nodeId} ${rack}`.trim());
         const next = left.shift();
-        return next === undefined ? new Promise<Buffer>(() => undefined) : Promise.resolve(payloadOf(next));
+        return next === undefined ? new Promise<never>(() => undefined) : Promise.resolve(responseOf(next));
       },
     },
+    rackFor: () => 'b',
     offsets: { bounds: () => Promise.resolve({ start, end }) },
     onLastingError: (error) => {
       throw error;
@@ -83,6 +79,36 @@ describe('reading a partition', () => {
     const answers = [{ errorCode: OFFSET_OUT_OF_RANGE }, { from: 0, count: 20 }];
     const batches = await readingOf(answers, { start: 0, from: 19 });
     expect(batches.map(({ records, lostFrom }) => [records[0]?.offset, lostFrom])).toEqual([[19, undefined]]);
+  });
+
+  test.each([
+    ['follows the leader to a replica in its rack', {}, [{ preferredReplica: 2 }], ['0 b', '2 b']],
+    [
+      'returns to the leader, and loses nothing, if that replica lacks the offset',
+      {},
+      [{ preferredReplica: 2 }, { errorCode: OFFSET_OUT_OF_RANGE }],
+      ['0 b', '2 b', '0'],
+    ],
+    ['asks only the leader if it has to catch up with a barrier', { catchUp: true }, [], ['0']],
+  ])('%s', async (_, range, answers: ScriptedResponse[], expected) => {
+    const asked: string[] = [];
+    const context = contextOf([...answers, { count: 2 }], 1, 100, asked);
+    const batches: RecordBatch[] = [];
+    for await (const batch of readPartition(context, { topic, partition: 0, from: 0, until: 2, ...range }))
+      batches.push(batch);
+    expect(batches.map(({ records, lostFrom }) => [records.length, lostFrom])).toEqual([[2, undefined]]);
+    expect(asked).toEqual(expected);
+  });
+
+  test('tells a reader who asks for it that offsets are missing, even if no record follows them', async () => {
+    const request = { topic, partition: 0, from: 0, until: 5, reportsCompaction: true };
+    const context = contextOf([{ count: 2 }, { from: 5, count: 1 }], 0);
+    const batches: RecordBatch[] = [];
+    for await (const batch of readPartition(context, request)) batches.push(batch);
+    expect(batches.map(({ records, nextOffset, isCompacted }) => [records.length, nextOffset, isCompacted])).toEqual([
+      [2, 2, undefined],
+      [0, 5, true],
+    ]);
   });
 
   test('reports a persistent error if the partition really ends before the offset', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
 import { topicSettings } from '../../../src/index.ts';
-import { configurationMismatches, topicConfiguration } from '../../../src/kafka/topics/configuration.ts';
+import { configurationMismatches, topicConfiguration, weakSettings } from '../../../src/kafka/topics/configuration.ts';
 import type { TopicSettings } from '../../../src/topics.ts';
 
 const KEPT: TopicSettings = {
@@ -74,7 +74,6 @@ describe('the topic check', () => {
     ['max.message.bytes', '1000'],
     ['retention.ms', '3600000'],
     ['retention.bytes', '1000'],
-    ['compression.type', 'zstd'],
   ])('reports %s=%s', (setting, actual) => {
     expect(configurationMismatches(KEPT, changed(KEPT, { [setting]: actual }))).toEqual([
       { topic: 't', setting, expected: topicConfiguration(KEPT)[setting], actual },
@@ -86,7 +85,27 @@ describe('the topic check', () => {
     ['retention.ms', '-1'],
     ['max.message.bytes', '99999999'],
     ['segment.bytes', '1048576'],
+    ['compression.type', 'gzip'],
+    ['compression.type', 'zstd'],
   ])('accepts the larger or irrelevant setting %s=%s', (setting, actual) => {
     expect(configurationMismatches(KEPT, changed(KEPT, { [setting]: actual }))).toEqual([]);
   });
+});
+
+test.each([
+  ['a single broker', 1, 1, '1', 'false', []],
+  ['three safe replicas', 3, 5, '2', 'false', []],
+  ['a service that replicates by majority', 3, 3, undefined, 'false', []],
+  ['three replicas of which one may acknowledge', 3, 3, '1', 'false', ['min.insync.replicas 1']],
+  ['one replica on three brokers', 1, 3, '1', 'false', ['the replication factor 1']],
+  ['two replicas on three brokers', 2, 3, '1', 'false', ['the replication factor 2', 'min.insync.replicas 1']],
+  ['unclean elections', 3, 3, '2', 'true', ['unclean.leader.election.enable true']],
+])('the weak settings follow from the real replicas: %s', (_, factor, brokers, inSync, unclean, expected) => {
+  const actual = changed(KEPT, {
+    'unclean.leader.election.enable': unclean,
+    ...(inSync === undefined ? {} : { 'min.insync.replicas': inSync }),
+  });
+  expect(weakSettings(KEPT, actual, { factor, brokers }).map((weak) => `${weak.setting} ${weak.actual}`)).toEqual(
+    expected,
+  );
 });

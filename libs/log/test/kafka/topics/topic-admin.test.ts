@@ -19,6 +19,7 @@ function slowCluster(unknownFor: number): TopicCluster & { readonly asked: () =>
     askAny: (question) => question(broker),
     connection: () => Promise.resolve(broker),
     forgetTopic: () => undefined,
+    replication: () => Promise.resolve({ factor: 1, brokers: 1 }),
     leader: () => Promise.resolve(1),
     topic: (name) => {
       asked += 1;

@@ -9,6 +9,7 @@ import {
   recordBytes,
   UnreadableBatchError,
 } from '../../../src/kafka/wire/record-batch.ts';
+import { withChecksum } from '../support/checksum.ts';
 
 const ORIGIN = { producerId: '7', producerEpoch: 1, baseSequence: 0, transactional: false } as const;
 const ABORT_MARKER = 0x20 | 0x10;
@@ -32,7 +33,7 @@ function at(batch: Buffer, offset: number): Buffer {
 function marker(producerId: string, offset: number): Buffer {
   const batch = at(encodeBatch([{ key: null, value: null }], { ...ORIGIN, producerId, transactional: true }), offset);
   batch.writeInt16BE(ABORT_MARKER, BATCH.attributes);
-  return batch;
+  return withChecksum(batch);
 }
 
 function transactional(producerId: string, offset: number, count: number): Buffer {
@@ -97,9 +98,16 @@ describe('record batches', () => {
     const batch = transactional('8', 0, 2);
     batch.writeInt16BE(batch.readInt16BE(BATCH.attributes) | 0x08, BATCH.attributes);
     batch.writeBigInt64BE(1_700_000_000_123n, BATCH.maxTimestamp);
+    withChecksum(batch);
     expect(decodeBatches(batch, 0, []).records.map((one) => one.timestampMs)).toEqual([
       1_700_000_000_123, 1_700_000_000_123,
     ]);
+  });
+
+  test('with a flipped bit are rejected', () => {
+    const batch = transactional('8', 0, 1);
+    batch.writeUInt8(batch.readUInt8(batch.length - 2) ^ 1, batch.length - 2);
+    expect(() => decodeBatches(batch, 0, [])).toThrow('the batch at offset 0 is damaged');
   });
 
   test('in unsupported formats are rejected', () => {
@@ -107,8 +115,8 @@ describe('record batches', () => {
     old.writeInt8(1, BATCH.magic);
     expect(() => decodeBatches(old, 0, [])).toThrow(UnreadableBatchError);
     const compressed = transactional('8', 0, 1);
-    compressed.writeInt16BE(4, BATCH.attributes);
-    expect(() => decodeBatches(compressed, 0, [])).toThrow(/codec 4/);
+    compressed.writeInt16BE(5, BATCH.attributes);
+    expect(() => decodeBatches(withChecksum(compressed), 0, [])).toThrow(/unknown codec 5/);
   });
 });
 

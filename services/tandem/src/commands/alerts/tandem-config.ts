@@ -37,6 +37,7 @@ export const ALERTS_TANDEM_DEFAULTS: AlertsTandemConfig = {
       brokers: [],
       topic_prefix: 'tandem.',
       client_id: 'tandem',
+      session_timeout: 6000,
       request_timeout: 10_000,
       tls: { enabled: false, insecure_skip_verify: false },
       sasl: {},

@@ -1,10 +1,11 @@
-import { topicSettings } from '@tandem/log';
+import { type TopicMismatch, topicSettings } from '@tandem/log';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../../setup/config/load.ts';
 import { openLog, topicOptions } from '../../setup/log/drivers.ts';
+import { describeMismatches, WEAK } from '../../setup/log/stream-gate.ts';
 
-/** Creates missing topics and checks existing ones without changing them. Returns 1 if a setting is wrong. */
+/** Creates missing topics and checks all of them. Returns 1 if a setting is wrong. */
 export async function createTopics(argv: readonly string[]): Promise<number> {
   const { config } = loadConfig(argv);
   const logger = createLogger({ level: 'warn', format: config.log.format });
@@ -12,7 +13,9 @@ export async function createTopics(argv: readonly string[]): Promise<number> {
   try {
     const topics = topicSettings(topicOptions(config));
     for (const { topic, outcome } of await log.createTopics(topics)) console.log(`${outcome.padEnd(8)}${topic}`);
-    const mismatches = await log.checkTopics(topics);
+    const weak: TopicMismatch[] = [];
+    const mismatches = await log.checkTopics(topics, (setting) => weak.push(setting));
+    if (weak.length > 0) console.error(`${WEAK.problem}: ${describeMismatches(weak)}. ${WEAK.remedy}`);
     for (const { topic, setting, expected, actual } of mismatches) {
       console.error(`${topic}: ${setting} is ${actual}, expected ${expected}`);
     }

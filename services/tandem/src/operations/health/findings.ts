@@ -141,6 +141,25 @@ const CHECKS: readonly Check[] = [
     remedy: 'Nothing is lost while they retry. If it goes on, check the network, or add instances of ingest.',
   },
   {
+    metrics: ['tandem_log_throttled_seconds_total'],
+    when: grew,
+    health: 'warning',
+    problem: (list) => `Kafka throttles Tandem’s requests (${list('requests')}), because a quota is used up.`,
+    remedy:
+      'Raise producer_byte_rate, consumer_byte_rate or request_percentage for stream.kafka.client_id or Tandem’s user. Samples are late meanwhile.',
+    link: '#/system',
+  },
+  {
+    metrics: ['tandem_log_expired_positions_total'],
+    when: grew,
+    health: 'warning',
+    problem: (list) =>
+      `Kafka had deleted the offsets of ${list('group')}, so Tandem has resumed from its copy of them.`,
+    remedy:
+      'If the consumer had crashed, up to 15 s of its work were repeated. Raise offsets.retention.minutes on the brokers to cover your longest stop.',
+    link: '#/system',
+  },
+  {
     metrics: ['tandem_dedup_lease_store_up'],
     when: isZero,
     health: 'warning',

@@ -4,14 +4,14 @@ import { resolve } from 'node:path';
 import type { Finding } from '@tandem/console/api/common';
 import type { Facts, Store } from '@tandem/console/api/system';
 import { formatBytes } from '@tandem/console/format';
-import { type Log, topicName } from '@tandem/log';
+import { type Log, type TopicMismatch, topicName } from '@tandem/log';
 import { formatDuration } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { openLeases, warnAboutNetworkFileSystem } from '../../setup/log/drivers.ts';
-import { describeMismatches } from '../../setup/log/stream-gate.ts';
+import { describeMismatches, WEAK } from '../../setup/log/stream-gate.ts';
 import { essentialTopics } from '../../setup/log/window-topics.ts';
 import { within } from './deadline.ts';
 
@@ -40,7 +40,7 @@ export async function examineLog(config: TandemConfig, log: Log, timeoutMs: numb
     : [['Folder', resolve(config.storage.path)]];
   const retention = formatDuration(timeMs) + (bytes === undefined ? '' : ` or ${formatBytes(bytes)}`);
   return {
-    isReadable: topics.findings.length === 0,
+    isReadable: topics.findings.every(({ health }) => health !== 'failing'),
     title: isKafka ? 'Kafka' : 'Embedded log',
     facts: [...place, ...topics.facts, ['Retention', retention], ...(disk?.facts ?? [])],
     findings: [...topics.findings, ...(disk?.findings ?? [])],
@@ -59,10 +59,12 @@ export function logFinding({ stream }: TandemConfig, error: unknown): Finding {
 
 async function examineTopics(config: TandemConfig, log: Log): Promise<Examined> {
   await log.ping();
-  const mismatches = await log.checkTopics(essentialTopics(config));
+  const weak: TopicMismatch[] = [];
+  const mismatches = await log.checkTopics(essentialTopics(config), (setting) => weak.push(setting));
   if (mismatches.length === 0) {
     const partitions = await log.partitions(topicName(config.stream.kafka.topic_prefix, 'samples'));
-    return { facts: [['Partitions', String(partitions)]], findings: [] };
+    const risk: Finding = { ...WEAK, health: 'warning', problem: `${WEAK.problem}: ${describeMismatches(weak)}.` };
+    return { facts: [['Partitions', String(partitions)]], findings: weak.length > 0 ? [risk] : [] };
   }
   const problem = `The topics do not fit the configuration: ${describeMismatches(mismatches)}.`;
   const remedy = 'Check stream.kafka.topic_prefix and stream.partitions, or create or correct the topics.';

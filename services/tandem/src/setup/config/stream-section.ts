@@ -54,6 +54,18 @@ const kafkaSection = section({
   request_timeout: duration({ min: '1s', max: '2m' })
     .default(10_000)
     .describe('Maximum time that an append waits for the brokers before it fails.'),
+  session_timeout: duration({ min: '1s', max: '30m' })
+    .default(6000)
+    .describe(
+      'Time after which the partitions of a crashed instance move to another. If the brokers refuse it, Tandem finds one that they accept.',
+    ),
+  client_rack: z
+    .string()
+    .max(255)
+    .optional()
+    .describe(
+      'Zone of this instance, as in the brokers’ broker.rack. Samples are then read from a replica in that zone.',
+    ),
   tls: tlsSection,
   sasl: saslSection,
 });

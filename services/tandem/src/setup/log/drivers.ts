@@ -23,6 +23,9 @@ interface LogObservers {
   readonly health?: LogHealth;
 }
 
+/** A follower learns of a commit a moment late, so only the topics that make the traffic are read from one. */
+const BULK_TOPICS = ['samples', 'deduped', 'partials', 'rollups', 'windows'] as const;
+
 /** Opens the configured log and maps its topics through the active layout. */
 export async function openLog(
   config: LogConfig,
@@ -45,15 +48,20 @@ export async function openDriver(config: LogConfig, logger: Logger, health?: Log
   }
   const { openKafkaLog } = await import('@tandem/log/kafka');
   const { brokers, client_id: clientId, request_timeout: timeoutMs, tls, sasl } = config.stream.kafka;
+  const { session_timeout: sessionTimeoutMs, client_rack: rack, topic_prefix: prefix } = config.stream.kafka;
   return openKafkaLog(
     defined({
       brokers,
       clientId,
       timeoutMs,
+      sessionTimeoutMs,
+      rack: rack === undefined ? undefined : { id: rack, topics: BULK_TOPICS.map((id) => prefix + id) },
       logger,
       tls: tls.enabled ? kafkaTls(tls) : undefined,
       sasl: await saslOf(sasl, logger),
       onLastingError: health?.report,
+      onThrottled: health?.reportThrottling,
+      onPositionExpired: health?.reportExpiredPosition,
       failReads: health === undefined,
     }),
   );

@@ -9,6 +9,16 @@ export const LOG_METRICS = {
     help: 'Kafka requests that failed with a persistent error such as a missing ACL, by operation (append, read, group or describe).',
     labels: ['operation'],
   }),
+  throttled: counter({
+    name: 'tandem_log_throttled_seconds_total',
+    help: 'Time for which Kafka’s quotas have held this process back, by the kind of requests (produce, fetch or other).',
+    labels: ['requests'],
+  }),
+  expiredPositions: counter({
+    name: 'tandem_log_expired_positions_total',
+    help: 'Partitions that were resumed from the copy of their position, because Kafka had deleted the group’s offset.',
+    labels: ['group'],
+  }),
   diskFull: gauge({
     name: 'tandem_log_disk_full',
     help: '1 while the embedded log cannot write for lack of space, by storage.path. It is absent until that first happens.',
@@ -33,11 +43,20 @@ export class LogHealth {
   constructor(metrics: Metrics) {
     this.#metrics = metrics.instruments(LOG_METRICS);
     for (const operation of ['append', 'read', 'group', 'describe']) this.#metrics.lastingErrors.inc({ operation }, 0);
+    for (const requests of ['produce', 'fetch', 'other']) this.#metrics.throttled.inc({ requests }, 0);
   }
 
   readonly report = (operation: string, { message }: Error): void => {
     this.#metrics.lastingErrors.inc({ operation });
     this.#lastError = { message, atMs: performance.now() };
+  };
+
+  readonly reportThrottling = (requests: string, waitMs: number): void => {
+    this.#metrics.throttled.inc({ requests }, waitMs / 1000);
+  };
+
+  readonly reportExpiredPosition = (group: string): void => {
+    this.#metrics.expiredPositions.inc({ group });
   };
 
   reportDisk(path: string, isFull: boolean): void {

@@ -17,6 +17,13 @@ export interface StreamGateOptions {
   readonly logger: Logger;
 }
 
+/** What is said about topics that work, but are not safe. */
+export const WEAK = {
+  problem: 'The failure of one broker can lose acknowledged records',
+  remedy:
+    'Give the topics three replicas, min.insync.replicas=2 and no unclean elections. "tandem topics create" raises min.insync.replicas where it is only the brokers’ default.',
+} as const;
+
 type LogCheck = (signal: AbortSignal) => Promise<void>;
 
 const RETRY_MS = 1000;
@@ -64,10 +71,12 @@ async function checkLog(options: StreamGateOptions, signal: AbortSignal): Promis
   const { log, topics, createTopics } = options;
   await log.ping();
   if (createTopics) await log.createTopics(topics);
-  const mismatches = await log.checkTopics(topics);
+  const weak: TopicMismatch[] = [];
+  const mismatches = await log.checkTopics(topics, (setting) => weak.push(setting));
   if (mismatches.length > 0) {
     throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${describeMismatches(mismatches)}`);
   }
+  if (weak.length > 0) options.logger.warn({ settings: describeMismatches(weak), remedy: WEAK.remedy }, WEAK.problem);
   // Only Tandem can change the topics of an embedded log.
   if (!createTopics) await checkPartitioning(options, signal);
 }

@@ -47,6 +47,8 @@ export const REPORTED = [
   'tandem_log_disk_full',
   'tandem_http_misdirected_writes_total',
   'tandem_http_client_errors_total',
+  'tandem_log_throttled_seconds_total',
+  'tandem_log_expired_positions_total',
   'tandem_config_last_reload_successful',
   'alertmanager_config_last_reload_successful',
   'alertmanager_notifications_failed_total',

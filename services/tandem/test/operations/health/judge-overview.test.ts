@@ -137,6 +137,8 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['a wrong scheme', running({ tandem_http_client_errors_total: lately({ reason: 'http-to-tls-port' }) }), 'warning: A client uses the wrong scheme (http-to-tls-port). If it is a sender, its samples do not arrive.'],
   ['a slow client', running({ tandem_http_client_errors_total: lately({ reason: 'timeout' }) }), WELL],
   ['Redis away', running({ tandem_dedup_lease_store_up: [{ value: 0 }] }), 'warning: The lease store does not answer.'],
+  ['a quota', running({ tandem_log_throttled_seconds_total: lately({ requests: 'produce' }) }), 'warning: Kafka throttles Tandem’s requests (produce), because a quota is used up.'],
+  ['expired offsets', running({ tandem_log_expired_positions_total: lately({ group: 'g' }) }), 'warning: Kafka had deleted the offsets of g, so Tandem has resumed from its copy of them.'],
   ['rules that fail', running({ tandem_rollup_rule_evaluation_failures_total: ['a', 'b', 'c', 'd', 'e'].flatMap((group) => lately({ rule_group: group })) }), 'warning: Rules have failed in a, b, c and 2 more.'],
   ['missed evaluations', running({ tandem_rollup_rule_group_iterations_missed_total: lately({ rule_group: 'g' }) }), 'warning: Evaluations of g were missed.'],
   ['failed notifications', running({ alertmanager_notifications_failed_total: lately({ integration: 'slack' }) }), 'warning: Notifications by slack have failed.'],

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { LogError, partitionOf, topicName, topicSettings } from '@tandem/log';
+import { type Log, LogError, partitionOf, topicName, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
   clusterKey,
@@ -12,6 +12,8 @@ import {
 } from '@tandem/records';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
+import { examineLog } from '../../../src/operations/health/stores.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
 import { streamGate } from '../../../src/setup/log/stream-gate.ts';
 
 const PREFIX = 'tandem.';
@@ -125,5 +127,24 @@ describe('the stream gate', () => {
     test('logs again when the error changes', async () => {
       expect(await loggedIn(10, (second) => (second < 4 ? 'refused' : 'timed out'))).toEqual(['refused', 'timed out']);
     });
+  });
+});
+
+test('a weak topic is named at the start and in a finding, and stops nothing', async () => {
+  const checkTopics: Log['checkTopics'] = (_, onWeak) => {
+    onWeak?.({ topic: 't', setting: 'min.insync.replicas', expected: '2', actual: '1' });
+    return Promise.resolve([]);
+  };
+  const log = Object.assign(await logOf(1), { checkTopics });
+  const settings = 't: min.insync.replicas is 1, expected 2';
+  const warn = jest.fn<Logger['warn']>();
+  await streamGate({ log, topics: [], createTopics: false, logger: { ...NO_LOGGER, warn } }).start(
+    new AbortController().signal,
+  );
+  expect(warn.mock.calls).toMatchObject([[{ settings }, 'The failure of one broker can lose acknowledged records']]);
+  const config = configFromText('stream: { driver: kafka, kafka: { brokers: [kafka:9092] } }');
+  expect(await examineLog(config, log, 60_000)).toMatchObject({
+    isReadable: true,
+    findings: [{ health: 'warning', problem: expect.stringContaining(settings) }],
   });
 });

@@ -1,0 +1,100 @@
+import { randomBytes } from 'node:crypto';
+
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { acquireKafka, type Kafka, kafka, uniquePrefix, until, withKafkaAdmin } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+
+import { KafkaLog, type KafkaLogOptions } from '../../src/kafka/kafka-log.ts';
+import type { OutgoingRecord } from '../../src/record.ts';
+import { append, copyTopics, values } from './support/copy-topics.ts';
+import { holdClaim, setQuota, setTopicConfig, warningsInto } from './support/operator.ts';
+
+const describeWith = await requires(kafka);
+
+describeWith('what operators do to a cluster', () => {
+  let broker: Kafka;
+  const opened: KafkaLog[] = [];
+
+  beforeAll(async () => {
+    broker = await acquireKafka();
+  });
+
+  afterAll(async () => {
+    await Promise.all(opened.map((log) => log.close()));
+    await broker.stop();
+  });
+
+  function open(options: Partial<KafkaLogOptions> = {}): KafkaLog {
+    const log = new KafkaLog({ brokers: broker.brokers, clientId: 'test', timeoutMs: 60_000, ...options });
+    opened.push(log);
+    return log;
+  }
+
+  const recordsOf = (topic: string, texts: readonly string[]): OutgoingRecord[] =>
+    texts.map((text) => ({ topic, partition: 0, key: null, value: Buffer.from(text) }));
+
+  test('a topic that recompresses is accepted, and read in each codec', async () => {
+    const log = open();
+    const settings = {
+      name: `${uniquePrefix('codecs')}t`,
+      partitions: 1,
+      policy: 'delete',
+      maxRecordBytes: 1e6,
+    } as const;
+    await log.createTopics([settings]);
+    const written: string[] = [];
+    for (const codec of ['gzip', 'snappy', 'lz4', 'zstd']) {
+      await setTopicConfig(broker, settings.name, 'compression.type', codec);
+      const isSet = async (): Promise<boolean> => {
+        const resources = [{ type: 2, name: settings.name, configNames: ['compression.type'] }];
+        const described = await withKafkaAdmin(broker.brokers, (admin) =>
+          admin.describeConfigs({ resources, includeSynonyms: false }),
+        );
+        return described.resources[0]?.configEntries[0]?.configValue === codec;
+      };
+      await until(isSet, { what: `the setting ${codec}` });
+      // These span several blocks, of which some cannot be compressed.
+      const texts = [codec.repeat(30_000), randomBytes(60_000).toString('base64'), codec];
+      await log.append(recordsOf(settings.name, texts));
+      written.push(...texts);
+      expect(await log.checkTopics([settings])).toEqual([]);
+    }
+    expect(await values(log, settings.name, 0)).toEqual(written);
+  });
+
+  test('a producer quota is counted and named, and costs neither the claim nor a record', async () => {
+    const clientId = uniquePrefix('quota');
+    const warnings: string[] = [];
+    const errors: unknown[] = [];
+    let throttledMs = 0;
+    const onThrottled = (requests: string, ms: number): void => void (throttledMs += requests === 'produce' ? ms : 0);
+    const log = open({ clientId, onThrottled, logger: warningsInto(warnings), sessionTimeoutMs: 60_000 });
+    const { input, output, group } = await copyTopics(log, 'quota');
+    await setQuota(broker, clientId, 'producer_byte_rate', 5000);
+    const { claim } = await holdClaim(log, { group, topics: [input], onError: (error) => errors.push(error) });
+    const written: string[] = [];
+    const commit = async (text: string): Promise<void> => {
+      await claim.commit(written.push(text), recordsOf(output, [text]));
+    };
+    await until(() => commit('x'.repeat(19_000)).then(() => throttledMs > 0), { what: 'throttling' });
+    await commit('last');
+    expect(await values(log, output, 0)).toEqual(written);
+    expect(errors).toEqual([]);
+    expect(warnings).toContainEqual(expect.stringMatching(/throttling produce requests, because a quota/));
+  });
+
+  test('a group whose offsets are deleted resumes from their copy, and says so', async () => {
+    const expired: string[] = [];
+    const log = open({ onPositionExpired: (group) => expired.push(group), sessionTimeoutMs: 60_000 });
+    const { input, group } = await copyTopics(log, 'deleted');
+    await append(log, input, 0, 10);
+    const first = await holdClaim(log, { group, topics: [input] });
+    await first.claim.commit(3, [], 'half');
+    await until(async () => (await log.committed(`${group}:kept`, input, 0)) === 3, { what: 'the copy' });
+    await first.leave();
+    await until(() => withKafkaAdmin(broker.brokers, (admin) => admin.deleteGroups([group])), { what: 'the deletion' });
+    expect(await log.committed(group, input, 0)).toBe(3);
+    const { claim } = await holdClaim(log, { group, topics: [input] });
+    expect([claim.position, claim.progress, expired[0]]).toEqual([3, 'half', group]);
+  });
+});

@@ -1,0 +1,9 @@
+import { crc32c } from '@node-rs/crc32';
+
+import { BATCH } from '../../../src/kafka/wire/record-batch.ts';
+
+/** Corrects the checksum of a batch that a test has changed, as a broker would. */
+export function withChecksum(batch: Buffer): Buffer {
+  batch.writeUInt32BE(crc32c(batch.subarray(BATCH.attributes)), BATCH.crc);
+  return batch;
+}

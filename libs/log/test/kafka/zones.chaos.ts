@@ -1,0 +1,83 @@
+import { connect, type Socket } from 'node:net';
+
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { KafkaCluster, kafkaProcess, until } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+
+import { KafkaLog } from '../../src/kafka/kafka-log.ts';
+import type { SocketFactory } from '../../src/kafka/wire/connection.ts';
+import type { TopicMismatch } from '../../src/log.ts';
+import type { TopicSettings } from '../../src/topics.ts';
+import { values } from './support/copy-topics.ts';
+import { setTopicConfig } from './support/operator.ts';
+
+const describeWith = await requires(kafkaProcess);
+
+const topicOf = (name: string): TopicSettings => ({ name, partitions: 1, policy: 'delete', maxRecordBytes: 1e6 });
+
+describeWith('three brokers in three zones, with their default of one in-sync replica', () => {
+  let cluster: KafkaCluster;
+  let log: KafkaLog;
+
+  beforeAll(async () => {
+    cluster = await KafkaCluster.start((nodeId) => ({
+      'broker.rack': `zone-${nodeId - 1}`,
+      'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
+      'min.insync.replicas': '1',
+    }));
+    log = new KafkaLog({ brokers: cluster.brokers, clientId: 'test', timeoutMs: 60_000 });
+  });
+
+  afterAll(async () => {
+    await log.close();
+    await cluster.stop();
+  });
+
+  async function weakOf(topic: TopicSettings): Promise<string> {
+    const weak: TopicMismatch[] = [];
+    expect(await log.checkTopics([topic], (setting) => weak.push(setting))).toEqual([]);
+    return weak.map(({ setting, actual }) => `${setting} is ${actual}`).join();
+  }
+
+  test('give a topic without a replication factor two in-sync replicas, and report what an operator weakens', async () => {
+    const topic = topicOf('unset');
+    await log.createTopics([topic, { ...topicOf('single'), replicationFactor: 1 }]);
+    expect(await weakOf(topic)).toBe('');
+    expect(await weakOf(topicOf('single'))).toBe('the replication factor is 1');
+    await setTopicConfig(cluster, topic.name, 'min.insync.replicas', '1');
+    await until(async () => (await weakOf(topic)) !== '', { what: 'the weak setting' });
+    await log.createTopics([topic]);
+    expect(await weakOf(topic)).toBe('min.insync.replicas is 1');
+  });
+
+  test("serve a reader from its zone's follower up to the barrier, and from the leader once that is gone", async () => {
+    const topic = 'near';
+    await log.createTopics([topicOf(topic)]);
+    const leader = await cluster.leaderOf(topic);
+    const zone = cluster.nodes.findIndex((node) => node !== leader);
+    const follower = cluster.nodes[zone];
+    const sockets: { readonly address: string; readonly socket: Socket }[] = [];
+    const factory: SocketFactory = ({ host, port, onConnect }) => {
+      const socket = connect({ host, port }, onConnect);
+      sockets.push({ address: `${host}:${port}`, socket });
+      return socket;
+    };
+    const rack = { id: `zone-${zone}`, topics: [topic] };
+    const near = new KafkaLog({ brokers: cluster.brokers, clientId: 'near', rack, timeoutMs: 60_000 }, factory);
+    const bytesFrom = (brokers: readonly string[] = []): number =>
+      sockets.reduce((sum, { address, socket }) => sum + (brokers.includes(address) ? socket.bytesRead : 0), 0);
+    const appendAndRead = async (count: number): Promise<void> => {
+      await log.append([{ topic, partition: 0, key: null, value: Buffer.alloc(200_000) }]);
+      expect(await values(near, topic, 0)).toHaveLength(count);
+    };
+    try {
+      for (let count = 1; count <= 5; count++) await appendAndRead(count);
+      expect(bytesFrom(follower?.brokers)).toBeGreaterThan(5 * bytesFrom(leader.brokers));
+      await follower?.kill();
+      expect(await values(near, topic, 0)).toHaveLength(5);
+      await appendAndRead(6);
+    } finally {
+      await near.close();
+    }
+  });
+});
