@@ -85,6 +85,7 @@ class Client implements EmbeddedLog {
     if (prepared.records.length === 0) return [];
     const run = (transaction: Transaction): Position[] => {
       expectUnsealed(transaction, records);
+      space.checkFit(prepared, transaction.body.bytes);
       return appendAll(transaction, prepared, handover);
     };
     return this.#track(space.admit(prepared, () => queue.offer({ bytes: prepared.bytes, run })));

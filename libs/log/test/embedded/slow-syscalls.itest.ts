@@ -1,5 +1,7 @@
+import { join } from 'node:path';
+
 import { expect, test } from '@jest/globals';
-import { launch, type Requirement, runToEnd, tempDir } from '@tandem/testing';
+import { launch, type Requirement, runToEnd, tempDir, typeScriptArgs } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
@@ -29,7 +31,20 @@ const slowReads: Requirement = {
 };
 const describeWith = await requires(slowReads);
 
-describeWith('the log with slow system calls', () => {
+describeWith('the log with slow or failing system calls', () => {
+  test('writes again what a failed sync has left out, because the next one would not', async () => {
+    const directory = tempDir('log-sync');
+    // strace counts calls by thread.
+    const failing = ['-f', '-qq', '-E', 'UV_THREADPOOL_SIZE=1', '-e', 'inject=fdatasync:error=EIO:when=2'];
+    const traced = ['-P', join(directory.path, 'segment'), '-e', 'trace=fdatasync,pwrite64'];
+    const child = [process.execPath, ...typeScriptArgs(join(import.meta.dirname, 'child/failed-sync.ts'))];
+    const args = [...failing, ...traced, ...child, directory.path];
+    const { output } = await runToEnd({ name: 'sync', command: 'strace', args });
+    await directory.remove();
+    // Each frame has 39 bytes.
+    expect(output).toMatch(/EIO.*\n.*pwrite64\(.*, 39, 39\) += 39\n.*fdatasync\(\d+\) += 0/);
+  });
+
   test('loses no acknowledged records when a process opens it during appends', async () => {
     const directory = tempDir('log-open');
     const log = await openEmbeddedLog({ path: directory.path });

@@ -46,6 +46,8 @@ export interface SegmentFolder {
 const CACHED_SEGMENTS = 12;
 const cached = new Set<Segment>();
 const slab = new Slab();
+/** Lets go of the file that was opened last. */
+let releaseLast: (() => void) | undefined;
 
 /** A file with records. Only the newest segment of the journal grows, and no byte of a segment is ever changed. */
 export class Segment {
@@ -172,7 +174,10 @@ export class Segment {
     return () => this.#release();
   }
 
-  /** The file is closed after the caller's turn, so that no reader keeps a removed segment on the disk. */
+  /**
+   * The file is closed after the caller's turn, so that no reader keeps a removed segment on the disk, or when the next
+   * one is opened, because one turn can go through thousands.
+   */
   #open(): number | undefined {
     if (this.#fd !== undefined || this.#isLost) return this.#fd;
     try {
@@ -186,7 +191,9 @@ export class Segment {
       return undefined;
     }
     this.#users += 1;
-    queueMicrotask(() => this.#release());
+    releaseLastOpened();
+    releaseLast = (): void => this.#release();
+    queueMicrotask(releaseLastOpened);
     return this.#fd;
   }
 
@@ -247,6 +254,12 @@ export class Segment {
     const position = bodyAt + at;
     return { segment: this, partition, offset, timeMs, position, length, crc, key, isTombstone: isTombstone === 1 };
   }
+}
+
+function releaseLastOpened(): void {
+  const release = releaseLast;
+  releaseLast = undefined;
+  release?.();
 }
 
 function addTo(entries: Map<string, Entry[]>, entry: Entry): void {

@@ -148,10 +148,10 @@ class EmbeddedClaim implements Claim {
     try {
       if (this.#ended) throw new LogError('fenced', `cannot commit partition ${source.partition}: the claim has ended`);
       const prepared = prepare(store.rows, outputs);
-      store.space.checkOutputs(prepared);
       await store.queue.run({
         bytes: prepared.bytes,
         run: (transaction) => {
+          store.space.checkFit(prepared, transaction.body.bytes);
           commitClaim(transaction, source, this.fence, { position: next, progress });
           appendAll(transaction, prepared, store.handover);
         },

@@ -8,6 +8,9 @@ import type { Transaction } from '../journal/transaction.ts';
 import type { Store } from '../store/store.ts';
 import { changeMembers } from './group-tables.ts';
 
+/** The heartbeat of a session that has no row. */
+const NO_BEAT = 0;
+
 interface SessionOptions {
   readonly store: Store;
   readonly logger: Logger;
@@ -26,6 +29,7 @@ export class Session {
   readonly #options: SessionOptions;
   readonly #process = thisProcess();
   readonly #lastSeen = new Map<string, { beat: number; unchanged: number }>();
+  #started: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #beat = 0;
   #ended = false;
@@ -35,11 +39,14 @@ export class Session {
   }
 
   /** Writes a heartbeat and evicts dead clients, first immediately and then periodically. */
-  async start(): Promise<void> {
-    if (this.#timer !== undefined) return;
-    this.#timer = setTimeout(() => undefined, 0);
-    await this.#tick();
-    if (!this.#ended) this.#schedule();
+  start(): Promise<void> {
+    return (this.#started ??= this.#tick().then(
+      () => this.#schedule(),
+      (error: unknown) => {
+        this.#started = undefined;
+        throw error;
+      },
+    ));
   }
 
   /** Stops the heartbeat and deletes the session. */
@@ -54,14 +61,13 @@ export class Session {
   }
 
   #schedule(): void {
+    if (this.#ended) return;
     this.#timer = setTimeout(() => {
       void this.#tick()
         .catch((error: unknown) => {
           this.#options.logger.warn({ error: messageOf(error) }, 'cannot write the heartbeat, retrying');
         })
-        .then(() => {
-          if (!this.#ended) this.#schedule();
-        });
+        .then(() => this.#schedule());
     }, this.#options.heartbeatMs);
     this.#timer.unref();
   }
@@ -69,9 +75,10 @@ export class Session {
   async #tick(): Promise<void> {
     const { store } = this.#options;
     await store.refresh();
-    // Nobody watches the heartbeat of a client that is alone.
-    if (store.rows.all('sessions').size === 1 && store.rows.get('sessions', this.id) !== undefined) return;
     const dead = this.#findDead();
+    // Nobody watches the heartbeat of a client that is alone.
+    const isAlone = store.rows.all('sessions').size === 1 && store.rows.get('sessions', this.id) !== undefined;
+    if (isAlone && dead.size === 0) return;
     this.#beat += 1;
     const row = { beat: this.#beat, process: this.#process };
     await store.queue.run({
@@ -93,19 +100,23 @@ export class Session {
     const maxMissed = Math.ceil(sessionTimeoutMs / heartbeatMs);
     const dead = new Map<string, number>();
     const sessions = store.rows.all('sessions');
-    for (const [id, row] of sessions) {
-      if (id === this.id) continue;
+    // A member can outlast its session's row: it joins again after an eviction, or fails to leave.
+    const members = [...store.rows.all('groups').values()].flatMap((group) => Object.values(group.members));
+    const ids = new Set([...sessions.keys(), ...members.map(({ session }) => session)]);
+    ids.delete(this.id);
+    for (const id of ids) {
+      const { beat, process } = sessions.get(id) ?? { beat: NO_BEAT };
       const before = this.#lastSeen.get(id);
-      const unchanged = before?.beat === row.beat ? before.unchanged + 1 : 0;
-      this.#lastSeen.set(id, { beat: row.beat, unchanged });
-      if (unchanged >= maxMissed || hasEnded(row.process)) dead.set(id, row.beat);
+      const unchanged = before?.beat === beat ? before.unchanged + 1 : 0;
+      this.#lastSeen.set(id, { beat, unchanged });
+      if (unchanged >= maxMissed || (process !== undefined && hasEnded(process))) dead.set(id, beat);
     }
-    for (const id of this.#lastSeen.keys()) if (dead.has(id) || !sessions.has(id)) this.#lastSeen.delete(id);
+    for (const id of this.#lastSeen.keys()) if (dead.has(id) || !ids.has(id)) this.#lastSeen.delete(id);
     return dead;
   }
 
   #evict(transaction: Transaction, session: string, beat: number): void {
-    if (transaction.get('sessions', session)?.beat !== beat) return;
+    if ((transaction.get('sessions', session)?.beat ?? NO_BEAT) !== beat) return;
     transaction.delete('sessions', session);
     for (const [group, { members }] of transaction.all('groups')) {
       if (!Object.values(members).some((member) => member.session === session)) continue;

@@ -1,10 +1,21 @@
-import { closeSync, constants, fdatasync, fdatasyncSync, fstatSync, openSync, writeSync, writevSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fdatasync,
+  fdatasyncSync,
+  fstatSync,
+  openSync,
+  readSync,
+  writeSync,
+  writevSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { crc32c } from '@node-rs/crc32';
 
 import { type Commit, readCommits } from '../files/commit.ts';
+import { isMissing } from '../files/folder.ts';
 import { type Frame, FrameReader, readAt } from '../files/frame.ts';
 
 /** Node splits a write of more buffers than the system takes, and another process could write in between. */
@@ -24,6 +35,9 @@ export class JournalFile {
   readonly #fd: number;
   /** Why the file could be opened only for reading. */
   readonly #refusal: Error | undefined;
+  /** The size before the last sync that succeeded. */
+  #syncedBytes = 0;
+  #syncFailure: Error | undefined;
 
   constructor(folder: string, name: string, { create } = { create: false }) {
     this.name = name;
@@ -78,15 +92,48 @@ export class JournalFile {
     });
   }
 
-  sync(): Promise<void> {
-    return sync(this.#fd);
+  async sync(): Promise<void> {
+    const { size } = this;
+    this.#makeUpForFailure();
+    await sync(this.#fd).catch((error: unknown) => this.#fail(error));
+    this.#syncedBytes = size;
   }
 
   syncNow(): void {
-    fdatasyncSync(this.#fd);
+    this.#makeUpForFailure();
+    try {
+      fdatasyncSync(this.#fd);
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   close(): void {
     closeSync(this.#fd);
+  }
+
+  #fail(error: unknown): never {
+    this.#syncFailure = error as Error;
+    throw error;
+  }
+
+  /**
+   * Linux reports a failed sync once, and then takes the pages for written, so the next sync would succeed without
+   * them. Writing the same bytes again has it try once more. That needs a descriptor that does not append.
+   */
+  #makeUpForFailure(): void {
+    if (this.#syncFailure === undefined) return;
+    let fd: number | undefined;
+    try {
+      fd = openSync(this.path, 'r+');
+      const bytes = Buffer.allocUnsafe(Math.max(0, fstatSync(fd).size - this.#syncedBytes));
+      const length = readSync(fd, bytes, 0, bytes.length, this.#syncedBytes);
+      if (writeSync(fd, bytes, 0, length, this.#syncedBytes) < bytes.length) throw this.#syncFailure;
+    } catch (error) {
+      if (!isMissing(error)) throw this.#syncFailure;
+    } finally {
+      if (fd !== undefined) closeSync(fd);
+    }
+    this.#syncFailure = undefined;
   }
 }

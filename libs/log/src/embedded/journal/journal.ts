@@ -3,9 +3,10 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { LogError } from '../../log-error.ts';
 import type { Commit, Row } from '../files/commit.ts';
 import { covers, type Damage, lostCommits } from '../files/damage.ts';
-import { FIRST_SEGMENT, isMissing, newSegmentName, numberOf, syncFolder } from '../files/folder.ts';
+import { FIRST_SEGMENT, newSegmentName, numberOf, syncFolder } from '../files/folder.ts';
 import { encodeFrame, type Frame } from '../files/frame.ts';
 import { HeadWriter, lostHead } from '../files/head.ts';
 import { type Segment, type SegmentFolder, SegmentReplaced } from '../files/segment.ts';
@@ -57,6 +58,9 @@ export class Journal {
   #sequence = 0;
   #unpublished: WrittenCommit[] = [];
   #isOpen = false;
+  #isClosed = false;
+  /** Set while a failed call has left the state behind the files. Nothing may be written until it is loaded again. */
+  #mustLoad = false;
   #mustWakeAll = false;
   /** Rows that this process has applied, and stores with its next commit. */
   #unsaved: Row[] = [];
@@ -83,6 +87,8 @@ export class Journal {
 
   /** Applies the commits that other processes have written, but does not publish them. */
   catchUp(): void {
+    if (this.#isClosed) throw new LogError('closed', 'cannot use the log: it is closed');
+    if (this.#mustLoad) this.#load();
     for (;;) {
       const { file } = this.#active;
       const frames = file.read();
@@ -153,6 +159,7 @@ export class Journal {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.allSettled([this.#syncing, this.#nextSync]);
     for (const file of [...this.#left, this.#active.file]) file.close();
     this.#head.close();
@@ -198,15 +205,16 @@ export class Journal {
     };
     const place = { file: file.name, position: file.size, sequence: this.#sequence + 1 };
     const { frame, buffers } = encodeFrame(place, commit, pieces);
+    // From here on the file may be part of the journal, so it is no longer this process's to remove.
+    if (next !== undefined) this.#spare = undefined;
     const frames = file.append(frame, buffers) ? [frame] : file.read();
     // Nobody can tell now whether the commit counts, so it must not be repeated.
     if (frames === undefined) throw new Error(`"${file.path}" was removed or cut short during a commit`);
     const isWritten = frames[0]?.position === frame.position && frames[0].crc === frame.crc;
     if (isWritten) {
       this.#unsaved = [];
-      if (next !== undefined) this.#spare = undefined;
       this.#apply(frame, transaction.whenDurable);
-    }
+    } else this.#spare ??= next;
     this.#applyForeign(frames.slice(Number(isWritten)));
     const ending = frames.at(-1)?.content.next;
     if (ending !== undefined && this.#active.file === file) this.#goOnIn(ending);
@@ -246,8 +254,7 @@ export class Journal {
       const file = new JournalFile(this.#options.path, name);
       this.#leave();
       this.#enter(file);
-    } catch (error) {
-      if (!isMissing(error)) throw error;
+    } catch {
       this.#load();
     }
   }
@@ -262,8 +269,22 @@ export class Journal {
     this.#active = { file, segment: this.contents.follow(file.name), items: 0, validBytes: 0 };
   }
 
-  /** Builds the state anew from the newest checkpoint. */
+  /** Builds the state anew. If that fails, readers keep the old contents, because half of the new would look like loss. */
   #load(): void {
+    const { contents } = this;
+    this.#mustLoad = false;
+    try {
+      this.#replay();
+    } catch (error) {
+      if (this.contents !== contents) this.#unpublished = [];
+      this.contents = contents;
+      this.#mustLoad = true;
+      throw error;
+    }
+  }
+
+  /** Applies the commits from the newest checkpoint on. */
+  #replay(): void {
     const { parts, durableSequence } = findJournal(this.#options.path);
     const damage: Damage[] = [];
     const first = parts[0]?.frames[0];
@@ -346,7 +367,12 @@ export class Journal {
     const commits = this.#unpublished.splice(0, last === undefined ? 0 : this.#unpublished.indexOf(last) + 1);
     const isReloaded = this.#mustWakeAll;
     this.#mustWakeAll = false;
-    this.contents.publish(commits);
+    try {
+      this.contents.publish(commits);
+    } catch (error) {
+      this.#mustWakeAll = true;
+      throw error;
+    }
     for (const { whenDurable = [] } of commits) for (const call of whenDurable) call();
     this.#options.onPublish(isReloaded ? undefined : commits);
   }

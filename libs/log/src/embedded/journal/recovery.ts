@@ -31,13 +31,16 @@ export function findJournal(path: string): FoundJournal {
     // Another process has created the log between the two reads.
     else if (durableSequence === undefined && readHead(path) !== undefined) continue;
     const parts: JournalPart[] = [];
+    let isFound = false;
     try {
-      if (collect(path, names, parts, durableSequence ?? Infinity)) return { parts, durableSequence };
+      isFound = collect(path, names, parts, durableSequence ?? Infinity);
+      if (isFound) return { parts, durableSequence };
     } catch (error) {
       const hasMoved = isMissing(error) && listSegments(path).join() !== names.join();
       if (!hasMoved) throw error;
+    } finally {
+      if (!isFound) for (const { file } of parts) file.close();
     }
-    for (const { file } of parts) file.close();
   }
 }
 

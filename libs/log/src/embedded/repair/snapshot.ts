@@ -1,37 +1,48 @@
 import type { Checkpoint } from '../files/commit.ts';
+import type { Contents } from '../journal/contents.ts';
 import type { LiveSegment } from '../space/copy-records.ts';
 import type { Store } from '../store/store.ts';
 
-export interface HeldSegment extends LiveSegment {
+interface SizedSegment extends LiveSegment {
+  /** The size of the file. */
+  readonly bytes: number;
+}
+
+interface HeldSegment extends LiveSegment {
   /** Lets the file go. */
   readonly release: () => void;
 }
 
-export interface Snapshot {
+interface Snapshot<S extends LiveSegment> {
   readonly checkpoint: Checkpoint;
-  /** From the oldest to the newest. Each stays readable until it is released, whatever other processes remove. */
-  readonly segments: HeldSegment[];
+  /** From the oldest to the newest. */
+  readonly segments: S[];
 }
 
-/** Returns the log as of one durable commit. */
-export function takeSnapshot({ journal }: Store): Promise<Snapshot> {
+/** Returns the log as of one durable commit. Call it in `Journal.settled`. */
+export function snapshotOf(contents: Contents): Snapshot<SizedSegment> {
+  const bounds = new Map(
+    [...contents.partitions].map(([key, { end }]) => [key, { from: contents.start(key), to: end }]),
+  );
+  const range: LiveSegment['range'] = (partition) => bounds.get(partition) ?? { from: 0, to: 0 };
+  const newest = contents.newestBySegment();
+  const segments = contents
+    .inOrder()
+    .map((segment) => ({ segment, keyed: newest.get(segment) ?? [], range, bytes: segment.fileBytes }));
+  return { checkpoint: contents.checkpoint(), segments };
+}
+
+/** Returns a snapshot whose segments stay readable until they are released, whatever other processes remove. */
+export function takeSnapshot({ journal }: Store): Promise<Snapshot<HeldSegment>> {
   return journal.settled(() => {
-    const { contents } = journal;
-    const checkpoint = contents.checkpoint();
-    const bounds = new Map(
-      [...contents.partitions].map(([key, { end }]) => [key, { from: contents.start(key), to: end }]),
-    );
-    const range: LiveSegment['range'] = (partition) => bounds.get(partition) ?? { from: 0, to: 0 };
-    const newest = contents.newestBySegment();
-    const segments: HeldSegment[] = [];
+    const { checkpoint, segments } = snapshotOf(journal.contents);
+    const held: HeldSegment[] = [];
     try {
-      for (const segment of contents.inOrder()) {
-        segments.push({ segment, keyed: newest.get(segment) ?? [], range, release: segment.hold() });
-      }
+      for (const live of segments) held.push({ ...live, release: live.segment.hold() });
     } catch (error) {
-      for (const { release } of segments) release();
+      for (const { release } of held) release();
       throw error;
     }
-    return { checkpoint, segments };
+    return { checkpoint, segments: held };
   });
 }

@@ -2,10 +2,11 @@ import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { covers, type Damage } from '../files/damage.ts';
+import { SegmentReplaced } from '../files/segment.ts';
 import type { SegmentUse } from '../space/cleaning-plan.ts';
 import { copyRecords } from '../space/copy-records.ts';
 import type { Store } from '../store/store.ts';
-import { takeSnapshot } from './snapshot.ts';
+import { snapshotOf } from './snapshot.ts';
 
 const RETRY_MS = 100;
 
@@ -29,22 +30,24 @@ export async function watchingDamage<T>(store: Store, work: () => Promise<T>): P
   }
 }
 
-/** Checks every record that is still part of the log. */
+/**
+ * Checks every record that is still part of the log. It holds one file at a time, so that the cleaner can go on freeing
+ * space. A segment that is replaced meanwhile has been checked by its cleaner.
+ */
 export async function verify(store: Store, signal?: AbortSignal): Promise<Verification> {
   const [sizes, damage] = await watchingDamage(store, async () => {
-    const { segments } = await takeSnapshot(store);
-    const bytes = new Map(segments.map((held) => [held, held.segment.fileBytes]));
+    const { segments } = await store.journal.settled(() => snapshotOf(store.journal.contents));
+    const totalBytes = segments.reduce((sum, { bytes }) => sum + bytes, 0);
     let checkedBytes = 0;
-    try {
-      for (let held; signal?.aborted !== true && (held = segments.at(-1)) !== undefined; segments.pop()?.release()) {
-        await copyRecords(held, store.damage, () => undefined);
-        checkedBytes += bytes.get(held) ?? 0;
-        await new Promise(setImmediate);
-      }
-    } finally {
-      for (const { release } of segments) release();
+    for (const live of segments.toReversed()) {
+      if (signal?.aborted === true) break;
+      await copyRecords(live, store.damage, () => undefined).catch((error: unknown) => {
+        if (!(error instanceof SegmentReplaced)) throw error;
+      });
+      checkedBytes += live.bytes;
+      await new Promise(setImmediate);
     }
-    return { checkedBytes, totalBytes: [...bytes.values()].reduce((sum, one) => sum + one, 0) };
+    return { checkedBytes, totalBytes };
   });
   return { ...sizes, damage };
 }

@@ -106,9 +106,15 @@ export class Space {
     return turn.then(({ result }) => result);
   }
 
-  /** @throws {LogError} `full` if a claim's outputs do not fit */
-  checkOutputs({ bytes }: PreparedRecords): void {
-    if (bytes > SMALL_BYTES && !this.#isBelow(this.limits.outputs, bytes)) throw this.#refusal();
+  /**
+   * Call it in the records' transaction, which is repeated when the disk turns out to be full. What a failed write has
+   * written stays, so a large one would use up the reserve.
+   *
+   * @param unwrittenBytes the records that the transaction has already
+   * @throws {LogError} `full` if the records do not even fit the room for outputs
+   */
+  checkFit({ bytes }: PreparedRecords, unwrittenBytes: number): void {
+    if (bytes > SMALL_BYTES && this.bytes + unwrittenBytes + bytes > this.limits.outputs) throw this.#refusal();
   }
 
   /** Takes note that the file system has refused a write. Returns whether that is worth trying again. */

@@ -1,3 +1,4 @@
+import { statSync, writeFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -77,6 +78,7 @@ export async function copy(log: Log, input: string, output: string): Promise<voi
  */
 export async function fill(log: EmbeddedLog, topic: string, path: string): Promise<void> {
   const ballast = join(path, 'ballast');
+  await surviveOthersFilling(log, topic, path);
   await writeFile(ballast, Buffer.alloc(4 * 1_048_576));
   for (let refusals = 0; refusals < 3;) {
     try {
@@ -94,6 +96,21 @@ export async function fill(log: EmbeddedLog, topic: string, path: string): Promi
   for await (const batch of log.read({ topic, partition: 0, from: 0, until: end })) {
     for (const { offset } of batch.records) printLine(`kept ${offset}`);
   }
+}
+
+/** A large append meets a disk that has just been filled. It must leave the reserve to the small commits after it. */
+async function surviveOthersFilling(log: EmbeddedLog, topic: string, path: string): Promise<void> {
+  const ballast = join(path, 'ballast');
+  while ((statSync(join(path, 'reserve'), { throwIfNoEntry: false })?.size ?? 0) < 262_144) await delay(10);
+  try {
+    writeFileSync(ballast, Buffer.alloc(16 * 1_048_576));
+  } catch {
+    // The disk is full now.
+  }
+  await log.append(Array.from({ length: 10 }, () => record(topic, 0, 'x'.repeat(90_000)))).catch(() => undefined);
+  await log.createTopics([{ name: 'x'.repeat(249), partitions: 1, policy: 'delete', maxRecordBytes: 1 }]);
+  await rm(ballast);
+  while (log.usage().isFull) await delay(10);
 }
 
 async function appendOne(log: Log, topic: string): Promise<void> {
