@@ -144,11 +144,17 @@ test('a closed table does not use its descriptors, which other files may have by
   await expect(table.update((rows) => rows.set('key', 1))).rejects.toMatchObject({ reason: 'closed' });
 });
 
-test('going through many segments at once takes few descriptors', async () => {
+test('going through many segments at once takes few descriptors, and a reader several batches', async () => {
   const log = await open();
-  for (let i = 0; i < 40; i++) await log.append([sample(`${i}`, 9000)]);
+  for (let i = 0; i < 80; i++) await log.append([sample(`${i}`, 12_000)]);
   const names = segments().slice(0, -1);
   const before = readdirSync('/dev/fd').length;
   for (const name of names) new Segment({ path, has: () => true, onDamage: () => undefined }, name).open(0);
   expect(readdirSync('/dev/fd').length - before).toBeLessThan(names.length / 2);
+  const sizes = [];
+  for await (const { records } of log.read({ topic: SAMPLES.name, partition: 0, from: 0, until: 80 })) {
+    sizes.push(records.length);
+  }
+  expect(sizes.length).toBeGreaterThan(1);
+  expect(sizes.reduce((sum, size) => sum + size)).toBe(80);
 });

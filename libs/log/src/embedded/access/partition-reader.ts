@@ -4,7 +4,7 @@ import type { PartitionBounds, ReadRequest } from '../../log.ts';
 import { endOfRead } from '../../read.ts';
 import type { LogRecord, RecordBatch } from '../../record.ts';
 import { decodeRecord } from '../files/record-codec.ts';
-import type { Entry } from '../files/segment.ts';
+import type { Entry, Segment } from '../files/segment.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { ChangeFeed } from './change-feed.ts';
 import type { DamageRegister } from './damage-register.ts';
@@ -12,6 +12,8 @@ import { type Handover, Inbox } from './handover.ts';
 import { checkedKey, topicOf } from './topic-catalogue.ts';
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
+/** A topic with few records has some in thousands of segments, and a batch holds up the event loop. */
+const MAX_BATCH_SEGMENTS = 32;
 
 interface ReaderOptions {
   readonly journal: Journal;
@@ -113,12 +115,15 @@ export class PartitionReader {
     /** Where the next record must be, unless the partition is compacted. */
     let expected: number | undefined;
     let bytes = 0;
+    const segments = new Set<Segment>();
     for (const entry of contents.partition(checkedKey(contents.rows, request)).entries(Math.max(from, start))) {
       const { offset } = entry;
       if (offset >= limit || offset !== (expected ?? offset)) break;
       if (isExpired(entry)) continue;
       bytes += entry.length;
-      const isFull = bytes > (request.maxBatchBytes ?? DEFAULT_BATCH_BYTES) && records.length + damaged.length > 0;
+      segments.add(entry.segment);
+      const isOver = bytes > (request.maxBatchBytes ?? DEFAULT_BATCH_BYTES) || segments.size > MAX_BATCH_SEGMENTS;
+      const isFull = isOver && records.length + damaged.length > 0;
       const stored = isFull ? undefined : entry.segment.read(entry);
       if (stored !== undefined) records.push(decodeRecord(stored, offset, entry.timeMs));
       else if (isFull || records.length > 0) return { ...found, nextOffset: offset };

@@ -1,9 +1,11 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { crc32c } from '@node-rs/crc32';
+
 import type { StoredEntry } from './commit.ts';
 import { indexName, isMissing, writeWhole } from './folder.ts';
-import { encodeFrame, FrameReader } from './frame.ts';
+import { encodeFrame, FrameReader, readAt } from './frame.ts';
 
 /** The records that a segment has of a partition that is not compacted. `to` is exclusive. */
 export interface Extent {
@@ -14,7 +16,7 @@ export interface Extent {
   bytes: number;
 }
 
-/** The first frame of an index, which every process keeps in memory. The second lists the records of the extents. */
+/** The part of an index that every process keeps in memory. */
 export interface Summary {
   readonly extents: readonly (readonly [partition: string, extent: Extent])[];
   /** The records of compacted partitions that had no newer one when the index was written. */
@@ -24,28 +26,44 @@ export interface Summary {
   readonly recordBytes: number;
 }
 
-export interface IndexPart<T> {
-  readonly content: T;
-  /** The position of the next part. */
-  readonly end: number;
+/** The JSON of an index. Its body has the entries of each extent as JSON, so that a reader parses only its own. */
+interface StoredIndex extends Summary {
+  readonly lists?: readonly (readonly [partition: string, position: number, length: number, crc: number])[];
+}
+
+export interface Index extends Summary {
   readonly fileBytes: number;
+  /** Where the entries of each extent lie in the file. */
+  readonly lists: ReadonlyMap<string, ListPlace>;
+}
+
+interface ListPlace {
+  readonly position: number;
+  readonly length: number;
+  readonly crc: number;
 }
 
 /** Returns `undefined` if the index is missing or damaged. Its segment has all that is needed to make it again. */
-export function readIndexPart<T>(path: string, segment: string, position: number): IndexPart<T> | undefined {
-  let fd: number | undefined;
-  try {
-    fd = openSync(join(path, indexName(segment)), 'r');
+export function readIndex(path: string, segment: string): Index | undefined {
+  return withIndex(path, segment, (fd) => {
     const { size } = fstatSync(fd);
-    const frame = new FrameReader<T>(fd, indexName(segment), { from: position, size }).next();
-    const isWanted = frame?.position === position && frame.sequence === (position === 0 ? 1 : 2);
-    return isWanted ? { content: frame.content, end: frame.end, fileBytes: size } : undefined;
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw error;
-  } finally {
-    if (fd !== undefined) closeSync(fd);
-  }
+    const frame = new FrameReader<StoredIndex>(fd, indexName(segment), { from: 0, size }).next();
+    if (frame?.content.lists === undefined) return undefined;
+    const lists = frame.content.lists.map(
+      ([partition, at, length, crc]) => [partition, { position: frame.bodyAt + at, length, crc }] as const,
+    );
+    return { ...frame.content, fileBytes: size, lists: new Map(lists) };
+  });
+}
+
+/** Returns `undefined` if the index is missing or damaged. */
+export function readList(path: string, segment: string, place: ListPlace | undefined): StoredEntry[] | undefined {
+  const json = place && withIndex(path, segment, (fd) => readChecked(fd, place));
+  return json && (JSON.parse(json.toString()) as StoredEntry[]);
+}
+
+export function isIntact(path: string, segment: string, { lists }: Index): boolean {
+  return withIndex(path, segment, (fd) => [...lists.values()].every((place) => readChecked(fd, place))) ?? false;
 }
 
 /** Returns the size of the file. */
@@ -53,11 +71,36 @@ export async function writeIndex(
   path: string,
   segment: string,
   summary: Summary,
-  entries: readonly StoredEntry[],
+  entries: ReadonlyMap<string, readonly StoredEntry[]>,
 ): Promise<number> {
   const file = indexName(segment);
-  const first = encodeFrame({ file, position: 0, sequence: 1 }, summary);
-  const second = encodeFrame({ file, position: first.frame.end, sequence: 2 }, entries);
-  await writeWhole(join(path, file), Buffer.concat([...first.buffers, ...second.buffers]));
-  return second.frame.end;
+  const body: Buffer[] = [];
+  let bodyBytes = 0;
+  const lists = [...entries].map(([partition, list]) => {
+    const json = Buffer.from(JSON.stringify(list));
+    body.push(json);
+    bodyBytes += json.length;
+    return [partition, bodyBytes - json.length, json.length, crc32c(json)] as const;
+  });
+  const { frame, buffers } = encodeFrame<StoredIndex>({ file, position: 0, sequence: 1 }, { ...summary, lists }, body);
+  await writeWhole(join(path, file), Buffer.concat(buffers));
+  return frame.end;
+}
+
+function readChecked(fd: number, { position, length, crc }: ListPlace): Buffer | undefined {
+  const bytes = Buffer.allocUnsafe(length);
+  return readAt(fd, bytes, position) === length && crc32c(bytes) === crc ? bytes : undefined;
+}
+
+function withIndex<T>(path: string, segment: string, read: (fd: number) => T): T | undefined {
+  let fd: number | undefined;
+  try {
+    fd = openSync(join(path, indexName(segment)), 'r');
+    return read(fd);
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw error;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
 }

@@ -7,7 +7,7 @@ import { type Commit, readCommits, type StoredEntry } from './commit.ts';
 import { type Damage, lostCommits } from './damage.ts';
 import { isMissing } from './folder.ts';
 import { FrameReader, readAt } from './frame.ts';
-import { type Extent, readIndexPart, type Summary, writeIndex } from './segment-index.ts';
+import { type Extent, type Index, isIntact, readIndex, readList, writeIndex } from './segment-index.ts';
 import { Slab } from './slab.ts';
 
 /** Where a record lies, and what it must be. */
@@ -60,7 +60,9 @@ export class Segment {
   indexBytes = 0;
   recordBytes = 0;
   readonly #folder: SegmentFolder;
-  #entries: Map<string, Entry[]> | undefined = new Map();
+  /** By partition. Once there is an index, it has only those that were asked for. */
+  #entries = new Map<string, Entry[]>();
+  #index: Index | undefined;
   #fd: number | undefined;
   #users = 0;
   #isLost = false;
@@ -87,14 +89,13 @@ export class Segment {
       const description = 'the file is damaged: it is cut short';
       this.#folder.onDamage({ file: this.file, fromByte: this.fileBytes, toByte: expectedBytes, description });
     }
-    const summary = readIndexPart<Summary>(this.#folder.path, this.name, 0);
-    if (summary === undefined) return this.#scan().flatMap((stored) => this.#addKeyed(stored));
-    const { extents, keyed, keyedCounts, recordBytes } = summary.content;
+    const index = readIndex(this.#folder.path, this.name);
+    if (index === undefined) return this.#scan().flatMap((stored) => this.#addKeyed(stored));
+    const { extents, keyed, keyedCounts, recordBytes } = index;
     for (const [partition, extent] of extents) this.extents.set(partition, extent);
     for (const [partition, count] of keyedCounts) this.keyedCounts.set(partition, count);
     this.recordBytes = recordBytes;
-    this.indexBytes = summary.fileBytes;
-    this.#entries = undefined;
+    this.indexBytes = index.fileBytes;
     return keyed.map((stored) => this.#entry(stored, 0));
   }
 
@@ -112,7 +113,7 @@ export class Segment {
     extent.to = offset + 1;
     extent.lastMs = timeMs;
     extent.bytes += length;
-    if (this.#entries !== undefined) addTo(this.#entries, entry);
+    addTo(this.#entries, entry);
     return entry;
   }
 
@@ -122,9 +123,11 @@ export class Segment {
    * @throws {SegmentReplaced}
    */
   entries(partition: string): readonly Entry[] {
-    const entries = (this.#entries ??= this.#loadEntries());
-    if (this.indexBytes > 0) this.#keepCached();
-    return entries.get(partition) ?? [];
+    if (this.indexBytes > 0 && this.extents.has(partition)) {
+      this.#keepCached();
+      if (!this.#entries.has(partition)) this.#loadEntries(partition);
+    }
+    return this.#entries.get(partition) ?? [];
   }
 
   /**
@@ -142,17 +145,17 @@ export class Segment {
   /** Takes up the index that another process has written, if there is one. It has the entries from then on. */
   findIndex(): boolean {
     const { path } = this.#folder;
-    const summary = readIndexPart<Summary>(path, this.name, 0);
-    if (summary === undefined || readIndexPart(path, this.name, summary.end) === undefined) return false;
-    this.indexBytes = summary.fileBytes;
-    this.#entries = undefined;
+    const index = readIndex(path, this.name);
+    if (index === undefined || !isIntact(path, this.name, index)) return false;
+    this.indexBytes = index.fileBytes;
+    this.#forgetEntries();
     return true;
   }
 
   /** @param keyed the records of compacted partitions that are still the newest of their keys */
   async writeIndex(keyed: readonly Entry[]): Promise<void> {
     const { extents, keyedCounts, recordBytes } = this;
-    const entries = [...extents.keys()].flatMap((partition) => this.entries(partition).map(storedEntry));
+    const entries = new Map([...extents.keys()].map((key) => [key, this.entries(key).map(storedEntry)]));
     const summary = {
       extents: [...extents],
       keyed: keyed.map(storedEntry),
@@ -160,7 +163,7 @@ export class Segment {
       recordBytes,
     };
     this.indexBytes = await writeIndex(this.#folder.path, this.name, summary, entries);
-    if (!cached.has(this)) this.#entries = undefined;
+    if (!cached.has(this)) this.#forgetEntries();
   }
 
   /**
@@ -210,21 +213,29 @@ export class Segment {
     for (const oldest of cached) {
       if (cached.size <= CACHED_SEGMENTS) return;
       cached.delete(oldest);
-      if (oldest.indexBytes > 0) oldest.#entries = undefined;
+      if (oldest.indexBytes > 0) oldest.#forgetEntries();
     }
   }
 
-  #loadEntries(): Map<string, Entry[]> {
+  /** Reads a partition's entries from the index, or all entries from the segment if that fails. */
+  #loadEntries(partition: string): void {
     const { path } = this.#folder;
-    const summary = readIndexPart<Summary>(path, this.name, 0);
-    const listed = summary && readIndexPart<readonly StoredEntry[]>(path, this.name, summary.end)?.content;
-    const entries = new Map<string, Entry[]>();
-    for (const stored of listed ?? this.#scan()) {
-      const entry = this.#entry(stored, 0);
-      if (entry.key === undefined) addTo(entries, entry);
+    this.#index ??= readIndex(path, this.name);
+    const listed = readList(path, this.name, this.#index?.lists.get(partition));
+    const all = listed ?? this.#scan();
+    if (listed === undefined) {
+      this.#forgetEntries();
+      this.indexBytes = 0;
     }
-    if (listed === undefined) this.indexBytes = 0;
-    return entries;
+    for (const stored of all) {
+      const entry = this.#entry(stored, 0);
+      if (entry.key === undefined) addTo(this.#entries, entry);
+    }
+  }
+
+  #forgetEntries(): void {
+    this.#entries = new Map();
+    this.#index = undefined;
   }
 
   /** Lists the records from the file itself, and reports the commits that it lacks. */
