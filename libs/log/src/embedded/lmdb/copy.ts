@@ -141,6 +141,10 @@ function damageOf(file: LmdbFile, old: OldLog, copies: readonly PartitionCopy[])
     const description = `${subject} was damaged, and ${lost.count} of the records in this range are lost`;
     return [{ ...bytes, description, lost: { ...place, from: lost.from, to: lost.to } }];
   });
+  if (old.unplaced > 0) {
+    const description = `${subject} was damaged, and ${old.unplaced} records are lost with the names of their topics`;
+    losses.push({ ...bytes, description });
+  }
   if (file.damage === undefined && old.malformed.length === 0) return losses;
   const tables = old.malformed.length === 0 ? '' : `, apart from malformed ${old.malformed.join(' and ')}`;
   const description =

@@ -64,6 +64,7 @@ export class OldLog {
   readonly #firstIds = new Map<string, number>();
   readonly #malformed = new Set<string>();
   readonly #headers = new HeaderAssembler();
+  #unplaced = 0;
 
   constructor(file: LmdbFile) {
     this.#file = file;
@@ -92,17 +93,23 @@ export class OldLog {
     return [...this.#malformed];
   }
 
+  /** The records that `records` left out because it is not known to which topic they belong. */
+  get unplaced(): number {
+    return this.#unplaced;
+  }
+
   /** Yields the records of one partition after the other, each in the order of its offsets. */
   *records(): Generator<{ readonly of: OldPartition; readonly record: LogRecord; readonly bytes: number }, void> {
+    this.#unplaced = 0;
     for (const { key, value } of this.#file.rows(RECORDS)) {
       const of = this.partitions.get(key.readUInt32BE(0));
       const offset = key.readUIntBE(4, 6);
       // A search of a damaged file also finds records that retention has removed.
       if (offset < (of?.bounds?.start ?? 0) && this.#file.damage !== undefined) continue;
       const record = this.#decode(value, offset);
-      if (of === undefined || record === undefined || !this.#isPlausible(of, record, value)) {
-        this.#malformed.add(RECORDS.name);
-      } else yield { of, record, bytes: value.length };
+      if (of === undefined) this.#unplaced += 1;
+      else if (record === undefined || !this.#isPlausible(of, record, value)) this.#malformed.add(RECORDS.name);
+      else yield { of, record, bytes: value.length };
     }
   }
 

@@ -167,6 +167,14 @@ describe('a damaged file', () => {
     expect(readFileSync(join(path, 'data.mdb.damaged')).equals(damaged)).toBe(true);
   });
 
+  test('without its list of topics counts the records that it cannot place', async () => {
+    const at = Math.floor(whole.indexOf('"firstId"') / 4096) * 4096;
+    const damage = await withLog(oldFolder(Buffer.from(whole).fill(0, at, at + 4096)), (log) =>
+      Promise.resolve(log.damage()),
+    );
+    expect(damage.at(-1)?.description).toContain('42 records are lost with the names of their topics');
+  });
+
   test('without its first pages still gives all records and offsets', async () => {
     await withLog(oldFolder(Buffer.from(whole).fill(0, 0, 8192)), async (log) => {
       expect(printed(await readAll(log, SAMPLES.name))).toEqual(printed(RECORDS));

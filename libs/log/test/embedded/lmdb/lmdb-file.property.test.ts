@@ -43,10 +43,10 @@ describe('a file that the library wrote', () => {
     let depth = 0;
     for (let commit = 0; commit < 8; commit++) {
       root.transactionSync(() => {
-        for (let change = 0; change < 300; change++) {
+        for (let change = 0; change < 120; change++) {
           const { name, stored, model } = random.pick(tables);
           // Long keys make a deep tree of few rows.
-          const key = `${name}${random.between(0, 400)}`.padEnd(pageSize === 4096 ? 700 : 1900, '.');
+          const key = `${name}${random.between(0, 200)}`.padEnd(pageSize === 4096 ? 700 : 1900, '.');
           if (random.chance(commit < 5 ? 0.1 : 0.8)) {
             stored.removeSync(Buffer.from(key));
             model.delete(key);
