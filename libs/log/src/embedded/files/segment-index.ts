@@ -17,7 +17,7 @@ export interface Extent {
 }
 
 /** The part of an index that every process keeps in memory. */
-export interface Summary {
+interface Summary {
   readonly extents: readonly (readonly [partition: string, extent: Extent])[];
   /** The records of compacted partitions that had no newer one when the index was written. */
   readonly keyed: readonly StoredEntry[];
@@ -28,7 +28,7 @@ export interface Summary {
 
 /** The JSON of an index. Its body has the entries of each extent as JSON, so that a reader parses only its own. */
 interface StoredIndex extends Summary {
-  readonly lists?: readonly (readonly [partition: string, position: number, length: number, crc: number])[];
+  readonly lists: readonly (readonly [partition: string, position: number, length: number, crc: number])[];
 }
 
 export interface Index extends Summary {
@@ -48,7 +48,7 @@ export function readIndex(path: string, segment: string): Index | undefined {
   return withIndex(path, segment, (fd) => {
     const { size } = fstatSync(fd);
     const frame = new FrameReader<StoredIndex>(fd, indexName(segment), { from: 0, size }).next();
-    if (frame?.content.lists === undefined) return undefined;
+    if (frame === undefined) return undefined;
     const lists = frame.content.lists.map(
       ([partition, at, length, crc]) => [partition, { position: frame.bodyAt + at, length, crc }] as const,
     );
