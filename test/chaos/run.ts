@@ -15,7 +15,7 @@ import { FlakyReceiver } from '../harness/servers/flaky-receiver.ts';
 import { type Backend, type BackendSource, EMBEDDED, KafkaAndRedis, PARTITIONS } from '../harness/stage/backend.ts';
 import { cleanUpOpenRuns, runAllSteps, settleAll, withCleanup } from '../harness/stage/cleanup.ts';
 import type { Fleet, FleetSize } from '../harness/stage/fleet.ts';
-import { launchPipeline, type Pipeline } from '../harness/stage/pipeline.ts';
+import { launchAlternating, type Pipeline } from '../harness/stage/pipeline.ts';
 import { RollupProgress } from '../harness/stage/topics.ts';
 
 /** The shortest timeout that the election settings allow. */
@@ -37,6 +37,8 @@ export interface AuditResult {
   readonly elections: readonly Election[];
   /** The number of audited rule evaluations. */
   readonly evaluations: number;
+  /** The encodings of the records in `deduped`. */
+  readonly encodings: ReadonlySet<string>;
   /** The most requests that forward sent again at once. */
   readonly repeatedRequests: number;
 }
@@ -80,7 +82,7 @@ export class ChaosRun {
     try {
       const backend = await source.open();
       const rules = size.rollup === undefined ? '' : rollupConfig(backend.dir);
-      const pipeline = await launchPipeline(backend, pipelineConfig(options, receiver, random) + rules, size);
+      const pipeline = await launchAlternating(backend, pipelineConfig(options, receiver, random) + rules, size);
       ends.unshift(() => pipeline.stop({ keepOutput: true }));
       const ports = pipeline.fleet.of('ingest').map(({ port }) => port);
       const load = await Load.open({ clusters, random: random.fork(), ports, intervalMs });
@@ -153,7 +155,8 @@ export class ChaosRun {
       `audited ${contents.samples.length} records of samples, ${contents.deduped.length} of deduped, ${elections.length} elections, ${evaluations} evaluations, ${repeats} repeats of at most ${repeatedRequests} requests`,
     );
     process.stderr.write(`${this.describe()}\n`);
-    return { findings: findings.lines, elections, evaluations, repeatedRequests };
+    const encodings = new Set(contents.deduped.map(({ headers }) => headers.encoding ?? 'snappy'));
+    return { findings: findings.lines, encodings, elections, evaluations, repeatedRequests };
   }
 
   async #rolledUp(log: Log): Promise<void> {

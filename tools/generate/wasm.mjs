@@ -22,6 +22,14 @@ const MODULES = [
     extension: '.as',
     compile: compileAssemblyScript,
   },
+  {
+    target: `${SOURCES}/compact/generated/columns-wasm.ts`,
+    name: 'COLUMNS_WASM',
+    does: 'sorts a request into columns and back',
+    folder: `${SOURCES}/compact/wasm`,
+    extension: '.as',
+    compile: compileAssemblyScript,
+  },
 ];
 
 /** The package's loader is asynchronous and bounds no output, so only its build of the reference library is used. */

@@ -4,6 +4,7 @@ mode: split
 config:
   stream:
     driver: kafka
+    encoding: compact
     kafka:
       brokers: [kafka:9092]
       replication_factor: 3

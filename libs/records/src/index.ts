@@ -72,6 +72,7 @@ export {
   unpairedKey,
 } from './keys.ts';
 export {
+  bodyProtocolOf,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
   encodeDedupedHeaders,

@@ -13,11 +13,12 @@ export { encode, type SampleInput, type SeriesInput } from './operations/encode.
 export {
   compress,
   declaredLength,
-  decompress,
+  decompress as decompressSnappy,
   type DecompressResult,
-  inflate,
+  inflate as inflateSnappy,
   type InflateResult,
 } from './snappy/snappy.ts';
+export { compressAs, decompress, type Encoding, encodingOf, inflate, toSnappy } from './compact/encodings.ts';
 export { type Relabeled, Relabeler } from './operations/relabel.ts';
 export { observe, rewrite, type Rewritten } from './operations/rewrite.ts';
 export { rewriteBlock, type RewrittenBlock } from './operations/rewrite-block.ts';

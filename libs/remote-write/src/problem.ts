@@ -4,6 +4,7 @@
  * - `unsupported-content-type`, `unsupported-encoding`: the headers name another format (HTTP 415).
  * - `too-large`: a size limit is exceeded. This is detected before allocating.
  * - `corrupt-snappy`, `framed-snappy`: the body is not a snappy block. The latter means snappy's stream format.
+ * - `corrupt-compact`: a record in the compact encoding is damaged.
  * - `malformed`: the body is not the expected protobuf message.
  * - `invalid-symbols`, `invalid-labels`: a 2.0 symbol table, or a reference into it, is invalid.
  * - `invalid-utf8`: a label or symbol is not UTF-8.
@@ -17,6 +18,7 @@ export type ProblemCode =
   | 'too-large'
   | 'corrupt-snappy'
   | 'framed-snappy'
+  | 'corrupt-compact'
   | 'malformed'
   | 'invalid-symbols'
   | 'invalid-labels'

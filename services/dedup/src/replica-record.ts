@@ -35,12 +35,12 @@ export function keyText(key: Uint8Array | null): string {
  */
 export function judgedRecord(
   { value }: Pick<LogRecord, 'value'>,
-  { tenant, pair, span, samples, upSamples = 0, downSamples = 0, resumed }: SamplesHeaders,
+  { tenant, pair, span, samples, upSamples = 0, downSamples = 0, resumed, snappyBytes }: SamplesHeaders,
   timestampMs: number,
 ): JudgedRecord | undefined {
   if (pair === undefined || !isElectable(pair.replica)) return undefined;
   const clusterId = clusterIdOf(tenant, pair.cluster);
-  const sizeBytes = value?.length ?? 0;
+  const sizeBytes = snappyBytes ?? value?.length ?? 0;
   const { replica } = pair;
   const isResumed = resumed === true;
   return { tenant, clusterId, replica, timestampMs, samples, sizeBytes, upSamples, downSamples, isResumed, ...span };

@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeDedupedHeaders, electionRecord, HEADER, rejectRecord } from '@tandem/records';
-import { compress, decompress, encode } from '@tandem/remote-write';
+import { decodeDedupedHeaders, decodeSamplesHeaders, electionRecord, HEADER, rejectRecord } from '@tandem/records';
+import { compress, compressAs, decompress, encode, encodingOf } from '@tandem/remote-write';
 import { createMetrics, type LogFields, type Logger, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { DedupService, DedupSettings } from '../src/index.ts';
+import { judgedRecord } from '../src/replica-record.ts';
 import {
   bodiesOf,
   createInstance,
@@ -302,5 +303,47 @@ describe('invalid records', () => {
     const { storage, text } = await runDedup([huge, recordOf(request('a', 1))], { ...SETTINGS, maxRecordBytes: 5000 });
     expect(emitted(storage)).toEqual(['x@1']);
     expect(text).toContain('tandem_dedup_rejected_records_total{reason="too-large"} 1');
+  });
+});
+
+describe.each(['1.0', '2.0'] as const)('compact records of %s', (protocol) => {
+  const bytesOf = ({ value }: Pick<TestRecord, 'value'>): Buffer => {
+    const decoded = decompress(value ?? garbage, Infinity);
+    return Buffer.from(decoded.ok ? decoded.data : []);
+  };
+  const asCompact = (record: TestRecord): TestRecord => ({
+    ...withValue(record, compressAs('compact', bytesOf(record))),
+    headers: { ...record.headers, protocol: `${protocol}+compact`, 'snappy-bytes': `${record.value?.length}` },
+  });
+
+  test('look like the snappy record of the same request to the election, which notices resent ones', () => {
+    const judged = (record: TestRecord): unknown => {
+      const decoded = decodeSamplesHeaders(record.headers);
+      return decoded.ok && judgedRecord(record, decoded.headers, T0);
+    };
+    const record = recordOf(request('a', 0, { protocol }));
+    expect(judged(asCompact(record))).toEqual({ ...(judged(record) as object), sizeBytes: record.value?.length });
+  });
+
+  test('give the same output and elections as snappy ones, and stay compact', async () => {
+    const samples = (at: number): TestRequest['samples'] =>
+      Array.from({ length: 60 }, (_, i) => [`x${(i ** 7).toString(36)}`, at]);
+    // The requests have a repeat and a failover.
+    const requests = [0, 1, 1, 2].flatMap((at) => ['a', 'b'].map((replica) => ({ at, replica })));
+    requests.push(...Array.from({ length: 30 }, (_, i) => ({ at: 4 + 2 * i, replica: 'b' })));
+    const records = requests.map((each) => recordOf({ ...each, protocol, samples: samples(each.at) }));
+    const { storage: snappy } = await runDedup(records);
+    const { storage: compact } = await runDedup(records.map(asCompact));
+    expect(emitted(snappy)).toContain('x0@62');
+    expect(bodiesOf(compact).map(bytesOf)).toEqual(bodiesOf(snappy).map(bytesOf));
+    expect(compact.records(TOPICS.elections)).toEqual(snappy.records(TOPICS.elections));
+
+    const { storage: split } = await runDedup(records.map(asCompact), { ...SETTINGS, maxRecordBytes: 400 });
+    expect(emitted(split)).toEqual(emitted(snappy));
+    expect(bodiesOf(split).length).toBeGreaterThan(bodiesOf(snappy).length);
+    const forms = [...bodiesOf(compact), ...bodiesOf(split)].map(
+      ({ value, headers }) => `${value && encodingOf(value)} ${headers[HEADER.protocol]}`,
+    );
+    expect(new Set(forms)).toEqual(new Set([`compact ${protocol}+compact`]));
   });
 });

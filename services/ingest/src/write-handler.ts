@@ -1,6 +1,13 @@
 import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
-import { checkEncoding, type Protocol, protocolOf, type Summary, WRITTEN_HEADERS } from '@tandem/remote-write';
+import {
+  checkEncoding,
+  type Encoding,
+  type Protocol,
+  protocolOf,
+  type Summary,
+  WRITTEN_HEADERS,
+} from '@tandem/remote-write';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
@@ -26,6 +33,8 @@ export interface WriteHandlerOptions {
   readonly onAppended: (plan: Plan) => void;
   /** Called after the log first responds, when the layout is known. */
   readonly createPartitioner: () => Partitioner;
+  /** Returns the encoding to write now. The default is `snappy`. */
+  readonly encoding?: () => Encoding;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
 }
@@ -113,6 +122,7 @@ export class WriteHandler {
       receivedAtMs,
       isResuming,
       sampler,
+      encoding: this.#options.encoding?.(),
     };
     const plan = planRequest(incoming, settings);
     if (!plan.ok) return this.#refused(plan, protocol);

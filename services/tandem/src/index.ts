@@ -7,5 +7,6 @@ export { commandPath, commandTree } from './commands/parsing/tandem-command.ts';
 export { AUDIT_METRICS } from './operations/audit/metrics.ts';
 export { createProgram } from './program.ts';
 export { tandemSchema } from './setup/config/schema.ts';
+export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';
 export { LOG_METRICS } from './setup/log/health.ts';
 export { EXPOSURE_METRICS } from './setup/security/exposure.ts';

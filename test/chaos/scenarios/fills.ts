@@ -9,7 +9,7 @@ import { FlakyReceiver } from '../../harness/servers/flaky-receiver.ts';
 import type { Backend, BackendSource } from '../../harness/stage/backend.ts';
 import { runAllSteps, settleAll, withCleanup } from '../../harness/stage/cleanup.ts';
 import type { Fleet } from '../../harness/stage/fleet.ts';
-import { forwardTo, launchPipeline } from '../../harness/stage/pipeline.ts';
+import { forwardTo, launchAlternating } from '../../harness/stage/pipeline.ts';
 import { untilElected } from '../../harness/stage/tandem-api.ts';
 import { rounds } from '../run.ts';
 
@@ -91,7 +91,7 @@ async function withScrapers(source: BackendSource, random: Random, script: Scrip
   const work = async (): Promise<FillResult> => {
     const receiver = await new FlakyReceiver(random.fork()).start();
     ends.unshift(() => receiver.stop());
-    const pipeline = await launchPipeline(
+    const pipeline = await launchAlternating(
       await source.open(),
       `dedup: { ${script.dedup}, failover_timeout: ${script.failoverTimeoutMs}ms }\n${forwardTo({ receiver })}`,
     );

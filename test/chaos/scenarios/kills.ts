@@ -16,6 +16,7 @@ export async function expectToSurviveKills(
   const size = { ingest: 2, dedup: 1, rollup: 1, forward: 1 };
   const result = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'], ...load }, killAtRandom);
   expect(result.findings).toEqual([]);
+  expect(result.encodings).toEqual(new Set(['snappy', 'compact']));
   expect(result.evaluations).toBeGreaterThan(0);
 }
 

@@ -2,6 +2,7 @@ import { afterAll, beforeAll } from '@jest/globals';
 import { launchTandem, nodeExporter, prometheus, prometheus3, type TandemPeer, victoriaMetrics } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
+import { alternateEncoding, withSwitchableEncoding } from '../../harness/stage/alternating-encoding.ts';
 import {
   describeFailovers,
   launchSurroundings,
@@ -18,11 +19,15 @@ const describeWithPrometheus3 = await requires(prometheus3);
 describeWith('a pair writing to tandem up, on the embedded log', () => {
   let surroundings: Surroundings;
   let tandem: TandemPeer;
+  let stopSwitching: () => void;
   beforeAll(async () => {
     surroundings = await launchSurroundings();
-    tandem = await launchTandem({ command: 'up', config: `stream: { ${SPREAD} }${pipelineConfig(surroundings)}` });
+    const config = withSwitchableEncoding(`stream: { ${SPREAD} }${pipelineConfig(surroundings)}`);
+    tandem = await launchTandem({ command: 'up', config });
+    stopSwitching = alternateEncoding(tandem.dir);
   });
   afterAll(async () => {
+    stopSwitching();
     await tandem.stop();
     await surroundings.stop();
   });

@@ -63,7 +63,7 @@ describeWith('a pair writing to separate services, on Kafka and Redis', () => {
 
   beforeAll(async () => {
     [broker, leases, surroundings] = await Promise.all([acquireKafka(), acquireRedis(), launchSurroundings()]);
-    const stream = kafkaConfig(broker, { prefix, stream: SPREAD });
+    const stream = kafkaConfig(broker, { prefix, stream: `encoding: compact\n  ${SPREAD}` });
     const config = `${stream}${redisConfig(leases)}${pipelineConfig(surroundings)}`;
     created = await runTandem(['topics', 'create', `--config.file=${await writeConfig(folder, config)}`]);
     dedup = await launchTandem({ command: 'dedup', config });
@@ -93,10 +93,12 @@ describeWith('a pair writing to separate services, on Kafka and Redis', () => {
   test('the log has every deduplicated sample once and in order, whatever forward had to resend', async () => {
     const newestMs = new Map<string, number>();
     const repeats: string[] = [];
+    const protocols = new Set<string | undefined>();
     const log = await openKafkaLog({ brokers: broker.brokers, clientId: 'judge' });
     try {
       for await (const { record } of readTopic(log, topicName(prefix, 'deduped'))) {
         if (!isBody(record.headers) || record.value === null) continue;
+        protocols.add(record.headers['protocol']);
         for (const { labels, samples } of decodeBody('v1', record.value)) {
           const series = JSON.stringify(labels);
           for (const { timestampMs } of samples) {
@@ -109,6 +111,7 @@ describeWith('a pair writing to separate services, on Kafka and Redis', () => {
       await log.close();
     }
     expect(newestMs.size).toBeGreaterThan(200);
+    expect(protocols).toContain('1.0+compact');
     expect(repeats.slice(0, 5)).toEqual([]);
   });
 

@@ -262,6 +262,7 @@ async function stopStage({ healthy, guarded, store, recorder, tandem, a, b }: St
 
 function configOf({ writeUrl }: VictoriaMetricsPeer, recorder: Recorder): string {
   return `
+stream: { encoding: compact }
 dedup:
   overrides:
     - { tenant: one, cluster: ${FILLED_ANY}, fill_up: any }

@@ -15,7 +15,7 @@ describe('resharding clusters in tandem up, on the embedded log', () => {
     tandem = await launchTandem({
       command: 'up',
       config: `
-stream: { partitions: 4, spread: [${SPREAD_BEFORE}] }
+stream: { partitions: 4, encoding: compact, spread: [${SPREAD_BEFORE}] }
 dedup: { failover_timeout: 16s, update_timeout: 1s, update_timeout_jitter: 0s }
 ${forwardTo({ recorder: target })}
 `,

@@ -1,4 +1,4 @@
-import { decode, type DecodedSample, decompress, type Protocol } from '@tandem/remote-write';
+import { decode, type DecodedSample, decompress, encodingOf, type Protocol } from '@tandem/remote-write';
 
 const MAX_DECODED_BYTES = 64 * 1_048_576;
 
@@ -17,9 +17,14 @@ export function decodeBody(protocol: Protocol, body: Uint8Array): readonly SentS
   }));
 }
 
-/** Decompresses a remote-write body. Throws if it is not a snappy block. */
+/** Decompresses a remote-write body or a record's value. Throws if it is damaged. */
 export function inflateBody(body: Uint8Array): Uint8Array {
   const inflated = decompress(body, MAX_DECODED_BYTES);
   if (!inflated.ok) throw new Error(inflated.problem.message);
   return inflated.data;
+}
+
+/** Throws if a body that was sent to a target has the log's compact encoding, which no store can read. */
+export function assertSnappy(body: Uint8Array): void {
+  if (encodingOf(body) !== 'snappy') throw new Error('the body is not a snappy block');
 }

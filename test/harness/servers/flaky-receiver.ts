@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { protocolOf } from '@tandem/remote-write';
 import type { Random } from '@tandem/testing';
 
+import { assertSnappy } from '../data/decode-body.ts';
 import { sampleKey, samplesOf, type TracedSample } from '../data/traced-samples.ts';
 import { LoopbackServer, readBody } from './loopback-server.ts';
 
@@ -52,6 +53,7 @@ export class FlakyReceiver extends LoopbackServer {
     const protocol = protocolOf(request.headers['content-type']);
     if (!protocol.ok) return this.#problem(protocol.problem.message);
     try {
+      assertSnappy(received);
       const samples = samplesOf(protocol.protocol, received);
       this.#deliveries.push({ samples });
       for (const sample of samples) this.#keys.add(sampleKey(sample));

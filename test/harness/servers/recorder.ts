@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { checkEncoding, protocolOf, WRITTEN_HEADERS } from '@tandem/remote-write';
 
-import { decodeBody, type SentSeries } from '../data/decode-body.ts';
+import { assertSnappy, decodeBody, type SentSeries } from '../data/decode-body.ts';
 import { type Sample, type Samples, scrapeTimes, seriesKey } from '../data/samples.ts';
 import { LoopbackServer, readBody } from './loopback-server.ts';
 
@@ -65,6 +65,7 @@ export class Recorder extends LoopbackServer {
     const encoding = checkEncoding(request.headers['content-encoding']);
     if (!encoding.ok) throw new Error(encoding.problem.message);
     if (!protocol.ok) throw new Error(protocol.problem.message);
+    assertSnappy(received);
     const sent = decodeBody(protocol.protocol, received);
     const series = this.#isResending === undefined ? sent : await this.#withoutResent(sent, this.#isResending);
     this.#protocols.add(`${contentType} ${String(request.headers['x-prometheus-remote-write-version'])}`);

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { alternateEncoding, withSwitchableEncoding } from './alternating-encoding.ts';
 import { type Backend, writeConfig } from './backend.ts';
 import { runAllSteps } from './cleanup.ts';
 import { Fleet, type FleetSize } from './fleet.ts';
@@ -38,6 +39,17 @@ export async function launchPipeline(
     await backend.remove();
     throw error;
   }
+}
+
+/** Like {@link launchPipeline}, but the encoding of the log changes every few seconds. */
+export async function launchAlternating(backend: Backend, sections: string, size?: FleetSize): Promise<Pipeline> {
+  const pipeline = await launchPipeline({ ...backend, config: withSwitchableEncoding(backend.config) }, sections, size);
+  const stopSwitching = alternateEncoding(backend.dir);
+  const stop: Pipeline['stop'] = (options) => {
+    stopSwitching();
+    return pipeline.stop(options);
+  };
+  return { ...pipeline, stop };
 }
 
 /** Returns a `forward` section with these targets, by name. */

@@ -2,7 +2,7 @@ import { lastRecordBefore, type Log, type LogRecord, type RecordReader, type Top
 import { decodeSamplesHeaders, isBody, rollupProgressRecord, watermarkOf } from '@tandem/records';
 import { until } from '@tandem/testing';
 
-import { decodeBody, type SentSeries } from '../data/decode-body.ts';
+import { decodeBody, inflateBody, type SentSeries } from '../data/decode-body.ts';
 import { type Sample, type Samples, seriesKey } from '../data/samples.ts';
 
 export interface PartitionRecord {
@@ -107,7 +107,7 @@ export async function loggedSamples(log: RecordReader, prefix: string, cluster: 
     if (!decoded.ok) throw new Error(`partition ${partition} of samples: ${decoded.problem}`);
     const { headers } = decoded;
     if (headers.pair?.cluster !== cluster) continue;
-    const body = Buffer.from(value).toString('latin1');
+    const body = Buffer.from(inflateBody(value)).toString('latin1');
     if (seen.has(body)) repeats++;
     else keep(samples, decodeBody(headers.protocol === '1.0' ? 'v1' : 'v2', value));
     seen.add(body);

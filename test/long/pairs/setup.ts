@@ -9,7 +9,7 @@ import { RecordingProxy } from '../../harness/servers/recording-proxy.ts';
 import { KafkaAndRedis } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import type { Instance } from '../../harness/stage/instance.ts';
-import { forwardTo, launchPipeline } from '../../harness/stage/pipeline.ts';
+import { forwardTo, launchAlternating } from '../../harness/stage/pipeline.ts';
 import { launchReplica } from '../../harness/stage/prometheus.ts';
 import { untilElected } from '../../harness/stage/tandem-api.ts';
 import { type Plan, UPDATE_TIMEOUT_MS } from './plan.ts';
@@ -35,7 +35,7 @@ dedup:
 ${plans.map(overrideOf).join('\n')}
 ${forwardTo({ victoria: store })}
 `;
-    const pipeline = await launchPipeline(await source.open(), config);
+    const pipeline = await launchAlternating(await source.open(), config);
     ends.unshift(() => pipeline.stop());
     return { ingest: pipeline.fleet.first('ingest'), dedup: pipeline.fleet.first('dedup'), store, stop };
   } catch (error) {

@@ -26,6 +26,7 @@ import {
   commandTree,
   createProgram,
   type Flag,
+  ENCODING_METRICS,
   EXPOSURE_METRICS,
   LOG_METRICS,
   tandemSchema,
@@ -75,7 +76,7 @@ function metricsPage(): Page {
       IMPORT_METRICS,
       HTTP_METRICS,
     ],
-    ['every process', SERVER_METRICS, EXPOSURE_METRICS, RELOAD_METRICS, LOG_METRICS, BUILD_METRICS],
+    ['every process', SERVER_METRICS, EXPOSURE_METRICS, RELOAD_METRICS, LOG_METRICS, ENCODING_METRICS, BUILD_METRICS],
   ];
   return page(
     'metrics',

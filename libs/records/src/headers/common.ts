@@ -26,6 +26,7 @@ export const HEADER = {
   downSamples: 'down-samples',
   replicaLabel: 'replica-label',
   resumed: 'resumed',
+  snappyBytes: 'snappy-bytes',
   epoch: 'epoch',
   sourcePartition: 'source-partition',
   sourceOffset: 'source-offset',

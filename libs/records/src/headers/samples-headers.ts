@@ -6,6 +6,12 @@ import { HeaderReader, type HeaderResult } from './header-reader.ts';
 /** Remote-write version: `1.0` is `prometheus.WriteRequest`, `2.0` is `io.prometheus.write.v2.Request`. */
 export type BodyProtocol = '1.0' | '2.0';
 
+/**
+ * The header `protocol` ends in this if the value is not a snappy block. Builds that cannot read such a value ignore
+ * new headers, but reject an unknown protocol, and so never pass the value on to a store.
+ */
+const COMPACT_SUFFIX = '+compact';
+
 /** Identifies a member of an HA pair. Neither name is empty. */
 export interface HaPair {
   readonly cluster: string;
@@ -32,6 +38,8 @@ export interface SamplesHeaders {
   /** Set only for a spread cluster. */
   readonly shard?: number;
   readonly protocol: BodyProtocol;
+  /** Absent if the value is a snappy block. */
+  readonly encoding?: 'compact';
   /** Samples and native histograms in the body; 0 for metadata or exemplars alone. */
   readonly samples: number;
   /** Absent exactly when `samples` is 0. */
@@ -47,6 +55,8 @@ export interface SamplesHeaders {
   readonly replicaLabel?: string;
   /** Ingest has just started or recovered, so other senders may not have retried their requests yet. */
   readonly resumed?: true;
+  /** The size that a compact value had as a snappy block. It helps to recognise a request that is sent again. */
+  readonly snappyBytes?: number;
 }
 
 export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
@@ -59,6 +69,7 @@ export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
   if (downSamples > 0) encoded[HEADER.downSamples] = String(downSamples);
   if (headers.replicaLabel !== undefined) encoded[HEADER.replicaLabel] = headers.replicaLabel;
   if (headers.resumed) encoded[HEADER.resumed] = 'true';
+  if (headers.snappyBytes !== undefined) encoded[HEADER.snappyBytes] = String(headers.snappyBytes);
   return encoded;
 }
 
@@ -81,6 +92,8 @@ export function decodeSamplesHeaders(headers: RecordHeaders): HeaderResult<Sampl
   if (downSamples !== undefined) decoded.downSamples = downSamples;
   if (replicaLabel !== undefined) decoded.replicaLabel = replicaLabel;
   if (reader.text(HEADER.resumed) === 'true') decoded.resumed = true;
+  const snappyBytes = reader.integer(HEADER.snappyBytes, 0);
+  if (snappyBytes !== undefined) decoded.snappyBytes = snappyBytes;
   return reader.problem ?? { ok: true, headers: decoded };
 }
 
@@ -153,13 +166,16 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
 /** Headers are decoded for every record, and assignment is several times faster than object spread. */
 type Writable<T> = { -readonly [Property in keyof T]: T[Property] };
 
-type CommonHeaders = Omit<SamplesHeaders, 'downTargets' | 'upSamples' | 'downSamples' | 'replicaLabel' | 'resumed'>;
+type CommonHeaders = Omit<
+  SamplesHeaders,
+  'downTargets' | 'upSamples' | 'downSamples' | 'replicaLabel' | 'resumed' | 'snappyBytes'
+>;
 
 function encodeCommon(headers: CommonHeaders): Record<string, string> {
   const encoded: Record<string, string> = {
     [HEADER.version]: String(RECORD_VERSION),
     [HEADER.tenant]: headers.tenant,
-    [HEADER.protocol]: headers.protocol,
+    [HEADER.protocol]: headers.encoding === undefined ? headers.protocol : headers.protocol + COMPACT_SUFFIX,
     [HEADER.samples]: String(headers.samples),
     [HEADER.receivedAt]: String(headers.receivedAtMs),
   };
@@ -182,7 +198,7 @@ function readCommon(reader: HeaderReader, into: Writable<CommonHeaders>): void {
   into.samples = reader.requiredInteger(HEADER.samples, 0);
   const span = into.samples > 0 ? readSpan(reader) : undefined;
   into.tenant = reader.requiredText(HEADER.tenant);
-  into.protocol = readProtocol(reader);
+  readProtocol(reader, into);
   into.receivedAtMs = reader.requiredInteger(HEADER.receivedAt);
   if (pair !== undefined) into.pair = pair;
   if (shard !== undefined) into.shard = shard;
@@ -207,11 +223,21 @@ function readPair(reader: HeaderReader): HaPair | undefined {
   return undefined;
 }
 
-function readProtocol(reader: HeaderReader): BodyProtocol {
-  const protocol = reader.requiredText(HEADER.protocol);
-  if (protocol === '1.0' || protocol === '2.0') return protocol;
-  reader.fail(HEADER.protocol, `${JSON.stringify(protocol.slice(0, 40))} is neither "1.0" nor "2.0"`);
-  return '1.0';
+function readProtocol(reader: HeaderReader, into: Writable<CommonHeaders>): void {
+  const text = reader.requiredText(HEADER.protocol);
+  const protocol = withoutEncoding(text);
+  if (protocol !== text) into.encoding = 'compact';
+  if (protocol === '1.0' || protocol === '2.0') into.protocol = protocol;
+  else reader.fail(HEADER.protocol, `${JSON.stringify(text.slice(0, 40))} is neither "1.0" nor "2.0"`);
+}
+
+function withoutEncoding(protocol: string): string {
+  return protocol.endsWith(COMPACT_SUFFIX) ? protocol.slice(0, -COMPACT_SUFFIX.length) : protocol;
+}
+
+/** Returns the protocol of a record whose other headers may be invalid. It is 1.0 unless the record says 2.0. */
+export function bodyProtocolOf(headers: RecordHeaders): BodyProtocol {
+  return withoutEncoding(headers[HEADER.protocol] ?? '') === '2.0' ? '2.0' : '1.0';
 }
 
 function readSpan(reader: HeaderReader): SampleSpan {

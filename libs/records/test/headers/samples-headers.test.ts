@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
 import {
+  bodyProtocolOf,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
   encodeDedupedHeaders,
@@ -69,6 +70,13 @@ describe('headers of samples', () => {
     expect(decodeSamplesHeaders(encoded).ok).toBe(true);
   });
 
+  test('a compact value is named in the protocol, which older builds do not accept', () => {
+    const headers = { ...HEADERS, protocol: '2.0', encoding: 'compact', snappyBytes: 900 } as const;
+    const encoded = encodeSamplesHeaders(headers);
+    expect([encoded['protocol'], bodyProtocolOf(encoded)]).toEqual(['2.0+compact', '2.0']);
+    expect(decodeSamplesHeaders(encoded)).toEqual({ ok: true, headers });
+  });
+
   test('adjacent versions are read and unknown headers ignored', () => {
     const encoded = encodeSamplesHeaders(HEADERS);
     expect(decodeSamplesHeaders({ ...encoded, version: '2', 'new-thing': 'x' })).toEqual({
@@ -85,6 +93,7 @@ describe('headers of samples', () => {
     ['cluster', '', 'a replica without a cluster'],
     ['replica', '', 'a cluster without a replica'],
     ['protocol', '3.0', '"3.0" is neither "1.0" nor "2.0"'],
+    ['protocol', '1.0+other', '"1.0+other" is neither'],
     ['samples', '-1', '"-1" is not a whole number of at least 0'],
     ['samples', '1e3', '"1e3" is not a whole number of at least 0'],
     ['min-ts', '', 'it is missing'],

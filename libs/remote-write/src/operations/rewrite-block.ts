@@ -1,14 +1,15 @@
+import { compressAs, encodingOf } from '../compact/encodings.ts';
 import type { Failure } from '../problem.ts';
 import { V2 } from '../protobuf/tags.ts';
 import type { Protocol } from '../protocol.ts';
 import { SampleIndexFilter } from '../series-tracker.ts';
 import { patchBlock } from '../snappy/patch-block.ts';
-import { blockOf, compress, recompress } from '../snappy/snappy.ts';
+import { blockOf, recompress } from '../snappy/snappy.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { gather, type RewriteOptions, rewriteWith, type Rewritten, walkOptionsOf } from './rewrite.ts';
 
 export interface RewrittenBlock extends Omit<Rewritten, 'body' | 'changed' | 'keptSeries'> {
-  /** A snappy block, or `undefined` if nothing is left. It is the input itself if nothing changed. */
+  /** A value in the input's encoding, or `undefined` if nothing is left. It is the input itself if nothing changed. */
   readonly block: Uint8Array | undefined;
 }
 
@@ -22,6 +23,8 @@ const RECODED = 0x100000;
  * function does not call the compressor. For 1.0 it writes the block while it walks the request. For 2.0 it empties the
  * label's value in the block, and Prometheus treats an empty label as a missing one.
  *
+ * A compact value gives the same request in a compact value, which always takes the compressor.
+ *
  * @param data the bytes that `inflate` lent for `block`; they may be overwritten
  */
 export function rewriteBlock(
@@ -33,8 +36,8 @@ export function rewriteBlock(
   const { replicaLabel, series, onlyKept = false } = options;
   const isBatched = series === undefined || series.advanceAll !== undefined;
   return walkOver(protocol, data, walkOptionsOf(options), (walker): RewrittenBlock => {
-    const hasShortcut =
-      isBatched && !onlyKept && replicaLabel !== null && (protocol === 'v2' || walker.walk.beginRecode() !== 0);
+    const canRecode = (): boolean => encodingOf(block) === 'snappy' && walker.walk.beginRecode() !== 0;
+    const hasShortcut = isBatched && !onlyKept && replicaLabel !== null && (protocol === 'v2' || canRecode());
     if (!hasShortcut) return compressed(rewriteWith(walker, data, options), block);
     const { samples, dropped } = gather(walker, series, false);
     const isWhole = samples > 0 && dropped.length === 0;
@@ -55,7 +58,7 @@ export function rewriteBlock(
 
 function compressed(rewritten: Rewritten, input: Uint8Array): RewrittenBlock {
   const { body, changed, keptSamples, droppedSamples, minTimestampMs, maxTimestampMs } = rewritten;
-  const block = body.length === 0 ? undefined : changed ? compress(body) : input;
+  const block = body.length === 0 ? undefined : changed ? compressAs(encodingOf(input), body) : input;
   return { ok: true, block, keptSamples, droppedSamples, minTimestampMs, maxTimestampMs };
 }
 
@@ -87,5 +90,6 @@ function blanked(walker: Walker, block: Uint8Array, data: Uint8Array): Uint8Arra
   // One byte is too short for an unknown field, so the zero length is padded to two bytes instead.
   const bytes = length === 1 ? [0x80, 0] : [0, UNKNOWN_FIELD, length - 2];
   data.set(bytes, from);
+  if (encodingOf(block) === 'compact') return compressAs('compact', data);
   return patchBlock(block, data, { from, to: from + bytes.length });
 }

@@ -5,7 +5,10 @@ import fc from 'fast-check';
 
 import {
   compress,
+  compressAs,
   decode,
+  type Encoding,
+  encodingOf,
   inflate,
   type Protocol,
   rewrite,
@@ -151,6 +154,24 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
       { numRuns: protocol === 'v2' ? 900 : 400 },
     );
     expect(fast).toBeGreaterThan(40);
+  });
+
+  it('gives a compact value the same bytes as a snappy block, and keeps it compact', () => {
+    fc.assert(
+      fc.property(scrape, rarely(fc.constant(0), 1, 7), (series, dropped) => {
+        const outcomeIn = (encoding: Encoding): object => {
+          const seen: string[] = [];
+          const input = compressAs(encoding, bodyOf(series));
+          const options = { replicaLabel: REPLICA, series: tracker(seen, true, dropped) };
+          const { value } = expectOk(inflate(input, Infinity, (data) => rewriteBlock(protocol, input, data, options)));
+          if (!value.ok || value.block === undefined) return value;
+          expect(encodingOf(value.block)).toBe(encoding);
+          return { ...value, seen: seen.join(), block: Buffer.from(inflated(value.block)).toString('hex') };
+        };
+        expect(outcomeIn('compact')).toEqual(outcomeIn('snappy'));
+      }),
+      { numRuns: 100 },
+    );
   });
 
   it('agrees with the parser whichever byte is damaged or missing', () => {

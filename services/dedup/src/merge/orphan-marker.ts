@@ -1,5 +1,5 @@
 import type { DedupedHeaders, SamplesHeaders } from '@tandem/records';
-import { compress, inflate, staleMarkers, throwIfNoMemory } from '@tandem/remote-write';
+import { compressAs, encodingOf, inflate, staleMarkers, throwIfNoMemory } from '@tandem/remote-write';
 
 import type { Part } from '../output/body-rewriter.ts';
 import type { HistoryRecord } from '../output/deduped-history.ts';
@@ -65,5 +65,5 @@ function markersIn(
   if (!result.ok) throwIfNoMemory(result.problem);
   if (!result.ok || result.markers === 0) return undefined;
   const { markers, minTimestampMs, maxTimestampMs } = result;
-  return { value: compress(result.body), samples: markers, minTimestampMs, maxTimestampMs };
+  return { value: compressAs(encodingOf(value), result.body), samples: markers, minTimestampMs, maxTimestampMs };
 }

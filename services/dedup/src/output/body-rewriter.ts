@@ -1,6 +1,7 @@
 import type { BodyProtocol } from '@tandem/records';
 import {
-  compress,
+  compressAs,
+  encodingOf,
   inflate,
   type Problem,
   type Protocol,
@@ -14,7 +15,7 @@ import {
 
 /** A body that is ready to be written to `deduped`. */
 export interface Part {
-  /** Snappy block. */
+  /** It has the encoding of the input, so that every replay writes the same bytes. */
   readonly value: Uint8Array;
   readonly samples: number;
   readonly minTimestampMs: number | undefined;
@@ -38,7 +39,6 @@ export interface Unreadable {
 
 export interface BodyRewrite {
   readonly protocol: BodyProtocol;
-  /** Snappy block. */
   readonly value: Uint8Array;
   /** The label to remove, or `null` for none. */
   readonly replicaLabel: string | null;
@@ -86,22 +86,23 @@ export class BodyRewriter {
     if (block === undefined) return toResult(rewritten, []);
     if (block.length <= this.#limits.maxRecordBytes) return toResult(rewritten, [wholePart(rewritten, block)]);
     const parts: Part[] = [];
-    const split = inflate(block, Infinity, (body) => this.#split(wire, body, block.length / body.length, parts));
+    const split = inflate(block, Infinity, (body) => this.#split(wire, body, block, parts));
     const problem = split.ok ? split.value : split.problem;
     return problem === undefined ? toResult(rewritten, parts) : { ok: false, problem };
   }
 
-  #split(protocol: Protocol, body: Uint8Array, ratio: number, into: Part[]): Problem | undefined {
+  #split(protocol: Protocol, body: Uint8Array, compressed: Uint8Array, into: Part[]): Problem | undefined {
     const { maxRecordBytes } = this.#limits;
+    const ratio = compressed.length / body.length;
     const targetBytes = Math.min(body.length - 1, Math.floor((maxRecordBytes * 0.8) / ratio));
     const split = splitBySize(protocol, body, targetBytes);
     if (!split.ok) return split.problem;
     for (const part of split.bodies) {
-      const value = compress(part);
+      const value = compressAs(encodingOf(compressed), part);
       const problem =
         value.length <= maxRecordBytes
           ? appendPart(protocol, part, value, into)
-          : this.#split(protocol, part, value.length / part.length, into);
+          : this.#split(protocol, part, value, into);
       if (problem !== undefined) return problem;
     }
     return undefined;

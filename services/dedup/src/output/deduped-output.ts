@@ -1,5 +1,6 @@
 import type { LogRecord } from '@tandem/log';
 import { type DedupedHeaders, encodeDedupedHeaders, encodeWatermark, type SamplesHeaders } from '@tandem/records';
+import { encodingOf } from '@tandem/remote-write';
 
 import type { ElectionTable } from '../election/election-table.ts';
 import { keyText } from '../replica-record.ts';
@@ -117,6 +118,7 @@ function buildHeaders({ partition, state }: OutputOptions, source: Source, passe
     output.pair = pair;
     output.epoch = epoch;
   }
+  if (encodingOf(part.value) === 'compact') output.encoding = 'compact';
   if (shard !== undefined) output.shard = shard;
   if (minTimestampMs !== undefined && maxTimestampMs !== undefined) output.span = { minTimestampMs, maxTimestampMs };
   if (state.highTimestampMs !== -Infinity) output.highTimestampMs = state.highTimestampMs;

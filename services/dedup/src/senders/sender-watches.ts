@@ -4,7 +4,7 @@ import type { SamplesHeaders } from '@tandem/records';
 
 import { type SenderReport, SenderWatch } from './sender-watch.ts';
 
-export type WatchedHeaders = Pick<SamplesHeaders, 'receivedAtMs' | 'samples' | 'span' | 'pair'>;
+export type WatchedHeaders = Pick<SamplesHeaders, 'receivedAtMs' | 'samples' | 'span' | 'pair' | 'snappyBytes'>;
 
 /** The number of series whose spacing is checked, once per replica and minute of log time. */
 const SAMPLED_SERIES = 64;
@@ -21,7 +21,7 @@ export class SenderWatches {
       timestampMs: record.timestampMs,
       receivedAtMs,
       samples,
-      sizeBytes: record.value?.length ?? 0,
+      sizeBytes: headers.snappyBytes ?? record.value?.length ?? 0,
       ...span,
     });
   }

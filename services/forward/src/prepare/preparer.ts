@@ -12,6 +12,7 @@ import {
   strip,
   type StripOptions,
   throwIfNoMemory,
+  toSnappy,
   toV1,
   toV2,
 } from '@tandem/remote-write';
@@ -107,11 +108,14 @@ export class Preparer {
     const decoded = decodeDedupedHeaders(record.headers);
     if (!decoded.ok) return { ok: false, detail: decoded.problem, samples: 0 };
     const { samples, tenant, span } = decoded.headers;
-    const { value: block, timestampMs } = record;
+    const { value, timestampMs } = record;
     if (!isSent(this.#options.target.tenancy, tenant))
       return { ok: true, bodies: [], dropped: { 'other-tenant': samples } };
     if (samples > 0) this.#options.onTenant?.(tenant);
-    if (block === null) return { ok: false, detail: 'the record has no value', samples };
+    if (value === null) return { ok: false, detail: 'the record has no value', samples };
+    const sendable = toSnappy(value, this.#options.maxDecodedBytes);
+    if (!sendable.ok) return unreadable(sendable, samples);
+    const block = sendable.value;
     const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';
     const relabeling = RELABELED_HEADER in record.headers ? undefined : this.#options.target.relabelingOf(tenant);
     const pending = this.#pendingOf(tenant);

@@ -56,7 +56,7 @@ export function asRecord({ source, body, protocol, samples }: Omit<Piece, 'share
   const result = scanned.ok ? scanned.value : scanned;
   if (!result.ok) throwIfNoMemory(result.problem);
   if (!decoded.ok || !result.ok) return source;
-  const { span: _span, ...kept } = decoded.headers;
+  const { span: _span, encoding: _encoding, ...kept } = decoded.headers;
   const { minTimestampMs = 0, maxTimestampMs = 0 } = result.summary;
   const headers = encodeDedupedHeaders({
     ...kept,

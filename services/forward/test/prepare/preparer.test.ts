@@ -2,7 +2,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 import { encodeDedupedHeaders } from '@tandem/records';
-import { compress, decompress, inflate, type Protocol, rewriteBlock } from '@tandem/remote-write';
+import { compress, compressAs, decompressSnappy, inflate, type Protocol, rewriteBlock } from '@tandem/remote-write';
 import protobuf from 'protobufjs';
 
 import { FamilyCache } from '../../src/prepare/family-cache.ts';
@@ -51,7 +51,7 @@ function sent(
   if (!prepared.ok) throw new Error(prepared.detail);
   return {
     requests: prepared.bodies.map(({ body, protocol }) => {
-      const inflated = decompress(body, Infinity);
+      const inflated = decompressSnappy(body, Infinity);
       if (!inflated.ok) throw new Error(inflated.problem.message);
       expect(protocol).toBe(to);
       return MESSAGES[to].toObject(MESSAGES[to].decode(inflated.data), { longs: Number });
@@ -78,6 +78,14 @@ function seriesRecord(protocol: Protocol, count: number, ...series: readonly obj
 describe.each(['v1', 'v2'] as const)('a record of %s', (from) => {
   const plain = seriesRecord(from, 1, { samples });
   const lone = seriesRecord(from, 0, { exemplars });
+
+  it.each(['v1', 'v2'] as const)('is sent as the same %s request if it is compact', (to) => {
+    const full = seriesRecord(from, 2, { samples, exemplars, metadata }, { histograms });
+    const compact = inflate(full.value ?? new Uint8Array(), Infinity, (data) => compressAs('compact', data));
+    const headers = { ...full.headers, protocol: `${full.headers['protocol']}+compact` };
+    const record = { ...full, headers, value: compact.ok ? compact.value : null };
+    expect(sent(createPreparer(), record, to)).toEqual(sent(createPreparer(), full, to));
+  });
   const floatsOnly = { sendExemplars: false, sendNativeHistograms: false };
 
   it.each([{}, floatsOnly])('is passed on untouched if %j changes nothing', (settings) => {

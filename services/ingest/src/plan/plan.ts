@@ -2,7 +2,7 @@ import {
   type Canonical,
   compress,
   decompress,
-  inflate,
+  inflateSnappy,
   rewrite,
   type Summary,
   toCanonical,
@@ -16,7 +16,9 @@ import { type IncomingRequest, scanRequest } from './request.ts';
 
 /** Validates a request and turns it into log records, reusing the received body if possible. It performs no I/O. */
 export function planRequest(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {
-  const inflated = inflate(request.body, settings.maxDecodedBytes, (data) => planInflated(request, data, settings));
+  const inflated = inflateSnappy(request.body, settings.maxDecodedBytes, (data) =>
+    planInflated(request, data, settings),
+  );
   if (!inflated.ok) return toRefusal(inflated);
   const planned = inflated.value;
   return 'dropped' in planned ? planCanonical(planned, settings) : planned;

@@ -1,6 +1,15 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { encodeSamplesHeaders, type SamplesHeaders, tenantKey, unpairedKey } from '@tandem/records';
-import { compress, type Group, type GroupKey, scan, splitBySize, type Summary } from '@tandem/remote-write';
+import {
+  compress,
+  compressAs,
+  encodingOf,
+  type Group,
+  type GroupKey,
+  scan,
+  splitBySize,
+  type Summary,
+} from '@tandem/remote-write';
 
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
@@ -19,7 +28,7 @@ export interface PlanSettings extends IngestSettings {
 /** Describes one planned record. */
 export interface Part {
   readonly headers: SamplesHeaders;
-  /** Size of the compressed body. */
+  /** Size of the body as a snappy block. */
   readonly sizeBytes: number;
 }
 
@@ -30,7 +39,7 @@ export interface Plan {
   /** Descriptions of the records that splitting produced. It is empty if the request was not split. */
   readonly parts: readonly Part[];
   readonly summary: Summary;
-  /** True if the body is appended as received. */
+  /** True if the request is appended as received, in whichever encoding. */
   readonly untouched: boolean;
   /** The response to send after appending, if part of the request was dropped. */
   readonly partial?: PartialRefusal;
@@ -56,7 +65,7 @@ export function planRecords(
   const isWhole =
     key !== undefined && (key.kind !== 'pair' || settings.partitioner.hasOneKey(request.tenant, key.cluster));
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
-    const whole = buildRecord(request, buildHeaders(request, key, summary), key, settings);
+    const whole = buildRecord(request, data, buildHeaders(request, key, summary), key, settings);
     return { ok: true, records: [whole], parts: [], summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
@@ -108,7 +117,7 @@ function addGroup(
   const body = compress(group.body);
   if (body.length <= settings.maxRecordBytes) {
     const headers = buildHeaders(request, group.key, group.summary);
-    records.push(buildRecord({ ...request, body }, headers, group.key, settings));
+    records.push(buildRecord({ ...request, body }, group.body, headers, group.key, settings));
     parts.push({ headers, sizeBytes: body.length });
     return undefined;
   }
@@ -129,17 +138,22 @@ function addGroup(
 
 function buildRecord(
   request: IncomingRequest,
+  data: Uint8Array,
   headers: SamplesHeaders,
   key: GroupKey,
   settings: PlanSettings,
 ): OutgoingRecord {
   const recordKey = buildRecordKey(request.tenant, key, settings.partitioner);
+  const { body, encoding } = request;
+  const compact = encoding === 'compact' ? compressAs(encoding, data) : undefined;
+  // A request of a few series is smaller as it came.
+  const isCompact = compact !== undefined && compact.length < body.length && encodingOf(compact) === 'compact';
   return {
     topic: settings.topic,
     partition: key.kind === 'series' ? key.partition : partitionOf(recordKey, settings.partitions),
     key: recordKey,
-    value: request.body,
-    headers: encodeSamplesHeaders(headers),
+    value: isCompact ? compact : body,
+    headers: encodeSamplesHeaders(isCompact ? { ...headers, encoding: 'compact', snappyBytes: body.length } : headers),
   };
 }
 

@@ -44,3 +44,8 @@ const instanceReaderOf = oncePerProcess(
 export function currentInstances(context: OperationContext): Promise<Instances> {
   return instanceReaderOf(context).current();
 }
+
+/** Returns the reports in the log, without taking one of this process, which may still be starting. */
+export function loggedInstances(context: OperationContext): Promise<Instances> {
+  return instanceReaderOf(context).logged();
+}

@@ -31,6 +31,7 @@ export const ALERTS_TANDEM_DEFAULTS: AlertsTandemConfig = {
   stream: {
     driver: 'embedded',
     partitions: 8,
+    encoding: 'snappy',
     samples_retention_time: 6 * 3_600_000,
     spread: [],
     kafka: {

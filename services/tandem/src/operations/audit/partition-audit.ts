@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { firstRecordFrom, LogError, type LogRecord, partitionOf } from '@tandem/log';
 import { fingerprintOf } from '@tandem/prometheus/series';
 import {
+  bodyProtocolOf,
   CARRIED_KIND,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
@@ -147,7 +148,7 @@ export class PartitionAudit {
     const record = await firstRecordFrom(log, { topic: topics.samples, partition, signal }, range);
     if (record === undefined) return new Map();
     const { headers, value } = record;
-    const protocol = headers[HEADER.protocol] === '1.0' ? 'v1' : 'v2';
+    const protocol = bodyProtocolOf(headers) === '1.0' ? 'v1' : 'v2';
     const body = inflate(value ?? new Uint8Array(), maxDecodedBytes, (data) => decode(protocol, data));
     const replicaLabel = headers[HEADER.replicaLabel] ?? this.#options.replicaLabel;
     const entries = (body.ok && body.value.ok ? body.value.series : []).map(({ labels }): [number, string] => {

@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { HEADER, isBody } from '@tandem/records';
+import { bodyProtocolOf, isBody } from '@tandem/records';
 import { decode, type DecodedSeries, decompress } from '@tandem/remote-write';
 
 import { formatTime } from '../../text/times.ts';
@@ -12,7 +12,7 @@ export function readSeries(
   if (record === undefined) return { problem: 'the record was too large to keep, and has expired from its source' };
   if (record.value === null || !isBody(record.headers)) return { problem: 'the record is not a remote-write request' };
   const inflated = decompress(record.value, maxDecodedBytes);
-  const protocol = record.headers[HEADER.protocol] === '2.0' ? 'v2' : 'v1';
+  const protocol = bodyProtocolOf(record.headers) === '2.0' ? 'v2' : 'v1';
   const decoded = inflated.ok ? decode(protocol, inflated.data) : inflated;
   return decoded.ok ? decoded : { problem: decoded.problem.message };
 }

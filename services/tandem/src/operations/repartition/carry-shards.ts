@@ -18,7 +18,7 @@ import {
   shardKey,
   withPastWatermark,
 } from '@tandem/records';
-import { compress, type Group, inflate, split } from '@tandem/remote-write';
+import { compressAs, type Group, inflate, split } from '@tandem/remote-write';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { ClusterName } from '../clusters/cluster-name.ts';
@@ -151,7 +151,7 @@ function splitByShard(
 ): readonly CarriedPart[] {
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok || decoded.headers.pair === undefined || record.value === null) return [];
-  const { protocol, pair } = decoded.headers;
+  const { protocol, pair, encoding = 'snappy' } = decoded.headers;
   const inflated = inflate(record.value, ingest.max_decoded_size, (data) =>
     split(protocol === '1.0' ? 'v1' : 'v2', data, {
       clusterLabel: dedup.cluster_label,
@@ -164,7 +164,7 @@ function splitByShard(
   if (!inflated.ok || !inflated.value.ok) return [];
   return inflated.value.groups.flatMap(({ key, body, summary }) =>
     key.kind === 'pair'
-      ? [{ shard: key.shard ?? 0, value: compress(body), headers: partHeaders(record, key.shard, summary) }]
+      ? [{ shard: key.shard ?? 0, value: compressAs(encoding, body), headers: partHeaders(record, key.shard, summary) }]
       : [],
   );
 }
@@ -173,6 +173,7 @@ function splitByShard(
 function partHeaders({ headers }: LogRecord, shard: number | undefined, summary: Group['summary']): RecordHeaders {
   const replacedNames = new Set<string>([
     HEADER.shard,
+    HEADER.snappyBytes,
     HEADER.minTimestamp,
     HEADER.maxTimestamp,
     HEADER.upSamples,

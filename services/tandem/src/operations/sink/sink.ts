@@ -1,4 +1,11 @@
-import { checkEncoding, decode, type DecodedSeries, decompress, type Failure, protocolOf } from '@tandem/remote-write';
+import {
+  checkEncoding,
+  decode,
+  type DecodedSeries,
+  decompressSnappy,
+  type Failure,
+  protocolOf,
+} from '@tandem/remote-write';
 import {
   createServer,
   type HttpRequest,
@@ -67,6 +74,6 @@ function decodeRequest(
   if (!protocol.ok) return protocol;
   const encoding = checkEncoding(request.headers['content-encoding']);
   if (!encoding.ok) return encoding;
-  const inflated = decompress(body, MAX_DECODED_BYTES);
+  const inflated = decompressSnappy(body, MAX_DECODED_BYTES);
   return inflated.ok ? decode(protocol.protocol, inflated.data) : inflated;
 }

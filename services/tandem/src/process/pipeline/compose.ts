@@ -4,6 +4,7 @@ import { type RepartitionedLog, topicName } from '@tandem/log';
 import { type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 
+import { loggedInstances } from '../../operations/context.ts';
 import { defined } from '../../setup/config/defined.ts';
 import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
@@ -14,6 +15,7 @@ import { openSecurity } from '../../setup/security/tenant-auth.ts';
 import { assembleProcess, onStop, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
+import { EncodingSwitch } from './encoding-switch.ts';
 import { findingsInLog } from './findings-in-log.ts';
 import { RunningConfig } from './reload.ts';
 import type { ProcessOptions } from './service-parts.ts';
@@ -40,8 +42,10 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions): Pr
   const { config, logger, metrics, version, readConfig, onLayoutChange } = options;
   // This comes first because the services open handles that would keep the process alive if it failed.
   const security = await openSecurity(config, logger);
-  const built = await createServices({ ...options, isTls: security?.tls !== undefined }, log);
-  const running = new RunningConfig(config, { ...built, logger });
+  const encoding = new EncodingSwitch(metrics, logger.child({ component: 'ingest' }));
+  const isTls = security?.tls !== undefined;
+  const built = await createServices({ ...options, isTls, encoding: encoding.current }, log);
+  const running = new RunningConfig(config, { ...built, logger, onEncoding: () => encoding.update() });
   const read = (): Promise<Reloaded> => running.apply(readConfig());
   const reloader = new Reloader({ read, logger: logger.child({ component: 'process' }), metrics, now: Date.now });
   // An error in the Tandem configuration does not affect alertmanager.yml, nor the other way round.
@@ -92,6 +96,10 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions): Pr
     },
     routes: (ownReports) => {
       findings.follow({ ...context, ownReports });
+      if (options.services.includes('ingest')) {
+        const instances = (): ReturnType<typeof loggedInstances> => loggedInstances({ ...context, ownReports });
+        encoding.follow({ configured: () => running.current.stream.encoding, instances });
+      }
       const ofConsole = options.console?.({ ...context, ownReports }) ?? [];
       // The alerts API, whose routes take any method, accepts only JSON and has its own rules for other origins.
       return [...ofConsole, ...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })].map(
@@ -103,7 +111,7 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions): Pr
     beforeServer: built.beforeServer,
     afterServer: [onStop('console', () => stopping.abort())],
     failOpen: built.failOpen,
-    components: [...(watch === undefined ? [] : [watch]), ...built.components, findings],
+    components: [...(watch === undefined ? [] : [watch]), ...built.components, encoding, findings],
     reloadables,
   };
 }

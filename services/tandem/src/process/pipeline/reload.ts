@@ -60,6 +60,8 @@ interface ReloadTargets {
   readonly onDedup: (config: TandemConfig) => void;
   /** Called when a tenant's limits or labels have changed. */
   readonly onTenants: (config: TandemConfig) => void;
+  /** Called when `stream.encoding` has changed. */
+  readonly onEncoding?: () => Promise<void>;
   readonly onTargets?: OnTargets | undefined;
   /** Undefined if this process does not run rollup. */
   readonly readRules: ReadRules | undefined;
@@ -106,6 +108,7 @@ export class RunningConfig {
     const running = this.#withInitialLabels(config);
     const isApplicable = (key: string): boolean =>
       key === 'log.level' ||
+      key === 'stream.encoding' ||
       key === 'forward.targets' ||
       TENANT_KEYS.has(key) ||
       (key.startsWith('dedup.') && !RESTART_KEYS.has(key)) ||
@@ -127,6 +130,7 @@ export class RunningConfig {
     this.#targets.logger.level = config.log.level;
     if (applied.some((key) => key.startsWith('dedup.'))) this.#targets.onDedup(this.#running);
     if (applied.some((key) => TENANT_KEYS.has(key))) this.#targets.onTenants(this.#running);
+    if (applied.includes('stream.encoding')) await this.#targets.onEncoding?.();
     return { applied, restart };
   }
 

@@ -1,3 +1,4 @@
+import type { Encoding } from '@tandem/remote-write';
 import type { Address } from '@tandem/runtime/config';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 
@@ -19,6 +20,8 @@ export interface ProcessOptions extends ProcessBasics {
   readonly defaultAddress: Address;
   /** Whether the server speaks TLS. It is known once `web.config_file` has been read. */
   readonly isTls?: boolean;
+  /** Returns the encoding that ingest writes now. */
+  readonly encoding?: () => Encoding;
   /** The file that the configuration was read from, if any. */
   readonly configFile?: string | undefined;
   /** Reads the configuration again from its original sources. @throws {Error} listing every problem */

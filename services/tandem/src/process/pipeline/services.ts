@@ -142,10 +142,11 @@ async function dedup(options: ProcessOptions, log: RepartitionedLog): Promise<Pa
   };
 }
 
-function ingest({ config, logger, metrics }: ProcessOptions, log: RepartitionedLog): Part {
+function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: RepartitionedLog): Part {
   const service = createIngest({
     log,
     settings: ingestSettings(config),
+    ...defined({ encoding }),
     logger: logger.child({ component: 'ingest' }),
     metrics,
     clock: SYSTEM_CLOCK,

@@ -84,6 +84,12 @@ export const streamSection = section({
     .describe(
       'Number of partitions for new topics. Startup fails if the topics have never had this number. Use `tandem topics grow` to add partitions.',
     ),
+  encoding: z
+    .enum(['snappy', 'compact'])
+    .default('snappy')
+    .describe(
+      'How new samples are stored in the log. `compact` takes about a quarter of the bytes of remote write 1.0 for more CPU, and only Tandem can read it. Ingest writes it once every instance can read it. A reload switches it.',
+    ),
   samples_retention_time: duration({ min: '10m' })
     .default(6 * 3_600_000)
     .describe('Retention time of the topics that hold samples.'),

@@ -46,8 +46,17 @@ export class InstanceReader {
   }
 
   /** Never rejects because of the log. */
-  async current(): Promise<Instances> {
-    const { own, now } = this.#options;
+  current(): Promise<Instances> {
+    return this.#list(this.#options.own);
+  }
+
+  /** Like {@link current}, but knows this process only by the reports that have reached the log. */
+  logged(): Promise<Instances> {
+    return this.#list(undefined);
+  }
+
+  async #list(own: OwnReports | undefined): Promise<Instances> {
+    const { now } = this.#options;
     await (this.#loaded ??= runWithin(() => new Promise<void>((loaded) => void this.#follow(loaded)), LOAD_MS));
     const ownReport = await own?.latest();
     const logNowMs = now() - this.#skewMs;

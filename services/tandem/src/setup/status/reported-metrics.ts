@@ -9,6 +9,8 @@ export const REPORTED = [
   'tandem_ingest_dropped_samples_total',
   'tandem_ingest_tenants',
   'tandem_ingest_sampled_senders',
+  'tandem_stream_reads_compact',
+  'tandem_stream_compact_held_back',
   'tandem_dedup_received_samples_total',
   'tandem_dedup_emitted_samples_total',
   'tandem_dedup_dropped_samples_total',

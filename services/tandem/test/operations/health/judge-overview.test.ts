@@ -142,6 +142,8 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['rules that fail', running({ tandem_rollup_rule_evaluation_failures_total: ['a', 'b', 'c', 'd', 'e'].flatMap((group) => lately({ rule_group: group })) }), 'warning: Rules have failed in a, b, c and 2 more.'],
   ['missed evaluations', running({ tandem_rollup_rule_group_iterations_missed_total: lately({ rule_group: 'g' }) }), 'warning: Evaluations of g were missed.'],
   ['failed notifications', running({ alertmanager_notifications_failed_total: lately({ integration: 'slack' }) }), 'warning: Notifications by slack have failed.'],
+  ['an instance too old for compact', running({ tandem_stream_compact_held_back: lately({ reason: 'old-instance', by: 'http://old' }) }), 'warning: stream.encoding is compact, but ingest writes snappy: http://old is too old to read it.'],
+  ['compact without the reports', running({ tandem_stream_compact_held_back: lately({ reason: 'no-reports', by: 'denied' }) }), 'warning: stream.encoding is compact, but ingest writes snappy: it cannot see whether all instances read it (denied).'],
   ['a failed reload', running({ tandem_config_last_reload_successful: [{ value: 0 }] }), 'warning: The last reload failed, so a restart would fail too.'],
   ['an alerts service that is away', { errors: { alerts: 'refused' } }, 'warning: The alerts cannot be counted.'],
   ['the log away', { instances: [{ ...instanceOf(FLOWING), isSilent: true }], problem: { kind: 'away', message: 'm' }, errors: { pairs: 'm' }, ...SILENT_PAIR }, 'failing: The log cannot be reached.'],

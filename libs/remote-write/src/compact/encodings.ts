@@ -1,0 +1,45 @@
+// The one way to the request in a record's value, whichever encoding it has.
+import type { Failure } from '../problem.ts';
+import * as snappy from '../snappy/snappy.ts';
+import { inflateCompact, isCompact, toCompact } from './compact.ts';
+
+/** Remote write itself only knows `snappy`, so a `compact` value must never be taken from a sender or sent on. */
+export type Encoding = 'snappy' | 'compact';
+
+export function encodingOf(value: Uint8Array): Encoding {
+  return isCompact(value) ? 'compact' : 'snappy';
+}
+
+/**
+ * Compresses a request for the log. One that is too large for `compact` gets `snappy`. The caller owns the result.
+ *
+ * @throws {NoMemoryError}
+ */
+export function compressAs(encoding: Encoding, data: Uint8Array): Uint8Array {
+  return (encoding === 'compact' ? toCompact(data) : undefined) ?? snappy.compress(data);
+}
+
+/**
+ * Decompresses a value into reused memory. The declared length is checked against `maxBytes` first.
+ *
+ * @param use may modify the bytes. They are only valid during the call, so it must be synchronous and copy anything it
+ * keeps.
+ */
+export function inflate<T>(value: Uint8Array, maxBytes: number, use: (data: Uint8Array) => T): snappy.InflateResult<T> {
+  return isCompact(value) ? inflateCompact(value, maxBytes, use) : snappy.inflate(value, maxBytes, use);
+}
+
+/** Like {@link inflate}, but the caller owns the result. */
+export function decompress(value: Uint8Array, maxBytes: number): snappy.DecompressResult {
+  if (!isCompact(value)) return snappy.decompress(value, maxBytes);
+  const copied = inflateCompact(value, maxBytes, (data) => Buffer.from(data));
+  return copied.ok ? { ok: true, data: copied.value } : copied;
+}
+
+/** Returns a value as a body that can be sent. A snappy block is returned as it is, unread. */
+export function toSnappy(
+  value: Uint8Array,
+  maxBytes: number,
+): { readonly ok: true; readonly value: Uint8Array } | Failure {
+  return isCompact(value) ? inflateCompact(value, maxBytes, snappy.compress) : { ok: true, value };
+}
