@@ -329,12 +329,12 @@ describe.each(['1.0', '2.0'] as const)('compact records of %s', (protocol) => {
     const samples = (at: number): TestRequest['samples'] =>
       Array.from({ length: 60 }, (_, i) => [`x${(i ** 7).toString(36)}`, at]);
     // The requests have a repeat and a failover.
-    const requests = [0, 1, 1, 2].flatMap((at) => ['a', 'b'].map((replica) => ({ at, replica })));
-    requests.push(...Array.from({ length: 30 }, (_, i) => ({ at: 4 + 2 * i, replica: 'b' })));
+    const requests = [0, 15, 15, 30].flatMap((at) => ['a', 'b'].map((replica) => ({ at, replica })));
+    requests.push(...Array.from({ length: 12 }, (_, i) => ({ at: 45 + 15 * i, replica: 'b' })));
     const records = requests.map((each) => recordOf({ ...each, protocol, samples: samples(each.at) }));
     const { storage: snappy } = await runDedup(records);
     const { storage: compact } = await runDedup(records.map(asCompact));
-    expect(emitted(snappy)).toContain('x0@62');
+    expect(emitted(snappy)).toContain('x0@90');
     expect(bodiesOf(compact).map(bytesOf)).toEqual(bodiesOf(snappy).map(bytesOf));
     expect(compact.records(TOPICS.elections)).toEqual(snappy.records(TOPICS.elections));
 

@@ -21,6 +21,7 @@ import { Cluster, retryOrFail } from './cluster/cluster.ts';
 import type { ThrottleListener } from './cluster/throttling.ts';
 import { GroupMembership, type MembershipContext } from './group/group-membership.ts';
 import { storedPosition } from './group/kept-position.ts';
+import { olderMembers } from './group/older-members.ts';
 import { progressAt } from './group/offset-metadata.ts';
 import { SessionTimeout } from './group/session-timeout.ts';
 import { Fetcher } from './read/fetcher.ts';
@@ -239,6 +240,14 @@ export class KafkaLog implements Log {
     if (committed === undefined) return undefined;
     const progress = progressAt(committed.offset, committed.metadata);
     return progress === undefined ? undefined : { position: committed.offset, progress };
+  }
+
+  /**
+   * Returns the hosts of a group's members that are too old to read compact records, or `undefined` while the group
+   * rebalances.
+   */
+  olderMembers(group: string): Promise<readonly string[] | undefined> {
+    return this.#query(`describe group "${group}"`, () => olderMembers(this.#cluster, group));
   }
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {

@@ -13,9 +13,19 @@ interface Subscription {
 }
 
 const VERSION = 1;
+/** A subscription's user data. Builds that cannot read compact records send none, and all builds skip it. */
+const USER_DATA = Buffer.of(1);
 
 export function encodeSubscription({ topics, owned }: Subscription): Buffer {
-  return Buffer.concat([int16(VERSION), int32(topics.length), ...topics.map(text), int32(-1), partitionLists(owned)]);
+  const head = [int16(VERSION), int32(topics.length), ...topics.map(text)];
+  return Buffer.concat([...head, int32(USER_DATA.length), USER_DATA, partitionLists(owned)]);
+}
+
+export function isOfOlderBuild(subscription: Buffer): boolean {
+  const reader = new ByteReader(subscription);
+  reader.int16();
+  for (let left = reader.int32(); left > 0; left--) reader.text();
+  return reader.int32() <= 0;
 }
 
 /** Decodes a subscription of any version, ignoring fields added after version 1. */

@@ -55,6 +55,15 @@ export interface Exchanges {
     readonly fields: { readonly groupId: string; readonly groupGenerationId: number; readonly memberId: string };
     readonly response: { readonly errorCode: number };
   };
+  readonly DescribeGroups: {
+    readonly fields: { readonly groupIds: readonly string[] };
+    readonly response: {
+      readonly groups: readonly {
+        readonly errorCode: number;
+        readonly members: readonly { readonly clientHost: string; readonly memberMetadata: Buffer | null }[];
+      }[];
+    };
+  };
   readonly LeaveGroup: {
     readonly fields: { readonly groupId: string; readonly memberId: string };
     readonly response: { readonly errorCode: number };

@@ -7,6 +7,7 @@ import {
   decodeSubscription,
   encodeAssignment,
   encodeSubscription,
+  isOfOlderBuild,
 } from '../../../src/kafka/group/consumer-protocol.ts';
 
 const topic = fc.string({ minLength: 1, maxLength: 20 });
@@ -21,6 +22,12 @@ describe('the consumer protocol', () => {
         expect(read.owned.map(partitionKey).sort()).toEqual(owned.map(partitionKey).sort());
       }),
     );
+  });
+
+  test('tells the subscription of an older build, which has no user data', () => {
+    const older = Buffer.from('0001' + '00000001000174' + 'ffffffff' + '00000000', 'hex');
+    expect(decodeSubscription(older)).toEqual({ topics: ['t'], owned: [] });
+    expect([older, encodeSubscription({ topics: ['t'], owned: [] })].map(isOfOlderBuild)).toEqual([true, false]);
   });
 
   test('round-trips assignments', () => {

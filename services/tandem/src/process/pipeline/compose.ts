@@ -12,6 +12,7 @@ import { refusingForgedPosts } from '../../setup/security/cross-site.ts';
 import { guardEntrance } from '../../setup/security/entrance.ts';
 import { reportExposure } from '../../setup/security/exposure.ts';
 import { openSecurity } from '../../setup/security/tenant-auth.ts';
+import { OlderReaders } from '../../setup/status/older-readers.ts';
 import { assembleProcess, onStop, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
@@ -98,7 +99,8 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions): Pr
       findings.follow({ ...context, ownReports });
       if (options.services.includes('ingest')) {
         const instances = (): ReturnType<typeof loggedInstances> => loggedInstances({ ...context, ownReports });
-        encoding.follow({ configured: () => running.current.stream.encoding, instances });
+        const readers = new OlderReaders(context.config);
+        encoding.follow({ configured: () => running.current.stream.encoding, instances, readers });
       }
       const ofConsole = options.console?.({ ...context, ownReports }) ?? [];
       // The alerts API, whose routes take any method, accepts only JSON and has its own rules for other origins.

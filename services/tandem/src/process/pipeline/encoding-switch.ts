@@ -1,9 +1,10 @@
 import type { Encoding } from '@tandem/remote-write';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { gauge, type Instruments, type Logger, type Metrics } from '@tandem/runtime/telemetry';
-import { sleep } from '@tandem/runtime/time';
+import { runWithin, sleep } from '@tandem/runtime/time';
 
 import type { Instance, Instances } from '../../setup/status/instances.ts';
+import type { OlderReaders } from '../../setup/status/older-readers.ts';
 
 export const ENCODING_METRICS = {
   readsCompact: gauge({
@@ -16,18 +17,21 @@ export const ENCODING_METRICS = {
   }),
   heldBack: gauge({
     name: 'tandem_stream_compact_held_back',
-    help: '1 while ingest writes snappy although stream.encoding is compact, by reason (old-instance or no-reports) and by the instance or error that holds it back.',
+    help: '1 while ingest writes snappy although stream.encoding is compact, by reason (old-instance, no-reports or rebalance) and by the instance or error that holds it back.',
     labels: ['reason', 'by'],
   }),
 };
 
 /** The services that read the values of `samples` or `deduped`. */
 const READERS: ReadonlySet<string> = new Set(['dedup', 'rollup', 'forward', 'console']);
-const INTERVAL_MS = 1000;
+/** A look asks Kafka about each group, so looks are rarer once there is nothing to wait for. */
+const INTERVALS_MS = { snappy: 1000, compact: 3000 } as const;
+/** An outage must not hold up a start or a reload. */
+const WAIT_MS = 2000;
 const MAX_OBSTACLES = 10;
 
 interface Obstacle {
-  readonly reason: 'old-instance' | 'no-reports';
+  readonly reason: 'old-instance' | 'no-reports' | 'rebalance';
   readonly by: string;
 }
 
@@ -35,6 +39,7 @@ interface Obstacle {
 export interface EncodingSources {
   readonly configured: () => Encoding;
   readonly instances: () => Promise<Pick<Instances, 'instances' | 'problem'>>;
+  readonly readers: Pick<OlderReaders, 'find' | 'disconnect'>;
 }
 
 /**
@@ -69,38 +74,47 @@ export class EncodingSwitch implements Component {
 
   stop(): void {
     this.#stopped.abort();
+    this.#sources?.readers.disconnect();
   }
 
   /** Applies the configuration in force, and keeps watching the instances for as long as that asks for `compact`. */
   async update(): Promise<void> {
-    await this.#look();
+    if (!this.#isAsked()) return this.#set('snappy', []);
+    await runWithin(() => this.#look(), WAIT_MS);
     if (!this.#isWatching) void this.#watch();
   }
 
   async #watch(): Promise<void> {
     this.#isWatching = true;
-    const { signal } = this.#stopped;
-    while (this.#isAsked() && !signal.aborted) {
-      await sleep(INTERVAL_MS, signal);
+    while (this.#isAsked()) {
+      await sleep(INTERVALS_MS[this.#current], this.#stopped.signal);
       await this.#look();
     }
     this.#isWatching = false;
+    this.#sources?.readers.disconnect();
   }
 
   #isAsked(): boolean {
-    return this.#sources?.configured() === 'compact';
+    return !this.#stopped.signal.aborted && this.#sources?.configured() === 'compact';
   }
 
   async #look(): Promise<void> {
-    const seen = this.#isAsked() ? await this.#sources?.instances() : undefined;
-    if (seen === undefined || !this.#isAsked()) return this.#set('snappy', []);
-    // While the log is away nothing is written, and no instance can join.
-    if (seen.problem?.kind === 'away' && this.#current === 'compact') return;
-    const obstacles: readonly Obstacle[] =
-      seen.problem === null
-        ? seen.instances.filter(isTooOld).map(({ report }) => ({ reason: 'old-instance', by: report.url }))
-        : [{ reason: 'no-reports', by: seen.problem.message }];
-    this.#set(obstacles.length === 0 ? 'compact' : 'snappy', obstacles);
+    const sources = this.#sources;
+    if (sources === undefined || !this.#isAsked()) return;
+    const [{ instances, problem }, members] = await Promise.all([sources.instances(), sources.readers.find()]);
+    if (!this.#isAsked()) return;
+    const reported = instances.filter(isTooOld).map(({ report }) => report.url);
+    const old = reported.length > 0 ? reported : (members ?? []);
+    if (old.length > 0)
+      return this.#set(
+        'snappy',
+        old.map((by) => ({ reason: 'old-instance', by })),
+      );
+    // An outage or a rebalance hides the instances only for a while, and changes nothing.
+    if (this.#current === 'compact' && problem?.kind !== 'unusable') return;
+    if (problem !== null) this.#set('snappy', [{ reason: 'no-reports', by: problem.message }]);
+    else if (members === undefined) this.#set('snappy', [{ reason: 'rebalance', by: '' }]);
+    else this.#set('compact', []);
   }
 
   #set(encoding: Encoding, obstacles: readonly Obstacle[]): void {

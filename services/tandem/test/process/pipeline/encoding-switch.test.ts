@@ -12,6 +12,7 @@ const AWAY = { kind: 'away', message: 'down' } as const;
 
 interface World extends Pick<Instances, 'instances' | 'problem'> {
   readonly configured: Encoding;
+  readonly members: readonly string[] | undefined;
 }
 
 let encoding: EncodingSwitch;
@@ -22,9 +23,10 @@ async function after(...states: readonly Partial<World>[]): Promise<string> {
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   let world: World;
   encoding = new EncodingSwitch(metrics, NO_LOGGER);
-  encoding.follow({ configured: () => world.configured, instances: () => Promise.resolve(world) });
+  const readers = { find: () => Promise.resolve(world.members), disconnect: () => undefined };
+  encoding.follow({ configured: () => world.configured, instances: () => Promise.resolve(world), readers });
   for (const state of states) {
-    world = { configured: 'compact', instances: [NEW], problem: null, ...state };
+    world = { configured: 'compact', instances: [NEW], members: [], problem: null, ...state };
     await encoding.update();
   }
   const text = await metrics.render();
@@ -49,6 +51,9 @@ describe('the encoding that ingest writes', () => {
       [{ problem: { kind: 'unusable', message: 'denied' } }],
       'snappy {reason="no-reports",by="denied"}',
     ],
+    ['beside an old member that does not report', [{ members: ['h'] }], 'snappy {reason="old-instance",by="h"}'],
+    ['while a rebalance hides it', [{ members: ['h'] }, { members: undefined }], 'snappy {reason="rebalance",by=""}'],
+    ['through a rebalance', [{}, { members: undefined }], 'compact'],
     ['before the log has answered', [{ problem: AWAY }], 'snappy {reason="no-reports",by="down"}'],
     ['through an outage of the log', [{}, { problem: AWAY }], 'compact'],
   ])('%s', async (_, states, expected) => {
