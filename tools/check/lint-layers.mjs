@@ -8,7 +8,8 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ROOT } from '../run.mjs';
 
-const PURE_LIBRARIES = /^(?:node:buffer|@lezer|@prometheus-io|avsc|protobufjs|re2js|snappy|xxhash-wasm|yaml)(?:\/|$)/;
+const PURE_LIBRARIES =
+  /^(?:node:buffer|@lezer|@prometheus-io|@tandem\/runtime\/zstd|avsc|protobufjs|re2js|snappy|xxhash-wasm|yaml)(?:\/|$)/;
 const IMPURE_GLOBALS = new Set(['process', 'setTimeout', 'setInterval', 'setImmediate', 'fetch']);
 const IMPURE_MEMBERS = new Set(['Date.now', 'Math.random', 'performance.now']);
 
@@ -60,7 +61,7 @@ function create(context) {
     if (there?.folder === here.folder && there.rank === here.rank && there.layer !== here.layer) {
       report(source, `The layer "${here.layer}" cannot import the layer "${there.layer}" beside it.`);
     }
-    if (here.isPure && !(there?.isPure ?? PURE_LIBRARIES.test(source.value))) reportImpure(source, source.value);
+    if (here.isPure && there?.isPure !== true && !PURE_LIBRARIES.test(source.value)) reportImpure(source, source.value);
   }
 
   return {

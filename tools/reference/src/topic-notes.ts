@@ -13,7 +13,8 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'A snappy-compressed remote-write body for one tenant, cluster and replica, unchanged where possible. ' +
       'Headers: version, tenant, cluster, replica, shard, protocol, samples, min-ts, max-ts, received-at, ' +
       'down-targets, resumed (ingest started or recovered within 15 s), ' +
-      'and replica-label (the label to remove, if the tenant has its own). Other records have a ' +
+      'and replica-label (the label to remove, if the tenant has its own). If protocol ends in `+compact`, the value ' +
+      'has [that encoding](../encoding.md), and snappy-bytes is its size as snappy. Other records have a ' +
       'kind header. `command` is an operator command (`proto/avro/command.avsc`). `settings`, with the key ' +
       '//settings, holds the settings for subsequent records (`proto/avro/settings.avsc`). `barrier` marks where ' +
       'an election of a spread cluster takes effect in a shard (`proto/avro/barrier.avsc`). `sender` reports a ' +
@@ -24,7 +25,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'as in samples',
     'A remote-write body without the replica label and without duplicates. In a 2.0 body the label may instead ' +
       'be empty, which readers must treat as absent, like Prometheus does. It has the headers of samples except ' +
-      'replica-label, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
+      'replica-label and snappy-bytes, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
       'timestamp that the replica had sent). `replica` may be a standby. `fill` is set on samples that close a hole ' +
       'or have waited for that, and is the offset at which this was decided. `out-of-order: true` means that' +
       ' every sample is older than the last one of its series. A record of kind `watermark` has no key or value, ' +

@@ -93,7 +93,7 @@ export interface KafkaLogOptions {
  *
  * @throws {LogError} `misconfigured` for an invalid address, certificate or login
  */
-export async function openKafkaLog(options: KafkaLogOptions): Promise<Log> {
+export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> {
   const log = new KafkaLog(options);
   try {
     await log.ping();

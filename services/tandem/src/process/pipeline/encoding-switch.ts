@@ -35,10 +35,12 @@ interface Obstacle {
   readonly by: string;
 }
 
+type Seen = Pick<Instances, 'instances' | 'problem'>;
+
 /** What the switch looks at. It reads the instances only while `compact` is configured. */
 export interface EncodingSources {
   readonly configured: () => Encoding;
-  readonly instances: () => Promise<Pick<Instances, 'instances' | 'problem'>>;
+  readonly instances: () => Promise<Seen>;
   readonly readers: Pick<OlderReaders, 'find' | 'disconnect'>;
 }
 
@@ -79,8 +81,8 @@ export class EncodingSwitch implements Component {
 
   /** Applies the configuration in force, and keeps watching the instances for as long as that asks for `compact`. */
   async update(): Promise<void> {
-    if (!this.#isAsked()) return this.#set('snappy', []);
-    await runWithin(() => this.#look(), WAIT_MS);
+    if (this.#isAsked()) await runWithin(() => this.#look(), WAIT_MS);
+    else this.#set('snappy', []);
     if (!this.#isWatching) void this.#watch();
   }
 
@@ -101,20 +103,13 @@ export class EncodingSwitch implements Component {
   async #look(): Promise<void> {
     const sources = this.#sources;
     if (sources === undefined || !this.#isAsked()) return;
-    const [{ instances, problem }, members] = await Promise.all([sources.instances(), sources.readers.find()]);
+    const [seen, members] = await Promise.all([sources.instances(), sources.readers.find()]);
     if (!this.#isAsked()) return;
-    const reported = instances.filter(isTooOld).map(({ report }) => report.url);
-    const old = reported.length > 0 ? reported : (members ?? []);
-    if (old.length > 0)
-      return this.#set(
-        'snappy',
-        old.map((by) => ({ reason: 'old-instance', by })),
-      );
-    // An outage or a rebalance hides the instances only for a while, and changes nothing.
-    if (this.#current === 'compact' && problem?.kind !== 'unusable') return;
-    if (problem !== null) this.#set('snappy', [{ reason: 'no-reports', by: problem.message }]);
-    else if (members === undefined) this.#set('snappy', [{ reason: 'rebalance', by: '' }]);
-    else this.#set('compact', []);
+    const found = obstaclesIn(seen, members);
+    // An outage or a rebalance hides the instances only for a while, so it does not end what has been allowed.
+    const isLasting = ({ reason }: Obstacle): boolean => reason === 'old-instance' || seen.problem?.kind === 'unusable';
+    const obstacles = this.#current === 'compact' ? found.filter(isLasting) : found;
+    this.#set(obstacles.length === 0 ? 'compact' : 'snappy', obstacles);
   }
 
   #set(encoding: Encoding, obstacles: readonly Obstacle[]): void {
@@ -124,6 +119,15 @@ export class EncodingSwitch implements Component {
     this.#metrics.heldBack.reset();
     for (const { reason, by } of obstacles.slice(0, MAX_OBSTACLES)) this.#metrics.heldBack.set({ reason, by }, 1);
   }
+}
+
+/** @param members the old members of consumer groups, which are named only if no report names an old instance */
+function obstaclesIn({ instances, problem }: Seen, members: readonly string[] | undefined): readonly Obstacle[] {
+  const reported = instances.filter(isTooOld).map(({ report }) => report.url);
+  const old = reported.length > 0 ? reported : (members ?? []);
+  if (old.length > 0) return old.map((by) => ({ reason: 'old-instance', by }));
+  if (problem !== null) return [{ reason: 'no-reports', by: problem.message }];
+  return members === undefined ? [{ reason: 'rebalance', by: '' }] : [];
 }
 
 /** A silent instance counts too, because it may only be paused or cut off. */

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 
 import type { LeaseStore } from '@tandem/leases';
 import type { Log, LogLayout, RepartitionedLog, TopicOptions } from '@tandem/log';
-import type { KafkaSasl } from '@tandem/log/kafka';
+import type { KafkaLog, KafkaSasl } from '@tandem/log/kafka';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -46,6 +46,10 @@ export async function openDriver(config: LogConfig, logger: Logger, health?: Log
     warnAboutNetworkFileSystem(path, logger);
     return log;
   }
+  return openKafka(config, logger, health);
+}
+
+export async function openKafka(config: LogConfig, logger: Logger, health?: LogHealth): Promise<KafkaLog> {
   const { openKafkaLog } = await import('@tandem/log/kafka');
   const { brokers, client_id: clientId, request_timeout: timeoutMs, tls, sasl } = config.stream.kafka;
   const { session_timeout: sessionTimeoutMs, client_rack: rack, topic_prefix: prefix } = config.stream.kafka;

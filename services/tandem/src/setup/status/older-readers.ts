@@ -3,7 +3,7 @@ import type { KafkaLog } from '@tandem/log/kafka';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
-import { openDriver } from '../log/drivers.ts';
+import { openKafka } from '../log/drivers.ts';
 import { isUnusable } from './instances-topic.ts';
 
 /** Finds the members of the groups that read samples which cannot read compact ones. It connects at its first use. */
@@ -25,7 +25,7 @@ export class OlderReaders {
     if (config.stream.driver !== 'kafka') return [];
     const services = ['dedup', 'rollup', ...config.forward.targets.map(({ name }) => `forward.${name}`)];
     try {
-      const log = await (this.#log ??= openDriver(config, NO_LOGGER) as Promise<KafkaLog>);
+      const log = await (this.#log ??= openKafka(config, NO_LOGGER));
       const found = await Promise.all(
         services.map(async (service) => {
           const hosts = await log.olderMembers(config.stream.kafka.topic_prefix + service).catch((error: unknown) => {
