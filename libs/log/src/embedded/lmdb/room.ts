@@ -9,6 +9,7 @@ import type { OldLog, OldPartition } from './old-log.ts';
 export type Needs = (
   topic: string,
   known: readonly { readonly group: string; readonly hasMembers: boolean }[],
+  share: number,
 ) => { readonly groups: readonly string[]; readonly keepMs: number } | undefined;
 
 /** Whether a record is left out of the copy. In each partition, those are the first ones. */
@@ -58,7 +59,7 @@ function wantedUntilOf(old: OldLog, needs: Needs | undefined): (of: OldPartition
     const names = new Set(partitions.flatMap(({ groups }) => [...groups.keys()]));
     // Nothing runs now, so every group that is known counts as one that will come back.
     const known = [...names].map((group) => ({ group, hasMembers: true }));
-    const need = topic.policy === 'compact' || REJECTS.test(topic.name) ? undefined : needs?.(topic.name, known);
+    const need = topic.policy === 'compact' || REJECTS.test(topic.name) ? undefined : needs?.(topic.name, known, 0);
     if (need === undefined) continue;
     for (const partition of partitions) {
       const delivered = Math.min(...need.groups.map((group) => partition.groups.get(group)?.position ?? 0));

@@ -9,7 +9,7 @@ export interface KnownGroup {
   readonly hasMembers: boolean;
 }
 
-/** Who needs a topic's records, and for how long after that they are still read again. */
+/** Who needs a topic's records, and how far back from their position they read them again after a restart. */
 export interface Need {
   readonly groups: readonly string[];
   readonly keepMs: number;
@@ -19,8 +19,9 @@ export interface Need {
  * Says whether a topic may lose delivered records before its retention when space is short. `undefined` means never.
  *
  * @param known the groups that have ever claimed a partition of the topic
+ * @param share the part of the log that the topic takes, from 0 to 1
  */
-export type Needs = (topic: string, known: readonly KnownGroup[]) => Need | undefined;
+export type Needs = (topic: string, known: readonly KnownGroup[], share: number) => Need | undefined;
 
 /** How far a partition's consumers are. */
 export interface Delivery {
@@ -35,7 +36,7 @@ export interface Delivery {
 }
 
 export function deliveries(contents: Contents, needs: Needs | undefined): Delivery[] {
-  const { rows } = contents;
+  const { rows, bytes: allBytes } = contents;
   const groupsByTopic = new Map<string, Set<string>>();
   for (const { topic, group } of [...rows.all('claims').keys()].map(parseClaimKey)) {
     groupsByTopic.set(topic, (groupsByTopic.get(topic) ?? new Set<string>()).add(group));
@@ -43,8 +44,12 @@ export function deliveries(contents: Contents, needs: Needs | undefined): Delive
   const hasMembers = (group: string): boolean => Object.keys(rows.get('groups', group)?.members ?? {}).length > 0;
   return [...rows.all('topics').values()].flatMap((topic) => {
     const known = [...(groupsByTopic.get(topic.name) ?? [])].map((group) => ({ group, hasMembers: hasMembers(group) }));
-    const need = topic.policy === 'delete' ? needs?.(topic.name, known) : undefined;
-    return partitionsOf(topic).map((source): Delivery => {
+    const sources = partitionsOf(topic);
+    const share = (): number =>
+      sources.map(partitionKey).reduce((sum, key) => sum + contents.partition(key).bytesFrom(contents.start(key)), 0) /
+      Math.max(1, allBytes);
+    const need = topic.policy === 'delete' ? needs?.(topic.name, known, share()) : undefined;
+    return sources.map((source): Delivery => {
       const partition = contents.partition(partitionKey(source));
       const start = contents.start(partition.key);
       const positionOf = (group: string): number =>

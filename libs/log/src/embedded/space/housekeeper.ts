@@ -144,12 +144,12 @@ export class Housekeeper {
   /** Frees delivered records if the log is too large. */
   async #relieve(): Promise<void> {
     const { journal, space, cleaner } = this.#parts;
-    const { now, needs, path } = this.#options;
+    const { needs, path } = this.#options;
     space.measure();
     const { freeAbove, freeAllAbove } = space.limits;
     const size = space.bytes + space.wantedBytes;
     if (size <= freeAbove || !cleaner.isFree()) return;
-    const wanted = { bytes: size - 0.95 * freeAbove, urgentBytes: size - freeAllAbove, nowMs: now() };
+    const wanted = { bytes: size - 0.95 * freeAbove, urgentBytes: size - freeAllAbove };
     const { starts, bytes, neededBytes } = earlyStarts(journal.contents, deliveries(journal.contents, needs), wanted);
     await this.#move(starts);
     this.freedEarlyBytes += bytes;

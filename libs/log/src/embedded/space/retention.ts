@@ -46,6 +46,14 @@ export interface EarlyStarts {
   readonly neededBytes: number;
 }
 
+/** A consumer that has been stopped for hours reads back from where it stopped. Within an extent this is an estimate. */
+function deliveredUntilMs({ partition, delivered = 0 }: Delivery): number {
+  const extent = partition.extents.find((one) => one.extent.to >= delivered)?.extent;
+  if (extent === undefined || delivered >= partition.end) return partition.lastMs;
+  const share = Math.max(0, delivered - 1 - extent.from) / Math.max(1, extent.to - 1 - extent.from);
+  return extent.firstMs + share * (extent.lastMs - extent.firstMs);
+}
+
 /**
  * Returns the starts that free delivered records, the oldest segments' first.
  *
@@ -54,18 +62,20 @@ export interface EarlyStarts {
 export function earlyStarts(
   contents: Contents,
   partitions: readonly Delivery[],
-  wanted: { readonly bytes: number; readonly urgentBytes: number; readonly nowMs: number },
+  wanted: { readonly bytes: number; readonly urgentBytes: number },
 ): EarlyStarts {
   const starts: Starts = new Map();
   const segments = contents.inOrder();
-  const expendable = partitions.filter(({ start, delivered = 0 }) => delivered > start);
+  const expendable = partitions
+    .filter(({ start, delivered = 0 }) => delivered > start)
+    .map((delivery) => ({ ...delivery, neededFromMs: deliveredUntilMs(delivery) - delivery.keepMs }));
   let bytes = 0;
   const free = (goal: number, isUrgent: boolean): void => {
     for (const { extents } of segments) {
       if (bytes >= goal) return;
-      for (const { partition, start, delivered = 0, keepMs } of expendable) {
+      for (const { partition, start, delivered = 0, neededFromMs } of expendable) {
         const extent = extents.get(partition.key);
-        if (extent === undefined || (!isUrgent && extent.lastMs > wanted.nowMs - keepMs)) continue;
+        if (extent === undefined || (!isUrgent && extent.lastMs > neededFromMs)) continue;
         const from = starts.get(partition.key) ?? start;
         const to = Math.min(extent.to, delivered);
         if (to <= Math.max(from, extent.from)) continue;

@@ -150,7 +150,7 @@ export class Space {
     const { appends, outputs } = this.limits;
     if (this.#isBelow(appends, bytes)) return true;
     const { needs } = this.#options;
-    const hasSamples = records.some(({ source }) => needs === undefined || needs(source.topic, []) !== undefined);
+    const hasSamples = records.some(({ source }) => needs === undefined || needs(source.topic, [], 0) !== undefined);
     if (!hasSamples) return bytes <= SMALL_BYTES || this.#isBelow(outputs, bytes);
     return bytes <= SMALL_BYTES && this.#isBelow(appends + (outputs - appends) / 8, bytes);
   }
@@ -176,7 +176,8 @@ export class Space {
     if (performance.now() - outage.toldMs >= REMINDER_MS) {
       outage.toldMs = performance.now();
       const remedy = 'let the consumers that are behind catch up, or give the log more space; it resumes by itself';
-      logger.error({ path, error, remedy }, `the disk is ${isNew ? '' : 'still '}full, so senders are told to retry`);
+      const cause = error.message.replace(OUT_OF_SPACE, '');
+      logger.error({ path, cause, remedy }, `the disk is ${isNew ? '' : 'still '}full, so senders are told to retry`);
     }
     this.#parts.makeRoom();
     if (isNew) onDiskFull?.(true);

@@ -79,6 +79,28 @@ test('samples are refused only once all that is left is undelivered, and are acc
   await log.append([sample('more', RECORD_BYTES)]);
 });
 
+test('what a stopped consumer would read again counts as needed, however long ago it stopped', async () => {
+  const shares: number[] = [];
+  await open({
+    needs: (_topic, _known, share) => {
+      shares.push(share);
+      return { groups: ['store'], keepMs: 5 * MINUTE };
+    },
+  });
+  await log.createTopics([SAMPLES]);
+  const claim = await claimSamples(log, 'store');
+  for (let i = 0; i < 10; i++) await log.append([sample(`${i}`, RECORD_BYTES)]);
+  await claim.commit(10);
+  nowMs += 60 * MINUTE;
+  for (let i = 0; i < 10; i++) await log.append([sample('', RECORD_BYTES)]);
+  // This one has to wait for room.
+  await log.append([sample('', 2 * RECORD_BYTES)]);
+  await until(() => log.usage().freedEarlyBytes > 0, { what: 'delivered records to go' });
+  const { freedEarlyBytes, freedNeededBytes } = log.usage();
+  expect(freedNeededBytes).toBe(freedEarlyBytes);
+  expect(Math.max(...shares)).toBeCloseTo(1, 0);
+});
+
 test('expired and replaced records give their space back to the file system', async () => {
   await open({ maxBytes: undefined, housekeepingMs: 5 });
   await log.createTopics([{ ...SAMPLES, retentionMs: MINUTE }, STATE]);
