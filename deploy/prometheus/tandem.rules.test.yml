@@ -86,12 +86,45 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a, target: store }
             exp_annotations:
-              summary: 'Retention removed records before a read them.'
+              summary: 'Retention or damage removed records before a read them.'
               runbook: docs/runbook.md#tandemrecordslosttoretention
           - exp_labels: { severity: critical, instance: restarted }
             exp_annotations:
-              summary: 'Retention removed records before restarted read them.'
+              summary: 'Retention or damage removed records before restarted read them.'
               runbook: docs/runbook.md#tandemrecordslosttoretention
+
+  - name: TandemLogShortOfSpace
+    interval: 1m
+    input_series:
+      - series: tandem_log_bridgeable_outage_seconds{job="t",instance="a"}
+        values: 4200-60x30
+      - series: tandem_log_bridgeable_outage_seconds{job="idle",instance="b"}
+        values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf
+    alert_rule_test:
+      - { alertname: TandemLogShortOfSpace, eval_time: 24m, exp_alerts: [] }
+      - alertname: TandemLogShortOfSpace
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: t }
+            exp_annotations:
+              summary: 'The log has room for less than an hour of samples that no store takes.'
+              runbook: docs/runbook.md#tandemlogshortofspace
+
+  - name: TandemLogDamaged
+    interval: 1m
+    input_series:
+      - series: tandem_log_damaged_ranges{job="t",instance="a"}
+        values: 0x10 2x10 0x10
+    alert_rule_test:
+      - { alertname: TandemLogDamaged, eval_time: 9m, exp_alerts: [] }
+      - alertname: TandemLogDamaged
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: t }
+            exp_annotations:
+              summary: 'The log is damaged, and what cannot be read is skipped.'
+              runbook: docs/runbook.md#tandemlogdamaged
+      - { alertname: TandemLogDamaged, eval_time: 25m, exp_alerts: [] }
 
   - name: TandemLogUnavailable
     interval: 1m

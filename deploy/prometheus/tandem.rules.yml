@@ -50,8 +50,23 @@ groups:
           ) and on (job, instance) time() - process_start_time_seconds < 900
         labels: { severity: critical }
         annotations:
-          summary: 'Retention removed records before {{ $labels.instance }} read them.'
+          summary: 'Retention or damage removed records before {{ $labels.instance }} read them.'
           runbook: docs/runbook.md#tandemrecordslosttoretention
+
+      - alert: TandemLogShortOfSpace
+        expr: max by (cluster, namespace, job) (tandem_log_bridgeable_outage_seconds) < 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The log has room for less than an hour of samples that no store takes.'
+          runbook: docs/runbook.md#tandemlogshortofspace
+
+      - alert: TandemLogDamaged
+        expr: max by (cluster, namespace, job) (tandem_log_damaged_ranges) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'The log is damaged, and what cannot be read is skipped.'
+          runbook: docs/runbook.md#tandemlogdamaged
 
   - name: tandem-ingest
     rules:

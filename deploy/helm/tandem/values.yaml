@@ -41,6 +41,7 @@ persistence:
   existingClaim: ''
   # Use block storage. The embedded log's locks do not work on a network file system.
   storageClass: ''
+  # Delivered samples give way when space is short, so this decides how long an outage of the store is bridged.
   size: 20Gi
 
 # Settings for all pods. Each service can override them under its own pod key: maps merge, and lists replace.

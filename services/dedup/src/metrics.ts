@@ -174,7 +174,7 @@ export const DEDUP_METRICS = {
   }),
   lostToRetention: counter({
     name: 'tandem_dedup_lost_to_retention_records_total',
-    help: 'Offsets of the samples topic that retention removed before they were read, an upper bound on lost records.',
+    help: 'Offsets of the samples topic that retention or damage removed before they were read, an upper bound on lost records.',
   }),
   commitDuration: histogram({
     name: 'tandem_dedup_commit_duration_seconds',

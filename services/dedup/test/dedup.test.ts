@@ -169,7 +169,7 @@ describe('records lost to retention', () => {
     expect(emitted(storage)).toEqual(['x@0', 'x@4', 'x@5']);
     expect(await metrics.render()).toContain('tandem_dedup_lost_to_retention_records_total 3');
     expect(lines).toEqual([
-      [{ topic: 'samples', partition: 0, from: 1, to: 4 }, 'retention removed records before they were read'],
+      [{ topic: 'samples', partition: 0, from: 1, to: 4 }, 'retention or damage removed records before they were read'],
     ]);
   });
 

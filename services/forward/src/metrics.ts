@@ -33,12 +33,12 @@ export const FORWARD_METRICS = {
   }),
   lostToRetention: counter({
     name: 'tandem_forward_lost_to_retention_records_total',
-    help: 'Offsets removed by retention before they were read. This is an upper bound on lost records.',
+    help: 'Offsets removed by retention or damage before they were read. This is an upper bound on lost records.',
     labels: ['target'],
   }),
   lostSamples: counter({
     name: 'tandem_forward_lost_to_retention_samples_total',
-    help: 'Samples removed by retention before they were read, counted before relabeling when forwarding reaches the gap. The accuracy is exact or estimate.',
+    help: 'Samples removed by retention or damage before they were read, counted before relabeling when forwarding reaches the gap. The accuracy is exact or estimate.',
     labels: ['target', 'accuracy'],
   }),
   retentionLoss: internalGauge({

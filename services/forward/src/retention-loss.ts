@@ -91,7 +91,7 @@ export class RetentionLoss {
     const parked = tenants !== undefined && 'only' in tenants ? { tenant: tenants.only } : {};
     logger.error(
       { target, ...lost, ...parked, ...(count && fieldsOf(count)) },
-      'retention removed records before they were read',
+      'retention or damage removed records before they were read',
     );
     if (count === undefined) return;
     metrics.lostSamples.inc({ target, accuracy: accuracyOf(count) }, count.samples);

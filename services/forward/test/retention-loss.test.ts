@@ -36,7 +36,7 @@ test('samples that expire during an outage are counted exactly, while it lasts a
   expect(whileDown).toEqual([{ labels: { target: 'vm', ...loss }, value: samples }]);
   expect(await reported(rig)).toEqual(whileDown);
   expect(lines(rig, 'retention has begun')).toMatchObject([{ samples, ...loss }]);
-  expect(lines(rig, 'retention removed')).toMatchObject([{ samples, ...loss }]);
+  expect(lines(rig, 'retention or damage removed')).toMatchObject([{ samples, ...loss }]);
   const scraped = await rig.metrics.render();
   expect(scraped).toContain(`lost_to_retention_samples_total{target="vm",accuracy="exact"} ${samples}\n`);
   expect(scraped).toContain(`lost_to_retention_records_total{target="vm"} ${missing.length}\n`);
@@ -51,7 +51,7 @@ test('samples that expired while forward was not running are estimated from thos
   rig.startOffset = 30;
   await rig.drain();
   const loss = { samples: 150, accuracy: 'estimate', oldest: iso(100), newest: iso(129) };
-  expect(lines(rig, 'retention removed')).toMatchObject([loss]);
+  expect(lines(rig, 'retention or damage removed')).toMatchObject([loss]);
   expect(await rig.metrics.render()).toContain('lost_to_retention_samples_total{target="vm",accuracy="estimate"} 150');
 });
 

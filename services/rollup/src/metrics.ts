@@ -47,7 +47,7 @@ export const ROLLUP_METRICS = {
   }),
   lostToRetention: counter({
     name: 'tandem_rollup_lost_to_retention_records_total',
-    help: 'Offsets that retention removed before they were read. This is an upper bound on lost records.',
+    help: 'Offsets that retention or damage removed before they were read. This is an upper bound on lost records.',
   }),
   series: gauge({
     name: 'tandem_rollup_selected_series',

@@ -239,7 +239,7 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
     },
     lost: ({ topic, from, to }) => {
       metrics.lostToRetention.inc(to - from);
-      logger.error({ topic, partition, from, to }, 'retention removed records before they were read');
+      logger.error({ topic, partition, from, to }, 'retention or damage removed records before they were read');
     },
     progress: (series) => {
       metrics.series.set(label, series);

@@ -9,4 +9,5 @@ export { createProgram } from './program.ts';
 export { tandemSchema } from './setup/config/schema.ts';
 export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';
 export { LOG_METRICS } from './setup/log/health.ts';
+export { SPACE_METRICS } from './setup/log/space.ts';
 export { EXPOSURE_METRICS } from './setup/security/exposure.ts';

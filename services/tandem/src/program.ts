@@ -8,6 +8,7 @@ import { addCompletionCommand } from './commands/completion/cli.ts';
 import { addDoctorCommand } from './commands/doctor/cli.ts';
 import { addHaCommands } from './commands/ha/cli.ts';
 import { addHelpCommand } from './commands/help/cli.ts';
+import { addLogCommands } from './commands/log/cli.ts';
 import { addNflogCommands } from './commands/nflog/cli.ts';
 import { addOutputOptions } from './commands/parsing/output-option.ts';
 import { TandemCommand } from './commands/parsing/tandem-command.ts';
@@ -45,6 +46,7 @@ export function createProgram(): Command {
   addRejectsCommands(program);
   addPartitionOfCommand(program);
   addTopicCommands(program);
+  addLogCommands(program);
   addReplayCommand(program);
   addBackfillCommand(program);
   program.commandsGroup('Try and set up:');

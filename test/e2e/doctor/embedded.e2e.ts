@@ -63,10 +63,17 @@ test('finds nothing wrong with a healthy site, and changes nothing once that has
   // This is an empty Snappy block.
   expect([...(target.received.at(-1)?.body ?? [])]).toEqual([0]);
   await tandem.stop();
-  const data = (): Promise<Buffer> => readFile(join(folder.path, 'data', 'log', 'head'));
+  const path = join(folder.path, 'data', 'log');
+  const data = async (): Promise<Buffer> => {
+    const files = (await readdir(path)).filter((name) => !name.endsWith('.index')).sort();
+    return Buffer.concat(await Promise.all(files.map((name) => readFile(join(path, name)))));
+  };
   const before = await data();
   const { code, states, texts } = await runDoctor(folder.path, site());
-  expect([code, states]).toMatchObject([0, { log: 'ok', lag: 'ok', instances: 'warning', senders: 'ok' }]);
+  expect([code, states]).toMatchObject([
+    0,
+    { log: 'ok', checksums: 'ok', space: 'ok', lag: 'ok', instances: 'warning', senders: 'ok' },
+  ]);
   expect(texts['instances']).toMatch(/no .*(?:runs|report)/iu);
   expect(before.equals(await data())).toBe(true);
 });

@@ -50,6 +50,8 @@ ${forwardTo({ recorder: target })}
   test('senders get 503 until there is space, and exactly the acknowledged samples come out in order', async () => {
     const ballast = join(seenBy(tandem.process.pid, data), 'ballast');
     await writeFile(ballast, Buffer.alloc(16 * MIB));
+    // Only undelivered samples can fill the log.
+    target.isDown = true;
     const senders = CLUSTERS.map((cluster) => new Sender(tandem.url, cluster));
     await Promise.all(senders.map((sender) => sender.sendUntil(({ refused }) => refused.length === REFUSALS)));
     for (const { status, headers, text } of senders.flatMap(({ refused }) => refused)) {
@@ -57,12 +59,13 @@ ${forwardTo({ recorder: target })}
       expect(Number(headers.get('retry-after'))).toBeGreaterThan(0);
     }
     const readiness = async (): Promise<string> => (await fetch(`${tandem.url}/-/ready`)).text();
-    expect(await readiness()).toContain(`the disk of "${data}" is full`);
+    expect(await readiness()).toContain(`the log in "${data}" is full and waits for forward to recorder`);
 
     await rm(ballast);
     await until(async () => (await readiness()) === 'Tandem is ready.\n', { what: 'readiness without any writes' });
+    target.isDown = false;
     const output = tandem.process.output.text;
-    expect(output.match(/msg="the disk is full.* remedy="free space/gu)).toHaveLength(1);
+    expect(output.match(/msg="the disk is full.* remedy="let the consumers/gu)).toHaveLength(1);
     expect(output).not.toMatch(/^\s+at |out of space/mu);
     const enough = senders.map(({ acknowledgedMs }) => acknowledgedMs.length + 20);
     await Promise.all(

@@ -10,6 +10,8 @@ import { LoopbackServer, readBody } from './loopback-server.ts';
  * A remote-write target that keeps samples exactly as they arrive, whereas a store would sort, round or merge them.
  */
 export class Recorder extends LoopbackServer {
+  /** While this is set, it answers 503 and keeps nothing. */
+  isDown = false;
   readonly #byCluster = new Map<string, Map<string, Sample[]>>();
   readonly #markers = new Map<string, Map<string, number[]>>();
   readonly #disorder: string[] = [];
@@ -23,6 +25,7 @@ export class Recorder extends LoopbackServer {
   }
 
   protected async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (this.isDown) return void response.writeHead(503).end();
     await this.#take(request).then(
       () => response.writeHead(204).end(),
       (error: unknown) => response.writeHead(415).end(String(error)),

@@ -29,6 +29,7 @@ import {
   ENCODING_METRICS,
   EXPOSURE_METRICS,
   LOG_METRICS,
+  SPACE_METRICS,
   tandemSchema,
 } from '@tandem/tandem';
 
@@ -76,7 +77,16 @@ function metricsPage(): Page {
       IMPORT_METRICS,
       HTTP_METRICS,
     ],
-    ['every process', SERVER_METRICS, EXPOSURE_METRICS, RELOAD_METRICS, LOG_METRICS, ENCODING_METRICS, BUILD_METRICS],
+    [
+      'every process',
+      SERVER_METRICS,
+      EXPOSURE_METRICS,
+      RELOAD_METRICS,
+      LOG_METRICS,
+      SPACE_METRICS,
+      ENCODING_METRICS,
+      BUILD_METRICS,
+    ],
   ];
   return page(
     'metrics',

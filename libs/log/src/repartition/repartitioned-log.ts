@@ -79,6 +79,11 @@ export class RepartitionedLog implements Log {
     this.#topics = repartitionedTopicsByName(prefix);
   }
 
+  /** The log underneath, which has the topics of all layouts under their own names. */
+  get driver(): Log {
+    return this.#log;
+  }
+
   /** The version of the layout in use. It is known once a topic that layouts affect has been used. */
   get layoutVersion(): number {
     return this.#layoutVersion;

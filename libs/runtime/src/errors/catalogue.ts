@@ -84,7 +84,8 @@ export const ERROR_CATALOGUE = {
   }),
   TANDEM_LOG_FULL: entry('limit', true, {
     meaning: 'The log cannot accept records because its disk or its write queue is full.',
-    remedy: 'Free disk space, shorten the retention, or lower the rate. Senders retry automatically.',
+    remedy:
+      'Bring back the consumer that "tandem doctor" names, free disk space, or lower the rate. Senders retry automatically.',
   }),
   TANDEM_LOG_MISCONFIGURED: entry('config', false, {
     meaning: 'A setting of the log is incompatible with Tandem.',

@@ -84,7 +84,10 @@ export class PartitionWorker<External extends ExternalStreams> extends ClaimWork
 
   protected reportRetentionLoss({ topic, partition, from, to }: LostRange): void {
     this.context.metrics.lostToRetention.inc(to - from);
-    this.context.logger.error({ topic, partition, from, to }, 'retention removed records before they were read');
+    this.context.logger.error(
+      { topic, partition, from, to },
+      'retention or damage removed records before they were read',
+    );
   }
 
   protected removeMetrics(): void {

@@ -32,7 +32,10 @@ export class ElectorWorker extends ClaimWorker<ElectorState> {
 
   /** This is only a warning, because the samples themselves are still in `samples`. */
   protected reportRetentionLoss({ topic, partition, from, to }: LostRange): void {
-    this.context.logger.warn({ topic, partition, from, to }, 'retention removed heartbeats before they were read');
+    this.context.logger.warn(
+      { topic, partition, from, to },
+      'retention or damage removed heartbeats before they were read',
+    );
   }
 
   protected removeMetrics(): void {

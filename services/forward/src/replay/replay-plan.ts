@@ -96,12 +96,12 @@ async function firstSampleMs({ log, signal }: ResendContext, ranges: readonly Re
 }
 
 async function retentionWarning(
-  { log, settings: { retention }, now, signal }: ResendContext,
+  { log, settings: { retention }, replayableFromMs, now, signal }: ResendContext,
   ranges: readonly ReplayRange[],
   fromMs: number,
 ): Promise<string | undefined> {
   const expiredMs = now() - retention.timeMs;
-  let completeFromMs = fromMs;
+  let completeFromMs = Math.max(fromMs, replayableFromMs ?? fromMs);
   for (const { topic, partition, until } of ranges) {
     const { start } = await log.bounds(topic, partition);
     if (start === 0) continue;
@@ -111,5 +111,5 @@ async function retentionWarning(
     completeFromMs = Math.max(completeFromMs, retention.bytes === undefined ? Math.min(oldestMs, expiredMs) : oldestMs);
   }
   if (completeFromMs === fromMs) return undefined;
-  return `retention has removed samples from before ${new Date(completeFromMs).toISOString()}, so they cannot be replayed`;
+  return `retention or lack of space has removed samples from before ${new Date(completeFromMs).toISOString()}, so they cannot be replayed`;
 }

@@ -9,6 +9,8 @@ import { type ForwardSettings, TargetForwarder } from '../target-forwarder.ts';
 /** What replays and retries need. */
 export interface ResendContext {
   readonly log: RepartitionedLog;
+  /** The time from which the log is whole, if it knows. The embedded log also frees delivered samples for space. */
+  readonly replayableFromMs?: number | undefined;
   readonly groupPrefix: string;
   readonly settings: ForwardSettings;
   readonly logger: Logger;

@@ -107,7 +107,7 @@ describe('a tenant that the target refuses', () => {
     rig.failing.clear();
     void rig.start();
     await pass(1000);
-    const losses = rig.logged.filter(({ message }) => String(message).startsWith('retention removed'));
+    const losses = rig.logged.filter(({ message }) => String(message).startsWith('retention or damage removed'));
     expect(losses).toMatchObject([{ tenant: 'a', from: 0, to: 10, samples: rig.missing().length }]);
   });
 

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
+import type { Needs } from '@tandem/log/embedded';
 import { App, type Component } from '@tandem/runtime/lifecycle';
 import { createServer, type HttpServer, type Route, type ServerOptions } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
@@ -35,6 +36,8 @@ interface AssemblyOptions extends ProcessBasics {
   /** The names under which the process reports. */
   readonly services: readonly string[];
   readonly onLayout?: (layout: LogLayout) => void;
+  /** By default nothing is freed early, and a log that is full of samples still takes this process' records. */
+  readonly needs?: Needs;
 }
 
 /** What distinguishes one process from another. Each list of components is in start order. */
@@ -74,9 +77,9 @@ export async function assembleProcess(
   options: AssemblyOptions,
   build: (log: RepartitionedLog, health: LogHealth) => Promise<ProcessParts>,
 ): Promise<TandemProcess> {
-  const { config, logger, metrics, onLayout } = options;
+  const { config, logger, metrics, onLayout, needs = () => undefined } = options;
   const health = new LogHealth(metrics);
-  const log = await openLog(config, logger.child({ component: 'log' }), defined({ onLayout, health }));
+  const log = await openLog(config, logger.child({ component: 'log' }), defined({ onLayout, health, needs }));
   try {
     return { ...assembleOn(log, await build(log, health), options), health };
   } catch (error) {

@@ -86,7 +86,8 @@ function problemsOf({ request, isResumed }: ReplayPlan, { finished, samples, rej
   const problems = [];
   if (rejects > 0)
     problems.push(`${counted(rejects, 'reject')}: see "tandem rejects list --target=${request.target.name}"`);
-  if (lost > 0) problems.push(`retention removed up to ${counted(lost, 'record')} before the replay reached them`);
+  if (lost > 0)
+    problems.push(`retention or damage removed up to ${counted(lost, 'record')} before the replay reached them`);
   if (!finished) problems.push(INTERRUPTED);
   else if (samples + rejects === 0 && !isResumed) problems.push('the log has no samples for the target in this range');
   return problems;

@@ -1,4 +1,4 @@
-import type { ConsumerRow, Facts, InstanceList, SystemActions, SystemViews } from '@tandem/console/api/system';
+import type { ConsumerRow, Facts, InstanceList, SystemActions, SystemViews, Store } from '@tandem/console/api/system';
 import { printConfig } from '@tandem/runtime/config';
 
 import { currentInstances } from '../../operations/context.ts';
@@ -8,6 +8,8 @@ import {
   isClockOff,
   oddlyConfigured,
 } from '../../operations/health/compare-instances.ts';
+import { damageFindings, spaceFacts, spaceFindings } from '../../operations/health/log-space.ts';
+import { embeddedDriverOf } from '../../setup/log/space.ts';
 import { examineLeases, examineLog } from '../../operations/health/stores.ts';
 import { type ConsumerLag, measureLag } from '../../operations/lag/measure-lag.ts';
 import { tandemSchema } from '../../setup/config/schema.ts';
@@ -42,7 +44,7 @@ export function systemHandlers(context: ConsoleContext): Handlers<SystemViews, S
       lag: async () => ({ consumers: (await lag()).map(consumerRow) }),
       instances: async () => listInstances(await currentInstances(context)),
       stores: sharedRead(STORES_FRESH_MS, async () => {
-        const stores = await Promise.all([examineLog(config(), log, WAIT_MS), examineLeases(config(), WAIT_MS)]);
+        const stores = await Promise.all([describeLog(context), examineLeases(config(), WAIT_MS)]);
         return { log: stores[0], leases: stores[1], versions: versions() };
       }),
       configuration: () => ({ yaml: printConfig(tandemSchema, config()), awaitingRestart: context.awaitingRestart() }),
@@ -50,6 +52,19 @@ export function systemHandlers(context: ConsoleContext): Handlers<SystemViews, S
       reject: (query, { request }) => readReject(query, request.signal),
     },
     actions: { retry: retryAction(context) },
+  };
+}
+
+async function describeLog(context: ConsoleContext): Promise<Store> {
+  const { log, config, now } = context;
+  const store = await examineLog(config(), log, WAIT_MS);
+  const driver = embeddedDriverOf(log);
+  if (driver === undefined) return store;
+  const { instances } = await currentInstances(context);
+  return {
+    ...store,
+    facts: [...store.facts, ...spaceFacts(config(), driver.usage(), instances, now())],
+    findings: [...damageFindings(driver.damage()), ...spaceFindings(instances), ...store.findings],
   };
 }
 

@@ -182,7 +182,10 @@ export class PartitionAudit {
     if (from >= until) return;
     for await (const batch of log.read({ topic, partition, from, until, signal, maxBatchBytes: BATCH_BYTES })) {
       if (batch.lostFrom !== undefined) {
-        throw new LogError('unavailable', `cannot audit "${topic}": retention removed records while they were read`);
+        throw new LogError(
+          'unavailable',
+          `cannot audit "${topic}": retention or damage removed records while they were read`,
+        );
       }
       yield* batch.records;
       this.#isStopped ||= !this.#options.goesOn(this.#atMs);

@@ -3,13 +3,15 @@ import { setMaxListeners } from 'node:events';
 
 import type { Finding } from '@tandem/console/api/common';
 import type { Pair, PairAudit } from '@tandem/console/api/pairs';
-import { auditScope, formatSeconds, plural } from '@tandem/console/format';
+import { auditScope, formatBytes, formatSeconds, plural } from '@tandem/console/format';
 import type { RepartitionedLog } from '@tandem/log';
+import type { EmbeddedLog } from '@tandem/log/embedded';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { followSpread } from '../../setup/log/active-layout.ts';
 import { haTopics, isLogMissing, openExistingLog } from '../../setup/log/existing-log.ts';
+import { embeddedDriverOf } from '../../setup/log/space.ts';
 import { InstanceReader } from '../../setup/status/instance-reader.ts';
 import { InstancesTopic } from '../../setup/status/instances-topic.ts';
 import type { Instances } from '../../setup/status/instances.ts';
@@ -18,6 +20,7 @@ import { clockFindings, differenceFindings, instanceClockFindings } from '../hea
 import { within } from '../health/deadline.ts';
 import { reportedFacts } from '../health/facts.ts';
 import { judgeOverview, notCheckedYet, uncheckedOf } from '../health/judge-overview.ts';
+import { damageFindings, spaceFacts, spaceFindings } from '../health/log-space.ts';
 import { examineDisk, examineLog, logFinding } from '../health/stores.ts';
 import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
 import { pairFindings } from '../pairs/findings.ts';
@@ -44,9 +47,24 @@ export async function checkStream(configured: TandemConfig, timeoutMs: number): 
   const examined = await examineLog(config, log, timeoutMs);
   const checks = examined.isReadable
     ? [checkOf('log', outcomeOfStore(examined)), ...(await checkContents(config, log, timeoutMs))]
-    : withoutLog(outcomeOfStore(examined));
+    : [...withoutLog(outcomeOfStore(examined))];
+  const driver = embeddedDriverOf(log);
+  // This comes last, so that it includes the damage that the other checks have met.
+  if (driver !== undefined)
+    checks.splice(1, 0, await runCheck('checksums', timeoutMs, () => verify(driver, timeoutMs)));
   await within(timeoutMs, () => log.close()).catch(() => undefined);
   return checks;
+}
+
+/** Reads for a third of the timeout, which leaves time for the file that it is in. */
+async function verify(driver: EmbeddedLog, timeoutMs: number): Promise<Outcome> {
+  const signal = AbortSignal.timeout(Math.ceil(timeoutMs / 3));
+  const { checkedBytes, totalBytes, damage } = await driver.verify({ signal });
+  const summary =
+    checkedBytes < totalBytes
+      ? `read the newest ${formatBytes(checkedBytes)} of ${formatBytes(totalBytes)}; "tandem log verify" reads all`
+      : `read all ${formatBytes(totalBytes)}`;
+  return { summary, findings: damageFindings(damage) };
 }
 
 /** Lets Kafka's driver give up first, because its error names the cause. */
@@ -72,7 +90,11 @@ async function checkContents(config: TandemConfig, log: RepartitionedLog, timeou
   const instances = new InstanceReader({ ...common, topic: new InstancesTopic(config, log) }).current();
   const topics = haTopics(config.stream.kafka.topic_prefix);
   const pairs = new PairsReader({ ...common, log, topics, timeoutMs, instances: () => instances }).read();
+  const driver = embeddedDriverOf(log);
   const checks = await Promise.all([
+    ...(driver === undefined
+      ? []
+      : [runCheck('space', timeoutMs, async () => judgeSpace(config, driver, await instances))]),
     runCheck('lag', timeoutMs, async () => judgeLag(await measureLag(log, config, common))),
     runCheck('instances', timeoutMs, async () => judgeInstances(config, await instances)),
     runCheck('clocks', timeoutMs, async () =>
@@ -84,6 +106,12 @@ async function checkContents(config: TandemConfig, log: RepartitionedLog, timeou
   ]);
   done.abort();
   return checks;
+}
+
+function judgeSpace(config: TandemConfig, driver: EmbeddedLog, { instances }: Instances): Outcome {
+  const facts = spaceFacts(config, driver.usage(), instances, Date.now());
+  const summary = facts.map(([name, value]) => `${name.toLowerCase()} ${value}`).join('; ');
+  return { summary, findings: spaceFindings(instances) };
 }
 
 function judgeLag(lags: readonly ConsumerLag[]): Outcome {
@@ -113,7 +141,9 @@ function judgeInstances(config: TandemConfig, reports: Instances): Outcome {
   }
   const running = instances.filter(({ isSilent }) => !isSilent);
   const services = [...new Set(running.flatMap(({ report }) => report.services))];
-  const findings = [...judgeOverview(reportedFacts(config, reports)).findings, ...differenceFindings(instances)];
+  const ofSpace = new Set(spaceFindings(instances).map((finding) => finding.problem));
+  const reported = judgeOverview(reportedFacts(config, reports)).findings.filter((one) => !ofSpace.has(one.problem));
+  const findings = [...reported, ...differenceFindings(instances)];
   return { summary: `${running.length} running${services.length > 0 ? ` (${services.join(', ')})` : ''}`, findings };
 }
 

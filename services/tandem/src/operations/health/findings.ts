@@ -4,7 +4,8 @@ import type { Finding } from '@tandem/console/api/common';
 import { type InstanceSeries, seriesOf } from '../../setup/status/instances.ts';
 import type { MetricName } from '../../setup/status/reported-metrics.ts';
 import { type Facts, grew, isRunning, listed } from './facts.ts';
-import { lossFindings, RAISE_RETENTION } from './target-findings.ts';
+import { spaceFindings } from './log-space.ts';
+import { CHECK_DAMAGE, isDamaged, lossFindings, RAISE_RETENTION } from './target-findings.ts';
 
 /** Forward warns from the same share. */
 const NEAR_RETENTION = 0.75;
@@ -26,15 +27,13 @@ const isRetried = ({ labels }: InstanceSeries): boolean =>
 const hasLost = ({ labels: { target } }: InstanceSeries, facts: Facts): boolean =>
   target !== undefined && lossFindings(facts, target).length > 0;
 
+const LOST_RECORDS: readonly MetricName[] = [
+  'tandem_dedup_lost_to_retention_records_total',
+  'tandem_forward_lost_to_retention_records_total',
+  'tandem_rollup_lost_to_retention_records_total',
+];
+
 const CHECKS: readonly Check[] = [
-  {
-    metrics: ['tandem_log_disk_full'],
-    when: ({ value }) => value > 0,
-    health: 'failing',
-    problem: (list) => `The disk of ${list('path')} is full, so samples wait at their senders.`,
-    remedy: 'Free space on it or enlarge it, and do not restart before that. Prometheus retries for about two hours.',
-    link: '#/system',
-  },
   {
     metrics: ['tandem_http_misdirected_writes_total'],
     when: grew,
@@ -68,15 +67,19 @@ const CHECKS: readonly Check[] = [
     link: '#/system',
   },
   {
-    metrics: [
-      'tandem_dedup_lost_to_retention_records_total',
-      'tandem_forward_lost_to_retention_records_total',
-      'tandem_rollup_lost_to_retention_records_total',
-    ],
-    when: (series, facts) => grew(series) && !hasLost(series, facts),
+    metrics: LOST_RECORDS,
+    when: (series, facts) => grew(series) && !hasLost(series, facts) && !isDamaged(facts),
     health: 'failing',
     problem: () => 'Retention has removed samples before they were read.',
     remedy: `Fix the cause of the lag, and raise ${RAISE_RETENTION} to cover your longest outage.`,
+    link: '#/system',
+  },
+  {
+    metrics: LOST_RECORDS,
+    when: (series, facts) => grew(series) && !hasLost(series, facts) && isDamaged(facts),
+    health: 'failing',
+    problem: () => 'Damage to the log, or retention, has removed samples before they were read.',
+    remedy: CHECK_DAMAGE,
     link: '#/system',
   },
   {
@@ -219,11 +222,12 @@ const CHECKS: readonly Check[] = [
 ];
 
 export function metricFindings(facts: Facts): readonly Finding[] {
-  return CHECKS.flatMap(({ metrics, when, problem, ...rest }) => {
+  const ofChecks = CHECKS.flatMap(({ metrics, when, problem, ...rest }) => {
     const found = metrics.flatMap((name) => seriesOf(facts.instances, name)).filter((one) => when(one, facts));
     const list = (label: string): string => listed(found.map(({ labels }) => labels[label] ?? ''));
     return found.length === 0 ? [] : [{ ...rest, problem: problem(list) }];
   });
+  return [...spaceFindings(facts.instances), ...ofChecks];
 }
 
 export function logFindings(facts: Facts): readonly Finding[] {

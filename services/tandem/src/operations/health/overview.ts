@@ -3,12 +3,14 @@ import { describeError } from '@tandem/runtime/errors';
 import { runWithin } from '@tandem/runtime/time';
 
 import { haTopics } from '../../setup/log/existing-log.ts';
+import { embeddedDriverOf } from '../../setup/log/space.ts';
 import { alertCounts } from '../alerts-api/client.ts';
 import { currentInstances, type OperationContext } from '../context.ts';
 import { pairsReaderOf } from '../pairs/pairs-reader.ts';
 import { differenceFindings, instanceClockFindings } from './compare-instances.ts';
 import { configuredFacts } from './facts.ts';
 import { judgeOverview } from './judge-overview.ts';
+import { damageFindings } from './log-space.ts';
 import { examineDisk } from './stores.ts';
 
 /** Returns a function that gathers the overview. It answers even while the log or the alerts service is away. */
@@ -19,7 +21,7 @@ export function overviewReader(context: OperationContext, { countsAlerts = true 
   // `tandem topics grow` can have changed what the configuration says.
   const countPartitions = latestOf(() => log.partitions(haTopics(config().stream.kafka.topic_prefix).samples));
   const readDisk = latestOf(async () =>
-    config().stream.driver === 'embedded' ? (await examineDisk(config(), FIRST_WAIT_MS)).findings : [],
+    config().stream.driver === 'embedded' ? (await examineDisk(config(), FIRST_WAIT_MS, log)).findings : [],
   );
   return async () => {
     const [instances, pairs, alerts, partitions, disk] = await Promise.all([
@@ -38,6 +40,7 @@ export function overviewReader(context: OperationContext, { countsAlerts = true 
       senders: pairs.value?.counts ?? { clusters: 0, replicas: 0, failoversIn24h: 0 },
       pairFindings: pairs.value?.findings ?? [],
       siteFindings: [
+        ...damageFindings(embeddedDriverOf(log)?.damage() ?? []),
         ...(disk.value ?? []),
         ...differenceFindings(instances.instances),
         ...instanceClockFindings(instances.instances),

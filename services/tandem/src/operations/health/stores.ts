@@ -11,6 +11,7 @@ import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { openLeases, warnAboutNetworkFileSystem } from '../../setup/log/drivers.ts';
+import { embeddedDriverOf } from '../../setup/log/space.ts';
 import { describeMismatches, WEAK } from '../../setup/log/stream-gate.ts';
 import { essentialTopics } from '../../setup/log/window-topics.ts';
 import { within } from './deadline.ts';
@@ -28,7 +29,7 @@ export async function examineLog(config: TandemConfig, log: Log, timeoutMs: numb
       facts: [],
       findings: [logFinding(config, error)],
     })),
-    isKafka ? undefined : examineDisk(config, timeoutMs),
+    isKafka ? undefined : examineDisk(config, timeoutMs, log),
   ]);
   const security = [kafka.tls.enabled ? 'TLS' : 'no TLS', kafka.sasl.mechanism ?? 'no SASL'].join(', ');
   const place: Facts = isKafka
@@ -75,8 +76,12 @@ const FULL_BYTES = 64 * 1024 ** 2;
 /** Less space is low if it is also less than a tenth of the disk. */
 const LOW_BYTES = 5 * 1024 ** 3;
 
-/** Says whether the embedded log's disk has room. Never rejects. */
-export async function examineDisk({ storage: { path } }: TandemConfig, timeoutMs: number): Promise<Examined> {
+/** Says whether the disk has room for the embedded log, which reuses the space that it takes. Never rejects. */
+export async function examineDisk(
+  { storage: { path } }: TandemConfig,
+  timeoutMs: number,
+  log?: Log,
+): Promise<Examined> {
   const disk = await within(timeoutMs, () => statfs(path)).catch(describeError);
   if (typeof disk === 'string') {
     const problem = `The free space of storage.path is unknown: ${disk}.`;
@@ -86,11 +91,13 @@ export async function examineDisk({ storage: { path } }: TandemConfig, timeoutMs
   const size = disk.blocks * disk.bsize;
   const space = `${formatBytes(free)} of ${formatBytes(size)} free`;
   const findings: Finding[] = [];
-  if (free < Math.max(FULL_BYTES, Math.min(LOW_BYTES, size / 10))) {
+  const room = free + ((log && embeddedDriverOf(log)?.usage().bytes) ?? 0);
+  if (room < Math.max(FULL_BYTES, Math.min(LOW_BYTES, size / 10))) {
     findings.push({
-      health: free < FULL_BYTES ? 'failing' : 'warning',
-      problem: `The disk of storage.path (${resolve(path)}) has only ${space}.`,
-      remedy: 'Free some space before any restart, and limit the log with stream.samples_retention_size.',
+      health: room < FULL_BYTES ? 'failing' : 'warning',
+      problem: `The disk of storage.path (${resolve(path)}) leaves the log little room to bridge an outage.`,
+      // The figures keep changing, and each new problem would be logged.
+      remedy: `It has only ${space}. Free space on it, or enlarge it.`,
     });
   }
   const warn = ({ remedy }: Readonly<Record<string, unknown>>, message: string): void => {

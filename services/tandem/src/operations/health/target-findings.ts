@@ -9,6 +9,13 @@ import { type Facts, grew, listed } from './facts.ts';
 
 export const RAISE_RETENTION = 'stream.samples_retention_time or stream.samples_retention_size';
 
+export const CHECK_DAMAGE = 'Compare the offsets in Tandem’s log with the damage that "tandem log verify" lists.';
+
+/** Consumers see a gap in the offsets, and cannot tell whether damage or retention made it. */
+export function isDamaged({ instances }: Pick<Facts, 'instances'>): boolean {
+  return seriesOf(instances, 'tandem_log_damaged_ranges').some(({ value }) => value > 0);
+}
+
 /** The figures are in the remedy, because the problem can become the verdict, which must not keep changing. */
 export function lossFindings({ instances }: Facts, target: string): readonly Finding[] {
   const losses = seriesOf(instances, 'tandem_forward_retention_loss', { target });
@@ -20,11 +27,14 @@ export function lossFindings({ instances }: Facts, target: string): readonly Fin
   );
   const count = sorted('accuracy').includes('estimate') ? `an estimated ${samples}` : samples;
   const range = `from ${sorted('oldest')[0] ?? ''} to ${sorted('newest').at(-1) ?? ''}`;
+  const [cause, remedy] = isDamaged({ instances })
+    ? ['Damage to the log, or retention,', CHECK_DAMAGE]
+    : ['Retention', `Fix the cause of the lag, and raise ${RAISE_RETENTION}.`];
   return [
     {
       health: 'failing',
-      problem: `Retention has removed samples that had not reached ${target}.`,
-      remedy: `It has lost ${count}, ${range}. Fix the cause of the lag, and raise ${RAISE_RETENTION}.`,
+      problem: `${cause} has removed samples that had not reached ${target}.`,
+      remedy: `It has lost ${count}, ${range}. ${remedy}`,
       link: '#/system',
     },
   ];

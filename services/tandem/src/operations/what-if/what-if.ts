@@ -242,7 +242,7 @@ const CONFIG_KEYS: Readonly<Partial<Record<keyof ElectionSettings, string>>> = {
 };
 
 function lostNote({ lost }: ReplayRead): readonly string[] {
-  return lost === 0 ? [] : [`up to ${lost} records were removed by retention while they were read`];
+  return lost === 0 ? [] : [`up to ${lost} records were removed by retention or damage while they were read`];
 }
 
 /** Warns if the baseline replay disagrees with the elections in the log, which is authoritative. */

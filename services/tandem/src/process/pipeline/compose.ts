@@ -1,12 +1,13 @@
 import { setMaxListeners } from 'node:events';
 
-import { type RepartitionedLog, topicName } from '@tandem/log';
+import { type LogLayout, type RepartitionedLog, topicName } from '@tandem/log';
 import { type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 
 import { loggedInstances } from '../../operations/context.ts';
 import { defined } from '../../setup/config/defined.ts';
 import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
+import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
 import { refusingForgedPosts } from '../../setup/security/cross-site.ts';
 import { guardEntrance } from '../../setup/security/entrance.ts';
@@ -27,10 +28,15 @@ import { createServices } from './services.ts';
  * its start and stop in reverse, so that accepted samples keep flowing for as long as possible.
  */
 export async function composeProcess(options: ProcessOptions): Promise<TandemProcess> {
-  const { config, onLayout } = followSpread(options.config, options.logger.child({ component: 'log' }));
+  const { config, ...spread } = followSpread(options.config, options.logger.child({ component: 'log' }));
   const services = [...options.services, ...(options.console === undefined ? [] : ['console'])];
-  const assembled = await assembleProcess({ ...options, config, services, onLayout }, (log) =>
-    pipelineParts(log, { ...options, config }),
+  const readers: Readers = { services, initial: config, current: () => config, layoutVersion: 0 };
+  const onLayout = (layout: LogLayout): void => {
+    spread.onLayout(layout);
+    readers.layoutVersion = layout.version;
+  };
+  const assembled = await assembleProcess({ ...options, config, services, onLayout, needs: needsOf(readers) }, (log) =>
+    pipelineParts(log, { ...options, config }, readers),
   );
   const { app, server, health } = assembled;
   server.addReadiness('process', () => (app.state === 'running' ? undefined : `the process is ${app.state}`));
@@ -39,7 +45,7 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
   return assembled;
 }
 
-async function pipelineParts(log: RepartitionedLog, options: ProcessOptions): Promise<ProcessParts> {
+async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, readers: Readers): Promise<ProcessParts> {
   const { config, logger, metrics, version, readConfig, onLayoutChange } = options;
   // This comes first because the services open handles that would keep the process alive if it failed.
   const security = await openSecurity(config, logger);
@@ -47,6 +53,8 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions): Pr
   const isTls = security?.tls !== undefined;
   const built = await createServices({ ...options, isTls, encoding: encoding.current }, log);
   const running = new RunningConfig(config, { ...built, logger, onEncoding: () => encoding.update() });
+  readers.current = () => running.current;
+  readers.rulesLookbackMs = built.rulesLookbackMs;
   const read = (): Promise<Reloaded> => running.apply(readConfig());
   const reloader = new Reloader({ read, logger: logger.child({ component: 'process' }), metrics, now: Date.now });
   // An error in the Tandem configuration does not affect alertmanager.yml, nor the other way round.

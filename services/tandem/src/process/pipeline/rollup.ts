@@ -13,7 +13,7 @@ import { TandemError } from '@tandem/runtime/errors';
 import type { Route } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { federationSettings, readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
+import { federationSettings, lookbackOf, readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
@@ -29,7 +29,9 @@ const CHECK_TIMEOUT_MS = 60_000;
 export function createRollupParts(
   { config, logger, metrics }: ProcessOptions,
   log: RepartitionedLog,
-): Pick<BuiltServices, 'components' | 'routes' | 'readiness' | 'packedRules'> & { readonly readRules: ReadRules } {
+): Pick<BuiltServices, 'components' | 'routes' | 'readiness' | 'packedRules' | 'rulesLookbackMs'> & {
+  readonly readRules: ReadRules;
+} {
   const settings = rollupSettings(config);
   const rules = new ActiveRules(readRules(config, logger));
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
@@ -54,6 +56,7 @@ export function createRollupParts(
     routes: [federation.route, rulesRoute(rollup)],
     readiness: { rollup: () => rollup.readiness(), federation: federation.readiness },
     packedRules: rulePacker(() => rollup.report(), Date.now),
+    rulesLookbackMs: () => rules.groups.reduce((longest, group) => Math.max(longest, lookbackOf(group)), 0),
     readRules: async (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section is replaced.
       const next = { ...config, rollup: changed.rollup };

@@ -47,6 +47,8 @@ export interface BuiltServices extends Required<Pick<ProcessParts, 'beforeServer
   readonly readRules: ReadRules | undefined;
   /** Returns the state of the rules for instance reports, if the process runs rollup. */
   readonly packedRules: (() => Promise<Buffer>) | undefined;
+  /** Returns how far back the rules read the log after a restart, if the process runs rollup. */
+  readonly rulesLookbackMs: (() => number) | undefined;
   /** alertmanager.yml and its templates, if the process runs alerts. */
   readonly alertsConfig: Reloadable | undefined;
 }

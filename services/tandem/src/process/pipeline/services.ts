@@ -57,6 +57,7 @@ export async function createServices(options: ProcessOptions, log: Repartitioned
     onTargets: parts.find(({ onTargets }) => onTargets !== undefined)?.onTargets,
     readRules: parts.find(({ readRules }) => readRules !== undefined)?.readRules,
     packedRules: parts.find(({ packedRules }) => packedRules !== undefined)?.packedRules,
+    rulesLookbackMs: parts.find(({ rulesLookbackMs }) => rulesLookbackMs !== undefined)?.rulesLookbackMs,
     alertsConfig: parts.find(({ alertsConfig }) => alertsConfig !== undefined)?.alertsConfig,
   };
 }

@@ -3,7 +3,7 @@ import type { ConfigProblem } from '@tandem/runtime/config';
 import type { TandemConfig } from './schema.ts';
 
 /** Warns of settings that do nothing until another one switches them on. */
-export function idleSettings({ stream, lease }: TandemConfig): readonly ConfigProblem[] {
+export function idleSettings({ storage, stream, lease }: TandemConfig): readonly ConfigProblem[] {
   const { kafka } = stream;
   const { redis } = lease;
   const hasRedis = redis.url !== undefined || redis.sentinels.length + redis.cluster_nodes.length > 0;
@@ -11,6 +11,7 @@ export function idleSettings({ stream, lease }: TandemConfig): readonly ConfigPr
     !enabled && (ca ?? cert) !== undefined;
   const cases: readonly (readonly [isIdle: boolean, where: string, needs: string])[] = [
     [stream.driver === 'embedded' && kafka.brokers.length > 0, 'stream.kafka.brokers', 'stream.driver: kafka'],
+    [stream.driver === 'kafka' && storage.max_size !== undefined, 'storage.max_size', 'stream.driver: embedded'],
     [lease.driver === 'embedded' && hasRedis, 'lease.redis', 'lease.driver: redis'],
     [hasIdleTls(kafka.tls), 'stream.kafka.tls', 'stream.kafka.tls.enabled: true'],
     [hasIdleTls(redis.tls), 'lease.redis.tls', 'lease.redis.tls.enabled: true'],

@@ -110,11 +110,16 @@ function federationGroups({ rollup }: TandemConfig): readonly RuleGroup[] {
   });
 }
 
+/** Returns how far back a group reads the log after a restart, in ms. */
+export function lookbackOf({ group, leaves, historyLeaves }: PlannedGroup): number {
+  return reachOf([...leaves, ...historyLeaves]) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
+}
+
 /** Windows are rebuilt from the log after a restart, so the retention must cover them. */
 function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: number): void {
-  for (const { group, leaves, historyLeaves } of groups) {
-    const neededMs =
-      reachOf([...leaves, ...historyLeaves]) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
+  for (const planned of groups) {
+    const { group } = planned;
+    const neededMs = lookbackOf(planned);
     if (neededMs <= retentionMs) continue;
     const problem = `stream.samples_retention_time: group "${group.name}" of ${group.file} looks back`;
     throw CommandExit.usage(`${problem} ${formatDuration(neededMs)}, the log keeps ${formatDuration(retentionMs)}`);

@@ -3,7 +3,16 @@ import { forwardSection } from '@tandem/forward/config';
 import { ingestSection } from '@tandem/ingest/config';
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { rollupSection } from '@tandem/rollup/config';
-import { address, type ConfigOf, duration, filePath, section, url, withForeignKeys } from '@tandem/runtime/config';
+import {
+  address,
+  type ConfigOf,
+  duration,
+  filePath,
+  section,
+  size,
+  url,
+  withForeignKeys,
+} from '@tandem/runtime/config';
 import { LOG_FORMATS, LOG_LEVELS } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
@@ -126,6 +135,11 @@ const reloadSection = section({
 
 const storageSection = section({
   path: z.string().min(1).default('data').describe('Directory of the embedded log and the embedded leases.'),
+  max_size: size({ min: '16MiB' })
+    .optional()
+    .describe(
+      'Largest size of the embedded log. Near it, delivered samples are freed before their retention time, and writes are refused if only undelivered ones are left. By default the free space of the disk is the limit.',
+    ),
 });
 
 const logSection = section({

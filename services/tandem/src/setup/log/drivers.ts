@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 
 import type { LeaseStore } from '@tandem/leases';
 import type { Log, LogLayout, RepartitionedLog, TopicOptions } from '@tandem/log';
+import type { Needs } from '@tandem/log/embedded';
 import type { KafkaLog, KafkaSasl } from '@tandem/log/kafka';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -21,6 +22,7 @@ interface LogObservers {
   /** Called with the stored layout, if there is one. */
   readonly onLayout?: (layout: LogLayout) => void;
   readonly health?: LogHealth;
+  readonly needs?: Needs;
 }
 
 /** A follower learns of a commit a moment late, so only the topics that make the traffic are read from one. */
@@ -30,19 +32,24 @@ const BULK_TOPICS = ['samples', 'deduped', 'partials', 'rollups', 'windows'] as 
 export async function openLog(
   config: LogConfig,
   logger: Logger,
-  { onLayout, health }: LogObservers = {},
+  { onLayout, ...observers }: LogObservers = {},
 ): Promise<RepartitionedLog> {
-  return withActiveLayout(await openDriver(config, logger, health), config, onLayout);
+  return withActiveLayout(await openDriver(config, logger, observers), config, onLayout);
 }
 
 /** Opens the configured log without applying a layout. Only the configured driver is imported. */
-export async function openDriver(config: LogConfig, logger: Logger, health?: LogHealth): Promise<Log> {
+export async function openDriver(
+  config: LogConfig,
+  logger: Logger,
+  { health, needs }: LogObservers = {},
+): Promise<Log> {
   if (config.stream.driver === 'embedded') {
     const { openEmbeddedLog } = await import('@tandem/log/embedded');
     const path = join(config.storage.path, 'log');
     if (health !== undefined) requireWritable(path);
     const onDiskFull = (isFull: boolean): void => health?.reportDisk(resolve(config.storage.path), isFull);
-    const log = await openEmbeddedLog({ path, logger, onDiskFull });
+    const log = await openEmbeddedLog({ path, logger, onDiskFull, needs, maxBytes: config.storage.max_size });
+    health?.watch(log, config.stream.kafka.topic_prefix);
     warnAboutNetworkFileSystem(path, logger);
     return log;
   }
@@ -165,7 +172,7 @@ const NETWORK_FILE_SYSTEMS = new Map([
   [0x65735546, 'FUSE'],
 ]);
 
-/** LMDB maps its file and locks through shared memory, and a network file system keeps neither coherent. */
+/** Processes share the log by appending to one file, and a network file system does not keep appends whole. */
 export function warnAboutNetworkFileSystem(
   path: string,
   logger: Pick<Logger, 'warn'>,

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import {
@@ -9,11 +8,13 @@ import {
   type RepartitionedLog,
   topicName,
 } from '@tandem/log';
+import type { EmbeddedLog } from '@tandem/log/embedded';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { withActiveLayout } from './active-layout.ts';
 import { openLog } from './drivers.ts';
+import { hasFiles } from './storage-path.ts';
 
 /** The full names of the topics that `tandem ha` uses. */
 export interface HaTopics {
@@ -42,25 +43,32 @@ export function haTopics(prefix: string): HaTopics {
   };
 }
 
-/** The longest timer delay. It disables retention, which commands leave to the services. */
-const NEVER_MS = 2 ** 31 - 1;
-
 /** Whether the log is embedded and has not been created. */
 export function isLogMissing({ stream, storage }: TandemConfig): boolean {
-  return stream.driver === 'embedded' && !existsSync(join(storage.path, 'log'));
+  return stream.driver === 'embedded' && !hasFiles(join(storage.path, 'log'));
 }
 
-/** Checks that an embedded log exists first, because the driver would otherwise create it. */
 export async function openExistingLog(
   config: TandemConfig,
   logger: Logger,
   onLayout: (layout: LogLayout) => void = () => undefined,
 ): Promise<RepartitionedLog> {
   if (config.stream.driver !== 'embedded') return openLog(config, logger, { onLayout });
-  const path = join(config.storage.path, 'log');
-  if (isLogMissing(config)) {
+  return withActiveLayout(await openExistingDriver(config, logger), config, onLayout);
+}
+
+/**
+ * Opens the embedded log for a command, which leaves the freeing of records to the services. It checks that the log
+ * exists first, because the driver would otherwise create it.
+ */
+export async function openExistingDriver(
+  { storage }: Pick<TandemConfig, 'storage'>,
+  logger: Logger,
+): Promise<EmbeddedLog> {
+  const path = join(storage.path, 'log');
+  if (!hasFiles(path)) {
     throw new LogError('misconfigured', `cannot open the log: there is none in "${path}"; check storage.path`);
   }
   const { openEmbeddedLog } = await import('@tandem/log/embedded');
-  return withActiveLayout(await openEmbeddedLog({ path, logger, housekeepingMs: NEVER_MS }), config, onLayout);
+  return openEmbeddedLog({ path, logger, maxBytes: storage.max_size, housekeepingMs: Infinity });
 }

@@ -1,7 +1,10 @@
 import { OUT_OF_SPACE } from '@tandem/log';
+import type { EmbeddedLog } from '@tandem/log/embedded';
 import { describeError } from '@tandem/runtime/errors';
 import type { ReadinessCheck } from '@tandem/runtime/server';
 import { counter, gauge, type Instruments, type LogFields, type Metrics } from '@tandem/runtime/telemetry';
+
+import { awaitedConsumers, SpaceMeter } from './space.ts';
 
 export const LOG_METRICS = {
   lastingErrors: counter({
@@ -21,7 +24,7 @@ export const LOG_METRICS = {
   }),
   diskFull: gauge({
     name: 'tandem_log_disk_full',
-    help: '1 while the embedded log cannot write for lack of space, by storage.path. It is absent until that first happens.',
+    help: '1 while the embedded log refuses samples for lack of space, by storage.path. It is absent until that first happens.',
     labels: ['path'],
   }),
 };
@@ -37,10 +40,13 @@ const ERROR_TTL_MS = 10_000;
 /** Counts log errors that need an operator, and keeps the process unready while they persist. */
 export class LogHealth {
   readonly #metrics: Instruments<typeof LOG_METRICS>;
+  readonly #registry: Metrics;
+  #awaited = (): string => '';
   #lastError: { readonly message: string; readonly atMs: number } | undefined;
   #fullPath: string | undefined;
 
   constructor(metrics: Metrics) {
+    this.#registry = metrics;
     this.#metrics = metrics.instruments(LOG_METRICS);
     for (const operation of ['append', 'read', 'group', 'describe']) this.#metrics.lastingErrors.inc({ operation }, 0);
     for (const requests of ['produce', 'fetch', 'other']) this.#metrics.throttled.inc({ requests }, 0);
@@ -59,13 +65,25 @@ export class LogHealth {
     this.#metrics.expiredPositions.inc({ group });
   };
 
+  /** Publishes the size and the damage of the embedded log from now on. */
+  watch(log: EmbeddedLog, prefix: string): void {
+    const meter = new SpaceMeter(log, prefix, this.#registry, () => performance.now());
+    this.#registry.beforeRead(() => meter.publish());
+    this.#awaited = () => awaitedConsumers(log.usage(), prefix);
+  }
+
   reportDisk(path: string, isFull: boolean): void {
     this.#fullPath = isFull ? path : undefined;
     this.#metrics.diskFull.set({ path }, Number(isFull));
   }
 
-  readonly diskReadiness: ReadinessCheck = () =>
-    this.#fullPath === undefined ? undefined : `the disk of "${this.#fullPath}" is full: free space on it`;
+  readonly diskReadiness: ReadinessCheck = () => {
+    if (this.#fullPath === undefined) return undefined;
+    const consumers = this.#awaited();
+    return consumers === ''
+      ? `the disk of "${this.#fullPath}" is full: free space on it`
+      : `the log in "${this.#fullPath}" is full and waits for ${consumers}`;
+  };
 
   readonly readiness: ReadinessCheck = () =>
     this.#lastError !== undefined && performance.now() - this.#lastError.atMs < ERROR_TTL_MS

@@ -1,7 +1,16 @@
-import { accessSync, constants, mkdirSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { TandemError } from '@tandem/runtime/errors';
+
+export function hasFiles(folder: string): boolean {
+  try {
+    return readdirSync(folder).length > 0;
+  } catch {
+    // Whoever opens it reports why it cannot be read.
+    return existsSync(folder);
+  }
+}
 
 /** Creates a folder of `storage.path`. @throws {TandemError} if that fails, or the process may not write to it */
 export function requireWritable(folder: string): void {

@@ -47,6 +47,12 @@ export const REPORTED = [
   'tandem_http_refused_alert_posts_total',
   'tandem_web_open_to_pages',
   'tandem_log_disk_full',
+  'tandem_log_waits_for',
+  'tandem_log_appended_bytes_total',
+  'tandem_log_undelivered_bytes',
+  'tandem_log_bridgeable_outage_seconds',
+  'tandem_log_freed_needed_bytes_total',
+  'tandem_log_damaged_ranges',
   'tandem_http_misdirected_writes_total',
   'tandem_http_client_errors_total',
   'tandem_log_throttled_seconds_total',
@@ -63,7 +69,7 @@ export type ReportedSeries = ReportedMetric['series'][number];
 /** It spans Prometheus' default scrape interval, so that a steady sender has a steady rate. */
 const RATE_WINDOW_MS = 60_000;
 /** With this much for each metric, a report fits a record of 1 MiB. */
-const MAX_METRIC_BYTES = 18 * 1024;
+const MAX_METRIC_BYTES = 16 * 1024;
 /** One series of this metric describes a whole sender. */
 const MAX_SENDERS_BYTES = 64 * 1024;
 /** The numbers and lengths in an encoded series take less. */

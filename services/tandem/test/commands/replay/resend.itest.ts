@@ -144,6 +144,12 @@ describe('a replay', () => {
     expect(await run()).toMatchObject({ samples: 6, lost: 0, warnings });
   });
 
+  test('says what the embedded log has freed before its retention time', async () => {
+    await scrape(2);
+    const { warnings } = await run({}, { ...context(), replayableFromMs: T0 + 10 * MINUTE });
+    expect(warnings).toEqual([expect.stringContaining('before 2024-01-01T00:10')]);
+  });
+
   test('judges the age of samples by the first record, not by the start of the range', async () => {
     const fromMs = T0 - 180 * MINUTE;
     expect((await run({ fromMs })).warnings).toEqual([]);

@@ -1,0 +1,75 @@
+// A backup has the shape of storage.path, so a restore is a backup in the other direction.
+import { open, rename, rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+
+import type { TopicId } from '@tandem/log';
+import { type Backup, type EmbeddedLog, hasEmbeddedLog } from '@tandem/log/embedded';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { CommandExit } from '../../command-exit.ts';
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { openExistingDriver } from '../../setup/log/existing-log.ts';
+import { isTopicOf } from '../../setup/log/space.ts';
+import { hasFiles, requireWritable } from '../../setup/log/storage-path.ts';
+
+/** The samples, and what describes only them or the running processes. */
+const NOT_STATE: readonly TopicId[] = [
+  'samples',
+  'heartbeats',
+  'deduped',
+  'tallies',
+  'partials',
+  'rollups',
+  'rejects',
+  'members',
+  'instances',
+];
+
+/** Copies the log into `folder`, while others write. @throws {CommandExit} 1 if there is a log already */
+export function backUp(config: TandemConfig, folder: string, isStateOnly: boolean, logger: Logger): Promise<Backup> {
+  requireNoLog(folder, 'choose another folder');
+  const without = (topic: string): boolean => isTopicOf(config.stream.kafka.topic_prefix, NOT_STATE, topic);
+  return copy(config, folder, isStateOnly ? { without } : {}, logger);
+}
+
+/** Copies a backup to `storage.path`. @throws {CommandExit} 1 if there is no backup, or a log is in the way */
+export async function restore(config: TandemConfig, folder: string, logger: Logger): Promise<Backup> {
+  const { path } = config.storage;
+  if (!hasEmbeddedLog(join(folder, 'log'))) {
+    throw CommandExit.failed(`cannot restore "${resolve(folder)}": it is not a complete backup by "tandem log backup"`);
+  }
+  requireNoLog(path, 'stop Tandem and move that folder away, or set another storage.path');
+  const copied = await copy({ storage: { path: folder } }, path, {}, logger);
+  // These leases have the epochs of the replaced log. Dedup writes them again from the restored elections.
+  await rm(join(path, 'leases'), { recursive: true, force: true });
+  return copied;
+}
+
+function requireNoLog(folder: string, remedy: string): void {
+  const path = resolve(folder, 'log');
+  if (hasFiles(path)) {
+    throw CommandExit.failed(`cannot write a log to "${path}": the folder is not empty; ${remedy}`);
+  }
+}
+
+async function copy(
+  from: Pick<TandemConfig, 'storage'>,
+  folder: string,
+  options: Parameters<EmbeddedLog['backup']>[1],
+  logger: Logger,
+): Promise<Backup> {
+  const log = await openExistingDriver(from, logger);
+  // A copy that is interrupted must never be taken for a log.
+  const partial = join(folder, 'log.partial');
+  try {
+    requireWritable(folder);
+    await rm(partial, { recursive: true, force: true });
+    const copied = await log.backup(partial, options);
+    await rename(partial, join(folder, 'log'));
+    const parent = await open(folder);
+    await parent.sync().finally(() => parent.close());
+    return copied;
+  } finally {
+    await log.close();
+  }
+}

@@ -1,0 +1,110 @@
+// What the embedded log's size and damage mean for the operator. Only a running process knows the rates.
+import type { Finding } from '@tandem/console/api/common';
+import type { Facts } from '@tandem/console/api/system';
+import { formatBytes, formatSeconds } from '@tandem/console/format';
+import type { Damage, LogUsage } from '@tandem/log/embedded';
+
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { describeDamage, REPAIR_REMEDY } from '../../setup/log/damage.ts';
+import { replayableFromMs } from '../../setup/log/space.ts';
+import { type Instance, type InstanceSeries, largest, seriesOf } from '../../setup/status/instances.ts';
+import type { MetricName } from '../../setup/status/reported-metrics.ts';
+import { formatTimeAndAge } from '../../text/times.ts';
+import { firstFew } from '../../text/words.ts';
+import { grew, listed } from './facts.ts';
+
+/** The shipped alert has the same limit. */
+const SHORT_OUTAGE_SECONDS = 3600;
+const ENLARGE = 'enlarge the volume or storage.max_size';
+
+/** The process that runs forward knows best which consumers there are. */
+function figuresOf(instances: readonly Instance[], name: MetricName): readonly InstanceSeries[] {
+  const all = seriesOf(instances, name);
+  const ofForward = all.filter(({ instance }) => instance.report.services.includes('forward'));
+  return ofForward.length > 0 ? ofForward : all;
+}
+
+export function spaceFacts(
+  { stream }: TandemConfig,
+  usage: LogUsage,
+  instances: readonly Instance[],
+  nowMs: number,
+): Facts {
+  const fromMs = replayableFromMs(usage, stream.kafka.topic_prefix);
+  const undelivered = largest(figuresOf(instances, 'tandem_log_undelivered_bytes'));
+  const rates = seriesOf(instances, 'tandem_log_appended_bytes_total').map(({ perSecond }) => perSecond);
+  const outageSeconds = largest(figuresOf(instances, 'tandem_log_bridgeable_outage_seconds')) ?? Infinity;
+  const running: Facts =
+    undelivered === null
+      ? []
+      : [
+          ['Undelivered', formatBytes(undelivered)],
+          ['Growth', `${formatBytes(Math.max(0, ...rates) * 3600)} an hour`],
+        ];
+  return [
+    ['Size', `${formatBytes(usage.bytes)} of at most ${formatBytes(usage.limitBytes)}`],
+    ...running,
+    ['Replay reaches back to', fromMs === undefined ? 'the first sample' : formatTimeAndAge(fromMs, nowMs)],
+    ['Bridges an outage of', describeOutage(outageSeconds, stream)],
+  ];
+}
+
+function describeOutage(seconds: number, stream: TandemConfig['stream']): string {
+  if (seconds === Infinity) return 'unknown length, as no samples arrive';
+  const retentionSeconds = stream.samples_retention_time / 1000;
+  const bySize = stream.samples_retention_size === undefined ? '' : ', or less by stream.samples_retention_size';
+  return seconds < retentionSeconds
+    ? `${formatSeconds(seconds)} at today’s rate, until it is full${bySize}`
+    : `${formatSeconds(retentionSeconds)}, its retention time${bySize}`;
+}
+
+/** The figures are in the remedies, because a problem can become the verdict, which must not keep changing. */
+export function spaceFindings(instances: readonly Instance[]): readonly Finding[] {
+  const link = '#/system';
+  const paths = seriesOf(instances, 'tandem_log_disk_full').filter(({ value }) => value > 0);
+  if (paths.length > 0) {
+    const path = listed(paths.map(({ labels }) => labels['path'] ?? ''));
+    const consumers = figuresOf(instances, 'tandem_log_waits_for')[0]?.labels['consumers'];
+    const [problem, remedy] =
+      consumers === undefined
+        ? [`The disk of ${path} is full, so samples wait at their senders.`, `Free space on it, or ${ENLARGE}.`]
+        : [
+            `The log in ${path} is full and waits for ${consumers}, so samples wait at their senders.`,
+            `Bring that back or remove it from the configuration, or ${ENLARGE}.`,
+          ];
+    const after = 'Writes resume by themselves, and Prometheus retries for about two hours.';
+    return [{ health: 'failing', problem, remedy: `${remedy} ${after}`, link }];
+  }
+  const findings: Finding[] = [];
+  const seconds = largest(figuresOf(instances, 'tandem_log_bridgeable_outage_seconds')) ?? Infinity;
+  if (seconds < SHORT_OUTAGE_SECONDS) {
+    findings.push({
+      health: 'warning',
+      problem: 'The log has room for less than an hour of samples that no store takes.',
+      remedy: `It would be full in ${formatSeconds(seconds)} at today’s rate. Bring back a target that is behind, or ${ENLARGE}.`,
+      link,
+    });
+  }
+  if (seriesOf(instances, 'tandem_log_freed_needed_bytes_total').some(grew)) {
+    findings.push({
+      health: 'warning',
+      problem: 'The log is so short of space that it frees rejects, or the history of failovers, rules and the audit.',
+      remedy: `No undelivered sample is lost, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
+      link,
+    });
+  }
+  return findings;
+}
+
+export function damageFindings(damage: readonly Damage[]): readonly Finding[] {
+  if (damage.length === 0) return [];
+  const where = firstFew(damage.map(describeDamage), 3, '; ');
+  return [
+    {
+      health: 'failing',
+      problem: 'The log is damaged, and what cannot be read is skipped.',
+      remedy: `${REPAIR_REMEDY} The damage is in ${where}.`,
+      link: '#/system',
+    },
+  ];
+}

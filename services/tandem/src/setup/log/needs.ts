@@ -1,0 +1,85 @@
+// Tells the embedded log who still needs which records, so that it can free the others when space is short.
+import { electorGroup } from '@tandem/dedup';
+import { TOPICS } from '@tandem/log';
+import type { Need, Needs } from '@tandem/log/embedded';
+
+import type { TandemConfig } from '../config/schema.ts';
+import { dedupSettings, forwardsRollups, hasRollups } from '../config/service-settings.ts';
+
+/** What a process knows about the readers of the log. A reload changes it. */
+export interface Readers {
+  readonly services: readonly string[];
+  /** The configuration that the process started with, and the one in force. */
+  readonly initial: TandemConfig;
+  current: () => TandemConfig;
+  /** How far back the rules read the log after a restart. Only a process that runs rollup knows. */
+  rulesLookbackMs?: (() => number) | undefined;
+  layoutVersion: number;
+}
+
+/** Dedup looks this far back for the history of a series, and so does the audit. */
+const HISTORY_MS = 20 * 60_000;
+/** The ledger's open minute is in `tallies`, and rollup allows a minute for clocks that differ. */
+const MARGIN_MS = 2 * 60_000;
+/** Rejects are kept whatever happens, as long as they take no more of the log than this. */
+const MAX_REJECTS_SHARE = 1 / 4;
+
+/**
+ * A consumer holds its records if the configuration has it, whether or not it runs, and also while it runs without
+ * being configured here, as a replay does. A lane needs nothing more, because its target commits the oldest position.
+ */
+export function needsOf(readers: Readers): Needs {
+  const { services, initial } = readers;
+  const prefix = initial.stream.kafka.topic_prefix;
+  const dedup = dedupSettings(initial);
+  return (topic, known, share) => {
+    const [, name = topic, version = '0'] = /^(.*)\.v(\d+)$/u.exec(topic) ?? [];
+    const config = readers.current();
+    const { seam_window: seamMs, replay_window: replayMs } = config.dedup;
+    const running = known.filter(({ hasMembers }) => hasMembers).map(({ group }) => group);
+    // Only forward's process can tell a removed consumer from one that its own configuration merely leaves out.
+    const others = services.includes('forward')
+      ? running
+      : known.filter(({ group, hasMembers }) => hasMembers || !isReplay(group)).map(({ group }) => group);
+    const targets = config.forward.targets.map((target) => `${prefix}forward.${target.name}`);
+    const rollup = (group: string): string[] => (hasRollups(config) ? [prefix + group] : []);
+    const rulesMs = readers.rulesLookbackMs?.() ?? (hasRollups(config) ? config.rollup.max_window + MARGIN_MS : 0);
+    // A layout ends only after its consumers have caught up, and they never commit to its topics again.
+    const held = (groups: readonly string[], keepMs: number): Need => ({
+      groups: Number(version) < readers.layoutVersion ? [] : [...new Set(groups)],
+      keepMs,
+    });
+    switch (name.startsWith(prefix) ? name.slice(prefix.length) : '') {
+      case 'samples':
+        return held([dedup.group], HISTORY_MS + seamMs);
+      case 'heartbeats':
+        return held([electorGroup(dedup)], MARGIN_MS);
+      case 'deduped': {
+        const groups = [...targets, ...rollup('rollup'), ...others];
+        // Forward may be yet to start, with targets that this process has never heard of.
+        if (groups.length === 0 && !services.includes('forward')) groups.push(`${prefix}forward`);
+        return held(groups, Math.max(HISTORY_MS + seamMs, replayMs, rulesMs));
+      }
+      case 'partials':
+        return held([...rollup('rollup-merge'), ...others], 0);
+      case 'rollups': {
+        const keepMs = Math.max(rulesMs, config.rollup.federate.lookback + MARGIN_MS);
+        // Forward chooses its topics at its start. A target that ran with earlier rules no longer reads this one.
+        if (forwardsRollups(initial) || forwardsRollups(config)) return held([...targets, ...others], keepMs);
+        return held(services.includes('forward') ? [] : others, keepMs);
+      }
+      case 'tallies':
+        // While dedup is stopped this topic does not grow, and its last minute is needed however old it gets.
+        return services.includes('dedup') ? held([], MARGIN_MS) : undefined;
+      case 'rejects':
+        // A store that refuses much would otherwise stop all writes for a week. Their loss is reported.
+        return share > MAX_REJECTS_SHARE ? held([], TOPICS.rejects.retentionMs ?? 0) : undefined;
+      default:
+        return undefined;
+    }
+  };
+
+  function isReplay(group: string): boolean {
+    return group.startsWith(`${prefix}forward-replay.`);
+  }
+}

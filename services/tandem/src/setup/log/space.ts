@@ -1,0 +1,148 @@
+// Turns the usage of the embedded log into what an operator asks: how fast it grows, and how long it holds out.
+import { type Log, RepartitionedLog, type TopicId, topicName } from '@tandem/log';
+import type { EmbeddedLog, LogUsage } from '@tandem/log/embedded';
+import { counter, gauge, type Instruments, internalGauge, type Metrics, Note } from '@tandem/runtime/telemetry';
+
+export const SPACE_METRICS = {
+  size: gauge({ name: 'tandem_log_size_bytes', help: 'Size of the embedded log on its disk.' }),
+  limit: gauge({
+    name: 'tandem_log_limit_bytes',
+    help: 'Size of the embedded log above which samples are refused. It follows the free space and storage.max_size.',
+  }),
+  appended: counter({
+    name: 'tandem_log_appended_bytes_total',
+    help: 'Bytes that all processes have appended to the embedded log.',
+  }),
+  undelivered: gauge({
+    name: 'tandem_log_undelivered_bytes',
+    help: 'Bytes of the embedded log that a consumer has yet to read. They are never freed for space.',
+  }),
+  outage: gauge({
+    name: 'tandem_log_bridgeable_outage_seconds',
+    help: 'Time until the embedded log is full if no store takes samples from now on, at the rate of the last five minutes. It is +Inf without samples. Retention can end the wait earlier.',
+  }),
+  replayableFrom: gauge({
+    name: 'tandem_log_replayable_from_timestamp_seconds',
+    help: 'Time from which the embedded log has all deduplicated samples, for `tandem replay`. It is 0 if none were ever removed.',
+  }),
+  freedEarly: counter({
+    name: 'tandem_log_freed_early_bytes_total',
+    help: 'Bytes of delivered records that were freed before their retention time, for lack of space.',
+  }),
+  freedNeeded: counter({
+    name: 'tandem_log_freed_needed_bytes_total',
+    help: 'The part of the bytes freed early that were rejects, or history for failovers, rules and the audit.',
+  }),
+  damage: gauge({
+    name: 'tandem_log_damaged_ranges',
+    help: 'Damaged ranges that have been found in the embedded log since the last `tandem log repair`.',
+  }),
+  waitsFor: internalGauge({
+    name: 'tandem_log_waits_for',
+    help: 'The consumers whose backlog fills the embedded log, while it is full.',
+    labels: ['consumers'],
+  }),
+};
+
+const RATE_WINDOW_MS = 5 * 60_000;
+/** Samples come in bursts, once in each scrape interval. */
+const SHORTEST_WINDOW_MS = 15_000;
+/** In an outage of the store these pile up, while dedup and rollup go on and let the log free the others. */
+const FORWARDED: readonly TopicId[] = ['deduped', 'rollups'];
+/** The topics that give way when space is short. */
+const FREEABLE: readonly TopicId[] = [...FORWARDED, 'samples', 'heartbeats', 'partials', 'tallies'];
+
+/** Returns the driver under a log if it is the embedded one. */
+export function embeddedDriverOf(log: Log): EmbeddedLog | undefined {
+  const driver = log instanceof RepartitionedLog ? log.driver : log;
+  return 'usage' in driver ? (driver as EmbeddedLog) : undefined;
+}
+
+/** Whether a topic of the driver is one of the given ones, in any layout. */
+export function isTopicOf(prefix: string, ids: readonly TopicId[], topic: string): boolean {
+  const name = topic.replace(/\.v\d+$/u, '');
+  return ids.some((id) => name === topicName(prefix, id));
+}
+
+function topicsOf({ topics }: LogUsage, prefix: string, ids: readonly TopicId[]): LogUsage['topics'] {
+  return topics.filter(({ topic }) => isTopicOf(prefix, ids, topic));
+}
+
+function total(topics: LogUsage['topics'], field: 'bytes' | 'appendedBytes' | 'undeliveredBytes'): number {
+  return topics.reduce((sum, topic) => sum + topic[field], 0);
+}
+
+/** Returns the time from which a replay finds every sample, or `undefined` if none was ever removed. */
+export function replayableFromMs(usage: LogUsage, prefix: string): number | undefined {
+  const times = topicsOf(usage, prefix, FORWARDED).flatMap(({ reachesBackToMs }) => reachesBackToMs ?? []);
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+/** Names the consumers of the largest backlog, as in `forward to mimir`. It is empty if backlogs take little room. */
+export function awaitedConsumers({ topics, bytes }: LogUsage, prefix: string): string {
+  const [largest] = topics.toSorted((a, b) => b.undeliveredBytes - a.undeliveredBytes);
+  if (largest === undefined || total(topics, 'undeliveredBytes') < bytes / 4) return '';
+  const nameOf = (group: string): string =>
+    group
+      .slice(prefix.length)
+      .replace(/^forward\./u, 'forward to ')
+      .replace(/^forward-replay\.(.*)\.\w+$/u, 'a replay to $1');
+  return largest.waitsFor.map(nameOf).sort().join(', ');
+}
+
+/** Publishes the usage of the embedded log as metrics. */
+export class SpaceMeter {
+  readonly #metrics: Instruments<typeof SPACE_METRICS>;
+  readonly #waitsFor: Note<'consumers'>;
+  readonly #log: Pick<EmbeddedLog, 'usage' | 'damage'>;
+  readonly #prefix: string;
+  readonly #now: () => number;
+  /** The bytes appended to the forwarded topics, oldest first, and at most one reading a second. */
+  #readings: { readonly atMs: number; readonly bytes: number }[];
+
+  /** @param now a clock that never goes back, in ms */
+  constructor(log: Pick<EmbeddedLog, 'usage' | 'damage'>, prefix: string, metrics: Metrics, now: () => number) {
+    this.#metrics = metrics.instruments(SPACE_METRICS);
+    this.#waitsFor = new Note(this.#metrics.waitsFor);
+    this.#log = log;
+    this.#prefix = prefix;
+    this.#now = now;
+    this.#readings = [{ atMs: now(), bytes: 0 }];
+  }
+
+  publish(): void {
+    const usage = this.#log.usage();
+    const metrics = this.#metrics;
+    metrics.size.set(usage.bytes);
+    metrics.limit.set(usage.limitBytes);
+    metrics.undelivered.set(total(usage.topics, 'undeliveredBytes'));
+    metrics.outage.set(this.#outageSeconds(usage));
+    metrics.replayableFrom.set((replayableFromMs(usage, this.#prefix) ?? 0) / 1000);
+    metrics.damage.set(this.#log.damage().length);
+    for (const [one, bytes] of [
+      [metrics.appended, total(usage.topics, 'appendedBytes')],
+      [metrics.freedEarly, usage.freedEarlyBytes],
+      [metrics.freedNeeded, usage.freedNeededBytes],
+    ] as const) {
+      one.reset();
+      one.inc(bytes);
+    }
+    const consumers = usage.isFull ? awaitedConsumers(usage, this.#prefix) : '';
+    if (consumers === '') this.#waitsFor.clear();
+    else this.#waitsFor.set({ consumers });
+  }
+
+  #outageSeconds(usage: LogUsage): number {
+    const atMs = this.#now();
+    const bytes = total(topicsOf(usage, this.#prefix, FORWARDED), 'appendedBytes');
+    const start = this.#readings.findLastIndex((reading) => reading.atMs <= atMs - RATE_WINDOW_MS);
+    this.#readings = this.#readings.slice(Math.max(0, start));
+    if (atMs - (this.#readings.at(-1)?.atMs ?? 0) >= 1000) this.#readings.push({ atMs, bytes });
+    if (usage.isFull) return 0;
+    const [first = { atMs, bytes }] = this.#readings;
+    const perSecond = ((bytes - first.bytes) * 1000) / Math.max(SHORTEST_WINDOW_MS, atMs - first.atMs);
+    const stateBytes = total(usage.topics, 'bytes') - total(topicsOf(usage, this.#prefix, FREEABLE), 'bytes');
+    const roomBytes = Math.max(0, usage.limitBytes - stateBytes - total(usage.topics, 'undeliveredBytes'));
+    return perSecond > 0 ? roomBytes / perSecond : Infinity;
+  }
+}

@@ -1,0 +1,74 @@
+import { expect, test } from '@jest/globals';
+
+import { configFromText } from '../../../src/setup/config/load.ts';
+import { needsOf, type Readers } from '../../../src/setup/log/needs.ts';
+
+const STORE = 'forward: { targets: [{ name: store, url: "http://127.0.0.1:1/write" }] }\n';
+const RULES = 'rollup: { rule_files: [rules.yml] }\n';
+const FEDERATE = 'rollup: { federate: { match: [up] } }\n';
+const MINUTE_MS = 60_000;
+
+interface Situation extends Partial<Pick<Readers, 'services' | 'layoutVersion' | 'rulesLookbackMs'>> {
+  readonly config?: string;
+  readonly share?: number;
+  readonly reloaded?: string;
+  readonly running?: readonly string[];
+  readonly stopped?: readonly string[];
+}
+
+function needs(topic: string, { config = STORE, reloaded = config, running = [], stopped = [], ...rest }: Situation) {
+  const readers = { initial: configFromText(config), current: () => configFromText(reloaded) };
+  const known = [...running, ...stopped].map((name) => ({
+    group: `tandem.${name}`,
+    hasMembers: running.includes(name),
+  }));
+  return needsOf({ services: ['ingest', 'dedup', 'forward'], layoutVersion: 0, ...readers, ...rest })(
+    `tandem.${topic}`,
+    known,
+    rest.share ?? 0,
+  );
+}
+
+// prettier-ignore
+test.each<[string, string, Situation, readonly string[] | undefined]>([
+  ['dedup holds samples before its first start', 'samples', { services: ['ingest'] }, ['dedup']],
+  ['the elector holds heartbeats', 'heartbeats', {}, ['dedup-elect']],
+  ['a target holds its samples before its first start', 'deduped', {}, ['forward.store']],
+  ['a target that a reload adds holds them', 'deduped', { config: '', reloaded: STORE }, ['forward.store']],
+  ['a removed target holds nothing', 'deduped', { reloaded: '', stopped: ['forward.store'] }, []],
+  ['a target of another running process holds them', 'deduped', { running: ['forward.b'] }, ['forward.store', 'forward.b']],
+  ['a process without forward releases no target', 'deduped', { config: '', services: ['ingest'], stopped: ['forward.b'] }, ['forward.b']],
+  ['a process without forward waits for its first start', 'deduped', { config: '', services: ['dedup'] }, ['forward']],
+  ['a running replay holds them', 'deduped', { running: ['forward-replay.store.1'] }, ['forward.store', 'forward-replay.store.1']],
+  ['an ended replay holds nothing', 'deduped', { services: ['ingest'], stopped: ['forward-replay.store.1'] }, ['forward.store']],
+  ['stopped rollup holds them', 'deduped', { config: RULES, stopped: ['rollup'] }, ['rollup']],
+  ['removed rules hold nothing', 'deduped', { config: '', stopped: ['rollup'] }, []],
+  ['rollup holds its partial results', 'partials', { config: FEDERATE }, ['rollup-merge']],
+  ['a target holds the results of rules', 'rollups', { config: STORE + RULES }, ['forward.store']],
+  ['it still does after a reload without them', 'rollups', { config: STORE + RULES, reloaded: STORE }, ['forward.store']],
+  ['it does not hold what is only federated', 'rollups', { config: STORE + FEDERATE, running: ['forward.store'] }, []],
+  ['the active layout is held', 'deduped.v2', { layoutVersion: 2 }, ['forward.store']],
+  ['a layout that this process has not seen yet is held', 'samples.v1', {}, ['dedup']],
+  ['a drained layout is not', 'deduped.v1', { layoutVersion: 2, running: ['rollup'] }, []],
+  ['running dedup lets go of old tallies', 'tallies', {}, []],
+  ['no other process does', 'tallies', { services: ['ingest'] }, undefined],
+  ['a few rejects never give way', 'rejects', { share: 0.25 }, undefined],
+  ['rejects that crowd out the samples do', 'rejects', { share: 0.26 }, []],
+  ...['silences', 'nflog', 'windows', 'elections', 'clusters.v1', 'ledger', 'commands', 'notifications'].map(
+    (topic): [string, string, Situation, undefined] => [`${topic} never gives way`, topic, {}, undefined],
+  ),
+])('%s', (_name, topic, situation, groups) => {
+  expect(needs(topic, situation)?.groups).toEqual(groups?.map((group) => `tandem.${group}`));
+});
+
+// prettier-ignore
+test.each<[string, string, Situation, number]>([
+  ['the seam and the audit', 'samples', { config: 'dedup: { seam_window: 10m }' }, 30],
+  ['a takeover', 'deduped', { config: 'dedup: { replay_window: 45m }' }, 45],
+  ['the rules that run here', 'deduped', { config: RULES, rulesLookbackMs: () => 40 * MINUTE_MS }, 40],
+  ['any rule that may run elsewhere', 'deduped', { config: RULES }, 62],
+  ['/federate', 'rollups', { config: 'rollup: { federate: { lookback: 8m } }' }, 10],
+  ['a retry of rejects', 'rejects', { share: 1 }, 7 * 24 * 60],
+])('delivered records are kept for %s', (_name, topic, situation, minutes) => {
+  expect(needs(topic, situation)?.keepMs).toBe(minutes * MINUTE_MS);
+});

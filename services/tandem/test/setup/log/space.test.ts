@@ -1,0 +1,77 @@
+import { expect, test } from '@jest/globals';
+import type { LogUsage } from '@tandem/log/embedded';
+import { createMetrics } from '@tandem/runtime/telemetry';
+
+import { spaceFacts } from '../../../src/operations/health/log-space.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
+import { awaitedConsumers, SpaceMeter } from '../../../src/setup/log/space.ts';
+import { instanceOf, NOW_MS } from '../status/reports.ts';
+
+type Topics = Readonly<Record<string, Partial<LogUsage['topics'][number]>>>;
+
+const EMPTY = { bytes: 0, appendedBytes: 0, undeliveredBytes: 0, oldestMs: undefined, reachesBackToMs: undefined };
+
+function usageOf(byName: Topics, isFull = false): LogUsage {
+  const topics = Object.entries(byName).map(([name, topic]) => ({
+    ...{ topic: `tandem.${name}`, waitsFor: [], ...EMPTY },
+    ...topic,
+  }));
+  const bytes = topics.reduce((sum, topic) => sum + topic.bytes, 0);
+  return { bytes, limitBytes: 1_000_000, isFull, freedEarlyBytes: 0, freedNeededBytes: 0, topics };
+}
+
+function meter(): (atSeconds: number, usage: LogUsage) => Promise<number | undefined> {
+  const metrics = createMetrics({ version: '', processMetrics: false });
+  const state = { nowMs: 0, usage: usageOf({}) };
+  const space = new SpaceMeter({ usage: () => state.usage, damage: () => [] }, 'tandem.', metrics, () => state.nowMs);
+  return async (atSeconds, usage) => {
+    Object.assign(state, { nowMs: atSeconds * 1000, usage });
+    space.publish();
+    const name = 'tandem_log_bridgeable_outage_seconds';
+    return (await metrics.read([name])).get(name)?.[0]?.value;
+  };
+}
+
+test('an outage can use all room but the state and the backlog, at the rate of what is forwarded', async () => {
+  const usage = usageOf({
+    samples: { bytes: 500_000, appendedBytes: 999_999 },
+    'deduped.v1': { bytes: 300_000, appendedBytes: 9000, undeliveredBytes: 200_000 },
+    rollups: { appendedBytes: 1000 },
+    windows: { bytes: 100_000 },
+  });
+  expect(await meter()(100, usage)).toBe(7000);
+});
+
+test('the rate is that of the last five minutes, and a full log bridges nothing even without samples', async () => {
+  const at = meter();
+  const appended = (appendedBytes: number, isFull?: boolean) => usageOf({ deduped: { appendedBytes } }, isFull);
+  expect(await at(0, appended(0))).toBe(Infinity);
+  expect(await at(1, appended(15_000))).toBe(1000);
+  await at(300, appended(900_000));
+  expect(await at(600, appended(930_000))).toBe(10_000);
+  expect(await at(900, appended(930_000))).toBe(Infinity);
+  expect(await at(901, appended(930_000, true))).toBe(0);
+});
+
+test('a full log names the consumers of its largest backlog, unless other things fill it', () => {
+  const waitsFor = ['tandem.forward.mimir', 'tandem.forward-replay.old.0a1b'];
+  const backlogs = {
+    samples: { bytes: 10, undeliveredBytes: 10, waitsFor: ['tandem.dedup'] },
+    deduped: { bytes: 90, undeliveredBytes: 90, waitsFor },
+  };
+  expect(awaitedConsumers(usageOf(backlogs), 'tandem.')).toBe('a replay to old, forward to mimir');
+  expect(awaitedConsumers(usageOf({ ...backlogs, windows: { bytes: 900 } }), 'tandem.')).toBe('');
+});
+
+test.each([
+  [5400, '1h 30m at today’s rate, until it is full'],
+  [86_400, '6h, its retention time'],
+  [Infinity, 'unknown length, as no samples arrive'],
+])('room for %d seconds bridges an outage of %s', (value, text) => {
+  const instances = [instanceOf({ tandem_log_bridgeable_outage_seconds: [{ value }] })];
+  const usage = usageOf({ samples: { reachesBackToMs: NOW_MS }, deduped: { reachesBackToMs: NOW_MS - 600_000 } });
+  expect(Object.fromEntries(spaceFacts(configFromText(''), usage, instances, NOW_MS))).toMatchObject({
+    'Bridges an outage of': text,
+    'Replay reaches back to': expect.stringContaining('(10m ago)'),
+  });
+});
