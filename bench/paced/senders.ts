@@ -15,7 +15,7 @@ export const SAMPLES_PER_REQUEST = 2000;
 /** Requests are stamped from this many templates, because ten million series would take gigabytes. */
 const TEMPLATES = 12;
 /** Senders that are this late do not run at their pace any more. */
-const MAX_LATE_MS = 10_000;
+const MAX_LATE_MS = 20_000;
 
 /** Label values that end in five digits, which each request overwrites. */
 const NUMBERED = { cluster: 'prod-eu-00000', prometheus: 'monitoring/k8s-00000', replica: 'prometheus-k8s-00000' };

@@ -21,7 +21,7 @@ export type RouteId = keyof typeof ROUTES;
 export const ROUTE_IDS = Object.keys(ROUTES) as RouteId[];
 
 /** The values of `stream.encoding`. */
-export const ENCODINGS = ['default', 'compact'] as const;
+export const ENCODINGS = ['snappy', 'compact'] as const;
 
 export type Encoding = (typeof ENCODINGS)[number];
 

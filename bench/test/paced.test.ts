@@ -27,7 +27,7 @@ describe('the paced benchmark', () => {
   it('measures idle once, and gives a load that is too large to share to one program', () => {
     const subjects = ['tandem-kafka', 'tandem-embedded'] as const;
     const stages = stagesOf(
-      { series: [0, 1e6, 1e7], newSeries: [], routes: ['1.0', '2.0'], encodings: ['default'], subjects },
+      { series: [0, 1e6, 1e7], newSeries: [], routes: ['1.0', '2.0'], encodings: ['snappy'], subjects },
       2,
     );
     expect(stages.map((stage) => `${stage.series} ${stage.route} ${stage.subjects.length}`)).toEqual([
@@ -43,7 +43,7 @@ describe('the paced benchmark', () => {
       series: 1,
       hasNewSeries: false,
       route: '1.0',
-      encoding: 'default',
+      encoding: 'snappy',
       version: '',
       isOtherBuild: false,
     } as const;
