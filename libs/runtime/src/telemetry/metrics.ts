@@ -14,6 +14,10 @@ import {
  */
 const MISNAMED = ['nodejs_active_handles_total', 'nodejs_active_requests_total', 'nodejs_active_resources_total'];
 
+/** The event loop's delay is sampled this often. The default of 10 ms would be most of an idle process' work. */
+const LOOP_SAMPLE_MS = 200;
+const LOOP_DELAYS = ['min', 'max', 'mean', 'p50', 'p90', 'p99'].map((kind) => `nodejs_eventloop_lag_${kind}_seconds`);
+
 export type Instrument<Definition> =
   Definition extends CounterDefinition<infer Label>
     ? Counter<Label>
@@ -129,7 +133,16 @@ class PromMetrics implements Metrics {
   }
 
   collectProcess(): void {
-    collectDefaultMetrics({ register: this.#registry });
+    collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
+    // Node.js reports the time between two samples, of which only the excess is a delay.
+    for (const name of LOOP_DELAYS) {
+      const delay = this.#registry.getSingleMetric(name) as Gauge;
+      const set = delay.set.bind(delay);
+      Object.assign(delay, {
+        set: (labels: Record<string, string>, seconds: number) =>
+          set(labels, Math.max(0, seconds - LOOP_SAMPLE_MS / 1000)),
+      });
+    }
     for (const name of MISNAMED) this.#registry.removeSingleMetric(name);
   }
 

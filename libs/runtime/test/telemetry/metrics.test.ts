@@ -9,6 +9,12 @@ const DEFINITIONS = {
 };
 
 describe('metrics', () => {
+  test("do not count the time between two samples as the event loop's delay", async () => {
+    // Without a sample yet, Node.js reports 511 ns as each percentile.
+    const text = await createMetrics({ version: '1.2.3', revision: 'abc', processMetrics: true }).render();
+    expect(text).toMatch(/^nodejs_eventloop_lag_p99_seconds 0$/m);
+  });
+
   test('are rendered from their definitions', async () => {
     const metrics = createMetrics({ version: '1.2.3', revision: 'abc', processMetrics: false });
     const { records, queue, duration } = metrics.instruments(DEFINITIONS);

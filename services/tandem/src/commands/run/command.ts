@@ -1,9 +1,8 @@
-import { setFlagsFromString } from 'node:v8';
-
 import { logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { processBasics } from '../../process/assemble.ts';
+import { followGarbagePolicy } from '../../process/garbage-policy.ts';
 import { composeProcess } from '../../process/pipeline/compose.ts';
 import type { ProcessOptions, ServiceName } from '../../process/pipeline/service-parts.ts';
 import { RestartableProcess } from '../../process/restartable.ts';
@@ -16,15 +15,6 @@ import { VERSION } from '../../version.ts';
 interface RunCommand extends Pick<ProcessOptions, 'console'> {
   readonly services: readonly ServiceName[];
   readonly defaultPort: number;
-}
-
-/**
- * Request bodies pass through off-heap buffers, which V8 counts as heap growth. Under load, the default limit triggers
- * several full collections per second. The live heap is small, so it can safely grow to three times its size. That is
- * not true with alerts, which are kept on the heap.
- */
-function relaxGarbageCollection(): void {
-  setFlagsFromString('--heap-growing-percent=200');
 }
 
 /** `up` skips services that are not configured. A service that is started on its own always runs. */
@@ -88,7 +78,7 @@ async function runOnce(
       host.restart(app);
     },
   });
-  // Changing a flag makes V8 reject Node's cached code, so this comes after the imports.
-  if (!services.includes('alerts')) relaxGarbageCollection();
+  // Changing a flag makes V8 reject Node's cached code, so this comes after the imports. Alerts live on the heap.
+  if (!services.includes('alerts')) followGarbagePolicy();
   return runUntilSignal(app, { logger, reload, host });
 }

@@ -1,0 +1,53 @@
+import { PerformanceObserver } from 'node:perf_hooks';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+
+/** A process counts as busy while it takes more than this share of a core, averaged over at least a second. */
+const BUSY_CORES = 0.6;
+const WINDOW_MS = 1000;
+/** With this young generation, a record that waits for a commit dies before it is promoted. V8 would take 32 MiB. */
+const YOUNG_BYTES = 8 * 1_048_576;
+
+interface Usage {
+  readonly atMs: number;
+  readonly cpuMs: number;
+  readonly youngBytes: number;
+}
+
+/**
+ * Decides how much garbage may pile up. Request bodies pass through off-heap buffers, which V8 counts as heap growth,
+ * so its default limit makes a busy process collect several times a second. The live heap is small, and may then grow
+ * to three times its size. At a sender's pace collections are rare anyway, and memory matters more.
+ */
+export class GarbagePolicy {
+  #before: Usage | undefined;
+  #isBusy = false;
+
+  /** Returns V8's flags. V8 reads these two anew at each collection, so they can change while it runs. */
+  flagsFor(usage: Usage): string {
+    const before = (this.#before ??= usage);
+    if (usage.atMs - before.atMs >= WINDOW_MS) {
+      this.#isBusy = (usage.cpuMs - before.cpuMs) / (usage.atMs - before.atMs) > BUSY_CORES;
+      this.#before = usage;
+    }
+    const youngGrowth = this.#isBusy || usage.youngBytes < YOUNG_BYTES * 0.75 ? 2 : 1;
+    return `--heap-growing-percent=${this.#isBusy ? 200 : 100} --semi-space-growth-factor=${youngGrowth}`;
+  }
+}
+
+let observer: PerformanceObserver | undefined;
+
+/** Applies the policy after each collection, for the rest of the process' life. It does not suit a large live heap. */
+export function followGarbagePolicy(): void {
+  if (observer !== undefined) return;
+  const policy = new GarbagePolicy();
+  let applied = '';
+  const apply = (): void => {
+    const { user, system } = process.cpuUsage();
+    const youngBytes = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0;
+    const flags = policy.flagsFor({ atMs: performance.now(), cpuMs: (user + system) / 1000, youngBytes });
+    if (flags !== applied) setFlagsFromString((applied = flags));
+  };
+  apply();
+  observer = new PerformanceObserver(apply);
+  observer.observe({ entryTypes: ['gc'] });
+}
