@@ -125,9 +125,10 @@ export class ClusterCensus {
 
   async #countPartition(partition: number, signal: AbortSignal): Promise<void> {
     const { reader, topic } = this.#options;
-    const { start } = await reader.bounds(topic, partition);
+    const { start, end } = await reader.bounds(topic, partition);
     const counted = this.#partitions.get(partition) ?? nothingCounted(start);
     this.#partitions.set(partition, counted);
+    if (end <= counted.next) return;
     const source = { topic, partition, signal };
     const next = await readToBarrier(this.#reader, source, Math.max(counted.next, start), (record) => {
       if (isSettings(record.headers) || OTHERS.some((kind) => kind.is(record.headers))) return;

@@ -24,7 +24,7 @@ export interface MembershipContext {
 }
 
 const MAX_BACKOFF_MS = 2000;
-const MAX_HEARTBEAT_MS = 500;
+const MAX_HEARTBEAT_MS = 1000;
 /** If LeaveGroup takes longer, the coordinator evicts the member after its session timeout. */
 const LEAVE_TIMEOUT_MS = 3000;
 const NO_GENERATION: Generation = { memberId: '', generationId: -1 };
