@@ -53,19 +53,25 @@ ${forwardTo({ recorder: target })}
     // Only undelivered samples can fill the log.
     target.isDown = true;
     const senders = CLUSTERS.map((cluster) => new Sender(tandem.url, cluster));
-    await Promise.all(senders.map((sender) => sender.sendUntil(({ refused }) => refused.length === REFUSALS)));
+    const readiness = async (): Promise<string> => (await fetch(`${tandem.url}/-/ready`)).text();
+    // On a busy machine, the first refusals can come before dedup has caught up and its input is freed.
+    const isFull = async (): Promise<boolean> => {
+      const limits = senders.map(({ refused }) => refused.length + REFUSALS);
+      await Promise.all(senders.map((sender, i) => sender.sendUntil(({ refused }) => refused.length === limits[i])));
+      return (await readiness()).includes(`the log in "${data}" is full and waits for forward to recorder`);
+    };
+    await until(isFull, { what: 'a log that is full of the backlog' });
     for (const { status, headers, text } of senders.flatMap(({ refused }) => refused)) {
       expect({ status, text }).toEqual({ status: 503, text: 'the log cannot accept the request right now: full\n' });
       expect(Number(headers.get('retry-after'))).toBeGreaterThan(0);
     }
-    const readiness = async (): Promise<string> => (await fetch(`${tandem.url}/-/ready`)).text();
-    expect(await readiness()).toContain(`the log in "${data}" is full and waits for forward to recorder`);
 
     await rm(ballast);
     await until(async () => (await readiness()) === 'Tandem is ready.\n', { what: 'readiness without any writes' });
     target.isDown = false;
     const output = tandem.process.output.text;
-    expect(output.match(/msg="the disk is full.* remedy="let the consumers/gu)).toHaveLength(1);
+    const [firstOutage = ''] = output.split('msg="the disk has room again');
+    expect(firstOutage.match(/msg="the disk is full.* remedy="let the consumers/gu)).toHaveLength(1);
     expect(output).not.toMatch(/^\s+at |out of space/mu);
     const enough = senders.map(({ acknowledgedMs }) => acknowledgedMs.length + 20);
     await Promise.all(

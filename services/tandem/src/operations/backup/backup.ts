@@ -33,16 +33,13 @@ export function backUp(config: TandemConfig, folder: string, isStateOnly: boolea
 }
 
 /** Copies a backup to `storage.path`. @throws {CommandExit} 1 if there is no backup, or a log is in the way */
-export async function restore(config: TandemConfig, folder: string, logger: Logger): Promise<Backup> {
+export function restore(config: TandemConfig, folder: string, logger: Logger): Promise<Backup> {
   const { path } = config.storage;
   if (!hasEmbeddedLog(join(folder, 'log'))) {
     throw CommandExit.failed(`cannot restore "${resolve(folder)}": it is not a complete backup by "tandem log backup"`);
   }
   requireNoLog(path, 'stop Tandem and move that folder away, or set another storage.path');
-  const copied = await copy({ storage: { path: folder } }, path, {}, logger);
-  // These leases have the epochs of the replaced log. Dedup writes them again from the restored elections.
-  await rm(join(path, 'leases'), { recursive: true, force: true });
-  return copied;
+  return copy({ storage: { path: folder } }, path, {}, logger);
 }
 
 function requireNoLog(folder: string, remedy: string): void {

@@ -42,7 +42,7 @@ export function spaceFacts(
           ['Growth', `${formatBytes(Math.max(0, ...rates) * 3600)} an hour`],
         ];
   return [
-    ['Size', `${formatBytes(usage.bytes)} of at most ${formatBytes(usage.limitBytes)}`],
+    ['Size', `${formatBytes(usage.bytes)}, full at ${formatBytes(usage.limitBytes)}`],
     ...running,
     ['Replay reaches back to', fromMs === undefined ? 'the first sample' : formatTimeAndAge(fromMs, nowMs)],
     ['Bridges an outage of', describeOutage(outageSeconds, stream)],
