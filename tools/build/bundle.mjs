@@ -1,6 +1,7 @@
 // Joins the sources and their dependencies into a few files. Node spends more than half of Tandem's start on
 // finding and linking some hundred modules. Whatever a command imports lazily stays a file of its own.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join, relative } from 'node:path';
 import { build } from 'rolldown';
 import { bundleConsole } from './bundle-console.mjs';
@@ -49,8 +50,12 @@ const { output } = await build({
   ],
   resolve: {
     conditionNames: ['@tandem/source', 'node', 'default'],
-    // avsc's main entry also compiles the schemas of its RPC and container files, which Tandem does not use.
-    alias: { avsc: join(ROOT, 'node_modules/avsc/etc/browser/avsc-types.js') },
+    alias: {
+      // avsc's main entry also compiles the schemas of its RPC and container files, which Tandem does not use.
+      avsc: join(ROOT, 'node_modules/avsc/etc/browser/avsc-types.js'),
+      // npm installs this library once for each workspace that uses it, and every start would load several copies.
+      yaml: createRequire(join(ROOT, 'libs/runtime/package.json')).resolve('yaml'),
+    },
   },
   platform: 'node',
   tsconfig: false,
