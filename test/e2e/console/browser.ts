@@ -4,7 +4,8 @@ import { createRequire } from 'node:module';
 import { acquireBinary, program, tempDir } from '@tandem/testing';
 import { chromium, type Page } from 'playwright-core';
 
-const CHROMIUM = { binary: 'chromium', debianPackage: 'chromium' };
+/** This is Chromium without its windows and toolbars, which would take half of its CPU. */
+const CHROMIUM = { binary: 'chromium-headless-shell', debianPackage: 'chromium-headless-shell' };
 /** The requirement of every test that opens a browser. */
 export const browserProgram = program(CHROMIUM);
 
@@ -44,7 +45,7 @@ export async function openBrowser(
     ...(httpCredentials && { httpCredentials }),
   });
   context.setDefaultTimeout(90_000);
-  const page = await context.newPage();
+  const page = context.pages()[0] ?? (await context.newPage());
   const problems: string[] = [];
   page.on('pageerror', ({ message }) => problems.push(message));
   page.on('dialog', (dialog) => void dialog.dismiss().then(() => problems.push(`dialog: ${dialog.message()}`)));
