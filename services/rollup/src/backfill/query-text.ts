@@ -37,9 +37,15 @@ export function outputLabelsOf({ record, labels }: RecordedAs): readonly Label[]
  * such a rule falls back on that rule's expression. A range of one cannot be rewritten.
  *
  * @param usesRecorded whether the store's own samples of those rules come first
+ * @param bodies the rules that are already rewritten, because a chain of rules reads each of them many times
  * @throws TandemError if the result is too long for a store
  */
-export function withRulesInlined(text: string, earlier: readonly RecordingRule[], usesRecorded: boolean): string {
+export function withRulesInlined(
+  text: string,
+  earlier: readonly RecordingRule[],
+  usesRecorded: boolean,
+  bodies = new Map<RecordingRule, string>(),
+): string {
   const parsed = parseExpression(text);
   if (!parsed.ok) return text;
   let rewritten = text;
@@ -48,7 +54,8 @@ export function withRulesInlined(text: string, earlier: readonly RecordingRule[]
     if (rangeMs !== undefined || offsetMs !== 0) continue;
     const sources = earlier.flatMap((rule, at) => {
       if (rule.record !== metricOf(selector) || !mayRecord(rule, matchers)) return [];
-      const body = `(${withRulesInlined(rule.text, earlier.slice(0, at), usesRecorded)}\n)`;
+      const body = bodies.get(rule) ?? `(${withRulesInlined(rule.text, earlier.slice(0, at), usesRecorded, bodies)}\n)`;
+      bodies.set(rule, body);
       const labels = outputLabelsOf(rule);
       const recorded = labels.reduce(withLabel, typeOf(rule.expression) === 'scalar' ? `vector(${body})` : body);
       return [matchers.filter(({ name }) => !labels.some((label) => label.name === name)).reduce(filtered, recorded)];
