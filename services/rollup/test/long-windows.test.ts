@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { SeriesInput } from '@tandem/remote-write';
 import { delay, Random, testSeed } from '@tandem/testing';
 
@@ -113,8 +113,12 @@ function differences(actual: RecordedValues, expected: RecordedValues, tolerance
 }
 
 describe('windows that are kept in the log', () => {
+  let inLog: Pipeline;
+  beforeAll(async () => {
+    inLog = await run(HOUR);
+  });
+
   test('give the numbers of windows in memory, and expire', async () => {
-    const inLog = await run(HOUR);
     const inMemory = await run(24 * HOUR);
     expect(inLog.recorded().size).toBeGreaterThan(10_000);
     expect(differences(inLog.recorded(), inMemory.recorded(), 1e-12).slice(0, 9)).toEqual([]);
@@ -130,7 +134,7 @@ describe('windows that are kept in the log', () => {
       if (pipeline.instances === 1 || random.next() < 0.3) await pipeline.startInstance();
       if (pipeline.instances > 2 || random.next() < 0.7) await pipeline.endInstance('killed');
     });
-    expect(differences(disturbed.recorded(), (await run(HOUR)).recorded(), 0).slice(0, 9)).toEqual([]);
+    expect(differences(disturbed.recorded(), inLog.recorded(), 0).slice(0, 9)).toEqual([]);
   });
 
   test('outlast a reload that changes the other rules of their groups', async () => {
@@ -158,7 +162,7 @@ describe('windows that are kept in the log', () => {
         .filter(([key]) => !key.includes('added'))
         .map(([key, values]) => [values[0] === 'stale' ? toMinute(key) : key, values]),
     );
-    expect(differences(unchanged, (await run(HOUR)).recorded(), 0).slice(0, 9)).toEqual([]);
+    expect(differences(unchanged, inLog.recorded(), 0).slice(0, 9)).toEqual([]);
   });
 
   test('have all samples if the only group runs every few days', async () => {

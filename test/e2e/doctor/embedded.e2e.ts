@@ -15,13 +15,12 @@ import {
   tempDir,
   type TempDir,
   until,
-  untilPasses,
   withSmallFileSystem,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { bodyOf, post, write } from '../../harness/load/write-request.ts';
-import { clockAhead, runDoctor } from './run-doctor.ts';
+import { clockAhead, runDoctor, untilDiagnosed } from './run-doctor.ts';
 
 let folder: TempDir;
 let target: ScriptedServer;
@@ -55,7 +54,7 @@ test('finds nothing wrong with a healthy site, and changes nothing once that has
     await write(tandem.url, { metric: 'up', cluster: 'team1', replica, timestampsMs: [Date.now()] });
   }
   await until(() => target.received.length > 0, { what: 'a sample at the target' });
-  await untilPasses('the diagnosis', async () => {
+  await untilDiagnosed(async () => {
     const { exit, output } = await runTandem(['doctor', '--config.file=up.yaml'], { cwd: folder.path });
     expect(output).toMatch(/^ok +senders: 1 cluster.*^ok +target store: .*^All is well\.$/msu);
     expect(exit.code).toBe(0);
@@ -83,7 +82,7 @@ test('shows what the running services know: merged tenants, and the answer of a 
   const tandem = await start('up');
   const body = bodyOf({ metric: 'up', cluster: 'team1', replica: 'a', timestampsMs: [Date.now()] });
   for (const tenant of ['bank', 'shop']) await post(tandem.url, body, { 'x-scope-orgid': tenant });
-  await untilPasses('the diagnosis', async () => {
+  await untilDiagnosed(async () => {
     const { texts } = await runDoctor(folder.path, site());
     expect(texts['instances']).toMatch(/store is broken.*no such route.*bank, shop.*tenant_header/su);
   });
@@ -196,7 +195,7 @@ forward: { targets: [{ name: store, url: "${target.url}", timeout: 1h }] }`;
 test('reports a consumer that is behind, and a service that nobody runs', async () => {
   const ingest = await start('ingest');
   await write(ingest.url, { metric: 'up', cluster: 'team1', replica: 'a', timestampsMs: [Date.now()] });
-  await untilPasses('the diagnosis', async () => {
+  await untilDiagnosed(async () => {
     expect((await runDoctor(folder.path, site())).texts['instances']).toMatch(/no .*dedup/iu);
   });
   await ingest.stop();
@@ -219,7 +218,7 @@ test('reports senders that lack a label or whose clock is ahead', async () => {
   process.kill(tandem.process.pid, 'SIGUSR2');
   const timer = setInterval(() => void Promise.allSettled([send('a', 0), send('b', 20_000), send('', 0)]), 300);
   try {
-    await untilPasses('the diagnosis', async () => {
+    await untilDiagnosed(async () => {
       const { texts } = await runDoctor(folder.path, '');
       expect(texts['senders']).toMatch(/lacks the replica label.*external_labels/u);
       expect(texts['clocks']).toMatch(/team1 has a replica whose clock is ahead \(b/u);

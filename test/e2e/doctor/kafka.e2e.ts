@@ -1,18 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import {
-  acquireKafka,
-  kafka,
-  launchTandem,
-  redis,
-  ScriptedServer,
-  type TandemPeer,
-  untilPasses,
-} from '@tandem/testing';
+import { acquireKafka, kafka, launchTandem, redis, ScriptedServer, type TandemPeer } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { write } from '../../harness/load/write-request.ts';
 import { type Backend, KafkaAndRedis, kafkaConfig } from '../../harness/stage/backend.ts';
-import { clockAhead, runDoctor } from './run-doctor.ts';
+import { clockAhead, runDoctor, untilDiagnosed } from './run-doctor.ts';
 
 const describeWithServers = await requires(kafka, redis);
 
@@ -40,7 +32,7 @@ describeWithServers('tandem doctor on Kafka and Redis', () => {
   });
 
   test('finds nothing wrong with a healthy site', async () => {
-    await untilPasses('the diagnosis', async () => {
+    await untilDiagnosed(async () => {
       await send();
       const { code, states } = await runDoctor(backend.dir, site());
       expect([code, states]).toMatchObject([0, { log: 'ok', lag: 'ok', instances: 'ok', clocks: 'ok', leases: 'ok' }]);
@@ -58,7 +50,7 @@ describeWithServers('tandem doctor on Kafka and Redis', () => {
     const config = `${site()}\ningest: { max_labels: 7 }`;
     const ingest = await launchTandem({ command: 'ingest', config, env: clockAhead(90) });
     running.push(ingest);
-    await untilPasses('the diagnosis', async () => {
+    await untilDiagnosed(async () => {
       const { texts } = await runDoctor(backend.dir, site());
       expect(texts['clocks']).toMatch(/ingest.*1m \d+s ahead/u);
       expect(texts['instances']).toMatch(/different configurations/u);

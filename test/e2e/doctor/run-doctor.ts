@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect } from '@jest/globals';
-import { runTandem } from '@tandem/testing';
+import { runTandem, untilPasses } from '@tandem/testing';
 
 export interface Diagnosis {
   readonly code: number | null;
@@ -37,6 +37,11 @@ export async function runDoctor(cwd: string, config: string, options: DoctorOpti
     states: Object.fromEntries(checks.map(({ name, state }) => [name, state])),
     texts: Object.fromEntries(checks.map((check) => [check.name, textOf(check)])),
   };
+}
+
+/** Repeats assertions about a diagnosis. Each one starts a process, and the services report only every three seconds. */
+export function untilDiagnosed(assertions: () => Promise<void>): Promise<void> {
+  return untilPasses('the diagnosis', assertions, 3000);
 }
 
 /** The environment of a process whose clock is ahead, until it gets SIGUSR2. */

@@ -63,8 +63,16 @@ export async function launchPeer(kind: PeerKind, options: PeerOptions): Promise<
   return { process, url, port, version, flags, dir, stop };
 }
 
-/** Reads the version from `--version`, or else from the package, because Debian builds VictoriaMetrics without one. */
+const versions = new Map<string, string>();
+
 export async function programVersion(command: string, debianPackage?: string): Promise<string> {
+  const version = versions.get(command) ?? (await readVersion(command, debianPackage));
+  versions.set(command, version);
+  return version;
+}
+
+/** Reads the version from `--version`, or else from the package, because Debian builds VictoriaMetrics without one. */
+async function readVersion(command: string, debianPackage?: string): Promise<string> {
   const said = await runToEnd({ name: command, command, args: ['--version'], timeoutMs: 20_000 });
   const version = firstVersion(said.output);
   if (version !== undefined) return version;

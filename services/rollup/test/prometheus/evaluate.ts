@@ -26,12 +26,22 @@ export function planOf(text: string): PlannedGroup {
   return group;
 }
 
+/** Many rules are evaluated over the same series. */
+const identities = new WeakMap<
+  readonly Label[],
+  ReturnType<typeof fingerprintOf> & { readonly sorted: readonly Label[] }
+>();
+
 /** Distributes all samples over the source stages. */
 export function fill(group: PlannedGroup, series: readonly TestSeries[]): readonly SourceStage[] {
   const sources = Array.from({ length: SOURCES }, () => new SourceStage(group.leaves));
   for (const { labels, samples } of series) {
-    const sorted = labels.toSorted((a, b) => compareText(a.name, b.name));
-    const { high, low } = fingerprintOf(sorted);
+    const identity = identities.get(labels) ?? {
+      ...fingerprintOf(labels),
+      sorted: labels.toSorted((a, b) => compareText(a.name, b.name)),
+    };
+    identities.set(labels, identity);
+    const { high, low, sorted } = identity;
     const source = sources[(high >>> 0) % SOURCES];
     const number = source?.open(high, low, sorted) ?? UNSELECTED;
     if (source === undefined || number === UNSELECTED) continue;

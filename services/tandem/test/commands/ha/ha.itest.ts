@@ -20,6 +20,8 @@ import { requires } from '@tandem/testing/suites';
 
 const CONFIG = 'dedup: { update_timeout: 1s, update_timeout_jitter: 0s, failover_timeout: 2s }';
 const INTERVAL_MS = 250;
+/** A poll that runs a command costs half a second of CPU. */
+const SELDOM = { intervalMs: 1000 };
 const describeWithKafka = await requires(kafka);
 
 async function send(url: string, cluster: string, replica: string, timestampMs = Date.now()): Promise<void> {
@@ -113,7 +115,7 @@ describe('tandem ha on the data directory of tandem up', () => {
   test('explain gives a verdict for every sample around the failover', async () => {
     const isRead = async (): Promise<boolean> =>
       (await explain()).copies.every(({ verdict }) => verdict === 'emitted' || verdict === 'read-again');
-    await until(isRead, { what: 'the seam to be read' });
+    await until(isRead, { what: 'the seam to be read', ...SELDOM });
     const { copies, conclusion } = await explain();
     expect(copies[0]).toMatchObject({ replica: 'a', verdict: 'emitted', epoch: 1 });
     expect(copies[1]).toMatchObject({ replica: 'b', verdict: 'read-again', epoch: 2 });
@@ -206,7 +208,7 @@ describeWithKafka('tandem ha on Kafka', () => {
   });
 
   test('lists the cluster and its elections', async () => {
-    await until(async () => (await run('ha', 'list')).output.includes('team1'), { what: 'the cluster' });
+    await until(async () => (await run('ha', 'list')).output.includes('team1'), { what: 'the cluster', ...SELDOM });
     const { output } = await run('ha', 'history', 'team1', '--json');
     expect(JSON.parse(output)).toMatchObject([
       { kind: 'settings', outcome: 'first' },
@@ -220,7 +222,7 @@ describeWithKafka('tandem ha on Kafka', () => {
       const { output } = await run('ha', 'explain', 'up{cluster="team1"}', now, '--window=10m');
       return /^20\S+Z +1 +a +20\S+Z +\d+\/0 +emitted under epoch 1: deduped \d+\/0$/m.test(output);
     };
-    await until(isOut, { what: 'the sample to come out' });
+    await until(isOut, { what: 'the sample to come out', ...SELDOM });
     const { exit, output } = await run('ha', 'whatif', 'team1', '--failover-timeout=1m');
     expect(output).toMatch(/^elections +1 +1 +-$/m);
     expect(exit.code).toBe(0);
