@@ -29,6 +29,9 @@ const JVM = [
   '-Xmx512m',
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
+  // A start would otherwise have several full collections, and a timer would wake an idle broker 20 times a second.
+  '-XX:MetaspaceSize=128m',
+  '-XX:-UsePerfData',
   '-Djava.awt.headless=true',
   // A start is mostly the loading of classes, and these need no verifying.
   '-XX:+UnlockDiagnosticVMOptions',

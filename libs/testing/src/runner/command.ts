@@ -36,7 +36,7 @@ export function run([program, ...args]: Command, env: NodeJS.ProcessEnv = {}): P
 
 /** Lowers a command's priority, so that it computes while the brokers and services under test wait. */
 export function inBackground(command: Command): Command {
-  return ['nice', '-n', '5', ...command];
+  return ['nice', '-n', '7', ...command];
 }
 
 /** Prints a line. */

@@ -38,7 +38,6 @@ async function main(): Promise<number> {
 
 async function check(options: Options): Promise<Result[]> {
   const results = options.built ? [] : [await build()];
-  if (!hasFailed(results) && options.static) results.push(...(await checkGenerated()));
   if (!hasFailed(results)) results.push(...(await runLanes(options)));
   return results;
 }
@@ -50,7 +49,7 @@ async function runLanes(options: Options): Promise<Result[]> {
   if (files.length === 0) return [failure(lanes.join(', '), `no test file matches ${patterns.join(' or ')}`)];
 
   const compute = async (): Promise<Result[]> => [
-    ...(options.static ? await checkStyle() : []),
+    ...(options.static ? [...(await checkGenerated()), ...(await checkStyle())] : []),
     ...(await runJest(inLanes(files, ['unit']), { workers: CORES, flags, background: true })),
   ];
   const tracks = await Promise.all([

@@ -15,7 +15,7 @@ export async function checkGenerated(): Promise<Result[]> {
   ]);
 }
 
-/** Checks format and lint, beside the tests. */
+/** Checks format and lint. The linter reads the project graph that {@link checkGenerated} has Nx write. */
 export async function checkStyle(): Promise<Result[]> {
   return [await step('format', inBackground(['oxfmt', '--check'])), await step('lint', inBackground(['oxlint']))];
 }
