@@ -12,4 +12,10 @@ export {
 } from './float-histogram.ts';
 export { detectReset, histogramIncrease } from './increase.ts';
 export { fromMessage, type HistogramMessage, type Span, toMessage } from './remote-write.ts';
-export { histogramAverage, histogramFraction, histogramQuantile, histogramVariance } from './statistics.ts';
+export {
+  histogramAverage,
+  histogramDeviation,
+  histogramFraction,
+  histogramQuantile,
+  histogramVariance,
+} from './statistics.ts';

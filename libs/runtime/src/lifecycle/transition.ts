@@ -1,21 +1,14 @@
-export type AppState = 'initialised' | 'starting' | 'running' | 'draining' | 'stopped' | 'failed';
+export const APP_STATES = ['initialised', 'starting', 'running', 'draining', 'stopped', 'failed'] as const;
 
-export const APP_STATES = [
-  'initialised',
-  'starting',
-  'running',
-  'draining',
-  'stopped',
-  'failed',
-] as const satisfies readonly AppState[];
+export type AppState = (typeof APP_STATES)[number];
 
 /**
  * `start` and `stop` are requests. `started` means that all components are running, `fault` that one has failed, and
  * `drained` that all started components have stopped.
  */
-export type AppEvent = 'start' | 'started' | 'stop' | 'fault' | 'drained';
+export const APP_EVENTS = ['start', 'started', 'stop', 'fault', 'drained'] as const;
 
-export const APP_EVENTS = ['start', 'started', 'stop', 'fault', 'drained'] as const satisfies readonly AppEvent[];
+export type AppEvent = (typeof APP_EVENTS)[number];
 
 /** The next state, `ignored` for a no-op, or `refused` for a misuse. */
 export type Transition = AppState | 'ignored' | 'refused';

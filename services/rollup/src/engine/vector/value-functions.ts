@@ -1,4 +1,9 @@
-import { type FloatHistogram, histogramAverage, histogramVariance } from '@tandem/prometheus/histogram';
+import {
+  type FloatHistogram,
+  histogramAverage,
+  histogramDeviation,
+  histogramVariance,
+} from '@tandem/prometheus/histogram';
 
 import type { Value } from '../value.ts';
 
@@ -14,7 +19,7 @@ const HISTOGRAM_FUNCTIONS: ReadonlyMap<string, (histogram: FloatHistogram) => nu
   ['histogram_sum', ({ sum }) => sum],
   ['histogram_avg', histogramAverage],
   ['histogram_stdvar', histogramVariance],
-  ['histogram_stddev', (histogram) => Math.sqrt(histogramVariance(histogram))],
+  ['histogram_stddev', histogramDeviation],
 ]);
 
 /** Looks up a function that maps one value at a time. */
