@@ -102,6 +102,7 @@ async function measure(relays: readonly Relay[], stage: Stage, options: PacedOpt
     ),
   ]);
   if (!isInTime) return [];
+  if (stage.series === 0) return runs;
   await Promise.all(deliveries.map((delivery) => delivery.idle(senders.sent)));
   await Promise.all(deliveries.map((delivery) => delivery.verify(senders.sent)));
   return runs;

@@ -7,7 +7,7 @@ import type { TimedBody } from '@tandem/system-tests/harness/data/timed-body';
 import { SCRAPE_INTERVAL_MS, seriesOf } from '@tandem/system-tests/harness/load/bodies';
 import { bodyOf, OFFSET_MS, stepOf } from '../path/pairs.ts';
 import type { Sent } from '../path/relays.ts';
-import { post } from '../path/send.ts';
+import { Overloaded, post } from '../path/send.ts';
 
 export const PAIRS = 8;
 export const SAMPLES_PER_REQUEST = 2000;
@@ -121,7 +121,7 @@ export class Senders {
     return structuredClone(this.#sent);
   }
 
-  /** Resolves to whether all requests were accepted at the senders' pace, or rejects if one was refused. */
+  /** Resolves to whether all requests were accepted at the senders' pace. Rejects if one was refused for good. */
   async run(load: Load, durationMs: number): Promise<boolean> {
     const startMs = Date.now();
     const open = new Map<Promise<unknown>, number>();
@@ -143,6 +143,9 @@ export class Senders {
       }
       await Promise.all(open.keys());
       return isInTime;
+    } catch (error) {
+      if (error instanceof Overloaded) return false;
+      throw error;
     } finally {
       this.#agent.destroy();
     }

@@ -7,6 +7,9 @@ import type { PairsLoad, Shard } from './pairs.ts';
 
 const TIMEOUT_MS = 60_000;
 
+/** The receiver has asked for the request to be sent again later. */
+export class Overloaded extends Error {}
+
 /** Throws unless the request gets a 204. */
 export async function post(url: string, agent: Agent, protocol: Protocol, body: Uint8Array): Promise<void> {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -16,7 +19,9 @@ export async function post(url: string, agent: Agent, protocol: Protocol, body: 
       .end(body);
   });
   const message = await text(response);
-  if (response.statusCode !== 204) throw new Error(`${url} answered ${response.statusCode}: ${message.trim()}`);
+  if (response.statusCode === 204) return;
+  const problem = `${url} answered ${response.statusCode}: ${message.trim()}`;
+  throw response.statusCode === 429 || response.statusCode === 503 ? new Overloaded(problem) : new Error(problem);
 }
 
 /** Sends each shard's bodies in order, one at a time, as Prometheus does. A request follows the previous response. */
