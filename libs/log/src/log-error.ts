@@ -32,3 +32,8 @@ export function messageOf(error: unknown): string {
 
 /** Marks the message of a write that failed on a full disk. The embedded log reports that state by itself. */
 export const OUT_OF_SPACE = 'out of space: ';
+
+/** Whether the log has refused a write for lack of space. */
+export function isFull(error: unknown): boolean {
+  return error instanceof LogError && error.reason === 'full';
+}

@@ -1,8 +1,9 @@
+import { once } from 'node:events';
 import { copyFileSync, cpSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { tempDir, type TempDir } from '@tandem/testing';
+import { tempDir, type TempDir, until } from '@tandem/testing';
 
 import { Segment } from '../../src/embedded/files/segment.ts';
 import {
@@ -13,6 +14,7 @@ import {
 } from '../../src/embedded/index.ts';
 import { JournalFile } from '../../src/embedded/journal/journal-file.ts';
 import { openStore } from '../../src/embedded/store/options.ts';
+import type { Claim } from '../../src/log.ts';
 import { claimSamples, readBack, sample, SAMPLES } from './support.ts';
 
 let directory: TempDir;
@@ -115,14 +117,31 @@ test('a writer that cannot tell whether it has ended a segment leaves the next o
 test('a client whose first heartbeat has failed has one when it joins again', async () => {
   const log = await open();
   jest.spyOn(JournalFile.prototype, 'append').mockImplementationOnce(() => {
-    throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+    throw Object.assign(new Error('cannot write'), { code: 'EIO' });
   });
-  await expect(claimSamples(log, 'group')).rejects.toMatchObject({ reason: 'full' });
+  await expect(claimSamples(log, 'group')).rejects.toMatchObject({ reason: 'unavailable' });
   await claimSamples(log, 'group');
   const store = await openStore({ path });
   const { size } = store.rows.all('sessions');
   await store.release();
   expect(size).toBe(1);
+});
+
+test('a member joins although the disk is full, and has a heartbeat and its partition once there is room', async () => {
+  const log = await open({ heartbeatMs: 5 });
+  const append = jest.spyOn(JournalFile.prototype, 'append').mockImplementation(() => {
+    throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+  });
+  const onClaim = async ({ signal }: Claim): Promise<void> => {
+    await once(signal, 'abort');
+  };
+  const member = await log.join({ group: 'group', topics: [SAMPLES.name], onClaim });
+  expect(member.assignment()).toEqual([]);
+  expect(log.usage().isFull).toBe(true);
+  append.mockRestore();
+  await until(() => member.assignment().length === 1, { what: 'the claim' });
+  const store = await openStore({ path });
+  await until(() => store.rows.all('sessions').size === 1, { what: 'a heartbeat' }).finally(() => store.release());
 });
 
 test('a member that has outlasted its session is evicted', async () => {

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { sleep } from '@tandem/runtime/time';
 
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
+import { isFull } from '../../log-error.ts';
 import type { Membership } from '../../log.ts';
 import { rebalance } from '../../group/rebalance.ts';
 import { groupChange } from '../access/change-feed.ts';
@@ -34,7 +35,10 @@ export class GroupMember implements Membership {
   /** Joins the group. Claims start once the previous owners have released their partitions. */
   static async join(options: MemberOptions): Promise<GroupMember> {
     const member = new GroupMember(options);
-    await member.#register();
+    await member.#register().catch((error: unknown) => {
+      // A process that ended here would take its metrics and findings with it. The member registers once there is room.
+      if (!isFull(error)) throw error;
+    });
     member.#running = member.#follow();
     return member;
   }

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { hasEnded, thisProcess } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { messageOf } from '../../log-error.ts';
+import { isFull, messageOf } from '../../log-error.ts';
 import type { Transaction } from '../journal/transaction.ts';
 import type { Store } from '../store/store.ts';
 import { changeMembers } from './group-tables.ts';
@@ -38,13 +38,16 @@ export class Session {
     this.#options = options;
   }
 
-  /** Writes a heartbeat and evicts dead clients, first immediately and then periodically. */
+  /** Writes a heartbeat and evicts dead clients, first immediately and then periodically, even on a full disk. */
   start(): Promise<void> {
     return (this.#started ??= this.#tick().then(
       () => this.#schedule(),
       (error: unknown) => {
-        this.#started = undefined;
-        throw error;
+        if (!isFull(error)) {
+          this.#started = undefined;
+          throw error;
+        }
+        this.#schedule();
       },
     ));
   }

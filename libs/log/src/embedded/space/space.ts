@@ -1,4 +1,4 @@
-import { statfsSync } from 'node:fs';
+import { type StatsFs, statfsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -19,6 +19,10 @@ const REMINDER_MS = 60_000;
 const SMALL_BYTES = 2048;
 /** With less, not even the smallest commits go on for long. */
 const MIN_FREE_BYTES = 262_144;
+/** With less, consumers cannot commit, so their catching up frees nothing. */
+const EXHAUSTED_BYTES = 16_384;
+
+type Disk = Pick<StatsFs, 'bavail' | 'bsize' | 'blocks' | 'files' | 'ffree'>;
 
 export interface SpaceOptions {
   readonly path: string;
@@ -37,6 +41,7 @@ interface SpaceParts {
   readonly queuedBytes: () => number;
   /** Frees space soon. Returns `false` if this process never does. */
   readonly makeRoom: () => boolean;
+  readonly statfs?: (path: string) => Disk;
 }
 
 /** Knows how large the log may be, and holds back or refuses what does not fit. */
@@ -50,6 +55,7 @@ export class Space {
   readonly #parts: SpaceParts;
   #limits: Limits = limitsFor(Number.MAX_SAFE_INTEGER);
   #reserveBytes = 0;
+  #hasInodes = true;
   #measuredMs = -Infinity;
   #lastWaiter: Promise<unknown> | undefined;
   #outage: { readonly sinceMs: number; toldMs: number } | undefined;
@@ -62,6 +68,11 @@ export class Space {
 
   get isFull(): boolean {
     return this.#outage !== undefined;
+  }
+
+  /** Whether only removing other files or a larger volume helps. */
+  get isDiskExhausted(): boolean {
+    return !this.#hasInodes || this.freeBytes + this.#reserveBytes < EXHAUSTED_BYTES;
   }
 
   /** The size of the folder. */
@@ -78,7 +89,9 @@ export class Space {
     const { path, maxBytes, segmentBytes } = this.#options;
     this.#measuredMs = performance.now();
     this.#reserveBytes = this.reserve.bytes;
-    this.freeBytes = freeBytesAt(path);
+    const { freeBytes, hasInodes } = roomAt(path, this.#parts.statfs ?? statfsSync);
+    this.freeBytes = freeBytes;
+    this.#hasInodes = hasInodes;
     const limits = limitsFor(Math.min(maxBytes, this.bytes + this.freeBytes, Number.MAX_SAFE_INTEGER));
     this.#limits = { ...limits, segmentBytes: segmentBytes ?? limits.segmentBytes };
   }
@@ -130,7 +143,7 @@ export class Space {
   checkRoom(): void {
     if (this.#outage === undefined) return;
     const { appends, freeAllAbove } = this.limits;
-    if (this.bytes > (freeAllAbove + appends) / 2 || this.freeBytes < MIN_FREE_BYTES) return;
+    if (this.bytes > (freeAllAbove + appends) / 2 || this.freeBytes < MIN_FREE_BYTES || !this.#hasInodes) return;
     const seconds = Math.round((performance.now() - this.#outage.sinceMs) / 1000);
     this.#outage = undefined;
     this.#options.logger.info({ path: this.#options.path, seconds }, 'the disk has room again');
@@ -175,21 +188,27 @@ export class Space {
     const outage = (this.#outage ??= { sinceMs: performance.now(), toldMs: -Infinity });
     if (performance.now() - outage.toldMs >= REMINDER_MS) {
       outage.toldMs = performance.now();
-      const remedy = 'let the consumers that are behind catch up, or give the log more space; it resumes by itself';
+      const remedy = `${this.#wayOut()}; it resumes by itself`;
       const cause = error.message.replace(OUT_OF_SPACE, '');
       logger.error({ path, cause, remedy }, `the disk is ${isNew ? '' : 'still '}full, so senders are told to retry`);
     }
     this.#parts.makeRoom();
     if (isNew) onDiskFull?.(true);
   }
+
+  #wayOut(): string {
+    if (!this.#hasInodes) return 'remove other files from the disk, which has no free inodes';
+    if (this.isDiskExhausted) return 'remove other files from the disk, or enlarge it';
+    return 'let the consumers that are behind catch up, or give the log more space';
+  }
 }
 
 /** If the file system cannot tell, only a write can. */
-function freeBytesAt(path: string): number {
+function roomAt(path: string, statfs: (path: string) => Disk): { freeBytes: number; hasInodes: boolean } {
   try {
-    const { bavail, bsize, blocks } = statfsSync(path);
-    return blocks === 0 ? Infinity : bavail * bsize;
+    const { bavail, bsize, blocks, files, ffree } = statfs(path);
+    return { freeBytes: blocks === 0 ? Infinity : bavail * bsize, hasInodes: files === 0 || ffree > 0 };
   } catch {
-    return Infinity;
+    return { freeBytes: Infinity, hasInodes: true };
   }
 }

@@ -22,6 +22,8 @@ export interface LogUsage {
   /** Samples are refused above this size. */
   readonly limitBytes: number;
   readonly isFull: boolean;
+  /** The file system has no bytes or inodes left, so the log cannot free anything by itself. */
+  readonly isDiskExhausted?: boolean;
   /** The delivered records that this process has freed before their retention. */
   readonly freedEarlyBytes: number;
   /** Of those, the ones that were younger than their `keepMs`. */

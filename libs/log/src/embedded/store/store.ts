@@ -147,7 +147,8 @@ export class Store {
     const { freedEarlyBytes, freedNeededBytes } = this.#housekeeper;
     const topics = topicUsage(this.journal.contents, this.#options.needs, this.#appended);
     const limitBytes = space.limits.appends;
-    return { bytes: space.bytes, limitBytes, isFull: space.isFull, freedEarlyBytes, freedNeededBytes, topics };
+    const { bytes, isFull, isDiskExhausted } = space;
+    return { bytes, limitBytes, isFull, isDiskExhausted, freedEarlyBytes, freedNeededBytes, topics };
   }
 
   /** Releases one reference. The last release closes the directory. */

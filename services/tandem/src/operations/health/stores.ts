@@ -1,3 +1,4 @@
+import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { resolve } from 'node:path';
 
@@ -76,6 +77,16 @@ const FULL_BYTES = 64 * 1024 ** 2;
 /** Less space is low if it is also less than a tenth of the disk. */
 const LOW_BYTES = 5 * 1024 ** 3;
 
+/** A segment and its index need a few files at once. */
+const FEW_INODES = 8;
+
+/** A file system without a fixed number of inodes reports none at all. */
+export function inodeFindings(path: string, { files, ffree }: Pick<StatsFs, 'files' | 'ffree'>): readonly Finding[] {
+  if (files === 0 || ffree >= FEW_INODES) return [];
+  const problem = `The disk of storage.path (${resolve(path)}) is out of inodes, so the log cannot create files.`;
+  return [{ health: 'failing', problem, remedy: `It has ${ffree} of ${files} free. Remove other files from it.` }];
+}
+
 /** Says whether the disk has room for the embedded log, which reuses the space that it takes. Never rejects. */
 export async function examineDisk(
   { storage: { path } }: TandemConfig,
@@ -100,6 +111,7 @@ export async function examineDisk(
       remedy: `It has only ${space}. Free space on it, or enlarge it.`,
     });
   }
+  findings.push(...inodeFindings(path, disk));
   const warn = ({ remedy }: Readonly<Record<string, unknown>>, message: string): void => {
     findings.push({ health: 'warning', problem: `The ${message}.`, remedy: `To be safe, ${String(remedy)}.` });
   };

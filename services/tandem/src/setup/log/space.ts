@@ -78,8 +78,12 @@ export function replayableFromMs(usage: LogUsage, prefix: string): number | unde
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-/** Names the consumers of the largest backlog, as in `forward to mimir`. It is empty if backlogs take little room. */
-export function awaitedConsumers({ topics, bytes }: LogUsage, prefix: string): string {
+/**
+ * Names the consumers of the largest backlog, as in `forward to mimir`. It is empty if backlogs take little room, or if
+ * the disk has none for a commit, because bringing a consumer back would not help then.
+ */
+export function awaitedConsumers({ topics, bytes, isDiskExhausted }: LogUsage, prefix: string): string {
+  if (isDiskExhausted === true) return '';
   const [largest] = topics.toSorted((a, b) => b.undeliveredBytes - a.undeliveredBytes);
   if (largest === undefined || total(topics, 'undeliveredBytes') < bytes / 4) return '';
   const nameOf = (group: string): string =>

@@ -60,6 +60,7 @@ test('a full log names the consumers of its largest backlog, unless other things
     deduped: { bytes: 90, undeliveredBytes: 90, waitsFor },
   };
   expect(awaitedConsumers(usageOf(backlogs), 'tandem.')).toBe('a replay to old, forward to mimir');
+  expect(awaitedConsumers({ ...usageOf(backlogs), isDiskExhausted: true }, 'tandem.')).toBe('');
   expect(awaitedConsumers(usageOf({ ...backlogs, windows: { bytes: 900 } }), 'tandem.')).toBe('');
 });
 
