@@ -8,3 +8,4 @@ export type { KnownGroup, Need, Needs } from './space/consumers.ts';
 export type { LogUsage, TopicUsage } from './space/usage.ts';
 export type { EmbeddedLogOptions } from './store/options.ts';
 export { hasEmbeddedLog } from './store/store.ts';
+export { giveToFolderOwner } from './files/folder.ts';

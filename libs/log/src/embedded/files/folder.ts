@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { readdirSync, rmSync } from 'node:fs';
+import { lchownSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 /** A `log` is a segment of the journal. A `packed` segment has what was left of one or more others. */
 type SegmentKind = 'log' | 'packed';
@@ -50,6 +50,21 @@ export function removeSegment(path: string, name: string): void {
   for (const file of [name, indexName(name)]) rmSync(join(path, file), { force: true });
 }
 
+/**
+ * Gives a new file to the owner of its folder, if root has made it. Otherwise a command that is run with sudo would
+ * leave segments to which the service cannot write.
+ */
+export function giveToFolderOwner(file: string): void {
+  if (process.geteuid?.() !== 0) return;
+  const { uid, gid } = statSync(dirname(file));
+  try {
+    if (uid !== 0) lchownSync(file, uid, gid);
+  } catch (error) {
+    // A container's root may lack the right to do so, and still be the only writer.
+    if (!['EPERM', 'EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  }
+}
+
 /** Makes the names of new files durable. */
 export async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, 'r');
@@ -62,6 +77,7 @@ export async function writeWhole(file: string, content: Buffer, { isDurable } = 
   try {
     const handle = await open(temporary, 'wx');
     try {
+      giveToFolderOwner(temporary);
       await handle.writeFile(content);
       if (isDurable) await handle.datasync();
     } finally {

@@ -5,6 +5,7 @@ import { crc32c } from '@node-rs/crc32';
 
 import { LogError } from '../../log-error.ts';
 import type { Damage } from './damage.ts';
+import { giveToFolderOwner } from './folder.ts';
 
 /** The version of the storage format. Format 1 was LMDB. */
 const FORMAT = 2;
@@ -70,7 +71,10 @@ export class HeadWriter {
     this.#head.writeUIntLE(sequence, SEQUENCE_AT, HEAD_BYTES - SEQUENCE_AT);
     this.#head.writeUInt32LE(crc32c(this.#head.subarray(FORMAT_AT)), 0);
     try {
-      this.#fd ??= openSync(this.#file, constants.O_WRONLY | constants.O_CREAT);
+      if (this.#fd === undefined) {
+        this.#fd = openSync(this.#file, constants.O_WRONLY | constants.O_CREAT);
+        giveToFolderOwner(this.#file);
+      }
       writeSync(this.#fd, this.#head, 0, HEAD_BYTES, 0);
     } catch {
       // The first write can fail on a full disk. The commit stands, and other processes find it by polling.

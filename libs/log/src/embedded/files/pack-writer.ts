@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 
 import type { Commit } from './commit.ts';
-import { newSegmentName, removeSegment, syncFolder } from './folder.ts';
+import { giveToFolderOwner, newSegmentName, removeSegment, syncFolder } from './folder.ts';
 import { type EncodedRecord, FrameBody } from './frame-body.ts';
 import { encodeFrame } from './frame.ts';
 import { type Entry, Segment } from './segment.ts';
@@ -57,7 +57,10 @@ export class PackWriter {
     this.#body = new FrameBody();
     const place = { file: segment.name, position: segment.fileBytes, sequence: ++this.#sequence };
     const { frame, buffers } = encodeFrame<Commit>(place, { entries, next }, pieces);
-    this.#file ??= await open(segment.file, 'ax');
+    if (this.#file === undefined) {
+      this.#file = await open(segment.file, 'ax');
+      giveToFolderOwner(segment.file);
+    }
     await this.#file.appendFile(Buffer.concat(buffers));
     segment.fileBytes = frame.end;
     for (const stored of entries) {

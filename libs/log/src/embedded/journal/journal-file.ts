@@ -15,7 +15,7 @@ import { promisify } from 'node:util';
 import { crc32c } from '@node-rs/crc32';
 
 import { type Commit, readCommits } from '../files/commit.ts';
-import { isMissing } from '../files/folder.ts';
+import { giveToFolderOwner, isMissing } from '../files/folder.ts';
 import { type Frame, FrameReader, readAt } from '../files/frame.ts';
 
 /** Node splits a write of more buffers than the system takes, and another process could write in between. */
@@ -49,6 +49,7 @@ export class JournalFile {
       this.#fd = openSync(this.path, 'r');
       this.#refusal = error as Error;
     }
+    if (create) giveToFolderOwner(this.path);
   }
 
   /** Returns the commits since the last call, or `undefined` if somebody has removed the file or cut it short. */

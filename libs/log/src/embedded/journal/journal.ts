@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { LogError } from '../../log-error.ts';
 import type { Commit, Row } from '../files/commit.ts';
 import { covers, type Damage, lostCommits } from '../files/damage.ts';
-import { FIRST_SEGMENT, newSegmentName, numberOf, syncFolder } from '../files/folder.ts';
+import { FIRST_SEGMENT, giveToFolderOwner, newSegmentName, numberOf, syncFolder } from '../files/folder.ts';
 import { encodeFrame, type Frame } from '../files/frame.ts';
 import { HeadWriter, lostHead } from '../files/head.ts';
 import { type Segment, type SegmentFolder, SegmentReplaced } from '../files/segment.ts';
@@ -183,6 +183,7 @@ export class Journal {
     const name = newSegmentName(numberOf(this.#active.file.name) + 1, 'log');
     this.#dropSpare();
     await writeFile(join(path, name), '', { flag: 'wx' });
+    giveToFolderOwner(join(path, name));
     await syncFolder(path);
     this.#spare = name;
   }

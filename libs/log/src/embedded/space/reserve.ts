@@ -3,6 +3,8 @@ import { statSync, truncateSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { giveToFolderOwner } from '../files/folder.ts';
+
 const MIN_BYTES = 262_144;
 const MAX_BYTES = 64 * 1_048_576;
 /** Less than this is given back at once. */
@@ -29,6 +31,7 @@ export class Reserve {
     while (this.bytes + MIN_BYTES <= wanted) {
       // A file system that compresses would store zeros in no space.
       await appendFile(this.#file, randomBytes(MIN_BYTES));
+      giveToFolderOwner(this.#file);
     }
   }
 

@@ -1,9 +1,9 @@
 // A backup has the shape of storage.path, so a restore is a backup in the other direction.
-import { open, rename, rm } from 'node:fs/promises';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 
 import type { TopicId } from '@tandem/log';
-import { type Backup, type EmbeddedLog, hasEmbeddedLog } from '@tandem/log/embedded';
+import { type Backup, type EmbeddedLog, giveToFolderOwner, hasEmbeddedLog } from '@tandem/log/embedded';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
@@ -61,6 +61,8 @@ async function copy(
   try {
     requireWritable(folder);
     await rm(partial, { recursive: true, force: true });
+    await mkdir(partial);
+    giveToFolderOwner(partial);
     const copied = await log.backup(partial, options);
     await rename(partial, join(folder, 'log'));
     const parent = await open(folder);
