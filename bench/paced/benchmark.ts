@@ -9,6 +9,7 @@ import { percentilesOf } from '@tandem/system-tests/harness/measure/statistics';
 import type { SubjectId } from '../ingest/subject.ts';
 import { withBroker } from '../ingest/tandem-subject.ts';
 import { type Encoding, type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from '../path/relays.ts';
+import { Overloaded } from '../path/send.ts';
 import { type PacedResult, type PacedRun, pacedTable } from './report.ts';
 import { type Load, Senders } from './senders.ts';
 
@@ -45,8 +46,12 @@ export async function benchPaced(options: PacedOptions): Promise<PacedResult> {
   let idleBrokerCores: number | undefined;
   const measureAll = async (broker?: KafkaProcess): Promise<void> => {
     for (const stage of stagesOf(options)) {
-      const measured = await measureStage(stage, options, broker);
-      report(measured.length === 0 ? `${stage.series} series are too many for this machine` : pacedTable(measured));
+      const measured = await measureStage(stage, options, broker).catch((error: unknown) => {
+        if (!(error instanceof Overloaded)) throw error;
+        report(`${stage.series} series are too many for this machine: ${error.message}`);
+        return [];
+      });
+      if (measured.length > 0) report(pacedTable(measured));
       runs.push(...measured);
       if (stage.series === 0 && broker !== undefined) idleBrokerCores = await idleCoresOf(broker.pid);
     }
@@ -91,17 +96,18 @@ async function measureStage(stage: Stage, options: PacedOptions, broker?: KafkaP
   }
 }
 
-/** Returns no runs if the senders could not keep their pace. */
 async function measure(relays: readonly Relay[], stage: Stage, options: PacedOptions): Promise<readonly PacedRun[]> {
   const senders = new Senders(relays.map(({ writeUrl: url, route }) => ({ url, protocol: ROUTES[route].from })));
   const deliveries = await Promise.all(relays.map((relay) => relay.begin()));
-  const [isInTime, runs] = await Promise.all([
+  const [sending, watching] = await Promise.allSettled([
     senders.run(stage, (options.warmUpSeconds + options.seconds) * 1000),
     delay(options.warmUpSeconds * 1000).then(() =>
       Promise.all(relays.map((relay) => watch(relay, senders, stage, options.seconds))),
     ),
   ]);
-  if (!isInTime) return [];
+  if (sending.status === 'rejected') throw sending.reason;
+  if (watching.status === 'rejected') throw watching.reason;
+  const runs = watching.value;
   if (stage.series === 0) return runs;
   await Promise.all(deliveries.map((delivery) => delivery.idle(senders.sent)));
   await Promise.all(deliveries.map((delivery) => delivery.verify(senders.sent)));

@@ -121,18 +121,21 @@ export class Senders {
     return structuredClone(this.#sent);
   }
 
-  /** Resolves to whether all requests were accepted at the senders' pace. Rejects if one was refused for good. */
-  async run(load: Load, durationMs: number): Promise<boolean> {
+  /** Rejects with `Overloaded` if the senders cannot keep their pace. */
+  async run(load: Load, durationMs: number): Promise<void> {
     const startMs = Date.now();
     const open = new Map<Promise<unknown>, number>();
-    let isInTime = true;
     try {
       for (const turn of turnsOf(load)) {
         const dueMs = startMs + turn.dueMs;
         await delay(dueMs - Date.now());
         const [oldestMs = dueMs] = open.values();
-        isInTime = Date.now() - oldestMs < MAX_LATE_MS;
-        if (turn.dueMs >= durationMs || !isInTime) break;
+        if (turn.dueMs >= durationMs) break;
+        if (Date.now() - oldestMs > MAX_LATE_MS) {
+          const late = Date.now() - dueMs > MAX_LATE_MS / 2 ? 'the senders' : 'an answer';
+          await Promise.all(open.keys());
+          throw new Overloaded(`${late} fell ${MAX_LATE_MS / 1000} s behind`);
+        }
         const sending = this.#send(turn, dueMs);
         open.set(sending, dueMs);
         // A request that has failed stays open, and so ends the run.
@@ -142,10 +145,6 @@ export class Senders {
         );
       }
       await Promise.all(open.keys());
-      return isInTime;
-    } catch (error) {
-      if (error instanceof Overloaded) return false;
-      throw error;
     } finally {
       this.#agent.destroy();
     }

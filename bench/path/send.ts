@@ -7,7 +7,7 @@ import type { PairsLoad, Shard } from './pairs.ts';
 
 const TIMEOUT_MS = 60_000;
 
-/** The receiver has asked for the request to be sent again later. */
+/** The load is more than a receiver or the machine can take. */
 export class Overloaded extends Error {}
 
 /** Throws unless the request gets a 204. */
