@@ -115,7 +115,12 @@ export class TargetForwarder {
     this.#membership = await log.join({
       group,
       topics: settings.topics.sources,
-      onClaim: (claim) => this.forwardClaim(positions.follow(claim), { pace }),
+      onClaim: async (claim) => {
+        // Without a position, a target that is down from its first day would never learn what the log has lost.
+        if ((await log.committed(group, claim.topic, claim.partition)) === undefined)
+          await claim.commit(claim.position);
+        await this.forwardClaim(positions.follow(claim), { pace });
+      },
       beforeRebalance: (over) => this.#gate.pause(over),
       onError: (error) => {
         logger.warn({ target: name, error }, 'forwarding interrupted; resuming from the committed position');

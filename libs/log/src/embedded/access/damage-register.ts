@@ -22,7 +22,7 @@ interface DamageRegisterOptions {
 
 /** Tells of each damage once, and stores it so that other processes show it until the log is repaired. */
 export class DamageRegister {
-  /** They get every damage that is met, even if it is known. */
+  /** The register calls these for every damage that it is told of, even if it knows that one already. */
   readonly listeners = new Set<(damage: Damage) => void>();
   readonly #options: DamageRegisterOptions;
   readonly #told: Damage[] = [];

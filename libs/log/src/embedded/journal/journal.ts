@@ -121,7 +121,7 @@ export class Journal {
     }
   }
 
-  /** Runs work while the rows and the records are those of one durable commit, which holds up the event loop for a sync. */
+  /** Syncs and publishes all commits on the main thread, and then runs work, so that its rows and records agree. */
   settled<T>(work: () => T): Promise<T> {
     return this.reading(() => {
       this.catchUp();

@@ -33,6 +33,8 @@ export interface Delivery {
   readonly keepMs: number;
   /** The groups that have not reached the end. */
   readonly behind: readonly string[];
+  /** The groups that once read the partition and no longer hold its records, with their committed offsets. */
+  readonly retired: readonly { readonly group: string; readonly position: number }[];
 }
 
 export function deliveries(contents: Contents, needs: Needs | undefined): Delivery[] {
@@ -57,7 +59,11 @@ export function deliveries(contents: Contents, needs: Needs | undefined): Delive
       const groups = need?.groups ?? [];
       const delivered = need && Math.min(partition.end, ...groups.map(positionOf));
       const behind = groups.filter((group) => positionOf(group) < partition.end);
-      return { topic, partition, start, delivered, keepMs: need?.keepMs ?? 0, behind };
+      const retired = known.flatMap(({ group }) => {
+        const position = rows.get('claims', claimKey({ ...source, group }))?.position;
+        return position === undefined || groups.includes(group) ? [] : [{ group, position }];
+      });
+      return { topic, partition, start, delivered, keepMs: need?.keepMs ?? 0, behind, retired };
     });
   });
 }

@@ -150,8 +150,18 @@ export class Housekeeper {
     const size = space.bytes + space.wantedBytes;
     if (size <= freeAbove || !cleaner.isFree()) return;
     const wanted = { bytes: size - 0.95 * freeAbove, urgentBytes: size - freeAllAbove };
-    const { starts, bytes, neededBytes } = earlyStarts(journal.contents, deliveries(journal.contents, needs), wanted);
+    const partitions = deliveries(journal.contents, needs);
+    const { starts, bytes, neededBytes } = earlyStarts(journal.contents, partitions, wanted);
     await this.#move(starts);
+    for (const { partition, start, retired } of partitions) {
+      for (const { group, position } of retired) {
+        if (position < start || position >= (starts.get(partition.key) ?? start)) continue;
+        this.#warn(
+          { path },
+          `the log is short of space, and frees the backlog of "${group}", which is no longer configured`,
+        );
+      }
+    }
     this.freedEarlyBytes += bytes;
     this.freedNeededBytes += neededBytes;
     if (neededBytes > 0) {

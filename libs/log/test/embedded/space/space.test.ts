@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir, type TempDir, until } from '@tandem/testing';
 
 import { type EmbeddedLog, type EmbeddedLogOptions, openEmbeddedLog } from '../../../src/embedded/index.ts';
@@ -23,6 +24,10 @@ async function open(options: Partial<EmbeddedLogOptions> = {}): Promise<void> {
     onDiskFull: (isFull) => fullness.push(isFull),
     ...options,
   });
+}
+
+async function appendOne(): Promise<number> {
+  return (await log.append([sample('', RECORD_BYTES)]))[0]?.offset ?? -1;
 }
 
 beforeEach(() => {
@@ -99,6 +104,16 @@ test('what a stopped consumer would read again counts as needed, however long ag
   const { freedEarlyBytes, freedNeededBytes } = log.usage();
   expect(freedNeededBytes).toBe(freedEarlyBytes);
   expect(Math.max(...shares)).toBeCloseTo(1, 0);
+});
+
+test('a consumer that is no longer configured loses its backlog with a warning', async () => {
+  const warnings: string[] = [];
+  await open({ logger: { ...NO_LOGGER, warn: (_fields, message) => void warnings.push(message) } });
+  await log.createTopics([SAMPLES]);
+  await (await claimSamples(log, 'removed')).commit(0);
+  const claim = await claimSamples(log, 'store');
+  for (let i = 0; i < MAX_BYTES / RECORD_BYTES; i++) await claim.commit((await appendOne()) + 1);
+  expect(warnings.filter((message) => message.includes('backlog'))).toEqual([expect.stringContaining('"removed"')]);
 });
 
 test('expired and replaced records give their space back to the file system', async () => {
