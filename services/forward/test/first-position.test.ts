@@ -1,8 +1,9 @@
+import { setTimeout as delay } from 'node:timers/promises';
+
 import { expect, test } from '@jest/globals';
 import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { until } from '@tandem/testing';
 
 import { forwardSection } from '../src/config/index.ts';
 import { createForward, targetSettings } from '../src/index.ts';
@@ -32,7 +33,7 @@ test('a new target commits where it begins before it has delivered anything', as
   });
   await forward.start();
   const committed = (): Promise<number | undefined> => log.committed('forward.a', topic, 0);
-  await until(async () => (await committed()) !== undefined, { what: 'the first position' });
+  while ((await committed()) === undefined) await delay(1);
   expect(await committed()).toBe(0);
   await forward.stop();
   await log.close();

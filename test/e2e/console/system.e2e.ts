@@ -162,7 +162,12 @@ describeWithBrowser('the System page', () => {
     const { page } = browser;
     await browser.open('#/system');
     await pressOn('link', '1 open');
-    await page.getByRole('row', { name: /out of bounds/u }).waitFor();
+    // The page that the link leaves has the same text in the row of each target.
+    const has = page.getByRole('link', { name: /^\d+-\d+$/u });
+    await page
+      .getByRole('row', { name: /out of bounds/u })
+      .filter({ has })
+      .waitFor();
     expect(await browser.flaws()).toEqual([]);
     await pressOn('link', /^\d+-\d+$/u);
     expect(await page.getByRole('table', { name: 'Series' }).innerText()).toMatch(/refused_metric.*<script>/su);
