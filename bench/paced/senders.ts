@@ -12,12 +12,12 @@ import { Overloaded, post } from '../path/send.ts';
 export const PAIRS = 8;
 export const SAMPLES_PER_REQUEST = 2000;
 
-/** Requests are stamped from this many templates, because ten million series would take gigabytes. */
+/** The senders make all requests from this many bodies, because ten million series would take gigabytes. */
 const TEMPLATES = 12;
 /** Senders that are this late do not run at their pace any more. */
 const MAX_LATE_MS = 20_000;
 
-/** Label values that end in five digits, which each request overwrites. */
+/** The sender overwrites the last five digits of these label values before it sends a request. */
 const NUMBERED = { cluster: 'prod-eu-00000', prometheus: 'monitoring/k8s-00000', replica: 'prometheus-k8s-00000' };
 
 /** A request in the schedule of the pairs. */

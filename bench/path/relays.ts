@@ -29,7 +29,7 @@ export type Encoding = (typeof ENCODINGS)[number];
 export interface Sent {
   readonly requests: number;
   readonly samples: number;
-  /** The samples of the first replicas, which are elected. */
+  /** The number of samples that the first replica of each pair has sent. Tandem elects that replica. */
   readonly samplesOfOne: number;
 }
 

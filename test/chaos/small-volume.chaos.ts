@@ -54,7 +54,7 @@ describeWith('tandem up on a small volume', () => {
     await folder.remove();
   });
 
-  /** Returns the bytes that were acknowledged, which is 0 after a refusal. */
+  /** Sends one request. Returns its size if Tandem accepts it, and 0 if Tandem refuses it. */
   async function send(): Promise<number> {
     const timeMs = nextMs++;
     const cluster = CLUSTERS[timeMs % CLUSTERS.length] ?? '';

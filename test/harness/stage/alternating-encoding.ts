@@ -14,7 +14,11 @@ export function withSwitchableEncoding(config: string): string {
   return `${compact}\nreload: { poll_interval: 500ms }\n`;
 }
 
-/** Keeps switching the encoding in a folder's configuration files. Call the result before the folder is removed. */
+/**
+ * Switches the encoding in a folder's configuration files again and again.
+ *
+ * @returns a function that stops it, which the test must call before it removes the folder
+ */
 export function alternateEncoding(dir: string): () => void {
   let isCompact = true;
   const timer = setInterval(() => {

@@ -110,7 +110,7 @@ export class EmbeddedLeaseStore implements LeaseStore {
   }
 
   async watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
-    // Changes from before the call are read first, so that they are not reported.
+    // The store catches up first, so that the listener gets no change from before this call.
     await this.#call('watch leases', () => this.#table.read());
     const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
     if (stopSignal.aborted) return;

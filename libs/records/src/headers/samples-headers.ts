@@ -7,8 +7,8 @@ import { HeaderReader, type HeaderResult } from './header-reader.ts';
 export type BodyProtocol = '1.0' | '2.0';
 
 /**
- * The header `protocol` ends in this if the value is not a snappy block. Builds that cannot read such a value ignore
- * new headers, but reject an unknown protocol, and so never pass the value on to a store.
+ * A writer adds this to the header `protocol` if the value is compact. An older build would ignore a new header, but it
+ * rejects an unknown protocol, so it never sends a compact value to a store.
  */
 const COMPACT_SUFFIX = '+compact';
 

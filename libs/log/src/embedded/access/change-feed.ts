@@ -33,7 +33,7 @@ interface ChangeFeedOptions {
 
 /** Wakes callers that wait for a commit of any process. Writers note each commit in a file that the others watch. */
 export class ChangeFeed {
-  /** They get each batch of commits, or `undefined` if anything may have changed. */
+  /** The feed calls these with each batch of commits, or with `undefined` if anything may have changed. */
   readonly listeners = new Set<(commits: readonly WrittenCommit[] | undefined) => void>();
   readonly #options: ChangeFeedOptions;
   readonly #waiters = new Map<string, Set<Waiter>>();

@@ -36,9 +36,10 @@ const MAX_ATTEMPTS = 5;
 /**
  * Turns a folder of format 1 into a journal, and gives any other folder a signpost for old versions.
  *
- * One rename decides: that of the signpost over `data.mdb`. Until then the old log is untouched and a copy counts for
- * nothing. From then on the copy is the log, and whoever comes next moves the rest of it into place. The turnstile
- * only saves work. Safety comes from taking away the work folders of others, without which they cannot rename.
+ * The converting process copies the log into a work folder, and commits by renaming the signpost over `data.mdb`. If it
+ * dies before that, the old log is untouched. If it dies later, the next process moves the copy into place. The
+ * turnstile only keeps two processes from copying at once. Only one can commit, because each takes away the others'
+ * work folders first.
  *
  * @param needs says which delivered records may be left out if the volume has no room for all
  * @throws {LogError} `misconfigured` while an old version uses the folder, `full` if there is no room for a copy

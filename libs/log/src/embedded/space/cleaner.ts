@@ -46,7 +46,7 @@ export class Cleaner {
     return segmentUses(journal.contents, now(), isExpired);
   }
 
-  /** The two newest segments stay, so that there is a second checkpoint if the first is damaged. */
+  /** Returns the segments that the cleaner may rewrite. It skips the newest two, to keep a spare checkpoint. */
   candidates(uses = this.uses()): SegmentUse[] {
     const { contents } = this.#options.journal;
     const complete = uses.filter(({ segment }) => contents.isComplete(segment));

@@ -57,7 +57,7 @@ export class Housekeeper {
     this.#frees = options.housekeepingMs < MAX_TIMER_MS;
   }
 
-  /** The first pass of a process that frees space comes soon, so that it has a reserve. */
+  /** A service runs its first pass early, because that pass writes the reserve that a full disk calls for. */
   start(): void {
     this.#passWithin(this.#frees ? Math.min(this.#options.housekeepingMs, PRESSED_MS) : INDEX_MS);
   }
