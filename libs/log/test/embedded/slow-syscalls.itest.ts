@@ -5,6 +5,7 @@ import { launch, type Requirement, runToEnd, tempDir, typeScriptArgs } from '@ta
 import { requires } from '@tandem/testing/suites';
 
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
+import { CHURN } from './child/commands.ts';
 import { childArgs, launchChild } from './child/launch-child.ts';
 
 const TOPIC = 'topic';
@@ -13,19 +14,16 @@ const slowed = (call: string, byMs: number): string[] => [
   ...['-D', '-f', '-qq', '-o', '/dev/null'],
   ...['-e', `trace=${call}`, '-e', `inject=${call}:delay_exit=${byMs * 1000}`],
 ];
-/** Others end, clean and remove segments between any two steps of an opening. */
-const SLOW_OPEN = slowed('getdents64,fdatasync', 20);
 /** Leaves a commit in the file well before its writer has synced it. */
 const SLOW_COMMIT = slowed('writev', 400);
 const PAUSE_MS = '20';
-const OPENS = 4;
 const HOUR_MS = 3_600_000;
 
 const slowReads: Requirement = {
   name: 'strace',
   optional: true,
   acquire: async () => {
-    const { exit } = await runToEnd({ name: 'strace', command: 'strace', args: [...SLOW_OPEN, 'true'] });
+    const { exit } = await runToEnd({ name: 'strace', command: 'strace', args: [...SLOW_COMMIT, 'true'] });
     if (exit.code !== 0) throw new Error('it cannot delay calls here');
   },
 };
@@ -45,10 +43,13 @@ describeWith('the log with slow or failing system calls', () => {
     expect(output).toMatch(/EIO.*\n.*pwrite64\(.*, 39, 39\) += 39\n.*fdatasync\(\d+\) += 0/);
   });
 
-  test('loses no acknowledged records when a process opens it during appends', async () => {
+  test.each([
+    ['clean several segments during each of its syncs', slowed('fdatasync', 300), [CHURN]],
+    ['end several segments while it lists the folder', slowed('getdents64', 150), []],
+  ])('lets a process open it, and loses nothing, although others %s', async (_what, slow, topics) => {
     const directory = tempDir('log-open');
     const log = await openEmbeddedLog({ path: directory.path });
-    await log.createTopics([{ name: TOPIC, partitions: 2, policy: 'delete', maxRecordBytes: 100_000 }]);
+    await log.createTopics([...topics, { name: TOPIC, partitions: 2, policy: 'delete', maxRecordBytes: 100_000 }]);
     const appenders = await Promise.all([1, 2, 3].map(() => launchChild(directory.path, 'append', TOPIC, PAUSE_MS)));
     const acknowledged = new Set<string>();
     for (const { output } of appenders) {
@@ -57,13 +58,11 @@ describeWith('the log with slow or failing system calls', () => {
         if (found?.[1] !== undefined) acknowledged.add(found[1]);
       });
     }
-    for (let opened = 0; opened < OPENS; opened++) {
-      const before = acknowledged.size;
-      const args = [...SLOW_OPEN, process.execPath, ...childArgs(directory.path, 'look', TOPIC)];
-      const { exit } = await runToEnd({ name: 'look', command: 'strace', args });
-      expect(exit).toEqual({ code: 0, signal: null });
-      expect(acknowledged.size).toBeGreaterThan(before);
-    }
+    const before = acknowledged.size;
+    const args = [...slow, process.execPath, ...childArgs(directory.path, 'look', TOPIC)];
+    const { exit } = await runToEnd({ name: 'look', command: 'strace', args });
+    expect(exit).toEqual({ code: 0, signal: null });
+    expect(acknowledged.size).toBeGreaterThan(before);
     expect(appenders.map(({ exit }) => exit)).toEqual([undefined, undefined, undefined]);
     await Promise.all(appenders.map((appender) => appender.kill()));
 

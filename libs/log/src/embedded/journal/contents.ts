@@ -13,6 +13,11 @@ export interface WrittenCommit {
   readonly whenDurable?: readonly (() => void)[] | undefined;
 }
 
+interface OpenedSegment {
+  readonly segment: Segment;
+  readonly keyed: readonly Entry[];
+}
+
 /**
  * What the log holds, as one process knows it. A commit changes the rows and the next offsets once it is written, so
  * that the next commit can build on it. Readers see its records only once it is published, which is after a sync.
@@ -30,14 +35,12 @@ export class Contents {
   readonly #followed = new Set<Segment>();
   #completeBytes = 0;
   #isListChanged = false;
+  /** The segments that written commits list, which `openListed` has opened for `publish`. */
+  readonly #opened = new Map<string, OpenedSegment>();
+  #hasUnopened = false;
 
   constructor(folder: SegmentFolder) {
     this.#folder = folder;
-  }
-
-  /** Whether some listed segments are still to be opened, which needs a later commit. */
-  get isBehind(): boolean {
-    return this.#isListChanged;
   }
 
   /** The size of all files. Each append asks for it, so an index counts only from the next change of segments on. */
@@ -91,15 +94,16 @@ export class Contents {
   }
 
   restore({ rows, ends }: Checkpoint): void {
-    for (const row of rows) {
-      this.rows.apply(row);
-      this.#list(row);
-    }
+    this.write({ rows });
+    for (const row of rows) this.#list(row);
     for (const [key, end, lastMs] of ends) this.partition(key).reach(end, lastMs);
   }
 
   write({ rows = [], entries = [] }: Commit): void {
-    for (const row of rows) this.rows.apply(row);
+    for (const row of rows) {
+      this.rows.apply(row);
+      this.#hasUnopened ||= row[0] === 'segments';
+    }
     for (const [key, offset, timeMs] of entries) {
       const partition = this.partition(key);
       partition.writtenEnd = Math.max(partition.writtenEnd, offset + 1);
@@ -107,17 +111,37 @@ export class Contents {
     }
   }
 
+  /**
+   * Opens the segments that the written commits list. The journal calls this before it syncs, because another process
+   * may replace a segment during every sync.
+   *
+   * @returns whether nothing was left to open; opening a segment can bring in later commits
+   */
+  openListed(): boolean {
+    if (!this.#hasUnopened) return true;
+    this.#hasUnopened = false;
+    try {
+      for (const [name, { bytes }] of [...this.rows.all('segments')]) {
+        if (!this.segments.has(name) && !this.#opened.has(name)) this.#opened.set(name, this.#open(name, bytes));
+      }
+    } catch (error) {
+      this.#hasUnopened = true;
+      if (!(error instanceof SegmentReplaced)) throw error;
+    }
+    return false;
+  }
+
   publish(commits: readonly WrittenCommit[]): void {
     for (const { segment, bodyAt, commit } of commits) {
       for (const row of commit.rows ?? []) this.#list(row);
       for (const stored of commit.entries ?? []) this.partition(stored[0]).append(segment.add(stored, bodyAt));
     }
-    try {
-      if (this.#isListChanged) this.#exchangeSegments();
-    } catch (error) {
-      // A commit that is not yet published has replaced a listed segment in turn.
-      if (!(error instanceof SegmentReplaced)) throw error;
-    }
+    if (this.#isListChanged) this.#exchangeSegments();
+  }
+
+  #open(name: string, bytes: number): OpenedSegment {
+    const segment = new Segment(this.#folder, name);
+    return { segment, keyed: segment.open(bytes) };
   }
 
   #list([table, name, value]: Row): void {
@@ -130,10 +154,7 @@ export class Contents {
   #exchangeSegments(): void {
     const added = [...this.#listed]
       .filter(([name]) => !this.segments.has(name))
-      .map(([name, bytes]) => {
-        const segment = new Segment(this.#folder, name);
-        return { segment, keyed: segment.open(bytes) };
-      });
+      .map(([name, bytes]) => this.#opened.get(name) ?? this.#open(name, bytes));
     const removed = new Set([...this.#unlisted].flatMap((name) => this.segments.get(name) ?? []));
     const changes = new Map<string, { readonly extents: PlacedExtent[]; readonly keyed: Entry[] }>();
     const changeOf = (key: string): { readonly extents: PlacedExtent[]; readonly keyed: Entry[] } => {
@@ -154,6 +175,9 @@ export class Contents {
     const complete = [...this.segments.values()].filter((segment) => this.isComplete(segment));
     for (const segment of [...complete, ...removed]) this.#followed.delete(segment);
     this.#completeBytes = complete.reduce((sum, { fileBytes, indexBytes }) => sum + fileBytes + indexBytes, 0);
+    for (const name of this.#opened.keys()) {
+      if (this.segments.has(name) || this.rows.get('segments', name) === undefined) this.#opened.delete(name);
+    }
     this.#unlisted.clear();
     this.#isListChanged = false;
   }

@@ -88,10 +88,10 @@ export class Journal {
   /** Applies the commits that other processes have written, but does not publish them. */
   catchUp(): void {
     if (this.#isClosed) throw new LogError('closed', 'cannot use the log: it is closed');
-    if (this.#mustLoad) this.#load();
-    for (;;) {
+    // A load reads to the end. Looking again after its sync could find the process behind again, and so on for ever.
+    for (const { contents } = this; contents === this.contents;) {
       const { file } = this.#active;
-      const frames = file.read();
+      const frames = this.#mustLoad ? undefined : file.read();
       if (frames === undefined) this.#load();
       else this.#applyForeign(frames);
       if (this.#active.file !== file) continue;
@@ -103,10 +103,8 @@ export class Journal {
 
   /** Resolves once readers see every commit that any process had written before the call. */
   async refresh(): Promise<void> {
-    do {
-      this.catchUp();
-      await this.#publish();
-    } while (this.contents.isBehind);
+    this.catchUp();
+    await this.#publish();
   }
 
   /** Runs work that reads segments, again if another process replaces one of them meanwhile. */
@@ -322,11 +320,10 @@ export class Journal {
 
   /** The next sync wakes everybody who waits. */
   #publishNow(): void {
-    do {
-      for (const file of [...this.#left, this.#active.file]) file.syncNow();
-      this.#mustWakeAll = true;
-      this.contents.publish(this.#unpublished.splice(0));
-    } while (this.contents.isBehind);
+    while (!this.contents.openListed());
+    for (const file of [...this.#left, this.#active.file]) file.syncNow();
+    this.#mustWakeAll = true;
+    this.contents.publish(this.#unpublished.splice(0));
   }
 
   #salvage(damage: readonly Damage[]): void {
@@ -344,7 +341,7 @@ export class Journal {
   }
 
   #publish(): Promise<void> | undefined {
-    return this.#unpublished.length > 0 || this.#mustWakeAll || this.contents.isBehind ? this.#sync() : undefined;
+    return this.#unpublished.length > 0 || this.#mustWakeAll ? this.#sync() : undefined;
   }
 
   /** Makes all that is written durable, and publishes it. Callers that come during a sync share the next one. */
@@ -359,6 +356,7 @@ export class Journal {
   }
 
   async #syncNow(): Promise<void> {
+    while (!this.contents.openListed());
     const left = [...this.#left];
     const { file: active } = this.#active;
     const last = this.#unpublished.at(-1);

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { partitionKey } from '../../assignment.ts';
@@ -62,7 +62,8 @@ function collect(path: string, names: readonly string[], parts: JournalPart[], d
     if (isDoubtful && newest?.file.isIntact(last) === false) newest.frames.pop();
   } else {
     const next = last?.content.next ?? logs.at(-1) ?? firstName(names);
-    if (!names.includes(next)) {
+    // The listing may be older than the next segment, and a new one would be out of date just as soon.
+    if (!existsSync(join(path, next))) {
       // A process that was slow must not bring back a segment that is already gone, and take it for the newest.
       const isNewest = listSegments(path).every((name) => isPacked(name) || numberOf(name) < numberOf(next));
       if (isNewest || listSegments(path).join() === names.join()) new JournalFile(path, next, { create: true }).close();
