@@ -2,6 +2,7 @@ export { AvroRecord, type AvroResult, type EncodedRecord } from './avro/avro-rec
 export {
   alertGroupRecord,
   alertRecord,
+  alertSnapshotRecord,
   auditRecord,
   clusterRecord,
   commandRecord,
@@ -28,6 +29,7 @@ export {
 export { decodeDecisionOutline, type DecisionOutline } from './avro/decision-outline.ts';
 export { type Alert } from './generated/alert.ts';
 export { type AlertGroup } from './generated/alert-group.ts';
+export { type AlertSnapshot } from './generated/alert-snapshot.ts';
 export { type Audit } from './generated/audit.ts';
 export { type Barrier } from './generated/barrier.ts';
 export { type Cluster } from './generated/cluster.ts';

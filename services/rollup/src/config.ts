@@ -33,6 +33,14 @@ const federateSection = section({
     .describe('Labels added to every series that lacks them, like Prometheus’ global.external_labels.'),
 });
 
+/** The `rollup.alerting` section of the configuration. */
+const alertingSection = section({
+  enabled: z
+    .boolean()
+    .default(false)
+    .describe('Whether the alerting rules of rule_files are evaluated. While it is off, they are passed over.'),
+});
+
 /** The `rollup` section of the configuration. */
 export const rollupSection = section({
   rule_files: z
@@ -70,5 +78,6 @@ export const rollupSection = section({
     .describe(
       'Handling of rules and aggregations that cannot be computed on the stream. With refuse, the process does not start. With skip, they are logged and ignored.',
     ),
+  alerting: alertingSection,
   federate: federateSection,
 });

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 
 import { ALERT_GROUP_FINGERPRINT, ALERT_GROUP_SCHEMA, type AlertGroup } from '../generated/alert-group.ts';
+import { ALERT_SNAPSHOT_FINGERPRINT, ALERT_SNAPSHOT_SCHEMA, type AlertSnapshot } from '../generated/alert-snapshot.ts';
 import { type Alert, ALERT_FINGERPRINT, ALERT_SCHEMA } from '../generated/alert.ts';
 import { type Audit, AUDIT_FINGERPRINT, AUDIT_SCHEMA } from '../generated/audit.ts';
 import { type Cluster, CLUSTER_FINGERPRINT, CLUSTER_SCHEMA } from '../generated/cluster.ts';
@@ -187,6 +188,12 @@ export const notificationDecisionRecord = new KindRecord<NotificationDecision>('
 export const rollupProgressRecord = new KindRecord<RollupProgress>('progress', {
   schema: ROLLUP_PROGRESS_SCHEMA,
   fingerprint: ROLLUP_PROGRESS_FINGERPRINT,
+});
+
+/** Pieces of the alerts of a rule group, in `rollups`. Their bytes are compressed with snappy. */
+export const alertSnapshotRecord = new KindRecord<AlertSnapshot>('alerts', {
+  schema: ALERT_SNAPSHOT_SCHEMA,
+  fingerprint: ALERT_SNAPSHOT_FINGERPRINT,
 });
 
 /** Records of the topic `window-index`. */
