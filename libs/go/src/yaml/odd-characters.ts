@@ -1,7 +1,8 @@
 // Text that is pasted from a web page or a chat has characters that look like YAML's own, or like nothing at all.
-import { CST, Lexer } from 'yaml';
+import { CST } from 'yaml';
 
 import type { Problem } from './node.ts';
+import { lexemesOf } from './parse-documents.ts';
 
 /** Where a character stands. Quotes and blocks hold the user's text, in which nearly anything may be meant. */
 type Place = 'plain' | 'text';
@@ -79,7 +80,7 @@ function* scalarsOf(text: string): Generator<{ source: string; offset: number; p
   let offset = 0;
   let isScalar = false;
   let isBlock = false;
-  for (const source of new Lexer().lex(text)) {
+  for (const source of lexemesOf(text)) {
     if (!isScalar && [CST.SCALAR, CST.DOCUMENT, CST.FLOW_END].includes(source)) {
       isScalar = source === CST.SCALAR;
       continue;

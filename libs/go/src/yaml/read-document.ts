@@ -5,14 +5,14 @@ import {
   isMap,
   isScalar,
   isSeq,
-  LineCounter,
-  parseAllDocuments,
+  type LineCounter,
   Scalar,
   type YAMLMap,
 } from 'yaml';
 
 import { DecodingAborted, TOO_DEEP } from './decoding.ts';
 import type { MapEntry, Position, Problem, YamlNode } from './node.ts';
+import { parseDocuments } from './parse-documents.ts';
 
 const LONG_TAG = 'tag:yaml.org,2002:';
 /** Aliases of aliases grow exponentially. This bounds every walk over the tree, including merge keys and copies. */
@@ -38,15 +38,8 @@ export function readDocument(text: string): DocumentOutcome {
 }
 
 function readFirst(text: string): DocumentOutcome {
-  const lines = new LineCounter();
-  const documents = parseAllDocuments(text, {
-    schema: 'failsafe',
-    lineCounter: lines,
-    prettyErrors: false,
-    uniqueKeys: false,
-    logLevel: 'silent',
-  });
-  const document = Array.isArray(documents) ? documents[0] : undefined;
+  const { documents, lines } = parseDocuments(text, { schema: 'failsafe', uniqueKeys: false, logLevel: 'silent' });
+  const [document] = documents;
   if (document === undefined) return { ok: true, root: undefined };
   const outcome = new DocumentReader(document, lines).read();
   const second = documents.slice(1).find(({ contents }) => !isScalar(contents) || contents.source !== '');

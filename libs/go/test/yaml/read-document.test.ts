@@ -18,6 +18,17 @@ describe('readDocument', () => {
     expect(rootOf(yaml)).toMatchObject(node);
   });
 
+  it.each([
+    ['a:\n  b: "x\n  y"\n  c: d', 'a: { b: "x y", c: d }'],
+    ["a:\r\n  - b: 'x ''\r\n\r\ny: z' # note\r\n    c: d", `a: [{ b: "x '\\ny: z", c: d }]`],
+    ['a:\n  b: "x\\"\n\t# y\n"\n  c: d', 'a: { b: "x\\" # y ", c: d }'],
+    ['a:\n  b: [x,\n"y\nz", {\nk: v}\n]\n  c: d', 'a: { b: [x, "y z", { k: v }], c: d }'],
+  ])('reads %j, whose lines are not indented, as Go does', (yaml, same) => {
+    const content = (text: string): string =>
+      JSON.stringify(rootOf(text), (key, value: unknown) => (key === 'at' ? undefined : value));
+    expect(content(yaml)).toBe(content(same));
+  });
+
   it('reads the first document, and warns only if a later one has content', () => {
     expect(readDocument('a\n---\nb')).toMatchObject({ root: { text: 'a' }, warnings: [{ line: 2, column: 1 }] });
     expect(readDocument('a\n---\n')).not.toHaveProperty('warnings');
@@ -28,6 +39,10 @@ describe('readDocument', () => {
     ['a: &b\n  <<: *b', 2, 7, "yaml: anchor 'b' value contains itself"],
     ['a:\n\tb: c', 2, 1, 'yaml: Tabs'],
     ['a: b\nc: "\\q"', 2, 5, 'yaml: Invalid escape'],
+    ['a: "b\nc: d\ne: "f"', 1, 6, 'yaml: Missing closing'],
+    ['a: "b\n---\nc"', 1, 6, 'yaml: Missing closing'],
+    ['a: [b\nc: d\ne: f', 2, 1, 'yaml: Flow sequence'],
+    ['a: "b\nc"\nd: "\\q"', 3, 5, 'yaml: Invalid escape'],
   ])('rejects %j at %d:%d', (yaml, line, column, message) => {
     expect(readDocument(yaml)).toEqual({
       ok: false,

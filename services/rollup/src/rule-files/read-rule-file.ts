@@ -13,6 +13,7 @@ import type { Label } from '@tandem/prometheus/series';
 
 import type { RecordingRule, RuleGroup } from '../engine/plan/rule.ts';
 import { checkGroup, checkRule, refuserOf } from './check-rules.ts';
+import { checkOtherKeys } from './other-rulers.ts';
 import { type GroupNode, ruleFile, type RuleFileNode, type RuleNode } from './schema.ts';
 
 /** The defaults for groups that do not set their own. */
@@ -57,7 +58,10 @@ function readText(text: string, file: string, defaults: RuleDefaults): RuleFileO
   decoding.warnings.push(...warnings);
   try {
     const value = decoding.read(ruleFile, extractSpec(root) ?? root, ruleFile.zero());
-    if (value !== FAILED) return readGroups(value, file, defaults, decoding);
+    if (value !== FAILED) {
+      checkOtherKeys(value, decoding);
+      return readGroups(value, file, defaults, decoding);
+    }
   } catch (error) {
     if (!(error instanceof DecodingAborted)) throw error;
     decoding.fail(error.at, error.message);
@@ -65,21 +69,11 @@ function readText(text: string, file: string, defaults: RuleDefaults): RuleFileO
   return { ok: false, problems: decoding.problems };
 }
 
-/** Returns the `spec` of a PrometheusRule resource, without the Thanos-only key in its groups. */
+/** Returns the `spec` of a PrometheusRule resource. */
 function extractSpec(root: YamlNode): YamlNode | undefined {
   if (root.kind !== 'map') return undefined;
   const [kind, spec] = ['kind', 'spec'].map((name) => root.entries.find(({ key }) => isText(key, name))?.value);
-  if (!isText(kind, 'PrometheusRule') || spec?.kind !== 'map') return undefined;
-  const entries = spec.entries.map(({ key, value }) => ({
-    key,
-    value: value.kind === 'list' ? { ...value, items: value.items.map(withoutThanosKey) } : value,
-  }));
-  return { ...spec, entries };
-}
-
-function withoutThanosKey(group: YamlNode): YamlNode {
-  if (group.kind !== 'map') return group;
-  return { ...group, entries: group.entries.filter(({ key }) => !isText(key, 'partial_response_strategy')) };
+  return isText(kind, 'PrometheusRule') && spec?.kind === 'map' ? spec : undefined;
 }
 
 function isText(node: YamlNode | undefined, text: string): boolean {
@@ -101,7 +95,7 @@ function readGroups(
       // Prometheus treats 0 as unset.
       intervalMs: node.interval === 0 ? defaults.intervalMs : (node.interval ?? defaults.intervalMs),
       evaluationOffsetMs: 0,
-      queryOffsetMs: node.query_offset ?? defaults.queryOffsetMs,
+      queryOffsetMs: node.query_offset ?? node.evaluation_delay ?? node.eval_delay ?? defaults.queryOffsetMs,
       limit: node.limit,
       rules: node.rules.flatMap((rule, index) => readRule(rule, node, index + 1, decoding)),
     };

@@ -13,6 +13,8 @@ import {
   type Type,
 } from '@tandem/go/yaml';
 
+import { OTHER_FIELDS } from './other-rulers.ts';
+
 /** An optional Prometheus duration, in ms. */
 const duration = parsed<number | undefined>({
   name: 'a duration',
@@ -30,6 +32,7 @@ const ruleFields = {
   keep_firing_for: omitEmpty(duration),
   labels: omitEmpty(textMap),
   annotations: omitEmpty(textMap),
+  ...OTHER_FIELDS.rule,
 };
 
 export type RuleNode = StructOf<typeof ruleFields>;
@@ -41,12 +44,17 @@ const groupFields = {
   limit: omitEmpty(integer),
   labels: omitEmpty(textMap),
   rules: omitEmpty(listSkippingEmpty<RuleNode>(struct({ name: 'a rule', fields: ruleFields }))),
+  // These are Mimir's and vmalert's names for `query_offset`.
+  evaluation_delay: omitEmpty(duration),
+  eval_delay: omitEmpty(duration),
+  ...OTHER_FIELDS.group,
 };
 
 export type GroupNode = StructOf<typeof groupFields>;
 
 const fileFields = {
   groups: omitEmpty(listSkippingEmpty<GroupNode>(struct({ name: 'a group', fields: groupFields }))),
+  ...OTHER_FIELDS.file,
 };
 
 /** The schema of a Prometheus 3.14 rule file. */

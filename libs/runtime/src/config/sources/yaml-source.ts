@@ -1,4 +1,5 @@
 import { oddCharacters } from '@tandem/go/yaml/odd-characters';
+import { parseDocuments } from '@tandem/go/yaml/parse-documents';
 import {
   type Document,
   isAlias,
@@ -7,9 +8,8 @@ import {
   isPair,
   isScalar,
   isSeq,
-  LineCounter,
+  type LineCounter,
   type Node,
-  parseAllDocuments,
   parseDocument,
   visit,
 } from 'yaml';
@@ -31,7 +31,7 @@ export class YamlSource {
   /** What was probably not meant. It may be the cause of any problem, and is a warning if there is none. */
   readonly doubts: ConfigProblem[];
   readonly #document: Document.Parsed;
-  readonly #lines = new LineCounter();
+  readonly #lines: LineCounter;
 
   constructor(file: string, text: string, env: Readonly<Record<string, string | undefined>>, schema: z.core.$ZodType) {
     this.file = file;
@@ -39,11 +39,9 @@ export class YamlSource {
       where: `${file}:${line}:${column}`,
       message,
     }));
-    const [first = parseDocument(''), ...more] = parseAllDocuments(text, {
-      lineCounter: this.#lines,
-      prettyErrors: false,
-      merge: true,
-    });
+    const { documents, lines } = parseDocuments(text, { merge: true });
+    const [first = parseDocument(''), ...more] = documents;
+    this.#lines = lines;
     this.#document = first;
     const second = more.find(({ contents }) => !isScalar(contents) || contents.value !== null);
     if (second !== undefined) {
