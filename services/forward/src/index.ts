@@ -1,5 +1,3 @@
-export { httpConfigOf } from './config/client-options.ts';
-export { httpKeys, httpRules } from './config/http.ts';
 export { type TargetConfig } from './config/index.ts';
 export { type Target, targetSettings } from './config/target.ts';
 export { mergedTenants, tenancyOf } from './config/tenants.ts';

@@ -33,3 +33,4 @@ export { Secret, SecretUrl } from './secret.ts';
 export { formatSize, parseSize } from './size.ts';
 export { withForeignKeys } from './misplaced-keys.ts';
 export { ignored } from './ignored-keys.ts';
+export { anyOf, exclusive, needs, unsupported } from './key-rules.ts';

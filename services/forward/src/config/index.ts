@@ -1,9 +1,9 @@
 import { type ConfigOf, duration, ignored, secretUrl, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-import { httpKeys, httpRules } from './http.ts';
+import { httpKeys, httpRules } from '@tandem/runtime/http-config';
 import { queueSection } from './queue.ts';
-import { relabelConfigs } from './relabel.ts';
+import { relabelConfigs } from '@tandem/remote-write/relabel-config';
 import { checkTenantKeys, tenantKeys } from './tenants.ts';
 
 const target = z
@@ -46,9 +46,6 @@ const target = z
   .superRefine(checkTenantKeys);
 
 /** Keys of `forward` in the configuration. */
-export { httpKeys } from './http.ts';
-export { exclusive } from './key-rules.ts';
-
 export const forwardSection = section({
   targets: z
     .array(target)

@@ -4,7 +4,7 @@ import { TENANT_PLACEHOLDER } from '@tandem/remote-write/client';
 import { type ConfigOf, quotesOptional } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-import { relabelConfigs, relabelingOf } from './relabel.ts';
+import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
 
 const tenantName = z.string().refine(isValidTenant, `expected ${TENANT_RULE}`);
 

@@ -1,4 +1,4 @@
-import { httpConfigOf, httpKeys, httpRules } from '@tandem/forward';
+import { httpConfigOf, httpKeys, httpRules } from '@tandem/runtime/http-config';
 import { duration, formatProblem, parseConfig } from '@tandem/runtime/config';
 import type { HttpConfig } from '@tandem/runtime/http-client';
 import { z } from 'zod';

@@ -1,5 +1,5 @@
-import { exclusive, httpKeys } from '@tandem/forward/config';
-import { section, url } from '@tandem/runtime/config';
+import { exclusive, section, url } from '@tandem/runtime/config';
+import { httpKeys } from '@tandem/runtime/http-config';
 import { z } from 'zod';
 
 const { basic_auth, authorization, tls_config, timeout } = httpKeys;

@@ -1,10 +1,10 @@
-import { filePath, secret, secretUrl } from '@tandem/runtime/config';
-import { describeError } from '@tandem/runtime/errors';
-import { checkTls } from '@tandem/runtime/http-client';
 import { z } from 'zod';
 
+import { filePath, secret, secretUrl, exclusive, needs } from '../config/index.ts';
+import { describeError } from '../errors/index.ts';
+import { checkTls } from '../http-client/index.ts';
+
 import { headerMap, secretHeaderValue } from './headers.ts';
-import { exclusive, needs } from './key-rules.ts';
 
 const tlsVersion = z.enum(['TLS10', 'TLS11', 'TLS12', 'TLS13']).optional();
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { formatProblem, parseConfig, printConfig, section } from '@tandem/runtime/config';
 
-import { relabelConfigs, relabelingOf } from '../../src/config/relabel.ts';
+import { relabelConfigs, relabelingOf } from '../src/relabel-config/index.ts';
 
 const schema = section({ rules: relabelConfigs });
 const parse = (text: string) =>

@@ -1,5 +1,6 @@
-import { filePath, quotesOptional, secret } from '@tandem/runtime/config';
 import { z } from 'zod';
+
+import { filePath, quotesOptional, secret } from '../config/index.ts';
 
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/u;
 const VALUE = /^[\t\u0020-\u007e\u0080-\u00ff]*$/u;

@@ -1,10 +1,21 @@
-import { duration, filePath, ignored, quotesOptional, secret, secretKeys, url } from '@tandem/runtime/config';
 import { z } from 'zod';
+
+import {
+  duration,
+  filePath,
+  ignored,
+  quotesOptional,
+  secret,
+  secretKeys,
+  url,
+  anyOf,
+  exclusive,
+  unsupported,
+} from '../config/index.ts';
 
 import { azureadSection, sigv4Section } from './cloud.ts';
 import { proxyKeys, proxyRules, tlsSection } from './connection.ts';
 import { headerKeys } from './headers.ts';
-import { anyOf, exclusive, unsupported } from './key-rules.ts';
 
 // Optional sections are lazy, because building all their schemas would slow every start.
 const basicAuth = z.lazy(() =>

@@ -110,6 +110,6 @@ export function relabelingOf(rules: readonly Rule[]): Relabeling | undefined {
       modulus,
     })),
   );
-  if (!relabeling.ok) throw new TypeError(`cannot compile write_relabel_configs: ${relabeling.error}`);
+  if (!relabeling.ok) throw new TypeError(`cannot compile relabeling rules: ${relabeling.error}`);
   return relabeling.value;
 }

@@ -1,7 +1,6 @@
-import { filePath, secret } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-import { anyOf, exclusive, needs } from './key-rules.ts';
+import { filePath, secret, anyOf, exclusive, needs } from '../config/index.ts';
 
 const text = z.string().min(1).optional();
 
