@@ -1,6 +1,10 @@
 import { duration, filePath, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
+import { notifierKeys } from './notifier/config.ts';
+
+export { UNSUPPORTED_DISCOVERIES } from './notifier/config.ts';
+
 /** The `rollup.federate` section of the configuration. */
 const federateSection = section({
   match: z
@@ -39,6 +43,7 @@ const alertingSection = section({
     .boolean()
     .default(false)
     .describe('Whether the alerting rules of rule_files are evaluated. While it is off, they are passed over.'),
+  ...notifierKeys,
 });
 
 /** The `rollup` section of the configuration. */

@@ -27,9 +27,12 @@ export function adviceOn(key: string, siblings: readonly string[], schema: z.cor
   const foreign = FOREIGN_KEYS.get(schema)?.get(key);
   if (foreign !== undefined) return `: ${foreign}`;
   if (/^\w+:\S/u.test(key)) return ': put a space after the colon';
-  const places = configKeys(schema)
+  const all = configKeys(schema)
     .map(({ path }) => path)
     .filter((path) => path === key || path.endsWith(`.${key}`));
+  // A key of a section is a likelier aim than one of the same name in the entries of a list.
+  const inSections = all.filter((path) => !path.includes('[]'));
+  const places = inSections.length > 0 ? inSections : all;
   const near = suggestion(key, siblings);
   if (places.length === 0 || places.length > MAX_PLACES) return near;
   const nested = `it belongs at ${places.join(' or ')}, with each part indented under the one before`;

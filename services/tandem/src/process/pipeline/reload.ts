@@ -112,7 +112,7 @@ export class RunningConfig {
       key === 'forward.targets' ||
       TENANT_KEYS.has(key) ||
       (key.startsWith('dedup.') && !RESTART_KEYS.has(key)) ||
-      (readRules !== undefined && RULE_KEYS.has(key));
+      (readRules !== undefined && (RULE_KEYS.has(key) || key.startsWith('rollup.alerting.')));
     const activateRules = await readRules?.(config);
     const restart = changedKeys(this.#initial, config).filter((key) => !isApplicable(key));
     // Forward chooses its topics at startup.

@@ -2,7 +2,7 @@ import { dedupSection } from '@tandem/dedup/config';
 import { forwardSection } from '@tandem/forward/config';
 import { ingestSection } from '@tandem/ingest/config';
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
-import { rollupSection } from '@tandem/rollup/config';
+import { rollupSection, UNSUPPORTED_DISCOVERIES } from '@tandem/rollup/config';
 import {
   address,
   type ConfigOf,
@@ -182,12 +182,13 @@ export const tandemSchema = withForeignKeys(sections, {
   remote_write: TO_TARGETS,
   remoteWrite: TO_TARGETS,
   global: `${TO_PROMETHEUS}. If it is Alertmanager's, ${TO_ALERTMANAGER}`,
-  external_labels: TO_PROMETHEUS,
+  external_labels: `${TO_PROMETHEUS}. Those of alerts from rules go into rollup.alerting.external_labels`,
   scrape_configs: TO_PROMETHEUS,
   route: TO_ALERTMANAGER,
   receivers: TO_ALERTMANAGER,
   inhibit_rules: TO_ALERTMANAGER,
   groups: 'keep rules in a file of their own, and name it in rollup.rule_files',
+  ...UNSUPPORTED_DISCOVERIES,
   distributor: TO_DEDUP,
   ha_tracker: TO_DEDUP,
   basic_auth_users: 'keep it in a file of its own, and name that in web.config_file',

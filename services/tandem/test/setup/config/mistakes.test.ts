@@ -22,6 +22,7 @@ function inspected(text: string, argv: readonly string[] = []): Record<'problems
 }
 
 const target = (more: string): string => `forward:\n  targets:\n    - name: a\n      url: http://a/\n      ${more}\n`;
+const alertmanager = (keys: string): string => `rollup: { alerting: { alertmanagers: [{ ${keys} }] } }`;
 
 describe('an ordinary mistake in tandem.yaml', () => {
   test.each([
@@ -35,6 +36,11 @@ describe('an ordinary mistake in tandem.yaml', () => {
     ['forward:\ntargets: []\n', 'unknown key "targets": it belongs at forward.targets'],
     ['dedup.failover_timeout: 10s\n', 'it belongs at dedup.failover_timeout, with each part indented'],
     ['rule_files: [a.yml]\n', 'it belongs at rollup.rule_files'],
+    ['alertmanagers: []', 'it belongs at rollup.alerting.alertmanagers'],
+    [alertmanager('kubernetes_sd_configs: []'), 'alertmanagers[0]: this kind of discovery is not supported'],
+    [alertmanager('static_configs: [{ targets: ["http://a:9093"] }]'), 'targets[0]: expected host:port'],
+    [alertmanager('dns_sd_configs: [{ names: [a], type: A }]'), 'expected a port'],
+    [alertmanager('scheme: https'), 'expected static_configs or dns_sd_configs'],
     ['dedup: { fill:true }\n', 'put a space after the colon'],
     ['forward: { targets: [{ name: a, url: "mimir:9009/api/v1/push" }] }', 'with its scheme, such as http://host:port'],
     ['dedup: { failover_timeout: 30 }', 'a duration such as 30s'],
