@@ -51,6 +51,10 @@ export interface BackfillResult extends TimeRange {
   readonly samples: number;
   /** The number of spans that an earlier run had filled. */
   readonly spansKept: number;
+  /** The ranges in which the store had nothing for a selection. */
+  readonly gaps: readonly { readonly query: string; readonly ranges: readonly TimeRange[] }[];
+  /** The number of spans that stay open, because the store had no raw series, or no computed ones, that were due. */
+  readonly spansUnfilled: number;
   readonly warnings: readonly string[];
 }
 
@@ -68,8 +72,10 @@ export class Backfill {
   readonly #startedMs: number;
   readonly #index: PartIndex;
   readonly #warnings = new Set<string>();
-  /** Whether the store has had samples, for each selection that was due. An earlier run is taken to have found some. */
-  readonly #found = new Map<Selection, boolean>();
+  /** The spans in which a selection had no samples, with neighbours joined. */
+  readonly #gaps = new Map<Selection, TimeRange[]>();
+  /** The starts of the spans that stay open. */
+  readonly #unfilled = new Set<number>();
   #samples = 0;
 
   constructor(options: BackfillOptions) {
@@ -187,17 +193,15 @@ export class Backfill {
     } catch (error) {
       if (!signal.aborted) throw error;
     }
-    const warnings = [...this.#warnings, ...(finished ? this.#doubts(reader) : [])];
-    return { fromMs, toMs, finished, samples: this.#samples, spansKept, warnings };
+    const warnings = [...this.#warnings, ...(finished ? doubtsOf(reader) : [])];
+    const gaps = Array.from(this.#gaps, ([{ text }, ranges]) => ({ query: text, ranges }));
+    const spansUnfilled = this.#unfilled.size;
+    return { fromMs, toMs, finished, samples: this.#samples, spansKept, gaps, spansUnfilled, warnings };
   }
 
   /** The part of the last partition is written last, so it marks the span as filled. */
   #isFilled(stage: Stage, span: Span): boolean {
-    const due = this.#dueIn(stage, span);
-    if (due.length === 0) return true;
-    if (stage.stores.at(-1)?.has(span) !== true) return false;
-    for (const selection of due) this.#found.set(selection, true);
-    return true;
+    return this.#dueIn(stage, span).length === 0 || stage.stores.at(-1)?.has(span) === true;
   }
 
   async #fill(stage: Stage, span: Span, reader: SpanReader): Promise<void> {
@@ -206,7 +210,7 @@ export class Backfill {
     const work = async (): Promise<void> => {
       for (let selection = queue.shift(); selection !== undefined; selection = queue.shift()) {
         const selected = await reader.read(selection, span);
-        this.#found.set(selection, selected.length > 0 || this.#found.get(selection) === true);
+        if (selected.length === 0) this.#addGap(selection, span);
         for (const series of selected) {
           const key = keyOfSeries(series);
           if (series.samples > (found.get(key)?.samples ?? -1)) found.set(key, series);
@@ -215,7 +219,10 @@ export class Backfill {
     };
     await Promise.all(Array.from({ length: CONCURRENT_QUERIES }, work)).finally(() => queue.splice(0));
     // A span without samples stays open, so that a run against an empty store does not block the next one.
-    if (found.size === 0) return;
+    if (found.size === 0) {
+      this.#unfilled.add(span.fromMs);
+      return;
+    }
     const all = [...found.values()];
     for (const [partition, store] of stage.stores.entries()) {
       if (store.has(span)) continue;
@@ -223,6 +230,13 @@ export class Backfill {
       await store.write(span, own, stage.keepMs, store === stage.stores.at(-1));
       this.#samples += samplesIn(own);
     }
+  }
+
+  #addGap(selection: Selection, { fromMs, toMs }: Span): void {
+    const gaps = this.#gaps.get(selection) ?? [];
+    const joined = gaps.at(-1)?.toMs === fromMs ? gaps.pop() : undefined;
+    gaps.push({ fromMs: joined?.fromMs ?? fromMs, toMs });
+    this.#gaps.set(selection, gaps);
   }
 
   #dueIn({ selections }: Stage, span: Span): readonly Selection[] {
@@ -252,14 +266,12 @@ export class Backfill {
     const keepMs = Math.max(0, ...selections.map(({ reachMs }) => reachMs));
     return { selections, stores: Array.from({ length: partitions }, storeOf), keepMs };
   }
+}
 
-  #doubts({ copied }: SpanReader): readonly string[] {
-    const empty = [...this.#found].filter(([, isFound]) => !isFound);
-    const doubts = empty.map(([{ text }]) => `the store has no samples for ${text}`);
-    if (copied === undefined) return doubts;
-    const effect = 'the fullest one was taken, but expressions that the store evaluated may have counted all';
-    return [...doubts, `the store has several copies of series such as ${seriesText(copied)}: ${effect}`];
-  }
+function doubtsOf({ copied }: SpanReader): readonly string[] {
+  if (copied === undefined) return [];
+  const effect = 'the fullest one was taken, but expressions that the store evaluated may have counted all';
+  return [`the store has several copies of series such as ${seriesText(copied)}: ${effect}`];
 }
 
 async function summarise(stages: readonly Stage[], untilMs: number): Promise<void> {

@@ -2,7 +2,14 @@ import { Buffer } from 'node:buffer';
 
 import { retryAfterMs, withUserInfo } from '@tandem/remote-write/client';
 import { describeError, TandemError } from '@tandem/runtime/errors';
-import { HttpClient, type HttpConfig, type HttpResponse, oneLine, Redactor } from '@tandem/runtime/http-client';
+import {
+  HttpClient,
+  type HttpConfig,
+  type HttpResponse,
+  oneLine,
+  Redactor,
+  RequestError,
+} from '@tandem/runtime/http-client';
 import { sleep } from '@tandem/runtime/time';
 
 import { readError, readMatrix, type StoreSeries } from './answer.ts';
@@ -14,6 +21,9 @@ const RETRY_WAITS_MS = [250, 1000, 2000, 4000, 8000, 16_000, 30_000];
 const MIN_SECRET_LENGTH = 4;
 /** Stores have no common code for a query that is over a limit, but all of them say so. */
 const OVER_LIMIT = /too many|too large|exceed|limit/iu;
+/** The statuses of a proxy that gave up waiting. The stores themselves answer 422, 500 or 503, and say why. */
+const TIMEOUT_STATUSES = new Set([408, 504, 524]);
+const TIMED_OUT = /timed out|timeout|deadline/iu;
 /** VictoriaMetrics moves the steps of answers that it caches. The others turn off partial answers. */
 const EXACT_ANSWERS = { nocache: '1', deny_partial_response: '1', partial_response: 'false' };
 
@@ -34,8 +44,8 @@ export interface Query {
   readonly parameters: { readonly query: string } & Readonly<Record<string, string>>;
 }
 
-/** If the answer is too large, a shorter range may succeed. Otherwise the caller throws the error. */
-export type Answer = Complete | { readonly tooLarge: Error };
+/** A query that was too large or too slow may succeed over a shorter range. */
+export type Answer = Complete | { readonly tooMuch: 'large' | 'slow' };
 
 interface Complete {
   readonly series: readonly StoreSeries[];
@@ -43,7 +53,9 @@ interface Complete {
 
 interface Failed {
   readonly problem: string;
-  readonly next: 'retry' | 'shorten' | 'stop';
+  /** What follows if the query is not divided. */
+  readonly next: 'retry' | 'stop';
+  readonly tooMuch?: 'large' | 'slow' | undefined;
   readonly waitMs?: number | undefined;
 }
 
@@ -73,15 +85,21 @@ export class QueryClient {
     return this.address + this.#options.url.search;
   }
 
-  /** @throws {TandemError} if the store gives no complete answer, or the signal's reason */
-  async ask(query: Query): Promise<Answer> {
+  /**
+   * @param isDivisible whether the caller can ask for a shorter range instead
+   * @throws {TandemError} if the store gives no complete answer, or the signal's reason
+   */
+  async ask(query: Query, isDivisible: boolean): Promise<Answer> {
     const { signal, onRetry } = this.#options;
     for (let attempt = 0; ; attempt++) {
       const outcome = await this.#attempt(query);
       signal.throwIfAborted();
       if ('series' in outcome) return outcome;
       const problem = oneLine(this.#redactor.redact(outcome.problem));
-      if (outcome.next === 'shorten') return { tooLarge: this.errorOf(query, problem) };
+      if (outcome.tooMuch !== undefined && isDivisible) {
+        if (outcome.tooMuch === 'slow') onRetry(`${problem}; its range is divided`);
+        return { tooMuch: outcome.tooMuch };
+      }
       const waitMs = RETRY_WAITS_MS[attempt];
       if (outcome.next === 'stop' || waitMs === undefined) throw this.errorOf(query, problem);
       onRetry(problem);
@@ -114,7 +132,9 @@ export class QueryClient {
       });
     } catch (error) {
       // If the store has never answered, the URL or the TLS settings are probably wrong.
-      return { problem: describeError(error), next: this.#hasAnswered ? 'retry' : 'stop' };
+      if (!this.#hasAnswered) return { problem: describeError(error), next: 'stop' };
+      const isSlow = error instanceof RequestError && error.reason === 'timeout';
+      return { problem: describeError(error), next: 'retry', tooMuch: isSlow ? 'slow' : undefined };
     }
     this.#hasAnswered = true;
     return this.#read(response);
@@ -123,17 +143,19 @@ export class QueryClient {
   #read({ status, headers, text }: HttpResponse): Complete | Failed {
     if (status === 200) {
       if (Buffer.byteLength(text) >= MAX_RESPONSE_BYTES)
-        return { problem: 'its answer is over 32 MiB', next: 'shorten' };
+        return { problem: 'its answer is over 32 MiB', next: 'stop', tooMuch: 'large' };
       const matrix = readMatrix(text);
       return matrix.ok ? { series: matrix.value } : { problem: matrix.error, next: 'stop' };
     }
     const message = readError(text);
     const problem = `it answered ${status}${adviceOn(status)}${message === '' ? '' : `: ${message}`}`;
-    if (status === 429 || status >= 500) {
-      return { problem, next: 'retry', waitMs: retryAfterMs([headers['retry-after']].flat()[0], this.#options.now()) };
+    const isSlow = TIMEOUT_STATUSES.has(status) || ((status === 422 || status >= 499) && TIMED_OUT.test(message));
+    if (isSlow || status === 429 || status >= 500) {
+      const waitMs = retryAfterMs([headers['retry-after']].flat()[0], this.#options.now());
+      return { problem, next: 'retry', waitMs, tooMuch: isSlow ? 'slow' : undefined };
     }
     const isOverLimit = status === 413 || ([400, 422].includes(status) && OVER_LIMIT.test(message));
-    return { problem, next: isOverLimit ? 'shorten' : 'stop' };
+    return { problem, next: 'stop', tooMuch: isOverLimit ? 'large' : undefined };
   }
 }
 

@@ -5,6 +5,8 @@ import type { Query, QueryClient } from './query-client.ts';
 
 /** A range is not divided further than this. */
 const MIN_PIECE_MS = 10_000;
+/** A store may be slow only for a while, so pieces that a timeout has shortened double after this many answers. */
+const ANSWERS_UNTIL_LONGER = 32;
 
 /** The times at which an expression is evaluated: the multiples of the interval, plus the offset. */
 export interface Steps {
@@ -23,8 +25,8 @@ export function stepsIn({ fromMs, toMs }: TimeRange, { intervalMs, offsetMs }: S
 /** Reads left-open ranges from a store, in pieces that are small enough for it. */
 export class StoreReader {
   readonly #client: QueryClient;
-  /** The length of the pieces, for each expression that has been too large. */
-  readonly #pieceMs = new Map<string, number>();
+  /** The length of the pieces, for each expression that has been too large or too slow. */
+  readonly #pieces = new Map<string, { lengthMs: number; answersUntilLonger: number }>();
 
   constructor(client: QueryClient) {
     this.#client = client;
@@ -53,25 +55,32 @@ export class StoreReader {
       if (start === undefined || end === undefined) return undefined;
       return { path: 'query_range', parameters: { query, start, end, step: seconds(steps.intervalMs) } };
     };
-    return this.#inPieces(query, range, queryOf, (timeMs) => (timeMs - steps.offsetMs) % steps.intervalMs === 0);
+    return this.#inPieces(query, range, queryOf, steps);
   }
 
   async #inPieces(
     expression: string,
     range: TimeRange,
     queryOf: (piece: TimeRange) => Query | undefined,
-    isAsked: (timeMs: number) => boolean = () => true,
+    steps?: Steps,
   ): Promise<readonly StoreSeries[]> {
+    const isAsked = (timeMs: number): boolean =>
+      steps === undefined || (timeMs - steps.offsetMs) % steps.intervalMs === 0;
+    const shortestMs = Math.max(MIN_PIECE_MS, steps?.intervalMs ?? 0);
     const all = new Map<string, StoreSeries>();
     for (let { fromMs } = range; fromMs < range.toMs;) {
-      const piece = { fromMs, toMs: Math.min(range.toMs, fromMs + (this.#pieceMs.get(expression) ?? Infinity)) };
+      const pieces = this.#pieces.get(expression);
+      const piece = { fromMs, toMs: Math.min(range.toMs, fromMs + (pieces?.lengthMs ?? Infinity)) };
       const query = queryOf(piece);
       if (query !== undefined) {
-        const answer = await this.#client.ask(query);
-        if ('tooLarge' in answer) {
-          if (piece.toMs - fromMs <= MIN_PIECE_MS) throw answer.tooLarge;
-          this.#pieceMs.set(expression, Math.ceil((piece.toMs - fromMs) / 2));
+        const answer = await this.#client.ask(query, piece.toMs - fromMs > shortestMs);
+        if ('tooMuch' in answer) {
+          const answersUntilLonger = answer.tooMuch === 'slow' ? ANSWERS_UNTIL_LONGER : Infinity;
+          this.#pieces.set(expression, { lengthMs: Math.ceil((piece.toMs - fromMs) / 2), answersUntilLonger });
           continue;
+        }
+        if (pieces !== undefined && --pieces.answersUntilLonger === 0) {
+          this.#pieces.set(expression, { lengthMs: pieces.lengthMs * 2, answersUntilLonger: ANSWERS_UNTIL_LONGER });
         }
         if (!answer.series.every((series) => timesOf(series).every(isAsked))) {
           throw this.#client.errorOf(query, 'it moved the steps: turn off its step alignment');

@@ -71,6 +71,37 @@ test('an answer that is too long to hold is asked for in pieces', async () => {
   expect(await runBackfill(pipelineOf('rate(a[2h])'), store.url)).toMatchObject({ samples: 120 });
 });
 
+test.each<[string, Answer]>([
+  ['Prometheus', { status: 503, body: '{"status":"error","error":"query timed out in expression evaluation"}' }],
+  ['a store written in Go', { status: 500, body: 'context deadline exceeded' }],
+  ['a proxy', { status: 504 }],
+])('a query that %s gives up on is divided, not repeated', async (_name, timeout) => {
+  answerWith((timeMs, rangeMs) => (rangeMs > 10 * MINUTE ? timeout : samples(timeMs, rangeMs)));
+  expect(await runBackfill(pipelineOf('rate(a[2h])'), store.url)).toMatchObject({ samples: 120 });
+  expect(asked).toHaveLength(2 + 4 * 4);
+});
+
+test('after a time of timeouts, the shortest range is retried and the ranges grow again', async () => {
+  const timeout = { status: 504, headers: { 'retry-after': '0' } };
+  answerWith((timeMs, rangeMs) => (asked.length <= 10 ? timeout : samples(timeMs, rangeMs)));
+  expect(await runBackfill(pipelineOf('rate(a[2h])'), store.url)).toMatchObject({ samples: 120 });
+  // Ranges that stayed at 7 seconds would take a thousand queries.
+  expect(asked.length).toBeLessThan(200);
+});
+
+test('the time that the store lacks is reported for each selector', async () => {
+  const pipeline = pipelineOf('rate(a[3h])', 'rate(b[3h])');
+  const firstMs = (): number => (asked[0]?.timeMs ?? 0) - 30 * MINUTE;
+  const lacks = (): number => (asked.at(-1)?.query.includes('"a"') === true ? 60 : 90) * MINUTE;
+  answerWith((timeMs, rangeMs) => (timeMs <= firstMs() + lacks() ? matrix([]) : samples(timeMs, rangeMs)));
+  const { fromMs, gaps, spansUnfilled } = await runBackfill(pipeline, store.url);
+  expect(spansUnfilled).toBe(2);
+  expect(Object.fromEntries(gaps.map(({ query, ranges }) => [query, ranges]))).toEqual({
+    '{__name__="a"}': [{ fromMs, toMs: fromMs + 60 * MINUTE }],
+    '{__name__="b"}': [{ fromMs, toMs: fromMs + 90 * MINUTE }],
+  });
+});
+
 test('429 and 5xx are retried', async () => {
   const failures = [429, 503].map((status) => ({ status, headers: { 'retry-after': '0' } }));
   answerWith((timeMs, rangeMs) => failures.shift() ?? samples(timeMs, rangeMs));
@@ -90,11 +121,12 @@ test('an empty store is reported, and neither it nor another tenant blocks a lat
   const pipeline = pipelineOf('rate(a[2h])');
   answerWith(() => matrix([]));
   expect(await runBackfill(pipeline, store.url)).toMatchObject({
-    warnings: ['the store has no samples for {__name__="a"}'],
+    gaps: [{ query: '{__name__="a"}' }],
+    spansUnfilled: 4,
   });
   answerWith(samples);
   expect(await runBackfill(pipeline, store.url, { tenant: 'other' })).toMatchObject({ samples: 120 });
-  expect(await runBackfill(pipeline, store.url)).toMatchObject({ samples: 120, warnings: [] });
+  expect(await runBackfill(pipeline, store.url)).toMatchObject({ samples: 120, gaps: [], warnings: [] });
 });
 
 test('a rule is evaluated only where the store lacks its samples, unless that is asked for', async () => {

@@ -2,7 +2,7 @@ import { labelsOfTenants } from '@tandem/dedup';
 import type { LogLayout } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { shardCountLookup } from '@tandem/records';
-import { Backfill, QueryClient, type Selection, selectionsOf } from '@tandem/rollup/backfill';
+import { Backfill, type BackfillResult, QueryClient, type Selection, selectionsOf } from '@tandem/rollup/backfill';
 import { formatDuration } from '@tandem/runtime/config';
 import { type HttpConfig, oneLine } from '@tandem/runtime/http-client';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
@@ -14,13 +14,17 @@ import { readRules, rollupSettings } from '../../setup/config/rollup-settings.ts
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { openExistingLog } from '../../setup/log/existing-log.ts';
 import { formatTime } from '../../text/times.ts';
-import { counted, printable } from '../../text/words.ts';
+import { counted, firstFew, printable } from '../../text/words.ts';
 import { VERSION } from '../../version.ts';
 import { tenantFlag, timeFlag } from '../parsing/flags.ts';
 import { INTERRUPTED, withInterruption } from '../terminal/interruption.ts';
 import { formatJson, formatTable, printReport } from '../terminal/output.ts';
 import { ProgressDisplay } from '../terminal/progress.ts';
 import { httpFileFlag, urlFlag } from './store-flags.ts';
+
+const UNFILLED =
+  'could not be filled, so windows over that time are incomplete: check how long the store keeps raw samples and how ' +
+  'far back it lets a query look, or leave that time out with --from';
 
 interface BackfillFlags {
   readonly url: string;
@@ -34,7 +38,7 @@ interface BackfillFlags {
   readonly json?: boolean;
 }
 
-/** Runs `tandem backfill`. Returns 1 if it was interrupted, or if the store had nothing. */
+/** Runs `tandem backfill`. Returns 1 if it was interrupted, or if the store had nothing for some of the time. */
 export function runBackfill(args: readonly string[], flags: BackfillFlags): Promise<number> {
   const url = urlFlag(flags.url);
   const { http, timeoutMs } = httpFileFlag(flags['http.config.file']);
@@ -92,17 +96,30 @@ async function fill(
     return EXIT_CODES.clean;
   }
   const display = new ProgressDisplay(process.stderr, () => performance.now());
-  const { finished, samples, spansKept, toMs, warnings } = await run((progress) =>
+  const result = await run((progress) =>
     display.update(progress, `${counted(progress.samples, 'sample')} written`),
   ).finally(() => display.clear());
+  const { finished, samples, spansKept, spansUnfilled, toMs } = result;
+  const warnings = [...result.gaps.map(gapWarning), ...result.warnings];
+  const gaps = result.gaps.flatMap(({ query, ranges }) =>
+    ranges.map((range) => ({ query, from: formatTime(range.fromMs), to: formatTime(range.toMs) })),
+  );
+  const spans = { spans_kept: spansKept, spans_unfilled: spansUnfilled };
   const kept = spansKept === 0 ? '' : `, and kept ${counted(spansKept, 'half hour')} of an earlier run`;
   const text = json
-    ? formatJson({ tenant, from, to: formatTime(toMs), reads, finished, samples, spans_kept: spansKept, warnings })
+    ? formatJson({ tenant, from, to: formatTime(toMs), reads, finished, samples, ...spans, gaps, warnings })
     : `wrote ${counted(samples, 'sample')} up to ${formatTime(toMs)}${kept}`;
   const problems = finished ? [] : [INTERRUPTED];
   if (finished && samples + spansKept === 0) problems.push('nothing was filled: check --url, --tenant and --from');
+  else if (finished && spansUnfilled > 0) problems.push(`${counted(spansUnfilled, 'half hour')} ${UNFILLED}`);
   printReport({ text, notes: [...warnings.map((warning) => `warning: ${printable(warning)}`), ...problems] });
   return problems.length === 0 ? EXIT_CODES.clean : EXIT_CODES.failed;
+}
+
+function gapWarning({ query, ranges }: BackfillResult['gaps'][number]): string {
+  const total = formatDuration(ranges.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0));
+  const times = ranges.map(({ fromMs, toMs }) => `${formatTime(fromMs)} to ${formatTime(toMs)}`);
+  return `the store has no samples for ${oneLine(query)} in ${total}: ${firstFew(times, 3)}`;
 }
 
 function reportNoWindows({ rollup }: TandemConfig, tenant: string, { json = false }: BackfillFlags): number {

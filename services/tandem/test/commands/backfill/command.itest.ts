@@ -141,6 +141,15 @@ describe('flags', () => {
     ]);
   });
 
+  test('a store that does not reach back far enough is an error that names the time', async () => {
+    store.received.length = 0;
+    const empty = { status: 200, body: '{"status":"success","data":{"resultType":"matrix","result":[]}}' };
+    store.answer = (request) => (store.received.length <= 4 ? empty : answerWithSample(request));
+    const output = await backfill(1, `--url=${store.url}`, '--from=4h');
+    expect(output).toMatch(/^warning: the store has no samples for \{__name__="a"\} in 1h30m: \S+ to \S+$/mu);
+    expect(output).toContain('3 half hours could not be filled');
+  });
+
   test('secrets do not print, even if the store repeats them', async () => {
     store.answer = ({ url, headers }) => ({ status: 401, body: `${url} ${headers.authorization} sesame-2` });
     const output = await backfill(1, `--url=${store.url.replace('//', '//me:sesame-2@')}?key=sesame-3`);
