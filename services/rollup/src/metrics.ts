@@ -27,6 +27,11 @@ export const ROLLUP_METRICS = {
     help: 'Time of the last evaluation that was recorded.',
     labels: ['rule_group'],
   }),
+  templateFailures: counter({
+    name: 'tandem_rollup_template_failures_total',
+    help: 'Evaluations of alerting rules in which a template failed or was cut. The alerts go on.',
+    labels: ['rule_group'],
+  }),
   late: counter({
     name: 'tandem_rollup_late_samples_total',
     help: 'Samples that arrived too late for an evaluation. Later evaluations include them.',

@@ -266,6 +266,10 @@ function observeMerge({ metrics, logger, partition }: PartitionTelemetry): Merge
       metrics.failures.inc({ rule_group: groupLabel(group) });
       logger.warn({ group: groupLabel(group), rule, problem }, 'rule evaluation failed');
     },
+    templateFailed: (group, rule, problem) => {
+      metrics.templateFailures.inc({ rule_group: groupLabel(group) });
+      logger.warn({ group: groupLabel(group), rule, problem }, 'alerts have an error in place of a text');
+    },
     skipped: (group, evaluations) => {
       metrics.skipped.inc({ rule_group: groupLabel(group) }, evaluations);
     },

@@ -1,5 +1,6 @@
 import type { Label } from '@tandem/prometheus/series';
 
+import type { External } from './alerting/templates/data.ts';
 import type { PendingLimits } from './engine/results/pending-evaluations.ts';
 
 export interface RollupSettings {
@@ -26,6 +27,8 @@ export interface RollupSettings {
   readonly pending: PendingLimits;
   /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
+  /** What the templates of alerting rules see as `$externalLabels` and `$externalURL`. */
+  readonly external?: External;
 }
 
 export interface FederationSettings extends Pick<RollupSettings, 'maxDecodedBytes'> {

@@ -205,7 +205,11 @@ export class Pipeline {
 }
 
 function planOf(rules: unknown, maxWindowMs = 60 * MINUTE): readonly PlannedGroup[] {
-  const file = readRuleFile(JSON.stringify(rules), 'rules.yml', { intervalMs: MINUTE, queryOffsetMs: 0 });
+  const file = readRuleFile(JSON.stringify(rules), 'rules.yml', {
+    intervalMs: MINUTE,
+    queryOffsetMs: 0,
+    withAlerting: true,
+  });
   if (!file.ok) throw new Error(JSON.stringify(file.problems));
   const plan = planGroups(file.groups, { maxWindowMs });
   for (const { refusal } of plan.refused) throw new Error(refusal.reason);

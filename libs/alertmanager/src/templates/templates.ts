@@ -10,6 +10,7 @@ import {
   type Node,
   type ParsedTemplate,
   parseTemplate,
+  SHARED_TEXT_FUNCTIONS,
   type Source,
   TemplateError,
   type Value,
@@ -26,7 +27,6 @@ import { AlertTexts, type Doubt } from './markup/alert-texts.ts';
 import { DIALECTS, type Markup } from './markup/dialects.ts';
 import { MarkingExecution } from './markup/marking-execution.ts';
 import { type Dialect, mark } from './markup/marks.ts';
-import { REGEXP_FUNCTIONS } from './regexp-functions.ts';
 import { renderStructure, type Structure, YAML } from './structure.ts';
 import { TEXT_FUNCTIONS } from './text-functions.ts';
 import { timeFunctions } from './time-functions.ts';
@@ -188,7 +188,7 @@ function alertValues({ alerts }: TemplateData): ReadonlySet<string> {
 }
 
 function createFunctions(now: () => number): ReadonlyMap<string, GoFunction> {
-  return functionTable({ ...TEXT_FUNCTIONS, ...REGEXP_FUNCTIONS, ...COLLECTION_FUNCTIONS, ...timeFunctions(now) });
+  return functionTable({ ...SHARED_TEXT_FUNCTIONS, ...TEXT_FUNCTIONS, ...COLLECTION_FUNCTIONS, ...timeFunctions(now) });
 }
 
 function parseFiles(files: readonly Source[]): Definitions {

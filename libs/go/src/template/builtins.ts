@@ -63,11 +63,7 @@ export const BUILT_INS = functionTable({
   },
   html: escaper((text) => text.replaceAll(/["'&<>\0]/gu, (character) => ENTITIES.get(character) ?? '\ufffd')),
   js: escaper((text) => text.replaceAll(/[^ -\x7f]|[\\'"<>&=]/gu, escapeForScript)),
-  urlquery: escaper((text) =>
-    toBytes(text)
-      .toString('latin1')
-      .replaceAll(/[^\w.~-]/gu, escapeForQuery),
-  ),
+  urlquery: escaper(escapeQuery),
   call: {
     parameters: ['any'],
     rest: 'any',
@@ -177,6 +173,13 @@ function escapeForScript(character: string): string {
   if (`\\'"`.includes(character)) return `\\${character}`;
   const isHarmless = character > '\x7f' && (isPrintable(character) || strayByte(character) !== undefined);
   return isHarmless ? character : `\\u${hex(character, 4)}`;
+}
+
+/** Go's `url.QueryEscape`. */
+export function escapeQuery(text: string): string {
+  return toBytes(text)
+    .toString('latin1')
+    .replaceAll(/[^\w.~-]/gu, escapeForQuery);
 }
 
 function escapeForQuery(byte: string): string {

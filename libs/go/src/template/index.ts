@@ -1,12 +1,15 @@
+export { escapeQuery } from './builtins.ts';
 export { execute } from './compile.ts';
 export { Budget, type Environment, Execution } from './execution.ts';
 export { toJson } from './format/json.ts';
 export { printValue, show } from './format/print.ts';
 export { sprintf } from './format/printf.ts';
+export { humanizeDuration, toFloat } from './functions/humanize.ts';
+export { ofText, SHARED_TEXT_FUNCTIONS, toTitle } from './functions/text.ts';
 export { escapeTemplate } from './html/escape-template.ts';
-export { unsignedFloat } from './syntax/literals.ts';
+export { goMessageOf } from './syntax/go-message.ts';
 export { parseTemplate } from './syntax/parser.ts';
-export { isBlank, type Node, type ParsedTemplate, type TextNode } from './syntax/tree.ts';
+export { isBlank, type Node, type Operand, type ParsedTemplate, type Pipeline, type TextNode } from './syntax/tree.ts';
 export { duration, DURATION, inUnits, MILLISECOND, SECOND } from './time/duration.ts';
 export { parseTime } from './time/parse-time.ts';
 export { GoTime, TIME_STEPS, ZERO_TIME } from './time/time.ts';

@@ -26,6 +26,7 @@ export interface AlertSnapshot {
     readonly name: string;
     readonly key: string;
     readonly expression: string;
+    readonly labels: readonly string[];
     readonly error: string;
     readonly alerts: readonly {
       readonly labels: readonly string[];
@@ -64,6 +65,7 @@ export const ALERT_SNAPSHOT_SCHEMA = {
             { name: 'name', type: 'string' },
             { name: 'key', type: 'string' },
             { name: 'expression', type: 'string' },
+            { name: 'labels', type: { type: 'array', items: 'string' } },
             { name: 'error', type: 'string' },
             {
               name: 'alerts',
@@ -92,4 +94,4 @@ export const ALERT_SNAPSHOT_SCHEMA = {
 } as const;
 
 /** CRC-64-AVRO of the schema's canonical form, hexadecimal. */
-export const ALERT_SNAPSHOT_FINGERPRINT = '0110382378e81a29';
+export const ALERT_SNAPSHOT_FINGERPRINT = '7208e4a54b50f7be';

@@ -39,6 +39,7 @@ export const HEADER = {
   watermark: 'watermark',
   pastWatermark: 'past-watermark',
   outOfOrder: 'out-of-order',
+  alerts: 'alerts',
 } as const;
 
 /** Marks an operator command in `samples`. */

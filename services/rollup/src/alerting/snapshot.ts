@@ -1,46 +1,11 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
-import { type AlertSnapshot, alertSnapshotRecord } from '@tandem/records';
+import { type AlertSnapshot, alertSnapshotRecord, HEADER } from '@tandem/records';
 import { compress, inflate } from '@tandem/remote-write';
 
-/** A pending, firing or recently resolved alert. All times are evaluation times, Unix ms. */
-export interface Alert {
-  /** They are sorted by name and include `alertname`, but not the external labels. */
-  readonly labels: readonly Label[];
-  readonly annotations: readonly Label[];
-  readonly value: number;
-  readonly activeAtMs: number;
-  /** It is unset while the alert is pending. */
-  readonly firedAtMs: number | undefined;
-  readonly resolvedAtMs: number | undefined;
-  /** It is set while only `keep_firing_for` holds the alert. */
-  readonly keepFiringSinceMs: number | undefined;
-}
+import type { Alert, RuleAlerts, Snapshot } from './evaluation/alert.ts';
 
-/** An alerting rule after an evaluation. */
-export interface RuleAlerts {
-  readonly name: string;
-  /** Equals `alerting.key` of the rule. A removed rule stays in the snapshots while it has resolved alerts. */
-  readonly key: string;
-  readonly expression: string;
-  /** Why the evaluation failed, or the empty string if the rule is healthy. */
-  readonly error: string;
-  readonly alerts: readonly Alert[];
-}
-
-/** The alerts of one rule group and tenant after an evaluation. The one with the latest time counts, in any partition. */
-export interface Snapshot {
-  readonly tenant: string;
-  readonly file: string;
-  readonly group: string;
-  /** The evaluation time, Unix ms. */
-  readonly timeMs: number;
-  readonly intervalMs: number;
-  /** Whether the group has lost its alerting rules. All its alerts are resolved then, and no snapshot follows. */
-  readonly isFinal: boolean;
-  /** A rule that is healthy and has no alerts is left out, which keeps a quiet group's snapshot small. */
-  readonly rules: readonly RuleAlerts[];
-}
+export { type Alert, type RuleAlerts, type Snapshot, stateOf } from './evaluation/alert.ts';
 
 type EncodedRule = AlertSnapshot['rules'][number];
 type EncodedAlert = EncodedRule['alerts'][number];
@@ -50,11 +15,6 @@ const PIECE_BYTES = 400_000;
 const MAX_DECODED_BYTES = 8 * 2 ** 20;
 
 const encoder = new TextEncoder();
-
-export function stateOf({ firedAtMs, resolvedAtMs }: Alert): 'pending' | 'firing' | 'resolved' {
-  if (resolvedAtMs !== undefined) return 'resolved';
-  return firedAtMs === undefined ? 'pending' : 'firing';
-}
 
 /** Whether a record of `rollups` is a piece of a snapshot. */
 export function isSnapshot({ headers }: Pick<LogRecord, 'headers'>): boolean {
@@ -70,18 +30,25 @@ export function encodeSnapshot(
   const key = encoder.encode(group);
   return pieces.map((rules, piece) => {
     const { value, headers } = alertSnapshotRecord.encode({ ...snapshot, piece, pieces: pieces.length, rules });
-    return { topic, partition, key, value: compress(value), headers };
+    return {
+      topic,
+      partition,
+      key,
+      value: compress(value),
+      headers: { ...headers, [HEADER.maxTimestamp]: String(snapshot.timeMs) },
+    };
   });
 }
 
 function piecesOf(rules: readonly RuleAlerts[]): readonly (readonly EncodedRule[])[] {
   const pieces: EncodedRule[][] = [[]];
   let bytes = 0;
-  for (const rule of rules) {
+  for (const { labels, alerts: all, ...rest } of rules) {
+    const rule = { ...rest, labels: textsOf(labels) };
     let alerts: EncodedAlert[] = [];
     pieces.at(-1)?.push({ ...rule, alerts });
-    bytes += sizeOf([rule.name, rule.key, rule.expression, rule.error]);
-    for (const alert of rule.alerts.map(encodeAlert)) {
+    bytes += sizeOf([rule.name, rule.key, rule.expression, rule.error, ...rule.labels]);
+    for (const alert of all.map(encodeAlert)) {
       const size = sizeOf(alert.labels) + sizeOf(alert.annotations);
       if (bytes + size > PIECE_BYTES) {
         alerts = [];
@@ -102,8 +69,8 @@ function sizeOf(texts: readonly string[]): number {
 
 function encodeAlert(alert: Alert): EncodedAlert {
   return {
-    labels: alert.labels.flatMap(({ name, value }) => [name, value]),
-    annotations: alert.annotations.flatMap(({ name, value }) => [name, value]),
+    labels: textsOf(alert.labels),
+    annotations: textsOf(alert.annotations),
     value: alert.value,
     activeAtMs: alert.activeAtMs,
     firedAtMs: alert.firedAtMs ?? null,
@@ -122,6 +89,10 @@ function decodeAlert(alert: EncodedAlert): Alert {
     resolvedAtMs: alert.resolvedAtMs ?? undefined,
     keepFiringSinceMs: alert.keepFiringSinceMs ?? undefined,
   };
+}
+
+function textsOf(pairs: readonly Label[]): readonly string[] {
+  return pairs.flatMap(({ name, value }) => [name, value]);
 }
 
 function pairsOf(texts: readonly string[]): readonly Label[] {
@@ -150,9 +121,9 @@ export class SnapshotDecoder {
       return undefined;
     }
     const { tenant, file, group, timeMs, intervalMs, isFinal, piece, pieces, rules } = decoded;
-    for (const { name, key, expression, error, alerts } of rules) {
+    for (const { name, key, expression, labels, error, alerts } of rules) {
       const all = [...(this.#rules.get(key)?.alerts ?? []), ...alerts.map(decodeAlert)];
-      this.#rules.set(key, { name, key, expression, error, alerts: all });
+      this.#rules.set(key, { name, key, expression, labels: pairsOf(labels), error, alerts: all });
     }
     this.#nextPiece = (piece + 1) % pieces;
     if (this.#nextPiece > 0) return undefined;

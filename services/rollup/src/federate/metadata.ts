@@ -25,7 +25,7 @@ export function metadataOf(groups: DescribedRules['configured']): ReadonlyMap<st
   const metadata = new Map<string, MetricMetadata>();
   for (const { rule } of groups.flatMap(({ rules }) => rules)) {
     // A stream aggregation's metric names depend on its input series.
-    if (rule.expression === undefined) continue;
+    if (rule.expression === undefined || rule.alerting !== undefined) continue;
     const existing = metadata.get(rule.record);
     const type = isCounter(rule.expression, metadata) && existing?.type !== 'gauge' ? 'counter' : 'gauge';
     const text = collapseWhitespace(rule.text);

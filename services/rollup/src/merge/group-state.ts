@@ -1,5 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 
+import type { AlertsEvaluation, AlertsOutcome } from '../alerting/evaluation/alerts-evaluation.ts';
+import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
 import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import { labelsKey } from '../engine/grouping.ts';
 import { isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
@@ -22,6 +24,8 @@ interface GroupStateOptions {
   readonly isFederatedOnly: boolean;
   /** Whether `rollups` already has an evaluation of this group. */
   readonly hasBegun: boolean;
+  /** The alerts that all versions of the group share. By default it begins without any. */
+  readonly alerts?: GroupAlerts;
 }
 
 /**
@@ -37,6 +41,8 @@ export interface TenantOutcome extends TickOutcome {
   readonly elements: readonly Element[];
   /** Series that the previous evaluation recorded but this one did not. */
   readonly ended: readonly (readonly Label[])[];
+  /** It is set where the group's alerting rules were evaluated. */
+  readonly alerts?: AlertsOutcome | undefined;
 }
 
 /** The pending evaluations and previous output of one rule group in one merge partition. */
@@ -47,9 +53,11 @@ export class GroupState {
   readonly #isHome: boolean;
   readonly #series = new RecordedSeries();
   readonly #last: LastEvaluation;
+  readonly #alerts: GroupAlerts;
   #hasBegun: boolean;
 
-  constructor({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun }: GroupStateOptions) {
+  constructor({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun, alerts }: GroupStateOptions) {
+    this.#alerts = alerts ?? new GroupAlerts();
     this.planned = planned;
     this.isFederatedOnly = isFederatedOnly;
     this.pending = new PendingEvaluations(sources, limits, last.timeMs);
@@ -80,15 +88,19 @@ export class GroupState {
     if (!isNew && (timeMs < this.#last.timeMs || this.planned.historyLeaves.length > 0)) return [];
     const inHistory = this.planned.historyLeaves.length > 0 ? (history?.windows.stages.keys() ?? []) : [];
     const allTenants = new Set([...tenants.keys(), ...this.#series.tenants, ...inHistory]);
-    const results = [...allTenants].map((tenant) =>
-      this.#evaluateFor(tenant, timeMs, tenants.get(tenant), isNew ? history : undefined),
+    const alerts = isNew ? this.#alerts.begin(this.planned, timeMs, this.#isHome, allTenants) : undefined;
+    const results = [...new Set([...allTenants, ...(alerts?.keys() ?? [])])].map((tenant) =>
+      this.#evaluateFor(tenant, timeMs, tenants.get(tenant), isNew ? history : undefined, alerts?.get(tenant)),
     );
     if (!isNew) return [];
     this.#last.timeMs = timeMs;
     this.#hasBegun = true;
     return results.filter(
       ({ tenant, outcomes, steps, elements, ended }) =>
-        tenants.has(tenant) || steps.length + elements.length + ended.length > 0 || outcomes.some(({ ok }) => !ok),
+        tenants.has(tenant) ||
+        alerts?.get(tenant)?.isNeeded === true ||
+        steps.length + elements.length + ended.length > 0 ||
+        outcomes.some(({ ok }) => !ok),
     );
   }
 
@@ -103,16 +115,18 @@ export class GroupState {
     timeMs: number,
     partials: PartialsByLeaf | undefined,
     history: RecordedHistory | undefined,
+    evaluation: AlertsEvaluation | undefined,
   ): TenantOutcome {
     const { planned } = this;
     const isNow = !this.isNew(timeMs);
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(tenant, rule), isNow });
-    const context = { timeMs, isHome: this.#isHome, history: history?.of(tenant), lastOf };
+    const context = { timeMs, isHome: this.#isHome, history: history?.of(tenant), lastOf, alerts: evaluation };
     const isInactive = partials === undefined;
     const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), { ...context, isInactive });
     const elements = outcomes.flatMap((outcome) => (outcome.ok ? outcome.elements : []));
     const ended = isEvaluation(planned, timeMs) ? this.#series.replace(tenant, planned.rules.length, outcomes) : [];
-    return { tenant, outcomes, steps, elements, ended };
+    const alerts = evaluation?.finish();
+    return { tenant, outcomes, steps, elements, ended: [...ended, ...(alerts?.ended ?? [])], alerts };
   }
 }
 
@@ -159,6 +173,7 @@ export class RecordedSeries {
       const outcome = outcomes[index];
       if (outcome === undefined) return NONE;
       if (!outcome.ok) return previous[index] ?? NONE;
+      if (outcome.ended !== undefined) return NONE;
       return new Map(outcome.elements.map((element) => [labelsKey(element.labels), element]));
     });
     if (current.every(({ size }) => size === 0)) this.#byTenant.delete(tenant);

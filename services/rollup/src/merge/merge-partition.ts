@@ -4,9 +4,12 @@ import type { Label } from '@tandem/prometheus/series';
 import { FEDERATED_KIND, rollupProgressRecord, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
+import { NOTHING_EXTERNAL } from '../alerting/evaluation/group-alerts.ts';
+import { StoredAlerts } from '../alerting/stored-alerts.ts';
 import { labelsKey } from '../engine/grouping.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import { groupNameOf, isEvaluation, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { ruleNameOf } from '../engine/plan/rule.ts';
 import { HOME_PARTITION, type TickOutcome } from '../engine/results/merge-stage.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
@@ -21,6 +24,7 @@ import { readLastRecorded } from './last-recorded.ts';
 export interface MergeObserver {
   recorded(group: PlannedGroup, timeMs: number, series: number): void;
   failed(group: PlannedGroup, rule: string, problem: string): void;
+  templateFailed(group: PlannedGroup, rule: string, problem: string): void;
   /** Evaluations were skipped because a source partition did not send its partials. */
   skipped(group: PlannedGroup, evaluations: number): void;
   /** A record, or a native histogram in it, could not be decoded. */
@@ -47,6 +51,7 @@ export class MergePartition {
   #groups = new Map<string, GroupState>();
   /** Only the home partition has a history. */
   #history: HomeHistory | undefined;
+  readonly #alerts: StoredAlerts;
   #committed: number;
   /** The output that has not been committed yet. */
   #outputs: OutgoingRecord[] = [];
@@ -57,6 +62,12 @@ export class MergePartition {
   constructor(options: MergePartitionOptions) {
     this.#options = options;
     this.#committed = options.claim.position;
+    const { log, claim, settings, observer } = options;
+    this.#alerts = new StoredAlerts({
+      ...{ log, topic: settings.topics.rollups, partition: claim.partition, signal: claim.signal },
+      external: settings.external ?? NOTHING_EXTERNAL,
+      unreadable: (problem) => observer.unreadable('rollups', problem),
+    });
   }
 
   /** The windows of the recorded series that rules read, if this partition keeps them. */
@@ -87,7 +98,11 @@ export class MergePartition {
     const { changed } = rules;
     const signal = AbortSignal.any([claim.signal, changed]);
     const previous = [...this.#groups.values()];
+    await this.#alerts.restore();
     this.#replaceGroups(await this.#restoreGroups());
+    const resolved = this.#alerts.retire(rules.groups);
+    this.#outputs.push(...(resolved ?? []));
+    this.#hasRecorded ||= resolved !== undefined;
     for (const group of previous) {
       const { recordedMs = -Infinity, planned } = group;
       if (!this.#has(group))
@@ -190,7 +205,16 @@ export class MergePartition {
       if (hasBegun) started.add(name);
       const isFederatedOnly = rules.isFederatedOnly(planned);
       const limits = settings.pending;
-      const group = new GroupState({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun });
+      const group = new GroupState({
+        planned,
+        sources,
+        limits,
+        isHome,
+        last,
+        isFederatedOnly,
+        hasBegun,
+        alerts: this.#alerts.of(planned),
+      });
       group.restore(series.get(planned.id) ?? new Map());
       groups.set(planned.id, group);
     }
@@ -233,6 +257,8 @@ export class MergePartition {
       const { timeMs } = evaluation;
       // A new version takes over at an evaluation of its rules, so that their series continue.
       if (!isEvaluation(planned, timeMs) && this.#replacedBy(group).length > 0) continue;
+      if (group.isNew(timeMs) && recordedMs === undefined)
+        await this.#alerts.follow(planned, this.#options.claim.partition === HOME_PARTITION);
       if (group.isNew(timeMs)) await this.#history?.prepare(planned, timeMs, recordedMs === undefined);
       this.#record(group, evaluation);
     }
@@ -242,8 +268,11 @@ export class MergePartition {
     const { planned, recordedMs } = group;
     const { timeMs } = evaluation;
     const evaluated = group.evaluate(evaluation, this.#history?.current);
-    for (const { tenant, outcomes, steps, elements, ended } of evaluated) {
+    for (const { tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
       this.#reportFailures(planned, { outcomes, steps });
+      for (const { rule, problem } of alerts?.templateFailures ?? [])
+        this.#options.observer.templateFailed(planned, rule, problem);
+      if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, alerts.snapshot));
       if (isEvaluation(planned, timeMs)) this.#options.observer.recorded(planned, timeMs, elements.length);
       const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
       this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, SUBQUERY_KIND);
@@ -273,8 +302,7 @@ export class MergePartition {
     ]) {
       const { problem } = outcome;
       if (problem === undefined) continue;
-      const { record = '', text = '' } = of?.rule ?? {};
-      this.#options.observer.failed(planned, record || text, problem);
+      this.#options.observer.failed(planned, of === undefined ? '' : ruleNameOf(of.rule) || of.rule.text, problem);
     }
   }
 
@@ -290,6 +318,12 @@ export class MergePartition {
     const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)));
     const groups = Object.fromEntries([...previous, ...recorded]);
     const { value, headers } = rollupProgressRecord.encode({ groups });
-    return { topic: settings.topics.rollups, partition: claim.partition, key: null, value, headers };
+    return {
+      topic: settings.topics.rollups,
+      partition: claim.partition,
+      key: null,
+      value,
+      headers: { ...headers, ...this.#alerts.headers },
+    };
   }
 }

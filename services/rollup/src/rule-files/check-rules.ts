@@ -1,20 +1,7 @@
-import { templateProblem } from '@tandem/go/template/syntax';
 import type { Decoding, Refuse } from '@tandem/go/yaml';
 
+import { templateProblem } from '../alerting/templates/template.ts';
 import type { GroupNode, RuleNode } from './schema.ts';
-
-/** The functions available in alerting rule templates. */
-const TEMPLATE_FUNCTIONS: ReadonlySet<string> = new Set(
-  (
-    'query first label value strvalue args reReplaceAll safeHtml match title toUpper toLower graphLink tableLink ' +
-    'sortByLabel stripPort stripDomain humanize humanize1024 humanizeDuration humanizePercentage humanizeTimestamp ' +
-    'toTime toDuration now pathPrefix externalURL parseDuration urlQueryEscape'
-  ).split(' '),
-);
-/** The variable definitions that Prometheus prepends to each template. */
-const TEMPLATE_VARIABLES = ['labels', 'externalLabels', 'externalURL', 'value']
-  .map((name) => `{{$${name} := .}}`)
-  .join('');
 
 /**
  * Validates a group, excluding its rules, with Prometheus' messages.
@@ -69,7 +56,7 @@ function checkTemplates({ labels, annotations }: RuleNode, refuse: Refuse): void
     ['annotation', 'annotations', annotations],
   ] as const) {
     for (const [name, template] of templates) {
-      const problem = templateProblem(`${TEMPLATE_VARIABLES}${template}`, TEMPLATE_FUNCTIONS);
+      const problem = templateProblem(template);
       if (problem !== undefined) refuse(`${kind} "${name}": template: ${problem}`, key);
     }
   }

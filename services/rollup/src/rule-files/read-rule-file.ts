@@ -11,6 +11,7 @@ import {
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 
+import { alertingRuleOf } from '../alerting/evaluation/alerting-rule.ts';
 import type { RecordingRule, RuleGroup } from '../engine/plan/rule.ts';
 import { checkGroup, checkRule, refuserOf } from './check-rules.ts';
 import { checkOtherKeys } from './other-rulers.ts';
@@ -20,9 +21,11 @@ import { type GroupNode, ruleFile, type RuleFileNode, type RuleNode } from './sc
 export interface RuleDefaults {
   readonly intervalMs: number;
   readonly queryOffsetMs: number;
+  /** Whether alerting rules are among the groups' rules. Otherwise they are passed over, and only listed. */
+  readonly withAlerting?: boolean;
 }
 
-/** An alerting rule, which is left to Prometheus. */
+/** An alerting rule that is passed over. */
 export interface AlertingRule {
   readonly group: string;
   readonly alert: string;
@@ -30,7 +33,7 @@ export interface AlertingRule {
   readonly line: number;
 }
 
-/** A file's groups with their recording rules, or all its problems in file order. */
+/** A file's groups with their rules, or all its problems in file order. */
 export type RuleFileOutcome =
   | {
       readonly ok: true;
@@ -89,6 +92,7 @@ function readGroups(
   const names = new Set<string>();
   const groups = nodes.map((node): RuleGroup => {
     checkGroup(node, names, refuserOf(node, decoding));
+    const keys = defaults.withAlerting === true ? new Set<string>() : undefined;
     return {
       name: node.name,
       file,
@@ -97,21 +101,27 @@ function readGroups(
       evaluationOffsetMs: 0,
       queryOffsetMs: node.query_offset ?? node.evaluation_delay ?? node.eval_delay ?? defaults.queryOffsetMs,
       limit: node.limit,
-      rules: node.rules.flatMap((rule, index) => readRule(rule, node, index + 1, decoding)),
+      rules: node.rules.flatMap((rule, index) => readRule(rule, node, index + 1, decoding, keys)),
     };
   });
   const { problems } = decoding;
   if (problems.length > 0) return { ok: false, problems };
   const alerting = nodes.flatMap(({ name, rules }) =>
     rules
-      .filter(({ alert }) => alert !== '')
+      .filter(({ alert }) => alert !== '' && defaults.withAlerting !== true)
       .map((rule) => ({ group: name, alert: rule.alert, line: lineOf(rule, decoding) })),
   );
   return { ok: true, groups, alerting, warnings: decoding.warnings };
 }
 
-/** Validates any rule, but returns only recording rules. */
-function readRule(node: RuleNode, group: GroupNode, number: number, decoding: Decoding): readonly RecordingRule[] {
+/** @param keys those of the group's alerting rules so far. Without them, an alerting rule is only validated. */
+function readRule(
+  node: RuleNode,
+  group: GroupNode,
+  number: number,
+  decoding: Decoding,
+  keys: Set<string> | undefined,
+): readonly RecordingRule[] {
   const name = JSON.stringify(node.alert || node.record);
   const refuse = refuserOf(node, decoding, `group ${JSON.stringify(group.name)}, rule ${number}, ${name}: `);
   checkRule(node, refuse);
@@ -121,13 +131,17 @@ function readRule(node: RuleNode, group: GroupNode, number: number, decoding: De
     refuse(`could not parse expression: ${formatProblem(node.expr, parsed.problem)}`, 'expr');
     return [];
   }
-  if (node.record === '') return [];
-  const labels = [...new Map([...group.labels, ...node.labels])].map(([label, value]): Label => ({
-    name: label,
-    value,
-  }));
-  const { record, expr: text } = node;
-  return [{ record, text, expression: parsed.value, labels, line: lineOf(node, decoding) }];
+  const { record, alert, expr: text, for: forMs = 0, keep_firing_for: keepFiringForMs = 0 } = node;
+  const labels = labelsOf(new Map([...group.labels, ...node.labels]));
+  const rule = { text, expression: parsed.value, labels, line: lineOf(node, decoding) };
+  if (record !== '') return [{ record, ...rule }];
+  // A file with a problem yields no rules, and its templates may not parse.
+  if (keys === undefined || decoding.problems.length > 0) return [];
+  return [alertingRuleOf({ ...rule, alert, forMs, keepFiringForMs, annotations: labelsOf(node.annotations) }, keys)];
+}
+
+function labelsOf(byName: ReadonlyMap<string, string>): readonly Label[] {
+  return [...byName].map(([name, value]) => ({ name, value }));
 }
 
 function lineOf(node: RuleNode, decoding: Decoding): number {

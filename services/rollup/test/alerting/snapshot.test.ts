@@ -15,7 +15,14 @@ function snapshotOf(count: number): Snapshot {
     resolvedAtMs: index % 4 === 0 ? 60_000 : undefined,
     keepFiringSinceMs: undefined,
   }));
-  const rules = ['A', 'B'].map((name) => ({ name, key: name, expression: 'up == 0', error: '', alerts }));
+  const rules = ['A', 'B'].map((name) => ({
+    name,
+    key: name,
+    expression: 'up == 0',
+    labels: [{ name: 'a', value: '{{ 1 }}' }],
+    error: '',
+    alerts,
+  }));
   return { tenant: 't', file: 'a.yml', group: 'g', timeMs: 60_000, intervalMs: 60_000, isFinal: false, rules };
 }
 

@@ -16,6 +16,8 @@ export class TemplateError extends Error {
   readonly file: string;
   readonly line: number;
   readonly column: number;
+  /** An index into the source's text. */
+  readonly offset: number;
   /** The message without its position. */
   readonly reason: string;
   /** Private, because a template can be a secret. */
@@ -29,6 +31,7 @@ export class TemplateError extends Error {
     this.file = file;
     this.line = lines.length;
     this.column = column;
+    this.offset = offset;
     this.reason = reason;
     this.#source = source;
   }

@@ -27,11 +27,11 @@ const TARGET_LEVEL = /^(?:[^:]*_)?(?:instance|node|pod)(?:_[^:]*)?:/u;
 const MAX_TIERS = 3;
 
 /** Warns about rules that make common federation mistakes. */
-export function adviseOnRules(groups: readonly RuleGroup[]): readonly Advice[] {
-  const chains = new RuleChains(groups.flatMap(({ rules }) => rules));
+export function adviseOnRules(all: readonly RuleGroup[]): readonly Advice[] {
+  const chains = new RuleChains(all.flatMap(recordingRulesOf));
   const seen = new Map<string, string>();
-  return groups.flatMap((group) =>
-    group.rules.flatMap((rule) =>
+  return all.flatMap((group) =>
+    recordingRulesOf(group).flatMap((rule) =>
       [
         checkDuplicate(rule, group, chains, seen),
         checkInstanceLabel(rule, chains),
@@ -39,6 +39,10 @@ export function adviseOnRules(groups: readonly RuleGroup[]): readonly Advice[] {
       ].flatMap((text) => (text === undefined ? [] : [{ group, rule, text }])),
     ),
   );
+}
+
+function recordingRulesOf({ rules }: RuleGroup): readonly RecordingRule[] {
+  return rules.filter(({ alerting }) => alerting === undefined);
 }
 
 /** Rules that select by a label which they keep, such as one rule for each status class, are taken to be disjoint. */

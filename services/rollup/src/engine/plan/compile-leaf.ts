@@ -3,10 +3,11 @@ import type { Matcher } from '@tandem/prometheus/series';
 
 import { MERGEABLE } from '../aggregate/operators.ts';
 import { groupingFilter, labelsKey } from '../grouping.ts';
+import { ALERT_NAME } from './alerting.ts';
 import { ASSUMED_SCRAPE_INTERVAL_MS, longWindowOf } from './long-window.ts';
 import type { Leaf, VectorProgram } from './program.ts';
 import type { Reading } from './rule-graph.ts';
-import { collectSelectors } from './rule.ts';
+import { collectSelectors, metricsOf } from './rule.ts';
 import { LEAVE_TO_PROMETHEUS, refuse, type Scope } from './scope.ts';
 import { compileSeriesProgram, type SeriesProgram } from './series-program.ts';
 import { isSubqueryMetric, restoreName } from './subqueries.ts';
@@ -49,7 +50,7 @@ function fromHistory(
   scope: Scope,
 ): VectorProgram | undefined {
   const { sources, fromStream } = reading;
-  const metrics = new Set(sources.map(({ rule }) => rule.record));
+  const metrics = new Set(sources.flatMap(({ rule }) => metricsOf(rule)));
   // If no series can be on both sides, the sources aggregate theirs instead of sending every one.
   const isDisjoint = fromStream && ![...metrics].some((metric) => scope.graph.isAlsoStreamed(metric));
   if (isMergeable(expression) && !isDisjoint) return undefined;
@@ -66,9 +67,11 @@ function fromHistory(
   };
 }
 
-/** Series that replicas send under a recorded name are ignored. */
+/** Series that replicas send under a recorded name are ignored, and so are their alerts of a rule that runs here. */
 function withoutRecorded(program: SeriesProgram, { sources }: Reading, { graph }: Scope): SeriesProgram {
-  const metrics = sources.map(({ rule }) => rule.record).filter((metric) => !graph.isAlsoStreamed(metric));
+  const metrics = sources.flatMap(({ rule }) => metricsOf(rule)).filter((metric) => !graph.isAlsoStreamed(metric));
+  const alerts = new Set(sources.flatMap(({ rule }) => rule.alerting?.name ?? []));
+  if (program.metric !== undefined && alerts.size > 0) return withValues(program, ALERT_NAME, '!~', alerts);
   return withNames(program, '!~', new Set(metrics));
 }
 
@@ -78,10 +81,18 @@ function shortestInterval({ sources }: Reading): number {
 
 /** Restricts a program that names no metric to some metrics, or to all others. */
 function withNames(program: SeriesProgram, type: '=~' | '!~', metrics: ReadonlySet<string>): SeriesProgram {
-  if (program.metric !== undefined || metrics.size === 0) return program;
-  const matches = (metric: string): boolean => metrics.has(metric) === (type === '=~');
-  const value = [...metrics].map((metric) => metric.replaceAll(/[\\^$.*+?()[\]{}|]/gu, '\\$&')).join('|');
-  const matcher: Matcher = { type, name: METRIC_NAME, value, matches };
+  return program.metric !== undefined || metrics.size === 0 ? program : withValues(program, METRIC_NAME, type, metrics);
+}
+
+function withValues(
+  program: SeriesProgram,
+  name: string,
+  type: '=~' | '!~',
+  values: ReadonlySet<string>,
+): SeriesProgram {
+  const matches = (other: string): boolean => values.has(other) === (type === '=~');
+  const value = [...values].map((text) => text.replaceAll(/[\\^$.*+?()[\]{}|]/gu, '\\$&')).join('|');
+  const matcher: Matcher = { type, name, value, matches };
   return { ...program, matchers: [...program.matchers, matcher] };
 }
 
@@ -90,7 +101,11 @@ function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sa
   const long = longWindowOf(program, expression, { maxWindowMs, sampleIntervalMs });
   if (long !== undefined && scope.longWindowProblem !== undefined) refuse(scope.longWindowProblem, expression);
   const text = node.rule.text.slice(expression.span.from, expression.span.to);
-  const names = program.matchers.filter(({ name }) => name === METRIC_NAME).map(({ value }) => value);
+  // Matchers beyond the selector's own were added for the rules that it reads, and its text does not show them.
+  const written = collectSelectors(expression)[0]?.matchers.length ?? Infinity;
+  const names = program.matchers
+    .filter(({ name }, at) => name === METRIC_NAME || at >= written)
+    .map(({ value }) => value);
   const id = JSON.stringify([text, partitionBy.mode, partitionBy.labels, names, long]);
   const aggregation = isMergeable(expression) && {
     aggregation: { operator: expression.operator, by: groupingFilter(expression.grouping) },

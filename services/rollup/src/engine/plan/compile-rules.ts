@@ -5,7 +5,7 @@ import { compileResult } from './compile-vector.ts';
 import { readsRefused } from './inline-rules.ts';
 import type { VectorProgram } from './program.ts';
 import type { RuleGraph, RuleNode } from './rule-graph.ts';
-import { collectSelectors, type RecordingRule, type Refusal } from './rule.ts';
+import { collectSelectors, isAlerting, type RecordingRule, type Refusal, ruleNameOf } from './rule.ts';
 import { type Dependencies, emptyDependencies, PlanRefusal, refuse, type Scope } from './scope.ts';
 import { hideName } from './subqueries.ts';
 
@@ -40,12 +40,16 @@ export function compileRules(
     }
   });
   while (refuseReaders(common.graph, refusals));
-  return { compiled: compiled.filter(({ node }) => !refusals.has(node.written)), refusals };
+  const unused = new Set<RecordingRule>([...refusals.keys()].flatMap(({ alerting }) => alerting?.queries ?? []));
+  return {
+    compiled: compiled.filter(({ node: { written } }) => !refusals.has(written) && !unused.has(written)),
+    refusals,
+  };
 }
 
 function widestPartitioning(node: RuleNode, graph: RuleGraph): LabelFilter {
   // A limit applies to a rule's whole output, so all of it must go to one merge partition.
-  if (node.group.limit > 0 || graph.isAtHome(node)) return NO_LABELS;
+  if (node.group.limit > 0 || graph.isAtHome(node) || isAlerting(node.written)) return NO_LABELS;
   return except(WITHOUT_NAME, [METRIC_NAME, ...node.rule.labels.map(({ name }) => name)]);
 }
 
@@ -87,7 +91,7 @@ function refuseReaders(graph: RuleGraph, refusals: Map<RecordingRule, Refusal>):
     for (const selector of collectSelectors(rule.expression)) {
       const source = graph.readingOf(selector).sources.find((other) => refusals.has(other.written));
       if (source === undefined || refusals.has(written)) continue;
-      const reason = readsRefused(source.written.record, refusals.get(source.written)?.reason ?? '');
+      const reason = readsRefused(ruleNameOf(source.written), refusals.get(source.written)?.reason ?? '');
       refusals.set(written, { reason, span: selector.span });
     }
   }

@@ -17,6 +17,7 @@ import { combineVectors } from '../vector/combine-vectors.ts';
 import { joinedValue, type LabelValue, relabel, replacedValue } from '../vector/label-functions.ts';
 import { DATE_FUNCTIONS, mapperOf } from '../vector/value-functions.ts';
 import { rangeFunctionOf } from '../window/range-functions.ts';
+import { NARROW, narrowed } from './alerting.ts';
 import { compileLeaf, refuseSelector } from './compile-leaf.ts';
 import { inlineRules } from './inline-rules.ts';
 import type { Inputs, VectorProgram } from './program.ts';
@@ -65,6 +66,7 @@ const COMPILERS: ReadonlyMap<string, (call: Call, scope: Scope) => VectorProgram
   ['label_join', compileLabelJoin],
   ['absent', compileAbsent],
   ['absent_over_time', compileAbsent],
+  [NARROW, (call, scope) => narrowed(call, (vector) => compileVector(vector, scope))],
 ]);
 
 function compileCall(call: Call, scope: Scope): VectorProgram {

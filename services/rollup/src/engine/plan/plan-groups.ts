@@ -1,5 +1,6 @@
 import { fingerprintOf, toHex } from '@tandem/prometheus/series';
 
+import { type Alerting, isTemplateQuery } from './alerting.ts';
 import { type CompiledRule, compileRules } from './compile-rules.ts';
 import type { PlannedGroup, PlannedRule, PlannedSubquery } from './planned-group.ts';
 import type { Leaf } from './program.ts';
@@ -16,6 +17,8 @@ export interface RefusedRule {
 interface Plan {
   readonly groups: readonly PlannedGroup[];
   readonly refused: readonly RefusedRule[];
+  /** Why queries of templates cannot be computed, by rule. Such a rule runs, and its template yields an error. */
+  readonly queryProblems: ReadonlyMap<RecordingRule, readonly string[]>;
 }
 
 interface PlanOptions {
@@ -48,20 +51,34 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
         return refusal === undefined ? [] : [{ group, rule, refusal }];
       }),
     ),
+    queryProblems: new Map(groups.flatMap(({ rules }) => rules.flatMap((rule) => queryProblemsOf(rule, refusals)))),
   };
+}
+
+function queryProblemsOf(
+  rule: RecordingRule,
+  refusals: ReadonlyMap<RecordingRule, Refusal>,
+): readonly (readonly [RecordingRule, readonly string[]])[] {
+  const { queries = [], queryProblems = [] } = rule.alerting ?? {};
+  const refused = queries.filter((query) => refusals.has(query));
+  const problems = [...queryProblems, ...refused.map((query) => `${query.text}: ${refusals.get(query)?.reason}`)];
+  return problems.length === 0 ? [] : [[rule, problems]];
 }
 
 function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: RuleGraph): PlannedGroup {
   const rules: PlannedRule[] = [];
   let subqueries: PlannedSubquery[] = [];
+  let queries: PlannedRule[] = [];
   for (const { node, program, leaves, historyLeaves } of compiled) {
     const reads = { leaves: [...leaves.values()], historyLeaves: [...historyLeaves.values()] };
     const outlastsInput = historyLeaves.size > 0 && !graph.isInCycle(node);
     const common = { program, ...reads, isInHistory: graph.isInHistory(node), outlastsInput };
     if ('stepMs' in node.rule) subqueries.push({ ...common, rule: node.rule, stepMs: node.rule.stepMs });
+    else if (isTemplateQuery(node.written)) queries.push({ ...common, rule: node.written });
     else {
-      rules.push({ ...common, rule: node.written, subqueries });
+      rules.push(withQueries({ ...common, rule: node.written, subqueries }, queries));
       subqueries = [];
+      queries = [];
     }
   }
   return {
@@ -73,6 +90,13 @@ function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: R
     stepsMs: [...new Set(rules.flatMap((rule) => rule.subqueries ?? []).map(({ stepMs }) => stepMs))],
     isCumulative: false,
   };
+}
+
+function withQueries(rule: PlannedRule, queries: readonly PlannedRule[]): PlannedRule {
+  if (queries.length === 0) return rule;
+  const all = [rule, ...queries];
+  const historyLeaves = all.flatMap((each) => each.historyLeaves ?? []);
+  return { ...rule, queries, leaves: all.flatMap(({ leaves = [] }) => leaves), historyLeaves };
 }
 
 function distinct(leaves: readonly ReadonlyMap<string, Leaf>[]): readonly Leaf[] {
@@ -87,11 +111,18 @@ function computeGroupId(group: RuleGroup, compiled: readonly CompiledRule[], gra
   const { file, name, intervalMs, evaluationOffsetMs, limit } = group;
   const inlined = new Set(compiled.flatMap((rule) => [...rule.inlined]));
   const texts = [compiled.map(({ node }) => node), [...inlined]].map((nodes) =>
-    nodes.map(({ rule: { record, text, labels } }) => [record, text, labels]),
+    nodes.map(({ rule: { record, text, labels, alerting } }) => [record, text, labels, ...definitionOf(alerting)]),
   );
   const atHome = compiled.flatMap(({ node, leaves }, index) =>
     graph.isAtHome(node) ? [[index, ...leaves.keys()]] : [],
   );
   const value = JSON.stringify([intervalMs, evaluationOffsetMs, limit, ...texts, ...atHome]);
   return `${file};${name};${toHex(fingerprintOf([{ name: 'rules', value }]))}`;
+}
+
+/** A change of an alerting rule makes a new version, so that it takes effect at one evaluation on every instance. */
+function definitionOf(alerting: Alerting | undefined): readonly unknown[] {
+  return alerting === undefined
+    ? []
+    : [alerting.forMs, alerting.keepFiringForMs, alerting.labels, alerting.annotations];
 }

@@ -17,6 +17,8 @@ export interface PlannedRule {
   readonly outlastsInput?: boolean;
   /** Its subqueries, inner ones first. */
   readonly subqueries?: readonly PlannedSubquery[];
+  /** The queries of its templates. Their leaves and subqueries are listed among its own. */
+  readonly queries?: readonly PlannedRule[];
 }
 
 /** The body of a subquery. It is recorded into the history at every multiple of its step, just before its rule runs. */

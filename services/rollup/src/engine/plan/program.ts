@@ -20,6 +20,8 @@ export interface Inputs {
   /** Returns a leaf's unmerged partials. */
   readonly partialsOf: (leaf: Leaf) => readonly GroupPartial[];
   readonly last: LastRecorded;
+  /** Applies the matchers that a template has computed for the selector at a position in its query. */
+  readonly narrow?: (selector: number, wide: () => readonly Element[]) => readonly Element[];
 }
 
 /**

@@ -1,6 +1,6 @@
 import { metricOf, type Selector } from '@tandem/prometheus/promql';
 
-import { collectSelectors, mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
+import { collectSelectors, mayRecord, metricsOf, type RecordingRule, type RuleGroup } from './rule.ts';
 import { expandSubqueries, isSubqueryMetric, type SubqueryRule } from './subqueries.ts';
 
 /** A recording rule or the hidden rule of a subquery. */
@@ -46,11 +46,12 @@ export class RuleGraph {
   /** @param defaultStepMs the step of subqueries that have none */
   constructor(groups: readonly RuleGroup[], defaultStepMs: number) {
     this.nodes = groups
-      .flatMap((group) => group.rules.flatMap((written) => nodesOf(written, group, defaultStepMs)))
+      .flatMap((group) => group.rules.flatMap(withQueries).flatMap((written) => nodesOf(written, group, defaultStepMs)))
       .map((node, order) => ({ ...node, order }));
     for (const node of this.nodes) {
-      const { record } = node.rule;
-      if (record !== '') this.#byMetric.set(record, [...(this.#byMetric.get(record) ?? []), node]);
+      for (const metric of metricsOf(node.rule)) {
+        if (this.#byMetric.get(metric)?.push(node) === undefined) this.#byMetric.set(metric, [node]);
+      }
     }
     for (const node of this.nodes) if (this.#readsOnlyItself(node)) this.#alsoStreamed.add(node.rule.record);
     for (const node of this.nodes) {
@@ -90,7 +91,7 @@ export class RuleGraph {
 
   #readsOnlyItself(node: RuleNode): boolean {
     return collectSelectors(node.written.expression).some((selector) => {
-      if (metricOf(selector) !== node.written.record) return false;
+      if (metricOf(selector) !== node.written.record || node.written.alerting !== undefined) return false;
       return this.#sourcesOf(selector, node).every(({ written }) => written === node.written);
     });
   }
@@ -100,7 +101,8 @@ export class RuleGraph {
     if (metric !== undefined && isSubqueryMetric(metric)) {
       return (this.#byMetric.get(metric) ?? []).filter(({ written }) => written === reader.written);
     }
-    const named = metric === undefined ? [...this.#byMetric.values()].flat() : (this.#byMetric.get(metric) ?? []);
+    const named =
+      metric === undefined ? [...new Set([...this.#byMetric.values()].flat())] : (this.#byMetric.get(metric) ?? []);
     return named.filter(({ rule }) => !isSubqueryMetric(rule.record) && mayRecord(rule, selector.matchers));
   }
 
@@ -108,7 +110,9 @@ export class RuleGraph {
     const sources = this.#sourcesOf(selector, reader);
     if (sources.length === 0) return;
     const metric = metricOf(selector);
-    const fromStream = metric === undefined || this.#alsoStreamed.has(metric);
+    // The replicas may have alerting rules of their own. A selector of alerts is therefore never inlined.
+    const readsAlerts = sources.some(({ rule }) => rule.alerting !== undefined);
+    const fromStream = metric === undefined || readsAlerts || this.#alsoStreamed.has(metric);
     const isInstant = selector.rangeMs === undefined && (selector.offsetMs ?? 0) === 0;
     // `/federate` serves recorded series anyway, so a selector of raw series for it need not move their rules.
     const isOnlyRaw = metric === undefined && reader.rule.record === '';
@@ -134,6 +138,10 @@ export class RuleGraph {
   #inlinedInto(node: RuleNode): number {
     return this.#inlined.get(node) ?? 0;
   }
+}
+
+function withQueries(rule: RecordingRule): readonly RecordingRule[] {
+  return [...(rule.alerting?.queries ?? []), rule];
 }
 
 function nodesOf(written: RecordingRule, group: RuleGroup, defaultStepMs: number): readonly Omit<RuleNode, 'order'>[] {

@@ -4,6 +4,7 @@ import { compareText, type Label } from '@tandem/prometheus/series';
 
 import { distinct, labelValue } from '../grouping.ts';
 import type { Element } from '../value.ts';
+import { ALERT_STATE, type Alerting, ALERTS, ALERTS_FOR_STATE, isTemplateQuery } from './alerting.ts';
 
 /** The name and labels that a rule gives its output. */
 export interface RecordedAs {
@@ -11,9 +12,11 @@ export interface RecordedAs {
   readonly record: string;
   /** Labels that are set on every result, overriding existing ones. */
   readonly labels: readonly Label[];
+  /** It is set for an alerting rule, whose output is the series of its alerts. */
+  readonly alerting?: Alerting;
 }
 
-/** A recording rule with its parsed and type-checked expression. */
+/** A rule with its parsed and type-checked expression. */
 export interface RecordingRule extends RecordedAs {
   /** The source text of the expression, to which spans refer. */
   readonly text: string;
@@ -72,8 +75,25 @@ export function storable(elements: readonly Element[]): readonly Element[] {
   return elements.every(canStore) ? elements : elements.filter(canStore);
 }
 
-/** Whether a series has the name and the labels that a rule gives its output. */
-export function isRecordedAs({ record, labels }: RecordedAs, series: readonly Label[]): boolean {
+/** Returns the name by which users know a rule. */
+export function ruleNameOf({ record, alerting }: RecordedAs): string {
+  return alerting?.name ?? record;
+}
+
+/** Returns the metrics that a rule records under a name of its own. */
+export function metricsOf({ record, alerting }: RecordedAs): readonly string[] {
+  if (alerting !== undefined) return [ALERTS, ALERTS_FOR_STATE];
+  return record === '' ? [] : [record];
+}
+
+/** Whether a rule is evaluated with the state of its group's alerts. */
+export function isAlerting(rule: RecordedAs): boolean {
+  return rule.alerting !== undefined || isTemplateQuery(rule);
+}
+
+/** Whether a series has the name and the labels that a recording rule gives its output. Alerts end their own series. */
+export function isRecordedAs({ record, labels, alerting }: RecordedAs, series: readonly Label[]): boolean {
+  if (alerting !== undefined) return false;
   const valueOf = (name: string): string => labelValue(series, name);
   return (
     (record === '' || valueOf(METRIC_NAME) === record) && labels.every(({ name, value }) => valueOf(name) === value)
@@ -83,8 +103,12 @@ export function isRecordedAs({ record, labels }: RecordedAs, series: readonly La
 /** Whether a rule's output may match, judging by its name and the labels whose values are fixed. */
 export function mayRecord(rule: RecordingRule, matchers: Selector['matchers']): boolean {
   return matchers.every(({ name, matches }) => {
-    if (name === METRIC_NAME) return matches(rule.record);
-    const value = rule.labels.find((label) => label.name === name)?.value ?? fixedValue(rule.expression, name);
+    if (name === METRIC_NAME)
+      return rule.alerting ? metricsOf(rule).some((each) => matches(each)) : matches(rule.record);
+    const isComputed =
+      rule.alerting && (name === ALERT_STATE || rule.alerting.labels.some((label) => label.name === name));
+    const set = rule.labels.find((label) => label.name === name)?.value;
+    const value = set ?? (isComputed === true ? undefined : fixedValue(rule.expression, name));
     return value === undefined || matches(value);
   });
 }

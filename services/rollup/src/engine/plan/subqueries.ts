@@ -28,7 +28,8 @@ export function expandSubqueries(rule: RecordingRule, defaultStepMs: number): Ex
     // The name depends only on what is computed, so the steps outlast any other change to the rule.
     const record = PREFIX + toHex(fingerprintOf([{ name: String(stepMs), value: text }]));
     const expression = expand(body);
-    if (!subqueries.has(record)) subqueries.set(record, { ...rule, record, labels: [], expression, stepMs });
+    if (!subqueries.has(record))
+      subqueries.set(record, { text: rule.text, line: rule.line, record, labels: [], expression, stepMs });
     const matches = (name: string): boolean => name === record;
     return { ...window, kind: 'selector', matchers: [{ type: '=', name: METRIC_NAME, value: record, matches }] };
   };
@@ -38,7 +39,7 @@ export function expandSubqueries(rule: RecordingRule, defaultStepMs: number): Ex
   return { rule: subqueries.size === 0 ? rule : { ...rule, expression }, subqueries: [...subqueries.values()] };
 }
 
-function mapChildren(node: Expression, map: (child: Expression) => Expression): Expression {
+export function mapChildren(node: Expression, map: (child: Expression) => Expression): Expression {
   if (node.kind === 'call') return { ...node, args: node.args.map(map) };
   if (node.kind === 'binary') return { ...node, left: map(node.left), right: map(node.right) };
   if (node.kind === 'aggregation' && node.parameter !== undefined) {

@@ -2,6 +2,7 @@ import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
 import { distinct, filterLabels, labelsKey } from '../grouping.ts';
+import type { Alerting } from '../plan/alerting.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Inputs, Leaf } from '../plan/program.ts';
 import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
@@ -15,6 +16,8 @@ export type RuleOutcome =
       readonly elements: readonly Element[];
       /** The reason some results were not recorded. */
       readonly problem?: string;
+      /** The series that an alerting rule has ended. */
+      readonly ended?: readonly (readonly Label[])[];
     }
   /** Prometheus would fail this evaluation, so nothing is recorded. */
   | { readonly ok: false; readonly problem: string };
@@ -38,6 +41,8 @@ interface EvaluationContext {
   readonly history?: TenantHistory | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
+  /** Evaluates alerting rules. Without it they are passed over, as in other partitions than the home and in a replay. */
+  readonly alerts?: { run(rule: PlannedRule, alerting: Alerting, inputs: Inputs | undefined): RuleOutcome } | undefined;
 }
 
 const NO_RESULTS: RuleOutcome = { ok: true, elements: [] };
@@ -65,10 +70,18 @@ export function evaluateRules(
     }
     if (!withRules) continue;
     const last = lastOf?.(index) ?? NOTHING_RECORDED;
-    const outcome = runs(rule, context) ? evaluateRule(rule, { ...inputs, last }, planned.group.limit) : NO_RESULTS;
+    const { alerting } = rule.rule;
+    const own = runs(rule, context) ? { ...inputs, last } : undefined;
+    const outcome =
+      (alerting ? context.alerts?.run(rule, alerting, own) : own && evaluateRule(rule, own, planned.group.limit)) ??
+      NO_RESULTS;
     // A failed rule records nothing, not even stale markers, so its series stay as they were.
     if (outcome.ok && rule.isInHistory === true) {
-      history?.add(timeMs, outcome.elements, endedSeries(last, outcome.elements, planned.rules.slice(index + 1)));
+      history?.add(
+        timeMs,
+        outcome.elements,
+        outcome.ended ?? endedSeries(last, outcome.elements, planned.rules.slice(index + 1)),
+      );
     }
     outcomes.push(outcome);
   }

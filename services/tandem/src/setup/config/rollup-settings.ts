@@ -1,7 +1,14 @@
 import { type TopicId, topicName } from '@tandem/log';
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
 import type { FederationSettings, RollupRules, RollupSettings } from '@tandem/rollup';
-import { planGroups, type PlannedGroup, reachOf, type RefusedRule, type RuleGroup } from '@tandem/rollup/engine';
+import {
+  planGroups,
+  type PlannedGroup,
+  reachOf,
+  type RefusedRule,
+  type RuleGroup,
+  ruleNameOf,
+} from '@tandem/rollup/engine';
 import { formatDuration } from '@tandem/runtime/config';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -40,6 +47,15 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     tickMs: TICK_MS,
     pending: PENDING,
     maxDecodedBytes: ingest.max_decoded_size,
+    external: externalOf(config),
+  };
+}
+
+/** Returns the labels and the URL by which alerts name their origin. Prometheus' URL never ends with a slash. */
+export function externalOf({ rollup: { alerting }, web }: TandemConfig): NonNullable<RollupSettings['external']> {
+  return {
+    externalLabels: Object.entries(alerting.external_labels).map(([name, value]) => ({ name, value })),
+    externalUrl: (alerting.external_url ?? web.external_url)?.href.replace(/\/+$/u, '') ?? '',
   };
 }
 
@@ -129,5 +145,5 @@ function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: numb
 function formatRefusal({ group, rule, refusal }: RefusedRule): string {
   const { reason, span } = refusal;
   const where = formatProblem(rule.text, { message: reason, span }).replace(' parse error:', '');
-  return `${group.file}: group "${group.name}", rule "${rule.record}", ${where}`;
+  return `${group.file}: group "${group.name}", rule "${ruleNameOf(rule)}", ${where}`;
 }

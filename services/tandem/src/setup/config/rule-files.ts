@@ -26,7 +26,11 @@ type FileOutcome<T> =
 
 /** Reads `rollup.rule_files`. @throws {CommandExit} 2, listing every problem */
 export function readRuleGroups({ rollup }: TandemConfig, logger: Pick<Logger, 'warn'>): readonly RuleGroup[] {
-  const defaults = { intervalMs: rollup.evaluation_interval, queryOffsetMs: rollup.query_offset };
+  const defaults = {
+    intervalMs: rollup.evaluation_interval,
+    queryOffsetMs: rollup.query_offset,
+    withAlerting: rollup.alerting.enabled,
+  };
   const groups = readAll('rule_files', rollup.rule_files, (text, file) => {
     const outcome = readRuleFile(text, file, defaults);
     if (outcome.ok) logWarnings(file, outcome.warnings, logger);

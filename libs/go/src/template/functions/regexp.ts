@@ -1,5 +1,8 @@
-import { type CallContext, checkSize, type GoFunction, joinBounded, ValueError } from '@tandem/go/template';
 import { type Matcher, RE2JS, RE2JSException } from 're2js';
+
+import { ValueError } from '../values/errors.ts';
+import { checkSize, joinBounded } from '../values/limits.ts';
+import type { CallContext, GoFunction } from '../values/value.ts';
 
 export const REGEXP_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   match: {

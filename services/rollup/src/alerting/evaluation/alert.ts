@@ -1,0 +1,47 @@
+import type { Label } from '@tandem/prometheus/series';
+
+/** A pending, firing or recently resolved alert. All times are evaluation times, Unix ms. */
+export interface Alert {
+  /** They are sorted by name and include `alertname`, but not the external labels. */
+  readonly labels: readonly Label[];
+  readonly annotations: readonly Label[];
+  readonly value: number;
+  readonly activeAtMs: number;
+  /** It is unset while the alert is pending. */
+  readonly firedAtMs: number | undefined;
+  readonly resolvedAtMs: number | undefined;
+  /** It is set while only `keep_firing_for` holds the alert. */
+  readonly keepFiringSinceMs: number | undefined;
+}
+
+/** An alerting rule after an evaluation. */
+export interface RuleAlerts {
+  readonly name: string;
+  /** Equals `alerting.key` of the rule. A removed rule stays in the snapshots while it has resolved alerts. */
+  readonly key: string;
+  readonly expression: string;
+  /** The rule's labels as they were written. */
+  readonly labels: readonly Label[];
+  /** Why the evaluation failed, or the empty string if the rule is healthy. */
+  readonly error: string;
+  readonly alerts: readonly Alert[];
+}
+
+/** The alerts of one rule group and tenant after an evaluation. The one with the latest time counts, in any partition. */
+export interface Snapshot {
+  readonly tenant: string;
+  readonly file: string;
+  readonly group: string;
+  /** The evaluation time, Unix ms. */
+  readonly timeMs: number;
+  readonly intervalMs: number;
+  /** Whether the group has lost its alerting rules. All its alerts are resolved then, and no snapshot follows. */
+  readonly isFinal: boolean;
+  /** A rule that is healthy and has no alerts is left out, which keeps a quiet group's snapshot small. */
+  readonly rules: readonly RuleAlerts[];
+}
+
+export function stateOf({ firedAtMs, resolvedAtMs }: Alert): 'pending' | 'firing' | 'resolved' {
+  if (resolvedAtMs !== undefined) return 'resolved';
+  return firedAtMs === undefined ? 'pending' : 'firing';
+}

@@ -1,0 +1,130 @@
+import type { Label } from '@tandem/prometheus/series';
+
+import { labelsKey } from '../../engine/grouping.ts';
+import type { Alerting } from '../../engine/plan/alerting.ts';
+import type { PlannedRule } from '../../engine/plan/planned-group.ts';
+import type { Inputs } from '../../engine/plan/program.ts';
+import type { RuleOutcome } from '../../engine/results/merge-stage.ts';
+import { EvaluationError } from '../../engine/value.ts';
+import type { External } from '../templates/data.ts';
+import { Queries } from '../templates/queries.ts';
+import { seriesOf } from './alert-series.ts';
+import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
+import { expandResults } from './expand-results.ts';
+import { nextAlerts } from './next-alerts.ts';
+
+/** An error can quote label values of any length. */
+const MAX_ERROR_LENGTH = 1000;
+const NO_ALERTS: readonly Alert[] = [];
+const AT_ONCE = { forMs: 0, keepFiringForMs: 0 };
+
+/** What an evaluation leaves for one tenant. */
+export interface AlertsOutcome {
+  readonly snapshot: Snapshot;
+  /** The series of alerts that get stale markers. */
+  readonly ended: readonly (readonly Label[])[];
+  /** The first failure of each rule's templates. Its alerts have the error in place of the text. */
+  readonly templateFailures: readonly { readonly rule: string; readonly problem: string }[];
+}
+
+interface EvaluationOptions {
+  readonly header: Omit<Snapshot, 'rules'>;
+  readonly limit: number;
+  readonly external: External;
+  /** Takes the snapshot when the evaluation has finished. */
+  readonly keep: (snapshot: Snapshot) => void;
+}
+
+/** One evaluation of a group's alerting rules for one tenant. */
+export class AlertsEvaluation {
+  /** The rules that have not run yet, by key. */
+  readonly #previous: Map<string, RuleAlerts>;
+  readonly #hadRules: boolean;
+  readonly #options: EvaluationOptions;
+  readonly #rules: RuleAlerts[] = [];
+  readonly #ended: (readonly Label[])[] = [];
+  readonly #templateFailures: AlertsOutcome['templateFailures'][number][] = [];
+  /** Two rules may have the same series. As in Prometheus, what is written first counts. */
+  readonly #written = new Set<string>();
+
+  constructor(previous: readonly RuleAlerts[], options: EvaluationOptions) {
+    this.#previous = new Map(previous.map((rule) => [rule.key, rule]));
+    this.#hadRules = previous.length > 0;
+    this.#options = options;
+  }
+
+  /** Whether the tenant has or had alerts, so that its snapshot must be stored even if it has no series. */
+  get isNeeded(): boolean {
+    return this.#hadRules || this.#rules.length > 0;
+  }
+
+  /** Evaluates a rule, and returns the samples of its alerts. Without inputs, its expression has no results. */
+  run(planned: PlannedRule, alerting: Alerting, inputs: Inputs | undefined): RuleOutcome {
+    const { name, key, labels } = alerting;
+    const before = this.#previous.get(key)?.alerts ?? NO_ALERTS;
+    this.#previous.delete(key);
+    const { alerts, error = '', problem } = this.#next(planned, alerting, inputs, before);
+    const rule = { name, key, labels, expression: planned.rule.text, error: error.slice(0, MAX_ERROR_LENGTH), alerts };
+    const ended = this.#add(rule, before);
+    if (error !== '') return { ok: false, problem: error };
+    const elements = [...seriesOf(rule)].filter(([series]) => this.#isFirst(series)).map(([, element]) => element);
+    if (problem !== undefined) this.#templateFailures.push({ rule: name, problem });
+    return { ok: true, elements, ended };
+  }
+
+  /** Resolves the alerts of the rules that did not run, because they have been removed. */
+  finish(): AlertsOutcome {
+    const { header, keep } = this.#options;
+    if (this.#previous.size > 0) {
+      // An edit of a rule's labels can leave those of its alerts as they were.
+      const firing = this.#rules.flatMap(({ alerts }) => alerts.filter((alert) => stateOf(alert) === 'firing'));
+      const continued = new Set(firing.map(({ labels }) => labelsKey(labels)));
+      for (const removed of this.#previous.values()) {
+        const own = removed.alerts.filter(({ labels }) => !continued.has(labelsKey(labels)));
+        const alerts = nextAlerts(own, new Map(), AT_ONCE, header.timeMs);
+        this.#add({ ...removed, error: '', alerts }, removed.alerts);
+      }
+    }
+    const snapshot = { ...header, rules: this.#rules };
+    keep(snapshot);
+    return { snapshot, ended: this.#ended, templateFailures: this.#templateFailures };
+  }
+
+  #next(
+    planned: PlannedRule,
+    rule: Alerting,
+    inputs: Inputs | undefined,
+    before: readonly Alert[],
+  ): { readonly alerts: readonly Alert[]; readonly error?: string; readonly problem?: string | undefined } {
+    const { header, limit, external } = this.#options;
+    const { timeMs } = header;
+    try {
+      const elements = inputs === undefined ? [] : planned.program(inputs);
+      if (elements.length + before.length === 0) return { alerts: NO_ALERTS };
+      const query = inputs === undefined ? () => [] : new Queries(planned, inputs).run;
+      const { results, problem } = expandResults(rule, elements, { ...external, timeMs, query });
+      const alerts = nextAlerts(before, results, rule, timeMs);
+      const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
+      if (limit <= 0 || active <= limit) return { alerts, problem };
+      return { alerts: NO_ALERTS, error: `exceeded limit of ${limit} with ${active} alerts` };
+    } catch (error) {
+      if (error instanceof EvaluationError) return { alerts: before, error: error.message };
+      throw error;
+    }
+  }
+
+  /** Adds a rule to the snapshot, and returns the series that it has ended. */
+  #add(rule: RuleAlerts, before: readonly Alert[]): readonly (readonly Label[])[] {
+    if (rule.alerts.length > 0 || rule.error !== '') this.#rules.push(rule);
+    const current = seriesOf(rule);
+    const ended = [...seriesOf({ labels: rule.labels, alerts: before })]
+      .filter(([series]) => !current.has(series) && this.#isFirst(series))
+      .map(([, { labels }]) => labels);
+    for (const labels of ended) this.#ended.push(labels);
+    return ended;
+  }
+
+  #isFirst(series: string): boolean {
+    return !this.#written.has(series) && this.#written.add(series).has(series);
+  }
+}

@@ -1,0 +1,79 @@
+import { type Value, wellFormed } from '@tandem/go/template';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+import type { Label } from '@tandem/prometheus/series';
+
+import { labelsKey } from '../../engine/grouping.ts';
+import { ALERT_NAME, type Alerting } from '../../engine/plan/alerting.ts';
+import { type Element, EvaluationError } from '../../engine/value.ts';
+import { dataOf, type External } from '../templates/data.ts';
+import type { Surroundings } from '../templates/functions.ts';
+import { AlertTemplate } from '../templates/template.ts';
+import type { Alert } from './alert.ts';
+import { sortedByName } from './alerting-rule.ts';
+
+/** The bounds of a snapshot. The templates of one alert must fit in a record, and a rule's alerts in memory. */
+export const MAX_ALERTS = 50_000;
+const MAX_ALERT_CHARACTERS = 100_000;
+const MAX_RULE_CHARACTERS = 32_000_000;
+
+/** What a result of the expression says about its alert. */
+export type Result = Pick<Alert, 'labels' | 'annotations' | 'value'>;
+
+interface Expanded {
+  /** By label key. */
+  readonly results: ReadonlyMap<string, Result>;
+  /** The first failure of a template. */
+  readonly problem: string | undefined;
+}
+
+/** Templates are parsed when a rule first has a result, which most rules never have. */
+const parsed = new WeakMap<Label, AlertTemplate>();
+
+/**
+ * Expands a rule's labels and annotations for each result.
+ *
+ * @throws {EvaluationError} if two alerts get the same labels, or there are too many
+ */
+export function expandResults(
+  rule: Alerting,
+  elements: readonly Element[],
+  surroundings: Surroundings & External,
+): Expanded {
+  if (elements.length > MAX_ALERTS)
+    throw tooLarge(`${elements.length} alerts are more than the ${MAX_ALERTS} that a rule may have`);
+  const results = new Map<string, Result>();
+  const replaced = new Set([METRIC_NAME, ALERT_NAME, ...rule.labels.map(({ name }) => name)]);
+  let problem: string | undefined;
+  let characters = 0;
+  for (const element of elements) {
+    let data: Value;
+    let room = MAX_ALERT_CHARACTERS;
+    const expand = (label: Label): Label => {
+      const note = (reason: string): void => void (problem ??= `the template of "${label.name}" failed: ${reason}`);
+      const template = parsed.get(label) ?? new AlertTemplate(label.value, rule.name);
+      parsed.set(label, template);
+      const text = template.expand(() => (data ??= dataOf(element, surroundings)), surroundings, note);
+      if (text.length > room) note(`the alert's texts are cut at ${MAX_ALERT_CHARACTERS} characters`);
+      const value = text.length > room ? wellFormed(text.slice(0, room)) : text;
+      room -= value.length;
+      return { name: label.name, value };
+    };
+    const labels = sortedByName([
+      ...element.labels.filter(({ name }) => !replaced.has(name)),
+      ...rule.labels.map(expand).filter(({ name, value }) => value !== '' && name !== ALERT_NAME),
+      { name: ALERT_NAME, value: rule.name },
+    ]);
+    const annotations = rule.annotations.map(expand);
+    const key = labelsKey(labels);
+    if (results.has(key))
+      throw new EvaluationError('vector contains metrics with the same labelset after applying alert labels');
+    results.set(key, { labels, annotations, value: typeof element.value === 'number' ? element.value : 0 });
+    characters += key.length + MAX_ALERT_CHARACTERS - room;
+    if (characters > MAX_RULE_CHARACTERS) throw tooLarge(`the alerts have more than ${MAX_RULE_CHARACTERS} characters`);
+  }
+  return { results, problem };
+}
+
+function tooLarge(problem: string): EvaluationError {
+  return new EvaluationError(`${problem}: aggregate the expression`);
+}

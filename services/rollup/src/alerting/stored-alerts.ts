@@ -1,0 +1,135 @@
+import { lastRecordBefore, type OutgoingRecord, type RecordHeaders, type RecordReader } from '@tandem/log';
+import { HEADER } from '@tandem/records';
+import { z } from 'zod';
+
+import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { CLOCK_SKEW_MS } from '../records/read-body.ts';
+import { encodeRecorded } from '../records/rollups.ts';
+import { GroupAlerts, hasAlertingRules } from './evaluation/group-alerts.ts';
+import { encodeSnapshot, isSnapshot, type Snapshot, SnapshotDecoder } from './snapshot.ts';
+import type { External } from './templates/data.ts';
+
+/** The header of a progress record that lists the groups with alerting rules, each with its last snapshots' time. */
+const LISTING = z.array(z.tuple([z.string(), z.number()]));
+
+const decoder = new TextDecoder();
+
+/** The time of each group's last snapshots (Unix ms), by the group's `file;name`. */
+type Listing = ReadonlyMap<string, number>;
+
+interface StoredAlertsOptions {
+  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  /** The merge partition's own partition of `rollups`. */
+  readonly topic: string;
+  readonly partition: number;
+  readonly signal: AbortSignal;
+  readonly external: External;
+  readonly unreadable: (problem: string) => void;
+}
+
+/** Keeps the alerts of a merge partition's groups equal to their last snapshots (see "Alerting rules" in SPEC.md). */
+export class StoredAlerts {
+  readonly #options: StoredAlertsOptions;
+  readonly #byName = new Map<string, GroupAlerts>();
+
+  constructor(options: StoredAlertsOptions) {
+    this.#options = options;
+  }
+
+  /** The headers for the partition's progress record, by which the next owner or home finds the snapshots. */
+  get headers(): RecordHeaders {
+    const listing = [...this.#byName].flatMap(([name, { timeMs }]) => (timeMs === -Infinity ? [] : [[name, timeMs]]));
+    return listing.length === 0 ? {} : { [HEADER.alerts]: JSON.stringify(listing) };
+  }
+
+  /** Returns the alerts that all versions of a group share. */
+  of({ id }: Pick<PlannedGroup, 'id'>): GroupAlerts {
+    return this.#named(groupNameOf(id));
+  }
+
+  /** Reads this partition's last snapshots back, except those of groups that another home has continued. */
+  async restore(): Promise<void> {
+    const { partition } = this.#options;
+    this.#byName.clear();
+    const own = await this.#readListing(partition);
+    if (own.size === 0) return;
+    const all = await this.#readListings();
+    await this.#load(partition, new Map([...own].filter(([name, timeMs]) => newestOf(all, name).timeMs <= timeMs)));
+  }
+
+  /** Prepares the first tick of a group's version. If another partition has newer alerts, a home takes them over. */
+  async follow(planned: PlannedGroup, isHome: boolean): Promise<void> {
+    const alerts = this.of(planned);
+    const isNeeded = isHome && hasAlertingRules(planned);
+    if (!isNeeded && alerts.timeMs === -Infinity) return;
+    const name = groupNameOf(planned.id);
+    const { partition, timeMs } = newestOf(await this.#readListings(), name);
+    if (timeMs <= alerts.timeMs) return;
+    if (isNeeded) await this.#load(partition, new Map([[name, timeMs]]));
+    else alerts.restore(-Infinity, []);
+  }
+
+  encode({ id }: PlannedGroup, snapshot: Snapshot): readonly OutgoingRecord[] {
+    return encodeSnapshot(snapshot, { group: id, topic: this.#options.topic, partition: this.#options.partition });
+  }
+
+  /** Resolves the alerts of the groups that are gone. Returns the records that say so, or nothing if none is gone. */
+  retire(running: readonly PlannedGroup[]): readonly OutgoingRecord[] | undefined {
+    const { topic, partition } = this.#options;
+    const names = new Set(running.map(({ id }) => groupNameOf(id)));
+    const gone = [...this.#byName].filter(([name, { timeMs }]) => !names.has(name) && timeMs > -Infinity);
+    if (gone.length === 0) return undefined;
+    return gone.flatMap(([name, alerts]) =>
+      alerts.retire().flatMap(({ snapshot, ended }) => {
+        const address = { group: `${name};`, topic, partition, kind: undefined };
+        return [...encodeRecorded({ ...snapshot, elements: [], ended }, address), ...encodeSnapshot(snapshot, address)];
+      }),
+    );
+  }
+
+  #named(name: string): GroupAlerts {
+    const alerts = this.#byName.get(name) ?? new GroupAlerts(this.#options.external);
+    this.#byName.set(name, alerts);
+    return alerts;
+  }
+
+  async #load(partition: number, listing: Listing): Promise<void> {
+    if (listing.size === 0) return;
+    const { log, topic, signal, unreadable } = this.#options;
+    const from = await log.offsetAt(topic, partition, Math.min(...listing.values()) - CLOCK_SKEW_MS);
+    const { end } = await log.bounds(topic, partition);
+    const snapshots = new SnapshotDecoder(unreadable);
+    const found = new Map([...listing.keys()].map((name): [string, Snapshot[]] => [name, []]));
+    for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
+      for (const record of records.filter(isSnapshot)) {
+        const name = groupNameOf(decoder.decode(record.key ?? undefined));
+        if (record.headers[HEADER.maxTimestamp] !== String(listing.get(name))) continue;
+        const snapshot = snapshots.add(record);
+        if (snapshot !== undefined) found.get(name)?.push(snapshot);
+      }
+    }
+    // An aborted read would leave alerts out, and the next evaluation would begin them anew.
+    signal.throwIfAborted();
+    for (const [name, timeMs] of listing) this.#named(name).restore(timeMs, found.get(name) ?? []);
+  }
+
+  async #readListings(): Promise<readonly Listing[]> {
+    const { log, topic } = this.#options;
+    return Promise.all(
+      Array.from({ length: await log.partitions(topic) }, (_, partition) => this.#readListing(partition)),
+    );
+  }
+
+  async #readListing(partition: number): Promise<Listing> {
+    const { log, topic, signal } = this.#options;
+    const { end } = await log.bounds(topic, partition);
+    const progress = await lastRecordBefore(log, { topic, partition, signal }, end);
+    return new Map(LISTING.parse(JSON.parse(progress?.headers[HEADER.alerts] ?? '[]')));
+  }
+}
+
+function newestOf(listings: readonly Listing[], name: string): { readonly partition: number; readonly timeMs: number } {
+  const times = listings.map((listing) => listing.get(name) ?? -Infinity);
+  const timeMs = Math.max(...times);
+  return { partition: times.indexOf(timeMs), timeMs };
+}

@@ -1,0 +1,148 @@
+import { describe, expect, test } from '@jest/globals';
+import { testRuns, testSeed, until } from '@tandem/testing';
+
+import { MINUTE, Pipeline, START_MS } from '../pipeline.ts';
+import { randomOf } from '../prometheus/series.ts';
+import { feed, minuteOf, type Reading, snapshotsIn, summaryOf } from './alerting-pipeline.ts';
+
+const BUSY = { alert: 'Busy', expr: 'load > 0', for: '2m' };
+const OTHER = { record: 'load:sum', expr: 'sum(load)' };
+const loadOf = (host: string, value: number): Reading => [{ __name__: 'load', host }, value];
+const hostsWith = (...rules: readonly object[]): object => ({ groups: [{ name: 'hosts', rules }] });
+
+async function restart(pipeline: Pipeline, how: 'stopped' | 'killed'): Promise<void> {
+  while (pipeline.instances > 0) await pipeline.endInstance(how);
+  await pipeline.startInstance();
+}
+
+/** Returns the alerts of the last snapshot. */
+function lastAlerts(pipeline: Pipeline): readonly string[] {
+  return (
+    snapshotsIn(pipeline)
+      .at(-1)
+      ?.rules.flatMap(({ alerts }) => alerts.map(summaryOf)) ?? []
+  );
+}
+
+describe('a firing alert', () => {
+  /** Lets an alert fire, changes the rules, and returns the pipeline once the change has taken effect. */
+  async function afterChange(rules: object, how: 'reload' | 'restart'): Promise<Pipeline> {
+    const pipeline = new Pipeline(hostsWith(BUSY, OTHER));
+    try {
+      await pipeline.startInstance();
+      for (let minute = 0; minute < 6 || (pipeline.isChanging && minute < 15); minute++) {
+        if (minute === 5) pipeline.change(rules);
+        if (minute === 5 && how === 'restart') await restart(pipeline, 'killed');
+        pipeline.reload();
+        await feed(pipeline, minute, { t: [loadOf('a', 1)] });
+        const key = `${minute} __name__ load:sum `;
+        if (minute > 0) await until(() => pipeline.recorded().has(key) || pipeline.groups.length === 0, { what: key });
+        if (minute === 4) await pipeline.untilRecorded(START_MS + minute * MINUTE);
+        if (minute > 4 && snapshotsIn(pipeline).at(-1)?.isFinal === true) break;
+      }
+      if (pipeline.groups.length === 0) await until(() => snapshotsIn(pipeline).at(-1)?.isFinal, { what: 'the end' });
+    } finally {
+      await pipeline.endAll();
+    }
+    return pipeline;
+  }
+
+  const staleIn = (pipeline: Pipeline): readonly string[] =>
+    [...pipeline.recorded()].flatMap(([key, values]) =>
+      values.includes('stale') ? [key.replace(/^\S+ __name__ /u, '')] : [],
+    );
+
+  describe.each(['reload', 'restart'] as const)('after a %s', (how) => {
+    test('goes on if only the expression and the annotations of its rule changed', async () => {
+      const edited = { ...BUSY, expr: 'load >= 1', annotations: { text: 'new' } };
+      const pipeline = await afterChange(hostsWith(OTHER, { alert: 'Idle', expr: 'load == 0' }, edited), how);
+      expect(lastAlerts(pipeline)).toEqual(['Busy a firing 1 3 -']);
+      expect(snapshotsIn(pipeline).at(-1)?.rules[0]?.alerts[0]?.annotations).toEqual([{ name: 'text', value: 'new' }]);
+      expect(staleIn(pipeline)).toEqual(['ALERTS alertname Busy alertstate pending host a ']);
+    });
+
+    test('resolves and begins anew if the labels of its rule changed', async () => {
+      const pipeline = await afterChange(hostsWith({ ...BUSY, labels: { team: 'x' } }, OTHER), how);
+      const changed = snapshotsIn(pipeline).find(({ rules }) => rules.length === 2);
+      const at = minuteOf(changed?.timeMs);
+      const alerts = changed?.rules.flatMap((rule) => rule.alerts.map(summaryOf));
+      expect(alerts).toEqual([`Busy a x pending ${at} - -`, `Busy a resolved 1 3 ${at}`]);
+    });
+
+    test.each([
+      ['its rule', hostsWith(OTHER)],
+      ['its group', { groups: [] }],
+    ])('resolves once, and its series end, if %s was removed', async (_, rules) => {
+      const pipeline = await afterChange(rules, how);
+      const finals = snapshotsIn(pipeline).filter(({ isFinal }) => isFinal);
+      expect(finals).toHaveLength(1);
+      expect(lastAlerts(pipeline)).toEqual([`Busy a resolved 1 3 ${minuteOf(finals[0]?.timeMs)}`]);
+      expect(staleIn(pipeline).filter((key) => key.startsWith('ALERTS'))).toEqual([
+        'ALERTS alertname Busy alertstate pending host a ',
+        'ALERTS alertname Busy alertstate firing host a ',
+        'ALERTS_FOR_STATE alertname Busy host a ',
+      ]);
+    });
+  });
+});
+
+describe('alerts', () => {
+  const MINUTES = 24;
+  const HOSTS = ['a', 'b', 'c'];
+
+  /** Odd versions have a reader of the alerts. Its name varies, and so does the home that they share. */
+  const versionOf = (version: number): object => ({
+    groups: [
+      { name: 'hosts', rules: [{ ...BUSY, keep_firing_for: '1m', annotations: { text: `${version} {{ $value }}` } }] },
+      ...(version % 2 === 0 ? [] : [{ name: `count${version}`, rules: [{ record: 'n', expr: 'count(ALERTS)' }] }]),
+    ],
+  });
+
+  /** Returns every snapshot and every sample of the alerts, while `disturb` acts before each minute. */
+  async function run(seed: number, disturb: (pipeline: Pipeline, minute: number) => Promise<void>): Promise<unknown> {
+    const random = randomOf(seed);
+    const readings = (): readonly Reading[] => HOSTS.map((host) => loadOf(host, Number(random() < 0.65)));
+    const pipeline = new Pipeline(versionOf(0));
+    const hasReached = (minute: number): boolean => minuteOf(snapshotsIn(pipeline).at(-1)?.timeMs) === minute;
+    try {
+      await pipeline.startInstance();
+      for (let minute = 0; minute <= MINUTES; minute++) {
+        if (minute > 2) await disturb(pipeline, minute);
+        await feed(pipeline, minute, { one: readings(), two: readings() });
+        if (minute === 2) await pipeline.untilRecorded(START_MS + minute * MINUTE);
+        if (minute > 2 && minute % 3 === 0)
+          await until(() => hasReached(minute), { what: `minute ${minute}`, intervalMs: 2 });
+      }
+    } finally {
+      await pipeline.endAll();
+    }
+    const snapshots = snapshotsIn(pipeline).map(({ tenant, timeMs, rules }) => {
+      const alerts = rules.flatMap((rule) => rule.alerts.map(summaryOf));
+      return `${minuteOf(timeMs)} ${tenant}: ${alerts.toSorted().join(', ')}`;
+    });
+    expect(snapshots.join()).toMatch(/firing.*resolved/u);
+    const samples = [...pipeline.recorded()].filter(([key]) => key.includes('ALERTS'));
+    return {
+      snapshots: snapshots.toSorted(),
+      samples: Object.fromEntries(samples.map(([key, values]) => [key, values.toSorted()])),
+    };
+  }
+
+  test.each(Array.from({ length: testRuns(6) }, (_, index) => testSeed() + index))(
+    'fire and resolve at the same evaluations, once, through kills, rebalances and changes of the rules (seed %i)',
+    async (seed) => {
+      const random = randomOf(seed + 1000);
+      let version = 0;
+      const disturbed = await run(seed, async (pipeline) => {
+        const roll = random();
+        if (roll < 0.3) pipeline.change(versionOf(++version));
+        if (roll < 0.12) await restart(pipeline, random() < 0.7 ? 'killed' : 'stopped');
+        pipeline.reload();
+        if (pipeline.isChanging) return;
+        if (random() < 0.3 && pipeline.instances < 3) await pipeline.startInstance();
+        if (random() < 0.3 && pipeline.instances > 1) await pipeline.endInstance('killed');
+      });
+      expect(disturbed).toEqual(await run(seed, () => Promise.resolve()));
+    },
+  );
+});
