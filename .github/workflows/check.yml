@@ -5,6 +5,8 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+  schedule:
+    - cron: '17 3 * * *'
 
 permissions:
   contents: read
@@ -13,7 +15,7 @@ jobs:
   check:
     name: Node.js ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -24,6 +26,9 @@ jobs:
       options: --init --privileged
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The chaos lane builds the released commits.
+          fetch-depth: 0
       - name: Let git read a checkout that another user owns
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install Java and Maven, for Kafka
@@ -34,3 +39,6 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run
+      - name: Run the chaos lane, each night
+        if: github.event_name == 'schedule'
+        run: npm test -- --lane=chaos

@@ -3,7 +3,7 @@ import { type TandemPeer, tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { browserProgram, type ConsoleBrowser, openBrowser } from '../e2e/console/browser.ts';
-import { launchWithRules } from '../e2e/console/rules-fixture.ts';
+import { launchWithRules, view } from '../e2e/console/rules-fixture.ts';
 import { clickScript } from './click-script.ts';
 
 const DEADLINE_MS = 200;
@@ -57,5 +57,18 @@ describeWith('the Rules page with 2,000 rules', () => {
     const tookMs = await browser.page.evaluate<number>(clickScript('button.primary', 'tbody, [role=alert]'));
     process.stdout.write(`Trial in ms: ${tookMs}\n`);
     expect(await browser.page.locator('main').innerText()).toContain('2,005 running rules');
+  });
+
+  test('refuses rules that take too much to plan, and goes on', async () => {
+    // Each of the later rules reads all of the earlier ones.
+    const rules = ['record: a, expr: x', 'record: b, expr: a + a + a + a'].map((rule) =>
+      `  - { ${rule} }\n`.repeat(2000),
+    );
+    const text = `groups:\n- name: g\n  rules:\n${rules.join('')}`;
+    const error: unknown = expect.stringContaining('tandem check rules');
+    expect(await view(tandem.url, 'ruleTrial', { text })).toEqual({ status: 400, error });
+    expect(await view(tandem.url, 'ruleTrial', { text: 'sum(up)' })).toMatchObject({
+      rules: [{ verdict: 'streamed' }],
+    });
   });
 });

@@ -5,24 +5,25 @@ import type { BackendSource } from '../../harness/stage/backend.ts';
 import { type Service, SERVICES } from '../../harness/stage/instance.ts';
 import { type ChaosRun, rounds, type RunOptions, withRun } from '../run.ts';
 
-const KILLS_OF_EACH = 3;
 /** The longest pause between kills. Kafka notices a dead member only after its session timeout. */
 const MAX_PAUSE_MS = { embedded: 2500, kafka: 5000 };
 
 export async function expectToSurviveKills(
   source: BackendSource,
-  load: Pick<RunOptions, 'intervalMs'> = {},
+  { killsOfEach = 3, ...load }: Pick<RunOptions, 'intervalMs'> & { readonly killsOfEach?: number } = {},
 ): Promise<void> {
   const size = { ingest: 2, dedup: 1, rollup: 1, forward: 1 };
-  const result = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'], ...load }, killAtRandom);
+  const result = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'], ...load }, (run) =>
+    killAtRandom(run, killsOfEach),
+  );
   expect(result.findings).toEqual([]);
   expect(result.encodings).toEqual(new Set(['snappy', 'compact']));
   expect(result.evaluations).toBeGreaterThan(0);
 }
 
 /** Kills every service in random order at random moments, then all at once as in a power failure. */
-async function killAtRandom(run: ChaosRun): Promise<void> {
-  const victims = SERVICES.flatMap((service) => Array.from({ length: KILLS_OF_EACH * rounds() }, () => service));
+async function killAtRandom(run: ChaosRun, killsOfEach: number): Promise<void> {
+  const victims = SERVICES.flatMap((service) => Array.from({ length: killsOfEach * rounds() }, () => service));
   for (const service of run.random.shuffled(victims)) await killOne(run, service);
   await run.fleet.killAll();
   run.note('all killed at once');

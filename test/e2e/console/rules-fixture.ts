@@ -47,3 +47,10 @@ export async function writeRequests(url: string, jobs: readonly string[], tenant
   const { status, text } = await post(url, compress(encode('v1', series)), headers);
   if (status !== 204) throw new Error(`cannot write: ${status} ${text}`);
 }
+
+/** Asks the console for a view, and returns the answer with its status. */
+export async function view(url: string, name: string, query: object, headers: object = {}): Promise<object> {
+  const request = { method: 'POST', headers: { 'content-type': 'application/json', ...headers } };
+  const response = await fetch(`${url}/api/v1/console/views/${name}`, { ...request, body: JSON.stringify(query) });
+  return { status: response.status, ...((await response.json()) as object) };
+}

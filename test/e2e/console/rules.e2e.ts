@@ -7,7 +7,7 @@ import { requires } from '@tandem/testing/suites';
 import { parse } from 'yaml';
 
 import { browserProgram, type ConsoleBrowser, HOSTILE, openBrowser } from './browser.ts';
-import { launchWithRules, SHARED_CONFIG, writeRequests } from './rules-fixture.ts';
+import { launchWithRules, SHARED_CONFIG, view, writeRequests } from './rules-fixture.ts';
 
 const describeWithBrowser = await requires(browserProgram);
 
@@ -32,11 +32,6 @@ describeWithBrowser('the Rules page', () => {
       .locator('tbody tr', { has: browser.page.getByText(rule, { exact: true }) })
       .locator('td')
       .allInnerTexts();
-  const view = async (url: string, name: string, query: object, headers = {}): Promise<object> => {
-    const request = { method: 'POST', headers: { 'content-type': 'application/json', ...headers } };
-    const response = await fetch(`${url}/api/v1/console/views/${name}`, { ...request, body: JSON.stringify(query) });
-    return { status: response.status, ...((await response.json()) as object) };
-  };
 
   beforeAll(async () => {
     tandem = await launchWithRules(dir.path);
@@ -125,19 +120,6 @@ describeWithBrowser('the Rules page', () => {
     expect(await page.locator('mark').innerText()).toContain('requests offset -1m');
     expect((await cellsOf('job:requests:sum'))[0]).toMatch(/Warning: .*rules\.yml/u);
     expect(await browser.flaws()).toEqual([]);
-  });
-
-  test('refuses rules that take too much to plan, and goes on', async () => {
-    // Each of the later rules reads all of the earlier ones.
-    const rules = ['record: a, expr: x', 'record: b, expr: a + a + a + a'].map((rule) =>
-      `  - { ${rule} }\n`.repeat(2000),
-    );
-    const text = `groups:\n- name: g\n  rules:\n${rules.join('')}`;
-    const error: unknown = expect.stringContaining('tandem check rules');
-    expect(await view(tandem.url, 'ruleTrial', { text })).toEqual({ status: 400, error });
-    expect(await view(tandem.url, 'ruleTrial', { text: 'sum(up)' })).toMatchObject({
-      rules: [{ verdict: 'streamed' }],
-    });
   });
 
   test('lists the rules in the shape of Prometheus’ API', async () => {

@@ -20,6 +20,9 @@ const CONTAINER_PORT = 9092;
 const STEADY = {
   'broker.session.timeout.ms': '60000',
   'log.retention.check.interval.ms': '60000',
+  'replica.high.watermark.checkpoint.interval.ms': '600000',
+  'log.flush.offset.checkpoint.interval.ms': '600000',
+  'log.flush.start.offset.checkpoint.interval.ms': '600000',
 };
 
 /**
