@@ -102,7 +102,7 @@ export class ActiveRules {
 function rulesKey({ groups }: RollupRules): string {
   // The id of a leaf shows whether its window is long, which depends on `rollup.max_window`.
   const keys = groups.map(({ id, group, leaves, historyLeaves }) => {
-    return [id, group.queryOffsetMs, [...leaves, ...historyLeaves].map((leaf) => leaf.id)];
+    return [id, group.queryOffsetMs, group.passedOver, [...leaves, ...historyLeaves].map((leaf) => leaf.id)];
   });
   return JSON.stringify(keys);
 }

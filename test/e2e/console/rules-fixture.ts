@@ -16,6 +16,7 @@ const HTTP_RULES = [
   { record: 'job:errors:rate5m', expr: 'sum by (job) (rate(errors_total[5m]))' },
   { record: 'requests:clash', expr: 'label_replace(sum by (job) (requests), "job", "all", "job", ".*")' },
   { record: 'requests:next', expr: 'sum(requests offset -5m)' },
+  { alert: 'NoRequests', expr: 'requests == 0' },
 ];
 
 /** Starts `tandem up` with rules in every state, and further groups. */

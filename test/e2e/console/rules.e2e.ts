@@ -62,6 +62,7 @@ describeWithBrowser('the Rules page', () => {
     expect(rows[1]).toMatch(/requests:next.*negative offset.*skipped/su);
     expect((await cellsOf('job:errors:rate5m')).join()).toMatch(/No series matches.*empty/su);
     expect((await cellsOf('odd:requests'))[2]).toContain(HOSTILE);
+    expect(await page.locator('.notice.warning').innerText()).toContain('passes over 1 alerting rule');
     expect(await browser.flaws()).toEqual([]);
   });
 
@@ -114,7 +115,7 @@ describeWithBrowser('the Rules page', () => {
       ].join('\n'),
     );
     await page.keyboard.press('Control+Enter');
-    await page.getByRole('heading', { name: '2 of 4 rules would run' }).waitFor();
+    await page.getByRole('heading', { name: '3 of 4 rules would run' }).waitFor();
     const mebibytes: unknown = expect.stringContaining('MiB');
     expect((await cellsOf('job:requests:rate30d')).slice(1)).toEqual(['runs', '2', mebibytes, mebibytes]);
     expect(await page.locator('mark').innerText()).toContain('requests offset -1m');

@@ -21,16 +21,8 @@ import { type GroupNode, ruleFile, type RuleFileNode, type RuleNode } from './sc
 export interface RuleDefaults {
   readonly intervalMs: number;
   readonly queryOffsetMs: number;
-  /** Whether alerting rules are among the groups' rules. Otherwise they are passed over, and only listed. */
+  /** Whether alerting rules are among the groups' rules. Otherwise they are passed over, and only counted. */
   readonly withAlerting?: boolean;
-}
-
-/** An alerting rule that is passed over. */
-export interface AlertingRule {
-  readonly group: string;
-  readonly alert: string;
-  /** The 1-based line where the expression starts. */
-  readonly line: number;
 }
 
 /** A file's groups with their rules, or all its problems in file order. */
@@ -38,7 +30,6 @@ export type RuleFileOutcome =
   | {
       readonly ok: true;
       readonly groups: readonly RuleGroup[];
-      readonly alerting: readonly AlertingRule[];
       readonly warnings: readonly Problem[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
@@ -56,7 +47,7 @@ function readText(text: string, file: string, defaults: RuleDefaults): RuleFileO
   const document = readDocument(text);
   if (!document.ok) return { ok: false, problems: [document.problem] };
   const { root, warnings = [] } = document;
-  if (root === undefined || isNull(root)) return { ok: true, groups: [], alerting: [], warnings };
+  if (root === undefined || isNull(root)) return { ok: true, groups: [], warnings };
   const decoding = new Decoding();
   decoding.warnings.push(...warnings);
   try {
@@ -93,6 +84,7 @@ function readGroups(
   const groups = nodes.map((node): RuleGroup => {
     checkGroup(node, names, refuserOf(node, decoding));
     const keys = defaults.withAlerting === true ? new Set<string>() : undefined;
+    const passedOver = keys === undefined ? node.rules.filter(({ alert }) => alert !== '').length : 0;
     return {
       name: node.name,
       file,
@@ -101,17 +93,13 @@ function readGroups(
       evaluationOffsetMs: 0,
       queryOffsetMs: node.query_offset ?? node.evaluation_delay ?? node.eval_delay ?? defaults.queryOffsetMs,
       limit: node.limit,
+      ...(passedOver > 0 && { passedOver }),
       rules: node.rules.flatMap((rule, index) => readRule(rule, node, index + 1, decoding, keys)),
     };
   });
   const { problems } = decoding;
   if (problems.length > 0) return { ok: false, problems };
-  const alerting = nodes.flatMap(({ name, rules }) =>
-    rules
-      .filter(({ alert }) => alert !== '' && defaults.withAlerting !== true)
-      .map((rule) => ({ group: name, alert: rule.alert, line: lineOf(rule, decoding) })),
-  );
-  return { ok: true, groups, alerting, warnings: decoding.warnings };
+  return { ok: true, groups, warnings: decoding.warnings };
 }
 
 /** @param keys those of the group's alerting rules so far. Without them, an alerting rule is only validated. */

@@ -71,7 +71,7 @@ export class RuleStatus {
   }
 
   #reportGroup(planned: PlannedGroup, seriesIn: ReadonlyMap<PlannedRule, number>): GroupReport {
-    const { name, file, intervalMs, queryOffsetMs, limit } = planned.group;
+    const { name, file, intervalMs, queryOffsetMs, limit, passedOver } = planned.group;
     const results = [...this.merges].flatMap((merge) => merge.results.of(planned) ?? []);
     const [oldest] = results.toSorted((a, b) => a.timeMs - b.timeMs || b.delayMs - a.delayMs);
     const running = planned.rules.map((own, index): RuleReport => {
@@ -91,6 +91,7 @@ export class RuleStatus {
       }));
     return {
       ...{ name, file, source: this.#sourceOf(planned), limit },
+      ...(passedOver !== undefined && { passedOver }),
       ...{ interval: intervalMs / 1000, queryOffset: queryOffsetMs / 1000 },
       ...(oldest && { lastEvaluation: new Date(oldest.timeMs).toISOString(), delay: oldest.delayMs / 1000 }),
       rules: [...running, ...skipped],

@@ -26,6 +26,8 @@ export interface GroupReport {
   readonly interval: number;
   readonly queryOffset: number;
   readonly limit: number;
+  /** The number of its alerting rules that do not run, because `rollup.alerting.enabled` is off. */
+  readonly passedOver?: number;
   /** The oldest of the last evaluations of this instance's partitions, in RFC 3339. It is absent before the first. */
   readonly lastEvaluation?: string;
   /** The time from that evaluation's timestamp until it was recorded. */

@@ -14,7 +14,7 @@ import { useLatest } from './use-latest.ts';
 const VERDICTS = {
   streamed: <Badge health="ok">runs</Badge>,
   refused: <Badge health="failing">refused</Badge>,
-  alerting: <Badge health="idle">left to Prometheus</Badge>,
+  alerting: <Badge health="ok">runs if alerting is enabled</Badge>,
 } as const;
 
 const COLUMNS: readonly Column<TriedRule>[] = [
@@ -70,7 +70,7 @@ export function RuleTrial(): JSX.Element {
 
 function Verdicts({ problems, warnings, rules, plannedWith }: Trial): JSX.Element {
   if (problems.length > 0) return <Problem>{['Prometheus would reject this too:', ...problems].join('\n')}</Problem>;
-  const running = rules.filter(({ verdict }) => verdict === 'streamed').length;
+  const running = rules.filter(({ verdict }) => verdict !== 'refused').length;
   const costSeries = rules.find(({ cost }) => cost !== undefined)?.cost?.series;
   return (
     <Card title={`${formatCount(running)} of ${plural(rules.length, 'rule')} would run`}>

@@ -37,6 +37,8 @@ export interface GroupSettings {
   readonly queryOffsetMs: number;
   /** The maximum number of series per rule. Zero or less means no limit. */
   readonly limit: number;
+  /** The number of its alerting rules that are left out, because `rollup.alerting.enabled` is off. */
+  readonly passedOver?: number;
 }
 
 /** Rules that are evaluated together, in their order. */

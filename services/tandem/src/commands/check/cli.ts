@@ -55,6 +55,7 @@ function addCheckRules(check: TandemCommand): void {
     .option('--max-window <duration>', 'longest window that stays in memory, as in rollup.max_window', '1h')
     .option('--scrape-interval <duration>', 'time between the samples of a series, for the estimated costs', '15s')
     .option('--lint-fatal', 'exit with 3 on warnings or unsupported rules')
+    .option('--alerting', 'let --lint-fatal cover alerting rules too')
     .option('--json', 'print JSON')
     .note(CHECK_RULES_NOTE)
     .runs(async () => (await import('./rules.ts')).checkRules);

@@ -11,20 +11,19 @@ export interface CheckRulesFlags {
   readonly maxWindow: string;
   readonly scrapeInterval: string;
   readonly lintFatal?: boolean;
+  readonly alerting?: boolean;
   readonly json?: boolean;
 }
 
 /** The exit code of `promtool check rules --lint-fatal` when there are only warnings. */
 export const LINT_EXIT_CODE = 3;
 
-const ALERTING_NOTE = `
-To evaluate the alerting rules on what Tandem records, load them into a Prometheus that scrapes Tandem's /federate with
-honor_labels: true, or into the ruler of a store that Tandem forwards to. Results arrive more than
-dedup.watermark_delay (70s) late, so give their groups a query_offset such as 3m. See docs/rollups.md.`;
+const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: true. See docs/alerting-rules.md.';
 
 /**
  * Runs `tandem check rules`. Returns 1 if Prometheus would reject a file. With `--lint-fatal`, it returns 3 if a rule
- * has a warning or cannot be computed on the stream.
+ * has a warning or cannot be computed on the stream. Alerting rules may stay on the replicas, so they count only with
+ * `--alerting`.
  */
 export function checkRules(files: readonly string[], flags: CheckRulesFlags): number {
   const intervalMs = intervalFlag('--evaluation-interval', flags.evaluationInterval, '1m');
@@ -34,7 +33,10 @@ export function checkRules(files: readonly string[], flags: CheckRulesFlags): nu
   if (flags.json === true) console.log(formatJson(checked));
   else printRulesReport(checked);
   if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
-  const failsLint = checked.some(({ rules }) => rules.some(hasLintProblems));
+  const linted = checked
+    .flatMap(({ rules }) => rules)
+    .filter(({ type }) => type === 'recording' || flags.alerting === true);
+  const failsLint = linted.some(hasLintProblems);
   return flags.lintFatal === true && failsLint ? LINT_EXIT_CODE : EXIT_CODES.clean;
 }
 
@@ -56,9 +58,9 @@ function printRulesReport(checked: readonly CheckedRuleFile[]): void {
   const streamed = count('streamed');
   const refused = count('refused');
   const alerting = count('alerting');
-  if (alerting > 0) console.log(`${ALERTING_NOTE.trimStart()}\n`);
+  if (alerting > 0) console.log(`${ALERTING_NOTE}\n`);
   console.log(
-    `${counted(streamed, 'rule')} on the stream, ${refused} not, ${counted(alerting, 'alerting rule')} left to Prometheus`,
+    `${counted(streamed, 'rule')} on the stream, ${refused} not, ${counted(alerting, 'alerting rule')} if enabled`,
   );
 }
 
@@ -87,8 +89,8 @@ function formatRule(
 ): readonly string[] {
   const head = `${file}:${line}: group ${JSON.stringify(group)}, ${JSON.stringify(name)}: `;
   const advice = warnings.map((warning) => `${head}warning: ${warning}`);
-  if (verdict === 'alerting') return [`${head}left to Prometheus: an alerting rule`];
-  if (refusal === undefined) return [`${head}on the stream${formatCost(cost)}`, ...advice];
+  const kind = verdict === 'alerting' ? 'an alerting rule, ' : '';
+  if (refusal === undefined) return [`${head}${kind}on the stream${formatCost(cost)}`, ...advice];
   const { reason, at } = refusal;
   const marks = ' '.repeat(at.column - 1) + '^'.repeat(at.length);
   return [

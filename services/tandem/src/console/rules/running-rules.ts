@@ -4,6 +4,7 @@ import { currentInstances } from '../../operations/context.ts';
 import { hasRollups } from '../../setup/config/service-settings.ts';
 import type { Instances } from '../../setup/status/instances.ts';
 import { unpackRules } from '../../setup/status/packed-rules.ts';
+import { counted } from '../../text/words.ts';
 import type { ConsoleContext } from '../context.ts';
 
 export interface Running {
@@ -42,7 +43,7 @@ export class RunningRules {
   #problem(problem: Instances['problem'], instances: Instances['instances']): string | null {
     if (problem?.kind === 'away') return `The log cannot be read, so rules may be missing: ${problem.message}`;
     if (this.#isIncomplete) return 'An instance has too many rules to report. Its /api/v1/rules lists them.';
-    if (this.#packed.length > 0) return null;
+    if (this.#packed.length > 0) return passedOverIn(this.#groups);
     if (problem !== null) {
       return `The reports of other processes cannot be read. Run "tandem topics create", and check the ACLs: ${problem.message}`;
     }
@@ -50,6 +51,12 @@ export class RunningRules {
       ? 'Rules are configured, but no instance runs them. Start "tandem rollup", or restart "tandem up".'
       : null;
   }
+}
+
+function passedOverIn(groups: readonly GroupReport[]): string | null {
+  const count = groups.reduce((sum, { passedOver = 0 }) => sum + passedOver, 0);
+  if (count === 0) return null;
+  return `Tandem passes over ${counted(count, 'alerting rule')}, because rollup.alerting.enabled is false.`;
 }
 
 /** Combines the reports of each group. During a reload instances can differ, and then both versions are listed. */

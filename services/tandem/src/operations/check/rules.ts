@@ -7,8 +7,9 @@ import {
   type Refusal,
   type RuleCost,
   type RuleGroup,
+  ruleNameOf,
 } from '@tandem/rollup/engine';
-import { type AlertingRule, readRuleFile, type RuleDefaults } from '@tandem/rollup/rule-files';
+import { readRuleFile, type RuleDefaults } from '@tandem/rollup/rule-files';
 import type { ReadAggregation } from '@tandem/rollup/stream-aggregation';
 import { readTextFile } from '@tandem/runtime/config/text-file';
 import { describeError } from '@tandem/runtime/errors';
@@ -22,8 +23,9 @@ export interface CheckedRule {
   readonly line: number;
   readonly group: string;
   readonly name: string;
-  /** Whether the rule can be computed on the stream. Alerting rules are left to Prometheus. */
+  /** Whether the rule can be computed on the stream. An alerting rule can only if it is enabled. */
   readonly verdict: 'streamed' | 'refused' | 'alerting';
+  readonly type: 'recording' | 'alerting';
   readonly refusal?: { readonly reason: string; readonly at: SourceLocation };
   /** The estimated cost of a streamed rule for a number of series that it reads. */
   readonly cost?: RuleCost & { readonly series: number };
@@ -54,7 +56,6 @@ export interface ParsedFile {
   readonly problems: readonly string[];
   readonly warnings: readonly string[];
   readonly groups: readonly RuleGroup[];
-  readonly alerting: readonly AlertingRule[];
 }
 
 /** Reads rule files and plans them together, like the rollup service. Read errors are returned as problems. */
@@ -76,22 +77,21 @@ export function checkTogether(
   const costs = estimateCosts(plan.groups, scrapeIntervalMs);
   const warnings = new Map<RecordingRule, string[]>();
   for (const { rule, text } of adviseOnRules(groups)) warnings.set(rule, [...(warnings.get(rule) ?? []), text]);
-  return parsedFiles.map(({ groups: fileGroups, alerting, ...rest }) => ({
+  for (const [rule, problems] of plan.queryProblems) {
+    warnings.set(
+      rule,
+      problems.map((problem) => `a query in a template will yield an error: ${problem}`),
+    );
+  }
+  return parsedFiles.map(({ groups: fileGroups, ...rest }) => ({
     ...rest,
-    rules: [
-      ...fileGroups.flatMap(({ name, rules }) =>
+    rules: fileGroups
+      .flatMap(({ name, rules }) =>
         rules.map((rule) =>
           checkedRule(rule, name, { refusal: refusals.get(rule), cost: costs.get(rule) }, warnings.get(rule) ?? []),
         ),
-      ),
-      ...alerting.map(({ group, alert, line }) => ({
-        line,
-        group,
-        name: alert,
-        verdict: 'alerting' as const,
-        warnings: [],
-      })),
-    ].toSorted((a, b) => a.line - b.line),
+      )
+      .toSorted((a, b) => a.line - b.line),
   }));
 }
 
@@ -106,30 +106,31 @@ function readFile(file: string, defaults: RuleDefaults): ParsedFile {
 }
 
 export function parseRuleFile(text: string, file: string, defaults: RuleDefaults): ParsedFile {
-  const outcome = readRuleFile(text, file, defaults);
+  const outcome = readRuleFile(text, file, { ...defaults, withAlerting: true });
   if (outcome.ok)
     return {
       file,
       problems: [],
       warnings: outcome.warnings.map(withPosition),
       groups: outcome.groups,
-      alerting: outcome.alerting,
     };
   return rejectedFile(file, outcome.problems.map(withPosition));
 }
 
 function rejectedFile(file: string, problems: readonly string[]): ParsedFile {
-  return { file, problems, warnings: [], groups: [], alerting: [] };
+  return { file, problems, warnings: [], groups: [] };
 }
 
 function checkedRule(
-  { line, record, text }: RecordingRule,
+  rule: RecordingRule,
   group: string,
   { refusal, cost }: { readonly refusal: Refusal | undefined; readonly cost: RuleCost | undefined },
   warnings: readonly string[],
 ): CheckedRule {
-  const base = { line, group, name: record, warnings };
-  if (refusal === undefined) return { ...base, verdict: 'streamed', ...(cost && { cost: scaled(cost) }) };
+  const { line, text, alerting } = rule;
+  const base = { line, group, name: ruleNameOf(rule), type: alerting ? 'alerting' : 'recording', warnings } as const;
+  const verdict = alerting ? 'alerting' : 'streamed';
+  if (refusal === undefined) return { ...base, verdict, ...(cost && { cost: scaled(cost) }) };
   return {
     ...base,
     verdict: 'refused',

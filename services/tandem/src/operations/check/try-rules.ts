@@ -32,8 +32,7 @@ export function tryRules({ text, running, aggregated, ...check }: TrialRequest):
     return replacement ?? group;
   });
   const files = [...inPlace, ...remaining.values()].map(fileOf);
-  const rest = { ...pasted, groups: [] };
-  const checked = checkTogether([...files, rest], { ...check, isAggregated: aggregatedAs(aggregated) });
+  const checked = checkTogether(files, { ...check, isAggregated: aggregatedAs(aggregated) });
   const others = checked.filter(({ file }) => file !== FILE).flatMap(({ rules }) => rules);
   const broken = others.flatMap(({ name, refusal }) =>
     refusal === undefined ? [] : [`The running rule "${name}" would be refused: ${refusal.reason}`],
@@ -48,7 +47,7 @@ export function tryRules({ text, running, aggregated, ...check }: TrialRequest):
 }
 
 function fileOf(group: RuleGroup): ParsedFile {
-  return { file: group.file, problems: [], warnings: [], groups: [group], alerting: [] };
+  return { file: group.file, problems: [], warnings: [], groups: [group] };
 }
 
 /** Parses a rule file, or a part of one. Positions refer to the text as it was pasted. */
@@ -68,7 +67,6 @@ function parsePasted(text: string, { defaults }: Pick<RuleCheck, 'defaults'>): P
     problems: parsed.problems.map(movedText),
     warnings: parsed.warnings.map(movedText),
     groups: parsed.groups.map((group) => ({ ...group, rules: group.rules.map(moved) })),
-    alerting: parsed.alerting.map(moved),
   };
 }
 

@@ -20,8 +20,12 @@ export async function checkConfiguration({ loaded, problems }: InspectedConfig):
   const { config, file, warnings } = loaded;
   findings.push(...warnings.map((problem): Finding => ({ health: 'warning', problem, remedy: CONFIG_REMEDY })));
   const ruleRemedy = 'Correct the rules. "tandem check rules" and "check stream-aggregation" explain each one.';
-  const warn = ({ reason }: Readonly<Record<string, unknown>>, message: string): void => {
-    findings.push({ health: 'warning', problem: `${message}: ${String(reason)}`, remedy: ruleRemedy });
+  const warn = ({ reason, remedy }: Readonly<Record<string, unknown>>, message: string): void => {
+    findings.push({
+      health: 'warning',
+      problem: `${message}: ${String(reason)}`,
+      remedy: typeof remedy === 'string' ? remedy : ruleRemedy,
+    });
   };
   const alertsRemedy = 'Correct the file, and test it with "tandem check alerts".';
   const checkAlerts = (): void => {

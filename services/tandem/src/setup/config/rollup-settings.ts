@@ -13,6 +13,7 @@ import { formatDuration } from '@tandem/runtime/config';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
+import { counted } from '../../text/words.ts';
 import { aggregatedAs, readAggregations, readRuleGroups } from './rule-files.ts';
 import type { TandemConfig } from './schema.ts';
 import { dedupSettings } from './service-settings.ts';
@@ -90,8 +91,24 @@ export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>, lo
   const groups = [...plan.groups, ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
+  warnOfAlerting(plan, logger);
   const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
   return { groups, federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)), skipped: plan.refused };
+}
+
+/** Says which alerting rules, or which parts of them, do not run. */
+function warnOfAlerting({ groups, queryProblems }: ReturnType<typeof planGroups>, logger: Pick<Logger, 'warn'>): void {
+  const passedOver = groups.reduce((sum, { group }) => sum + (group.passedOver ?? 0), 0);
+  if (passedOver > 0) {
+    const remedy = 'Set rollup.alerting.enabled to true to evaluate them, or keep them on the replicas.';
+    const reason = 'rollup.alerting.enabled is false';
+    logger.warn({ reason, remedy }, `passing over ${counted(passedOver, 'alerting rule')}`);
+  }
+  for (const [rule, problems] of queryProblems) {
+    for (const problem of problems) {
+      logger.warn({ reason: `alert "${ruleNameOf(rule)}": ${problem}` }, 'a query in a template will yield an error');
+    }
+  }
 }
 
 /** Skips or rejects rules that cannot be computed, according to `rollup.unsupported`. */

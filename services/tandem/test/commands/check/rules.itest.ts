@@ -68,8 +68,15 @@ describe('tandem check rules', () => {
   it('says once how to evaluate alerting rules, if there are any', async () => {
     const alerts = write('cli-alerts.yml', '{groups: [{name: a, rules: [{alert: v, expr: y}]}]}');
     const notes = async (...files: string[]): Promise<number> =>
-      (await runTandem(['check', 'rules', ...files])).output.split('/federate').length - 1;
+      (await runTandem(['check', 'rules', ...files])).output.split('rollup.alerting.enabled').length - 1;
     expect([await notes(good, alerts), await notes(doubtful)]).toEqual([1, 0]);
+  });
+
+  it('fails the lint for an unsupported alerting rule only if asked to', async () => {
+    const alerts = write('cli-at.yml', '{groups: [{name: a, rules: [{alert: v, expr: y @ 5}]}]}');
+    const codeOf = async (...flags: string[]): Promise<unknown> =>
+      (await runTandem(['check', 'rules', '--lint-fatal', ...flags, alerts])).exit.code;
+    expect([await codeOf(), await codeOf('--alerting')]).toEqual([0, 3]);
   });
 
   it('estimates costs for a scrape interval, which must be positive', async () => {
@@ -83,7 +90,7 @@ describe('tandem check rules', () => {
 
   it('counts the rules, or gives them as JSON', async () => {
     const { output } = await runTandem(['check', 'rules', good, doubtful]);
-    expect(output).toContain('1 rule on the stream, 1 not, 1 alerting rule left to Prometheus');
+    expect(output).toContain('1 rule on the stream, 1 not, 1 alerting rule if enabled');
     const json = await runTandem(['check', 'rules', '--json', doubtful]);
     expect(JSON.parse(json.output)).toMatchObject([
       {

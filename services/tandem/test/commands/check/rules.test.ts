@@ -76,8 +76,21 @@ rules.yml:4: group "node", "job:cpu:rate5m": on the stream, about 330 KiB of mem
 rules.yml:6: group "node", "job:cpu:max1h": not on the stream: 2:17: the @ modifier is not computed on the stream: use an offset, or evaluate this rule in a Prometheus
       max_over_time(cpu[1h] @ 5)
                     ^^^^^^^^^^^
-rules.yml:10: group "node", "Down": left to Prometheus: an alerting rule
+rules.yml:10: group "node", "Down": an alerting rule, on the stream, about 2.3 MiB of memory per 1000 series
 `);
+  });
+
+  it.each([
+    ['query $labels.text', '‹computed›: only the values of label matchers may be computed'],
+    ['printf "%s{a=\'b\'}" $labels.metric | query', 'only the values of label matchers may be computed'],
+    ['printf "{a=\'%s\'}" $labels.a | query', 'each selector must name its metric'],
+    ['printf "absent(y{a=\'%s\'})" $labels.a | query', 'must not be in a subquery or under absent()'],
+    ['query "y @ 5"', 'y @ 5: the @ modifier is not computed on the stream'],
+    ['query "y{"', 'parse error'],
+  ])('names the query of {{ %s }}, and lets its rule run', (action, problem) => {
+    const rule = { alert: 'A', expr: 'x', annotations: { text: `{{ ${action} }}` } };
+    const { rules } = check(JSON.stringify({ groups: [{ name: 'a', rules: [rule] }] }));
+    expect(rules).toMatchObject([{ verdict: 'alerting', warnings: [expect.stringContaining(problem)] }]);
   });
 
   it('gives the size in the log for a long window', () => {

@@ -71,3 +71,31 @@ describe('configured stream aggregations', () => {
     expect(() => groupsOf(config)).toThrow('"x:1m_by_job_total" is recorded by a stream aggregation');
   });
 });
+
+describe('alerting rules', () => {
+  const RECORDING = { record: 'r', expr: 'count(ALERTS)' };
+  const ALERTING = { alert: 'A', expr: 'x', annotations: { text: '{{ query $labels.text }}' } };
+
+  function read(rules: readonly object[], enabled?: boolean): { ids: readonly string[]; warnings: readonly string[] } {
+    const file = path.join(dir.path, 'alerting.yml');
+    writeFileSync(file, JSON.stringify({ groups: [{ name: 'a', rules }] }));
+    const config = configFromText(JSON.stringify({ rollup: { rule_files: [file], alerting: { enabled } } }));
+    const warnings: string[] = [];
+    const warn = ({ reason }: { readonly reason: string }, message: string): void =>
+      void warnings.push(`${message}: ${reason}`);
+    return { ids: readRules(config, { warn }).groups.map(({ id }) => id), warnings };
+  }
+
+  it('are counted and passed over by default, and leave the id of their group as it is without them', () => {
+    expect(read([ALERTING, RECORDING, ALERTING])).toEqual({
+      ids: read([RECORDING]).ids,
+      warnings: ['passing over 2 alerting rules: rollup.alerting.enabled is false'],
+    });
+  });
+
+  it('run once they are enabled, with a warning for a query that cannot be planned', () => {
+    const { ids, warnings } = read([ALERTING, RECORDING], true);
+    expect(ids).not.toEqual(read([RECORDING], true).ids);
+    expect(warnings).toEqual([expect.stringContaining('a query in a template will yield an error: alert "A"')]);
+  });
+});
